@@ -121,7 +121,40 @@ struct sim_workload_options {
     {.count = 1, .jobs_per_request = 32, .timeout = 30 * WG_SECOND, .slow_by = 35 * WG_SECOND,     \
      .restart_after = 5 * WG_SECOND}
 
+enum sim_service_kind {
+    SIM_SERVICE_SEARCH,
+    SIM_SERVICE_TABLE,
+    SIM_SERVICE_TOPIC,
+    SIM_SERVICE_RING,
+    SIM_SERVICE_RECEIVER
+};
+enum sim_row_key { SIM_ROW_KEY_POSITION, SIM_ROW_KEY_RECORD_KEY };
+
+/* A simulated system that exporters write to (`services:`). */
+struct sim_service_options {
+    char *id;
+    uint32_t kind;              /* enum sim_service_kind */
+    struct sim_latency latency; /* from a request to its answer */
+    uint64_t max_request_bytes;
+    wg_time sync_every;          /* what it has taken is durable that often; 0 = at once */
+    uint32_t forbids_duplicates; /* a record that it holds twice is a violation */
+    char *token;                 /* that requests must bear, or NULL */
+    wg_time refresh;             /* search: until a write is seen by searches */
+    uint32_t is_opensearch;      /* search */
+    char *index_prefix;          /* search: under which web applications look, or NULL */
+    uint32_t row_key;            /* table: enum sim_row_key */
+    uint32_t ignores_conflicts;  /* table: a row whose key it has is dropped, not refused */
+    uint64_t max_message_bytes;  /* topic */
+    uint32_t capacity;           /* ring: records */
+    uint32_t read_batch;         /* ring: its reader takes so many, ... */
+    wg_time read_every;          /* ... that often */
+    wg_time silence;             /* receiver: reports when nothing came for so long; 0 = never */
+    char *canary;                /* receiver: only incidents of this process count for that */
+};
+
 struct sim_exporter_options {
+    uint32_t service; /* its sink: index + 1, 0 = none */
+    char *url;        /* or a real address, or NULL */
     char *id;
     char *type;       /* built-in name, or NULL when `path` is given */
     char *path;       /* shared object, absolute, or NULL */
@@ -159,6 +192,7 @@ struct sim_fault_options {
                                              and everyone else the second */
     uint32_t direction;   /* enum sim_direction */
     uint64_t params[SIM_FAULT_PARAMS]; /* in the order of its row */
+    uint32_t service;     /* of faults of services: index + 1, 0 = all */
     uint32_t line;        /* in the file, for messages */
 };
 
@@ -176,7 +210,8 @@ enum sim_expect_kind {
     SIM_EXPECT_LOG_BYTES,
     SIM_EXPECT_VIOLATION,
     SIM_EXPECT_REACHED,
-    SIM_EXPECT_ANSWER
+    SIM_EXPECT_ANSWER,
+    SIM_EXPECT_SERVICE
 };
 struct sim_expect_options {
     uint32_t kind;     /* enum sim_expect_kind */
@@ -189,6 +224,8 @@ struct sim_expect_options {
     uint32_t step;     /* ANSWER: which entry of `steps`, from 1 */
     uint32_t status;   /* ANSWER: HTTP status, 0 = no answer came, UINT32_MAX = any */
     char *body;        /* ANSWER: what the body holds, NULL = anything */
+    uint32_t service;  /* SERVICE: index + 1 */
+    char *figure;      /* SERVICE: which of its figures */
     char *because;
     uint32_t line;
 };
@@ -227,6 +264,8 @@ struct sim_scenario {
     uint32_t workload_count;
     struct sim_exporter_options *exporters;
     uint32_t exporter_count;
+    struct sim_service_options *services;
+    uint32_t service_count;
     struct sim_fault_options *faults;
     uint32_t fault_count;
     struct sim_nemesis_options nemesis;

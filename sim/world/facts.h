@@ -70,7 +70,11 @@
     X(STORAGE)     /* node whose process has died, partition; a=exporter b=entries c=hash of them; \
                       ptr=struct sim_stored of each, len 0: an exporter's own storage has them */  \
     X(SINK_RESTORED) /* partition; a=exporter b=position (signed) of the last record that the sink \
-                        has now, -1 = none: it was restored from a dump */
+                        has now, -1 = none: it was restored from a dump */                         \
+    X(HTTP)        /* node, partition; a=number of the exchange b=exporter c=enum sim_http_moment  \
+                      d=bytes sent (SENT), status (SERVED), outcome<<16|status (ENDED) */          \
+    X(SINK_HOLDS)  /* partition; a=exporter b=position c=content hash, 0 = not to be compared      \
+                      d=enum sim_holding: what a service has done with a record */
 
 enum sim_fact_kind {
 #define SIM_FACT_ENUM(name) SIM_FACT_##name,
@@ -96,6 +100,17 @@ enum sim_breach {
     SIM_BREACH_LIMIT,    /* d=what it asked for: too many actions in a call, too much metadata */
     SIM_BREACH_ARGUMENT, /* d=value: of a host function, refused or bent */
     SIM_BREACH_FORK
+};
+enum sim_http_moment { SIM_HTTP_SENT, SIM_HTTP_ARRIVED, SIM_HTTP_SERVED, SIM_HTTP_ENDED };
+enum sim_holding {
+    SIM_HOLD_ADDED,       /* one copy more */
+    SIM_HOLD_REPLACED,    /* in the place of its earlier copy, if there was one */
+    SIM_HOLD_DROPPED,     /* answered for, but taken for a duplicate and not stored */
+    SIM_HOLD_OVERWRITTEN, /* one copy less: another record has taken its place */
+    SIM_HOLD_DELETED,     /* one copy less: an exporter asked for that */
+    SIM_HOLD_FORGOTTEN,   /* one copy less: by a fault of the service */
+    SIM_HOLD_UNREAD,      /* one copy less: pushed out before its reader came */
+    SIM_HOLD_EXPIRED      /* one copy less, as was intended: no loss */
 };
 enum sim_loss { SIM_LOSS_RANDOM, SIM_LOSS_PARTITION, SIM_LOSS_DOWN };
 

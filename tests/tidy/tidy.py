@@ -39,6 +39,9 @@ MAY_INCLUDE = {
                   "exporters/process/", "codec/record_json.h", "codec/values.h", "sim/scenario/scenario.h"],
     # stores for real use: no simulated run sees them
     "sim/store": ["waggle/", "sim/store/", "backup/backup_task.h"],
+    "sim/services": ["base/", "waggle/", "codec/", "sim/kernel/", "sim/services/",
+                     "sim/world/facts.h", "sim/world/epoch.h", "sim/scenario/scenario.h",
+                     "sim/judges/judge.h"],
     "sim/live": ["waggle/", "sim/"],
     "sim/faults": ["waggle/", "sim/"],
     "sim/workload": ["waggle/", "base/", "codec/", "sim/kernel/", "sim/world/", "sim/workload/",

@@ -21,6 +21,7 @@
  *   0.1  first draft
  *   0.2  host->complete; PENDING has a meaning
  *   0.3  an instance whose open failed may be opened again; host->skip
+ *   0.4  host->http, http_start, http_take
  * This header stands alone and is valid C and C++. */
 #ifndef WAGGLE_EXPORTER_H
 #define WAGGLE_EXPORTER_H
@@ -32,7 +33,7 @@ extern "C" {
 #endif
 
 #define WG_EXPORTER_ABI_MAJOR 0u
-#define WG_EXPORTER_ABI_MINOR 3u
+#define WG_EXPORTER_ABI_MINOR 4u
 #define WG_EXPORTER_SYMBOL "waggle_exporter"
 
 /* Bytes or UTF-8 text, not NUL-terminated. */
@@ -77,6 +78,46 @@ struct wg_exporter_filter {
     uint32_t reserved;
     uint64_t record_types;
     uint64_t value_types[4];
+};
+
+#define WG_EXPORTER_HTTP_FOLLOW_REDIRECTS 1u
+
+/* A request to the exporter's sink: the simulated service or the real address that the scenario
+ * gives it. No other host can be asked. Members that are zero have their defaults.
+ *
+ * An exporter never sees a secret: `${env.NAME}` in headers, user and password becomes that
+ * variable of the environment on the way to a real address. */
+struct wg_exporter_http_request {
+    uint32_t struct_size;
+    uint32_t flags;                /* WG_EXPORTER_HTTP_... */
+    struct wg_exporter_str method; /* empty = GET */
+    /* Empty or "/path?query": appended to the address of the sink. Or a whole URL: a real sink must
+     * have its scheme, host and port; a simulated one stands in for any. */
+    struct wg_exporter_str url;
+    struct wg_exporter_str headers;        /* lines of "Name: value" */
+    struct wg_exporter_str user, password; /* basic authentication */
+    struct wg_exporter_str body;
+    int64_t timeout_ns; /* of the whole exchange; 0 = 30 s */
+    /* The records of this partition that are stored once the request has succeeded as a whole. Not
+     * needed where each document names its own by "partitionId" and "position". */
+    const int64_t *positions;
+    uint64_t position_count;
+};
+
+#define WG_EXPORTER_HTTP_ANSWERED 0 /* with whatever status */
+#define WG_EXPORTER_HTTP_NOT_SENT 1 /* nobody was reached: it has had no effect */
+#define WG_EXPORTER_HTTP_BROKEN 2   /* the connection broke: it may have had its effect */
+#define WG_EXPORTER_HTTP_TIMEOUT 3  /* it may have had its effect, or may still have it */
+
+/* The plugin sets struct_size. Texts are valid until the call returns or gets another response. */
+struct wg_exporter_http_response {
+    uint32_t struct_size;
+    int32_t outcome; /* WG_EXPORTER_HTTP_... */
+    int32_t status;  /* 0 unless ANSWERED */
+    uint32_t reserved;
+    struct wg_exporter_str headers; /* lines of "name: value", names in lower case */
+    struct wg_exporter_str body;
+    struct wg_exporter_str error; /* unless ANSWERED: why, for people */
 };
 
 /* What the host offers. The table outlives every instance; its functions may be called only while
@@ -140,6 +181,23 @@ struct wg_exporter_host {
      * one, by its own rules, so nobody is to look for it in the sink. It still has to be
      * acknowledged, now or with later records. FATAL for another position. */
     int32_t (*skip)(struct wg_exporter_ctx *, int64_t position);
+    /* Since 0.4. Running. One exchange; OK = answered, with whatever status, RETRY = see the
+     * outcome, FATAL = no valid request. It blocks in virtual time, as `spend` does, while the
+     * world goes on: instances of other partitions are called meanwhile, so hold no lock across it.
+     * If the broker dies meanwhile it answers RETRY, as all host functions do from then on: return,
+     * and destroy follows. */
+    int32_t (*http)(struct wg_exporter_ctx *, const struct wg_exporter_http_request *,
+                    struct wg_exporter_http_response *);
+    /* Since 0.4. Running, but not in close. The same without waiting: on_timer is called with
+     * `timer` when the exchange has ended. FATAL while that number has an exchange; RETRY when the
+     * instance has 1024. `cancel` forgets the exchange, but does not call the request back; if it
+     * had just ended, the timer may still come. */
+    int32_t (*http_start)(struct wg_exporter_ctx *, const struct wg_exporter_http_request *,
+                          uint32_t timer);
+    /* Since 0.4. Running. Takes the response and frees the number; results as of `http`. PENDING =
+     * it has not ended yet, FATAL = the number has no exchange. */
+    int32_t (*http_take)(struct wg_exporter_ctx *, uint32_t timer,
+                         struct wg_exporter_http_response *);
 };
 
 /* What a plugin offers. Every function gets the instance that create() made. */

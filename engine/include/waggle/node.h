@@ -248,6 +248,8 @@ enum wg_post {
                                  position */
     WG_POST_OLD_BACKUPS,      /* PROCESSOR -> PARTITION: a leader has replayed its log; value = id
                                  of the latest checkpoint in it */
+    WG_POST_PLUGIN_TIMER,     /* host -> EXPORTER: something that an instance waits for has come, so
+                                 its timer is due; value = instance, value2 = timer */
     WG_POST_COUNT
 };
 

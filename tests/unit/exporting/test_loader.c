@@ -37,7 +37,7 @@ static void refuses_what_cannot_be_loaded(void **state) {
         {LIBRARY("wrong_abi"), WG_LOADER_ABI_MISMATCH,
          CANNOT(LIBRARY("wrong_abi")) "built for exporter ABI 99, this host has 0"},
         {LIBRARY("refuses"), WG_LOADER_ABI_MISMATCH,
-         CANNOT(LIBRARY("refuses")) "it does not work with this host (ABI 0.3)"},
+         CANNOT(LIBRARY("refuses")) "it does not work with this host (ABI 0.4)"},
         {LIBRARY("no_export"), WG_LOADER_ABI_MISMATCH,
          CANNOT(LIBRARY("no_export")) "it has no function \"export_record\""},
         {LIBRARY("create_fails"), WG_LOADER_CREATE_FAILED,

@@ -1,0 +1,145 @@
+/* What a simulated service is made of: a request goes in, an answer comes out, at one moment of
+ * virtual time. The way there and back, and all that can go wrong on it, is not its concern.
+ *
+ * A service tells which records it holds, and the judges decide on that. A record is held from the
+ * moment at which the service answers for it, for an exporter can know no more. What is durable the
+ * service keeps track of itself, and tells SIM_HOLD_FORGOTTEN of the rest when it restarts. */
+#ifndef SIM_SERVICES_SERVICE_H
+#define SIM_SERVICES_SERVICE_H
+
+#include "sim/judges/judge.h"
+#include "sim/scenario/scenario.h"
+#include "sim/world/facts.h"
+
+#include <stddef.h>
+
+struct sim_service;
+
+/* All of it is valid during `serve` only; texts end with NUL, also the body. */
+struct sim_service_request {
+    const char *method;
+    const char *path;    /* begins with "/"; as it was sent, not decoded */
+    const char *query;   /* behind the "?"; "" = none */
+    const char *headers; /* lines of "Name: value" */
+    const char *body;
+    size_t body_bytes;
+    uint32_t exporter; /* who asks */
+    wg_partition_id partition;
+    const int64_t *positions; /* what it says that the request stores (exporter.h) */
+    size_t position_count;
+    /* Of sink_flush: the body is the documents of `positions`, each of that size. Else NULL. */
+    const size_t *document_bytes;
+};
+
+/* Begins as 200 without a body. */
+struct sim_service_answer {
+    uint32_t status;
+    wg_time work; /* how much later than usual the answer leaves */
+    char *body;   /* JSON; written by the functions below */
+    size_t body_bytes, body_room;
+};
+void sim_answer_append(struct sim_service_answer *answer, const char *bytes, size_t len);
+void sim_answer_printf(struct sim_service_answer *answer, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* Instead of what was written: {"error":{"type":...,"reason":...},"status":...}. */
+void sim_answer_error(struct sim_service_answer *answer, uint32_t status, const char *type,
+                      const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+/* Faults that last. Each has a chance, and some a value. */
+enum sim_trouble {
+    /* On the way, for all services alike. */
+    SIM_TROUBLE_REFUSED,
+    SIM_TROUBLE_RESET,
+    SIM_TROUBLE_BLACK_HOLE,
+    SIM_TROUBLE_SLOW, /* value: ns */
+    SIM_TROUBLE_ANSWER_LOSS,
+    SIM_TROUBLE_BUSY,
+    SIM_TROUBLE_TOO_LARGE, /* value: bytes */
+    SIM_TROUBLE_ERROR,     /* value: status */
+    SIM_TROUBLE_DENIED,    /* value: status */
+    SIM_TROUBLE_TRUNCATED,
+    /* A service asks for these itself, where they would strike. */
+    SIM_TROUBLE_ITEM_BUSY,        /* an item of a bulk: 429 */
+    SIM_TROUBLE_ITEM_ERROR,       /* an item of a bulk: 503, its shard is away */
+    SIM_TROUBLE_MAPPING,          /* sim_service_is_poison */
+    SIM_TROUBLE_READ_ONLY,        /* a write */
+    SIM_TROUBLE_NO_AUTO_CREATE,   /* a write to an index that does not exist: 404 */
+    SIM_TROUBLE_DOCUMENT_MISSING, /* an update: 404 */
+    SIM_TROUBLE_VERSION_CONFLICT, /* an update: 409 */
+    SIM_TROUBLE_TEMPLATE_REFUSED, /* 400 */
+    SIM_TROUBLE_NOT_ACKNOWLEDGED, /* a change of the schema is made, but "acknowledged": false */
+    SIM_TROUBLE_LATE_REFRESH,     /* value: ns more until searches see a write */
+    SIM_TROUBLE_COUNT
+};
+
+/* Faults that strike at one moment. */
+enum sim_blow {
+    SIM_BLOW_RESTART,       /* what was not synced is gone */
+    SIM_BLOW_COPY,          /* no harm yet: the copy is made that the next RESTORE goes back to */
+    SIM_BLOW_RESTORE,       /* all is as it was at the last COPY */
+    SIM_BLOW_TEMPLATE_LOSS, /* templates are gone, indices stay */
+    SIM_BLOW_EXPIRE,        /* the oldest index is deleted while it is needed */
+    SIM_BLOW_ROLLOVER       /* as after an upgrade: the same writes go to new indices from now on */
+};
+
+/* A kind of service. `self` is what create made; functions behind `serve` may be NULL. */
+struct sim_service_type {
+    void *(*create)(struct sim_service *service, const struct sim_service_options *options);
+    void (*destroy)(void *self);
+    void (*serve)(void *self, const struct sim_service_request *request,
+                  struct sim_service_answer *answer);
+    void (*wake)(void *self);                      /* sim_service_wake_at */
+    bool (*strike)(void *self, enum sim_blow blow); /* whether it had an effect */
+    /* The engine's truth: a committed record is handed to an exporter of this service, for the
+     * first time or again. */
+    void (*witness)(void *self, uint32_t exporter, wg_partition_id partition,
+                    const struct wg_record *record);
+    /* The run is over: the time for sim_service_violate and sim_service_figure. */
+    void (*finish)(void *self);
+};
+
+extern const struct sim_service_type sim_search_service, sim_table_service, sim_topic_service,
+    sim_ring_service, sim_receiver_service;
+
+/* --- what a service may ask of the world ------------------------------------------------------ */
+
+wg_time sim_service_now(const struct sim_service *service);
+int64_t sim_service_wall_ms(const struct sim_service *service);
+const struct sim_scenario *sim_service_scenario(const struct sim_service *service);
+/* One call of `wake` for each call of this. */
+void sim_service_wake_at(struct sim_service *service, wg_time at);
+/* A number in [0, bound) from the service's own stream; 0 is the dullest. */
+uint32_t sim_service_choose(struct sim_service *service, uint32_t bound);
+/* The highest position that an exporter has acknowledged, -1 = none. Records behind it may still be
+ * on their way when the run ends. */
+wg_position sim_service_acknowledged(const struct sim_service *service, uint32_t exporter,
+                                     wg_partition_id partition);
+
+/* Whether that fault strikes here and now; it is counted as felt then. Cheap while none holds. */
+bool sim_service_suffers(struct sim_service *service, enum sim_trouble trouble);
+uint64_t sim_service_trouble_value(const struct sim_service *service, enum sim_trouble trouble);
+/* Whether a document does not fit the mapping by a fault: the first that is asked for while the
+ * fault holds, and that one each time. `identity`: a hash of its id. */
+bool sim_service_is_poison(struct sim_service *service, uint64_t identity);
+
+struct sim_held_record {
+    uint32_t exporter;
+    wg_partition_id partition;
+    wg_position position;
+    uint64_t hash; /* of its document; 0 = it has none of its own, as when records are merged */
+};
+/* Tells the judges. Records of partitions that do not exist are passed over. */
+void sim_service_holds(struct sim_service *service, const struct sim_held_record *record,
+                       enum sim_holding how);
+/* Why something of the request being served was refused though its status is 2xx, as a phrase. The
+ * verdict on an exporter that gets no further quotes it; sim_answer_error is quoted anyway. */
+void sim_service_refuses(struct sim_service *service, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* `invariant`: an id of sim/judges/invariants.c. `partition` may be 0, `exporter` -1. */
+void sim_service_violate(struct sim_service *service, const char *invariant, enum sim_blame blame,
+                         wg_partition_id partition, int32_t exporter, const char *format, ...)
+    __attribute__((format(printf, 6, 7)));
+/* Sets a number of the result, `services[].figures.NAME`; `name` is a literal in camelCase. */
+void sim_service_figure(struct sim_service *service, const char *name, uint64_t value);
+
+#endif

@@ -388,6 +388,8 @@ static void weigh_expectations(struct sim_cluster *c, struct wg_run_result *r) {
         case SIM_EXPECT_REACHED:
             expect_reached(c, r, e);
             break;
+        case SIM_EXPECT_SERVICE:
+            break;
         case SIM_EXPECT_ANSWER:
             expect_answer(c, r, i);
             break;

@@ -135,9 +135,51 @@ void exporter_args_end(struct exporter_args *args, json_t *object, const char *p
     }
 }
 
-/* The object `key`, or NULL when it is absent or something else. */
-static json_t *take_object(struct exporter_args *args, const char *key) {
-    json_t *found = take(args, args->root, key);
+void exporter_args_bool(struct exporter_args *args, json_t *object, const char *key,
+                        const char *path, bool *value) {
+    json_t *found = take(args, object, key);
+    if (json_is_boolean(found)) {
+        *value = json_is_true(found);
+    } else if (found != NULL) {
+        exporter_args_fail(args, "%s: true or false is needed", path);
+    }
+    json_decref(found);
+}
+
+void exporter_args_text(struct exporter_args *args, json_t *object, const char *key,
+                        const char *path, char *value, size_t room) {
+    json_t *found = take(args, object, key);
+    if (json_is_string(found) && json_string_length(found) < room) {
+        snprintf(value, room, "%s", json_string_value(found));
+    } else if (found != NULL) {
+        exporter_args_fail(args, "%s: a text of at most %zu bytes is needed", path, room - 1);
+    }
+    json_decref(found);
+}
+
+void exporter_args_flags(struct exporter_args *args, const char *key, const char *const *names,
+                         uint32_t *bits) {
+    json_t *list = take(args, args->root, key);
+    if (list != NULL && !json_is_array(list)) {
+        exporter_args_fail(args, "%s: a list of names is needed", key);
+    }
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_t *one = json_pack("{sO}", key, json_array_get(list, i));
+        uint32_t number = 0;
+        exporter_args_choice(args, one, key, key, names, &number);
+        *bits |= 1u << number;
+        json_decref(one);
+    }
+    json_decref(list);
+}
+
+void exporter_args_leave(struct exporter_args *args, json_t *object, const char *prefix) {
+    exporter_args_end(args, object, prefix);
+    json_decref(object);
+}
+
+json_t *exporter_args_enter(struct exporter_args *args, json_t *object, const char *key) {
+    json_t *found = take(args, object, key);
     if (found != NULL && !json_is_object(found)) {
         exporter_args_fail(args, "%s: an object is needed", key);
         json_decref(found);
@@ -180,7 +222,7 @@ void exporter_args_size(struct exporter_args *args, json_t *object, const char *
 }
 
 void exporter_args_bulk(struct exporter_args *args, struct exporter_bulk *bulk) {
-    json_t *found = take_object(args, "bulk");
+    json_t *found = exporter_args_enter(args, args->root, "bulk");
     if (found != NULL) {
         exporter_args_int(args, found, "size", "bulk.size", 1, &bulk->size);
         exporter_args_duration(args, found, "delay", "bulk.delay", &bulk->delay_ns);
@@ -217,7 +259,7 @@ void exporter_args_filter(struct exporter_args *args, struct wg_exporter_filter 
     memset(filter, 0xFF, sizeof *filter);
     filter->struct_size = sizeof *filter;
     filter->reserved = 0;
-    json_t *found = take_object(args, "filter");
+    json_t *found = exporter_args_enter(args, args->root, "filter");
     if (found != NULL) {
         read_names(args, found, "recordTypes", exporter_record_type, &filter->record_types, 1);
         read_names(args, found, "valueTypes", exporter_value_type, filter->value_types, 4);

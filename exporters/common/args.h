@@ -32,6 +32,17 @@ void exporter_args_choice(struct exporter_args *args, json_t *object, const char
 /* A whole number of bytes, or "64KiB", "10MiB", "1GiB"; at least 1. */
 void exporter_args_size(struct exporter_args *args, json_t *object, const char *key,
                         const char *path, int64_t *bytes);
+void exporter_args_bool(struct exporter_args *args, json_t *object, const char *key,
+                        const char *path, bool *value);
+/* A text of less than `room` bytes. */
+void exporter_args_text(struct exporter_args *args, json_t *object, const char *key,
+                        const char *path, char *value, size_t room);
+/* A list of `names` (NULL ends them): sets bit i of *bits for name i. */
+void exporter_args_flags(struct exporter_args *args, const char *key, const char *const *names,
+                         uint32_t *bits);
+/* An object to read keys from, NULL if it is absent; and the end of that reading. */
+json_t *exporter_args_enter(struct exporter_args *args, json_t *object, const char *key);
+void exporter_args_leave(struct exporter_args *args, json_t *object, const char *prefix);
 /* "bulk": {"size", "delay", "memoryLimit"}. */
 void exporter_args_bulk(struct exporter_args *args, struct exporter_bulk *bulk);
 /* "filter": {"recordTypes": [...], "valueTypes": [...]}; what is absent accepts all. */

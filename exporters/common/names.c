@@ -58,6 +58,10 @@ int exporter_value_type(const char *name) {
         {"USER_TASK", 37},
         {"PROCESS_INSTANCE_MIGRATION", 38},
         {"COMPENSATION_SUBSCRIPTION", 39},
+        {"MESSAGE_CORRELATION", 40},
+        {"USER", 41},
+        {"CLOCK", 42},
+        {"AUTHORIZATION", 43},
         {"CHECKPOINT", 254},
     };
     return find(names, sizeof names / sizeof names[0], name);

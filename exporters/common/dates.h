@@ -1,0 +1,16 @@
+/* Dates and ages as search engines write them. All in UTC and epoch milliseconds. */
+#ifndef WG_EXPORTERS_DATES_H
+#define WG_EXPORTERS_DATES_H
+
+#include "exporters/common/text.h"
+
+/* Appends a date by a pattern of Java's with yyyy, yy, MM, dd, HH, mm, ss, SSS and the ISO week,
+ * YYYY and ww; letters between single quotes stand for themselves. False for other letters. */
+bool date_format(struct text *out, const char *pattern, int64_t ms);
+#define DATE_ISO "yyyy-MM-dd'T'HH:mm:ss.SSS'Z'"
+/* "2023-11-14", with or without "T22:13:20.000" and "Z", "+01:00" or "+0100". */
+bool date_parse(text_view text, int64_t *ret_ms);
+/* "30d", "12h", "5m", "1s" or "500ms". */
+bool date_parse_age(text_view text, int64_t *ret_ms);
+
+#endif

@@ -133,6 +133,15 @@ static void print_failure(const struct wg_report *report, const struct wg_run_re
     if (more > 0) {
         fprintf(out, "  and %u more\n", more);
     }
+    if (run->retries > 0) {
+        fprintf(out, "  %s: %u of %u retries failed in the same way\n",
+                run->retries_alike == run->retries ? "firm" : "flaky", run->retries_alike,
+                run->retries);
+    }
+    if (run->shrunk && report->run_dir != NULL) {
+        fprintf(out, "  shrunk: %s/runs/%s/%" PRIu64 "/" WG_SHRUNK_FILE "\n", report->run_dir,
+                run->scenario, run->seed);
+    }
     print_replay(report, run, out);
 }
 

@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define WG_SHRUNK_FILE "shrunk.yaml"
+
 enum wg_verdict { WG_PASSED, WG_FAILED, WG_ERROR, WG_SKIPPED };
 
 struct wg_result_violation {
@@ -84,6 +86,8 @@ struct wg_run_result {
     uint32_t metric_count;
     struct wg_result_answer *answers; /* in the order in which they came */
     uint32_t answer_count;
+    uint32_t retries, retries_alike; /* of a red run, and how many of them failed in its way */
+    bool shrunk;         /* its folder holds WG_SHRUNK_FILE; hangs on wall time, so not stored */
     char *replay;        /* the line to paste */
     int64_t wall_ns;     /* kept apart from everything hashed */
 };

@@ -207,6 +207,10 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     if (result->answer_count > 0) {
         set(object, "answers", answers(result));
     }
+    if (result->retries > 0) {
+        set(object, "retries", number(result->retries));
+        set(object, "retries_alike", number(result->retries_alike));
+    }
     set(object, "replay", wg_json_text(result->replay));
     return object;
 }

@@ -181,6 +181,8 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
         .duplicates = number_of(records, "duplicates"),
         .log_bytes_peak = number_of(bytes, "peak"),
         .log_bytes_final = number_of(bytes, "final"),
+        .retries = (uint32_t)number_of(object, "retries"),
+        .retries_alike = (uint32_t)number_of(object, "retries_alike"),
         .replay = text_of(object, "replay"),
     };
     parse_violations(json_object_get(object, "violations"), ret_result);

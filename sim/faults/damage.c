@@ -58,9 +58,10 @@ static bool is_missed_by_nobody(const struct sim_broker *broker, wg_partition_id
     return holders >= p->member_count / 2 + 1;
 }
 
-/* Faults of the scenario are always done, whatever they cost. */
+/* Faults of the scenario are always done, whatever they cost, unless they say otherwise. */
 static bool is_in_budget(const struct sim_broker *broker, const struct sim_active_fault *fault) {
-    if (fault->action.line != 0 || broker->cluster->scenario->budget_exceed) {
+    bool at_any_cost = fault->action.line != 0 && !fault->action.keeps_budget;
+    if (at_any_cost || broker->cluster->scenario->budget_exceed) {
         return true;
     }
     for (uint32_t i = 0; i < broker->partition_count; i++) {

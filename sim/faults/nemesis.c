@@ -117,16 +117,17 @@ static bool within_budget(const struct sim_fault_plan *plan, wg_node_id node) {
     return true;
 }
 
+bool nemesis_affords(const struct sim_fault_plan *plan, uint32_t kind, const uint64_t *params,
+                     wg_node_id node) {
+    bool counts = sim_fault_takes_down(kind, params) || sim_fault_row(kind)->destroys;
+    return !counts || within_budget(plan, node);
+}
+
 static bool aim_at_broker(struct sim_fault_plan *plan, struct sim_fault_options *fault) {
     wg_node_id node = draw_broker(plan);
     fault->target_kind = SIM_TARGET_NODE;
     fault->target = node;
-    if (node == WG_NODE_NONE) {
-        return false;
-    }
-    bool counts =
-        sim_fault_takes_down(fault->kind, fault->params) || sim_fault_row(fault->kind)->destroys;
-    return !counts || within_budget(plan, node);
+    return node != WG_NODE_NONE && nemesis_affords(plan, fault->kind, fault->params, node);
 }
 
 /* Two groups drawn broker by broker; the first broker is always in the first. */
@@ -256,7 +257,12 @@ void nemesis_tick(struct sim_fault_plan *plan, wg_time now) {
     fault.duration = sim_between(&plan->nemesis_draw, SITE_DURATION, shortest(row), longest(row));
     draw_params(plan, &fault);
     struct fault_moment moment = {now, WG_NODE_NONE};
-    if (!aim(plan, &fault) || !fault_begin(plan, &fault, &plan->nemesis_draw, moment)) {
+    bool aimed = aim(plan, &fault);
+    if (aimed && plan->ports->drawn != NULL) {
+        fault.at = now - plan->t0;
+        plan->ports->drawn(plan->ports->ctx, &fault);
+    }
+    if (!aimed || !fault_begin(plan, &fault, &plan->nemesis_draw, moment)) {
         plan->counters.skipped[kind]++;
     }
     schedule(plan, now);

@@ -2,7 +2,8 @@
  *
  * 1. A fault of the scenario begins at its time, or at the nth event it waits for at or after
  *    t = 0, or so long after that event, once. It is always done, whatever it costs; only a target
- *    that names nobody stops it, and then the run fails (ports->selector_failed).
+ *    that names nobody stops it, and then the run fails (ports->selector_failed). With a
+ *    `budget: keep` of its own, rule 4 holds for it.
  * 2. A fault on several brokers becomes one action per broker; a network or exporter fault is one
  *    action. It ends after its duration, or with heal_all when it has none.
  * 3. Faults overlap freely and end one by one: a broker starts again when the last fault that
@@ -136,13 +137,19 @@ static void action_end_number(struct sim_fault_plan *plan, uint32_t number, wg_t
     }
 }
 
-static void begin_on_nodes(struct sim_fault_plan *plan, struct sim_fault_action action,
+/* False: the budget allowed it on none of them. */
+static bool begin_on_nodes(struct sim_fault_plan *plan, struct sim_fault_action action,
                            struct sim_node_set nodes) {
+    bool begun = false;
     for (uint32_t node = sim_nodes_next(&nodes, 0); node < SIM_NODES_MAX;
          node = sim_nodes_next(&nodes, node + 1)) {
         action.node = node;
-        action_begin(plan, action);
+        if (!action.keeps_budget || nemesis_affords(plan, action.kind, action.params, node)) {
+            action_begin(plan, action);
+            begun = true;
+        }
     }
+    return begun;
 }
 
 bool fault_begin(struct sim_fault_plan *plan, const struct sim_fault_options *fault,
@@ -158,6 +165,8 @@ bool fault_begin(struct sim_fault_plan *plan, const struct sim_fault_options *fa
     if (fault->duration > 0) {
         action.end = moment.now + fault->duration;
     }
+    action.keeps_budget =
+        fault->keeps_budget != 0 && sim_fault_row(fault->kind)->targets == SIM_TARGETS_BROKER;
     struct sim_node_set nodes = sim_nodes_none();
     switch ((enum sim_fault_targets)sim_fault_row(fault->kind)->targets) {
     case SIM_TARGETS_ALL:
@@ -180,12 +189,13 @@ bool fault_begin(struct sim_fault_plan *plan, const struct sim_fault_options *fa
     case SIM_TARGETS_SHARED:
         break;
     }
-    plan->counters.fired[fault->kind]++;
-    if (!sim_nodes_empty(&nodes)) {
-        begin_on_nodes(plan, action, nodes);
-    } else {
+    if (sim_nodes_empty(&nodes)) {
         action_begin(plan, action);
+    } else if (!begin_on_nodes(plan, action, nodes)) {
+        plan->counters.skipped[fault->kind]++;
+        return true;
     }
+    plan->counters.fired[fault->kind]++;
     return true;
 }
 

@@ -19,6 +19,7 @@ struct sim_fault_action {
     uint32_t kind;     /* sim_fault_row(kind) */
     uint32_t line;     /* of the scenario; 0 = the nemesis */
     wg_node_id node;   /* the broker meant, WG_NODE_NONE = none; several brokers: an action each */
+    bool keeps_budget; /* a fault of the scenario that does, as those of the nemesis do */
     bool stays_down;   /* heal: another fault still holds this broker down, do not start it */
     struct sim_fault_links links[2]; /* network faults: those affected */
     uint32_t link_count;
@@ -45,6 +46,8 @@ struct sim_fault_ports {
     bool (*broker_intact)(void *ctx, wg_node_id node);
     /* A scenario fault found no target at its moment: the run fails. */
     void (*selector_failed)(void *ctx, uint32_t line, wg_time now);
+    /* The nemesis is about to begin this, as a scenario would say it. May be NULL. */
+    void (*drawn)(void *ctx, const struct sim_fault_options *fault);
 };
 
 struct sim_fault_counters {

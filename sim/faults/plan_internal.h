@@ -61,6 +61,9 @@ bool fault_links(const struct sim_fault_plan *plan, const struct sim_fault_optio
 void nemesis_start(struct sim_fault_plan *plan);
 /* Its timer: maybe a fault, then the next timer. */
 void nemesis_tick(struct sim_fault_plan *plan, wg_time now);
+/* Whether the fault budget allows such a fault on that broker now. */
+bool nemesis_affords(const struct sim_fault_plan *plan, uint32_t kind, const uint64_t *params,
+                     wg_node_id node);
 uint32_t nemesis_timer(const struct sim_fault_plan *plan);
 
 #endif

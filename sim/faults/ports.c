@@ -41,6 +41,15 @@ static void selector_failed(void *ctx, uint32_t line, wg_time now) {
     sim_judges_report(c->judges, &violation);
 }
 
+/* At once: the process may not live to the end of the run. */
+static void drawn(void *ctx, const struct sim_fault_options *fault) {
+    const struct sim_cluster *c = ctx;
+    if (c->run->drawn != NULL) {
+        fwrite(fault, sizeof *fault, 1, c->run->drawn);
+        fflush(c->run->drawn);
+    }
+}
+
 struct sim_fault_ports sim_cluster_fault_ports(struct sim_cluster *c) {
     return (struct sim_fault_ports){.ctx = c,
                                     .apply = sim_fault_apply,
@@ -50,5 +59,6 @@ struct sim_fault_ports sim_cluster_fault_ports(struct sim_cluster *c) {
                                     .broker_up = broker_up,
                                     .replicas_of = replicas_of,
                                     .broker_intact = broker_intact,
+                                    .drawn = drawn,
                                     .selector_failed = selector_failed};
 }

@@ -40,6 +40,7 @@ struct sim_run_options {
     const struct sim_run_folder *folder; /* set by sim_run itself */
     uint32_t env_flags;       /* enum wg_env_flag */
     FILE *trace;              /* the trace as text, NULL = none */
+    FILE *drawn;              /* gets the sim_fault_options that the nemesis draws, NULL = none */
     struct sim_black_box *black_box; /* never NULL */
     const struct sim_session *session; /* NULL = nobody */
     bool perturb_memory;      /* fill fresh and freed memory with noise */

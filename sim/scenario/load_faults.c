@@ -290,6 +290,9 @@ static size_t add_params(const struct sim_fault_row *row, struct sim_fault_optio
 static const char *const direction_names[] = {"both", "firstToSecond", "secondToFirst"};
 static const struct sim_words directions = {direction_names, SIM_COUNT_OF(direction_names)};
 
+static const char *const budget_names[] = {"exceed", "keep"};
+static const struct sim_words budgets = {budget_names, SIM_COUNT_OF(budget_names)};
+
 static const struct sim_field fault_rows[] = {
     {"fault", sim_read_nothing, 0, 0, 0, true, NULL, "What happens.", NULL, NULL,
      0}, /* read first, it decides the rest */
@@ -311,6 +314,9 @@ static const struct sim_field fault_rows[] = {
      SIM_SHAPE_EXPORTER_ID},
     {"for", sim_read_duration, FAULT(duration), 1, NS(MONTH), false, NULL,
      "How long it lasts; until everything is healed unless given.", NULL, NULL, 0},
+    {"budget", sim_read_word, FAULT(keeps_budget), 0, 0, false, &budgets,
+     "`keep`: like the nemesis, it spares a broker that a partition cannot do without.", "exceed",
+     NULL, 0},
 };
 SIM_TABLE(sim_fault_keys, fault_rows);
 

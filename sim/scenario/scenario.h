@@ -193,6 +193,7 @@ struct sim_fault_options {
     uint32_t direction;   /* enum sim_direction */
     uint64_t params[SIM_FAULT_PARAMS]; /* in the order of its row */
     uint32_t service;     /* of faults of services: index + 1, 0 = all */
+    uint32_t keeps_budget; /* not 0: left out where the nemesis would leave it out */
     uint32_t line;        /* in the file, for messages */
 };
 

@@ -491,6 +491,7 @@ static void put_fault(const struct sim_scenario *scenario, const struct sim_faul
         put_time(fault->duration, out);
     }
     put_params(fault, out);
+    fputs(fault->keeps_budget != 0 ? "\n    budget: keep" : "", out);
     fputc('\n', out);
 }
 

@@ -1,4 +1,5 @@
 /* The report that people read: a table with one row per scenario, then what failed, then sums. */
+#include "reports/logs.h"
 #include "reports/report_coverage.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
@@ -12,6 +13,7 @@
 #include <string.h>
 
 #define VIOLATIONS_SHOWN 5u
+#define LOGS_SHOWN 3u
 #define ANSWER_SHOWN 200u /* bytes, with NUL */
 
 static void widen(int *widths, const struct wg_table_row *row) {
@@ -133,6 +135,7 @@ static void print_failure(const struct wg_report *report, const struct wg_run_re
     if (more > 0) {
         fprintf(out, "  and %u more\n", more);
     }
+    wg_logs_print(run, LOGS_SHOWN, 2, out);
     if (run->retries > 0) {
         fprintf(out, "  %s: %u of %u retries failed in the same way\n",
                 run->retries_alike == run->retries ? "firm" : "flaky", run->retries_alike,
@@ -281,6 +284,7 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
     if (report->reached != NULL) {
         print_situations(report->reached, out);
     }
+    wg_logs_print(run, run->log_count, 2, out);
     if (run->error != NULL) {
         fputs("  error: ", out);
         wg_print_safe(run->error, out);
@@ -288,6 +292,11 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
     }
     for (uint32_t i = 0; i < run->violation_count; i++) {
         print_violation(&run->violations[i], out);
+    }
+    if (run->stopped != NULL) {
+        fputs("  stopped ", out);
+        wg_print_safe(run->stopped, out);
+        fputc('\n', out);
     }
     if (run->verdict != WG_PASSED) {
         print_replay(report, run, out);

@@ -38,6 +38,13 @@ void wg_run_result_done(struct wg_run_result *result) {
         wg_result_answer_done(&result->answers[i]);
     }
     free(result->answers);
+    for (uint32_t i = 0; i < result->log_count; i++) {
+        free(result->logs[i].exporter);
+        free(result->logs[i].level);
+        free(result->logs[i].text);
+    }
+    free(result->logs);
+    free(result->stopped);
     free(result->metrics);
     free(result->violations);
     free(result->exports);

@@ -58,6 +58,13 @@ struct wg_result_answer { /* of the management API, to a step of the scenario */
     uint32_t times;   /* an operator who asks again and is told the same: more than 1 */
 };
 
+struct wg_result_log { /* a line that an exporter has logged, once or again and again */
+    char *exporter, *level, *text;
+    uint32_t broker, partition; /* partition 0 = while a starting broker tried its args */
+    int64_t first_ns, at_ns;    /* the first time and the last; negative = in warm-up */
+    uint64_t times;
+};
+
 struct wg_run_result {
     char *scenario, *scenario_path;
     uint64_t seed;
@@ -86,6 +93,10 @@ struct wg_run_result {
     uint32_t metric_count;
     struct wg_result_answer *answers; /* in the order in which they came */
     uint32_t answer_count;
+    struct wg_result_log *logs; /* in order of at_ns */
+    uint32_t log_count;
+    uint64_t logs_dropped;
+    char *stopped;       /* where `replay --until` has stopped the run, or NULL */
     uint32_t retries, retries_alike; /* of a red run, and how many of them failed in its way */
     bool shrunk;         /* its folder holds WG_SHRUNK_FILE; hangs on wall time, so not stored */
     char *replay;        /* the line to paste */

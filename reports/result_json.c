@@ -167,6 +167,24 @@ static json_t *answers(const struct wg_run_result *result) {
     return list;
 }
 
+static json_t *logs(const struct wg_run_result *result) {
+    json_t *list = must(json_array());
+    for (uint32_t i = 0; i < result->log_count; i++) {
+        const struct wg_result_log *line = &result->logs[i];
+        json_t *object = must(json_object());
+        set(object, "exporter", wg_json_text(line->exporter));
+        set(object, "broker", number(line->broker));
+        set(object, "partition", number(line->partition));
+        set(object, "level", wg_json_text(line->level));
+        set(object, "text", wg_json_text(line->text));
+        set(object, "first_ns", json_integer(line->first_ns));
+        set(object, "at_ns", json_integer(line->at_ns));
+        set(object, "times", number(line->times));
+        add(list, object);
+    }
+    return list;
+}
+
 static json_t *numbers(const uint64_t *values, uint32_t count) {
     json_t *list = must(json_array());
     for (uint32_t i = 0; i < count; i++) {
@@ -210,6 +228,13 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     if (result->retries > 0) {
         set(object, "retries", number(result->retries));
         set(object, "retries_alike", number(result->retries_alike));
+    }
+    if (result->log_count > 0) {
+        set(object, "logs", logs(result));
+        set(object, "logs_dropped", number(result->logs_dropped));
+    }
+    if (result->stopped != NULL) {
+        set(object, "stopped", wg_json_text(result->stopped));
     }
     set(object, "replay", wg_json_text(result->replay));
     return object;

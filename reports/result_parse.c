@@ -144,6 +144,23 @@ static void parse_answers(const json_t *list, struct wg_run_result *result) {
     }
 }
 
+static void parse_logs(const json_t *list, struct wg_run_result *result) {
+    result->logs = elements(list, sizeof *result->logs, &result->log_count);
+    for (uint32_t i = 0; i < result->log_count; i++) {
+        const json_t *object = json_array_get(list, i);
+        result->logs[i] = (struct wg_result_log){
+            .exporter = text_of(object, "exporter"),
+            .level = text_of(object, "level"),
+            .text = text_of(object, "text"),
+            .broker = (uint32_t)number_of(object, "broker"),
+            .partition = (uint32_t)number_of(object, "partition"),
+            .first_ns = (int64_t)number_of(object, "first_ns"),
+            .at_ns = (int64_t)number_of(object, "at_ns"),
+            .times = number_of(object, "times"),
+        };
+    }
+}
+
 /* Writers rely on these texts. */
 static bool has_names(const struct wg_run_result *result) {
     bool good = true;
@@ -153,6 +170,10 @@ static bool has_names(const struct wg_run_result *result) {
     }
     for (uint32_t i = 0; i < result->export_count; i++) {
         good = good && result->exports[i].exporter != NULL;
+    }
+    for (uint32_t i = 0; i < result->log_count; i++) {
+        const struct wg_result_log *line = &result->logs[i];
+        good = good && line->exporter != NULL && line->level != NULL && line->text != NULL;
     }
     return good;
 }
@@ -183,6 +204,8 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
         .log_bytes_final = number_of(bytes, "final"),
         .retries = (uint32_t)number_of(object, "retries"),
         .retries_alike = (uint32_t)number_of(object, "retries_alike"),
+        .logs_dropped = number_of(object, "logs_dropped"),
+        .stopped = text_of(object, "stopped"),
         .replay = text_of(object, "replay"),
     };
     parse_violations(json_object_get(object, "violations"), ret_result);
@@ -194,6 +217,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
     ret_result->metrics =
         parse_counters(json_object_get(object, "metrics"), &ret_result->metric_count);
     parse_answers(json_object_get(object, "answers"), ret_result);
+    parse_logs(json_object_get(object, "logs"), ret_result);
     ret_result->situations =
         parse_numbers(json_object_get(object, "situations"), &ret_result->situation_count);
     ret_result->judged =

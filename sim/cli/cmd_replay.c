@@ -6,6 +6,7 @@
 #include "sim/cli/run_here.h"
 #include "sim/cli/run_dir.h"
 #include "sim/run/run_folder.h"
+#include "sim/run/until.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -16,7 +17,7 @@
 #define RUN_TIMEOUT_NS INT64_C(30000000000)
 
 struct arguments {
-    const char *scenario, *choices, *answers;
+    const char *scenario, *choices, *answers, *until;
     uint64_t seed;
     bool has_seed, trace, json, no_foreign_code, shortcuts_off, perturb;
     bool assertions_report;
@@ -28,6 +29,7 @@ static const struct cli_option options[] = {
     {"choices", 0, "FILE", "recorded choices to follow instead of the seed"},
     {"answers", 0, "FILE",
      "what isolated exporters answered in that run: they are not called again"},
+    {"until", 0, "WHERE", "stops at " SIM_UNTIL_FORMS},
     {"trace", 0, NULL, "writes the trace to stdout, before the result"},
     {"format", 0, "human|json", "what is written to stdout"},
     {"run-timeout", 0, "D", "a run whose virtual time stands still that long hangs (30s)"},
@@ -41,6 +43,17 @@ static const struct cli_option options[] = {
 static bool complain(const struct cli_option *option, const char *value) {
     cli_usage_error("%s%s takes %s, not %s", option->name[1] == '\0' ? "-" : "--", option->name,
                     option->argument, value);
+    return false;
+}
+
+static bool take_until(struct arguments *arguments, const char *value) {
+    struct sim_until until;
+    arguments->until = value;
+    if (sim_until_parse(value, &until)) {
+        return true;
+    }
+    cli_usage_error("--until takes " SIM_UNTIL_FORMS ", not %s (`waggle list` has the names)",
+                    value);
     return false;
 }
 
@@ -65,6 +78,9 @@ static bool take_value(struct arguments *arguments, const struct cli_option *opt
     if (strcmp(option->name, "shortcuts") == 0) {
         arguments->shortcuts_off = strcmp(value, "off") == 0;
         return arguments->shortcuts_off || strcmp(value, "on") == 0 || complain(option, value);
+    }
+    if (strcmp(option->name, "until") == 0) {
+        return take_until(arguments, value);
     }
     if (strcmp(option->name, "answers") == 0) {
         arguments->answers = value;
@@ -130,6 +146,7 @@ static int replay(const struct cli *cli, const struct arguments *arguments,
                               .quiet = true,
                               .worker = {.choices_path = arguments->choices,
                                          .answers_path = arguments->answers,
+                                         .until = arguments->until,
                                          .shortcuts_off = arguments->shortcuts_off,
                                          .assertions_report = arguments->assertions_report,
                                          .perturb = arguments->perturb,
@@ -144,6 +161,9 @@ static int replay(const struct cli *cli, const struct arguments *arguments,
     report.started = started;
     report.wall_ns = cli_monotonic_ns() - began;
     print(arguments, &report);
+    if (arguments->until != NULL && job.result.stopped == NULL && !cli_is_debugged()) {
+        fprintf(stderr, "waggle: the run ended without stopping at %s\n", arguments->until);
+    }
     int status = cli_sweep_exit(&sweep);
     free((void *)(uintptr_t)report.runs);
     wg_reached_done(&sweep.reached);

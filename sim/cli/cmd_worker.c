@@ -12,6 +12,7 @@
 #include "sim/live/live_session.h"
 #include "sim/run/run.h"
 #include "sim/run/run_folder.h"
+#include "sim/run/sanitizer.h"
 #include "sim/scenario/scenario_load.h"
 
 #include <fcntl.h>
@@ -41,7 +42,7 @@
 #endif
 
 struct worker {
-    const char *run_dir, *choices_path, *answers_path;
+    const char *run_dir, *choices_path, *answers_path, *until;
     uint32_t env_flags;
     bool perturb, twice, trace;
     bool timelines; /* of every run, not only of failed ones */
@@ -60,7 +61,7 @@ static const struct cli_option options[] = {
     {"perturb", 0, NULL, NULL},   {"twice", 0, NULL, NULL},     {"trace", 0, NULL, NULL},
     {"report-assertions", 0, NULL, NULL}, {"timelines", 0, NULL, NULL},
     {"history", 0, NULL, NULL}, {"coverage", 0, NULL, NULL}, {"live", 0, "NS", NULL},
-    {"answers", 0, "FILE", NULL}, {"keep-storage", 0, NULL, NULL},
+    {"answers", 0, "FILE", NULL}, {"keep-storage", 0, NULL, NULL}, {"until", 0, "WHERE", NULL},
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
@@ -78,6 +79,8 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         fcntl(SOCKET_FD, F_SETFD, FD_CLOEXEC); /* not for what plugins start */
     } else if (strcmp(option->name, "answers") == 0) {
         worker->answers_path = value;
+    } else if (strcmp(option->name, "until") == 0) {
+        worker->until = value;
     } else if (strcmp(option->name, "keep-storage") == 0) {
         worker->keep_storage = true;
     } else if (strcmp(option->name, "no-shortcuts") == 0) {
@@ -104,7 +107,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
 static void set_limits(void) {
     struct rlimit no_core = {0, 0};
     setrlimit(RLIMIT_CORE, &no_core);
-    if (!SANITIZED) {
+    if (!SANITIZED && !sim_sanitizer_is_loaded()) {
         struct rlimit space = {ADDRESS_SPACE_MAX, ADDRESS_SPACE_MAX};
         setrlimit(RLIMIT_AS, &space);
     }
@@ -263,6 +266,7 @@ static void run_job(struct worker *worker, uint64_t seed, const char *path) {
                                   .coverage = worker->coverage,
                                   .choices_path = worker->choices_path,
                                   .answers_path = worker->answers_path,
+                                  .until = worker->until,
                                   .env_flags = worker->env_flags,
                                   .trace = worker->trace ? stdout : NULL,
                                   .black_box = worker->box,

@@ -38,6 +38,8 @@ void cli_run_here(struct cli_sweep *sweep) {
         .env_flags = flags | (asked->assertions_report ? WG_ENV_ASSERTIONS_REPORT : 0),
         .trace = asked->trace ? stdout : NULL,
         .black_box = &box,
+        .until = asked->until,
+        .until_traps = true,
         .perturb_memory = asked->perturb};
     int64_t began = cli_monotonic_ns();
     job->status = sim_run(&run, &job->result);

@@ -196,7 +196,7 @@ static void blame_plugin(struct wg_run_result *result, const struct sim_black_bo
     *only_violation(result) = (struct wg_result_violation){.invariant = copy_text(invariant),
                                                            .blame = copy_text("plugin"),
                                                            .message = copy_text(message),
-                                                           .at_ns = box->sim_ns,
+                                                           .at_ns = box->sim_ns - box->log.t0,
                                                            .exporter = copy_text(exporter)};
 }
 
@@ -240,6 +240,7 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
     const struct sim_black_box *box = slot->process.box;
     job->result = (struct wg_run_result){.sim_ns = box->sim_ns,
                                          .wall_ns = cli_monotonic_ns() - slot->started_ns};
+    sim_exporter_log_fill(&box->log, job->scenario, &job->result);
     if (box->own_assertion[0] != '\0') {
         set_error(job, SIM_RUN_INTERNAL, "a bug of the simulator:", box->own_assertion);
     } else if (job->validate && job->foreign) {

@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #define ANSWER_MAX ((size_t)64 << 20)
-#define ARGUMENTS_MAX 23
+#define ARGUMENTS_MAX 32
 #define MARK "WAGGLE_WORKER_OF"
 
 /* Descriptors of the child that are part of the agreement with cmd_worker.c. */
@@ -83,6 +83,10 @@ static void become_worker(const struct pipes *pipes, const struct cli_worker_opt
     if (options->answers_path != NULL) {
         add_argument(arguments, &count, "--answers");
         add_argument(arguments, &count, options->answers_path);
+    }
+    if (options->until != NULL) {
+        add_argument(arguments, &count, "--until");
+        add_argument(arguments, &count, options->until);
     }
     if (options->keep_storage) {
         add_argument(arguments, &count, "--keep-storage");

@@ -13,6 +13,7 @@ struct cli_worker_options {
     const char *run_dir;      /* NULL = keep nothing */
     const char *choices_path; /* NULL = none */
     const char *answers_path; /* of isolated exporters; NULL = ask them */
+    const char *until;        /* where a run stops (until.h); NULL = at its end */
     bool keep_storage;        /* of exporters, also of runs that passed */
     bool shortcuts_off, perturb, twice, trace;
     bool timelines, histories; /* of every run */

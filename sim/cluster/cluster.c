@@ -151,6 +151,7 @@ struct sim_cluster *sim_cluster_new(const struct sim_run_options *run) {
     c->broker_count = c->scenario->cluster.brokers;
     c->partition_count = c->scenario->cluster.partitions;
     c->zero_costs = c->scenario->cluster.zero_costs;
+    sim_until_parse(run->until, &c->until);
     make_kernel(c);
     make_stories(c);
     distribute_partitions(c);

@@ -25,6 +25,7 @@
 #include "sim/run/run.h"
 #include "sim/run/situations.h"
 #include "sim/run/timeline.h"
+#include "sim/run/until.h"
 #include "sim/workload/workload.h"
 #include "sim/world/sim_net.h"
 #include "waggle/inspect.h"
@@ -77,6 +78,7 @@ struct sim_cluster {
     struct sim_situations *situations;
 
     /* what the run driver and the result ask for */
+    struct sim_until until;
     bool check_due;    /* SIM_ITEM_CHECK came */
     bool visited;      /* chaos goes on while requests come from outside */
     bool failed_start; /* a broker's startup validation failed, or the run cannot go on */

@@ -3,7 +3,9 @@
 #include "sim/cluster/plugins.h"
 
 #include "sim/cluster/cluster.h"
+#include "sim/run/refusals.h"
 #include "sim/run/run_folder.h"
+#include "sim/run/trace_text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -29,8 +31,10 @@ static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call 
                         wg_time now) {
     struct sim_cluster *c = ctx;
     struct sim_black_box *box = c->run->black_box;
-    (void)node;
     (void)now;
+    if (c->run->until != NULL) {
+        sim_until_call(c, node, call);
+    }
     set_text(box->exporter, sizeof box->exporter, c->exporters[call->exporter].id);
     box->call_kind = call->kind;
     box->trial = call->partition == 0;
@@ -68,8 +72,31 @@ static void take_fact(void *ctx, const struct sim_fact *fact) {
     struct sim_black_box *box = c->run->black_box;
     uint32_t in_call = box->in_call;
     box->in_call = 0;
+    sim_refusals_fact(c->plugins.refusals, fact);
     sim_cluster_fact(c, fact);
+    if (c->run->until != NULL) {
+        sim_until_is_reached(c); /* now a debugger finds the exporter's line on the stack */
+    }
     box->in_call = in_call;
+}
+
+static void take_log(void *ctx, wg_node_id node, wg_partition_id partition, uint32_t exporter,
+                     int32_t level, const char *text, size_t len) {
+    struct sim_cluster *c = ctx;
+    struct sim_log_line line = {.first_at = c->now,
+                                .last_at = c->now,
+                                .times = 1,
+                                .exporter = exporter,
+                                .broker = node,
+                                .partition = partition,
+                                .level = level < 0 ? 0 : level};
+    len = text == NULL ? 0 : len;
+    sim_log_line_set_text(&line, text, len);
+    sim_exporter_log_add(&c->run->black_box->log, &line);
+    sim_refusals_log(c->plugins.refusals, &line);
+    if (c->run->trace != NULL) {
+        sim_trace_log(c->run->trace, &line, c->exporters[exporter].id, text, len);
+    }
 }
 
 static void stop_run(void *ctx, const char *message) {
@@ -111,6 +138,7 @@ void sim_plugins_done(struct sim_cluster *c) {
         free((char *)(uintptr_t)c->plugins.exporters[i].args_json);
     }
     free(c->plugins.exporters);
+    free(c->plugins.refusals);
 }
 
 struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
@@ -129,6 +157,8 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
                                          .contents = e->contents,
                                          .place = e->place};
     }
+    c->plugins.refusals = sim_refusals_new(count, c->partition_count);
+    memset(&c->run->black_box->log, 0, sizeof c->run->black_box->log);
     struct sim_plugin_port_options options;
     sim_plugin_port_options_init(&options);
     options.exporters = c->plugins.exporters;
@@ -137,6 +167,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.fact = take_fact;
     options.before = before_call;
     options.after = after_call;
+    options.log = take_log;
     options.fail = stop_run;
     options.ctx = c;
     options.partition_count = c->partition_count;

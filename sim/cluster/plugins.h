@@ -11,6 +11,7 @@ struct sim_cluster;
 struct sim_plugins {
     struct sim_plugin_exporter *exporters;
     struct sim_plugin_guard guard;
+    struct sim_refusals *refusals;
 };
 
 /* Fills c->plugins and returns the port. */

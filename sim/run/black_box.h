@@ -3,6 +3,8 @@
 #ifndef SIM_RUN_BLACK_BOX_H
 #define SIM_RUN_BLACK_BOX_H
 
+#include "sim/run/exporter_log.h"
+
 #include <stdint.h>
 
 #define SIM_BLACK_BOX_EXPORTER 96
@@ -24,6 +26,7 @@ struct sim_black_box {
     int64_t assertion_at; /* virtual ns since the end of warm-up */
     uint32_t assertion_partition; /* 0 = outside of any job */
     char own_assertion[SIM_BLACK_BOX_ASSERTION]; /* the same for one of the simulator itself */
+    struct sim_exporter_log log;
 };
 
 #endif

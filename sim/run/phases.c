@@ -32,6 +32,9 @@ void sim_phases_run(struct sim_cluster *c) {
     if (warm_up(c) && chaos(c) && heal(c)) {
         verify(c);
     }
+    if (sim_until_is_reached(c)) {
+        return;
+    }
     if (!c->failed_start) {
         sim_plugin_port_finish(c->port);
     }
@@ -40,6 +43,7 @@ void sim_phases_run(struct sim_cluster *c) {
     }
     enter(c, SIM_PHASE_END);
     sim_judges_finish(c->judges, c->now);
+    sim_until_is_reached(c);
 }
 
 static void sample_logs(struct sim_cluster *c) {
@@ -65,7 +69,8 @@ static bool run_to_check(struct sim_cluster *c, wg_time interval) {
         if (c->visited) {
             sim_operator_let_in(c);
         }
-        if (!sim_cluster_step(c) || c->failed_start) {
+        if (!sim_cluster_step(c) || c->failed_start ||
+            (c->run->until != NULL && sim_until_is_reached(c))) {
             return false;
         }
     }
@@ -120,6 +125,7 @@ static void report_waiting_faults(struct sim_cluster *c) {
 
 static bool chaos(struct sim_cluster *c) {
     c->t0 = c->now;
+    c->run->black_box->log.t0 = c->t0;
     enter(c, SIM_PHASE_CHAOS);
     sim_workload_start(c->workload, c->now);
     sim_operator_start(c);
@@ -164,7 +170,7 @@ static void verify(struct sim_cluster *c) {
     enter(c, SIM_PHASE_VERIFY);
     wg_time trickle_until = c->now + 2 * c->scenario->cluster.snapshot_period +
                             2 * c->scenario->cluster.distribution_interval + 15 * WG_SECOND;
-    while (c->now < trickle_until) {
+    while (c->now < trickle_until && !c->run->brief) {
         if (!run_to_check(c, CHECK_EVERY)) {
             return;
         }

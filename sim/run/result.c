@@ -5,6 +5,7 @@
 
 #include "codec/values.h"
 #include "sim/operator/operator.h"
+#include "sim/run/refusals.h"
 #include "sim/scenario/step_table.h"
 #include "sim/scenario/verdict_rules.h"
 
@@ -48,7 +49,7 @@ static void fill_violations(struct sim_cluster *c, struct wg_run_result *r) {
         struct wg_result_violation *v = add_violation(r);
         v->invariant = copy_text(from->invariant);
         v->blame = copy_text(sim_blame_text(from->blame));
-        v->message = copy_text(from->message);
+        v->message = sim_refusals_explain(c->plugins.refusals, from, c->t0);
         v->at_ns = from->at - c->t0;
         v->partition = from->partition;
         v->exporter = from->exporter < 0 ? NULL : copy_text(c->exporters[from->exporter].id);
@@ -406,6 +407,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     snprintf(replay, sizeof replay, "waggle replay %s --seed %llu", r->scenario_path,
              (unsigned long long)r->seed);
     r->replay = copy_text(replay);
+    sim_exporter_log_fill(&c->run->black_box->log, c->scenario, r);
     if (status != SIM_RUN_OK) {
         r->verdict = WG_ERROR;
         r->error = copy_text(message);
@@ -427,7 +429,11 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     fill_metrics(c, r);
     sim_operator_end(c, r);
     uint32_t judged = r->violation_count;
-    weigh_expectations(c, r);
+    if (c->until.reached[0] == '\0') {
+        weigh_expectations(c, r);
+    } else {
+        r->stopped = copy_text(c->until.reached); /* expectations are about whole runs */
+    }
     for (uint32_t i = 0; i < c->scenario->tolerate_count; i++) {
         tolerate(c, r, &c->scenario->tolerates[i]);
     }

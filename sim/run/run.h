@@ -44,6 +44,9 @@ struct sim_run_options {
     struct sim_black_box *black_box; /* never NULL */
     const struct sim_session *session; /* NULL = nobody */
     bool perturb_memory;      /* fill fresh and freed memory with noise */
+    const char *until;        /* where it stops (until.h), NULL = at its end */
+    bool until_traps;         /* ... for a debugger, and may go on */
+    bool brief;               /* no trickle of load after healing: for searching, not for proof */
 };
 
 /* Runs it. 0 (SIM_RUN_OK) = ran, the verdict is inside. The caller owns and frees *ret_result,

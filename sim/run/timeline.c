@@ -232,6 +232,32 @@ static void put_answers(struct writer *writer, const struct wg_run_result *resul
     }
 }
 
+static void put_log(struct writer *writer, const struct wg_result_log *log) {
+    char line[LINE_MAX_BYTES], id[150], text[600];
+    escape(log->exporter, id, sizeof id);
+    escape(log->text, text, sizeof text);
+    snprintf(line, sizeof line,
+             "{\"at_ns\":%" PRId64 ",\"kind\":\"exporter.log\",\"exporter\":\"%s\","
+             "\"level\":\"%s\",\"text\":\"%s\",\"times\":%" PRIu64 ",\"first_ns\":%" PRId64
+             ",\"broker\":%u,\"partition\":%u}",
+             log->at_ns, id, log->level, text, log->times, log->first_ns, log->broker,
+             log->partition);
+    put_line(writer, line);
+}
+
+struct cursor {
+    uint32_t answer, log;
+};
+
+static void put_answers_and_logs(struct writer *writer, const struct wg_run_result *result,
+                                 struct cursor *next, wg_time until) {
+    for (; next->log < result->log_count && result->logs[next->log].at_ns <= until; next->log++) {
+        put_answers(writer, result, &next->answer, result->logs[next->log].at_ns);
+        put_log(writer, &result->logs[next->log]);
+    }
+    put_answers(writer, result, &next->answer, until);
+}
+
 static void put_violation(struct writer *writer, const struct wg_result_violation *violation) {
     char line[LINE_MAX_BYTES], message[600], exporter[200] = "";
     escape(violation->message == NULL ? "" : violation->message, message, sizeof message);
@@ -258,19 +284,19 @@ void sim_timeline_write(const struct sim_timeline *timeline, wg_time t0,
     uint64_t first = timeline->count < FIRST ? timeline->count : FIRST;
     uint64_t behind = timeline->count - first;
     uint64_t lost = behind > LAST ? behind - LAST : 0;
-    uint32_t next = 0;
+    struct cursor next = {0};
     for (uint64_t i = 0; i < first; i++) {
-        put_answers(&writer, result, &next, timeline->first[i].at - t0 - 1);
+        put_answers_and_logs(&writer, result, &next, timeline->first[i].at - t0 - 1);
         put_entry(&writer, &timeline->first[i], t0);
     }
     if (lost > 0) {
         put_dropped(&writer, lost);
     }
     for (uint64_t i = lost; i < behind; i++) {
-        put_answers(&writer, result, &next, timeline->last[i % LAST].at - t0 - 1);
+        put_answers_and_logs(&writer, result, &next, timeline->last[i % LAST].at - t0 - 1);
         put_entry(&writer, &timeline->last[i % LAST], t0);
     }
-    put_answers(&writer, result, &next, INT64_MAX);
+    put_answers_and_logs(&writer, result, &next, INT64_MAX);
     writer.limit = SIM_TIMELINE_MAX_BYTES;
     uint64_t cut = writer.dropped + (result->violation_count - violations);
     for (uint32_t i = 0; i < violations; i++) {

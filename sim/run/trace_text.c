@@ -36,6 +36,17 @@ void sim_trace_claim(FILE *out, wg_time at, wg_node_id node, const struct wg_cla
     fputc('\n', out);
 }
 
+void sim_trace_log(FILE *out, const struct sim_log_line *line, const char *exporter,
+                   const char *text, size_t len) {
+    print_head(out, line->last_at, line->broker, line->partition, '#');
+    fprintf(out, "LOG %s %s: ", exporter, sim_log_level_name(line->level));
+    for (size_t i = 0; i < len; i++) {
+        fputc((unsigned char)text[i] < ' ' ? ' ' : text[i], out);
+    }
+    fputc('\n', out);
+    fflush(out); /* they may be the exporter's last words */
+}
+
 void sim_trace_fact(FILE *out, const struct sim_fact *fact) {
     print_head(out, fact->at, fact->node, fact->partition, '!');
     fputs(fact_names[fact->kind], out);

@@ -1,0 +1,60 @@
+/* Lines of exporters as people read them. */
+#include "reports/logs.h"
+
+#include "reports/text.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+static void print_time(const char *word, int64_t ns, FILE *out) {
+    char time[32] = "the start";
+    if (ns >= 0) {
+        wg_format_time(ns, time, sizeof time);
+    }
+    fprintf(out, " %s %s", word, time);
+}
+
+static void print_line(const struct wg_result_log *line, int indent, FILE *out) {
+    fprintf(out, "%*slog of ", indent, "");
+    wg_print_safe(line->exporter, out);
+    print_time("at", line->at_ns, out);
+    fprintf(out, ", broker %u", line->broker);
+    if (line->partition != 0) {
+        fprintf(out, ", partition %u", line->partition);
+    }
+    if (line->times > 1) {
+        fprintf(out, ", %" PRIu64 " times", line->times);
+        print_time("since", line->first_ns, out);
+    }
+    fputs(": ", out);
+    wg_print_safe(line->level, out);
+    fputs(": ", out);
+    wg_print_safe(line->text, out);
+    fputc('\n', out);
+}
+
+static bool is_error(const struct wg_result_log *line) { return strcmp(line->level, "error") == 0; }
+
+/* How many lines would be shown rather than that one. */
+static uint32_t rank_of(const struct wg_run_result *run, uint32_t index) {
+    uint32_t rank = 0;
+    for (uint32_t i = 0; i < run->log_count; i++) {
+        bool error = is_error(&run->logs[i]);
+        rank += error == is_error(&run->logs[index]) ? i > index : error;
+    }
+    return rank;
+}
+
+void wg_logs_print(const struct wg_run_result *run, uint32_t most, int indent, FILE *out) {
+    uint64_t hidden = run->logs_dropped;
+    for (uint32_t i = 0; i < run->log_count; i++) {
+        if (rank_of(run, i) < most) {
+            print_line(&run->logs[i], indent, out);
+        } else {
+            hidden += run->logs[i].times;
+        }
+    }
+    if (hidden > 0) {
+        fprintf(out, "%*slog: %" PRIu64 " more in replay --trace\n", indent, "", hidden);
+    }
+}

@@ -1,0 +1,15 @@
+/* The runtime of AddressSanitizer or LeakSanitizer, where the process was started with one for the
+ * sake of a plugin. */
+#ifndef SIM_RUN_SANITIZER_H
+#define SIM_RUN_SANITIZER_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Prints the blocks that nothing points to; 0 = there are none. */
+int sim_sanitizer_find_leaks(void) __asm__("__lsan_do_recoverable_leak_check")
+    __attribute__((weak, visibility("default")));
+
+static inline bool sim_sanitizer_is_loaded(void) { return sim_sanitizer_find_leaks != NULL; }
+
+#endif

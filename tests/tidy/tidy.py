@@ -53,7 +53,9 @@ MAY_INCLUDE = {
                      "sim/judges/judge.h", "sim/judges/invariants.h"],
     # a BPMN file is compiled where it is read, so that errors can name its lines
     "sim/scenario/bpmn*": ["sim/scenario/", "codec/process_model.h"],
-    "sim/run": ["waggle/", "base/hash.h", "codec/values.h", "seams/log_writer.h", "sim/",
+    "sim/kit": ["waggle/", "base/", "codec/", "sim/", "reports/"],
+    "sim/scenario/load_records*": ["sim/scenario/", "codec/", "reports/import_"],
+    "sim/run": ["waggle/", "reports/text.h", "base/hash.h", "codec/values.h", "seams/log_writer.h", "sim/",
                 "reports/result.h"],
     "sim/cluster": ["waggle/", "base/hash.h", "codec/values.h", "seams/log_writer.h", "sim/",
                     "reports/result.h"],

@@ -4,6 +4,7 @@
 #include "reports/report.h"
 #include "reports/report_table.h"
 #include "reports/sinks.h"
+#include "reports/summary.h"
 #include "reports/tolerated.h"
 #include "reports/text.h"
 
@@ -13,6 +14,7 @@
 #include <string.h>
 
 #define VIOLATIONS_SHOWN 5u
+#define SUMMARIES_SHOWN 10u
 #define LOGS_SHOWN 3u
 #define ANSWER_SHOWN 200u /* bytes, with NUL */
 
@@ -167,9 +169,39 @@ static void print_unseen(const char *scenario, const char *exporter, FILE *out) 
     fputs(": " WG_SINK_NOT_SEEN "\n", out);
 }
 
+static void print_line(const char *line, FILE *out) {
+    wg_print_safe(line, out);
+    fputc('\n', out);
+}
+
+static void print_indented(const char *line, FILE *out) {
+    fputs("  ", out);
+    print_line(line, out);
+}
+
+/* Of many scenarios only what nobody would guess from the table: it must stay in sight. */
+static void print_summaries(const struct wg_report *report, FILE *out) {
+    uint32_t scenarios = 0;
+    for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
+        scenarios++;
+    }
+    for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
+        struct wg_summary summary = wg_summary_of(&report->runs[i], wg_table_part(report, i));
+        if (scenarios > SUMMARIES_SHOWN && summary.refusal != NULL) {
+            fprintf(out, "\n%s: ", summary.scenario);
+            print_line(wg_refusal_phrase(&summary).text, out);
+        } else if (scenarios <= SUMMARIES_SHOWN && summary.largest != NULL) {
+            fprintf(out, scenarios == 1 ? "\n" : "\n%s:\n", summary.scenario);
+            wg_summary_lines(&summary, scenarios == 1 ? print_line : print_indented, out);
+        }
+        wg_summary_done(&summary);
+    }
+}
+
 void wg_report_human(const struct wg_report *report, FILE *out) {
     if (report->run_count > 0) {
         print_table(report, out);
+        print_summaries(report, out);
     }
     if (report->run_dir != NULL) {
         fprintf(out, "\nrun directory: %s\n", report->run_dir);
@@ -275,6 +307,9 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
     fprintf(out, "  records: %" PRIu64 " committed, %" PRIu64 " exported, %" PRIu64
                  " duplicates\n",
             run->committed, run->exported, run->duplicates);
+    struct wg_summary summary = wg_summary_of(run, 1);
+    wg_summary_lines(&summary, print_indented, out);
+    wg_summary_done(&summary);
     print_exports(run, out);
     print_retention(run, out);
     print_answers(run, out);

@@ -1,7 +1,9 @@
 /* The JSON writers: one object, its timing apart, one line per run. */
 #include "reports/report.h"
+#include "reports/report_table.h"
 #include "reports/result_file.h"
 #include "reports/result_json.h"
+#include "reports/summary.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -44,6 +46,16 @@ static json_t *reached(const struct wg_reached *all) {
     return object;
 }
 
+static json_t *summaries(const struct wg_report *report) {
+    json_t *list = must(json_array());
+    for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
+        struct wg_summary summary = wg_summary_of(&report->runs[i], wg_table_part(report, i));
+        json_array_append_new(list, must(wg_summary_json(&summary)));
+        wg_summary_done(&summary);
+    }
+    return list;
+}
+
 static void dump(json_t *object, FILE *out) {
     if (json_dumpf(object, out, JSON_INDENT(2)) == 0) {
         fputc('\n', out);
@@ -58,6 +70,7 @@ void wg_report_json(const struct wg_report *report, bool with_timing, FILE *out)
     for (uint32_t i = 0; i < report->run_count; i++) {
         json_array_append_new(runs, wg_run_result_to_json(&report->runs[i]));
     }
+    json_object_set_new(object, "summary", summaries(report));
     if (report->reached != NULL) {
         json_object_set_new(object, "reached", reached(report->reached));
     }

@@ -3,6 +3,7 @@
 #include "reports/report.h"
 #include "reports/report_table.h"
 #include "reports/sinks.h"
+#include "reports/summary.h"
 #include "reports/text.h"
 #include "reports/tolerated.h"
 
@@ -12,6 +13,7 @@
 #define ROWS_SHOWN 500u
 #define FAILURES_SHOWN 50u
 #define VIOLATIONS_SHOWN 5u
+#define LOGS_SHOWN 5u
 #define MESSAGE_SHOWN 1000u
 
 /* Everything that Markdown or HTML could read as its own; control characters become spaces. */
@@ -83,6 +85,38 @@ static void put_table(const struct wg_report *report, FILE *out) {
     }
 }
 
+static void put_item(const char *line, FILE *out) {
+    fputs("- ", out);
+    put_text(line, out);
+    fputc('\n', out);
+}
+
+static void put_summaries(const struct wg_report *report, FILE *out) {
+    uint32_t shown = 0;
+    for (uint32_t i = 0; i < report->run_count && shown < ROWS_SHOWN;
+         i += wg_table_part(report, i)) {
+        struct wg_summary summary = wg_summary_of(&report->runs[i], wg_table_part(report, i));
+        if (summary.largest != NULL) {
+            fputs(shown++ == 0 ? "\n## Duplicates and retention\n\n**" : "\n**", out);
+            put_text(summary.scenario, out);
+            fputs("**\n\n", out);
+            wg_summary_lines(&summary, put_item, out);
+        }
+        wg_summary_done(&summary);
+    }
+}
+
+static void put_logs(const struct wg_run_result *run, FILE *out) {
+    uint32_t first = run->log_count > LOGS_SHOWN ? run->log_count - LOGS_SHOWN : 0;
+    for (uint32_t i = first; i < run->log_count; i++) {
+        const struct wg_result_log *log = &run->logs[i];
+        struct wg_phrase line = wg_phrase("log of %s at %s, broker %u: %s: %s", log->exporter,
+                                          wg_clock(log->at_ns).text, log->broker, log->level,
+                                          log->text);
+        put_item(line.text, out);
+    }
+}
+
 static void put_violation(const struct wg_result_violation *violation, FILE *out) {
     char at[32];
     wg_format_time(violation->at_ns, at, sizeof at);
@@ -121,6 +155,7 @@ static void put_failure(const struct wg_run_result *run, FILE *out) {
     if (counting > VIOLATIONS_SHOWN) {
         fprintf(out, "- and %u more\n", counting - VIOLATIONS_SHOWN);
     }
+    put_logs(run, out);
     fputc('\n', out);
     put_code(run->replay == NULL ? "" : run->replay, out);
 }
@@ -189,6 +224,7 @@ void wg_report_markdown(const struct wg_report *report, FILE *out) {
         fputs("\n## Failures\n", out);
         put_failures(report, out);
     }
+    put_summaries(report, out);
     put_tolerated(report, out);
     wg_unseen_sinks(report, put_unseen, out);
     if (report->reached != NULL) {

@@ -27,6 +27,11 @@ void wg_run_result_done(struct wg_run_result *result) {
     }
     for (uint32_t i = 0; i < result->retention_count; i++) {
         free(result->retention[i].held_by);
+        free(result->retention[i].peak.held_by);
+    }
+    for (uint32_t i = 0; i < result->latency_count; i++) {
+        free(result->latencies[i].exporter);
+        free(result->latencies[i].histogram);
     }
     for (uint32_t i = 0; i < result->counter_count; i++) {
         free(result->counters[i].name);
@@ -48,6 +53,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     free(result->metrics);
     free(result->violations);
     free(result->exports);
+    free(result->latencies);
     free(result->retention);
     for (uint32_t i = 0; i < result->coverage_count; i++) {
         free(result->coverage[i].name);

@@ -25,6 +25,11 @@ enum wg_sink {
     WG_SINK_TOLD    /* in storage of its own, of which `sink: { contents }` told */
 };
 
+struct wg_result_loss { /* records that a sink lacks although its exporter's position is past */
+    uint64_t count, acknowledged; /* all, and those that the exporter had vouched for */
+    int64_t first, last;
+};
+
 struct wg_result_export { /* per exporter and partition */
     char *exporter;
     uint32_t partition;
@@ -32,6 +37,24 @@ struct wg_result_export { /* per exporter and partition */
     uint64_t causes[8]; /* enum sim_duplicate_cause, names in result.c */
     uint32_t sink;      /* enum wg_sink */
     uint64_t stored, stored_again; /* TOLD: entries at the end, and those that are there already */
+    struct wg_result_loss lost;
+};
+
+struct wg_result_latency { /* per exporter: virtual time from a record's commit to its sink */
+    char *exporter;
+    bool unseen; /* nobody sees its sink: to the acknowledgement instead */
+    uint64_t records;
+    int64_t median_ns, p99_ns, max_ns;
+    char *histogram; /* latency.h */
+};
+
+struct wg_result_peak { /* the moment at which a log was largest */
+    bool known;         /* results of older versions do not tell */
+    int64_t at_ns;
+    uint64_t used_bytes; /* by entries */
+    uint64_t held_bytes; /* the most that an exporter was late for since the log was cut last */
+    char *held_by;       /* that exporter, or NULL */
+    bool paused, backup; /* exporting was paused; a backup kept the log */
 };
 
 struct wg_result_retention { /* per broker and partition */
@@ -39,6 +62,8 @@ struct wg_result_retention { /* per broker and partition */
     uint64_t log_bytes_peak, log_bytes_final;
     int64_t lowest_exporter_position; /* INT64_MAX = no exporter, -1 = nothing acknowledged */
     char *held_by;                    /* exporter id or NULL */
+    uint64_t used_bytes_final;
+    struct wg_result_peak peak;
 };
 
 struct wg_result_counter { /* faults fired and their effects, reached events */
@@ -79,6 +104,8 @@ struct wg_run_result {
     uint32_t violation_count;
     struct wg_result_export *exports;
     uint32_t export_count;
+    struct wg_result_latency *latencies; /* in the order of the scenario's exporters */
+    uint32_t latency_count;
     struct wg_result_retention *retention;
     uint32_t retention_count;
     struct wg_result_counter *counters;

@@ -76,14 +76,40 @@ static json_t *violations(const struct wg_run_result *result) {
     return list;
 }
 
-static json_t *causes(const struct wg_result_export *export) {
+json_t *wg_causes_to_json(const uint64_t *causes) {
     json_t *object = must(json_object());
     for (uint32_t i = 0; i < WG_CAUSE_COUNT; i++) {
         if (wg_cause_name(i) != NULL) {
-            set(object, wg_cause_name(i), number(export->causes[i]));
+            set(object, wg_cause_name(i), number(causes[i]));
         }
     }
     return object;
+}
+
+static json_t *loss(const struct wg_result_loss *lost) {
+    json_t *object = must(json_object());
+    set(object, "count", number(lost->count));
+    set(object, "acknowledged", number(lost->acknowledged));
+    set(object, "first", json_integer(lost->first));
+    set(object, "last", json_integer(lost->last));
+    return object;
+}
+
+static json_t *latencies(const struct wg_run_result *result) {
+    json_t *list = must(json_array());
+    for (uint32_t i = 0; i < result->latency_count; i++) {
+        const struct wg_result_latency *latency = &result->latencies[i];
+        json_t *object = must(json_object());
+        set(object, "exporter", wg_json_text(latency->exporter));
+        set(object, "until", json_string(latency->unseen ? "acknowledged" : "stored"));
+        set(object, "records", number(latency->records));
+        set(object, "median_ns", json_integer(latency->median_ns));
+        set(object, "p99_ns", json_integer(latency->p99_ns));
+        set(object, "max_ns", json_integer(latency->max_ns));
+        set(object, "histogram", wg_json_text(latency->histogram));
+        add(list, object);
+    }
+    return list;
 }
 
 static json_t *duplicates(const struct wg_run_result *result) {
@@ -108,7 +134,10 @@ static json_t *duplicates(const struct wg_run_result *result) {
         set(object, "ratio", json_string(text));
         set(object, "bursts", number(export->bursts));
         set(object, "longest_burst", number(export->longest_burst));
-        set(object, "causes", causes(export));
+        set(object, "causes", wg_causes_to_json(export->causes));
+        if (export->lost.count > 0) {
+            set(object, "lost", loss(&export->lost));
+        }
         add(list, object);
     }
     return list;
@@ -121,20 +150,43 @@ static json_t *log_bytes(uint64_t peak, uint64_t final) {
     return object;
 }
 
+static json_t *peak_moment(const struct wg_result_peak *peak) {
+    json_t *object = must(json_object());
+    set(object, "at_ns", json_integer(peak->at_ns));
+    if (peak->held_by != NULL) {
+        set(object, "held_by", wg_json_text(peak->held_by));
+        set(object, "held_bytes", number(peak->held_bytes));
+    }
+    if (peak->paused) {
+        set(object, "paused", json_true());
+    }
+    if (peak->backup) {
+        set(object, "backup", json_true());
+    }
+    return object;
+}
+
+json_t *wg_retention_to_json(const struct wg_result_retention *entry) {
+    json_t *object = must(json_object());
+    set(object, "broker", number(entry->broker));
+    set(object, "partition", number(entry->partition));
+    set(object, "log_bytes", log_bytes(entry->log_bytes_peak, entry->log_bytes_final));
+    if (entry->peak.known) {
+        set(object, "used_bytes", log_bytes(entry->peak.used_bytes, entry->used_bytes_final));
+        set(object, "peak", peak_moment(&entry->peak));
+    }
+    set(object, "lowest_exporter_position",
+        entry->lowest_exporter_position == INT64_MAX
+            ? json_null()
+            : json_integer(entry->lowest_exporter_position));
+    set(object, "held_by", wg_json_text(entry->held_by));
+    return object;
+}
+
 static json_t *retention(const struct wg_run_result *result) {
     json_t *list = must(json_array());
     for (uint32_t i = 0; i < result->retention_count; i++) {
-        const struct wg_result_retention *entry = &result->retention[i];
-        json_t *object = must(json_object());
-        set(object, "broker", number(entry->broker));
-        set(object, "partition", number(entry->partition));
-        set(object, "log_bytes", log_bytes(entry->log_bytes_peak, entry->log_bytes_final));
-        set(object, "lowest_exporter_position",
-            entry->lowest_exporter_position == INT64_MAX
-                ? json_null()
-                : json_integer(entry->lowest_exporter_position));
-        set(object, "held_by", wg_json_text(entry->held_by));
-        add(list, object);
+        add(list, wg_retention_to_json(&result->retention[i]));
     }
     return list;
 }
@@ -213,6 +265,9 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     set(object, "violations", violations(result));
     set(object, "duplicates", duplicates(result));
     set(object, "retention", retention(result));
+    if (result->latency_count > 0) {
+        set(object, "latency", latencies(result));
+    }
     set(object, "counters", counters(result->counters, result->counter_count));
     if (result->coverage_count > 0) {
         set(object, "coverage", counters(result->coverage, result->coverage_count));

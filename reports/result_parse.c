@@ -69,12 +69,47 @@ static void parse_exports(const json_t *list, struct wg_run_result *result) {
         export->duplicates = number_of(object, "count");
         export->bursts = number_of(object, "bursts");
         export->longest_burst = number_of(object, "longest_burst");
+        const json_t *lost = json_object_get(object, "lost");
+        export->lost = (struct wg_result_loss){.count = number_of(lost, "count"),
+                                               .acknowledged = number_of(lost, "acknowledged"),
+                                               .first = (int64_t)number_of(lost, "first"),
+                                               .last = (int64_t)number_of(lost, "last")};
         const json_t *causes = json_object_get(object, "causes");
         for (uint32_t cause = 0; cause < WG_CAUSE_COUNT; cause++) {
             const char *name = wg_cause_name(cause);
             export->causes[cause] = name == NULL ? 0 : number_of(causes, name);
         }
     }
+}
+
+static void parse_latencies(const json_t *list, struct wg_run_result *result) {
+    result->latencies = elements(list, sizeof *result->latencies, &result->latency_count);
+    for (uint32_t i = 0; i < result->latency_count; i++) {
+        const json_t *object = json_array_get(list, i);
+        const char *until = json_string_value(json_object_get(object, "until"));
+        result->latencies[i] = (struct wg_result_latency){
+            .exporter = text_of(object, "exporter"),
+            .unseen = until != NULL && strcmp(until, "acknowledged") == 0,
+            .records = number_of(object, "records"),
+            .median_ns = (int64_t)number_of(object, "median_ns"),
+            .p99_ns = (int64_t)number_of(object, "p99_ns"),
+            .max_ns = (int64_t)number_of(object, "max_ns"),
+            .histogram = text_of(object, "histogram"),
+        };
+    }
+}
+
+static struct wg_result_peak parse_peak(const json_t *replica) {
+    const json_t *peak = json_object_get(replica, "peak");
+    return (struct wg_result_peak){
+        .known = peak != NULL,
+        .at_ns = (int64_t)number_of(peak, "at_ns"),
+        .used_bytes = number_of(json_object_get(replica, "used_bytes"), "peak"),
+        .held_bytes = number_of(peak, "held_bytes"),
+        .held_by = text_of(peak, "held_by"),
+        .paused = json_is_true(json_object_get(peak, "paused")),
+        .backup = json_is_true(json_object_get(peak, "backup")),
+    };
 }
 
 static void parse_retention(const json_t *list, struct wg_run_result *result) {
@@ -91,6 +126,8 @@ static void parse_retention(const json_t *list, struct wg_run_result *result) {
             .lowest_exporter_position =
                 json_is_integer(lowest) ? json_integer_value(lowest) : INT64_MAX,
             .held_by = text_of(object, "held_by"),
+            .used_bytes_final = number_of(json_object_get(object, "used_bytes"), "final"),
+            .peak = parse_peak(object),
         };
     }
 }
@@ -171,6 +208,9 @@ static bool has_names(const struct wg_run_result *result) {
     for (uint32_t i = 0; i < result->export_count; i++) {
         good = good && result->exports[i].exporter != NULL;
     }
+    for (uint32_t i = 0; i < result->latency_count; i++) {
+        good = good && result->latencies[i].exporter != NULL;
+    }
     for (uint32_t i = 0; i < result->log_count; i++) {
         const struct wg_result_log *line = &result->logs[i];
         good = good && line->exporter != NULL && line->level != NULL && line->text != NULL;
@@ -210,6 +250,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
     };
     parse_violations(json_object_get(object, "violations"), ret_result);
     parse_exports(json_object_get(object, "duplicates"), ret_result);
+    parse_latencies(json_object_get(object, "latency"), ret_result);
     parse_retention(json_object_get(object, "retention"), ret_result);
     ret_result->counters = parse_counters(json_object_get(object, "counters"), &ret_result->counter_count);
     ret_result->coverage =

@@ -5,6 +5,8 @@
 #include "sim/cluster/store_line.h"
 #include "sim/cluster/transport.h"
 #include "sim/operator/operator.h"
+#include "sim/story/delays.h"
+#include "sim/story/log_sizes.h"
 #include "sim/world/epoch.h"
 #include "sim/world/sim_store.h"
 
@@ -123,8 +125,8 @@ static void make_stories(struct sim_cluster *c) {
     c->timeline = c->run->timeline ? sim_timeline_new() : NULL;
     c->history = c->run->history ? sim_history_new() : NULL;
     c->coverage = c->run->coverage ? sim_coverage_new() : NULL;
-    c->replica_peak =
-        sim_must_zeros((size_t)c->broker_count * c->partition_count * sizeof *c->replica_peak);
+    c->delays = sim_delays_new(c);
+    c->log_sizes = sim_log_sizes_new(c);
     sim_triggers_init(&c->triggers, c->scenario->exporter_count);
 }
 
@@ -213,7 +215,8 @@ void sim_cluster_free(struct sim_cluster *c) {
     sim_history_free(c->history);
     sim_coverage_free(c->coverage);
     sim_situations_free(c->situations);
-    free(c->replica_peak);
+    sim_delays_free(c->delays);
+    sim_log_sizes_free(c->log_sizes);
     free(c->exporters);
     free(c->partitions);
     sim_choices_free(c->choices);

@@ -73,9 +73,12 @@ struct sim_cluster {
     struct sim_triggers triggers;
     struct sim_run_hash hash, claim_hash;
     struct sim_timeline *timeline; /* NULL = not asked for */
+    struct sim_story *story;       /* same */
     struct sim_history *history;   /* same */
     struct sim_coverage *coverage; /* same */
     struct sim_situations *situations;
+    struct sim_delays *delays;
+    struct sim_log_sizes *log_sizes;
 
     /* what the run driver and the result ask for */
     struct sim_until until;
@@ -87,8 +90,6 @@ struct sim_cluster {
     uint64_t events, steps;
     uint64_t ended[4]; /* processes, by enum sim_end */
     uint64_t assertions; /* of the engine that did not hold and were only reported */
-    uint64_t log_bytes_peak;
-    uint64_t *replica_peak; /* [broker * partition_count + partition - 1] */
 };
 
 struct sim_cluster *sim_cluster_new(const struct sim_run_options *run);

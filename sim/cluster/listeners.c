@@ -7,6 +7,7 @@
 #include "sim/cluster/second_process.h"
 #include "sim/cluster/triggers.h"
 #include "sim/run/trace_text.h"
+#include "sim/story/delays.h"
 #include "sim/world/fact_hash.h"
 
 /* Whether the old disks come back is not known yet: judges hear of the new ones when they stay. */
@@ -22,6 +23,9 @@ static void take_fact(struct sim_cluster *c, const struct sim_fact *fact) {
         sim_trace_fact(c->run->trace, fact);
     }
     if (!sim_duplicate_hides_fact(c, fact) && !(c->restoring && is_of_new_disk(fact))) {
+        if ((SIM_DELAYS_FACTS >> fact->kind & 1) != 0) {
+            sim_delays_fact(c->delays, fact);
+        }
         sim_judges_fact(c->judges, fact);
     }
     if (c->timeline != NULL) {
@@ -50,6 +54,7 @@ static void note_commit(struct sim_cluster *c, const struct wg_claim *claim) {
     SIM_ASSERT(claim->partition > 0);
     wg_index *committed = &c->committed[claim->partition - 1];
     *committed = claim->a > *committed ? claim->a : *committed;
+    sim_delays_commit(c->delays, claim->partition);
 }
 
 void sim_cluster_claim(struct sim_cluster *c, const struct sim_broker *from,
@@ -64,14 +69,14 @@ void sim_cluster_claim(struct sim_cluster *c, const struct sim_broker *from,
         sim_trace_claim(c->run->trace, c->now, node, claim);
     }
     c->assertions += claim->kind == WG_CLAIM_ASSERTION;
-    if (claim->kind == WG_CLAIM_COMMIT) {
-        note_commit(c, claim);
-    }
     if (c->brokers[node] == from) {
         sim_judges_claim(c->judges, c->now, node, claim);
         sim_situations_claim(c->situations, c->now, node, claim);
     } else {
         sim_judges_old_claim(c->judges, c->now, node, claim);
+    }
+    if (claim->kind == WG_CLAIM_COMMIT) {
+        note_commit(c, claim);
     }
     if (c->timeline != NULL) {
         sim_timeline_claim(c->timeline, c->now, node, claim);

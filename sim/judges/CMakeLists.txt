@@ -4,6 +4,7 @@ wg_library(sim_judges
   SOURCES audience.c
           crc32c.c
           detail.c
+          gauges.c
           grow.c
           invariants.c
           judges.c

@@ -7,4 +7,5 @@ wg_library(sim_run
           ../cluster/second_process.c ../cluster/store_line.c ../cluster/transport.c ../cluster/triggers.c
           ../operator/api.c ../operator/backups.c ../operator/exporters.c ../operator/operator.c ../operator/outside.c ../operator/repair.c ../operator/requests.c
           ../operator/dumps.c ../operator/points.c ../operator/restore.c ../operator/schedule.c
+          ../story/delays.c ../story/log_sizes.c
   DEPS sim_workload sim_judges sim_world sim_kernel sim_scenario_data sim_plugin_port wg_engine wg_reports)

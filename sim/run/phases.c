@@ -10,6 +10,8 @@
 
 #include "sim/operator/operator.h"
 #include "sim/run/convergence.h"
+#include "sim/story/delays.h"
+#include "sim/story/log_sizes.h"
 
 #define CHECK_EVERY WG_SECOND
 #define WARMUP_CHECK_EVERY (100 * WG_MS)
@@ -46,21 +48,6 @@ void sim_phases_run(struct sim_cluster *c) {
     sim_until_is_reached(c);
 }
 
-static void sample_logs(struct sim_cluster *c) {
-    for (wg_node_id n = 0; n < c->broker_count; n++) {
-        for (wg_partition_id p = 1; p <= c->partition_count; p++) {
-            struct wg_partition_view view;
-            const struct sim_broker *broker = c->brokers[n];
-            if (broker->node == NULL || wg_node_inspect(broker->node, p, &view) != WG_OK) {
-                continue;
-            }
-            uint64_t *peak = &c->replica_peak[(size_t)n * c->partition_count + p - 1];
-            *peak = view.log_bytes > *peak ? view.log_bytes : *peak;
-            c->log_bytes_peak = *peak > c->log_bytes_peak ? *peak : c->log_bytes_peak;
-        }
-    }
-}
-
 /* Runs until the next check is due; false = nothing can happen any more or start-up failed. */
 static bool run_to_check(struct sim_cluster *c, wg_time interval) {
     c->check_due = false;
@@ -74,7 +61,8 @@ static bool run_to_check(struct sim_cluster *c, wg_time interval) {
             return false;
         }
     }
-    sample_logs(c);
+    sim_delays_tick(c->delays);
+    sim_log_sizes_tick(c->log_sizes);
     return true;
 }
 

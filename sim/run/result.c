@@ -4,10 +4,13 @@
 #include "sim/run/result.h"
 
 #include "codec/values.h"
+#include "sim/judges/gauges.h"
 #include "sim/operator/operator.h"
 #include "sim/run/refusals.h"
 #include "sim/scenario/step_table.h"
 #include "sim/scenario/verdict_rules.h"
+#include "sim/story/delays.h"
+#include "sim/story/log_sizes.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -85,6 +88,8 @@ static void fill_exports(struct sim_cluster *c, struct wg_run_result *r) {
         for (uint32_t cause = 0; cause < 8; cause++) {
             e->causes[cause] = stats.by_cause[cause];
         }
+        struct sim_loss_gauge loss = sim_gauge_loss(c->judges, partition, exporter);
+        e->lost = (struct wg_result_loss){loss.count, loss.acknowledged, loss.first, loss.last};
         r->exported += stats.delivered;
         r->duplicates += stats.duplicates;
     }
@@ -120,16 +125,16 @@ static void fill_retention(struct sim_cluster *c, struct wg_run_result *r) {
             r->retention[r->retention_count++] = (struct wg_result_retention){
                 .broker = n,
                 .partition = p,
-                .log_bytes_peak = c->replica_peak[(size_t)n * c->partition_count + p - 1],
                 .log_bytes_final = view.log_bytes,
                 .lowest_exporter_position = view.lowest_exported,
                 .held_by = id == NULL ? NULL : copy_text(id)};
+            sim_log_sizes_fill(c->log_sizes, &r->retention[r->retention_count - 1]);
             if (view.log_bytes > r->log_bytes_final) {
                 r->log_bytes_final = view.log_bytes;
             }
         }
     }
-    r->log_bytes_peak = c->log_bytes_peak;
+    r->log_bytes_peak = sim_log_sizes_peak(c->log_sizes);
 }
 
 static void add_counter(struct wg_run_result *r, const char *prefix, const char *name,
@@ -420,6 +425,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     r->committed = sim_judges_committed(c->judges, 0);
     fill_violations(c, r);
     fill_exports(c, r);
+    sim_delays_fill(c->delays, r);
     fill_retention(c, r);
     fill_counters(c, r);
     fill_reached(c, r);

@@ -32,6 +32,7 @@ struct sim_run_options {
     const char *output_dir;   /* exists; files of exporters are made anew here, NULL = none */
     bool record_choices;      /* writes <output_dir>/choices.txt */
     bool timeline;            /* writes <output_dir>/timeline.ndjson (timeline.h) */
+    const struct wg_run_result *earlier; /* of the run that this one repeats, NULL = none */
     bool coverage;            /* fills the result's coverage (coverage.h) */
     bool history;             /* writes <output_dir>/requests.ndjson (history.h) */
     bool only_failed;         /* these three are written only when the run has failed */

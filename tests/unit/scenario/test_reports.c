@@ -57,10 +57,12 @@ static struct wg_run_result full_result(void) {
         copy("keys"), copy("engine"), copy("tolerated"), 63, 0, NULL, false, copy("known | *bug*")};
     result.exports = zeroed(1, sizeof *result.exports);
     result.exports[0] = (struct wg_result_export){
-        copy("mine"), 2, 1000, 1100, 100, 3, 60, {40, 0, 0, 60, 0, 0, 0, 0}, WG_SINK_UNSEEN, 0, 0};
+        copy("mine"), 2, 1000, 1100, 100, 3, 60, {40, 0, 0, 60}, WG_SINK_UNSEEN, 0, 0, {0}};
     result.retention = zeroed(2, sizeof *result.retention);
-    result.retention[0] = (struct wg_result_retention){0, 2, 5 << 20, 1 << 20, 950, copy("mine")};
-    result.retention[1] = (struct wg_result_retention){1, 2, 4 << 20, 1 << 20, INT64_MAX, NULL};
+    result.retention[0] =
+        (struct wg_result_retention){0, 2, 5 << 20, 1 << 20, 950, copy("mine"), 0, {0}};
+    result.retention[1] =
+        (struct wg_result_retention){1, 2, 4 << 20, 1 << 20, INT64_MAX, NULL, 0, {0}};
     result.coverage = zeroed(1, sizeof *result.coverage);
     result.coverage[0] = (struct wg_result_counter){copy("EVENT.JOB.CREATED"), 5};
     result.coverage_count = 1;

@@ -1,0 +1,237 @@
+/* Adds up runs by exporter, and says the sums in lines and as JSON. */
+#include "reports/summary.h"
+
+#include "reports/result_json.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define EXPORTERS_NAMED 6u
+#define RESTORE_REQUEST "waggle restore"
+
+static struct wg_exporter_sum *exporter_of(struct wg_summary *summary, const char *id) {
+    uint32_t i = 0;
+    while (i < summary->exporter_count && strcmp(summary->exporters[i].id, id) != 0) {
+        i++;
+    }
+    if (i == summary->exporter_count) {
+        struct wg_exporter_sum *grown = realloc(summary->exporters, (i + 1) * sizeof *grown);
+        if (grown == NULL) {
+            abort();
+        }
+        grown[summary->exporter_count++] = (struct wg_exporter_sum){.id = id};
+        summary->exporters = grown;
+    }
+    return &summary->exporters[i];
+}
+
+static void add_export(struct wg_summary *summary, const struct wg_result_export *export) {
+    struct wg_exporter_sum *sum = exporter_of(summary, export->exporter);
+    sum->accepted += export->accepted;
+    sum->delivered += export->delivered;
+    sum->duplicates += export->duplicates;
+    sum->lost += export->lost.count;
+    sum->lost_acknowledged += export->lost.acknowledged;
+    sum->unseen = sum->unseen || export->sink != WG_SINK_SIMULATED;
+    summary->duplicates += export->duplicates;
+    summary->lost += export->lost.count;
+    for (uint32_t cause = 0; cause < WG_CAUSE_COUNT; cause++) {
+        sum->causes[cause] += export->causes[cause];
+        summary->causes[cause] += export->causes[cause];
+    }
+}
+
+static bool is_larger(const struct wg_result_retention *a, const struct wg_result_retention *b) {
+    return b == NULL || a->log_bytes_peak > b->log_bytes_peak ||
+           (a->log_bytes_peak == b->log_bytes_peak && a->peak.used_bytes > b->peak.used_bytes);
+}
+
+static const struct wg_result_answer *refused_restore(const struct wg_run_result *run) {
+    for (uint32_t i = 0; i < run->answer_count; i++) {
+        const struct wg_result_answer *answer = &run->answers[i];
+        if (answer->status >= 400 && answer->request != NULL && answer->body != NULL &&
+            strncmp(answer->request, RESTORE_REQUEST, sizeof RESTORE_REQUEST - 1) == 0) {
+            return answer;
+        }
+    }
+    return NULL;
+}
+
+static void add_run(struct wg_summary *summary, const struct wg_run_result *run) {
+    summary->runs += run->verdict != WG_SKIPPED;
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        add_export(summary, &run->exports[i]);
+    }
+    for (uint32_t i = 0; i < run->latency_count; i++) {
+        const struct wg_result_latency *latency = &run->latencies[i];
+        wg_latency_merge(&exporter_of(summary, latency->exporter)->latency, latency);
+    }
+    for (uint32_t i = 0; i < run->retention_count; i++) {
+        if (is_larger(&run->retention[i], summary->largest)) {
+            summary->largest = &run->retention[i];
+            summary->largest_seed = run->seed;
+        }
+    }
+    const struct wg_result_answer *refusal = refused_restore(run);
+    summary->refused_runs += refusal != NULL;
+    summary->refusal = summary->refusal == NULL ? refusal : summary->refusal;
+}
+
+struct wg_summary wg_summary_of(const struct wg_run_result *runs, uint32_t count) {
+    struct wg_summary summary = {.scenario = count == 0 ? NULL : runs[0].scenario};
+    for (uint32_t i = 0; i < count; i++) {
+        add_run(&summary, &runs[i]);
+    }
+    return summary;
+}
+
+void wg_summary_done(struct wg_summary *summary) {
+    free(summary->exporters);
+    *summary = (struct wg_summary){0};
+}
+
+/* --- words ------------------------------------------------------------------------------------ */
+
+struct wg_phrase wg_summary_duplicates(const struct wg_summary *summary) {
+    struct wg_phrase phrase = {""};
+    uint64_t rest = summary->duplicates;
+    for (uint32_t i = 0; i < summary->exporter_count && i < EXPORTERS_NAMED; i++) {
+        const struct wg_exporter_sum *sum = &summary->exporters[i];
+        wg_phrase_add(&phrase, "%s%s %s", i == 0 ? "" : ", ", sum->id,
+                      wg_count(sum->duplicates).text);
+        rest -= sum->duplicates;
+    }
+    if (rest > 0) {
+        wg_phrase_add(&phrase, ", others %s", wg_count(rest).text);
+    }
+    return phrase;
+}
+
+struct wg_phrase wg_cause_phrase(uint32_t cause) {
+    const char *name = wg_cause_name(cause);
+    bool known = name != NULL && strcmp(name, "unexplained") != 0;
+    struct wg_phrase phrase = wg_phrase("%s", known ? name : "no known cause");
+    for (char *at = strchr(phrase.text, '_'); at != NULL; at = strchr(at, '_')) {
+        *at = ' ';
+    }
+    return phrase;
+}
+
+struct wg_phrase wg_causes_phrase(const uint64_t causes[WG_CAUSE_COUNT]) {
+    struct wg_phrase phrase = {""};
+    uint32_t count = 0, told = 0;
+    for (uint32_t cause = 0; cause < WG_CAUSE_COUNT; cause++) {
+        count += causes[cause] > 0;
+    }
+    for (uint32_t cause = 0; cause < WG_CAUSE_COUNT; cause++) {
+        if (causes[cause] > 0) {
+            struct wg_phrase share = count == 1 ? wg_phrase("all") : wg_count(causes[cause]);
+            wg_phrase_add(&phrase, "%s%s from %s", wg_joint(told++, count), share.text,
+                          wg_cause_phrase(cause).text);
+        }
+    }
+    return phrase;
+}
+
+/* An exporter that collects a bulk holds a little all the time: that explains no peak. */
+static bool is_held(const struct wg_result_peak *peak) {
+    return peak->held_by != NULL && peak->held_bytes >= peak->used_bytes / 10;
+}
+
+struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak) {
+    if (is_held(peak)) {
+        return wg_phrase("held by %s", peak->paused ? "a pause of exporting" : peak->held_by);
+    }
+    return wg_phrase("%s", peak->backup ? "kept for a backup" : "waiting for a snapshot");
+}
+
+struct wg_phrase wg_refusal_phrase(const struct wg_summary *summary) {
+    struct wg_phrase phrase = wg_phrase("restore refused");
+    if (summary->runs > 1) {
+        wg_phrase_add(&phrase, " in %u of %u runs, in the first", summary->refused_runs,
+                      summary->runs);
+    }
+    wg_phrase_add(&phrase, " at %s: %s", wg_clock(summary->refusal->at_ns).text,
+                  summary->refusal->body);
+    return phrase;
+}
+
+static struct wg_phrase log_line(const struct wg_result_retention *log) {
+    struct wg_phrase line =
+        wg_phrase("log peak %s, %s (%s used", wg_size(log->log_bytes_peak).text,
+                  wg_holder_phrase(&log->peak).text, wg_size(log->peak.used_bytes).text);
+    if (is_held(&log->peak)) {
+        wg_phrase_add(&line, ", up to %s of it for that reason",
+                      wg_size(log->peak.held_bytes).text);
+    }
+    wg_phrase_add(&line, "; broker %u, partition %u, at %s)", log->broker, log->partition,
+                  wg_clock(log->peak.at_ns).text);
+    return line;
+}
+
+static struct wg_phrase latency_line(const struct wg_exporter_sum *sum) {
+    return wg_phrase(
+        "commit to %s: %s median %s, p99 %s, max %s", sum->unseen ? "acknowledgement" : "sink",
+        sum->id, wg_span(wg_latency_quantile(&sum->latency, 50)).text,
+        wg_span(wg_latency_quantile(&sum->latency, 99)).text, wg_span(sum->latency.max_ns).text);
+}
+
+void wg_summary_lines(const struct wg_summary *summary, void (*put)(const char *line, FILE *out),
+                      FILE *out) {
+    if (summary->refusal != NULL) {
+        put(wg_refusal_phrase(summary).text, out);
+    }
+    for (uint32_t i = 0; i < summary->exporter_count; i++) {
+        const struct wg_exporter_sum *sum = &summary->exporters[i];
+        if (sum->lost > 0) {
+            struct wg_phrase line =
+                wg_phrase("lost: %s %s of %s", sum->id, wg_count(sum->lost).text,
+                          wg_counted(sum->accepted, "record").text);
+            put(line.text, out);
+        }
+    }
+    if (summary->duplicates > 0) {
+        struct wg_phrase line = wg_phrase("duplicates: %s, %s", wg_summary_duplicates(summary).text,
+                                          wg_causes_phrase(summary->causes).text);
+        put(line.text, out);
+    }
+    if (summary->largest != NULL && summary->largest->peak.known) {
+        put(log_line(summary->largest).text, out);
+    }
+    for (uint32_t i = 0; i < summary->exporter_count; i++) {
+        if (summary->exporters[i].latency.count > 0) {
+            put(latency_line(&summary->exporters[i]).text, out);
+        }
+    }
+}
+
+/* --- JSON ------------------------------------------------------------------------------------- */
+
+static json_t *exporter_json(const struct wg_exporter_sum *sum) {
+    const struct wg_latency *latency = &sum->latency;
+    return json_pack(
+        "{s:o, s:I, s:I, s:I, s:I, s:o, s:{s:s, s:I, s:I, s:I, s:I}}", "exporter",
+        wg_json_text(sum->id), "accepted", (json_int_t)sum->accepted, "delivered",
+        (json_int_t)sum->delivered, "lost", (json_int_t)sum->lost, "duplicates",
+        (json_int_t)sum->duplicates, "causes", wg_causes_to_json(sum->causes), "latency", "until",
+        sum->unseen ? "acknowledged" : "stored", "records", (json_int_t)latency->count, "median_ns",
+        (json_int_t)wg_latency_quantile(latency, 50), "p99_ns",
+        (json_int_t)wg_latency_quantile(latency, 99), "max_ns", (json_int_t)latency->max_ns);
+}
+
+json_t *wg_summary_json(const struct wg_summary *summary) {
+    json_t *exporters = json_array();
+    for (uint32_t i = 0; i < summary->exporter_count; i++) {
+        json_array_append_new(exporters, exporter_json(&summary->exporters[i]));
+    }
+    json_t *log = NULL;
+    if (summary->largest != NULL) {
+        log = wg_retention_to_json(summary->largest);
+        json_object_set_new(log, "seed", json_integer((json_int_t)summary->largest_seed));
+    }
+    return json_pack("{s:o, s:I, s:o, s:o?, s:I}", "scenario", wg_json_text(summary->scenario),
+                     "runs", (json_int_t)summary->runs, "exporters", exporters, "largest_log", log,
+                     "runs_with_refused_restore", (json_int_t)summary->refused_runs);
+}

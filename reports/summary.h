@@ -1,0 +1,53 @@
+/* Who and why, summed over the runs of one scenario: duplicates, losses, the largest log, the time
+ * to the sink, refused restores. Every writer says it in these words. */
+#ifndef WG_REPORTS_SUMMARY_H
+#define WG_REPORTS_SUMMARY_H
+
+#include "reports/latency.h"
+#include "reports/phrase.h"
+#include "reports/text.h"
+
+struct json_t;
+
+struct wg_exporter_sum {
+    const char *id;
+    uint64_t accepted, delivered, duplicates, lost, lost_acknowledged;
+    uint64_t causes[WG_CAUSE_COUNT];
+    struct wg_latency latency;
+    bool unseen;
+};
+
+/* Borrows from the runs. */
+struct wg_summary {
+    const char *scenario;
+    uint32_t runs; /* that were not skipped */
+    struct wg_exporter_sum *exporters;
+    uint32_t exporter_count;
+    uint64_t duplicates, lost, causes[WG_CAUSE_COUNT];
+    const struct wg_result_retention *largest; /* log; NULL = none is known */
+    uint64_t largest_seed;
+    const struct wg_result_answer *refusal; /* of a restore: the first, or NULL */
+    uint32_t refused_runs;
+};
+
+struct wg_summary wg_summary_of(const struct wg_run_result *runs, uint32_t count);
+void wg_summary_done(struct wg_summary *summary);
+
+/* "slow 26,432, prompt 26,432" */
+struct wg_phrase wg_summary_duplicates(const struct wg_summary *summary);
+/* "all from failover", "20 from failover and 3 from restart" */
+struct wg_phrase wg_causes_phrase(const uint64_t causes[WG_CAUSE_COUNT]);
+/* "power loss" */
+struct wg_phrase wg_cause_phrase(uint32_t cause);
+/* "held by slow", "waiting for a snapshot" */
+struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak);
+/* "restore refused at 1:00: no backup is complete"; there must be a refusal. */
+struct wg_phrase wg_refusal_phrase(const struct wg_summary *summary);
+
+/* Calls `put` with each line, which is not escaped. */
+void wg_summary_lines(const struct wg_summary *summary, void (*put)(const char *line, FILE *out),
+                      FILE *out);
+/* A new reference. */
+struct json_t *wg_summary_json(const struct wg_summary *summary);
+
+#endif

@@ -1,0 +1,135 @@
+/* Readings of the export ledger, the committed log and the mirrors of disks. */
+#include "sim/judges/gauges.h"
+
+#include "sim/judges/models/models.h"
+
+static wg_position from_zero(wg_position position) {
+    return position > 0 ? position : 0;
+}
+
+struct sim_export_gauge sim_gauge_export(const struct sim_judges *b, wg_partition_id p,
+                                         uint32_t exporter) {
+    const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
+    return (struct sim_export_gauge){.position = from_zero(ledger->slots[ledger->last_node].stored),
+                                     .complete = ledger->prefix,
+                                     .sink_highest = from_zero(ledger->sink_highest),
+                                     .node = ledger->last_node};
+}
+
+const struct sim_export_stats *sim_gauge_counts(const struct sim_judges *b, wg_partition_id p,
+                                                uint32_t exporter) {
+    return &judge_ledger(b, p, exporter)->stats;
+}
+
+wg_position sim_gauge_start(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                            uint32_t exporter) {
+    return from_zero(judge_ledger(b, p, exporter)->slots[node].start);
+}
+
+bool sim_gauge_is_unseen(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+    return judge_ledger_is_opaque(b, p, exporter);
+}
+
+bool sim_gauge_is_stored(const struct sim_judges *b, wg_partition_id p, uint32_t exporter,
+                         wg_position position) {
+    return judge_bits_get(&judge_ledger(b, p, exporter)->durable, (uint64_t)position);
+}
+
+wg_time sim_gauge_call_end(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    return judge_replica(b, node, p)->exporter_works;
+}
+
+/* --- what sinks lack -------------------------------------------------------------------------- */
+
+static uint64_t word_of(const struct judge_bits *bits, uint64_t word) {
+    if (word < bits->floor_word) {
+        return UINT64_MAX;
+    }
+    word -= bits->floor_word;
+    return word < bits->words.count ? *(uint64_t *)judge_deque_at(&bits->words, (uint32_t)word) : 0;
+}
+
+uint64_t sim_gauge_unstored(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+    const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
+    uint64_t end = ledger->vouched.floor_word + ledger->vouched.words.count, count = 0;
+    for (uint64_t word = (uint64_t)ledger->prefix / 64; word < end; word++) {
+        uint64_t stored = word_of(&ledger->durable, word) | word_of(&ledger->passed_over, word);
+        count += (uint64_t)__builtin_popcountll(word_of(&ledger->vouched, word) & ~stored);
+    }
+    return count;
+}
+
+static bool is_for_sink(const struct sim_judges *b, wg_partition_id p,
+                        const struct judge_ledger *ledger, wg_position position) {
+    const struct judge_canon_record *record = judge_canon_record(judge_canon(b, p), position);
+    return record != NULL && !judge_skips(b, position) &&
+           judge_ledger_accepts(ledger, record->record_type, record->value_type) &&
+           !judge_bits_get(&ledger->passed_over, (uint64_t)position);
+}
+
+struct sim_loss_gauge sim_gauge_loss(const struct sim_judges *b, wg_partition_id p,
+                                     uint32_t exporter) {
+    const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
+    struct sim_loss_gauge loss = {0};
+    if (!judge_enabled_owes(b, p, exporter)) {
+        return loss;
+    }
+    wg_position passed = sim_gauge_export(b, p, exporter).position;
+    wg_position last = judge_canon(b, p)->last_position;
+    bool in_first = true;
+    for (wg_position at = ledger->prefix + 1; at <= passed && at <= last; at++) {
+        if (!is_for_sink(b, p, ledger, at)) {
+            continue;
+        }
+        if (judge_bits_get(&ledger->durable, (uint64_t)at)) {
+            in_first = loss.count == 0;
+            continue;
+        }
+        loss.first = loss.count == 0 ? at : loss.first;
+        loss.first_end = in_first ? at : loss.first_end;
+        loss.last = at;
+        loss.count++;
+        loss.acknowledged += judge_ledger_is_vouched(ledger, at);
+    }
+    return loss;
+}
+
+/* --- logs ------------------------------------------------------------------------------------- */
+
+static uint64_t bytes_from(const struct judge_mirror *mirror, wg_index from) {
+    uint64_t bytes = 0;
+    from = from > mirror->first ? from : mirror->first;
+    for (uint32_t i = 0; i < mirror->segments.count; i++) {
+        const struct judge_mirror_segment *segment = judge_deque_at(&mirror->segments, i);
+        const struct judge_mirror_frame *first =
+            judge_mirror_at(mirror, segment->first > from ? segment->first : from);
+        const struct judge_mirror_frame *last = judge_mirror_at(mirror, segment->last);
+        if (first != NULL && last != NULL && first <= last) {
+            bytes += last->offset + last->len - first->offset;
+        }
+    }
+    return bytes;
+}
+
+uint64_t sim_gauge_log_used(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    return bytes_from(judge_mirror(b, node, p), 0);
+}
+
+uint64_t sim_gauge_log_behind(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                              wg_position position) {
+    const struct judge_canon *canon = judge_canon(b, p);
+    wg_index low = canon->first, high = canon->first + canon->entries.count;
+    while (low < high) {
+        wg_index middle = low + (high - low) / 2;
+        if (judge_canon_at(canon, middle)->highest > position) {
+            high = middle;
+        } else {
+            low = middle + 1;
+        }
+    }
+    return bytes_from(judge_mirror(b, node, p), low);
+}
+
+bool sim_gauge_backup_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    return b->kept[judge_replica_number(b, node, p)].count > 0;
+}

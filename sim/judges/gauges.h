@@ -1,0 +1,47 @@
+/* What reports read off the judges' models. Reading changes nothing. */
+#ifndef SIM_JUDGES_GAUGES_H
+#define SIM_JUDGES_GAUGES_H
+
+#include "sim/judges/judge.h"
+
+/* How one exporter stands in one partition. Positions are 0 before the first. */
+struct sim_export_gauge {
+    wg_position position;     /* as stored where it was opened last: on the leader */
+    wg_position complete;     /* its sink lacks nothing up to here */
+    wg_position sink_highest; /* the last record that its sink has */
+    wg_node_id node;          /* where it was opened last */
+};
+struct sim_export_gauge sim_gauge_export(const struct sim_judges *b, wg_partition_id p,
+                                         uint32_t exporter);
+/* Deliveries and duplicates so far; valid as long as the judges. */
+const struct sim_export_stats *sim_gauge_counts(const struct sim_judges *b, wg_partition_id p,
+                                                uint32_t exporter);
+/* Behind which position its instance on that broker has begun. */
+wg_position sim_gauge_start(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                            uint32_t exporter);
+/* Whether it has storage of its own, so that accepted calls stand in for the sink. */
+bool sim_gauge_is_unseen(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
+bool sim_gauge_is_stored(const struct sim_judges *b, wg_partition_id p, uint32_t exporter,
+                         wg_position position);
+/* When the last call of an exporter for that replica ends. */
+wg_time sim_gauge_call_end(const struct sim_judges *b, wg_node_id node, wg_partition_id p);
+
+/* Records that the exporter has acknowledged and that its sink does not have now. */
+uint64_t sim_gauge_unstored(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
+
+/* Records that the sink lacks although the exporter's position has passed them. */
+struct sim_loss_gauge {
+    uint64_t count, acknowledged;
+    wg_position first, last;
+    wg_position first_end; /* the last one before the sink has a record again */
+};
+struct sim_loss_gauge sim_gauge_loss(const struct sim_judges *b, wg_partition_id p,
+                                     uint32_t exporter);
+
+/* Bytes of the entries in that replica's log: all, and those with records behind `position`. */
+uint64_t sim_gauge_log_used(const struct sim_judges *b, wg_node_id node, wg_partition_id p);
+uint64_t sim_gauge_log_behind(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                              wg_position position);
+bool sim_gauge_backup_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p);
+
+#endif

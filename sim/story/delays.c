@@ -1,0 +1,250 @@
+/* Remembers when records were committed until every sink has them. What an exporter does is told
+ * at the beginning of its call, so arrivals wait here until the call's end is known. */
+#include "sim/story/delays.h"
+
+#include "reports/latency.h"
+#include "sim/cluster/cluster.h"
+#include "sim/judges/gauges.h"
+#include "sim/judges/grow.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct commit { /* of the records behind `after`, up to `last` */
+    wg_position after, last;
+    wg_time at;
+};
+
+struct partition {
+    struct judge_deque commits;
+    wg_position last;
+};
+
+struct stream {
+    struct commit recent; /* looked up last: records come in order */
+    wg_position acknowledged;
+    wg_time called_at, busy;
+};
+
+struct exporter {
+    struct wg_latency stored, acknowledged;
+};
+
+struct arrival {
+    struct wg_latency *latency;
+    wg_time committed;
+    uint64_t count;
+};
+
+struct sim_delays {
+    const struct sim_cluster *c;
+    uint32_t exporter_count;
+    struct partition *partitions;
+    struct stream *streams;
+    struct exporter *exporters;
+    /* The call that was begun last. */
+    struct stream *called; /* NULL = it is settled */
+    wg_node_id node;
+    wg_partition_id partition;
+    struct judge_deque arrivals;
+};
+
+struct sim_delays *sim_delays_new(const struct sim_cluster *c) {
+    struct sim_delays *delays = sim_must_zeros(sizeof *delays);
+    size_t exporters = c->scenario->exporter_count;
+    delays->c = c;
+    delays->exporter_count = c->scenario->exporter_count;
+    delays->partitions = sim_must_zeros(c->partition_count * sizeof *delays->partitions);
+    delays->streams = sim_must_zeros((c->partition_count * exporters + 1) * sizeof(struct stream));
+    delays->exporters = sim_must_zeros((exporters + 1) * sizeof *delays->exporters);
+    delays->arrivals.elem = sizeof(struct arrival);
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        delays->partitions[i].commits.elem = sizeof(struct commit);
+    }
+    return delays;
+}
+
+void sim_delays_free(struct sim_delays *delays) {
+    for (uint32_t i = 0; i < delays->c->partition_count; i++) {
+        judge_deque_free(&delays->partitions[i].commits);
+    }
+    judge_deque_free(&delays->arrivals);
+    free(delays->partitions);
+    free(delays->streams);
+    free(delays->exporters);
+    free(delays);
+}
+
+static struct stream *stream_of(const struct sim_delays *delays, wg_partition_id p, uint32_t e) {
+    return &delays->streams[(size_t)(p - 1) * delays->exporter_count + e];
+}
+
+/* --- commits ---------------------------------------------------------------------------------- */
+
+/* How many of the commits end before that position. */
+static uint32_t commits_before(const struct judge_deque *commits, wg_position position) {
+    uint32_t low = 0, high = commits->count;
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+        if (((const struct commit *)judge_deque_at(commits, middle))->last < position) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+/* After a restore the positions behind `last` are given out anew. */
+static void go_back(struct sim_delays *delays, wg_partition_id p, wg_position last) {
+    struct judge_deque *commits = &delays->partitions[p - 1].commits;
+    judge_deque_pop_back(commits, commits->count - commits_before(commits, last + 1));
+    for (uint32_t e = 0; e < delays->exporter_count; e++) {
+        struct stream *stream = stream_of(delays, p, e);
+        stream->recent = (struct commit){0};
+        stream->acknowledged = stream->acknowledged < last ? stream->acknowledged : last;
+    }
+}
+
+void sim_delays_commit(struct sim_delays *delays, wg_partition_id p) {
+    struct partition *partition = &delays->partitions[p - 1];
+    wg_position last = sim_judges_last_position(delays->c->judges, p);
+    if (last > partition->last) {
+        *(struct commit *)judge_deque_push_blank(&partition->commits) =
+            (struct commit){partition->last, last, delays->c->now};
+    } else if (last < partition->last) {
+        go_back(delays, p, last);
+    }
+    partition->last = last;
+}
+
+/* Leaves the record's commit in `stream->recent`; false if it is forgotten or has not come. */
+static bool find_commit(struct sim_delays *delays, wg_partition_id p, struct stream *stream,
+                        wg_position position) {
+    if (position > stream->recent.after && position <= stream->recent.last) {
+        return true;
+    }
+    const struct judge_deque *commits = &delays->partitions[p - 1].commits;
+    uint32_t i = commits_before(commits, position);
+    if (i == commits->count) {
+        return false;
+    }
+    stream->recent = *(const struct commit *)judge_deque_at(commits, i);
+    return position > stream->recent.after;
+}
+
+/* --- calls ------------------------------------------------------------------------------------ */
+
+static void settle_call(struct sim_delays *delays) {
+    struct stream *stream = delays->called;
+    if (stream == NULL) {
+        return;
+    }
+    wg_time end = sim_gauge_call_end(delays->c->judges, delays->node, delays->partition);
+    end = end > stream->called_at ? end : stream->called_at;
+    stream->busy += end - stream->called_at;
+    for (uint32_t i = 0; i < delays->arrivals.count; i++) {
+        const struct arrival *arrival = judge_deque_at(&delays->arrivals, i);
+        wg_latency_add(arrival->latency, end - arrival->committed, arrival->count);
+    }
+    delays->arrivals.count = 0;
+    delays->called = NULL;
+}
+
+static void arrive(struct sim_delays *delays, wg_partition_id p, uint32_t e, wg_position position,
+                   struct wg_latency *latency) {
+    struct stream *stream = stream_of(delays, p, e);
+    if (!find_commit(delays, p, stream, position)) {
+        return;
+    }
+    if (stream != delays->called || stream->called_at != delays->c->now) {
+        wg_latency_add(latency, delays->c->now - stream->recent.at, 1);
+        return;
+    }
+    uint32_t count = delays->arrivals.count;
+    struct arrival *last = count == 0 ? NULL : judge_deque_at(&delays->arrivals, count - 1);
+    if (last == NULL || last->committed != stream->recent.at || last->latency != latency) {
+        last = judge_deque_push_blank(&delays->arrivals);
+        *last = (struct arrival){latency, stream->recent.at, 0};
+    }
+    last->count++;
+}
+
+static void acknowledge(struct sim_delays *delays, wg_partition_id p, uint32_t e, wg_position to) {
+    struct stream *stream = stream_of(delays, p, e);
+    while (stream->acknowledged < to && stream->acknowledged < delays->partitions[p - 1].last) {
+        wg_position position = ++stream->acknowledged;
+        /* The record of this very call is not known as accepted yet. */
+        if (position == to || sim_gauge_is_stored(delays->c->judges, p, e, position)) {
+            arrive(delays, p, e, position, &delays->exporters[e].acknowledged);
+        }
+    }
+}
+
+void sim_delays_fact(struct sim_delays *delays, const struct sim_fact *fact) {
+    wg_partition_id p = fact->partition;
+    uint32_t e = (uint32_t)(fact->kind == SIM_FACT_SINK_DURABLE ? fact->a : fact->b);
+    if (p == 0 || e >= delays->exporter_count) {
+        return;
+    }
+    struct stream *stream = stream_of(delays, p, e);
+    if (fact->kind == SIM_FACT_PLUGIN_RETURN) {
+        stream->busy += fact->at - stream->called_at; /* of a call that waited for an answer */
+        stream->called_at = fact->at;
+    } else if (fact->kind == SIM_FACT_PLUGIN_CALL) {
+        settle_call(delays);
+        stream->called_at = fact->at;
+        delays->called = stream;
+        delays->node = fact->node;
+        delays->partition = p;
+    } else if (fact->kind == SIM_FACT_SINK_DURABLE) {
+        if (!sim_gauge_is_stored(delays->c->judges, p, e, (wg_position)fact->b)) {
+            arrive(delays, p, e, (wg_position)fact->b, &delays->exporters[e].stored);
+        }
+    } else if (sim_gauge_is_unseen(delays->c->judges, p, e)) {
+        acknowledge(delays, p, e, (wg_position)fact->c);
+    }
+}
+
+/* The position up to which the exporter needs no commit's time any more. */
+static wg_position done_with(const struct sim_delays *delays, wg_partition_id p, uint32_t e) {
+    const struct sim_judges *judges = delays->c->judges;
+    struct sim_export_gauge gauge = sim_gauge_export(judges, p, e);
+    if (!sim_judges_owes(judges, p, e)) {
+        return WG_POSITION_MAX;
+    }
+    return sim_gauge_is_unseen(judges, p, e) ? gauge.position : gauge.complete;
+}
+
+void sim_delays_tick(struct sim_delays *delays) {
+    for (wg_partition_id p = 1; p <= delays->c->partition_count; p++) {
+        struct partition *partition = &delays->partitions[p - 1];
+        if (partition->commits.count == 0) {
+            continue;
+        }
+        wg_position done = partition->last;
+        for (uint32_t e = 0; e < delays->exporter_count; e++) {
+            wg_position own = done_with(delays, p, e);
+            done = own < done ? own : done;
+            stream_of(delays, p, e)->busy -= stream_of(delays, p, e)->busy / 4;
+        }
+        judge_deque_pop_front(&partition->commits, commits_before(&partition->commits, done + 1));
+    }
+}
+
+wg_time sim_delays_busy(const struct sim_delays *delays, wg_partition_id p, uint32_t exporter) {
+    return stream_of(delays, p, exporter)->busy;
+}
+
+void sim_delays_fill(struct sim_delays *delays, struct wg_run_result *result) {
+    settle_call(delays);
+    result->latency_count = delays->exporter_count;
+    result->latencies = sim_must_zeros((delays->exporter_count + 1) * sizeof *result->latencies);
+    for (uint32_t e = 0; e < delays->exporter_count; e++) {
+        struct wg_result_latency *latency = &result->latencies[e];
+        const struct exporter *exporter = &delays->exporters[e];
+        latency->exporter = strdup(delays->c->exporters[e].id);
+        latency->unseen = sim_gauge_is_unseen(delays->c->judges, 1, e);
+        wg_latency_store(latency->unseen ? &exporter->acknowledged : &exporter->stored, latency);
+    }
+}

@@ -481,6 +481,9 @@ static void run_job(struct sim_actor *actor, struct wg_event *event) {
     if (broker->altered) {
         cost = sim_broker_alter_cost(broker, cost);
     }
+    if (cost >= SIM_LONG_JOB) {
+        sim_judges_long_job(c->judges, broker->id, c->now + cost);
+    }
     if (cost == 0) {
         sim_actor_job_end(actor);
     } else {

@@ -36,7 +36,7 @@ static const judge_fact_fn model_facts[SIM_FACT_COUNT][MOST_MODELS + 1] = {
     [SIM_FACT_DISK_RESIZE] = {judge_mirror_resize},
     [SIM_FACT_DISK_SYNCED] = {judge_mirror_synced},
     [SIM_FACT_DISK_RENAMED] = {judge_mirror_renamed, judge_unclaimed_renamed,
-                               judge_enabled_renamed, judge_calm_renamed},
+                               judge_enabled_renamed},
     [SIM_FACT_DISK_REMOVED] = {judge_mirror_removed, judge_unclaimed_removed},
     [SIM_FACT_DISK_POWER_LOST] = {judge_mirror_power_lost},
     [SIM_FACT_DISK_DAMAGED] = {judge_mirror_damaged, judge_enabled_fact},

@@ -184,6 +184,9 @@ void sim_judges_request_lost(struct sim_judges *judges);
 /* A call of an exporter for that replica lasts until then. */
 void sim_judges_exporter_works(struct sim_judges *judges, wg_node_id node,
                                wg_partition_id partition, wg_time until);
+/* A job of that broker begins, and keeps its thread until then. Shorter ones need not be told. */
+#define SIM_LONG_JOB (100 * WG_MS)
+void sim_judges_long_job(struct sim_judges *judges, wg_node_id node, wg_time until);
 /* How many judges there are, what they are called, and how often each had something to judge. */
 uint32_t sim_judge_count(void);
 const char *sim_judge_id(uint32_t judge);

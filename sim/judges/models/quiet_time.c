@@ -101,9 +101,11 @@ static void count_hold_up(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
-void judge_calm_renamed(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->node < b->setup->brokers && b->calm.brokers[fact->node].held_up > 0) {
-        b->calm.brokers[fact->node].slow_job = b->now;
+/* A job that is long without a fault is the engine's own doing, and excuses nothing. */
+void sim_judges_long_job(struct sim_judges *judges, wg_node_id node, wg_time until) {
+    struct judge_calm_broker *broker = &judges->calm.brokers[node];
+    if (broker->held_up > 0 && until > broker->slowed_until) {
+        broker->slowed_until = until;
     }
 }
 

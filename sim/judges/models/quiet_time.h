@@ -23,7 +23,7 @@ struct judge_calm_broker {
     wg_time gained;        /* ns that its monotonic clock had gained by then */
     uint32_t held_up;      /* active faults that make its process stand still or late */
     wg_time held_up_since; /* when one of them began or ended last */
-    wg_time slow_job;      /* when it last put a file in its place during one of them, 0 = never */
+    wg_time slowed_until;  /* when the last of the jobs ends that began during one of them */
     uint32_t late_notes;   /* those of them that delay what its threads tell each other */
     wg_time notes_from, notes_until; /* since when there are any, and when the last of them ended */
 };
@@ -58,7 +58,6 @@ void judge_calm_restored(struct sim_judges *b);
 
 /* Handlers. */
 void judge_calm_fact(struct sim_judges *b, const struct sim_fact *fact);
-void judge_calm_renamed(struct sim_judges *b, const struct sim_fact *fact);
 void judge_calm_return(struct sim_judges *b, const struct sim_fact *fact);
 void judge_calm_claim(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim);
 

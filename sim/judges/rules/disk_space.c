@@ -10,9 +10,9 @@
  * writer took before may wait for a slow disk, so the time that counts is the one in the record. It
  * is not judged when the broker's clock was set since, nor when the writer may have taken it before
  * the clock was put back: then it looks younger than it is, or as if it were still to come. Whoever
- * watches the disk may be at a job that began while a fault made the broker slow, such as storing
- * which exporters are disabled: that keeps its length when the fault ends.
- * Evidence: facts DISK_SPACE, DISK_RENAMED, DISK_WRITE (the first disk to store an entry is its
+ * watches the disk may be at a job that began while a fault made the broker slow, such as reading
+ * segments for a backup: that keeps its length when the fault ends, and the 2 s begin at its end.
+ * Evidence: facts DISK_SPACE, DISK_WRITE (the first disk to store an entry is its
  * leader's), REQUEST, PLUGIN_CALL, PLUGIN_RETURN; committed records. Memory: 72 bytes per
  * partition. */
 #include "sim/judges/rule.h"
@@ -20,7 +20,6 @@
 #include <assert.h>
 
 #define GRACE (2 * WG_SECOND)
-#define SLOW_JOB (10 * WG_SECOND) /* that long such a job takes at most */
 #define LONG_SHORTAGE (30 * WG_SECOND)
 #define LONGEST_WAIT (30 * WG_SECOND) /* of 1,024 batches, for a disk that no fault slows down */
 #define LIMIT (12 * WG_SECOND)
@@ -65,9 +64,9 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     const struct judge_calm_broker *calm = &b->calm.brokers[node];
     wg_time since = calm->space_since > calm->held_up_since ? calm->space_since
                                                             : calm->held_up_since;
+    since = calm->slowed_until > since ? calm->slowed_until : since;
     if (!is_short(b, node) || entry->kind != JUDGE_APPLICATION || calm->held_up > 0 ||
         judge_replica(b, node, p)->role != WG_ROLE_LEADER || b->now < since + GRACE ||
-        (calm->slow_job > 0 && b->now < calm->slow_job + SLOW_JOB) ||
         calm->clock_since > since || taken_at(b, node, entry) < since + GRACE ||
         older_than_it_looks(b, node, entry)) {
         return;

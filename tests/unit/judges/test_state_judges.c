@@ -1065,24 +1065,20 @@ static void judge_disk_space_waits_until_the_leader_goes_on(void **state) {
     world_free(w);
 }
 
-/* It was still storing something that it had begun while its disk was slow. */
+/* It was still at something that it had begun while its disk was slow. */
 static void judge_disk_space_waits_for_a_slow_job(void **state) {
-    static const char paths[] = "configuration/exporters.tmp\0configuration/exporters";
     (void)state;
     struct world *w = with_records(1);
     world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 1, 0, 0);
     world_fact(w, SIM_FACT_FAULT_BEGIN, 0, 1, 18, 0, 1);
-    struct sim_fact renamed = {.kind = SIM_FACT_DISK_RENAMED,
-                               .at = ++w->now,
-                               .ptr = paths,
-                               .len = sizeof paths - 1};
-    sim_judges_fact(w->judges, &renamed);
+    sim_judges_long_job(w->judges, 0, w->now + 20 * WG_SECOND);
     world_fact(w, SIM_FACT_FAULT_END, 0, 1, 18, 0, 1);
+    sim_judges_long_job(w->judges, 0, w->now + 60 * WG_SECOND); /* no fault has made it long */
     world_fact(w, SIM_FACT_DISK_SPACE, 0, 1000, SIM_SPACE_NO_PROCESSING, 0, 0);
-    w->now += 3 * WG_SECOND;
+    w->now += 21 * WG_SECOND;
     world_commands(w, 1, 1);
     world_expect_silence(w);
-    w->now += 8 * WG_SECOND;
+    w->now += 2 * WG_SECOND;
     world_commands(w, 1, 1);
     world_expect_only(w, "disk-space");
     world_free(w);

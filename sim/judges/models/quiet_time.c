@@ -53,6 +53,10 @@ int64_t judge_wall_ms(const struct sim_judges *b, wg_node_id node) {
     return SIM_EPOCH_MS + b->now / WG_MS + broker->offset_ms + drifted;
 }
 
+wg_time judge_dated(const struct sim_judges *b, wg_node_id node, int64_t wall_ms) {
+    return b->now - (judge_wall_ms(b, node) - wall_ms) * WG_MS;
+}
+
 static wg_time gained(const struct judge_calm_broker *broker, wg_time now) {
     return broker->gained + (now - broker->clock_since) / 1000 * broker->drift_ppm / 1000;
 }

@@ -48,6 +48,8 @@ wg_time judge_calm_since(const struct sim_judges *b, wg_partition_id p);
 wg_time judge_calm_elections(const struct sim_judges *b, wg_partition_id p);
 /* Wall clock of that broker now, in epoch milliseconds. */
 int64_t judge_wall_ms(const struct sim_judges *b, wg_node_id node);
+/* When that clock showed `wall_ms`, to a millisecond, unless it was set since. */
+wg_time judge_dated(const struct sim_judges *b, wg_node_id node, int64_t wall_ms);
 /* Monotonic clock of that broker now: runs fast or slow with its drift, does not jump. */
 wg_time judge_own_time(const struct sim_judges *b, wg_node_id node);
 /* The broker with an active director that is leader of the partition, or WG_NODE_NONE. */

@@ -48,7 +48,7 @@ static bool is_short(const struct sim_judges *b, wg_node_id node) {
 /* When the log writer took the entry, by the world's clock. */
 static wg_time taken_at(const struct sim_judges *b, wg_node_id node,
                         const struct judge_entry *entry) {
-    return b->now - (judge_wall_ms(b, node) - entry->records[0].timestamp_ms) * WG_MS;
+    return judge_dated(b, node, entry->records[0].timestamp_ms);
 }
 
 /* Whether the log writer took the entry, or may have taken it, by a clock that was put back since. */

@@ -66,7 +66,8 @@ struct correlation {
     struct judge_subjects messages, subscriptions;
     struct judge_map by_waiter; /* subscriptions */
     struct judge_map offered;   /* message and process -> 1 */
-    int64_t expired_deadline;   /* the latest one of messages that a look has ended */
+    wg_position expired_by;     /* the last look that ended a message */
+    int64_t expired_deadline;   /* the latest one of those; earlier looks had other clocks */
     wg_time expired_at;         /* when it ended the last one */
 };
 
@@ -78,10 +79,13 @@ struct taken {
     struct judge_map banned;    /* instances */
 };
 
+#define COMMITS 64u
+
 struct message_correlation {
     struct correlation correlation;
     struct taken home;
     wg_time full_at; /* when its log had no room for one more batch last; 0 = never */
+    wg_time committed_at[COMMITS]; /* of its last entries, by index */
 };
 
 static void release(void *state) {
@@ -300,9 +304,10 @@ static void message_ends(struct sim_judges *b, wg_partition_id p,
         if (look->timestamp_ms < message->deadline) {
             violate(b, p, record, "ends a message before its deadline");
         }
-        if (message->deadline > c->expired_deadline) {
+        if (look->position != c->expired_by || message->deadline > c->expired_deadline) {
             c->expired_deadline = message->deadline;
         }
+        c->expired_by = look->position;
         c->expired_at = b->now;
     }
     judge_subjects_drop(&c->messages, (uint64_t)record->key);
@@ -444,6 +449,8 @@ static void process_event(struct sim_judges *b, wg_partition_id p,
 
 static void on_entry(struct sim_judges *b, wg_partition_id p,
                                    const struct judge_entry *entry) {
+    struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
+    own->committed_at[entry->index % COMMITS] = b->now;
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
         if (record->record_type == WG_COMMAND && record->value_type == WG_VT_MESSAGE_BATCH) {
@@ -471,6 +478,17 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
 
 /* --- the end ---------------------------------------------------------------------------------- */
 
+/* A batch reaches the disk when raft has time for it, and those before it may be committed by then,
+ * always where there is one replica. Its timestamp tells when it was let in. */
+static bool took_last_place(const struct sim_judges *b, wg_node_id node,
+                            const struct message_correlation *own,
+                            const struct judge_entry *entry) {
+    uint32_t limit = b->setup->append_limit;
+    return limit <= COMMITS && entry->count > 0 &&
+           own->committed_at[(entry->index + 1 - limit) % COMMITS] >
+               judge_dated(b, node, entry->records[0].timestamp_ms);
+}
+
 /* A request of another partition that flow control refuses is dropped, and repeated half a minute
  * later: where the log is full now and then, each one may meet with that. */
 static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
@@ -478,7 +496,8 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     const struct judge_replica *replica = judge_replica(b, node, p);
     struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
     if (replica->role == WG_ROLE_LEADER &&
-        entry->index >= replica->commit + b->setup->append_limit) {
+        (entry->index >= replica->commit + b->setup->append_limit ||
+         took_last_place(b, node, own, entry))) {
         own->full_at = b->now;
     }
 }
@@ -519,7 +538,7 @@ static void check_wait(struct sim_judges *b, wg_partition_id p, const struct jud
         return;
     }
     if (wait->state != JUDGE_WAIT_OPEN) {
-        if (!had_room(b, wait->message_partition)) {
+        if (!had_room(b, wait->message_partition) || !had_room(b, p)) {
             return;
         }
         judge_violate(b, RULE_MESSAGE_CORRELATION, SIM_BLAME_ENGINE, p, -1,
@@ -548,7 +567,7 @@ static void check_open(struct sim_judges *b, wg_partition_id p,
     }
     const struct judge_wait *wait = other_side(b, item);
     if (item->offered >= 0) {
-        if (!had_room(b, item->home)) {
+        if (!had_room(b, item->home) || !had_room(b, p)) {
             return;
         }
         judge_violate(b, RULE_MESSAGE_CORRELATION, SIM_BLAME_ENGINE, p, -1,
@@ -628,8 +647,8 @@ const struct judge_rule judge_message_correlation_rule = {
     .scope =
         "All committed records. What must be true in the end is judged at the end of the run for "
         "whatever is 90 s old, if both partitions have been calm for as long; answers, if "
-        "`flowControl.append` has had room for the requests. Banned instances may wait in vain. "
-        "Does not hold with "
+        "`flowControl.append` has had room for requests and answers. Banned instances may wait in "
+        "vain. Does not hold with "
         "the quirk `repeated-correlate-is-refused`.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct message_correlation),

@@ -297,6 +297,49 @@ static void questions_that_found_no_room_are_no_fault(void **unused) {
     rig_free(r);
 }
 
+/* One replica commits each batch before it writes the next, which has waited since it was let in. */
+static void batches_that_wait_for_raft_take_room(void **unused) {
+    (void)unused;
+    for (int64_t waited_ms = 0; waited_ms <= 5; waited_ms += 5) {
+        struct rig *r = rig_new();
+        r->setup.append_limit = 2;
+        instance(r, WG_PROCESS_SUBSCRIPTION_CREATING, 1, -1);
+        commit(r, HOME);
+        r->now += 100 * WG_SECOND;
+        commit(r, HOME);
+        r->records[0].timestamp_ms = judge_wall_ms(r->judges, 0) - waited_ms;
+        struct judge_entry next = {.index = 1, .count = 1, .records = r->records};
+        judge_message_correlation_rule.on.written(r->judges, 0, HOME, &next);
+        assert_int_equal(at_the_end(r, 0, "message-correlation"), waited_ms == 0);
+        rig_free(r);
+    }
+}
+
+static void expire(struct rig *r, wg_key message, int64_t at_ms) {
+    look(r, at_ms);
+    record(r, WG_VT_MESSAGE, WG_MESSAGE_EXPIRED, message, (struct judge_detail){.message = -1});
+    r->records[0].source = r->position - 1;
+    commit(r, MESSAGES);
+}
+
+/* What a clock that was hours ahead has ended says nothing of whose turn it is now. */
+static void overdue_messages_wait_for_their_turn(void **unused) {
+    (void)unused;
+    for (wg_key ended = 51; ended <= 52; ended++) {
+        struct rig *r = rig_new();
+        publish(r, 50, LONG_MS);
+        commit(r, MESSAGES);
+        expire(r, 50, LONG_MS);
+        publish(r, 51, 5000);
+        publish(r, 52, 6000);
+        commit(r, MESSAGES);
+        r->now += 200 * WG_SECOND;
+        expire(r, ended, 7000);
+        assert_int_equal(at_the_end(r, 0, "message-correlation"), ended == 52);
+        rig_free(r);
+    }
+}
+
 static void subscription_has_one_message_on_its_way(void **unused) {
     (void)unused;
     struct rig *r = rig_new();
@@ -593,6 +636,8 @@ int main(void) {
         cmocka_unit_test(message_lives_until_its_deadline),
         cmocka_unit_test(questions_are_answered_in_the_end),
         cmocka_unit_test(questions_that_found_no_room_are_no_fault),
+        cmocka_unit_test(batches_that_wait_for_raft_take_room),
+        cmocka_unit_test(overdue_messages_wait_for_their_turn),
         cmocka_unit_test(subscription_has_one_message_on_its_way),
         cmocka_unit_test(taken_message_is_not_freed),
         cmocka_unit_test(message_counts_as_taken_by_who_took_it),

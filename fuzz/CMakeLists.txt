@@ -4,7 +4,7 @@ set(wg_fuzz_lib ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c ${PROJECT_SOURCE_DIR}
 
 function(wg_fuzz name)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
-  set(sources fuzz_${name}.c ${ARG_SOURCES} ${wg_fuzz_lib})
+  wg_test_sources(sources fuzz_${name}.c ${ARG_SOURCES} ${wg_fuzz_lib})
   add_executable(replay_${name} ${sources} fuzz_main.c)
   target_link_libraries(replay_${name} PRIVATE ${ARG_DEPS})
   wg_link_as_is(replay_${name})

@@ -56,7 +56,7 @@ static void does_what_stores_do(void **state) {
 static void lists_in_pages(void **state) {
     enum { FILES = 2345 };
     struct place *place = *state;
-    char name[96];
+    char name[128];
     char last[64] = "";
     uint32_t count = 0;
     for (uint32_t i = 0; i < FILES; i++) {

@@ -3,18 +3,23 @@
  * misspelt one is found at once. */
 #include "exporters/stdio/protocol.h"
 
+#include "exporters/common/names.h"
+#include "exporters/stdio/base64.h"
+
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-static const char *const call_names[STDIO_CALL_KINDS] = {"configure", "open", "export", "timer",
-                                                         "close"};
+static const char *const call_names[STDIO_CALL_KINDS] = {
+    "configure", "open", "export", "timer", "close", "idle", "destroy", "results"};
+static const char *const feature_names[] = {"instances", "idle"};
 static const char *const result_names[] = {"ok", "retry", "fatal"};
 static const char *const action_names[STDIO_ACTION_KINDS] = {
-    "ack", "schedule", "cancel", "filter", "spend", "log", "put", "flush"};
+    "ack", "schedule", "cancel", "filter", "spend", "log", "put", "flush", "skip", "choose"};
 static const char *const level_names[] = {"error", "warning", "info", "debug"};
-enum { RESULTS = 3, LEVELS = 4, MASK_WORDS = 4, VALUE_TYPES = 256, RECORD_TYPES = 64 };
+enum { RESULTS = 3, LEVELS = 4, FEATURES = 2, VALUE_TYPES = 256, RECORD_TYPES = 64 };
 
 const char *stdio_error_name(enum stdio_error_code code) {
     static const char *const names[] = {
@@ -58,6 +63,11 @@ static bool take_text(const json_t *object, const char *key, struct wg_exporter_
     }
     *text = (struct wg_exporter_str){json_string_value(value), json_string_length(value)};
     return true;
+}
+
+static bool take_optional(const json_t *object, const char *key, struct wg_exporter_str *text,
+                          struct stdio_error *error) {
+    return json_object_get(object, key) == NULL || take_text(object, key, text, error);
 }
 
 static bool take_object(const json_t *object, const char *key, const json_t **inner,
@@ -126,6 +136,10 @@ static json_t *text_value(struct wg_exporter_str text) {
     return json_stringn(text.len == 0 ? "" : text.ptr, text.len);
 }
 
+static bool put_optional(json_t *object, const char *key, struct wg_exporter_str text) {
+    return text.len == 0 || put(object, key, text_value(text));
+}
+
 static char *write_line(json_t *root, bool good, size_t *ret_len, struct stdio_error *error) {
     char *line = good ? json_dumps(root, JSON_COMPACT) : NULL;
     json_decref(root);
@@ -148,14 +162,17 @@ static char *write_line(json_t *root, bool good, size_t *ret_len, struct stdio_e
 
 /* --- calls ------------------------------------------------------------------------------------- */
 
+#define CALL_KEYS "call", "do", "now", "instance"
+
 static bool read_call_fields(const json_t *root, struct stdio_call *call,
                              struct stdio_error *error) {
-    static const char *const configure[] = {"call", "do",        "now",  "version",
-                                            "exporter", "partition", "args", NULL};
-    static const char *const open[] = {"call", "do", "now", "position", "metadata", NULL};
-    static const char *const export[] = {"call", "do", "now", "record", NULL};
-    static const char *const timer[] = {"call", "do", "now", "timer", NULL};
-    static const char *const close[] = {"call", "do", "now", NULL};
+    static const char *const configure[] = {CALL_KEYS, "version", "exporter",  "partition",
+                                            "args",    "jarPath", "className", NULL};
+    static const char *const open[] = {CALL_KEYS, "position", "metadata", "metadataBase64", NULL};
+    static const char *const export[] = {CALL_KEYS, "record", NULL};
+    static const char *const timer[] = {CALL_KEYS, "timer", NULL};
+    static const char *const close[] = {CALL_KEYS, NULL};
+    static const char *const results[] = {CALL_KEYS, "results", NULL};
     int64_t version = 0;
     switch (call->kind) {
     case STDIO_CONFIGURE:
@@ -165,11 +182,14 @@ static bool read_call_fields(const json_t *root, struct stdio_call *call,
                 fail(error, STDIO_ERROR_RANGE, "`version` must be %d", STDIO_VERSION)) &&
                take_text(root, "exporter", &call->exporter, error) &&
                take_number(root, "partition", INT32_MIN, &call->partition, error) &&
+               take_optional(root, "jarPath", &call->jar_path, error) &&
+               take_optional(root, "className", &call->class_name, error) &&
                take_object(root, "args", &call->args, error);
     case STDIO_OPEN:
         call->has_metadata = !json_is_null(json_object_get(root, "metadata"));
         return only_keys(root, open, error) &&
                take_number(root, "position", -1, &call->position, error) &&
+               take_optional(root, "metadataBase64", &call->metadata_base64, error) &&
                (!call->has_metadata || take_text(root, "metadata", &call->metadata, error));
     case STDIO_EXPORT:
         return only_keys(root, export, error) &&
@@ -179,6 +199,11 @@ static bool read_call_fields(const json_t *root, struct stdio_call *call,
                take_number(root, "timer", 0, &call->timer, error) &&
                (call->timer <= UINT32_MAX ||
                 fail(error, STDIO_ERROR_RANGE, "`timer` is out of range"));
+    case STDIO_RESULTS:
+        call->results = json_object_get(root, "results");
+        return only_keys(root, results, error) &&
+               (json_is_array(call->results) ||
+                fail(error, STDIO_ERROR_FIELD, "`results` must be a list"));
     default:
         return only_keys(root, close, error);
     }
@@ -197,6 +222,8 @@ bool stdio_call_read(const char *line, size_t len, struct stdio_call *ret_call,
     if (kind < 0 ? !fail(reterr, STDIO_ERROR_KIND, "`do` names no call")
                  : !take_number(call.root, "call", 1, &call.call, reterr) ||
                        !take_number(call.root, "now", INT64_MIN, &call.now_ms, reterr) ||
+                       (json_object_get(call.root, "instance") != NULL &&
+                        !take_number(call.root, "instance", 1, &call.instance, reterr)) ||
                        !read_call_fields(call.root, &call, reterr)) {
         json_decref(call.root);
         return false;
@@ -210,16 +237,25 @@ void stdio_call_done(struct stdio_call *call) {
     call->root = NULL;
 }
 
+static bool put_metadata(json_t *root, const struct stdio_call *call) {
+    json_t *text = call->has_metadata ? text_value(call->metadata) : NULL;
+    return put(root, "metadata", text != NULL ? text : json_null()) &&
+           put_optional(root, "metadataBase64", call->metadata_base64);
+}
+
 static bool put_call_fields(json_t *root, const struct stdio_call *call) {
     switch (call->kind) {
     case STDIO_CONFIGURE:
         return put(root, "version", json_integer(STDIO_VERSION)) &&
                put(root, "exporter", text_value(call->exporter)) &&
                put(root, "partition", json_integer(call->partition)) &&
+               put_optional(root, "jarPath", call->jar_path) &&
+               put_optional(root, "className", call->class_name) &&
                put(root, "args", json_incref((json_t *)(uintptr_t)call->args));
     case STDIO_OPEN:
-        return put(root, "position", json_integer(call->position)) &&
-               put(root, "metadata", call->has_metadata ? text_value(call->metadata) : json_null());
+        return put(root, "position", json_integer(call->position)) && put_metadata(root, call);
+    case STDIO_RESULTS:
+        return put(root, "results", json_incref((json_t *)(uintptr_t)call->results));
     case STDIO_EXPORT:
         return put(root, "record", json_incref((json_t *)(uintptr_t)call->record));
     case STDIO_TIMER:
@@ -229,19 +265,46 @@ static bool put_call_fields(json_t *root, const struct stdio_call *call) {
     }
 }
 
+/* A record is not parsed to be printed again: that takes time, and changes how its numbers are
+ * written. Its size is the log's matter. */
+static char *write_export(const struct stdio_call *call, size_t *ret_len,
+                          struct stdio_error *error) {
+    enum { HEAD_BYTES = 128 };
+    static const char tail[] = "}\n";
+    char *line = malloc(HEAD_BYTES + call->record_text.len + sizeof tail);
+    if (line == NULL) {
+        fail(error, STDIO_ERROR_MEMORY, "out of memory");
+        return NULL;
+    }
+    size_t len = (size_t)snprintf(line, HEAD_BYTES,
+                                  "{\"call\":%" PRId64 ",\"do\":\"export\",\"now\":%" PRId64
+                                  ",\"instance\":%" PRId64 ",\"record\":",
+                                  call->call, call->now_ms, call->instance);
+    memcpy(line + len, call->record_text.ptr, call->record_text.len);
+    len += call->record_text.len;
+    memcpy(line + len, tail, sizeof tail);
+    *ret_len = len + sizeof tail - 1;
+    return line;
+}
+
 char *stdio_call_write(const struct stdio_call *call, size_t *ret_len, struct stdio_error *reterr) {
-    json_t *root = json_object();
     *reterr = (struct stdio_error){STDIO_ERROR_NONE, ""};
+    if (call->kind == STDIO_EXPORT && call->record_text.len > 0) {
+        return write_export(call, ret_len, reterr);
+    }
+    json_t *root = json_object();
     bool good = (size_t)call->kind < STDIO_CALL_KINDS &&
                 put(root, "call", json_integer(call->call)) &&
                 put(root, "do", json_string(call_names[call->kind])) &&
-                put(root, "now", json_integer(call->now_ms)) && put_call_fields(root, call);
+                put(root, "now", json_integer(call->now_ms)) &&
+                (call->instance == 0 || put(root, "instance", json_integer(call->instance))) &&
+                put_call_fields(root, call);
     return write_line(root, good, ret_len, reterr);
 }
 
 /* --- filters ----------------------------------------------------------------------------------- */
 
-/* A list of numbers below `bound` as a mask; null stands for all of them. */
+/* A list of names, or of numbers below `bound`, as a mask; null stands for all of them. */
 static bool take_mask(const json_t *object, const char *key, size_t bound, uint64_t *mask,
                       struct stdio_error *error) {
     const json_t *list = json_object_get(object, key);
@@ -251,10 +314,17 @@ static bool take_mask(const json_t *object, const char *key, size_t bound, uint6
         mask[word] = json_is_null(list) ? UINT64_MAX : 0;
     }
     if (!json_is_array(list) && !json_is_null(list)) {
-        return fail(error, STDIO_ERROR_FIELD, "`%s` must be a list of numbers or null", key);
+        return fail(error, STDIO_ERROR_FIELD, "`%s` must be a list or null", key);
     }
     json_array_foreach(list, i, each) {
         json_int_t number = json_is_integer(each) ? json_integer_value(each) : -1;
+        if (json_is_string(each)) {
+            const char *name = json_string_value(each);
+            number = bound == RECORD_TYPES ? exporter_record_type(name) : exporter_value_type(name);
+            if (number < 0) {
+                return fail(error, STDIO_ERROR_KIND, "`%.60s` is none of the `%s`", name, key);
+            }
+        }
         if (number < 0 || number >= (json_int_t)bound) {
             return fail(error, STDIO_ERROR_RANGE, "`%s` holds what is no number below %zu", key,
                         bound);
@@ -290,11 +360,31 @@ static bool read_filter(const json_t *object, struct stdio_action *action,
            take_mask(object, "valueTypes", VALUE_TYPES, action->filter.value_types, error);
 }
 
+static const char *metadata_key(const struct stdio_action *action) {
+    return action->is_base64 ? "metadataBase64" : "metadata";
+}
+
 static bool read_ack(const json_t *object, struct stdio_action *action,
                      struct stdio_error *error) {
-    action->has_text = json_object_get(object, "metadata") != NULL;
+    bool is_text = json_object_get(object, "metadata") != NULL;
+    action->is_base64 = json_object_get(object, "metadataBase64") != NULL;
+    action->has_text = is_text || action->is_base64;
+    if (is_text && action->is_base64) {
+        return fail(error, STDIO_ERROR_FIELD, "`metadata` and `metadataBase64` exclude each other");
+    }
     return take_number(object, "position", 0, &action->number, error) &&
-           (!action->has_text || take_text(object, "metadata", &action->text, error));
+           take_optional(object, metadata_key(action), &action->text, error) &&
+           (!action->is_base64 || stdio_is_base64(action->text) ||
+            fail(error, STDIO_ERROR_FIELD, "`metadataBase64` must be base64 with padding"));
+}
+
+static bool read_choose(const json_t *object, struct stdio_action *action,
+                        struct stdio_error *error) {
+    action->has_text = true;
+    return take_text(object, "site", &action->text, error) &&
+           take_number(object, "bound", 1, &action->number, error) &&
+           (action->number <= UINT32_MAX ||
+            fail(error, STDIO_ERROR_RANGE, "`bound` is out of range"));
 }
 
 static bool read_log(const json_t *object, struct stdio_action *action,
@@ -323,8 +413,10 @@ static bool read_timer(const json_t *object, struct stdio_action *action,
 }
 
 /* The keys that each kind has, `do` first. */
-static const char *const action_keys[STDIO_ACTION_KINDS][4] = {
-    [STDIO_ACK] = {"do", "position", "metadata"}, [STDIO_SCHEDULE] = {"do", "timer", "delayNs"},
+static const char *const action_keys[STDIO_ACTION_KINDS][5] = {
+    [STDIO_ACK] = {"do", "position", "metadata", "metadataBase64"},
+    [STDIO_SCHEDULE] = {"do", "timer", "delayNs"},
+    [STDIO_SKIP] = {"do", "position"},            [STDIO_CHOOSE] = {"do", "site", "bound"},
     [STDIO_CANCEL] = {"do", "timer"},             [STDIO_FILTER] = {"do", "recordTypes", "valueTypes"},
     [STDIO_SPEND] = {"do", "ns"},                 [STDIO_LOG] = {"do", "level", "text"},
     [STDIO_PUT] = {"do", "position", "document"}, [STDIO_FLUSH] = {"do"}};
@@ -353,6 +445,10 @@ static bool read_action(const json_t *object, struct stdio_action *action,
         return read_log(object, action, error);
     case STDIO_PUT:
         return read_put(object, action, error);
+    case STDIO_SKIP:
+        return take_number(object, "position", 0, &action->number, error);
+    case STDIO_CHOOSE:
+        return read_choose(object, action, error);
     default:
         return true;
     }
@@ -364,10 +460,16 @@ static json_t *action_value(const struct stdio_action *action) {
                 put(object, "do", json_string(action_names[action->kind]));
     switch (action->kind) {
     case STDIO_ACK:
+    case STDIO_SKIP:
     case STDIO_PUT:
         good = good && put(object, "position", json_integer(action->number)) &&
-               (!action->has_text || put(object, action->kind == STDIO_ACK ? "metadata" : "document",
-                                         text_value(action->text)));
+               (!action->has_text ||
+                put(object, action->kind == STDIO_ACK ? metadata_key(action) : "document",
+                    text_value(action->text)));
+        break;
+    case STDIO_CHOOSE:
+        good = good && put(object, "site", text_value(action->text)) &&
+               put(object, "bound", json_integer(action->number));
         break;
     case STDIO_SCHEDULE:
     case STDIO_CANCEL:
@@ -428,22 +530,39 @@ static bool read_actions(const json_t *list, struct stdio_answer *answer,
     return true;
 }
 
+static bool read_features(const json_t *list, struct stdio_answer *answer,
+                          struct stdio_error *error) {
+    if (list != NULL && !json_is_array(list)) {
+        return fail(error, STDIO_ERROR_FIELD, "`features` must be a list");
+    }
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        int feature = find_name(feature_names, FEATURES, json_array_get(list, i));
+        if (feature < 0) {
+            return fail(error, STDIO_ERROR_KIND, "`features` are instances and idle");
+        }
+        answer->features |= 1u << feature;
+    }
+    return true;
+}
+
 bool stdio_answer_read(const char *line, size_t len, struct stdio_answer *ret_answer,
                        struct stdio_error *reterr) {
-    static const char *const keys[] = {"call", "result", "reason", "actions", NULL};
+    static const char *const keys[] = {"call", "result", "reason", "features", "actions", NULL};
     struct stdio_answer answer = {.call = 0};
     *reterr = (struct stdio_error){STDIO_ERROR_NONE, ""};
     answer.root = parse_line(line, len, reterr);
     if (answer.root == NULL) {
         return false;
     }
-    answer.result = find_name(result_names, RESULTS, json_object_get(answer.root, "result"));
+    const json_t *result = json_object_get(answer.root, "result");
+    answer.goes_on = result == NULL && json_array_size(json_object_get(answer.root, "actions")) > 0;
+    answer.result = answer.goes_on ? WG_EXPORTER_OK : find_name(result_names, RESULTS, result);
     bool good = only_keys(answer.root, keys, reterr) &&
                 take_number(answer.root, "call", 1, &answer.call, reterr) &&
                 (answer.result >= 0 ||
                  fail(reterr, STDIO_ERROR_KIND, "`result` must be ok, retry or fatal")) &&
-                (json_object_get(answer.root, "reason") == NULL ||
-                 take_text(answer.root, "reason", &answer.reason, reterr)) &&
+                take_optional(answer.root, "reason", &answer.reason, reterr) &&
+                read_features(json_object_get(answer.root, "features"), &answer, reterr) &&
                 read_actions(json_object_get(answer.root, "actions"), &answer, reterr);
     if (!good) {
         stdio_answer_done(&answer);
@@ -469,14 +588,26 @@ static bool put_actions(json_t *root, const struct stdio_answer *answer) {
     return put(root, "actions", list) && good;
 }
 
+static bool put_features(json_t *root, uint32_t features) {
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < FEATURES; i++) {
+        if ((features >> i & 1) != 0) {
+            json_array_append_new(list, json_string(feature_names[i]));
+        }
+    }
+    return put(root, "features", list);
+}
+
 char *stdio_answer_write(const struct stdio_answer *answer, size_t *ret_len,
                          struct stdio_error *reterr) {
     json_t *root = json_object();
     *reterr = (struct stdio_error){STDIO_ERROR_NONE, ""};
     bool good = answer->result >= 0 && answer->result < RESULTS &&
                 put(root, "call", json_integer(answer->call)) &&
-                put(root, "result", json_string(result_names[answer->result])) &&
-                (answer->reason.len == 0 || put(root, "reason", text_value(answer->reason))) &&
+                (answer->goes_on ||
+                 put(root, "result", json_string(result_names[answer->result]))) &&
+                put_optional(root, "reason", answer->reason) &&
+                (answer->features == 0 || put_features(root, answer->features)) &&
                 (answer->action_count == 0 || put_actions(root, answer));
     return write_line(root, good, ret_len, reterr);
 }

@@ -7,16 +7,7 @@
  * Everything is bounded; a line that does not fit is refused with a stable code. Texts are UTF-8,
  * numbers whole and exact to 64 bits. An unknown key, or one that comes twice, is an error.
  *
- *   call     {"call": 1, "do": "configure", "now": 1700000000000, ...} with
- *            configure: version, exporter, partition, args    open: position, metadata (or null)
- *            export: record    timer: timer    close: nothing more
- *   answer   {"call": 1, "result": "ok" | "retry" | "fatal", "reason": TEXT, "actions": [...]}; the
- *            last two may be left out. An action is {"do": "ack", "position": 1, ...} with
- *            ack: position, metadata (may be left out)    schedule: timer, delayNs    cancel: timer
- *            filter: recordTypes, valueTypes (lists of numbers, null = all)    spend: ns
- *            log: level (error, warning, info, debug), text    put: position, document    flush
- *
- * Results and actions mean what they mean in waggle/exporter.h. */
+ * docs/PROGRAMS.md lists the keys. Results and actions mean what they mean in waggle/exporter.h. */
 #ifndef WG_EXPORTERS_STDIO_PROTOCOL_H
 #define WG_EXPORTERS_STDIO_PROTOCOL_H
 
@@ -36,7 +27,16 @@ enum stdio_call_kind {
     STDIO_EXPORT,    /* record */
     STDIO_TIMER,     /* timer */
     STDIO_CLOSE,
+    STDIO_IDLE,      /* with STDIO_FEATURE_IDLE */
+    STDIO_DESTROY,   /* with STDIO_FEATURE_INSTANCES */
+    STDIO_RESULTS,   /* results: of the actions of an answer that goes on */
     STDIO_CALL_KINDS
+};
+
+/* What a program asks for in its answer to configure. */
+enum stdio_feature {
+    STDIO_FEATURE_INSTANCES = 1 << 0, /* one process serves all instances of a broker */
+    STDIO_FEATURE_IDLE = 1 << 1       /* it is called while records wait to be acknowledged */
 };
 
 /* Fields that the kind does not have are unset: 0, -1 for `position`, empty texts, NULL. */
@@ -44,12 +44,17 @@ struct stdio_call {
     int64_t call; /* number, counts up from 1 */
     enum stdio_call_kind kind;
     int64_t now_ms; /* the broker's wall clock, epoch milliseconds */
+    int64_t instance; /* counts up from 1 in each process */
     struct wg_exporter_str exporter;
+    struct wg_exporter_str jar_path, class_name; /* for the Java host */
     int64_t partition;
     int64_t position; /* last acknowledged, -1 = none */
     bool has_metadata;
-    struct wg_exporter_str metadata;
+    struct wg_exporter_str metadata; /* written as null if it is no UTF-8 */
+    struct wg_exporter_str metadata_base64;
     int64_t timer;
+    const json_t *results; /* list; borrowed when written */
+    struct wg_exporter_str record_text; /* written as it is, in place of `record` */
     const json_t *args;   /* object; borrowed when written */
     const json_t *record; /* object, as Zeebe's exporters print it; borrowed when written */
     json_t *root;         /* what a read call refers to; NULL in one made by hand */
@@ -64,6 +69,8 @@ enum stdio_action_kind {
     STDIO_LOG,      /* number = level (0 error .. 3 debug), text */
     STDIO_PUT,      /* number = position, text = document for the sink */
     STDIO_FLUSH,    /* what was put becomes durable */
+    STDIO_SKIP,     /* number = position */
+    STDIO_CHOOSE,   /* number = bound, text = site */
     STDIO_ACTION_KINDS
 };
 
@@ -71,12 +78,15 @@ struct stdio_action {
     enum stdio_action_kind kind;
     int64_t number, more;
     bool has_text;
+    bool is_base64; /* the text of an acknowledgement */
     struct wg_exporter_str text;
     struct wg_exporter_filter filter;
 };
 
 struct stdio_answer {
     int64_t call;                  /* of the call that is answered */
+    bool goes_on;                  /* no result yet: it waits for those of its actions */
+    uint32_t features;             /* enum stdio_feature */
     int32_t result;                /* WG_EXPORTER_OK, RETRY or FATAL */
     struct wg_exporter_str reason; /* for the user when it is not OK; may be empty */
     const struct stdio_action *actions;

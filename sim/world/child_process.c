@@ -16,11 +16,11 @@
 
 #define EXTRA_FD 3
 
-/* Our environment with one more entry, which replaces one of that name. The caller frees the array
+/* An environment with one more entry, which replaces one of that name. The caller frees the array
  * and its last entry, *ret_own. */
-static char **environment(const char *folder, char **ret_own) {
+static char **environment(char *const *given, const char *folder, char **ret_own) {
     size_t count = 0;
-    while (environ[count] != NULL) {
+    while (given[count] != NULL) {
         count++;
     }
     size_t room = sizeof SIM_CHILD_FOLDER + 1 + (folder == NULL ? 0 : strlen(folder));
@@ -31,8 +31,8 @@ static char **environment(const char *folder, char **ret_own) {
     }
     size_t used = 0;
     for (size_t i = 0; i < count; i++) {
-        if (strncmp(environ[i], SIM_CHILD_FOLDER "=", sizeof SIM_CHILD_FOLDER) != 0) {
-            list[used++] = environ[i];
+        if (strncmp(given[i], SIM_CHILD_FOLDER "=", sizeof SIM_CHILD_FOLDER) != 0) {
+            list[used++] = given[i];
         }
     }
     if (folder != NULL) {
@@ -49,7 +49,11 @@ static void place_descriptors(const struct sim_child_options *options,
     posix_spawn_file_actions_init(actions);
     posix_spawn_file_actions_adddup2(actions, out, STDOUT_FILENO);
     posix_spawn_file_actions_adddup2(actions, err, STDERR_FILENO);
-    posix_spawn_file_actions_addopen(actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    if (options->in > 0) {
+        posix_spawn_file_actions_adddup2(actions, options->in, STDIN_FILENO);
+    } else {
+        posix_spawn_file_actions_addopen(actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    }
     if (options->extra >= 0) {
         posix_spawn_file_actions_adddup2(actions, options->extra, EXTRA_FD);
     }
@@ -66,7 +70,8 @@ pid_t sim_child_start(const struct sim_child_options *options) {
     sigset_t usual;
     char *own;
     pid_t pid;
-    char **list = environment(options->folder, &own);
+    char *const *given = options->variables != NULL ? options->variables : environ;
+    char **list = environment(given, options->folder, &own);
     place_descriptors(options, &actions);
     posix_spawnattr_init(&attributes);
     sigemptyset(&usual);
@@ -103,4 +108,12 @@ int sim_child_end(pid_t pid) {
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
     }
     return status;
+}
+
+void sim_child_die_like(int status) {
+    if (WIFSIGNALED(status)) {
+        signal(WTERMSIG(status), SIG_DFL);
+        raise(WTERMSIG(status));
+    }
+    _exit(WIFEXITED(status) ? WEXITSTATUS(status) : 1);
 }

@@ -13,12 +13,14 @@ struct sim_child_options {
     const char *program;     /* found along PATH */
     const char *const *argv; /* the name first; ends with NULL */
     int extra;               /* becomes its descriptor 3; -1 = none */
+    int in;                  /* its standard input; 0 = an empty one */
     int out, err;            /* its output; -1 = our standard error */
     const char *place;       /* folder in which it starts; NULL = ours */
     const char *folder;      /* value of SIM_CHILD_FOLDER; NULL = not set */
+    char *const *variables;  /* its environment besides that; NULL = ours */
 };
 
-/* Its standard input is empty. -1 and errno when it cannot be started. */
+/* -1 and errno when it cannot be started. */
 pid_t sim_child_start(const struct sim_child_options *options);
 /* Whether it has ended; it is still to be reaped. */
 bool sim_child_is_dead(pid_t pid);
@@ -26,5 +28,7 @@ bool sim_child_is_dead(pid_t pid);
 int sim_child_wait(pid_t pid);
 /* Kills it, unless it has ended, and all that it started; its wait status. */
 int sim_child_end(pid_t pid);
+/* Ends this process as the one with that wait status has ended. */
+void sim_child_die_like(int status) __attribute__((noreturn));
 
 #endif

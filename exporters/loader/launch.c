@@ -1,0 +1,123 @@
+/* See launch.h. */
+#define _GNU_SOURCE /* vasprintf, environ */
+#include "exporters/loader/launch.h"
+
+#include "exporters/loader/java.h"
+
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
+
+__attribute__((format(printf, 2, 3))) static void add(char ***list, const char *format, ...) {
+    size_t count = 0;
+    va_list arguments;
+    while (*list != NULL && (*list)[count] != NULL) {
+        count++;
+    }
+    char **grown = realloc(*list, (count + 2) * sizeof(char *));
+    va_start(arguments, format);
+    if (grown == NULL || vasprintf(&grown[count], format, arguments) < 0) {
+        abort();
+    }
+    va_end(arguments);
+    grown[count + 1] = NULL;
+    *list = grown;
+}
+
+static bool add_java(char ***argv, const char *jar, char *message, size_t size) {
+    static const char *const flags[] = {
+        /* The JVM would print its own messages into the protocol. */
+        "-Xlog:disable", "-XX:+DisplayVMOutputToStderr",
+        /* Lives are short, and end by a signal that would leave a file of counters behind. */
+        "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
+        "-Xms32m", "-Xmx1g", "-XX:+ExitOnOutOfMemoryError", "-Duser.timezone=UTC",
+        /* Libraries of exporters use what the Java of a broker allows without a warning. */
+        "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"};
+    char java[PATH_MAX], host[PATH_MAX], archive[PATH_MAX + 8];
+    if (access(jar, R_OK) != 0) {
+        snprintf(message, size, "%s: %s", jar, strerror(errno));
+        return false;
+    }
+    if (!wg_java_find(java, message, size) || !wg_java_find_host(host, message, size)) {
+        return false;
+    }
+    add(argv, "%s", java);
+    for (size_t i = 0; i < COUNT_OF(flags); i++) {
+        add(argv, "%s", flags[i]);
+    }
+    snprintf(archive, sizeof archive, "%s.jsa", host);
+    if (access(archive, R_OK) == 0) {
+        add(argv, "-XX:SharedArchiveFile=%s", archive);
+    }
+    add(argv, "-jar");
+    add(argv, "%s", host);
+    return true;
+}
+
+/* Java exporters read variables of their own over their args. One that happens to be set here could
+ * send a test to a production server. */
+static bool reaches_jars(const char *variable) {
+    static const char *const names[] = {"PATH=", "HOME=", "TMPDIR="};
+    for (size_t i = 0; i < COUNT_OF(names); i++) {
+        if (strncmp(variable, names[i], strlen(names[i])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_variables(char ***list, json_t *declared, bool is_jar) {
+    const char *name;
+    json_t *value;
+    json_object_foreach(declared, name, value) {
+        add(list, "%s=%s", name, json_string_value(value));
+    }
+    for (char **each = environ; *each != NULL; each++) {
+        if ((!is_jar || reaches_jars(*each)) &&
+            json_object_getn(declared, *each, strcspn(*each, "=")) == NULL) {
+            add(list, "%s", *each);
+        }
+    }
+    if (is_jar && json_object_get(declared, "LANG") == NULL) {
+        add(list, "LANG=C.UTF-8"); /* or the JVM finds no file whose name is not ASCII */
+    }
+}
+
+bool wg_launch_init(struct wg_launch *launch, const json_t *program, char *message, size_t size) {
+    const char *jar = json_string_value(json_object_get(program, "jarPath"));
+    const json_t *command = json_object_get(program, "command");
+    *launch = (struct wg_launch){NULL, NULL};
+    add_variables(&launch->variables, json_object_get(program, "environment"), jar != NULL);
+    for (size_t i = 0; i < json_array_size(command); i++) {
+        add(&launch->argv, "%s", json_string_value(json_array_get(command, i)));
+    }
+    return jar == NULL || add_java(&launch->argv, jar, message, size);
+}
+
+static void free_list(char **list) {
+    for (size_t i = 0; list != NULL && list[i] != NULL; i++) {
+        free(list[i]);
+    }
+    free(list);
+}
+
+void wg_launch_done(struct wg_launch *launch) {
+    free_list(launch->argv);
+    free_list(launch->variables);
+}
+
+bool wg_launch_is_same(const json_t *a, const json_t *b) {
+    static const char *const keys[] = {"command", "directory", "environment"};
+    for (size_t i = 0; i < COUNT_OF(keys); i++) {
+        const json_t *of_a = json_object_get(a, keys[i]), *of_b = json_object_get(b, keys[i]);
+        if (of_a != of_b && !json_equal(of_a, of_b)) {
+            return false;
+        }
+    }
+    return true;
+}

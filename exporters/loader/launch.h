@@ -1,0 +1,19 @@
+/* The command line and the environment with which an exporter that is a program or a JAR starts. */
+#ifndef WG_EXPORTERS_LAUNCH_H
+#define WG_EXPORTERS_LAUNCH_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+struct wg_launch {
+    char **argv, **variables; /* NULL ends each */
+};
+
+/* `program` has the keys of the scenario: command or jarPath, and environment. False: `message`
+ * says what is missing on this machine. End it with wg_launch_done in both cases. */
+bool wg_launch_init(struct wg_launch *launch, const json_t *program, char *message, size_t size);
+void wg_launch_done(struct wg_launch *launch);
+/* Whether one process can serve both. */
+bool wg_launch_is_same(const json_t *a, const json_t *b);
+
+#endif

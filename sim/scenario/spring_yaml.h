@@ -1,0 +1,11 @@
+/* YAML as Spring Boot reads it: version 1.1 with merge keys, and several documents. The reader of
+ * scenarios refuses all that on purpose. */
+#ifndef SIM_SCENARIO_SPRING_YAML_H
+#define SIM_SCENARIO_SPRING_YAML_H
+
+#include <jansson.h>
+
+/* A list with one value for each document; what has no value is an empty text. NULL: `why`. */
+json_t *sim_spring_documents(const char *text, size_t len, char *why, size_t size);
+
+#endif

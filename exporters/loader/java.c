@@ -101,8 +101,9 @@ bool wg_java_find_host(char ret_path[static PATH_MAX], char *message, size_t siz
     }
     bool known = realpath("/proc/self/exe", program) != NULL;
     if ((known && resolve_beside(program, "../java-host/" HOST_JAR, ret_path)) ||
-        (cache != NULL ? resolve(cache, "waggle/java-host/" HOST_JAR, ret_path)
-                       : resolve(variable("HOME"), ".cache/waggle/java-host/" HOST_JAR, ret_path))) {
+        (cache != NULL
+             ? resolve(cache, "waggle/java-host/" HOST_JAR, ret_path)
+             : resolve(variable("HOME"), ".cache/waggle/java-host/" HOST_JAR, ret_path))) {
         return true;
     }
     bool installed = known && resolve_beside(program, "../share/waggle/java-host/build", script);

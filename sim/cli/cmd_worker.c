@@ -108,7 +108,9 @@ static void set_limits(void) {
     struct rlimit no_core = {0, 0};
     setrlimit(RLIMIT_CORE, &no_core);
     if (!SANITIZED && !sim_sanitizer_is_loaded()) {
-        struct rlimit space = {ADDRESS_SPACE_MAX, ADDRESS_SPACE_MAX};
+        struct rlimit space = {RLIM_INFINITY, RLIM_INFINITY};
+        getrlimit(RLIMIT_AS, &space); /* the hard limit stays: programs get a limit of their own */
+        space.rlim_cur = ADDRESS_SPACE_MAX;
         setrlimit(RLIMIT_AS, &space);
     }
 }

@@ -242,13 +242,39 @@ static json_t *expects(void) {
     return list_of(must(json_pack("{s:o}", "oneOf", variants)));
 }
 
+/* The keys of an exporter without those that are in `others`, each between blanks. */
+static json_t *exporter_without(const char *others) {
+    json_t *variant = mapping_of(&sim_exporter_keys);
+    for (size_t i = 0; i < sim_exporter_keys.count; i++) {
+        char word[40];
+        snprintf(word, sizeof word, " %s ", sim_exporter_keys.fields[i].key);
+        if (strstr(others, word) != NULL) {
+            json_object_del(json_object_get(variant, "properties"),
+                            sim_exporter_keys.fields[i].key);
+        }
+    }
+    return variant;
+}
+
+static void add_programs(json_t *variants) {
+    json_t *program = exporter_without(" path jarPath className ");
+    fix_word(program, "type", "stdio");
+    add(json_object_get(program, "required"), json_string("type"));
+    add(json_object_get(program, "required"), json_string("command"));
+    set(program, "description", json_string("A program that speaks the line protocol."));
+    add(variants, program);
+    json_t *jar = exporter_without(" type path command ");
+    set(jar, "description", json_string("A JAR, or additions to one of `exportersFrom`."));
+    add(variants, jar);
+}
+
 static json_t *exporters(void) {
     json_t *variants = must(json_array());
     for (uint32_t i = 0; i < sim_exporter_type_count; i++) {
         const struct sim_exporter_type *type = &sim_exporter_types[i];
-        json_t *variant = mapping_of(&sim_exporter_keys);
+        json_t *variant =
+            exporter_without(" path command jarPath className directory environment ");
         json_t *properties = json_object_get(variant, "properties");
-        json_object_del(properties, "path");
         fix_word(variant, "type", type->name);
         if (type->args != NULL) {
             json_t *args = mapping_of(type->args);
@@ -259,11 +285,11 @@ static json_t *exporters(void) {
         set(variant, "description", json_string(type->about));
         add(variants, variant);
     }
-    json_t *foreign = mapping_of(&sim_exporter_keys);
-    json_object_del(json_object_get(foreign, "properties"), "type");
+    json_t *foreign = exporter_without(" type command jarPath className directory environment ");
     add(json_object_get(foreign, "required"), json_string("path"));
     set(foreign, "description", json_string("A shared object that speaks waggle/exporter.h."));
     add(variants, foreign);
+    add_programs(variants);
     return list_of(must(json_pack("{s:o}", "oneOf", variants)));
 }
 

@@ -181,7 +181,7 @@ static struct wg_result_violation *only_violation(struct wg_run_result *result) 
 static void blame_plugin(struct wg_run_result *result, const struct sim_black_box *box,
                          const char *invariant, const char *what) {
     char exporter[SIM_BLACK_BOX_EXPORTER];
-    char message[400];
+    char message[700];
     memcpy(exporter, box->exporter, sizeof exporter);
     exporter[sizeof exporter - 1] = '\0';
     int n = snprintf(message, sizeof message, "%s while exporter %s was in its %s call", what,
@@ -192,6 +192,11 @@ static void blame_plugin(struct wg_run_result *result, const struct sim_black_bo
                (size_t)n < sizeof message) {
         snprintf(message + n, sizeof message - (size_t)n,
                  ", at the start of a broker, of an instance that was never opened");
+    }
+    if (box->last_words[0] != '\0') {
+        size_t len = strlen(message);
+        snprintf(message + len, sizeof message - len, ": %.*s", (int)sizeof box->last_words,
+                 box->last_words);
     }
     *only_violation(result) = (struct wg_result_violation){.invariant = copy_text(invariant),
                                                            .blame = copy_text("plugin"),
@@ -235,6 +240,15 @@ static void set_error(struct cli_job *job, int status, const char *what, const c
     job->status = status;
 }
 
+static bool calls_program(const struct sim_scenario *scenario, const struct sim_black_box *box) {
+    for (uint32_t i = 0; i < scenario->exporter_count && box->in_call != 0; i++) {
+        if (strncmp(scenario->exporters[i].id, box->exporter, sizeof box->exporter) == 0) {
+            return scenario->exporters[i].program_json != NULL;
+        }
+    }
+    return false;
+}
+
 static void fail_job(struct state *state, struct slot *slot, bool hangs, const char *what) {
     struct cli_job *job = slot->job;
     const struct sim_black_box *box = slot->process.box;
@@ -243,7 +257,10 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
     sim_exporter_log_fill(&box->log, job->scenario, &job->result);
     if (box->own_assertion[0] != '\0') {
         set_error(job, SIM_RUN_INTERNAL, "a bug of the simulator:", box->own_assertion);
-    } else if (job->validate && job->foreign) {
+    } else if (box->is_breach != 0) {
+        blame_plugin(&job->result, box, "plugin-contract", "the line protocol was broken");
+        weigh_expected(job);
+    } else if (job->validate && job->foreign && !calls_program(job->scenario, box)) {
         set_error(job, SIM_RUN_FOREIGN_CODE, what, "while its shared objects were checked");
     } else if (box->assertion[0] != '\0') {
         blame_engine(&job->result, box);

@@ -107,6 +107,12 @@ static void stop_run(void *ctx, const char *message) {
     }
 }
 
+static void keep_last_words(void *ctx, const char *words, bool is_breach) {
+    struct sim_black_box *box = ((struct sim_cluster *)ctx)->run->black_box;
+    set_text(box->last_words, sizeof box->last_words, words);
+    box->is_breach = is_breach;
+}
+
 /* The args with the folder of the run in them, as JSON wants it. */
 static char *args_for_run(const struct sim_cluster *c, const char *args) {
     static const char name[] = "${run.folder}";
@@ -136,6 +142,7 @@ static char *args_for_run(const struct sim_cluster *c, const char *args) {
 void sim_plugins_done(struct sim_cluster *c) {
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
         free((char *)(uintptr_t)c->plugins.exporters[i].args_json);
+        free((char *)(uintptr_t)c->plugins.exporters[i].program_json);
     }
     free(c->plugins.exporters);
     free(c->plugins.refusals);
@@ -146,11 +153,14 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     c->plugins.exporters = sim_must_alloc((count + 1) * sizeof *c->plugins.exporters);
     for (uint32_t i = 0; i < count; i++) {
         const struct sim_exporter_options *e = &c->scenario->exporters[i];
+        const char *args = e->bound_args_json != NULL ? e->bound_args_json : e->args_json;
+        char *program = e->program_json != NULL ? args_for_run(c, e->program_json) : NULL;
         c->plugins.exporters[i] =
             (struct sim_plugin_exporter){.id = e->id,
                                          .type = e->type,
                                          .path = e->path,
-                                         .args_json = args_for_run(c, e->args_json),
+                                         .args_json = args_for_run(c, args),
+                                         .program_json = program,
                                          .sink_base = e->sink_latency.base,
                                          .sink_jitter = e->sink_latency.jitter,
                                          .isolated = e->isolated,
@@ -169,6 +179,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.after = after_call;
     options.log = take_log;
     options.fail = stop_run;
+    options.last_words = keep_last_words;
     options.ctx = c;
     options.partition_count = c->partition_count;
     options.output_dir = c->run->output_dir;

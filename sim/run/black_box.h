@@ -21,6 +21,8 @@ struct sim_black_box {
     int64_t position;   /* of the record being exported, -1 = none */
     char exporter[SIM_BLACK_BOX_EXPORTER]; /* its id, NUL-terminated, cut if longer */
     uint64_t memory_bytes; /* not 0: the process was ended because plugins had taken so much */
+    char last_words[240];  /* of a program that has died, or ... */
+    uint32_t is_breach;    /* ... 1: how it has broken its protocol */
     /* The engine's assertion that ended the process: "file:line: what"; empty = none did. */
     char assertion[SIM_BLACK_BOX_ASSERTION];
     int64_t assertion_at; /* virtual ns since the end of warm-up */

@@ -1,5 +1,6 @@
 /* The parts of a scenario that describe what runs: cluster, exporters (load_workload.c: workload). */
 #include "sim/scenario/exporter_table.h"
+#include "sim/scenario/load_program.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/scenario_load.h"
 
@@ -13,7 +14,6 @@
 #define NS(time) ((uint64_t)(time))
 #define HOUR (60 * WG_MINUTE)
 #define DAY (24 * HOUR)
-#define EXPORTERS_MAX 16
 #define SKIP_RECORDS_MAX 1000
 
 /* Zeebe's 2 GiB and 1 GiB, and on a disk that is small for that an eighth and a sixteenth of it. */
@@ -404,7 +404,7 @@ static void read_type(struct sim_loader *loader, const struct sim_yaml_node *nod
     if (text == NULL) {
         return;
     }
-    if (sim_exporter_type(text) != NULL) {
+    if (sim_exporter_type(text) != NULL || strcmp(text, SIM_PROGRAM_TYPE) == 0) {
         *(char **)((char *)target + field->offset) = sim_copy_text(text);
         return;
     }
@@ -505,11 +505,24 @@ static const struct sim_words isolations = {isolation_names, SIM_COUNT_OF(isolat
 static const struct sim_field exporter_rows[] = {
     {"id", sim_read_name, EXPORTER(id), 0, 0, true, NULL, "Its name; unique in the scenario.",
      NULL, NULL, 0},
-    {"type", read_type, EXPORTER(type), 0, 0, false, NULL, "A built-in exporter.", NULL, NULL,
+    {"type", read_type, EXPORTER(type), 0, 0, false, NULL,
+     "A built-in exporter, or `stdio` for a program (docs/PROGRAMS.md).", NULL, NULL,
      SIM_SHAPE_TEXT},
     {"path", read_path, EXPORTER(path), 0, 0, false, NULL,
-     "A shared object, relative to this file; exactly one of `type` and `path` is needed.", NULL,
+     "A shared object, relative to this file; one of `type`, `path` and `jarPath` is needed.", NULL,
      NULL, SIM_SHAPE_TEXT},
+    /* These five are read by sim_load_program. */
+    {"command", sim_read_nothing, 0, 0, 0, false, NULL,
+     "Of `type: stdio`: the program and its arguments.", NULL, NULL, SIM_SHAPE_NESTED},
+    {"jarPath", sim_read_nothing, 0, 0, 0, false, NULL,
+     "The JAR of a Java exporter, relative to this file (docs/JARS.md).", NULL, NULL,
+     SIM_SHAPE_TEXT},
+    {"className", sim_read_nothing, 0, 0, 0, false, NULL, "The exporter's class in that JAR.", NULL,
+     NULL, SIM_SHAPE_TEXT},
+    {"directory", sim_read_nothing, 0, 0, 0, false, NULL,
+     "Where a program or a JAR starts, relative to this file.", ".", NULL, SIM_SHAPE_TEXT},
+    {"environment", sim_read_nothing, 0, 0, 0, false, NULL,
+     "Environment variables of a program or a JAR.", "{}", NULL, SIM_SHAPE_ARGS},
     {"args", sim_read_args, EXPORTER(args_json), 0, 0, false, NULL,
      "Arguments of the exporter; it gets them as JSON.", "{}", NULL, SIM_SHAPE_ARGS},
     {"sink", sim_read_mapping, 0, 0, 0, false, NULL, "The simulated sink behind it.", NULL,
@@ -535,16 +548,24 @@ static void check_run_names(struct sim_loader *loader, const struct sim_yaml_nod
     }
 }
 
+void sim_exporter_defaults(struct sim_exporter_options *exporter) {
+    *exporter = (struct sim_exporter_options){.args_json = sim_copy_text("{}"),
+                                              .sink_latency.base = 100 * WG_US};
+}
+
 static void read_one_exporter(struct sim_loader *loader, const struct sim_yaml_node *node,
                               const struct sim_field *field, void *target) {
     (void)field;
     struct sim_exporter_options *exporter = target;
-    exporter->args_json = sim_copy_text("{}");
-    exporter->sink_latency = (struct sim_latency){.base = 100 * WG_US, .jitter = 0};
+    sim_exporter_defaults(exporter);
     if (!sim_load_fields(loader, node, exporter_rows, SIM_COUNT_OF(exporter_rows), exporter)) {
         return;
     }
     check_run_names(loader, sim_find_key(node, "args"), exporter->args_json);
+    if (sim_load_program(loader, node, exporter)) {
+        check_run_names(loader, node, exporter->program_json);
+        return;
+    }
     bool has_type = sim_find_key(node, "type") != NULL;
     bool has_path = sim_find_key(node, "path") != NULL;
     if (has_type && has_path) {
@@ -566,6 +587,7 @@ void sim_read_exporters(struct sim_loader *loader, const struct sim_yaml_node *n
                         const struct sim_field *field, void *target) {
     (void)field;
     struct sim_scenario *scenario = target;
-    scenario->exporters = sim_load_list(loader, node, sizeof *scenario->exporters, EXPORTERS_MAX,
-                                        read_one_exporter, &scenario->exporter_count);
+    scenario->exporters =
+        sim_load_list(loader, node, sizeof *scenario->exporters, SIM_EXPORTERS_MAX,
+                      read_one_exporter, &scenario->exporter_count);
 }

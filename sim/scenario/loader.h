@@ -15,6 +15,7 @@
 struct sim_loader {
     struct sim_diagnostics *diagnostics;
     struct sim_scenario *scenario;
+    const struct sim_yaml_node *root;
     char path[SIM_PATH_MAX]; /* where we are: "faults[0].for" */
 };
 
@@ -141,6 +142,7 @@ void sim_load_bpmn(struct sim_loader *loader, const struct sim_yaml_node *node,
                    struct sim_process *process);
 SIM_READER(sim_read_workload);
 SIM_READER(sim_read_exporters);
+void sim_exporter_defaults(struct sim_exporter_options *exporter);
 SIM_READER(sim_read_faults);
 SIM_READER(sim_read_nemesis);
 SIM_READER(sim_read_expects);

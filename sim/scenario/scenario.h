@@ -163,6 +163,9 @@ struct sim_exporter_options {
     uint32_t isolated; /* in a process of its own, one per broker process */
     char *contents;    /* command that tells what its own storage holds, or NULL */
     char *place;       /* folder in which that is run, absolute */
+    char *program_json;    /* how a program or a JAR is started (load_program.h), or NULL */
+    char *bound_args_json; /* what a JAR gets in place of args_json, or NULL */
+    bool from_file;        /* its JAR is named by exporters_from */
 };
 
 enum sim_target_kind {
@@ -265,6 +268,7 @@ struct sim_scenario {
     uint32_t workload_count;
     struct sim_exporter_options *exporters;
     uint32_t exporter_count;
+    char *exporters_from; /* configuration of a broker, absolute, or NULL */
     struct sim_service_options *services;
     uint32_t service_count;
     struct sim_fault_options *faults;

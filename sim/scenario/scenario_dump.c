@@ -3,6 +3,7 @@
 #include "sim/scenario/scenario_dump.h"
 
 #include "sim/faults/fault.h"
+#include "sim/scenario/load_program.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/step_table.h"
@@ -343,13 +344,22 @@ static void put_command(const struct sim_exporter_options *exporter, FILE *out) 
 }
 
 static void put_exporters(const struct sim_scenario *scenario, FILE *out) {
+    if (scenario->exporters_from != NULL) {
+        fputs("exportersFrom: ", out);
+        put_text(scenario->exporters_from, out);
+        fputc('\n', out);
+    }
     fputs(scenario->exporter_count == 0 ? "" : "exporters:\n", out);
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         const struct sim_exporter_options *exporter = &scenario->exporters[i];
         fputs("  - id: ", out);
         put_text(exporter->id, out);
-        fprintf(out, "\n    %s: ", exporter->path != NULL ? "path" : "type");
-        put_text(exporter->path != NULL ? exporter->path : exporter->type, out);
+        if (exporter->program_json != NULL) {
+            sim_dump_program(exporter, out);
+        } else {
+            fprintf(out, "\n    %s: ", exporter->path != NULL ? "path" : "type");
+            put_text(exporter->path != NULL ? exporter->path : exporter->type, out);
+        }
         fputs("\n    sink: { latency: ", out);
         put_latency(exporter->sink_latency, out);
         if (exporter->contents != NULL) {

@@ -1,5 +1,6 @@
 /* A scenario file from text to struct sim_scenario: the top level, reading and freeing. */
 #include "sim/scenario/scenario_load.h"
+#include "sim/scenario/load_program.h"
 #include "sim/scenario/loader.h"
 
 #include <errno.h>
@@ -61,6 +62,10 @@ static const struct sim_field top_fields[] = {
     {"exporters", sim_read_exporters, 0, 0, 0, false, NULL,
      "Who gets the records, in this order; up to 16 entries.", NULL, &sim_exporter_keys,
      SIM_SHAPE_EXPORTERS},
+    {"exportersFrom", sim_read_exporters_from, 0, 0, 0, false, NULL,
+     "A broker's application.yaml, relative to this file, whose exporters join `exporters` "
+     "(docs/JARS.md).",
+     NULL, NULL, SIM_SHAPE_TEXT},
     {"faults", sim_read_faults, 0, 0, 0, false, NULL, "What goes wrong, and when.", NULL,
      &sim_fault_keys, SIM_SHAPE_FAULTS},
     {"nemesis", sim_read_nemesis, 0, 0, 0, false, NULL,
@@ -97,6 +102,8 @@ void sim_scenario_free(struct sim_scenario *scenario) {
         free(scenario->exporters[i].args_json);
         free(scenario->exporters[i].contents);
         free(scenario->exporters[i].place);
+        free(scenario->exporters[i].program_json);
+        free(scenario->exporters[i].bound_args_json);
     }
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         free(scenario->expects[i].invariant);
@@ -118,6 +125,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
     free(scenario->description);
     free(scenario->workloads);
     free(scenario->exporters);
+    free(scenario->exporters_from);
     free(scenario->faults);
     free(scenario->expects);
     free(scenario);
@@ -142,6 +150,7 @@ static int parse_source(const char *path, struct sim_scenario **ret,
     struct sim_scenario *scenario = new_scenario(path);
     struct sim_loader loader = {.diagnostics = diagnostics, .scenario = scenario};
     if (sim_yaml_parse(diagnostics, &tree)) {
+        loader.root = tree.root;
         sim_load_fields(&loader, tree.root, top_fields, SIM_COUNT_OF(top_fields), scenario);
         if (diagnostics->errors == 0) {
             sim_check_scenario(&loader, tree.root);

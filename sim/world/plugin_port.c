@@ -299,19 +299,8 @@ static enum wg_loader_code load_isolated(struct sim_plugin_port *port,
                                          struct sim_plugin_broker *broker, uint32_t exporter,
                                          char *message, size_t size) {
     const struct wg_exporter_spec *spec = &port->specs[exporter];
-    struct sim_plugin_process_options options = {.exporter_count = port->options.exporter_count,
-                                                 .folder = port->options.folder,
-                                                 .output = port->options.printed,
-                                                 .tape = port->options.tape,
-                                                 .fail = port->options.fail,
-                                                 .ctx = port->options.ctx};
     if (broker->process == NULL) {
-        broker->process = sim_plugin_process_new(&options);
-    }
-    if (broker->process == NULL) {
-        snprintf(message, size, "exporter \"%s\": cannot start a process for it: %s", spec->id,
-                 strerror(errno));
-        return WG_LOADER_MISSING;
+        broker->process = sim_plugin_process_new(&port->options);
     }
     return sim_plugin_process_find(broker->process, exporter, spec, &broker->plugins[exporter],
                                    message, size);

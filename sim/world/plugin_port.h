@@ -17,6 +17,7 @@ struct sim_plugin_exporter {
     bool isolated; /* lives in a process of its broker's, which is killed with it; needs `path` */
     const char *contents; /* command that tells what an isolated one has stored, or NULL */
     const char *place;    /* folder in which it is run */
+    const char *program_json; /* of an isolated one that is a program or a JAR, else NULL */
 };
 
 struct sim_plugin_outcome {
@@ -39,6 +40,8 @@ struct sim_plugin_port_options {
                 int32_t level, const char *text, size_t len);
     /* The run cannot go on, and why: the user's command, not us. */
     void (*fail)(void *ctx, const char *message);
+    /* A program has died or broken its protocol, and this process ends next. May be NULL. */
+    void (*last_words)(void *ctx, const char *words, bool is_breach);
     void *ctx;
     uint32_t partition_count;
     const char *output_dir; /* of file_append; NULL = bytes are dropped, facts are the same */

@@ -13,15 +13,15 @@
 #include "sim/world/child_process.h"
 #include "sim/world/plugin_internal.h"
 
-#include <signal.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 struct sim_plugin_process {
-    struct sim_plugin_process_options options;
+    const struct sim_plugin_port_options *port;
+    struct sim_programs *programs;
     pid_t pid; /* 0 = none: replayed, or ended */
     bool over;
     bool is_astray; /* the tape is of another run */
@@ -52,14 +52,6 @@ static bool is_gone(void *ctx) {
     return sim_child_is_dead(((const struct sim_plugin_process *)ctx)->pid);
 }
 
-static void __attribute__((noreturn)) die_like(int status) {
-    if (WIFSIGNALED(status)) {
-        signal(WTERMSIG(status), SIG_DFL);
-        raise(WTERMSIG(status));
-    }
-    _exit(WIFEXITED(status) ? WEXITSTATUS(status) : 1);
-}
-
 /* Whatever is asked from now on fails, until the run has ended. */
 static void go_astray(struct sim_plugin_process *process) {
     struct wg_parcel out = {.bytes = process->channel->to_host, .room = WG_CHANNEL_ROOM};
@@ -67,7 +59,7 @@ static void go_astray(struct sim_plugin_process *process) {
     wg_pack_ask(&out, &refusal);
     process->channel->to_host_len = (uint32_t)out.len;
     if (!process->is_astray) {
-        process->options.fail(process->options.ctx, SIM_TAPE_STRAY);
+        process->port->fail(process->port->ctx, SIM_TAPE_STRAY);
     }
     process->is_astray = true;
 }
@@ -77,7 +69,7 @@ static void take_recorded(struct sim_plugin_process *process) {
     const uint8_t *bytes;
     size_t len;
     if (process->is_astray ||
-        !sim_plugin_tape_take(process->options.tape, &kind, &bytes, &len) ||
+        !sim_plugin_tape_take(process->port->tape, &kind, &bytes, &len) ||
         kind == SIM_TAPE_CONTENTS || len > WG_CHANNEL_ROOM) {
         go_astray(process);
         return;
@@ -85,7 +77,7 @@ static void take_recorded(struct sim_plugin_process *process) {
     if (kind == SIM_TAPE_DEATH) {
         int status;
         memcpy(&status, bytes, sizeof status);
-        die_like(status);
+        sim_child_die_like(status);
     }
     memcpy(process->channel->to_host, bytes, len);
     process->channel->to_host_len = (uint32_t)len;
@@ -94,7 +86,7 @@ static void take_recorded(struct sim_plugin_process *process) {
 /* Gives the turn away and has it back. */
 static struct wg_parcel exchange(struct sim_plugin_process *process) {
     struct wg_channel *channel = process->channel;
-    struct sim_plugin_tape *tape = process->options.tape;
+    struct sim_plugin_tape *tape = process->port->tape;
     if (sim_plugin_tape_replays(tape)) {
         take_recorded(process);
     } else {
@@ -104,7 +96,7 @@ static struct wg_parcel exchange(struct sim_plugin_process *process) {
             int status = sim_child_end(process->pid);
             sim_plugin_tape_put(tape, SIM_TAPE_DEATH, &status, sizeof status);
             sim_plugin_tape_flush(tape);
-            die_like(status);
+            sim_child_die_like(status);
         }
         sim_plugin_tape_put(tape, SIM_TAPE_ANSWER, channel->to_host, channel->to_host_len);
     }
@@ -302,29 +294,29 @@ static bool start(struct sim_plugin_process *process) {
     struct sim_child_options options = {.program = "/proc/self/exe",
                                         .argv = argv,
                                         .extra = fd,
-                                        .out = process->options.output,
-                                        .err = process->options.output,
-                                        .folder = process->options.folder};
-    bool replays = sim_plugin_tape_replays(process->options.tape);
+                                        .out = process->port->printed,
+                                        .err = process->port->printed,
+                                        .folder = process->port->folder};
+    bool replays = sim_plugin_tape_replays(process->port->tape);
     process->pid = replays ? 0 : sim_child_start(&options);
     close(fd);
     return replays || process->pid > 0;
 }
 
-struct sim_plugin_process *
-sim_plugin_process_new(const struct sim_plugin_process_options *options) {
+struct sim_plugin_process *sim_plugin_process_new(const struct sim_plugin_port_options *port) {
     struct sim_plugin_process *process = checked(calloc(1, sizeof *process));
-    process->options = *options;
-    process->plugins = checked(calloc(options->exporter_count + 1u, sizeof *process->plugins));
-    if (!start(process)) {
-        process->pid = 0;
-        sim_plugin_process_free(process);
-        return NULL;
-    }
+    process->port = port;
+    process->plugins = checked(calloc(port->exporter_count + 1u, sizeof *process->plugins));
+    process->programs = sim_programs_new(port);
     return process;
 }
 
+struct sim_programs *sim_plugin_process_programs(const struct sim_plugin_process *process) {
+    return process->programs;
+}
+
 void sim_plugin_process_kill(struct sim_plugin_process *process) {
+    sim_programs_kill(process->programs);
     if (process->pid != 0) {
         sim_child_end(process->pid);
         process->pid = 0;
@@ -335,6 +327,7 @@ void sim_plugin_process_kill(struct sim_plugin_process *process) {
 void sim_plugin_process_free(struct sim_plugin_process *process) {
     if (process != NULL) {
         sim_plugin_process_kill(process);
+        sim_programs_free(process->programs);
         wg_channel_unmap(process->channel);
         free(process->plugins);
         free(process);
@@ -345,6 +338,15 @@ enum wg_loader_code sim_plugin_process_find(struct sim_plugin_process *process, 
                                             const struct wg_exporter_spec *spec,
                                             const struct wg_exporter_plugin **ret_plugin,
                                             char *message, size_t size) {
+    if (process->port->exporters[exporter].program_json != NULL) {
+        return sim_programs_find(process->programs, exporter, ret_plugin, message, size);
+    }
+    if (process->channel == NULL && !start(process)) {
+        process->pid = 0;
+        snprintf(message, size, "exporter \"%s\": cannot start a process for it: %s", spec->id,
+                 strerror(errno));
+        return WG_LOADER_MISSING;
+    }
     struct wg_call_head head = {.kind = WG_CALL_LOAD, .exporter = exporter};
     begin(process, &head);
     wg_pack_text(&process->out, (struct wg_exporter_str){spec->id, strlen(spec->id)});

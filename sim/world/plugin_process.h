@@ -5,23 +5,14 @@
 #ifndef SIM_WORLD_PLUGIN_PROCESS_H
 #define SIM_WORLD_PLUGIN_PROCESS_H
 
-#include "exporters/loader/loader.h"
+#include "sim/world/plugin_program.h"
 #include "sim/world/plugin_tape.h"
 
 struct sim_plugin_process;
 
-struct sim_plugin_process_options {
-    uint32_t exporter_count;
-    const char *folder;           /* of the run, told to the process; NULL = none */
-    int output;                   /* what it prints; -1 = our standard error */
-    struct sim_plugin_tape *tape; /* to write or to replay; NULL = neither */
-    void (*fail)(void *ctx, const char *message); /* the tape does not fit: the run must end */
-    void *ctx;
-};
-
-/* NULL and errno when it cannot be started. */
-struct sim_plugin_process *
-sim_plugin_process_new(const struct sim_plugin_process_options *options);
+struct sim_plugin_process *sim_plugin_process_new(const struct sim_plugin_port_options *port);
+/* Those of its exporters that are programs, and have processes of their own. */
+struct sim_programs *sim_plugin_process_programs(const struct sim_plugin_process *process);
 /* Ends the process at once. Plugins of its table may still be destroyed, which does nothing there.
  */
 void sim_plugin_process_kill(struct sim_plugin_process *process);

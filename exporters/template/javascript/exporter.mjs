@@ -1,0 +1,136 @@
+// A small, complete exporter for Node.js: copy it and change `store`. docs/PROGRAMS.md has the rules.
+//
+// It stores each event as a JSON document in Waggle's sink, a batch at a time, and acknowledges a
+// batch once that is durable.
+import { Console } from "node:console";
+
+const FLUSH_TIMER = { timer: 1, delayNs: 1e9 };
+
+/** One for each partition. An exception fails the call; a record then comes again. */
+class Exporter {
+  constructor() {
+    this.pending = new Map(); // by position, because a record may come twice
+  }
+
+  configure(call) {
+    const { batch = 1 } = call.given.args;
+    if (!Number.isInteger(batch) || batch < 1 || batch > 1000) {
+      throw new Error("batch: a number from 1 to 1000 is needed");
+    }
+    this.batch = batch;
+    call.do("filter", { recordTypes: ["EVENT"], valueTypes: null });
+  }
+
+  open() {
+    // On the leader, before the first record: the place to connect.
+  }
+
+  async export(call) {
+    if (this.pending.size === 0) {
+      call.do("schedule", FLUSH_TIMER); // the last records of a quiet hour must not wait
+    }
+    this.pending.set(call.given.record.position, call.recordText());
+    if (this.pending.size >= this.batch) {
+      await this.flush(call);
+    }
+  }
+
+  async timer(call) {
+    try {
+      await this.flush(call);
+    } catch (error) {
+      // A failed timer would restart all exporters of the partition.
+      call.do("log", { level: "warning", text: String(error) });
+      call.do("schedule", FLUSH_TIMER);
+    }
+  }
+
+  async close(call) {
+    await this.flush(call);
+  }
+
+  async flush(call) {
+    if (this.pending.size > 0) {
+      await this.store(call);
+      call.do("ack", { position: Math.max(...this.pending.keys()) });
+      this.pending.clear();
+    }
+  }
+
+  /** Returns when the pending records are durable. */
+  async store(call) {
+    for (const [position, document] of this.pending) {
+      call.do("put", { position, document });
+      await call.carryOut(); // one at a time: a line has at most 16 MiB
+    }
+    call.do("flush");
+    await call.carryOut();
+  }
+}
+
+// Not node:readline, some versions of which also end a line at U+2028.
+async function* readLines() {
+  let rest = "";
+  for await (const chunk of process.stdin.setEncoding("utf8")) {
+    const parts = chunk.split("\n");
+    parts[0] = rest + parts[0];
+    rest = parts.pop();
+    yield* parts;
+  }
+}
+const lines = readLines();
+
+/** One call of Waggle, and what the exporter does in it. */
+class Call {
+  constructor(line) {
+    this.line = line;
+    this.given = JSON.parse(line);
+    this.actions = [];
+  }
+
+  /** JSON.parse rounds keys above 2^53, which are all from partition 4 on. This text is exact. */
+  recordText() {
+    const key = '"record":';
+    return this.line.slice(this.line.indexOf(key) + key.length, -1);
+  }
+
+  do(action, keys) {
+    this.actions.push({ do: action, ...keys });
+  }
+
+  answer(keys) {
+    const answer = { call: this.given.call, actions: this.actions.splice(0), ...keys };
+    process.stdout.write(JSON.stringify(answer) + "\n");
+  }
+
+  /** Has the actions so far carried out, and throws unless all went well. */
+  async carryOut() {
+    this.answer();
+    const { results } = JSON.parse((await lines.next()).value);
+    if (results.some((result) => result !== "ok")) {
+      throw new Error("the sink is away");
+    }
+  }
+}
+
+async function main() {
+  global.console = new Console(process.stderr); // console.log must not get between the answers
+  const exporters = new Map();
+  for await (const line of lines) {
+    const call = new Call(line);
+    const { do: what, instance } = call.given;
+    const outcome = { result: "ok" };
+    if (what === "configure") {
+      exporters.set(instance, new Exporter());
+      outcome.features = ["instances"];
+    }
+    try {
+      await (what === "destroy" ? exporters.delete(instance) : exporters.get(instance)[what](call));
+    } catch (error) {
+      Object.assign(outcome, { result: "retry", reason: String(error) });
+    }
+    call.answer(outcome);
+  }
+}
+
+main();

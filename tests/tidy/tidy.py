@@ -35,7 +35,7 @@ MAY_INCLUDE = {
     # importers turn foreign dumps into our records
     "reports/import*": ["reports/", "codec/", "waggle/", "base/bytes.h"],
     "sim/kernel": ["base/hash.h", "waggle/ids.h", "sim/kernel/"],
-    "sim/world": ["base/", "waggle/", "sim/kernel/", "sim/world/", "exporters/loader/",
+    "sim/world": ["base/", "waggle/", "sim/kernel/", "sim/world/", "exporters/loader/", "exporters/stdio/",
                   "exporters/process/", "codec/record_json.h", "codec/values.h", "sim/scenario/scenario.h"],
     # stores for real use: no simulated run sees them
     "sim/store": ["waggle/", "sim/store/", "backup/backup_task.h"],

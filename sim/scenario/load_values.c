@@ -118,6 +118,9 @@ static const char *parse_number(const char *text, uint64_t *ret_mantissa, uint32
 /* mantissa / 10^decimals * factor when that is whole and fits. */
 static bool scale(uint64_t mantissa, uint32_t decimals, uint64_t factor, uint64_t *ret_value) {
     uint64_t product;
+    for (; decimals > 0 && factor % 10 == 0; decimals--) {
+        factor /= 10; /* first, or 30.123456789s would not fit on the way */
+    }
     if (__builtin_mul_overflow(mantissa, factor, &product)) {
         return false;
     }

@@ -1,0 +1,83 @@
+/* Reads and writes numbers with units. What is written reads back as the same number. */
+#include "sim/shrink/quantity.h"
+
+#include "sim/scenario/scenario.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define DIGITS "0123456789"
+
+/* Of each measure the largest first. */
+static const struct unit {
+    const char *name;
+    int64_t size;
+    enum shrink_measure measure;
+    bool has_fractions;
+} units[] = {
+    {"", 1, SHRINK_COUNT, false},         {"h", 60 * WG_MINUTE, SHRINK_TIME, false},
+    {"m", WG_MINUTE, SHRINK_TIME, false}, {"s", WG_SECOND, SHRINK_TIME, true},
+    {"ms", WG_MS, SHRINK_TIME, true},     {"us", WG_US, SHRINK_TIME, true},
+    {"ns", 1, SHRINK_TIME, false},        {"/s", 3600, SHRINK_RATE, false},
+    {"/m", 60, SHRINK_RATE, false},       {"/h", 1, SHRINK_RATE, false},
+    {"%", 10000, SHRINK_SHARE, true},
+};
+#define UNIT_COUNT (sizeof units / sizeof units[0])
+
+static bool read_in(const struct unit *unit, const char *text, int64_t *ret_value) {
+    char *rest;
+    int64_t whole = strtoll(text, &rest, 10);
+    if (whole >= INT64_MAX / unit->size - 1) {
+        return false;
+    }
+    *ret_value = whole * unit->size;
+    if (*rest == '.' && unit->has_fractions) {
+        int64_t place = unit->size / 10;
+        for (rest++; *rest >= '0' && *rest <= '9' && place > 0; rest++, place /= 10) {
+            *ret_value += (*rest - '0') * place;
+        }
+    }
+    return strcmp(rest, unit->name) == 0;
+}
+
+bool shrink_quantity_read(const char *text, struct shrink_quantity *ret) {
+    for (size_t i = 0; i < UNIT_COUNT && strspn(text, DIGITS) > 0; i++) {
+        if (read_in(&units[i], text, &ret->value)) {
+            ret->measure = units[i].measure;
+            return true;
+        }
+    }
+    return false;
+}
+
+static const struct unit *unit_for(struct shrink_quantity quantity) {
+    const struct unit *unit = &units[0];
+    for (size_t i = 0; i < UNIT_COUNT; i++) {
+        if (units[i].measure != quantity.measure) {
+            continue;
+        }
+        unit = &units[i];
+        bool fits = unit->has_fractions ? quantity.value >= unit->size || quantity.value == 0
+                                        : quantity.value > 0 && quantity.value % unit->size == 0;
+        if (fits) {
+            break;
+        }
+    }
+    return unit;
+}
+
+void shrink_quantity_write(struct shrink_quantity quantity, char out[SHRINK_QUANTITY_ROOM]) {
+    const struct unit *unit = unit_for(quantity);
+    size_t used =
+        (size_t)snprintf(out, SHRINK_QUANTITY_ROOM, "%" PRId64, quantity.value / unit->size);
+    int64_t rest = quantity.value % unit->size;
+    if (rest > 0) {
+        out[used++] = '.';
+    }
+    for (int64_t place = unit->size / 10; rest > 0 && place > 0; rest %= place, place /= 10) {
+        out[used++] = (char)('0' + rest / place);
+    }
+    snprintf(out + used, SHRINK_QUANTITY_ROOM - used, "%s", unit->name);
+}

@@ -1,9 +1,11 @@
 /* GitHub's workflow commands. A step shows ten annotations of a kind, so failures are put together
  * by scenario and invariant, and the last annotation says how many are left. */
+#include "reports/failure.h"
 #include "reports/report.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define ANNOTATIONS_MAX 10u
@@ -73,13 +75,14 @@ static uint32_t count_same(const struct wg_report *report, uint32_t first) {
     return count;
 }
 
-static void annotate(const struct wg_report *report, uint32_t i, FILE *out) {
+static void annotate(const struct wg_report *report, uint32_t i, const char *path, FILE *out) {
     const struct wg_run_result *run = &report->runs[i];
     const char *message = NULL;
     const char *cause = cause_of(run, &message);
     fputs("::error file=", out);
-    put_escaped(run->scenario_path, true, out);
-    fputs(",line=1,title=", out);
+    put_escaped(path != NULL ? path : run->scenario_path, true, out);
+    uint32_t line = wg_failure_cause(run) == NULL ? 0 : wg_violation_line(wg_failure_cause(run));
+    fprintf(out, ",line=%u,title=", line == 0 ? 1 : line);
     put_escaped(run->scenario, true, out);
     fputs("%3A ", out);
     put_escaped(cause, true, out);
@@ -97,7 +100,10 @@ void wg_report_github(const struct wg_report *report, FILE *out) {
         if (is_bad(&report->runs[i]) && is_first(report, i)) {
             kinds++;
             if (kinds < ANNOTATIONS_MAX) {
-                annotate(report, i, out);
+                const char *given = report->runs[i].scenario_path;
+                char *path = report->locate == NULL ? NULL : report->locate(given);
+                annotate(report, i, path, out);
+                free(path);
             }
         }
     }

@@ -1,10 +1,16 @@
-/* JUnit XML: one suite per scenario, one case per seed. Violations are failures, what the harness
- * could not do is an error. */
+/* JUnit XML by the schema of Jenkins: one suite per scenario, one case per seed, and in it at most
+ * one failure (violations) or error (what the harness could not do). */
+#include "reports/failure.h"
+#include "reports/logs.h"
 #include "reports/report.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
+
+#define VIOLATIONS_SHOWN 10u
+#define LOGS_SHOWN 10u
 
 /* XML 1.0 has no way to write most control characters, and U+FFFE and U+FFFF are not characters. */
 static bool is_allowed(const char *text, size_t length) {
@@ -35,23 +41,65 @@ static void print_seconds(int64_t ns, FILE *out) {
     fprintf(out, "%" PRId64 ".%03" PRId64, ns / 1000000000, ns / 1000000 % 1000);
 }
 
-static void print_violations(const struct wg_run_result *run, FILE *out) {
-    for (uint32_t i = 0; i < run->violation_count; i++) {
-        const struct wg_result_violation *violation = &run->violations[i];
-        if (!wg_violation_counts(violation)) {
-            continue;
-        }
-        fputs("      <failure type=\"", out);
-        print_escaped(violation->invariant, out);
-        fputs("\" message=\"", out);
-        print_escaped(violation->message, out);
-        fputs("\">blame: ", out);
-        print_escaped(violation->blame, out);
-        fprintf(out, "; at %" PRId64 " ns; partition %" PRIu32 "; replay: ", violation->at_ns,
-                violation->partition);
-        print_escaped(run->replay, out);
-        fputs("</failure>\n", out);
+static void describe_violation(const struct wg_result_violation *violation, FILE *out) {
+    char at[32];
+    wg_format_time(violation->at_ns, at, sizeof at);
+    fprintf(out, "%s (blame: %s) at %s", violation->invariant, violation->blame, at);
+    if (violation->partition != 0) {
+        fprintf(out, ", partition %" PRIu32, violation->partition);
     }
+    if (violation->exporter != NULL) {
+        fprintf(out, ", exporter %s", violation->exporter);
+    }
+    fprintf(out, ": %s\n", violation->message == NULL ? "" : violation->message);
+}
+
+/* All of it, as some readers do not show the attribute `message`. */
+static void describe(const struct wg_run_result *run, FILE *out) {
+    uint32_t count = 0;
+    if (run->error != NULL) {
+        fprintf(out, "%s\n", run->error);
+    }
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        if (wg_violation_counts(&run->violations[i]) && count++ < VIOLATIONS_SHOWN) {
+            describe_violation(&run->violations[i], out);
+        }
+    }
+    if (count > VIOLATIONS_SHOWN) {
+        fprintf(out, "and %u more\n", count - VIOLATIONS_SHOWN);
+    }
+    wg_logs_print(run, LOGS_SHOWN, 0, out);
+    if (run->retries > 0) {
+        fprintf(out, "%s: %u of %u retries failed in the same way\n",
+                run->retries_alike == run->retries ? "firm" : "flaky", run->retries_alike,
+                run->retries);
+    }
+    if (run->shrunk) {
+        fprintf(out, "shrunk: runs/%s/%" PRIu64 "/" WG_SHRUNK_FILE " in the run directory\n",
+                run->scenario, run->seed);
+    }
+    fprintf(out, "replay: %s", run->replay == NULL ? "" : run->replay);
+}
+
+static void print_red(const struct wg_run_result *run, FILE *out) {
+    const struct wg_result_violation *cause = wg_failure_cause(run);
+    const char *element = run->verdict == WG_ERROR ? "error" : "failure";
+    char *text = NULL;
+    size_t len = 0;
+    FILE *memory = open_memstream(&text, &len);
+    if (memory == NULL) {
+        abort();
+    }
+    describe(run, memory);
+    fclose(memory);
+    fprintf(out, "      <%s type=\"", element);
+    print_escaped(cause == NULL ? element : cause->invariant, out);
+    fputs("\" message=\"", out);
+    print_escaped(cause == NULL ? run->error : cause->message, out);
+    fputs("\">", out);
+    print_escaped(text, out);
+    fprintf(out, "</%s>\n", element);
+    free(text);
 }
 
 static void print_case(const struct wg_run_result *run, FILE *out) {
@@ -66,22 +114,16 @@ static void print_case(const struct wg_run_result *run, FILE *out) {
     fputs("\">\n", out);
     if (run->verdict == WG_SKIPPED) {
         fputs("      <skipped/>\n", out);
-    } else if (run->verdict == WG_ERROR) {
-        fputs("      <error message=\"", out);
-        print_escaped(run->error, out);
-        fputs("\">replay: ", out);
-        print_escaped(run->replay, out);
-        fputs("</error>\n", out);
     } else {
-        print_violations(run, out);
+        print_red(run, out);
     }
     fputs("    </testcase>\n", out);
 }
 
 static void print_counts(struct wg_report_totals totals, FILE *out) {
-    fprintf(out, " tests=\"%u\" failures=\"%u\" errors=\"%u\" skipped=\"%u\"",
+    fprintf(out, " tests=\"%u\" failures=\"%u\" errors=\"%u\"",
             totals.passed + totals.failed + totals.errors + totals.skipped, totals.failed,
-            totals.errors, totals.skipped);
+            totals.errors);
 }
 
 /* Runs of one scenario follow each other; prints those from `first` and returns the next first. */
@@ -99,7 +141,7 @@ static uint32_t print_suite(const struct wg_report *report, uint32_t first, FILE
     print_escaped(part.runs[0].scenario, out);
     fputs("\"", out);
     print_counts(wg_report_count(&part), out);
-    fputs(" time=\"", out);
+    fprintf(out, " skipped=\"%u\" time=\"", wg_report_count(&part).skipped);
     print_seconds(wall_ns, out);
     fputs("\">\n", out);
     for (uint32_t i = 0; i < part.run_count; i++) {

@@ -104,35 +104,147 @@ static bool take_object(const json_t *root, const char *path, struct wg_result_f
         return fail(message, size, path, "`version` or `runs` is missing");
     }
     file->version = strdup(version);
+    file->reached = json_incref(json_object_get(root, "reached"));
     if (!read_runs(runs, file)) {
         char what[80];
         snprintf(what, sizeof what, "runs[%u] is not a run of " WG_RESULT_SCHEMA,
                  file->run_count);
         return fail(message, size, path, what);
     }
-    return sort_runs(file) ||
-           fail(message, size, path, "the same scenario and seed occurs twice");
+    return true;
+}
+
+static bool fail_at(char *message, size_t size, const char *path, size_t line, const char *what) {
+    snprintf(message, size, "%s:%zu: %s", path, line, what);
+    return false;
+}
+
+static size_t count_lines(const char *text, size_t len) {
+    size_t count = 0;
+    for (size_t i = 0; i < len; i++) {
+        count += text[i] == '\n';
+    }
+    return count;
+}
+
+static size_t blanks(const char *text, size_t len) {
+    size_t n = 0;
+    while (n < len && (text[n] == ' ' || text[n] == '\t' || text[n] == '\r' || text[n] == '\n')) {
+        n++;
+    }
+    return n;
+}
+
+static bool add_run(const json_t *object, struct wg_result_file *file) {
+    size_t count = file->run_count;
+    if ((count & (count - 1)) == 0) { /* room doubles */
+        file->runs = realloc(file->runs, (2 * count + 1) * sizeof *file->runs);
+        if (file->runs == NULL) {
+            abort();
+        }
+    }
+    bool good = read_run(object, &file->runs[count]);
+    file->run_count += good;
+    return good;
+}
+
+/* The one object of results.json, or runs one after another. */
+static bool take_values(const char *text, size_t len, const char *path, struct wg_result_file *file,
+                        char *message, size_t size) {
+    bool good = true;
+    for (size_t at = blanks(text, len); good && at < len; at += blanks(text + at, len - at)) {
+        json_error_t error;
+        json_t *value = json_loadb(text + at, len - at,
+                                   JSON_REJECT_DUPLICATES | JSON_DISABLE_EOF_CHECK, &error);
+        if (value == NULL) {
+            return fail_at(message, size, path, count_lines(text, at) + (size_t)error.line,
+                           error.text);
+        }
+        if (file->runs == NULL && json_object_get(value, "verdict") == NULL) {
+            good = take_object(value, path, file, message, size);
+        } else if (file->version != NULL || !add_run(value, file)) {
+            good = fail_at(message, size, path, count_lines(text, at) + 1,
+                           file->version != NULL ? "more after the end of the result"
+                                                 : "not a run of " WG_RESULT_SCHEMA);
+        }
+        json_decref(value);
+        at += (uint32_t)error.position;
+    }
+    return good;
+}
+
+bool wg_result_file_parse(const char *text, size_t len, const char *path,
+                          struct wg_result_file *ret_file, char *message, size_t size) {
+    *ret_file = (struct wg_result_file){0};
+    if (len >= 2 && (memcmp(text, "\xff\xfe", 2) == 0 || memcmp(text, "\xfe\xff", 2) == 0)) {
+        return fail(message, size, path, "this is UTF-16; results are read as UTF-8");
+    }
+    size_t mark = len >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+    bool good = take_values(text + mark, len - mark, path, ret_file, message, size) &&
+                (ret_file->runs != NULL || fail(message, size, path, "there is no run in it")) &&
+                (sort_runs(ret_file) ||
+                 fail(message, size, path, "the same scenario and seed occurs twice"));
+    if (!good) {
+        wg_result_file_done(ret_file);
+    } else if (ret_file->version == NULL) {
+        ret_file->version = strdup("");
+    }
+    return good;
+}
+
+/* Also of a pipe. It stops at a zero byte, which no JSON has. NULL with errno. */
+static char *read_all(const char *path, size_t *ret_len) {
+    FILE *in = fopen(path, "rb");
+    if (in == NULL) {
+        return NULL;
+    }
+    char *text = NULL;
+    size_t room = 0;
+    ssize_t len = getdelim(&text, &room, '\0', in);
+    int error = errno;
+    if (len < 0) {
+        free(text);
+        text = feof(in) ? strdup("") : NULL;
+    }
+    fclose(in);
+    errno = error;
+    *ret_len = len < 0 ? 0 : (size_t)len;
+    return text;
+}
+
+/* A sweep that was killed has only lines. */
+static bool is_unfinished(const char *folder) {
+    char path[PATH_ROOM];
+    struct stat info;
+    snprintf(path, sizeof path, "%s/results.json", folder);
+    if (stat(path, &info) == 0) {
+        return false;
+    }
+    snprintf(path, sizeof path, "%s/results.ndjson", folder);
+    return stat(path, &info) == 0;
 }
 
 bool wg_result_file_read(const char *path, struct wg_result_file *ret_file, char *message,
                          size_t size) {
     char inside[PATH_ROOM];
     struct stat info;
-    json_error_t error;
     *ret_file = (struct wg_result_file){0};
     if (stat(path, &info) != 0) {
         return fail(message, size, path, strerror(errno));
     }
-    snprintf(inside, sizeof inside, "%s%s", path, S_ISDIR(info.st_mode) ? "/results.json" : "");
-    json_t *root = json_load_file(inside, JSON_REJECT_DUPLICATES, &error);
-    if (root == NULL) {
-        return fail(message, size, inside, error.text);
+    bool unfinished = S_ISDIR(info.st_mode) && is_unfinished(path);
+    const char *name = unfinished ? "/results.ndjson" : "/results.json";
+    snprintf(inside, sizeof inside, "%s%s", path, S_ISDIR(info.st_mode) ? name : "");
+    size_t len = 0;
+    char *text = read_all(inside, &len);
+    if (text == NULL) {
+        return fail(message, size, inside, strerror(errno));
     }
-    bool good = take_object(root, inside, ret_file, message, size);
-    json_decref(root);
-    if (!good) {
-        wg_result_file_done(ret_file);
+    while (unfinished && len > 0 && text[len - 1] != '\n') {
+        len--; /* the line that it was writing */
     }
+    bool good = wg_result_file_parse(text, len, inside, ret_file, message, size);
+    free(text);
     return good;
 }
 
@@ -142,5 +254,6 @@ void wg_result_file_done(struct wg_result_file *file) {
     }
     free(file->runs);
     free(file->version);
+    json_decref(file->reached);
     *file = (struct wg_result_file){0};
 }

@@ -2,12 +2,14 @@ wg_library(sim_cli
   SOURCES cli.c options.c selection.c run_arguments.c worker_process.c sweep.c run_here.c progress.c run_dir.c divergence.c
           outcome.c reached_names.c reporters.c refused_args.c schema_fields.c schema_json.c schema_page.c invariants_page.c explain_errors.c
           cmd_run.c cmd_live_api.c cmd_replay.c cmd_check.c cmd_list.c cmd_explain.c cmd_schema.c cmd_init.c
+          cmd_shrink.c shrinking.c sweep_shrink.c cmd_merge.c shards.c shard_auto.c files.c fingerprint.c
+          sweep_plan.c sweep_jobs.c sweep_ledger.c sweep_report.c
           words.c cmd_pages.c man_page.c completion.c
           cmd_diff.c cmd_doctor.c cmd_version.c cmd_worker.c cmd_exporters.c
           cmd_backup.c cmd_restore.c restore_stage.c tree_disk.c backup_states.c backup_scratch.c backup_verify.c backup_journal.c backup_snapshot.c
           cmd_record.c record_raft.c cmd_journal.c journal_files.c journal_print.c journal_writer.c json_stream.c json_value.c
           utf16.c hex_dump.c bytes_io.c host_env.c file_disk.c
-  DEPS sim_scenario sim_live wg_reports wg_import wg_journal sim_store wg_exporter_process)
+  DEPS sim_shrink sim_scenario sim_live wg_reports wg_import wg_journal sim_store wg_exporter_process)
 target_compile_definitions(sim_cli PRIVATE WG_VERSION="${PROJECT_VERSION}" _GNU_SOURCE)
 
 # The runner is linked by name last: sim_cli calls sim_run() and nothing calls back.

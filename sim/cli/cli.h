@@ -47,6 +47,7 @@ extern const struct cli_command cli_command_run, cli_command_replay, cli_command
     cli_command_doctor, cli_command_record, cli_command_journal, cli_command_backup,
     cli_command_restore, cli_command_live_api, cli_command_version, cli_command_worker,
     cli_command_exporters, cli_command_pages;
+extern const struct cli_command cli_command_shrink, cli_command_merge;
 
 /* Those that `waggle help` shows; NULL after the last. */
 const struct cli_command *cli_command_shown(size_t index);

@@ -21,7 +21,8 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
 }
 
 static int compare(const struct wg_result_file *files) {
-    if (strcmp(files[0].version, files[1].version) != 0) {
+    bool known = files[0].version[0] != '\0' && files[1].version[0] != '\0';
+    if (known && strcmp(files[0].version, files[1].version) != 0) {
         printf("version: %s -> %s\n", files[0].version, files[1].version);
     }
     struct wg_result_diff diff = wg_result_diff(&files[0], &files[1], stdout);

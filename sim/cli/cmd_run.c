@@ -1,11 +1,13 @@
 /* `waggle run`: scenarios and seeds through workers to reports. */
-#include "reports/result_json.h"
 #include "sim/cli/cmd_run.h"
 #include "sim/cli/outcome.h"
 #include "sim/cli/progress.h"
 #include "sim/cli/reached_names.h"
-#include "sim/cli/reporters.h"
 #include "sim/cli/run_dir.h"
+#include "sim/cli/sweep_ledger.h"
+#include "sim/cli/sweep_report.h"
+#include "sim/cli/sweep_shrink.h"
+#include "sim/run/run.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -13,28 +15,11 @@
 /* The demonstration ends in time however many scenarios there are. */
 #define DEMO_BUDGET_NS INT64_C(70000000000)
 
-static int write_reports(const struct cli_run_arguments *arguments,
-                         const struct wg_report *report) {
-    int status = cli_run_dir_write(report->run_dir, report) ? CLI_OK : CLI_INTERNAL;
-    for (uint32_t i = 0; i < arguments->reporter_count; i++) {
-        if (!cli_write_reporter(&arguments->reporters[i], report)) {
-            status = CLI_INTERNAL;
-        }
-    }
-    if (arguments->format == CLI_JSON) {
-        wg_report_json(report, true, stdout);
-    } else if (arguments->format == CLI_NDJSON) {
-        wg_report_ndjson(report, stdout);
-    } else {
-        wg_report_human(report, stdout);
-    }
-    return status;
-}
-
 static struct cli_sweep make_sweep(const struct cli_run_arguments *arguments,
                                    const char *run_dir) {
     struct cli_sweep sweep = {.workers = arguments->jobs,
                               .max_fail = arguments->max_fail,
+                              .retries = arguments->retries,
                               .time_budget_ns = arguments->time_budget_ns,
                               .run_timeout_ns = arguments->run_timeout_ns,
                               .quiet = arguments->quiet,
@@ -56,66 +41,104 @@ static struct cli_sweep make_sweep(const struct cli_run_arguments *arguments,
     return sweep;
 }
 
-/* A line for each run as it ends. */
-static void keep_result(void *ctx, const struct cli_job *job) {
-    FILE *out = ctx;
-    char *line = wg_run_result_to_line(&job->result);
-    fprintf(out, "%s\n", line);
-    fflush(out);
-    free(line);
+static bool has_same_plan(const json_t *plan, const char *run_dir) {
+    json_t *before = cli_plan_read(run_dir);
+    if (before == NULL) {
+        return false;
+    }
+    bool same = json_equal(plan, before);
+    if (!same) {
+        char *difference = cli_plan_difference(plan, before);
+        cli_usage_error("cannot resume: %s holds a sweep with %s", run_dir,
+                        difference != NULL ? difference : "another --shard, or a merge");
+        free(difference);
+    }
+    json_decref(before);
+    return same;
 }
 
-/* For --require-reached: names them all, the report may not. */
-static int check_reached(const struct wg_reached *reached) {
-    int status = CLI_OK;
-    for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
-        for (uint32_t i = 0; i < reached->counts[kind]; i++) {
-            if (reached->rows[kind][i].count == 0) {
-                fprintf(stderr, "waggle: never reached (%s): %s\n", wg_reached_kind_name(kind),
-                        reached->rows[kind][i].name);
-                status = CLI_FAILED;
-            }
+static bool resume(struct cli_sweep *sweep, const json_t *plan, struct cli_ledger *ledger) {
+    struct cli_job_index index = cli_job_index_of(sweep);
+    struct cli_ledger_state state;
+    bool good = has_same_plan(plan, ledger->run_dir) &&
+                cli_ledger_read(ledger->run_dir, cli_plan_shard(plan), index, &state);
+    uint32_t done = 0;
+    for (uint32_t i = 0; i < sweep->job_count; i++) {
+        struct cli_job *job = &sweep->jobs[i];
+        if (job->status != SIM_RUN_OK) { /* not judged: the kill may have hit it first */
+            wg_run_result_done(&job->result);
+            job->status = SIM_RUN_OK;
+            job->earlier = false;
+        }
+        done += job->earlier;
+    }
+    if (good && !sweep->quiet) {
+        fprintf(stderr, "resuming: %u of %u runs are done\n", done, sweep->job_count);
+    }
+    free(index.jobs);
+    return good && cli_ledger_begin(ledger, sweep, state.bytes);
+}
+
+/* Jobs and run directory. The plan is written last: with it, all else is there. */
+static bool prepare(const struct cli_run_arguments *arguments,
+                    const struct cli_selection *selection, struct cli_sweep *sweep,
+                    struct cli_ledger *ledger) {
+    const char *run_dir = sweep->worker.run_dir;
+    json_t *plan = cli_plan_new(arguments, selection);
+    sweep->jobs = cli_plan_jobs(plan, selection, cli_plan_shard(plan), &sweep->job_count);
+    bool good = sweep->jobs != NULL && cli_ledger_open(ledger, run_dir);
+    if (good && arguments->resume && cli_is_run_dir(run_dir)) {
+        good = resume(sweep, plan, ledger);
+    } else if (good) {
+        good = cli_ledger_begin(ledger, sweep, 0) &&
+               cli_run_dir_keep_scenarios(run_dir, selection) && cli_plan_write(plan, run_dir);
+    }
+    json_decref(plan);
+    return good;
+}
+
+static int64_t time_for_shrinking(const struct cli_run_arguments *arguments, int64_t used) {
+    int64_t left = arguments->time_budget_ns - used;
+    bool bound = arguments->time_budget_ns != 0 && !arguments->shrink_asked;
+    return bound && left < arguments->shrink_ns ? left : arguments->shrink_ns;
+}
+
+static int run_sweep(const struct cli *cli, const struct cli_run_arguments *arguments,
+                     struct cli_sweep *sweep, struct cli_ledger *ledger) {
+    char started[32];
+    int64_t began = cli_monotonic_ns();
+    cli_utc_now(false, started, sizeof started);
+    sweep->finished = cli_ledger_add;
+    sweep->ctx = ledger;
+    cli_reached_init(&sweep->reached);
+    cli_sweep_run(sweep);
+    int64_t wall_ns = cli_monotonic_ns() - began;
+    if (sweep->interrupted == 0 && !sweep->broken) {
+        cli_ledger_end(ledger);
+        if (arguments->shrink_ns > 0) {
+            cli_sweep_shrink(sweep, time_for_shrinking(arguments, wall_ns));
         }
     }
+    struct wg_report report = cli_report_of(cli, sweep);
+    report.started = started;
+    report.wall_ns = wall_ns;
+    report.run_dir = sweep->worker.run_dir;
+    int status = cli_sweep_report(arguments, sweep, &report);
+    wg_reached_done(&sweep->reached);
+    free((void *)(uintptr_t)report.runs);
     return status;
 }
 
 static int sweep_and_report(const struct cli *cli, const struct cli_run_arguments *arguments,
                             const struct cli_selection *selection) {
-    char started[32];
-    int64_t began = cli_monotonic_ns();
-    cli_utc_now(false, started, sizeof started);
-    char *run_dir = cli_run_dir_new(arguments->out, selection);
-    if (run_dir == NULL) {
-        return CLI_USAGE; /* nothing ran */
-    }
+    char *run_dir = cli_run_dir_new(arguments->out);
     struct cli_sweep sweep = make_sweep(arguments, run_dir);
-    sweep.jobs = cli_make_jobs(arguments, selection, &sweep.job_count);
-    if (sweep.jobs == NULL) {
-        free(run_dir);
-        return CLI_USAGE;
+    struct cli_ledger ledger = {0};
+    int status = CLI_USAGE; /* nothing ran */
+    if (run_dir != NULL && prepare(arguments, selection, &sweep, &ledger)) {
+        status = run_sweep(cli, arguments, &sweep, &ledger);
     }
-    FILE *stream = cli_run_dir_stream(run_dir);
-    if (stream != NULL) {
-        sweep.finished = keep_result;
-        sweep.ctx = stream;
-    }
-    cli_reached_init(&sweep.reached);
-    cli_sweep_run(&sweep);
-    if (stream != NULL) {
-        fclose(stream);
-    }
-    struct wg_report report = cli_report_of(cli, &sweep);
-    report.started = started;
-    report.wall_ns = cli_monotonic_ns() - began;
-    report.run_dir = run_dir;
-    int status = write_reports(arguments, &report);
-    status = cli_worse(status, cli_sweep_exit(&sweep));
-    if (arguments->require_reached) {
-        status = cli_worse(status, check_reached(&sweep.reached));
-    }
-    wg_reached_done(&sweep.reached);
-    free((void *)(uintptr_t)report.runs);
+    status = cli_ledger_close(&ledger) ? status : CLI_INTERNAL;
     cli_jobs_done(sweep.jobs, sweep.job_count);
     free(sweep.jobs);
     free(run_dir);
@@ -124,10 +147,8 @@ static int sweep_and_report(const struct cli *cli, const struct cli_run_argument
 
 int cli_run_selection(const struct cli *cli, const struct cli_run_arguments *arguments,
                       const struct cli_selection *selection) {
-    for (uint32_t i = 0; i < arguments->reporter_count; i++) {
-        if (!cli_can_write_reporter(&arguments->reporters[i])) {
-            return CLI_USAGE;
-        }
+    if (!cli_can_report(arguments)) {
+        return CLI_USAGE;
     }
     int status = cli_announce_foreign(selection, arguments->no_foreign_code);
     if (status == CLI_OK) {
@@ -140,14 +161,17 @@ int cli_run_selection(const struct cli *cli, const struct cli_run_arguments *arg
 static int run(const struct cli *cli, int argc, char **argv) {
     struct cli_run_arguments *arguments = malloc(sizeof *arguments);
     struct cli_selection selection = {0};
-    int status;
+    int status = CLI_USAGE;
     if (arguments == NULL) {
         abort();
     }
     cli_run_defaults(arguments);
-    if (cli_parse(&cli_command_run, argc, argv, cli_run_take, arguments, &status)) {
+    if (cli_run_extras(arguments) &&
+        cli_parse(&cli_command_run, argc, argv, cli_run_take, arguments, &status)) {
         if (arguments->path_count == 0) {
             status = cli_usage_error("run needs scenario files or folders");
+        } else if (arguments->resume && arguments->out == NULL) {
+            status = cli_usage_error("--resume needs the command as it was, with its --out DIR");
         } else {
             status = cli_select(arguments->paths, arguments->path_count, &selection);
         }

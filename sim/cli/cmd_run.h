@@ -8,6 +8,8 @@
 
 #define CLI_PATHS_MAX 4096
 #define CLI_REPORTERS_MAX 16
+#define CLI_REPORTER_FORMS "junit=F|json=F|md=F|github"
+#define CLI_INDEX_MAX UINT64_C(1000000000) /* of seeds and shards */
 
 enum cli_format { CLI_HUMAN, CLI_JSON, CLI_NDJSON };
 enum cli_profile { CLI_DEMO, CLI_CI, CLI_NIGHTLY };
@@ -41,25 +43,29 @@ struct cli_run_arguments {
     bool history;       /* of all runs; else only of failed ones */
     bool keep_storage; /* of exporters, also of runs that passed */
     bool coverage;
-    bool require_reached;
+    bool require_reached, require_complete;
+    bool resume;
+    uint32_t retries;        /* of each red run */
+    uint32_t repeat_percent; /* of the green ones */
+    int64_t shrink_ns;       /* 0 = nothing is shrunk */
+    bool shrink_asked;       /* then that time comes on top of the budget */
     bool assertions_report; /* else a failed engine assertion ends the run */
     const char *live_step;  /* worker_process.h */
     int live_socket;
 };
 
-#define CLI_RUN_OPTIONS 22
+#define CLI_RUN_OPTIONS 27
 extern const struct cli_option cli_run_options[CLI_RUN_OPTIONS];
 
 /* Fills the arguments; a cli_take. Set the defaults first. */
 void cli_run_defaults(struct cli_run_arguments *arguments);
 bool cli_run_take(void *ctx, const struct cli_option *option, const char *value);
+/* Turns on what a sweep does unasked, repeats and shrinking, as far as the environment lets it.
+ * False after a message. */
+bool cli_run_extras(struct cli_run_arguments *arguments);
 
 /* Runs all that was asked for, and reports; the exit code. */
 int cli_run_selection(const struct cli *cli, const struct cli_run_arguments *arguments,
                       const struct cli_selection *selection);
-
-/* The jobs of this shard, in the order of scenarios and seeds; freed by the caller. */
-struct cli_job *cli_make_jobs(const struct cli_run_arguments *arguments,
-                              const struct cli_selection *selection, uint32_t *ret_count);
 
 #endif

@@ -1,7 +1,8 @@
 /* `__worker`: what our own binary does when a parent started it. Reads one job per line from stdin
  * ("run SEED PATH", "validate PATH", "check PATH") and answers each with one line "STATUS WALL_NS RESULT" on
  * descriptor 3. Descriptor 4 is the black box. Anything may kill it at any time; the parent then
- * reads the black box. */
+ * reads the black box. In place of "run", "twice" repeats also a run that passes, and "retry" keeps
+ * no files. */
 #include "waggle/env.h"
 #include "reports/result_json.h"
 #include "sim/cli/cli.h"
@@ -52,7 +53,7 @@ struct worker {
     wg_time live_step; /* live_session.h */
     bool keep_storage; /* of exporters, also of runs that passed */
     struct sim_black_box *box;
-    FILE *answers;
+    FILE *answers, *drawn;
     struct sim_scenario *scenario; /* of the last job */
 };
 
@@ -62,6 +63,7 @@ static const struct cli_option options[] = {
     {"report-assertions", 0, NULL, NULL}, {"timelines", 0, NULL, NULL},
     {"history", 0, NULL, NULL}, {"coverage", 0, NULL, NULL}, {"live", 0, "NS", NULL},
     {"answers", 0, "FILE", NULL}, {"keep-storage", 0, NULL, NULL}, {"until", 0, "WHERE", NULL},
+    {"drawn", 0, "FILE", NULL},
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
@@ -81,6 +83,9 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         worker->answers_path = value;
     } else if (strcmp(option->name, "until") == 0) {
         worker->until = value;
+    } else if (strcmp(option->name, "drawn") == 0) {
+        worker->drawn = fopen(value, "wbe");
+        return worker->drawn != NULL;
     } else if (strcmp(option->name, "keep-storage") == 0) {
         worker->keep_storage = true;
     } else if (strcmp(option->name, "no-shortcuts") == 0) {
@@ -210,7 +215,9 @@ static void repeat(struct worker *worker, struct sim_run_options *run,
         snprintf(answers, sizeof answers, "%s/" SIM_ANSWERS_FILE, folder);
         run->answers_path = answers;
     }
+    run->earlier = result->verdict == WG_FAILED ? result : NULL;
     int status = sim_run(run, &second);
+    run->earlier = NULL;
     if (status != SIM_RUN_OK || second.hash != result->hash) {
         char message[600];
         cli_describe_divergence(run, result->hash, second.hash, message, sizeof message);
@@ -241,7 +248,15 @@ static int run_live(const struct worker *worker, struct sim_run_options *run,
     return status;
 }
 
-static void run_job(struct worker *worker, uint64_t seed, const char *path) {
+enum verb { RUN, TWICE, RETRY };
+
+/* Isolated exporters may have threads and clocks of their own: they owe no second run alike. */
+static bool is_comparable(const struct worker *worker, const struct wg_run_result *result) {
+    return !sim_scenario_is_isolated(worker->scenario) &&
+           cli_stayed_inside(worker->scenario, result);
+}
+
+static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const char *path) {
     struct wg_run_result result = {0};
     if (!load(worker, path)) {
         set_error(&result, "the scenario changed while it was run");
@@ -253,7 +268,7 @@ static void run_job(struct worker *worker, uint64_t seed, const char *path) {
     worker->box->seed = seed;
     worker->box->position = -1;
     char folder[4096] = "";
-    if (worker->run_dir != NULL) {
+    if (worker->run_dir != NULL && verb != RETRY) {
         snprintf(folder, sizeof folder, "%s/runs/%s/%" PRIu64, worker->run_dir,
                  worker->scenario->name, seed);
     }
@@ -271,6 +286,7 @@ static void run_job(struct worker *worker, uint64_t seed, const char *path) {
                                   .until = worker->until,
                                   .env_flags = worker->env_flags,
                                   .trace = worker->trace ? stdout : NULL,
+                                  .drawn = worker->drawn,
                                   .black_box = worker->box,
                                   .perturb_memory = worker->perturb};
     if (files && !worker->timelines && !worker->histories && may_store(worker->scenario)) {
@@ -283,7 +299,8 @@ static void run_job(struct worker *worker, uint64_t seed, const char *path) {
     /* Who has storage of his own would store everything a second time. */
     bool again = worker->twice || (result.verdict == WG_FAILED && folder[0] != '\0' &&
                                    !has_stored(worker, &result));
-    if (status == SIM_RUN_OK && again) {
+    again = again || (verb == TWICE && is_comparable(worker, &result));
+    if (status == SIM_RUN_OK && again && verb != RETRY) {
         repeat(worker, &run, &result, folder);
     }
     if (files && result.verdict == WG_PASSED && !worker->keep_storage) {
@@ -341,9 +358,13 @@ static void handle(struct worker *worker, char *line) {
         validate_job(worker, line + 9, false);
     } else if (strncmp(line, "check ", 6) == 0) {
         validate_job(worker, line + 6, true);
-    } else if (strncmp(line, "run ", 4) == 0) {
-        uint64_t seed = strtoull(line + 4, &rest, 10);
-        run_job(worker, seed, rest + 1);
+    }
+    static const char *const verbs[] = {[RUN] = "run ", [TWICE] = "twice ", [RETRY] = "retry "};
+    for (enum verb verb = RUN; verb <= RETRY; verb++) {
+        if (strncmp(line, verbs[verb], strlen(verbs[verb])) == 0) {
+            uint64_t seed = strtoull(line + strlen(verbs[verb]), &rest, 10);
+            run_job(worker, verb, seed, rest + 1);
+        }
     }
 }
 

@@ -1,9 +1,11 @@
 /* Sends reports to where they were asked for. */
 #include "sim/cli/reporters.h"
+#include "sim/cli/files.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 /* GitHub drops a step summary of more than 1 MiB as a whole. */
 #define SUMMARY_MAX 900000u
@@ -83,10 +85,35 @@ static bool append_summary(const struct wg_report *report) {
     return good || complain(path);
 }
 
+/* GitHub takes paths from the top of the repository, wherever the step runs and wherever that is
+ * checked out. To be freed; NULL if the file lies in none. */
+static char *path_in_repository(const char *path) {
+    const char *variable = getenv("GITHUB_WORKSPACE");
+    char *workspace = variable == NULL ? NULL : realpath(variable, NULL);
+    char *whole = realpath(path, NULL);
+    char *found = NULL;
+    for (size_t i = whole == NULL ? 0 : strlen(whole); i > 0 && found == NULL; i--) {
+        if (whole[i] != '/') {
+            continue;
+        }
+        char *git = cli_text("%.*s/.git", (int)i, whole);
+        if (access(git, F_OK) == 0 ||
+            (workspace != NULL && strlen(workspace) == i && memcmp(workspace, whole, i) == 0)) {
+            found = cli_text("%s", whole + i + 1);
+        }
+        free(git);
+    }
+    free(whole);
+    free(workspace);
+    return found;
+}
+
 bool cli_write_reporter(const struct cli_reporter *reporter, const struct wg_report *report) {
     if (reporter->kind != CLI_GITHUB) {
         return write_file(reporter, report);
     }
-    wg_report_github(report, stderr);
+    struct wg_report located = *report;
+    located.locate = path_in_repository;
+    wg_report_github(&located, stderr);
     return append_summary(report);
 }

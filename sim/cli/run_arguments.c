@@ -1,15 +1,17 @@
-/* Options of `waggle run`, and the jobs that they ask for. */
+/* Options of `waggle run`. */
 #include "sim/cli/cmd_run.h"
-#include "sim/scenario/scenario_load.h"
+#include "sim/cli/shard_auto.h"
 
+#include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 /* Keeps seeds exact in every JSON reader. */
 #define SEED_MAX ((UINT64_C(1) << 53) - 1)
-#define INDEX_MAX UINT64_C(1000000000)
-#define JOBS_MAX 10000000u
+#define SHRINK_NS INT64_C(20000000000)
+#define REPEAT_PERCENT 2
+#define RETRIES_MAX 100
 #define RUN_TIMEOUT_NS INT64_C(30000000000)
 
 const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
@@ -17,12 +19,17 @@ const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
     {"seeds", 0, "A..B|N", "seeds number A to B, or the first N, of each scenario"},
     {"profile", 0, "demo|ci|nightly", "as many seeds as each scenario says (default: demo)"},
     {"j", 'j', "N", "workers (default: one per processor)"},
-    {"shard", 0, "I/N", "only the runs of part I (from 1) of N"},
+    {"shard", 0, "I/N|auto|auto/N",
+     "only the runs of part I (from 1) of N; auto asks Slurm, Kubernetes or GitLab"},
+    {"resume", 0, NULL, "goes on with the sweep in --out, if there is one"},
+    {"retries", 0, "N", "makes each red run N times more, to tell flaky from firm (0)"},
+    {"repeat", 0, "P%", "share of green runs that are made twice and compared (2%)"},
+    {"shrink", 0, "D|off", "wall time for shrinking the first failure of each kind (20s)"},
     {"max-fail", 0, "N", "start nothing more after N failed runs"},
     {"time-budget", 0, "D", "start nothing more after this wall time, e.g. 90s or 10m"},
     {"run-timeout", 0, "D", "a run whose virtual time stands still that long hangs (30s)"},
     {"format", 0, "human|json|ndjson", "what is written to stdout"},
-    {"reporter", 0, "junit=F|json=F|md=F|github",
+    {"reporter", 0, CLI_REPORTER_FORMS,
      "writes a report to file F, or GitHub annotations, as well; repeatable"},
     {"no-foreign-code", 0, NULL, "refuses scenarios that name shared objects"},
     {"out", 0, "DIR", "run directory (default: waggle-out/<time>-<process>)"},
@@ -34,6 +41,7 @@ const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
     {"coverage", 0, NULL, "counts records by type and intent, rejections and states of elements"},
     {"require-reached", 0, NULL,
      "fails if a fault, a situation or a judge was never reached (`waggle list --situations`)"},
+    {"require-complete", 0, NULL, "fails if any run was skipped, as for lack of time"},
     {"quiet", 0, NULL, "no progress"},
     {"assertions", 0, "stop|report",
      "what a failed engine assertion does: end the run, or only be counted (stop)"},
@@ -43,7 +51,9 @@ const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
 };
 
 void cli_run_defaults(struct cli_run_arguments *arguments) {
-    long processors = sysconf(_SC_NPROCESSORS_ONLN);
+    cpu_set_t ours; /* a scheduler may have given us a few of many */
+    long processors = sched_getaffinity(0, sizeof ours, &ours) == 0 ? CPU_COUNT(&ours)
+                                                                    : sysconf(_SC_NPROCESSORS_ONLN);
     memset(arguments, 0, sizeof *arguments);
     arguments->jobs = processors > 0 ? (uint32_t)processors : 1;
     arguments->shard = 1;
@@ -122,12 +132,12 @@ static bool take_seeds(struct cli_run_arguments *arguments, const struct cli_opt
     if (!take_source(arguments, CLI_SEEDS_BY_INDEX)) {
         return false;
     }
-    if (cli_parse_u64(value, INDEX_MAX, &count) && count > 0) {
+    if (cli_parse_u64(value, CLI_INDEX_MAX, &count) && count > 0) {
         arguments->first_index = 0;
         arguments->last_index = count - 1;
         return true;
     }
-    if (parse_pair(value, "..", INDEX_MAX, &arguments->first_index, &arguments->last_index) &&
+    if (parse_pair(value, "..", CLI_INDEX_MAX, &arguments->first_index, &arguments->last_index) &&
         arguments->first_index <= arguments->last_index) {
         return true;
     }
@@ -170,13 +180,61 @@ static bool take_seed(struct cli_run_arguments *arguments, const struct cli_opti
 
 static bool take_shard(struct cli_run_arguments *arguments, const struct cli_option *option,
                        const char *value) {
-    bool good = parse_pair(value, "/", INDEX_MAX, &arguments->shard, &arguments->shards) &&
+    arguments->shards = 0;
+    if (strcmp(value, "auto") == 0 ||
+        (strncmp(value, "auto/", 5) == 0 &&
+         cli_parse_u64(value + 5, CLI_INDEX_MAX, &arguments->shards) && arguments->shards > 0)) {
+        return cli_shard_auto(&arguments->shard, &arguments->shards);
+    }
+    bool good = parse_pair(value, "/", CLI_INDEX_MAX, &arguments->shard, &arguments->shards) &&
                 arguments->shard >= 1 && arguments->shard <= arguments->shards;
     return good || complain(option, value);
 }
 
 static bool is(const struct cli_option *option, const char *name) {
     return strcmp(option->name, name) == 0;
+}
+
+static bool parse_shrink(const char *value, int64_t *ret_ns) {
+    *ret_ns = 0;
+    return strcmp(value, "off") == 0 || cli_parse_duration(value, ret_ns);
+}
+
+/* None needs no unit. */
+static bool parse_percent(const char *value, uint32_t *ret_percent) {
+    size_t digits = strspn(value, "0123456789");
+    *ret_percent = (uint32_t)strtoul(value, NULL, 10);
+    return strcmp(value, "0") == 0 || strcmp(value, "off") == 0 ||
+           (digits > 0 && digits <= 3 && strcmp(value + digits, "%") == 0 && *ret_percent <= 100);
+}
+
+bool cli_run_extras(struct cli_run_arguments *arguments) {
+    const char *shrink = getenv("WAGGLE_SHRINK"), *repeat = getenv("WAGGLE_REPEAT");
+    arguments->shrink_ns = SHRINK_NS;
+    arguments->repeat_percent = REPEAT_PERCENT;
+    if (shrink != NULL && shrink[0] != '\0' && !parse_shrink(shrink, &arguments->shrink_ns)) {
+        cli_usage_error("WAGGLE_SHRINK takes a time such as 20s, or off, not %s", shrink);
+        return false;
+    }
+    if (repeat != NULL && repeat[0] != '\0' && !parse_percent(repeat, &arguments->repeat_percent)) {
+        cli_usage_error("WAGGLE_REPEAT takes 0%% to 100%%, not %s", repeat);
+        return false;
+    }
+    return true;
+}
+
+/* Options about runs beyond the first of each seed. */
+static bool take_extra(struct cli_run_arguments *arguments, const struct cli_option *option,
+                       const char *value) {
+    if (is(option, "shrink")) {
+        arguments->shrink_asked = true;
+        return parse_shrink(value, &arguments->shrink_ns) || complain(option, value);
+    }
+    if (is(option, "repeat")) {
+        return parse_percent(value, &arguments->repeat_percent) || complain(option, value);
+    }
+    arguments->retries = 0;
+    return strcmp(value, "0") == 0 || take_number(option, value, RETRIES_MAX, &arguments->retries);
 }
 
 static bool take_flag(struct cli_run_arguments *arguments, const struct cli_option *option) {
@@ -188,6 +246,8 @@ static bool take_flag(struct cli_run_arguments *arguments, const struct cli_opti
     arguments->coverage = arguments->coverage || is(option, "coverage");
     arguments->keep_storage = arguments->keep_storage || is(option, "keep-storage");
     arguments->require_reached = arguments->require_reached || is(option, "require-reached");
+    arguments->require_complete = arguments->require_complete || is(option, "require-complete");
+    arguments->resume = arguments->resume || is(option, "resume");
     return true;
 }
 
@@ -218,6 +278,9 @@ bool cli_run_take(void *ctx, const struct cli_option *option, const char *value)
     }
     if (is(option, "shard")) {
         return take_shard(arguments, option, value);
+    }
+    if (is(option, "shrink") || is(option, "repeat") || is(option, "retries")) {
+        return take_extra(arguments, option, value);
     }
     if (is(option, "max-fail")) {
         return take_number(option, value, UINT32_MAX, &arguments->max_fail);
@@ -254,63 +317,4 @@ bool cli_run_take(void *ctx, const struct cli_option *option, const char *value)
     }
     arguments->out = value;
     return true;
-}
-
-/* --- jobs ------------------------------------------------------------------------------------- */
-
-/* A pure function of scenario and seed, so that shards can run anywhere and be added up. */
-static bool in_shard(const struct cli_run_arguments *arguments, const char *name, uint64_t seed) {
-    uint64_t hash = UINT64_C(0xcbf29ce484222325);
-    for (; *name != '\0'; name++) {
-        hash = (hash ^ (uint64_t)(unsigned char)*name) * UINT64_C(0x100000001b3);
-    }
-    hash = (hash ^ seed) * UINT64_C(0xbf58476d1ce4e5b9);
-    hash = (hash ^ (hash >> 29)) * UINT64_C(0x94d049bb133111eb);
-    return (hash ^ (hash >> 32)) % arguments->shards == arguments->shard - 1;
-}
-
-static void index_range(const struct cli_run_arguments *arguments,
-                        const struct sim_scenario *scenario, uint64_t *ret_first,
-                        uint64_t *ret_last) {
-    const uint32_t counts[] = {scenario->seeds_demo, scenario->seeds_ci, scenario->seeds_nightly};
-    *ret_first = 0;
-    *ret_last = 0;
-    if (arguments->seed_source == CLI_SEEDS_BY_INDEX) {
-        *ret_first = arguments->first_index;
-        *ret_last = arguments->last_index;
-    } else if (arguments->seed_source == CLI_SEEDS_OF_PROFILE) {
-        *ret_last = counts[arguments->profile] - 1;
-    }
-}
-
-struct cli_job *cli_make_jobs(const struct cli_run_arguments *arguments,
-                              const struct cli_selection *selection, uint32_t *ret_count) {
-    uint64_t total = 1;
-    uint64_t first, last;
-    *ret_count = 0;
-    for (uint32_t i = 0; i < selection->count; i++) {
-        index_range(arguments, selection->scenarios[i], &first, &last);
-        total += last - first + 1;
-    }
-    struct cli_job *jobs = total > JOBS_MAX ? NULL : calloc(total, sizeof *jobs);
-    if (jobs == NULL) {
-        cli_usage_error("more runs than fit into memory; use --shard or fewer seeds");
-        return NULL;
-    }
-    for (uint32_t i = 0; i < selection->count; i++) {
-        const struct sim_scenario *scenario = selection->scenarios[i];
-        index_range(arguments, scenario, &first, &last);
-        for (uint64_t index = first; index <= last; index++) {
-            bool literal = arguments->seed_source == CLI_SEED_LITERAL;
-            uint64_t seed =
-                literal ? arguments->seed : sim_scenario_seed(scenario->name, index);
-            if (in_shard(arguments, scenario->name, seed)) {
-                jobs[(*ret_count)++] = (struct cli_job){.scenario = scenario,
-                                                        .seed = seed,
-                                                        .round = index - first,
-                                                        .foreign = cli_is_foreign(scenario)};
-            }
-        }
-    }
-    return jobs;
 }

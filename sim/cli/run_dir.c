@@ -1,6 +1,6 @@
 /* Makes and fills the run directory. */
 #include "sim/cli/run_dir.h"
-#include "sim/cli/version.h"
+#include "sim/cli/files.h"
 #include "sim/scenario/scenario_dump.h"
 
 #include <errno.h>
@@ -46,21 +46,6 @@ void cli_utc_now(bool compact, char *out, size_t size) {
     strftime(out, size, compact ? "%Y%m%dT%H%M%SZ" : "%Y-%m-%dT%H:%M:%SZ", &parts);
 }
 
-/* FNV-1a of the bytes, so that it can be told later whether a file is still what was run. */
-static bool hash_file(const char *path, uint64_t *ret_hash) {
-    FILE *in = fopen(path, "rb");
-    if (in == NULL) {
-        return false;
-    }
-    *ret_hash = UINT64_C(0xcbf29ce484222325);
-    for (int c = getc(in); c != EOF; c = getc(in)) {
-        *ret_hash = (*ret_hash ^ (uint64_t)c) * UINT64_C(0x100000001b3);
-    }
-    bool good = !ferror(in);
-    fclose(in);
-    return good;
-}
-
 /* Beside the scenario, whose place the path of its BPMN files was relative to. */
 static bool write_bpmn(const char *folder, const struct sim_scenario *scenario) {
     bool good = true;
@@ -103,31 +88,32 @@ static FILE *open_in(const char *run_dir, const char *name) {
     return fopen(path, "w");
 }
 
-/* Writes the scenarios as they were understood, and the hashes of their files. Paths are left out:
- * they say where somebody works, not what was run. */
-static bool write_scenarios(const char *run_dir, const struct cli_selection *selection) {
+bool cli_is_run_dir(const char *folder) {
+    char path[PATH_ROOM];
+    int n = snprintf(path, sizeof path, "%s/%s", folder, CLI_RUN_DIR_MARK);
+    return n > 0 && (size_t)n < sizeof path && access(path, F_OK) == 0;
+}
+
+char *cli_run_dir_of_run(const char *run_dir, const struct wg_run_result *run) {
+    return cli_text("%s/runs/%s/%" PRIu64, run_dir, run->scenario, run->seed);
+}
+
+bool cli_run_dir_complain(const char *run_dir) {
+    fprintf(stderr, "waggle: cannot write to the run directory %s: %s\n", run_dir, strerror(errno));
+    return false;
+}
+
+bool cli_run_dir_keep_scenarios(const char *run_dir, const struct cli_selection *selection) {
     char path[PATH_ROOM];
     snprintf(path, sizeof path, "%s/scenarios", run_dir);
     bool good = cli_make_folders(path);
-    FILE *mark = good ? open_in(run_dir, CLI_RUN_DIR_MARK) : NULL;
-    if (mark == NULL) {
-        return false;
-    }
-    fprintf(mark, "{\n  \"schema\": \"waggle.run/1\",\n  \"version\": \"%s\",\n", CLI_VERSION);
-    fputs("  \"scenarios\": [", mark);
     for (uint32_t i = 0; good && i < selection->count; i++) {
-        const struct sim_scenario *scenario = selection->scenarios[i];
-        uint64_t hash = 0;
-        good = write_scenario(path, scenario) && hash_file(scenario->path, &hash);
-        /* Names have no characters that JSON would escape. */
-        fprintf(mark, "%s\n    {\"name\": \"%s\", \"hash\": \"%016" PRIx64 "\"}",
-                i == 0 ? "" : ",", scenario->name, hash);
+        good = write_scenario(path, selection->scenarios[i]);
     }
-    fputs("\n  ]\n}\n", mark);
-    return fclose(mark) == 0 && good;
+    return good || cli_run_dir_complain(run_dir);
 }
 
-char *cli_run_dir_new(const char *wanted, const struct cli_selection *selection) {
+char *cli_run_dir_new(const char *wanted) {
     char path[PATH_ROOM - 512];
     if (wanted != NULL) {
         snprintf(path, sizeof path, "%s", wanted);
@@ -136,9 +122,8 @@ char *cli_run_dir_new(const char *wanted, const struct cli_selection *selection)
         cli_utc_now(true, now, sizeof now);
         snprintf(path, sizeof path, "waggle-out/%s-%ld", now, (long)getpid());
     }
-    if (!cli_make_folders(path) || !write_scenarios(path, selection)) {
-        fprintf(stderr, "waggle: cannot write to the run directory %s: %s\n", path,
-                strerror(errno));
+    if (!cli_make_folders(path)) {
+        cli_run_dir_complain(path);
         return NULL;
     }
     char *copy = strdup(path);
@@ -167,7 +152,8 @@ static bool put_in_place(const char *run_dir, const char *name) {
 bool cli_run_dir_write(const char *run_dir, const struct wg_report *report) {
     static const char *const names[] = {"results.ndjson", "results.json", "timing.json"};
     bool good = true;
-    for (size_t i = 0; i < 3; i++) {
+    size_t count = report->started != NULL ? 3 : 2; /* a merge has no times */
+    for (size_t i = 0; i < count; i++) {
         char part[64];
         snprintf(part, sizeof part, "%s.part", names[i]);
         FILE *out = open_in(run_dir, part);

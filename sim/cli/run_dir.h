@@ -12,8 +12,15 @@
 bool cli_make_folders(const char *path);
 /* UTC, "2024-05-01T12:00:00Z" or, for folder names, "20240501T120000Z". */
 void cli_utc_now(bool compact, char *out, size_t size);
-/* `wanted` or waggle-out/<UTC>-<pid>, with the scenarios in it. NULL after a message. */
-char *cli_run_dir_new(const char *wanted, const struct cli_selection *selection);
+bool cli_is_run_dir(const char *folder);
+/* Makes `wanted` or waggle-out/<UTC>-<pid>. NULL after a message. */
+char *cli_run_dir_new(const char *wanted);
+/* Writes them as they were understood. False after a message. */
+bool cli_run_dir_keep_scenarios(const char *run_dir, const struct cli_selection *selection);
+/* Says what errno says, and returns false. */
+bool cli_run_dir_complain(const char *run_dir);
+/* The folder of that run; to be freed. */
+char *cli_run_dir_of_run(const char *run_dir, const struct wg_run_result *run);
 /* Where it keeps that scenario. */
 void cli_run_dir_scenario(const char *run_dir, const char *name, char *out, size_t size);
 /* results.ndjson while runs end, so that whatever happens what is known is there. NULL after a

@@ -50,15 +50,9 @@ static int compare_paths(const void *a, const void *b) {
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* The copies of scenarios in a run directory are not scenarios of the folder around it. */
-static bool is_run_dir(const char *folder) {
-    char path[4096];
-    int n = snprintf(path, sizeof path, "%s/%s", folder, CLI_RUN_DIR_MARK);
-    return n > 0 && (size_t)n < sizeof path && access(path, F_OK) == 0;
-}
-
 static bool walk(const char *folder, uint32_t depth, struct paths *paths) {
-    if (depth > 0 && is_run_dir(folder)) {
+    /* The copies of scenarios in a run directory are not scenarios of the folder around it. */
+    if (depth > 0 && cli_is_run_dir(folder)) {
         return true;
     }
     DIR *dir = opendir(folder);
@@ -181,4 +175,25 @@ bool cli_is_foreign(const struct sim_scenario *scenario) {
         }
     }
     return false;
+}
+
+bool cli_has_real_sink(const struct sim_scenario *scenario) {
+    bool any = false;
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        any = any || scenario->exporters[i].url != NULL;
+    }
+    return any;
+}
+
+bool cli_stayed_inside(const struct sim_scenario *scenario, const struct wg_run_result *run) {
+    /* A worker that has died has not told where its exporters stored. */
+    bool seen = run->export_count > 0;
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        seen = seen && run->exports[i].sink == WG_SINK_SIMULATED;
+    }
+    return !cli_has_real_sink(scenario) && (seen || !cli_is_foreign(scenario));
+}
+
+bool cli_is_scenario_name(const char *name) {
+    return name[0] != '\0' && name[0] != '.' && strchr(name, '/') == NULL;
 }

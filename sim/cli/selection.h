@@ -2,6 +2,7 @@
 #ifndef SIM_CLI_SELECTION_H
 #define SIM_CLI_SELECTION_H
 
+#include "reports/result.h"
 #include "sim/scenario/scenario.h"
 
 struct cli_selection {
@@ -16,5 +17,12 @@ void cli_selection_done(struct cli_selection *selection);
 
 /* Has it exporters that are somebody else's native code? */
 bool cli_is_foreign(const struct sim_scenario *scenario);
+/* Has it exporters that write to a real address? */
+bool cli_has_real_sink(const struct sim_scenario *scenario);
+/* Is it known that this run has left nothing outside of the simulation, so that more runs than were
+ * asked for do no harm? */
+bool cli_stayed_inside(const struct sim_scenario *scenario, const struct wg_run_result *run);
+/* For names that come from results and go into paths. */
+bool cli_is_scenario_name(const char *name);
 
 #endif

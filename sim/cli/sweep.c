@@ -5,6 +5,7 @@
  * exporter code was running is the plugin's failure (the black box says whose and where); any
  * other is an error of ours. */
 #include "sim/cli/sweep.h"
+#include "reports/failure.h"
 #include "reports/report.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
@@ -31,6 +32,7 @@
 struct slot {
     struct cli_worker_process process;
     struct cli_job *job; /* being done, or NULL */
+    struct cli_job *retried, retry; /* a red job, while `job` is its retry */
     bool used_foreign;   /* its memory has held somebody else's code */
     int64_t seen_sim_ns, progress_ns, started_ns;
 };
@@ -40,7 +42,7 @@ struct state {
     struct slot slots[WORKERS_MAX];
     struct cli_job **order; /* jobs in the order in which they start */
     bool dismissed; /* the client from outside: a first signal ends his visit, not the run */
-    uint32_t next, done, failed;
+    uint32_t count, next, done, failed;
     int64_t started_ns;
 };
 
@@ -148,16 +150,51 @@ void cli_sweep_count(struct cli_sweep *sweep, struct cli_job *job) {
     job->done = true;
 }
 
-static void finish(struct state *state, struct slot *slot) {
-    struct cli_job *job = slot->job;
-    cli_sweep_count(state->sweep, job);
-    slot->job = NULL;
+static bool is_red(const struct wg_run_result *result) {
+    return result->verdict == WG_FAILED || result->verdict == WG_ERROR;
+}
+
+static void conclude(struct state *state, struct slot *slot, struct cli_job *job) {
+    slot->job = slot->retried = NULL;
     state->done++;
-    bool bad = job->result.verdict == WG_FAILED || job->result.verdict == WG_ERROR;
-    state->failed += bad ? 1 : 0;
+    state->failed += is_red(&job->result) ? 1 : 0;
+    complete_result(state->sweep, job);
+    job->done = true;
     if (state->sweep->finished != NULL) {
         state->sweep->finished(state->sweep->ctx, job);
     }
+    wg_reached_add(&state->sweep->reached, &job->result);
+}
+
+/* Its job stays skipped; one that was being retried keeps what is known of it. */
+static void abandon(struct state *state, struct slot *slot) {
+    slot->job = NULL;
+    if (slot->retried != NULL) {
+        conclude(state, slot, slot->retried);
+    }
+}
+
+static bool give_job(struct state *state, struct slot *slot, struct cli_job *job);
+
+static void finish(struct state *state, struct slot *slot) {
+    struct cli_job *job = slot->retried != NULL ? slot->retried : slot->job;
+    struct wg_run_result *result = &job->result, *again = &slot->retry.result;
+    if (slot->retried != NULL) {
+        result->retries++;
+        result->retries_alike += wg_fail_alike(result, again) ||
+                                 (result->verdict == WG_ERROR && again->verdict == WG_ERROR);
+        wg_run_result_done(again);
+    }
+    if (is_red(result) && result->retries < state->sweep->retries &&
+        !cli_has_real_sink(job->scenario)) {
+        slot->retried = job;
+        slot->retry = (struct cli_job){.scenario = job->scenario, .seed = job->seed};
+        slot->retry.foreign = true; /* for a process of its own */
+        if (give_job(state, slot, &slot->retry)) {
+            return;
+        }
+    }
+    conclude(state, slot, job);
 }
 
 static const char *call_name(uint32_t kind) {
@@ -342,7 +379,8 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
         snprintf(line, room, "%s %s\n", job->only_built_in ? "check" : "validate",
                  job->scenario->path);
     } else {
-        snprintf(line, room, "run %" PRIu64 " %s\n", job->seed, job->scenario->path);
+        const char *verb = slot->retried != NULL ? "retry" : job->twice ? "twice" : "run";
+        snprintf(line, room, "%s %" PRIu64 " %s\n", verb, job->seed, job->scenario->path);
     }
     /* If it cannot be sent the worker is dead, which the reading side will notice. */
     cli_worker_send(&slot->process, line);
@@ -353,7 +391,7 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
 static bool may_start(const struct state *state) {
     const struct cli_sweep *sweep = state->sweep;
     int64_t used = cli_monotonic_ns() - state->started_ns;
-    return state->next < sweep->job_count && caught_signal == 0 && !sweep->broken &&
+    return state->next < state->count && caught_signal == 0 && !sweep->broken &&
            (sweep->max_fail == 0 || state->failed < sweep->max_fail) &&
            (sweep->time_budget_ns == 0 || used < sweep->time_budget_ns);
 }
@@ -379,7 +417,7 @@ static void on_end(struct state *state, struct slot *slot) {
     if (caught_signal == 0) {
         fail_job(state, slot, false, what);
     } else {
-        slot->job = NULL;
+        abandon(state, slot);
     }
 }
 
@@ -457,7 +495,7 @@ static void give_up(struct state *state) {
     for (uint32_t i = 0; i < state->sweep->workers; i++) {
         if (state->slots[i].job != NULL) {
             cli_worker_reap(&state->slots[i].process, true);
-            state->slots[i].job = NULL;
+            abandon(state, &state->slots[i]);
         }
     }
 }
@@ -487,15 +525,20 @@ static void prepare_jobs(struct state *state) {
         abort();
     }
     for (uint32_t i = 0; i < sweep->job_count; i++) {
-        state->order[i] = &sweep->jobs[i];
-        sweep->jobs[i].result = (struct wg_run_result){.verdict = WG_SKIPPED};
+        if (!sweep->jobs[i].earlier) {
+            state->order[state->count++] = &sweep->jobs[i];
+            sweep->jobs[i].result = (struct wg_run_result){.verdict = WG_SKIPPED};
+        }
     }
-    qsort(state->order, sweep->job_count, sizeof *state->order, compare_jobs);
+    qsort(state->order, state->count, sizeof *state->order, compare_jobs);
 }
 
-static void complete_skipped(struct cli_sweep *sweep) {
+void cli_sweep_count_rest(struct cli_sweep *sweep) {
     for (uint32_t i = 0; i < sweep->job_count; i++) {
-        if (!sweep->jobs[i].done) {
+        if (sweep->jobs[i].earlier) {
+            wg_reached_add(&sweep->reached, &sweep->jobs[i].result);
+            sweep->jobs[i].done = true;
+        } else if (!sweep->jobs[i].done) {
             sweep->jobs[i].result.verdict = WG_SKIPPED;
             complete_result(sweep, &sweep->jobs[i]);
         }
@@ -515,7 +558,7 @@ void cli_sweep_run(struct cli_sweep *sweep) {
     catch_signals(&before);
     cli_workers_adopt();
     prepare_jobs(state);
-    cli_progress_start(&progress, sweep->job_count, sweep->quiet);
+    cli_progress_start(&progress, state->count, sweep->quiet);
     while (start_jobs(state) && !must_stop(state)) {
         wait_for_answers(state);
         dismiss_visitor(state);
@@ -523,7 +566,7 @@ void cli_sweep_run(struct cli_sweep *sweep) {
     }
     give_up(state);
     cli_progress_end(&progress);
-    complete_skipped(sweep);
+    cli_sweep_count_rest(sweep);
     for (uint32_t i = 0; i < sweep->workers; i++) {
         cli_worker_done(&state->slots[i].process);
     }
@@ -547,7 +590,7 @@ static int exit_of(const struct cli_job *job) {
     if (job->status == SIM_RUN_BAD_INPUT) {
         return CLI_USAGE;
     }
-    if (job->result.verdict == WG_ERROR) {
+    if (job->result.verdict == WG_ERROR || job->result.retries_alike < job->result.retries) {
         return CLI_INTERNAL;
     }
     return job->result.verdict == WG_FAILED ? CLI_FAILED : CLI_OK;

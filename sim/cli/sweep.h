@@ -14,6 +14,8 @@ struct cli_job {
     bool foreign;     /* needs a process of its own */
     bool validate;    /* only look at the exporters */
     bool only_built_in; /* ... and of these at no foreign ones */
+    bool twice;       /* if it passes and has stayed inside, it is repeated and compared */
+    bool earlier;     /* has its result from another process, and is not run */
     bool done;
     int status;       /* enum sim_run_status */
     struct wg_run_result result; /* SKIPPED until done */
@@ -24,6 +26,7 @@ struct cli_sweep {
     uint32_t job_count;
     uint32_t workers;
     uint32_t max_fail;      /* 0 = no limit */
+    uint32_t retries;       /* of each red run, each in a fresh process */
     int64_t time_budget_ns; /* 0 = none; nothing starts after it, all ends a little later */
     int64_t run_timeout_ns; /* without any progress of virtual time */
     bool quiet;
@@ -40,6 +43,8 @@ struct cli_sweep {
 void cli_sweep_run(struct cli_sweep *sweep);
 /* Completes the result of a job that was done elsewhere, and counts what it has reached. */
 void cli_sweep_count(struct cli_sweep *sweep, struct cli_job *job);
+/* Counts the jobs that are `earlier`; the others that are not done are skipped. */
+void cli_sweep_count_rest(struct cli_sweep *sweep);
 /* Frees the results in the jobs, not the array. */
 void cli_jobs_done(struct cli_job *jobs, uint32_t count);
 /* The exit code that the results ask for. */

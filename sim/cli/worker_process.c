@@ -53,6 +53,10 @@ static bool place_descriptors(const struct pipes *pipes, const struct cli_worker
     int box = fcntl(pipes->box, F_DUPFD_CLOEXEC, 16);
     /* What a plugin prints must not land in the middle of our result. */
     bool out = options->trace || dup2(STDERR_FILENO, STDOUT_FILENO) >= 0;
+    if (options->silent) {
+        int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
+        out = out && dup2(nowhere, STDOUT_FILENO) >= 0 && dup2(nowhere, STDERR_FILENO) >= 0;
+    }
     if (options->live_step != NULL) {
         int live = fcntl(options->live_socket, F_DUPFD_CLOEXEC, 16);
         out = out && live >= 0 && dup2(live, CHILD_SOCKET_FD) >= 0;
@@ -66,9 +70,7 @@ static void add_argument(char **arguments, size_t *count, const char *text) {
     arguments[*count] = NULL;
 }
 
-static void become_worker(const struct pipes *pipes, const struct cli_worker_options *options,
-                          pid_t parent) {
-    char *arguments[ARGUMENTS_MAX];
+static void list_arguments(const struct cli_worker_options *options, char **arguments) {
     size_t count = 0;
     add_argument(arguments, &count, "waggle");
     add_argument(arguments, &count, "__worker");
@@ -87,6 +89,10 @@ static void become_worker(const struct pipes *pipes, const struct cli_worker_opt
     if (options->until != NULL) {
         add_argument(arguments, &count, "--until");
         add_argument(arguments, &count, options->until);
+    }
+    if (options->drawn_path != NULL) {
+        add_argument(arguments, &count, "--drawn");
+        add_argument(arguments, &count, options->drawn_path);
     }
     if (options->keep_storage) {
         add_argument(arguments, &count, "--keep-storage");
@@ -119,6 +125,12 @@ static void become_worker(const struct pipes *pipes, const struct cli_worker_opt
         add_argument(arguments, &count, "--live");
         add_argument(arguments, &count, options->live_step);
     }
+}
+
+static void become_worker(const struct pipes *pipes, const struct cli_worker_options *options,
+                          pid_t parent) {
+    char *arguments[ARGUMENTS_MAX];
+    list_arguments(options, arguments);
     /* Interrupts are the parent's business: it ends its workers itself. */
     signal(SIGINT, SIG_IGN);
     signal(SIGTTOU, SIG_IGN); /* a group of its own is in the background of the terminal */

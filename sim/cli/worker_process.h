@@ -14,6 +14,8 @@ struct cli_worker_options {
     const char *choices_path; /* NULL = none */
     const char *answers_path; /* of isolated exporters; NULL = ask them */
     const char *until;        /* where a run stops (until.h); NULL = at its end */
+    const char *drawn_path;   /* for what the nemesis draws (run.h); NULL = nowhere */
+    bool silent;              /* what it and its plugins print is dropped */
     bool keep_storage;        /* of exporters, also of runs that passed */
     bool shortcuts_off, perturb, twice, trace;
     bool timelines, histories; /* of every run */

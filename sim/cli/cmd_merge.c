@@ -1,0 +1,190 @@
+/* `waggle merge`: the shards of a sweep to one run directory and its reports. Nothing of the split
+ * shows in them, so they have no wall times. It runs nothing and loads no foreign code. */
+#include "sim/cli/files.h"
+#include "sim/cli/outcome.h"
+#include "sim/cli/reached_names.h"
+#include "sim/cli/run_dir.h"
+#include "sim/cli/shards.h"
+#include "sim/cli/sweep_ledger.h"
+#include "sim/cli/sweep_report.h"
+#include "sim/cli/sweep_shrink.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+static const struct cli_option options[] = {
+    {"out", 0, "DIR", "run directory of the whole (default: waggle-out/<time>-<process>)"},
+    {"format", 0, "human|json|ndjson", "what is written to stdout"},
+    {"reporter", 0, CLI_REPORTER_FORMS, "as with `waggle run`; repeatable"},
+    {"allow-missing", 0, NULL, "the runs of missing and unfinished shards count as skipped"},
+    {"require-complete", 0, NULL, "fails if any run was skipped"},
+    {"require-reached", 0, NULL, "fails if a fault, a situation or a judge was never reached"},
+};
+
+struct merge {
+    struct cli_run_arguments arguments;
+    bool allow_missing;
+    struct cli_shards shards;
+    struct cli_selection selection; /* only names and paths: their exporters need not be here */
+    struct cli_sweep sweep;
+    char *run_dir;
+};
+
+static bool take(void *ctx, const struct cli_option *option, const char *value) {
+    struct merge *merge = ctx;
+    if (option != NULL && strcmp(option->name, "allow-missing") == 0) {
+        merge->allow_missing = true;
+        return true;
+    }
+    return cli_run_take(&merge->arguments, option, value);
+}
+
+static struct cli_selection names_in(const json_t *plan) {
+    const json_t *list = json_object_get(plan, "scenarios");
+    struct cli_selection selection = {.count = (uint32_t)json_array_size(list)};
+    selection.scenarios = calloc(selection.count, sizeof(struct sim_scenario *));
+    for (uint32_t i = 0; i < selection.count; i++) {
+        const char *name = json_string_value(json_object_get(json_array_get(list, i), "name"));
+        struct sim_scenario *scenario = calloc(1, sizeof *scenario);
+        if (selection.scenarios == NULL || scenario == NULL) {
+            abort();
+        }
+        scenario->name = cli_text("%s", name);
+        scenario->path = cli_text("scenarios/%s.yaml", name); /* for runs that nobody made */
+        selection.scenarios[i] = scenario;
+    }
+    return selection;
+}
+
+static bool read_shards(struct merge *merge) {
+    struct cli_job_index index = cli_job_index_of(&merge->sweep);
+    bool good = true, missing = cli_shards_tell_missing(&merge->shards);
+    for (uint32_t i = 0; i < merge->shards.count; i++) {
+        const struct cli_shard_dir *dir = &merge->shards.dirs[i];
+        struct cli_ledger_state state;
+        if (!cli_ledger_read(dir->path, dir->shard, index, &state)) {
+            good = false;
+        } else if (!state.ended) {
+            fprintf(stderr,
+                    "waggle: shard %" PRIu64 " in %s is unfinished; `waggle run --resume` "
+                    "goes on with it\n",
+                    dir->shard.number, dir->path);
+            missing = true;
+        }
+    }
+    free(index.jobs);
+    if (good && missing && !merge->allow_missing) {
+        cli_usage_error("nothing was merged; --allow-missing merges what is there");
+        return false;
+    }
+    return good;
+}
+
+/* Each shard has shrunk its own first failures; those that are the first of all are kept. */
+static void keep_shrunk(const char *folder, struct wg_run_result *run, bool first) {
+    char *file = cli_text("%s/" WG_SHRUNK_FILE, folder);
+    if (!first && unlink(file) == 0) {
+        cli_remove_files(folder, "*-shrunk.*.bpmn");
+        rmdir(folder); /* stays if there is more in it */
+    }
+    run->shrunk = access(file, F_OK) == 0;
+    free(file);
+}
+
+static bool copy(const char *from, const char *to) {
+    if (!cli_copy_folder(from, to)) {
+        fprintf(stderr, "waggle: cannot copy %s to %s: %s\n", from, to, strerror(errno));
+        return false;
+    }
+    return true;
+}
+
+static bool copy_run(const struct merge *merge, struct wg_run_result *run, bool first) {
+    const struct cli_shard_dir *dir = merge->shards.dirs;
+    while (!cli_in_shard(dir->shard, run->scenario, run->seed)) {
+        dir++; /* one of them has told of it */
+    }
+    char *from = cli_run_dir_of_run(dir->path, run);
+    char *to = cli_run_dir_of_run(merge->run_dir, run);
+    bool good = copy(from, to);
+    keep_shrunk(to, run, first);
+    free(from);
+    free(to);
+    return good;
+}
+
+static bool fill_run_dir(struct merge *merge) {
+    struct cli_kinds kinds = {0};
+    json_t *plan = merge->shards.plan;
+    json_object_set_new(plan, "shard", json_pack("[ii]", 1, 1));
+    json_object_set_new(plan, "merged", json_true());
+    char *from = cli_text("%s/scenarios", merge->shards.dirs[0].path);
+    char *to = cli_text("%s/scenarios", merge->run_dir);
+    bool good = cli_plan_write(plan, merge->run_dir) && copy(from, to);
+    for (uint32_t i = 0; good && i < merge->sweep.job_count; i++) {
+        struct wg_run_result *run = &merge->sweep.jobs[i].result;
+        run->wall_ns = 0;
+        good = !merge->sweep.jobs[i].earlier || copy_run(merge, run, cli_kinds_add(&kinds, run));
+    }
+    free(from);
+    free(to);
+    return good;
+}
+
+static int merge_shards(const struct cli *cli, struct merge *merge) {
+    const struct cli_run_arguments *arguments = &merge->arguments;
+    struct cli_sweep *sweep = &merge->sweep;
+    if (arguments->out != NULL && cli_is_run_dir(arguments->out) &&
+        !cli_is_merged(arguments->out)) {
+        return cli_usage_error("--out %s would overwrite the results of a sweep", arguments->out);
+    }
+    if (!cli_shards_find(arguments->paths, arguments->path_count, &merge->shards)) {
+        return CLI_USAGE;
+    }
+    merge->selection = names_in(merge->shards.plan);
+    sweep->jobs = cli_plan_jobs(merge->shards.plan, &merge->selection, (struct cli_shard){1, 1},
+                                &sweep->job_count);
+    if (sweep->jobs == NULL || !read_shards(merge)) {
+        return CLI_USAGE;
+    }
+    merge->run_dir = cli_run_dir_new(arguments->out); /* first: reports may be meant to lie in it */
+    if (merge->run_dir == NULL || !cli_can_report(arguments)) {
+        return CLI_USAGE;
+    }
+    if (!fill_run_dir(merge)) {
+        return CLI_INTERNAL;
+    }
+    cli_reached_init(&sweep->reached);
+    cli_sweep_count_rest(sweep);
+    struct wg_report report = cli_report_of(cli, sweep);
+    report.run_dir = merge->run_dir;
+    int status = cli_sweep_report(arguments, sweep, &report);
+    free((void *)(uintptr_t)report.runs);
+    return status;
+}
+
+static int run(const struct cli *cli, int argc, char **argv) {
+    struct merge merge = {.allow_missing = false};
+    int status;
+    cli_run_defaults(&merge.arguments);
+    if (cli_parse(&cli_command_merge, argc, argv, take, &merge, &status)) {
+        status = merge_shards(cli, &merge);
+    }
+    wg_reached_done(&merge.sweep.reached);
+    cli_jobs_done(merge.sweep.jobs, merge.sweep.job_count);
+    free(merge.sweep.jobs);
+    cli_selection_done(&merge.selection);
+    cli_shards_done(&merge.shards);
+    free(merge.run_dir);
+    return status;
+}
+
+const struct cli_command cli_command_merge = {"merge",
+                                              "RUNS-OR-FOLDERS...",
+                                              "adds the shards of a sweep up to one result",
+                                              options,
+                                              sizeof options / sizeof options[0],
+                                              run};

@@ -1,0 +1,62 @@
+/* Writes the reports of a sweep and works out its exit code. */
+#include "sim/cli/sweep_report.h"
+
+#include "sim/cli/reporters.h"
+#include "sim/cli/run_dir.h"
+
+bool cli_can_report(const struct cli_run_arguments *arguments) {
+    for (uint32_t i = 0; i < arguments->reporter_count; i++) {
+        if (!cli_can_write_reporter(&arguments->reporters[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static int write_reports(const struct cli_run_arguments *arguments,
+                         const struct wg_report *report) {
+    int status = cli_run_dir_write(report->run_dir, report) ? CLI_OK : CLI_INTERNAL;
+    for (uint32_t i = 0; i < arguments->reporter_count; i++) {
+        if (!cli_write_reporter(&arguments->reporters[i], report)) {
+            status = CLI_INTERNAL;
+        }
+    }
+    if (arguments->format == CLI_JSON) {
+        wg_report_json(report, true, stdout);
+    } else if (arguments->format == CLI_NDJSON) {
+        wg_report_ndjson(report, stdout);
+    } else {
+        wg_report_human(report, stdout);
+    }
+    return status;
+}
+
+/* For --require-reached: names them all, the report may not. */
+static int check_reached(const struct wg_reached *reached) {
+    int status = CLI_OK;
+    for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
+        for (uint32_t i = 0; i < reached->counts[kind]; i++) {
+            if (reached->rows[kind][i].count == 0) {
+                fprintf(stderr, "waggle: never reached (%s): %s\n", wg_reached_kind_name(kind),
+                        reached->rows[kind][i].name);
+                status = CLI_FAILED;
+            }
+        }
+    }
+    return status;
+}
+
+int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,
+                     const struct wg_report *report) {
+    int status = cli_worse(write_reports(arguments, report), cli_sweep_exit(sweep));
+    if (arguments->require_reached) {
+        status = cli_worse(status, check_reached(&sweep->reached));
+    }
+    uint32_t skipped = wg_report_count(report).skipped;
+    if (arguments->require_complete && skipped > 0) {
+        fprintf(stderr, "waggle: the sweep is not complete: %u of %u runs were skipped\n", skipped,
+                report->run_count);
+        status = cli_worse(status, CLI_FAILED);
+    }
+    return status;
+}

@@ -7,6 +7,7 @@
 #include "sim/operator/operator.h"
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
+#include "sim/story/story.h"
 #include "sim/world/epoch.h"
 #include "sim/world/sim_store.h"
 
@@ -158,6 +159,7 @@ struct sim_cluster *sim_cluster_new(const struct sim_run_options *run) {
     make_stories(c);
     distribute_partitions(c);
     name_exporters(c);
+    c->story = c->timeline != NULL ? sim_story_new(c) : NULL;
     c->situations = sim_situations_new(c->broker_count, c->partitions, c->partition_count,
                                        c->scenario->exporter_count);
     c->judges = sim_judge_inputs_init(c);
@@ -212,6 +214,7 @@ void sim_cluster_free(struct sim_cluster *c) {
     sim_judge_inputs_done(&c->judge_inputs);
     sim_triggers_done(&c->triggers);
     sim_timeline_free(c->timeline);
+    sim_story_free(c->story);
     sim_history_free(c->history);
     sim_coverage_free(c->coverage);
     sim_situations_free(c->situations);

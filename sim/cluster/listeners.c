@@ -8,6 +8,7 @@
 #include "sim/cluster/triggers.h"
 #include "sim/run/trace_text.h"
 #include "sim/story/delays.h"
+#include "sim/story/story.h"
 #include "sim/world/fact_hash.h"
 
 /* Whether the old disks come back is not known yet: judges hear of the new ones when they stay. */
@@ -30,6 +31,7 @@ static void take_fact(struct sim_cluster *c, const struct sim_fact *fact) {
     }
     if (c->timeline != NULL) {
         sim_timeline_fact(c->timeline, fact);
+        sim_story_fact(c->story, fact);
     }
     if (c->history != NULL) {
         sim_history_fact(c->history, fact);
@@ -80,6 +82,7 @@ void sim_cluster_claim(struct sim_cluster *c, const struct sim_broker *from,
     }
     if (c->timeline != NULL) {
         sim_timeline_claim(c->timeline, c->now, node, claim);
+        sim_story_claim(c->story, node, claim);
     }
     sim_triggers_claim(c, node, claim);
 }

@@ -130,7 +130,8 @@ static void tell(struct sim_cluster *c, enum sim_fact_kind kind,
                             .a = action->number,
                             .b = action->kind,
                             .c = action->node,
-                            .d = harm_of(sim_fault_row(action->kind))};
+                            .d = harm_of(sim_fault_row(action->kind)),
+                            .more = action->exporter < 0 ? 0 : (uint64_t)action->exporter + 1};
     sim_cluster_fact(c, &fact);
 }
 

@@ -12,6 +12,7 @@
 #include "sim/run/convergence.h"
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
+#include "sim/story/story.h"
 
 #define CHECK_EVERY WG_SECOND
 #define WARMUP_CHECK_EVERY (100 * WG_MS)
@@ -63,6 +64,9 @@ static bool run_to_check(struct sim_cluster *c, wg_time interval) {
     }
     sim_delays_tick(c->delays);
     sim_log_sizes_tick(c->log_sizes);
+    if (c->story != NULL) {
+        sim_story_tick(c->story);
+    }
     return true;
 }
 

@@ -5,6 +5,7 @@
 #include "sim/run/phases.h"
 #include "sim/run/result.h"
 #include "sim/run/run_folder.h"
+#include "sim/story/story.h"
 
 #include <string.h>
 
@@ -78,6 +79,7 @@ static int run_in_folder(const struct sim_run_options *options, struct wg_run_re
     }
     if (c->timeline != NULL && wanted) {
         write_story(c, "timeline.ndjson", ret_result);
+        sim_story_write(c->story, ret_result, options->output_dir);
     }
     if (c->history != NULL && wanted) {
         write_story(c, "requests.ndjson", NULL);

@@ -20,7 +20,7 @@ struct entry {
     uint32_t source, kind; /* enum sim_fact_kind or wg_claim_kind */
     wg_node_id node;
     wg_partition_id partition;
-    uint64_t a, b, c;
+    uint64_t a, b, c, more;
 };
 
 struct sim_timeline {
@@ -61,7 +61,7 @@ void sim_timeline_fact(struct sim_timeline *timeline, const struct sim_fact *fac
     case SIM_FACT_ADMIN:
     case SIM_FACT_RESTORED:
         keep(timeline, &(struct entry){fact->at, FROM_FACT, fact->kind, fact->node,
-                                       fact->partition, fact->a, fact->b, fact->c});
+                                       fact->partition, fact->a, fact->b, fact->c, fact->more});
         break;
     default:
         break;
@@ -77,7 +77,7 @@ void sim_timeline_claim(struct sim_timeline *timeline, wg_time at, wg_node_id no
     case WG_CLAIM_COMPACT:
     case WG_CLAIM_PARTITION_FAILED:
         keep(timeline, &(struct entry){at, FROM_CLAIM, claim->kind, node, claim->partition,
-                                       claim->a, claim->b, claim->c});
+                                       claim->a, claim->b, claim->c, 0});
         break;
     default:
         break;
@@ -157,6 +157,7 @@ static void describe_claim(const struct entry *e, char *text, size_t size) {
 
 struct writer {
     FILE *out;
+    const struct wg_run_result *result;
     size_t written, limit;
     uint64_t dropped;
 };
@@ -172,8 +173,21 @@ static void put_line(struct writer *writer, const char *line) {
     writer->written += len + 1;
 }
 
+/* ASCII as it is, everything else as a question mark: the messages are in results.json in full. */
+static void escape(const char *text, char *out, size_t size) {
+    size_t used = 0;
+    for (; *text != '\0' && used + 3 < size; text++) {
+        unsigned char c = (unsigned char)*text;
+        if (c == '"' || c == '\\') {
+            out[used++] = '\\';
+        }
+        out[used++] = c < 0x20 || c >= 0x7f ? '?' : (char)c;
+    }
+    out[used] = '\0';
+}
+
 static void put_entry(struct writer *writer, const struct entry *entry, wg_time t0) {
-    char line[LINE_MAX_BYTES], what[200], broker[40] = "", partition[40] = "";
+    char line[LINE_MAX_BYTES], what[200], broker[40] = "", partition[40] = "", exporter[200] = "";
     if (entry->source == FROM_FACT) {
         describe_fact(entry, what, sizeof what);
     } else {
@@ -189,8 +203,13 @@ static void put_entry(struct writer *writer, const struct entry *entry, wg_time 
     if (entry->partition != 0) {
         snprintf(partition, sizeof partition, ",\"partition\":%u", entry->partition);
     }
-    snprintf(line, sizeof line, "{\"at_ns\":%" PRId64 ",%s%s%s}", entry->at - t0, what, broker,
-             partition);
+    if (entry->more > 0 && entry->more <= writer->result->latency_count) {
+        char id[150];
+        escape(writer->result->latencies[entry->more - 1].exporter, id, sizeof id);
+        snprintf(exporter, sizeof exporter, ",\"exporter\":\"%s\"", id);
+    }
+    snprintf(line, sizeof line, "{\"at_ns\":%" PRId64 ",%s%s%s%s}", entry->at - t0, what, broker,
+             partition, exporter);
     put_line(writer, line);
 }
 
@@ -198,19 +217,6 @@ static void put_dropped(struct writer *writer, uint64_t count) {
     char line[80];
     snprintf(line, sizeof line, "{\"kind\":\"dropped\",\"entries\":%" PRIu64 "}", count);
     put_line(writer, line);
-}
-
-/* ASCII as it is, everything else as a question mark: the messages are in results.json in full. */
-static void escape(const char *text, char *out, size_t size) {
-    size_t used = 0;
-    for (; *text != '\0' && used + 3 < size; text++) {
-        unsigned char c = (unsigned char)*text;
-        if (c == '"' || c == '\\') {
-            out[used++] = '\\';
-        }
-        out[used++] = c < 0x20 || c >= 0x7f ? '?' : (char)c;
-    }
-    out[used] = '\0';
 }
 
 /* Those that came up to then, so that all lines are in the order of time. */
@@ -280,6 +286,7 @@ void sim_timeline_write(const struct sim_timeline *timeline, wg_time t0,
     uint32_t violations =
         result->violation_count < VIOLATIONS_MAX ? result->violation_count : VIOLATIONS_MAX;
     struct writer writer = {.out = out,
+                            .result = result,
                             .limit = SIM_TIMELINE_MAX_BYTES - (violations + 2) * LINE_MAX_BYTES};
     uint64_t first = timeline->count < FIRST ? timeline->count : FIRST;
     uint64_t behind = timeline->count - first;

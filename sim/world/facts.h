@@ -150,7 +150,8 @@ struct sim_fact {
     uint64_t digest; /* sim_fact_digest of the bytes where it is known already, else 0 */
     /* For judges only, not part of the hash. REPLY with a rejection: its type; DISK_RESIZE of an
      * empty file: bytes that were free before, + 1; MESSAGE_SENT: its bytes; OBJECT: 1 = the store
-     * has damaged what it was given, or what it answered. */
+     * has damaged what it was given, or what it answered; FAULT_BEGIN, FAULT_END: its
+     * exporter + 1. */
     uint64_t more;
 };
 

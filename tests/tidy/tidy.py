@@ -63,7 +63,7 @@ MAY_INCLUDE = {
                      "reports/result.h"],
     "sim/operator/restore*": ["sim/", "waggle/", "backup/restore.h"],
     "sim/operator/points*": ["sim/", "waggle/", "codec/backup_manifest.h"],
-    "sim/story": ["waggle/", "sim/", "reports/"],
+    "sim/story": ["waggle/", "codec/values.h", "sim/", "reports/"],
     "sim/cli": ["sim/", "reports/", "waggle/"],
     "sim/cli/cmd_exporters*": ["sim/cli/", "exporters/process/"],
     # `record` and `journal` are tools over the formats themselves

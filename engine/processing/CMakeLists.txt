@@ -3,5 +3,5 @@ wg_library(wg_processing
                    creation.c element.c models.c timer.c variable.c document_order.c job.c job_batch.c incident.c due.c errors.c
                    apply_element.c boundary.c multi.c terminate.c user_task.c
                    message.c message_rows.c message_subscription.c process_subscription.c
-                   command_distribution.c pending.c checkpoint.c
+                   command_distribution.c pending.c checkpoint.c deletion.c
            DEPS wg_codec wg_state)

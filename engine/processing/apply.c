@@ -4,6 +4,7 @@
  * over it loses state silently). */
 #include "codec/msgpack.h"
 #include "processing/command_distribution.h"
+#include "processing/deletion.h"
 #include "processing/message.h"
 #include "processing/element.h"
 #include "processing/timer.h"
@@ -129,6 +130,11 @@ wg_status wg_apply(struct wg_env *env, struct wg_state *state, uint8_t value_typ
         return error_created(state, value);
     case EVENT(WG_VT_DEPLOYMENT, WG_DEPLOYMENT_CREATED):
         return deployment_created(state, key, value);
+    case EVENT(WG_VT_PROCESS, WG_PROCESS_DELETED):
+        return wg_apply_process_deleted(state, value);
+    case EVENT(WG_VT_PROCESS, WG_PROCESS_DELETING):
+    case EVENT(WG_VT_RESOURCE_DELETION, WG_RESOURCE_DELETING):
+    case EVENT(WG_VT_RESOURCE_DELETION, WG_RESOURCE_DELETED):
     case EVENT(WG_VT_PROCESS_INSTANCE_CREATION, WG_PIC_CREATED):
         return WG_OK; /* it tells the client and changes nothing */
     default:

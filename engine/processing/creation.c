@@ -1,6 +1,7 @@
 /* PROCESS_INSTANCE_CREATION CREATE (step 6): { E VARIABLE CREATED per variable ;
  * C ACTIVATE_ELEMENT(process) ; E CREATED }. The ACTIVATE command precedes CREATED because it is
  * appended before the command is accepted. */
+#include "processing/deletion.h"
 #include "processing/step.h"
 
 /* The process that is asked for by key, else by id and version (-1 = latest). */
@@ -11,7 +12,8 @@ static bool find_process(const struct wg_state *state,
     if (value->process_definition_key < 0) {
         int64_t version = value->version < 0 ? 0 : value->version;
         return (version > 0 || value->version < 0) &&
-               wg_process_get(state, value->bpmn_process_id, version, ret_row);
+               wg_process_get(state, value->bpmn_process_id, version, ret_row) &&
+               (version == 0 || wg_process_exists(state, ret_row->key));
     }
     if (!wg_row_get(state, WG_CF_PROCESS, value->process_definition_key, &row) ||
         row.len != sizeof *ret_row) {

@@ -181,7 +181,9 @@ static wg_status take_over(struct wg_step *step, struct wg_value_deployment *val
         return WG_CORRUPT;
     }
     wg_status status = WG_OK;
-    if (!wg_row_get(step->state, WG_CF_PROCESS, process.key, &known)) {
+    struct wg_process_row earlier; /* it may have been deleted since */
+    if (!wg_process_get(step->state, resource->process_id, process.version, &earlier) ||
+        earlier.key != process.key) {
         status = create_process(step, resource, &process, key);
     }
     value->resources = wg_bytes_of("\x90", 1); /* they stand in the process's event */
@@ -203,7 +205,10 @@ static wg_status create(struct wg_step *step, struct wg_value_deployment *value,
         known && memcmp(process.checksum, resource->checksum, WG_CHECKSUM_BYTES) == 0;
     if (!duplicate) {
         process.key = wg_step_next_key(step);
-        process.version++;
+        struct wg_process_row deleted;
+        do {
+            process.version++;
+        } while (wg_process_get(step->state, resource->process_id, process.version, &deleted));
         memcpy(process.checksum, resource->checksum, WG_CHECKSUM_BYTES);
         status = create_process(step, resource, &process, deployment_key);
         if (status != WG_OK) {

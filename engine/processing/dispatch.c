@@ -1,6 +1,7 @@
 /* Record flow step 6, the inner half: which handler a command has. Always: a handler changes state
  * only through events, so that replay can repeat what it did from the log alone. */
 #include "processing/command_distribution.h"
+#include "processing/deletion.h"
 #include "processing/message.h"
 #include "processing/errors.h"
 #include "processing/timer.h"
@@ -49,6 +50,7 @@ static const struct entry entries[] = {
      wg_handle_process_subscription_delete},
     {WG_VT_COMMAND_DISTRIBUTION, WG_DISTRIBUTION_ACKNOWLEDGE, false,
      wg_handle_distribution_acknowledge},
+    {WG_VT_RESOURCE_DELETION, WG_RESOURCE_DELETE, true, wg_handle_resource_delete},
     {WG_VT_CHECKPOINT, WG_CHECKPOINT_CREATE, false, wg_handle_checkpoint_create},
 };
 

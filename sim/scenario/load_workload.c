@@ -160,6 +160,8 @@ static const struct sim_field workload_rows[] = {
      0},
     {"redeploy", sim_read_duration, WORKLOAD(redeploy), NS(WG_SECOND), NS(DAY), false, NULL,
      "A new version of the process is deployed that often.", NULL, NULL, 0},
+    {"deleteAfter", sim_read_duration, WORKLOAD(delete_after), NS(WG_MS), NS(DAY), false, NULL,
+     "With `redeploy`: each new version is deleted so long after its deployment.", NULL, NULL, 0},
     {"trickle", sim_read_duration, WORKLOAD(trickle), NS(WG_SECOND), NS(4 * WG_SECOND), false, NULL,
      "When everything is healed: time between two new instances in a partition; the longest of all "
      "workloads.",

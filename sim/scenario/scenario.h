@@ -113,6 +113,7 @@ struct sim_workload_options {
     struct sim_worker_options workers;
     struct sim_message_options messages;
     wg_time redeploy; /* a new version of the process is deployed that often; 0 = never */
+    wg_time delete_after; /* and deleted so much later; 0 = never */
     wg_time trickle;  /* between two instances of a partition when all is healed; 0 = as before */
 };
 

@@ -209,6 +209,10 @@ static void check_peers(struct sim_loader *loader, const struct sim_yaml_node *r
     }
     const struct sim_yaml_node *workload = sim_find_key(root, "workload");
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        if (scenario->workloads[i].delete_after > 0 && scenario->workloads[i].redeploy == 0) {
+            sim_load_error(loader, workload->items[i], SIM_WG_MISSING,
+                           "`deleteAfter` needs `redeploy`: the first version stays");
+        }
         if (scenario->workloads[i].redeploy > 0 && !scenario->cluster.distribute_deployments) {
             struct sim_diagnostic *entry = sim_load_error(
                 loader, workload->items[i], SIM_WG_CONFLICT,

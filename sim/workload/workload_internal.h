@@ -150,6 +150,7 @@ struct generator {
     const struct sim_workload_options *options;
     wg_time next;
     wg_time next_burst;
+    wg_key doomed; /* the version of its process that is to be deleted next, 0 = none */
 };
 
 /* A client of a closed loop. */

@@ -1,5 +1,7 @@
 /* New versions of processes, deployed while the workload runs. One after the other for each workload:
  * a deployment is asked for until it is answered. */
+#include "codec/msgpack.h"
+#include "codec/values.h"
 #include "sim/workload/workload_internal.h"
 
 #define AGAIN (500 * WG_MS)
@@ -28,9 +30,42 @@ static bool is_over(const struct sim_workload *w, uint32_t generator, wg_time no
     return w->trickle || w->quiesced || now >= w->t0 + w->generators[generator].options->until;
 }
 
+static bool send_deletion(struct sim_workload *w, uint32_t generator, wg_time now) {
+    struct wg_value_resource_deletion value = {.resource_key = w->generators[generator].doomed};
+    return workload_send(w, now, PURPOSE_VERSION, 1, generator, WG_VT_RESOURCE_DELETION,
+                         WG_RESOURCE_DELETE, WG_KEY_NONE,
+                         workload_encoded(w, WG_VT_RESOURCE_DELETION, &value));
+}
+
+/* The key of the first process of a deployment, 0 = none. */
+static wg_key deployed_key(const struct wg_reply *reply) {
+    struct wg_value_deployment value;
+    struct wg_mp_token token;
+    if (reply->value == NULL ||
+        wg_value_decode(WG_VT_DEPLOYMENT, wg_bytes_of(reply->value->bytes, reply->value->len),
+                        &value) != WG_OK) {
+        return 0;
+    }
+    struct wg_reader in = wg_reader_on(value.processes_metadata);
+    for (bool is_next = false; wg_mp_read(&in, &token);) {
+        if (is_next && token.kind == WG_MP_INT) {
+            return token.number;
+        }
+        is_next = token.kind == WG_MP_STR &&
+                  wg_bytes_equal(token.bytes, wg_bytes_str("processDefinitionKey"));
+    }
+    return 0;
+}
+
 void workload_version_timer(struct sim_workload *w, uint32_t generator, wg_time now) {
     uint32_t process = process_of(w, generator);
     if (is_over(w, generator, now)) {
+        return;
+    }
+    if (w->generators[generator].doomed != 0) {
+        if (!send_deletion(w, generator, now)) {
+            timer_at(w, generator, now + AGAIN);
+        }
         return;
     }
     if (!w->clients[1].deployed || !workload_send_version(w, 1, process,
@@ -44,11 +79,15 @@ void workload_version_answered(struct sim_workload *w, uint32_t generator,
                                const struct wg_reply *reply, wg_time now) {
     bool answered = reply != NULL && reply->error == WG_ERR_NONE;
     w->redeployed = now; /* also without an answer: it may have been taken */
-    if (answered) {
+    struct generator *g = &w->generators[generator];
+    if (answered && g->doomed != 0) {
+        g->doomed = 0;
+    } else if (answered) {
         w->processes[process_of(w, generator)].versions++;
+        g->doomed = g->options->delete_after > 0 ? deployed_key(reply) : 0;
     }
-    timer_at(w, generator,
-             now + (answered ? w->generators[generator].options->redeploy : AGAIN));
+    wg_time pause = g->doomed != 0 ? g->options->delete_after : g->options->redeploy;
+    timer_at(w, generator, now + (answered ? pause : AGAIN));
 }
 
 /* A distribution that has been going on for some time is tried again after as long, at most. */

@@ -122,7 +122,8 @@ enum wg_intent_process_instance {
 };
 enum wg_intent_incident { WG_INCIDENT_CREATED = 0, WG_INCIDENT_RESOLVE = 1, WG_INCIDENT_RESOLVED = 2 };
 enum wg_intent_deployment { WG_DEPLOYMENT_CREATE = 0, WG_DEPLOYMENT_CREATED = 1 };
-enum wg_intent_process { WG_PROCESS_CREATED = 0 };
+enum wg_intent_process { WG_PROCESS_CREATED = 0, WG_PROCESS_DELETING = 1, WG_PROCESS_DELETED = 2 };
+enum wg_intent_resource_deletion { WG_RESOURCE_DELETE, WG_RESOURCE_DELETING, WG_RESOURCE_DELETED };
 enum wg_intent_job_batch { WG_JOB_BATCH_ACTIVATE = 0, WG_JOB_BATCH_ACTIVATED = 1 };
 enum wg_intent_variable { WG_VARIABLE_CREATED = 0, WG_VARIABLE_UPDATED = 1 };
 enum wg_intent_creation { WG_PIC_CREATE = 0, WG_PIC_CREATED = 1 };

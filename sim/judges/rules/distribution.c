@@ -167,6 +167,9 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
     }
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
+        if (record->value_type == WG_VT_RESOURCE_DELETION && record->key > 0) {
+            judge_map_put(&own->received, at(record->key, p), 1); /* handed on likewise */
+        }
         if (record->record_type != WG_EVENT) {
             continue;
         }

@@ -180,6 +180,33 @@ static void nothing_is_distributed_unless_asked_for(void **unused) {
     peers_free(peers);
 }
 
+static void deleted_version_is_gone_everywhere(void **unused) {
+    (void)unused;
+    struct peers *peers = peers_new(2, true, 0);
+    struct wg_value_process process;
+    struct wg_value_process_instance_creation created;
+    deploy(peers, "a");
+    deploy(peers, "b");
+    struct wg_value_resource_deletion deletion = {
+        .resource_key = harness_last(peers->of[1], WG_VT_PROCESS, WG_PROCESS_CREATED, &process)};
+    for (int twice = 0; twice < 2; twice++) {
+        harness_request(peers->of[1], WG_VT_RESOURCE_DELETION, WG_RESOURCE_DELETE, -1, &deletion);
+        peers_settle(peers);
+    }
+    assert_int_equal(peers_lines(peers, 1, "R RESOURCE_DELETION DELETE"), 1);
+    assert_int_equal(peers_lines(peers, 1, "E COMMAND_DISTRIBUTION FINISHED"), 3);
+    assert_int_equal(peers_lines(peers, 2, "E PROCESS DELETED"), 1);
+    harness_create(peers->of[2], 0);
+    peers_settle(peers);
+    harness_last(peers->of[2], WG_VT_PROCESS_INSTANCE_CREATION, WG_PIC_CREATED, &created);
+    assert_int_equal(created.version, 1);
+    deploy(peers, "b");
+    harness_last(peers->of[2], WG_VT_PROCESS, WG_PROCESS_CREATED, &process);
+    assert_int_equal(process.version, 3);
+    peers_followers_agree(peers);
+    peers_free(peers);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(deployment_is_distributed),
@@ -187,6 +214,7 @@ int main(void) {
         cmocka_unit_test(back_off_doubles_up_to_five_minutes),
         cmocka_unit_test(lost_answers_are_given_again),
         cmocka_unit_test(new_leader_goes_on_distributing),
+        cmocka_unit_test(deleted_version_is_gone_everywhere),
         cmocka_unit_test(versions_may_come_in_any_order),
         cmocka_unit_test(nothing_is_distributed_unless_asked_for),
     };

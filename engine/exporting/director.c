@@ -199,6 +199,17 @@ static void on_returned(struct wg_director *director, const struct wg_plugin_ret
 
 /* --- events -------------------------------------------------------------------------------- */
 
+/* The instance may have been closed since. */
+static void make_timer_due(struct wg_director *director, uint32_t instance, uint32_t timer) {
+    for (uint32_t i = 0; i < director->count; i++) {
+        const struct wg_container *container = &director->containers[director->order[i]];
+        if (container->opened && container->instance == instance) {
+            wg_exporter_timers_set(&director->timers, director->env, director->order[i], timer,
+                                   director->env->now);
+        }
+    }
+}
+
 static void on_post(struct wg_director *director, const struct wg_event *event) {
     switch (event->u.post.what) {
     case WG_POST_WAKE:
@@ -220,6 +231,9 @@ static void on_post(struct wg_director *director, const struct wg_event *event) 
         break;
     case WG_POST_SETTINGS:
         director->settings_changed = true;
+        break;
+    case WG_POST_PLUGIN_TIMER:
+        make_timer_due(director, (uint32_t)event->u.post.value, (uint32_t)event->u.post.value2);
         break;
     case WG_POST_CLOSE:
         if (wg_director_retries(director)) {

@@ -4,6 +4,7 @@
 #include "exporters/faulty/faulty.h"
 #include "exporters/ndjson/ndjson.h"
 #include "exporters/recorder/recorder.h"
+#include "exporters/webhook/webhook.h"
 
 #include <stddef.h>
 
@@ -12,6 +13,7 @@ const struct wg_builtin_exporter *wg_builtin_exporter(uint32_t index) {
         {"recorder", wg_recorder_exporter},
         {"ndjson", wg_ndjson_exporter},
         {"faulty", wg_faulty_exporter},
+        {"webhook", wg_webhook_exporter},
     };
     return index < sizeof table / sizeof table[0] ? &table[index] : NULL;
 }

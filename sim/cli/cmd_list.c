@@ -61,6 +61,7 @@ static void list_faults(void) {
         [SIM_TARGETS_BROKER] = "target: a broker",
         [SIM_TARGETS_LINKS] = "target: a broker, or between: two groups",
         [SIM_TARGETS_EXPORTER] = "exporter: an id, or all",
+        [SIM_TARGETS_SERVICE] = "service: an id, or all",
         [SIM_TARGETS_SHARED] = "no target"};
     for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
         const struct sim_fault_row *row = sim_fault_row(kind);

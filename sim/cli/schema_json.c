@@ -198,6 +198,9 @@ static bool fault_has_key(const struct sim_fault_row *row, const char *key) {
     if (strcmp(key, "between") == 0 || strcmp(key, "direction") == 0) {
         return row->targets == SIM_TARGETS_LINKS;
     }
+    if (strcmp(key, "service") == 0) {
+        return row->targets == SIM_TARGETS_SERVICE;
+    }
     return strcmp(key, "exporter") != 0 || row->targets == SIM_TARGETS_EXPORTER;
 }
 

@@ -247,6 +247,39 @@ static void drop_actions(struct sim_actor *actor) {
     actor->returned.action_count = 0;
 }
 
+static inline void await_return(struct sim_actor *actor, struct sim_plugin_outcome outcome) {
+    struct sim_broker *broker = actor->broker;
+    struct sim_cluster *c = broker->cluster;
+    actor->returned = outcome.returned;
+    keep_actions(actor, &outcome.returned);
+    if (outcome.spent == WG_TIME_NEVER) {
+        sim_plugins_report_hang(c, broker, outcome.call);
+        return;
+    }
+    if (broker->altered) {
+        outcome.spent =
+            sim_broker_alter_cost(broker, outcome.spent - outcome.waited) + outcome.waited;
+    }
+    actor->call_waits = outcome.waits;
+    if (!outcome.waits) {
+        sim_cluster_push(c, c->now + outcome.spent, SIM_ITEM_PLUGIN_RETURN, actor->number,
+                         broker->incarnation, NULL);
+    }
+    if (c->brokers[broker->id] == broker) {
+        sim_situations_call(c->situations, broker->id, actor->partition, c->now + outcome.spent);
+        sim_judges_exporter_works(c->judges, broker->id, actor->partition, c->now + outcome.spent);
+    }
+}
+
+static void resume_call(struct sim_actor *actor) {
+    struct sim_broker *broker = actor->broker;
+    struct sim_cluster *c = broker->cluster;
+    struct sim_plugin_outcome outcome;
+    sim_plugin_port_resume(c->port, broker->process, actor->returned.instance, c->now,
+                           sim_broker_wall_ms(broker), &outcome);
+    await_return(actor, outcome);
+}
+
 /* Whether the call keeps the actor waiting for a return. */
 static bool call_plugin(struct sim_actor *actor, const struct wg_plugin_call *call) {
     struct sim_broker *broker = actor->broker;
@@ -263,22 +296,7 @@ static bool call_plugin(struct sim_actor *actor, const struct wg_plugin_call *ca
     if (call->kind == WG_PLUGIN_DESTROY) {
         return false;
     }
-    actor->returned = outcome.returned;
-    keep_actions(actor, &outcome.returned);
-    if (outcome.spent == WG_TIME_NEVER) {
-        sim_plugins_report_hang(c, broker, call);
-        return true;
-    }
-    if (broker->altered) {
-        outcome.spent =
-            sim_broker_alter_cost(broker, outcome.spent - outcome.waited) + outcome.waited;
-    }
-    sim_cluster_push(c, c->now + outcome.spent, SIM_ITEM_PLUGIN_RETURN, actor->number,
-                     broker->incarnation, NULL);
-    if (c->brokers[broker->id] == broker) {
-        sim_situations_call(c->situations, broker->id, actor->partition, c->now + outcome.spent);
-        sim_judges_exporter_works(c->judges, broker->id, actor->partition, c->now + outcome.spent);
-    }
+    await_return(actor, outcome);
     return true;
 }
 
@@ -494,6 +512,10 @@ static void run_job(struct sim_actor *actor, struct wg_event *event) {
 
 void sim_actor_plugin_returned(struct sim_actor *actor) {
     SIM_ASSERT_ON(actor->broker->id, actor->busy && actor->outbox == NULL);
+    if (actor->call_waits) {
+        resume_call(actor);
+        return;
+    }
     struct wg_event event = {.kind = WG_EVENT_PLUGIN_RETURNED,
                              .actor = actor->kind,
                              .partition = actor->partition,

@@ -67,6 +67,7 @@ struct sim_actor {
     struct sim_outbox *outbox; /* of the job that runs, else NULL */
 
     struct wg_plugin_return returned; /* of the call that runs */
+    bool call_waits;                  /* that call is to go on: it has not returned yet */
     struct wg_plugin_action *actions;
     uint32_t action_capacity;
     struct sim_timer timers[WG_TIMER_SLOTS];

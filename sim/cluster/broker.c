@@ -361,6 +361,7 @@ static void end_process(struct sim_broker *broker, uint32_t how) {
     for (uint32_t g = 0; g < SIM_GROUP_COUNT; g++) {
         broker->waiting_head[g] = broker->waiting_tail[g] = NULL;
     }
+    sim_plugin_port_cut_off(c->port, broker->process);
     wg_node_destroy(broker->node);
     broker->node = NULL;
     sim_plugin_port_end_broker(c->port, broker->process);

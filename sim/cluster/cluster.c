@@ -2,6 +2,7 @@
 #include "sim/cluster/cluster.h"
 
 #include "sim/cluster/client_view.h"
+#include "sim/cluster/service_line.h"
 #include "sim/cluster/store_line.h"
 #include "sim/cluster/transport.h"
 #include "sim/operator/operator.h"
@@ -164,6 +165,7 @@ struct sim_cluster *sim_cluster_new(const struct sim_run_options *run) {
                                        c->scenario->exporter_count);
     c->judges = sim_judge_inputs_init(c);
     make_network(c);
+    sim_service_line_open(c);
     c->port = sim_plugins_init(c);
     make_clients(c);
     make_faults(c);
@@ -200,6 +202,7 @@ static void free_brokers(struct sim_cluster *c) {
 }
 
 void sim_cluster_free(struct sim_cluster *c) {
+    sim_plugin_port_cut_off(c->port, WG_NODE_NONE);
     drop_items(c);
     sim_operator_free(c);
     free_brokers(c);
@@ -208,6 +211,7 @@ void sim_cluster_free(struct sim_cluster *c) {
     sim_workload_free(c->workload);
     sim_client_view_free(c->client_view);
     sim_plugin_port_free(c->port);
+    sim_service_line_close(c);
     sim_plugins_done(c);
     sim_net_free(c->net);
     sim_judges_free(c->judges);

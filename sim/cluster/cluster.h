@@ -58,6 +58,8 @@ struct sim_cluster {
     struct sim_client_view *client_view;
     struct sim_operator *operator;
     struct sim_store *store; /* of backups; NULL = the scenario has none */
+    struct sim_services *services; /* NULL = there is neither a service nor a real sink */
+    struct real_sink *real_sink;
     bool restoring;          /* the operator fills new disks; no broker runs */
 
     struct sim_fault_plan *faults;

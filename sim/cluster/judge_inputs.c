@@ -84,7 +84,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
     for (uint32_t i = 0; i < count; i++) {
         const char *type = c->scenario->exporters[i].type;
         inputs->exporter_lies[i] = type != NULL && strcmp(type, "faulty") == 0;
-        inputs->exporter_opaque[i] = type == NULL;
+        inputs->exporter_opaque[i] = type == NULL || c->scenario->exporters[i].url != NULL;
         inputs->exporter_told[i] = c->scenario->exporters[i].contents != NULL;
     }
     inputs->setup = (struct sim_judge_setup){

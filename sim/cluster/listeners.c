@@ -5,6 +5,7 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/second_process.h"
+#include "sim/cluster/service_line.h"
 #include "sim/cluster/triggers.h"
 #include "sim/run/trace_text.h"
 #include "sim/story/delays.h"
@@ -38,6 +39,9 @@ static void take_fact(struct sim_cluster *c, const struct sim_fact *fact) {
     }
     sim_triggers_fact(c, fact);
     sim_situations_fact(c->situations, fact);
+    if (c->services != NULL) {
+        sim_service_line_fact(c, fact);
+    }
 }
 
 void sim_cluster_fact(void *ctx, const struct sim_fact *fact) {

@@ -6,6 +6,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/held_items.h"
 #include "sim/cluster/second_process.h"
+#include "sim/cluster/service_line.h"
 #include "sim/cluster/store_line.h"
 #include "sim/cluster/transport.h"
 #include "sim/operator/operator.h"
@@ -43,6 +44,7 @@ static const struct {
     [SIM_ITEM_CHECK] = {phase_is_looked_at, NULL},
     [SIM_ITEM_LATE_NOTE] = {note_comes, NULL},
     [SIM_ITEM_STORE] = {sim_store_line_arrives, sim_store_line_drop},
+    [SIM_ITEM_SERVICE] = {sim_service_line_due, NULL},
     [SIM_ITEM_BACKUP] = {backup_is_looked_at, NULL},
     [SIM_ITEM_RESTORE] = {sim_operator_restore_goes_on, sim_store_line_drop},
     [SIM_ITEM_SCHEDULE] = {sim_operator_keeps_schedule, NULL}};

@@ -33,6 +33,7 @@ enum sim_item_kind {
     SIM_ITEM_BACKUP,        /* target = number of the operator's call about backups */
     SIM_ITEM_RESTORE,       /* target = node, a = number of its process, ptr = struct sim_errand */
     SIM_ITEM_SCHEDULE,      /* of the operator's backups at intervals: target, a = schedule.c's */
+    SIM_ITEM_SERVICE,       /* target, a = those of sim_services_due */
     SIM_ITEM_KIND_COUNT
 };
 

@@ -3,6 +3,7 @@
 #include "sim/cluster/plugins.h"
 
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/service_line.h"
 #include "sim/run/refusals.h"
 #include "sim/run/run_folder.h"
 #include "sim/run/trace_text.h"
@@ -148,6 +149,13 @@ void sim_plugins_done(struct sim_cluster *c) {
     free(c->plugins.refusals);
 }
 
+static enum sim_sink_kind sink_of(const struct sim_exporter_options *exporter) {
+    if (exporter->service != 0) {
+        return SIM_SINK_SERVICE;
+    }
+    return exporter->url != NULL ? SIM_SINK_REAL : SIM_SINK_OWN;
+}
+
 struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     uint32_t count = c->scenario->exporter_count;
     c->plugins.exporters = sim_must_alloc((count + 1) * sizeof *c->plugins.exporters);
@@ -163,6 +171,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
                                          .program_json = program,
                                          .sink_base = e->sink_latency.base,
                                          .sink_jitter = e->sink_latency.jitter,
+                                         .sink = sink_of(e),
                                          .isolated = e->isolated,
                                          .contents = e->contents,
                                          .place = e->place};
@@ -180,6 +189,8 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.log = take_log;
     options.fail = stop_run;
     options.last_words = keep_last_words;
+    options.wake = sim_service_line_wake;
+    options.services = c->services;
     options.ctx = c;
     options.partition_count = c->partition_count;
     options.output_dir = c->run->output_dir;

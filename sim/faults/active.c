@@ -108,6 +108,8 @@ static void enforce_on_exporters(struct sim_cluster *c) {
 static void enforce(struct sim_cluster *c, const struct sim_active_fault *fault) {
     if (fault->row->targets == SIM_TARGETS_EXPORTER) {
         enforce_on_exporters(c);
+    } else if (fault->row->targets == SIM_TARGETS_SERVICE) {
+        sim_faults_enforce_on_services(c);
     } else if (fault->row->targets == SIM_TARGETS_SHARED) {
         struct sim_conditions sum = sim_conditions_of_store(c);
         sim_store_set_faults(c->store, &sum.store);

@@ -42,6 +42,8 @@ struct sim_conditions sim_conditions_of_broker(const struct sim_cluster *c,
                                                const struct sim_broker *process);
 struct sim_conditions sim_conditions_of_exporter(const struct sim_cluster *c, uint32_t exporter);
 struct sim_conditions sim_conditions_of_store(const struct sim_cluster *c);
+/* Tells each service what its faults come to (service.c). */
+void sim_faults_enforce_on_services(struct sim_cluster *c);
 
 /* What the cluster counts for `felt`, where disk, network and plugin port do not. */
 struct sim_felt {

@@ -1,6 +1,7 @@
 /* A fault is one row with its functions, in the file of its family: process.c, damage.c, disk.c,
- * clock.c, network.c, exporter.c, management.c, work.c, store.c. Everybody else (scenario reader,
- * help, docs, nemesis, plan, result) knows a fault by its row only; none of them names one. */
+ * clock.c, network.c, exporter.c, management.c, work.c, store.c, service.c. Everybody else
+ * (scenario reader, help, docs, nemesis, plan, result) knows a fault by its row only; none of them
+ * names one. */
 #ifndef SIM_FAULTS_FAULT_H
 #define SIM_FAULTS_FAULT_H
 
@@ -27,8 +28,11 @@ enum sim_fault_targets {
     SIM_TARGETS_BROKER,   /* those that `target` names, an action for each */
     SIM_TARGETS_LINKS,    /* of `target`, or `between` groups: one action */
     SIM_TARGETS_EXPORTER, /* `exporter`, or all: one action */
-    SIM_TARGETS_SHARED    /* the store of backups, which all brokers use: one action */
+    SIM_TARGETS_SHARED,   /* the store of backups, which all brokers use: one action */
+    SIM_TARGETS_SERVICE   /* `service`, or all that it fits and real sinks: one action */
 };
+
+#define SIM_FAULT_FITS_URL (1u << 31)
 
 /* Ranges are what a scenario may ask for. The nemesis draws around the standard value inside of
  * them, or, with `strength: wide`, anything between `mild` and `harsh`: what still asks a question.
@@ -66,6 +70,10 @@ struct sim_fault_row {
     /* `weights: { all: n }` leaves it out, so that seeds keep what they drew before it came. */
     bool by_name;
     bool stops_traffic; /* would stop the cluster on all links at once: somebody must be named */
+    struct {
+        uint32_t kinds;   /* that it fits: bits by enum sim_service_kind, and SIM_FAULT_FITS_URL */
+        uint32_t trouble; /* enum sim_trouble that holds while it lasts */
+    } service;
 
     /* What it costs. The nemesis stays within the budget (plan.c, rule 4). */
     bool takes_down; /* the broker, which starts again when the last such fault on it is over */
@@ -89,7 +97,8 @@ struct sim_fault_row {
 /* The families; the last row of each has no name. */
 extern const struct sim_fault_row sim_faults_of_process[], sim_faults_of_damage[],
     sim_faults_of_disk[], sim_faults_of_clock[], sim_faults_of_network[], sim_faults_of_exporter[],
-    sim_faults_of_management[], sim_faults_of_work[], sim_faults_of_store[];
+    sim_faults_of_management[], sim_faults_of_work[], sim_faults_of_store[],
+    sim_faults_of_service[];
 
 /* Kinds are the numbers below this one. */
 uint32_t sim_fault_count(void);
@@ -98,5 +107,8 @@ const struct sim_fault_row *sim_fault_row(uint32_t kind);
 int sim_fault_find(const char *name);
 /* Whether a fault with these parameters takes its broker down while it lasts. */
 bool sim_fault_takes_down(uint32_t kind, const uint64_t params[SIM_FAULT_PARAMS]);
+/* Whether it can hit the service with that index; the one behind the last stands for real sinks. */
+bool sim_fault_fits_service(const struct sim_fault_row *row, const struct sim_scenario *scenario,
+                            uint32_t service);
 
 #endif

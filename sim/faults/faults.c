@@ -7,7 +7,7 @@
 static const struct sim_fault_row *const families[] = {
     sim_faults_of_process, sim_faults_of_damage,   sim_faults_of_disk,       sim_faults_of_clock,
     sim_faults_of_network, sim_faults_of_exporter, sim_faults_of_management, sim_faults_of_work,
-    sim_faults_of_store};
+    sim_faults_of_store,   sim_faults_of_service};
 
 #define FAMILIES (sizeof families / sizeof families[0])
 
@@ -42,6 +42,18 @@ int sim_fault_find(const char *name) {
         }
     }
     return -1;
+}
+
+bool sim_fault_fits_service(const struct sim_fault_row *row, const struct sim_scenario *scenario,
+                            uint32_t service) {
+    if (service < scenario->service_count) {
+        return (row->service.kinds >> scenario->services[service].kind & 1) != 0;
+    }
+    bool has_url = false;
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        has_url = has_url || scenario->exporters[i].url != NULL;
+    }
+    return has_url && (row->service.kinds & SIM_FAULT_FITS_URL) != 0;
 }
 
 bool sim_fault_takes_down(uint32_t kind, const uint64_t params[SIM_FAULT_PARAMS]) {

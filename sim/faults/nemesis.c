@@ -19,6 +19,7 @@
 #define SITE_WORD 11u
 #define SITE_SIGN 12u
 #define SITE_OCTAVE 13u
+#define SITE_SERVICE 14u
 
 #define DURATION_MIN (1 * WG_SECOND)
 #define DURATION_MAX (30 * WG_SECOND)
@@ -164,6 +165,19 @@ static bool aim_at_links(struct sim_fault_plan *plan, struct sim_fault_options *
     return sim_choose(&plan->nemesis_draw, SITE_WHERE, 2) == 0 || aim_at_broker(plan, fault);
 }
 
+/* One of those that it fits. Real sinks have no name: they are hit together with all the rest. */
+static bool aim_at_service(struct sim_fault_plan *plan, struct sim_fault_options *fault) {
+    const struct sim_scenario *scenario = plan->scenario;
+    uint32_t fitting = 0;
+    for (uint32_t i = 0; i <= scenario->service_count; i++) {
+        if (sim_fault_fits_service(sim_fault_row(fault->kind), scenario, i) &&
+            sim_choose(&plan->nemesis_draw, SITE_SERVICE, ++fitting) == 0) {
+            fault->service = i < scenario->service_count ? i + 1 : 0;
+        }
+    }
+    return fitting > 0;
+}
+
 static bool aim(struct sim_fault_plan *plan, struct sim_fault_options *fault) {
     uint32_t exporters = plan->scenario->exporter_count;
     switch ((enum sim_fault_targets)sim_fault_row(fault->kind)->targets) {
@@ -171,6 +185,8 @@ static bool aim(struct sim_fault_plan *plan, struct sim_fault_options *fault) {
         return true;
     case SIM_TARGETS_SHARED:
         return plan->scenario->cluster.store.on != 0;
+    case SIM_TARGETS_SERVICE:
+        return aim_at_service(plan, fault);
     case SIM_TARGETS_BROKER:
         return aim_at_broker(plan, fault);
     case SIM_TARGETS_LINKS:

@@ -186,6 +186,9 @@ bool fault_begin(struct sim_fault_plan *plan, const struct sim_fault_options *fa
     case SIM_TARGETS_EXPORTER:
         action.exporter = fault->exporter;
         break;
+    case SIM_TARGETS_SERVICE:
+        action.service = fault->service;
+        break;
     case SIM_TARGETS_SHARED:
         break;
     }

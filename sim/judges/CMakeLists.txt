@@ -19,6 +19,7 @@ wg_library(sim_judges
           models/disk_mirror.c
           models/disk_room.c
           models/export_ledger.c
+          models/holdings.c
           models/exporter_instances.c
           models/exporter_settings.c
           models/exporting_phase.c

@@ -48,6 +48,7 @@ static const judge_fact_fn model_facts[SIM_FACT_COUNT][MOST_MODELS + 1] = {
     [SIM_FACT_OBJECT] = {judge_stored_fact},
     [SIM_FACT_SINK_PUT] = {judge_ledger_put},
     [SIM_FACT_SINK_DURABLE] = {judge_ledger_durable},
+    [SIM_FACT_SINK_HOLDS] = {judge_holdings_note},
     [SIM_FACT_SINK_RESTORED] = {judge_ledger_sink_restored},
     [SIM_FACT_RESTORED] = {judge_restored}};
 

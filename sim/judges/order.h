@@ -42,6 +42,9 @@
     X(EXPORT_POSITION, export_position, __VA_ARGS__)                                               \
     X(POSITION_PROGRESS, position_progress, __VA_ARGS__)                                           \
     X(ACK_SOUNDNESS, ack_soundness, __VA_ARGS__)                                                   \
+    X(SINK_CONTENT, sink_content, __VA_ARGS__)                                                     \
+    X(SINK_DUPLICATES, sink_duplicates, __VA_ARGS__)                                               \
+    X(SINK_LOSS, sink_loss, __VA_ARGS__)                                                           \
     X(PLUGIN_CONTRACT, plugin_contract, __VA_ARGS__)                                               \
     /* what clients and processes see */                                                           \
     X(CLIENT_MODEL, client_model, __VA_ARGS__)                                                     \

@@ -44,13 +44,13 @@ static struct mark *mark_of(const struct sim_cluster *c, wg_partition_id p, uint
     return &c->operator->dump->marks[(p - 1) * c->scenario->exporter_count + exporter];
 }
 
-/* An exporter with storage of its own: nobody can dump that, and it stays as it is. */
+/* An exporter with storage of its own, or a service: nobody dumps that, and it stays as it is. */
 static bool has_sink(const struct sim_cluster *c, uint32_t exporter) {
     bool used = !c->judge_inputs.exporter_opaque[exporter];
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         used = used || sim_plugin_port_stored(c->port, exporter, p) != WG_POSITION_NONE;
     }
-    return used;
+    return used && c->scenario->exporters[exporter].service == 0;
 }
 
 /* --- taking one ------------------------------------------------------------------------------- */

@@ -4,9 +4,9 @@ wg_library(sim_run
           exporter_log.c refusals.c until.c
           ../cluster/actor.c ../cluster/broker.c ../cluster/client_view.c ../cluster/cluster.c ../cluster/held_items.c
           ../cluster/judge_inputs.c ../cluster/listeners.c ../cluster/loop.c ../cluster/memory.c ../cluster/plugins.c
-          ../cluster/second_process.c ../cluster/store_line.c ../cluster/transport.c ../cluster/triggers.c
+          ../cluster/second_process.c ../cluster/service_line.c ../cluster/store_line.c ../cluster/transport.c ../cluster/triggers.c
           ../operator/api.c ../operator/backups.c ../operator/exporters.c ../operator/operator.c ../operator/outside.c ../operator/repair.c ../operator/requests.c
           ../operator/dumps.c ../operator/points.c ../operator/restore.c ../operator/schedule.c
           ../story/bursts.c ../story/close_up.c ../story/curves.c ../story/delays.c ../story/log_sizes.c
           ../story/moments.c ../story/story.c ../story/surroundings.c ../story/trail.c
-  DEPS sim_workload sim_judges sim_world sim_kernel sim_scenario_data sim_plugin_port wg_engine wg_reports)
+  DEPS sim_workload sim_judges sim_world sim_kernel sim_scenario_data sim_plugin_port sim_store wg_engine wg_reports)

@@ -6,6 +6,7 @@
 
 #include "sim/operator/operator.h"
 #include "sim/run/overload.h"
+#include "sim/services/services.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -23,6 +24,15 @@ void sim_report_wait(struct sim_cluster *c, const struct sim_wait_reason *why, c
                                       .partition = why->partition,
                                       .exporter = why->exporter};
     snprintf(violation.message, sizeof violation.message, "%s: %s", what, why->text);
+    const char *refusal = c->services == NULL || why->exporter < 0 || why->partition == 0
+                              ? ""
+                              : sim_services_refusal(c->services, (uint32_t)why->exporter,
+                                                     why->partition);
+    if (refusal[0] != '\0') {
+        size_t used = strlen(violation.message);
+        snprintf(violation.message + used, sizeof violation.message - used, "; its sink says: %s",
+                 refusal);
+    }
     sim_judges_report(c->judges, &violation);
 }
 
@@ -186,7 +196,13 @@ bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *
             return true;
         }
     }
-    return false;
+    const char *service = c->services == NULL ? NULL : sim_services_settling(c->services);
+    if (service != NULL) {
+        *why = (struct sim_wait_reason){.blame = SIM_BLAME_PLUGIN, .exporter = -1};
+        snprintf(why->text, sizeof why->text, "exporters are not done with service \"%s\"",
+                 service);
+    }
+    return service != NULL;
 }
 
 /* --- patience --------------------------------------------------------------------------------- */

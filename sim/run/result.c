@@ -11,6 +11,7 @@
 #include "sim/scenario/verdict_rules.h"
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
+#include "sim/services/services.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -139,7 +140,7 @@ static void fill_retention(struct sim_cluster *c, struct wg_run_result *r) {
 
 static void add_counter(struct wg_run_result *r, const char *prefix, const char *name,
                         uint64_t value) {
-    char text[96];
+    char text[160];
     snprintf(text, sizeof text, "%s%s", prefix, name);
     r->counters = sim_must_realloc(r->counters, (r->counter_count + 1) * sizeof *r->counters);
     r->counters[r->counter_count++] = (struct wg_result_counter){copy_text(text), value};
@@ -159,6 +160,17 @@ static void fill_reached(struct sim_cluster *c, struct wg_run_result *r) {
     r->judged = sim_must_alloc(r->judged_count * sizeof *r->judged);
     for (uint32_t i = 0; i < r->judged_count; i++) {
         r->judged[i] = sim_judges_judged(c->judges, i);
+    }
+}
+
+static void fill_figures(const struct sim_cluster *c, struct wg_run_result *r) {
+    for (uint32_t service = 0; service < c->scenario->service_count; service++) {
+        const struct sim_figure *figure;
+        char prefix[80];
+        snprintf(prefix, sizeof prefix, "service.%s.", c->scenario->services[service].id);
+        for (uint32_t i = 0; (figure = sim_services_figure(c->services, service, i)) != NULL; i++) {
+            add_counter(r, prefix, figure->name, figure->value);
+        }
     }
 }
 
@@ -378,6 +390,25 @@ static void expect_answer(const struct sim_cluster *c, struct wg_run_result *r, 
     }
 }
 
+static void expect_figure(const struct sim_cluster *c, struct wg_run_result *r,
+                          const struct sim_expect_options *e) {
+    const char *id = c->scenario->services[e->service - 1].id;
+    const struct sim_figure *figure;
+    char known[240] = "";
+    uint32_t i = 0;
+    while ((figure = sim_services_figure(c->services, e->service - 1, i++)) != NULL &&
+           strcmp(figure->name, e->figure) != 0) {
+        size_t used = strlen(known);
+        snprintf(known + used, sizeof known - used, " %s", figure->name);
+    }
+    if (figure == NULL) {
+        add_expectation(r, e->line, "service", "%s has no figure %s, only%s", id, e->figure, known);
+    } else if (figure->value < e->min || figure->value > e->max) {
+        add_expectation(r, e->line, "service", "%s of %s is %llu", e->figure, id,
+                        (unsigned long long)figure->value);
+    }
+}
+
 static void weigh_expectations(struct sim_cluster *c, struct wg_run_result *r) {
     for (uint32_t i = 0; i < c->scenario->expect_count; i++) {
         const struct sim_expect_options *e = &c->scenario->expects[i];
@@ -395,6 +426,7 @@ static void weigh_expectations(struct sim_cluster *c, struct wg_run_result *r) {
             expect_reached(c, r, e);
             break;
         case SIM_EXPECT_SERVICE:
+            expect_figure(c, r, e);
             break;
         case SIM_EXPECT_ANSWER:
             expect_answer(c, r, i);
@@ -428,6 +460,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     sim_delays_fill(c->delays, r);
     fill_retention(c, r);
     fill_counters(c, r);
+    fill_figures(c, r);
     fill_reached(c, r);
     if (c->coverage != NULL) {
         sim_coverage_each(c->coverage, add_reached, r);

@@ -31,7 +31,7 @@ static void remove_all(const char *path) {
 bool sim_scenario_is_isolated(const struct sim_scenario *scenario) {
     bool any = false;
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        any = any || scenario->exporters[i].isolated != 0;
+        any = any || scenario->exporters[i].isolated != 0 || scenario->exporters[i].url != NULL;
     }
     return any;
 }
@@ -39,7 +39,7 @@ bool sim_scenario_is_isolated(const struct sim_scenario *scenario) {
 static bool is_foreign(const struct sim_scenario *scenario) {
     bool any = false;
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        any = any || scenario->exporters[i].path != NULL;
+        any = any || scenario->exporters[i].path != NULL || scenario->exporters[i].url != NULL;
     }
     return any;
 }

@@ -5,7 +5,7 @@ wg_library(sim_scenario
   SOURCES diagnostics.c yaml_tree.c yaml_ambiguous.c loader.c load_values.c load_args.c load_cluster.c
           load_workload.c load_processes.c load_bpmn.c bpmn.c bpmn_paths.c bpmn_values.c
           load_program.c load_exporters_from.c spring.c spring_yaml.c
-          load_faults.c load_expect.c load_tolerate.c load_steps.c scenario_check.c scenario_load.c
+          load_faults.c load_services.c load_expect.c load_tolerate.c load_steps.c scenario_check.c scenario_load.c
           scenario_dump.c scenario_locate.c exporter_table.c
   DEPS sim_scenario_data sim_run sim_judges wg_codec PkgConfig::YAML PkgConfig::XML PkgConfig::JANSSON)
 # Rows of fields may leave out what a default is right for.

@@ -66,11 +66,34 @@ static const struct sim_field faulty_rows[] = {
 };
 static SIM_TABLE(faulty_args, faulty_rows);
 
+static const char *const strategy_names[] = {"once", "retry", "until-delivered"};
+static const struct sim_words strategies = {strategy_names, SIM_COUNT_OF(strategy_names)};
+static const char *const switch_names[] = {"false", "true"};
+static const struct sim_words switches = {switch_names, SIM_COUNT_OF(switch_names)};
+static const struct sim_field webhook_rows[] = {
+    ARG("url", SIM_SHAPE_TEXT, 0, NULL, "A path or a whole URL at its sink; else the sink's own.",
+        NULL, NULL),
+    ARG("token", SIM_SHAPE_TEXT, 0, NULL, "Sent as `Authorization: Bearer`.", NULL, NULL),
+    ARG("strategy", SIM_SHAPE_BY_READER, 0, &strategies,
+        "What becomes of an alert that fails (docs/SERVICES.md).", "once", NULL),
+    ARG("attempts", SIM_SHAPE_ARG_COUNT, 1, NULL, "retry: tries of one alert.", "5", NULL),
+    ARG("maxPending", SIM_SHAPE_ARG_COUNT, 1, NULL,
+        "once, retry: alerts in memory; further ones are dropped.", "1000", NULL),
+    ARG("timeout", SIM_SHAPE_ARG_DURATION, 0, NULL, "Of one request.", "10s", NULL),
+    ARG("backoff", SIM_SHAPE_ARG_DURATION, 0, NULL, "The pause after the first try.", "1s", NULL),
+    ARG("maxBackoff", SIM_SHAPE_ARG_DURATION, 0, NULL, "Pauses double up to this.", "10s", NULL),
+    ARG("followRedirects", SIM_SHAPE_BY_READER, 0, &switches,
+        "Whether a real receiver may send it elsewhere.", "false", NULL),
+};
+static SIM_TABLE(webhook_args, webhook_rows);
+
 const struct sim_exporter_type sim_exporter_types[] = {
     {"recorder", "Puts every record into the simulated document sink.", &recorder_args},
     {"ndjson", "Writes every record as a line of JSON to a file per partition in the run directory.",
      &recorder_args},
     {"faulty", "A recorder with one bad habit, to be caught by judges.", &faulty_args},
+    {"webhook", "Posts each incident that is created, and never holds up the other exporters.",
+     &webhook_args},
 };
 const uint32_t sim_exporter_type_count = SIM_COUNT_OF(sim_exporter_types);
 

@@ -1,6 +1,7 @@
 /* The parts of a scenario that describe what runs: cluster, exporters (load_workload.c: workload). */
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/load_program.h"
+#include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/scenario_load.h"
 
@@ -489,6 +490,12 @@ static void read_contents(struct sim_loader *loader, const struct sim_yaml_node 
 }
 
 static const struct sim_field sink_rows[] = {
+    {"service", sim_read_service, EXPORTER(service), 0, 0, false, NULL,
+     "The id of the simulated service that gets its requests and documents.", NULL, NULL,
+     SIM_SHAPE_TEXT},
+    {"url", sim_read_url, EXPORTER(url), 0, 0, false, NULL,
+     "A real address that gets its requests; `${env.NAME}` is taken from the environment.", NULL,
+     NULL, SIM_SHAPE_TEXT},
     {"latency", sim_read_latency, EXPORTER(sink_latency), 0, NS(HOUR), false, NULL,
      "Time that a flush takes: a least time, and the mean of what comes on top.", "100us", NULL, 0},
     {"contents", read_contents, EXPORTER(contents), 0, 0, false, NULL,
@@ -525,7 +532,7 @@ static const struct sim_field exporter_rows[] = {
      "Environment variables of a program or a JAR.", "{}", NULL, SIM_SHAPE_ARGS},
     {"args", sim_read_args, EXPORTER(args_json), 0, 0, false, NULL,
      "Arguments of the exporter; it gets them as JSON.", "{}", NULL, SIM_SHAPE_ARGS},
-    {"sink", sim_read_mapping, 0, 0, 0, false, NULL, "The simulated sink behind it.", NULL,
+    {"sink", sim_read_mapping, 0, 0, 0, false, NULL, "The sink behind it.", NULL,
      &sink_keys, 0},
     {"isolate", sim_read_word, EXPORTER(isolated), 0, 0, false, &isolations,
      "`process`: it lives in a process of its broker's, which is killed with the broker.", "none",
@@ -561,6 +568,7 @@ static void read_one_exporter(struct sim_loader *loader, const struct sim_yaml_n
     if (!sim_load_fields(loader, node, exporter_rows, SIM_COUNT_OF(exporter_rows), exporter)) {
         return;
     }
+    sim_load_sink(loader, node, exporter);
     check_run_names(loader, sim_find_key(node, "args"), exporter->args_json);
     if (sim_load_program(loader, node, exporter)) {
         check_run_names(loader, node, exporter->program_json);

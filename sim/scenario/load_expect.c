@@ -1,5 +1,6 @@
 /* What a scenario expects besides what the judges always demand. */
 #include "sim/judges/invariants.h"
+#include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/trigger_table.h"
 
@@ -12,7 +13,7 @@
 #define EXPECT(member) offsetof(struct sim_expect_options, member)
 
 static const char *const kind_names[] = {"duplicates.ratio", "logBytes", "violation", "reached",
-                                         "answer"};
+                                         "answer", "service"};
 const struct sim_words sim_expect_kinds = {kind_names, SIM_COUNT_OF(kind_names)};
 static const char *const at_names[] = {"end", "peak"};
 static const struct sim_words ats = {at_names, SIM_COUNT_OF(at_names)};
@@ -122,12 +123,25 @@ static const struct sim_field answer_rows[] = {
      "Largest number of such answers.", NULL, NULL, 0},
     BECAUSE(false),
 };
+static const struct sim_field service_rows[] = {
+    THAT,
+    {"service", sim_read_service, EXPECT(service), 0, 0, true, NULL, "The id of a service.", NULL,
+     NULL, SIM_SHAPE_TEXT},
+    {"figure", sim_read_text, EXPECT(figure), 0, 0, true, NULL,
+     "One of its figures at the end of the run, such as `lost` (docs/SERVICES.md).", NULL, NULL, 0},
+    {"min", sim_read_count64, EXPECT(min), 0, COUNT_MAX, false, NULL, "Its least value.", NULL,
+     NULL, 0},
+    {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL, "Its largest value.", NULL,
+     NULL, 0},
+    BECAUSE(false),
+};
 static const struct sim_table tables[] = {
     [SIM_EXPECT_DUPLICATES_RATIO] = {ratio_rows, SIM_COUNT_OF(ratio_rows)},
     [SIM_EXPECT_LOG_BYTES] = {log_rows, SIM_COUNT_OF(log_rows)},
     [SIM_EXPECT_VIOLATION] = {violation_rows, SIM_COUNT_OF(violation_rows)},
     [SIM_EXPECT_REACHED] = {reached_rows, SIM_COUNT_OF(reached_rows)},
     [SIM_EXPECT_ANSWER] = {answer_rows, SIM_COUNT_OF(answer_rows)},
+    [SIM_EXPECT_SERVICE] = {service_rows, SIM_COUNT_OF(service_rows)},
 };
 
 const struct sim_table *sim_expect_keys(uint32_t kind) {
@@ -138,7 +152,8 @@ static void check_bounds(struct sim_loader *loader, const struct sim_yaml_node *
                          const struct sim_expect_options *expect) {
     bool has_bound = sim_find_key(node, "min") != NULL || sim_find_key(node, "max") != NULL;
     bool needs_bound =
-        expect->kind == SIM_EXPECT_DUPLICATES_RATIO || expect->kind == SIM_EXPECT_LOG_BYTES;
+        expect->kind == SIM_EXPECT_DUPLICATES_RATIO || expect->kind == SIM_EXPECT_LOG_BYTES ||
+        expect->kind == SIM_EXPECT_SERVICE;
     if (needs_bound && !has_bound) {
         sim_load_error(loader, node, SIM_WG_MISSING, "the key `min` or `max` is missing");
     } else if (expect->min > expect->max) {

@@ -1,5 +1,6 @@
 /* Faults and the nemesis. Names, targets and parameters come from the rows of sim/faults. */
 #include "sim/faults/fault.h"
+#include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/trigger_table.h"
 
@@ -312,6 +313,9 @@ static const struct sim_field fault_rows[] = {
     {"exporter", sim_read_exporter, FAULT(exporter), 0, 0, false, NULL,
      "The exporter whose calls or sink are hit; all unless given.", NULL, NULL,
      SIM_SHAPE_EXPORTER_ID},
+    {"service", sim_read_service, FAULT(service), 0, 0, false, NULL,
+     "The service that is hit; unless given, all that the fault fits, and real sinks.", NULL, NULL,
+     SIM_SHAPE_TEXT},
     {"for", sim_read_duration, FAULT(duration), 1, NS(MONTH), false, NULL,
      "How long it lasts; until everything is healed unless given.", NULL, NULL, 0},
     {"budget", sim_read_word, FAULT(keeps_budget), 0, 0, false, &budgets,
@@ -350,6 +354,7 @@ static void read_one_fault(struct sim_loader *loader, const struct sim_yaml_node
     check_trigger(loader, node);
     if (row != NULL) {
         check_target(loader, node, row);
+        sim_check_service_fault(loader, node, fault->kind, fault->service);
         if (row->is_momentary && sim_find_key(node, "for") != NULL) {
             sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` is over at once: no `for`",
                            row->name);
@@ -406,6 +411,9 @@ static void read_weights(struct sim_loader *loader, const struct sim_yaml_node *
         if (kind >= 0) {
             sim_read_count(loader, node->items[i + 1], &weight, &nemesis->weights[kind]);
             sum += nemesis->weights[kind];
+        }
+        if (kind >= 0 && nemesis->weights[kind] > 0) {
+            sim_check_service_fault(loader, node->items[i], (uint32_t)kind, 0);
         }
         sim_path_pop(loader, length);
     }

@@ -4,6 +4,7 @@
 
 #include "sim/faults/fault.h"
 #include "sim/scenario/load_program.h"
+#include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/step_table.h"
@@ -343,6 +344,61 @@ static void put_command(const struct sim_exporter_options *exporter, FILE *out) 
     free(text);
 }
 
+static void put_service_value(const struct sim_field *field, const void *value, FILE *out) {
+    if (field->read == sim_read_word) {
+        fputs(field->words->names[*(const uint32_t *)value], out);
+    } else if (field->read == sim_read_count) {
+        fprintf(out, "%u", *(const uint32_t *)value);
+    } else if (field->read == sim_read_duration) {
+        put_time(*(const wg_time *)value, out);
+    } else if (field->read == sim_read_size) {
+        put_size(*(const uint64_t *)value, out);
+    } else if (field->read == sim_read_latency) {
+        put_latency(*(const struct sim_latency *)value, out);
+    } else {
+        put_text(*(char *const *)value, out);
+    }
+}
+
+static void put_services(const struct sim_scenario *scenario, FILE *out) {
+    fputs(scenario->service_count == 0 ? "" : "services:\n", out);
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        for (size_t k = 0; k < sim_service_keys.count; k++) {
+            const struct sim_field *field = &sim_service_keys.fields[k];
+            const void *value = (const char *)&scenario->services[i] + field->offset;
+            bool is_absent = field->read == sim_read_text && *(char *const *)value == NULL;
+            if (!is_absent && sim_service_has_key(scenario->services[i].kind, field->key)) {
+                fprintf(out, "  %c %s: ", k == 0 ? '-' : ' ', field->key);
+                put_service_value(field, value, out);
+                fputc('\n', out);
+            }
+        }
+    }
+}
+
+static void put_service_key(const struct sim_scenario *scenario, const char *before,
+                            uint32_t service, FILE *out) {
+    if (service != 0) {
+        fprintf(out, "%sservice: ", before);
+        put_text(scenario->services[service - 1].id, out);
+    }
+}
+
+/* Leaves the mapping open. */
+static void put_sink(const struct sim_scenario *scenario,
+                     const struct sim_exporter_options *exporter, FILE *out) {
+    fputs("\n    sink: { ", out);
+    put_service_key(scenario, "", exporter->service, out);
+    if (exporter->service == 0) {
+        fputs("latency: ", out);
+        put_latency(exporter->sink_latency, out);
+    }
+    if (exporter->url != NULL) {
+        fputs(", url: ", out);
+        put_text(exporter->url, out);
+    }
+}
+
 static void put_exporters(const struct sim_scenario *scenario, FILE *out) {
     if (scenario->exporters_from != NULL) {
         fputs("exportersFrom: ", out);
@@ -360,8 +416,7 @@ static void put_exporters(const struct sim_scenario *scenario, FILE *out) {
             fprintf(out, "\n    %s: ", exporter->path != NULL ? "path" : "type");
             put_text(exporter->path != NULL ? exporter->path : exporter->type, out);
         }
-        fputs("\n    sink: { latency: ", out);
-        put_latency(exporter->sink_latency, out);
+        put_sink(scenario, exporter, out);
         if (exporter->contents != NULL) {
             fputs(", contents: ", out);
             put_command(exporter, out);
@@ -496,6 +551,7 @@ static void put_fault(const struct sim_scenario *scenario, const struct sim_faul
     if (row->targets == SIM_TARGETS_EXPORTER) {
         put_exporter_key(scenario, "\n    ", fault->exporter, out);
     }
+    put_service_key(scenario, "\n    ", fault->service, out);
     if (fault->duration > 0) {
         fputs("\n    for: ", out);
         put_time(fault->duration, out);
@@ -565,6 +621,12 @@ static void put_expect(const struct sim_scenario *scenario,
         if (expect->blame != UINT32_MAX) {
             fprintf(out, "\n    blame: %s", sim_blame_text(expect->blame));
         }
+        break;
+    case SIM_EXPECT_SERVICE:
+        put_service_key(scenario, "\n    ", expect->service, out);
+        fputs("\n    figure: ", out);
+        put_text(expect->figure, out);
+        put_bounds(expect, put_count, out);
         break;
     case SIM_EXPECT_ANSWER:
         put_expected_answer(expect, out);
@@ -645,6 +707,7 @@ void sim_scenario_dump(const struct sim_scenario *scenario, FILE *out) {
     put_cluster(&scenario->cluster, out);
     put_processes(scenario, out);
     put_workloads(scenario, out);
+    put_services(scenario, out);
     put_exporters(scenario, out);
     fputs(scenario->fault_count == 0 ? "" : "faults:\n", out);
     for (uint32_t i = 0; i < scenario->fault_count; i++) {

@@ -1,6 +1,7 @@
 /* A scenario file from text to struct sim_scenario: the top level, reading and freeing. */
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/load_program.h"
+#include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 
 #include <errno.h>
@@ -59,6 +60,9 @@ static const struct sim_field top_fields[] = {
      NULL, &sim_process_keys, SIM_SHAPE_LIST},
     {"workload", sim_read_workload, 0, 0, 0, false, NULL, "What clients ask for; up to 16 entries.",
      NULL, &sim_workload_keys, SIM_SHAPE_LIST},
+    {"services", sim_read_services, 0, 0, 0, false, NULL,
+     "Simulated systems that exporters write to (docs/SERVICES.md); up to 16 entries.", NULL,
+     &sim_service_keys, SIM_SHAPE_LIST},
     {"exporters", sim_read_exporters, 0, 0, 0, false, NULL,
      "Who gets the records, in this order; up to 16 entries.", NULL, &sim_exporter_keys,
      SIM_SHAPE_EXPORTERS},
@@ -102,10 +106,16 @@ void sim_scenario_free(struct sim_scenario *scenario) {
         free(scenario->exporters[i].args_json);
         free(scenario->exporters[i].contents);
         free(scenario->exporters[i].place);
+        free(scenario->exporters[i].url);
         free(scenario->exporters[i].program_json);
         free(scenario->exporters[i].bound_args_json);
     }
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        sim_service_options_done(&scenario->services[i]);
+    }
+    free(scenario->services);
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        free(scenario->expects[i].figure);
         free(scenario->expects[i].invariant);
         free(scenario->expects[i].because);
         free(scenario->expects[i].body);

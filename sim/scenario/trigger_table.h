@@ -44,7 +44,12 @@
     X(BACKUP_FAILED, "backup.failed", false, "a partition's backup failed")                        \
     X(BACKUP_RESTORING, "backup.restoring", false,                                                 \
       "a restore has asked the store for something, on that broker's machine")                     \
-    X(BACKUP_RESTORED, "backup.restored", false, "all brokers have been restored and start")
+    X(BACKUP_RESTORED, "backup.restored", false, "all brokers have been restored and start")       \
+    X(HTTP_SENT, "http.sent", true, "an exporter's request has left its broker")                   \
+    X(HTTP_ARRIVED, "http.arrived", true, "a request is at the sink, without an effect yet")       \
+    X(HTTP_SERVED, "http.served", true, "a request has had its effect, and no answer yet")         \
+    X(HTTP_ANSWERED, "http.answered", true, "an answer has reached its exporter")                  \
+    X(HTTP_UNANSWERED, "http.unanswered", true, "a request was refused, broke or timed out")
 
 enum sim_trigger_event {
 #define SIM_TRIGGER_ENUM(name, text, exporter, what) SIM_TRIGGER_##name,

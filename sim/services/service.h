@@ -31,12 +31,15 @@ struct sim_service_request {
     const size_t *document_bytes;
 };
 
+#define SIM_REASON_MAX 200
+
 /* Begins as 200 without a body. */
 struct sim_service_answer {
     uint32_t status;
     wg_time work; /* how much later than usual the answer leaves */
     char *body;   /* JSON; written by the functions below */
     size_t body_bytes, body_room;
+    char reason[SIM_REASON_MAX]; /* of an error */
 };
 void sim_answer_append(struct sim_service_answer *answer, const char *bytes, size_t len);
 void sim_answer_printf(struct sim_service_answer *answer, const char *format, ...)
@@ -52,7 +55,7 @@ enum sim_trouble {
     SIM_TROUBLE_RESET,
     SIM_TROUBLE_BLACK_HOLE,
     SIM_TROUBLE_SLOW, /* value: ns */
-    SIM_TROUBLE_ANSWER_LOSS,
+    SIM_TROUBLE_ANSWER_LOSS, /* value: 1 = the connection does not break */
     SIM_TROUBLE_BUSY,
     SIM_TROUBLE_TOO_LARGE, /* value: bytes */
     SIM_TROUBLE_ERROR,     /* value: status */
@@ -96,6 +99,9 @@ struct sim_service_type {
                     const struct wg_record *record);
     /* The run is over: the time for sim_service_violate and sim_service_figure. */
     void (*finish)(void *self);
+    void (*start)(void *self); /* warm-up is over */
+    /* All else has converged; whether the run is to wait for something that goes on here. */
+    bool (*is_settling)(void *self);
 };
 
 extern const struct sim_service_type sim_search_service, sim_table_service, sim_topic_service,
@@ -139,7 +145,7 @@ void sim_service_refuses(struct sim_service *service, const char *format, ...)
 void sim_service_violate(struct sim_service *service, const char *invariant, enum sim_blame blame,
                          wg_partition_id partition, int32_t exporter, const char *format, ...)
     __attribute__((format(printf, 6, 7)));
-/* Sets a number of the result, `services[].figures.NAME`; `name` is a literal in camelCase. */
+/* Sets the counter `service.ID.NAME` of the result; `name` is a literal in camelCase. */
 void sim_service_figure(struct sim_service *service, const char *name, uint64_t value);
 
 #endif

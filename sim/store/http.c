@@ -8,7 +8,7 @@
 #include <string.h>
 
 enum { MOST_HEADER_BYTES = 64 << 10, LEAST_BODY = 4096, CONNECT_SECONDS = 10, SECONDS = 180,
-       SILENT_SECONDS = 30 };
+       SILENT_SECONDS = 30, MOST_REDIRECTS = 5 };
 
 /* A lump of bytes that grows. */
 struct lump {
@@ -91,6 +91,16 @@ const char *http_header(const struct http *http, const char *name) {
     return NULL;
 }
 
+void http_each_header(const struct http *http,
+                      void (*each)(void *ctx, const char *name, const char *value), void *ctx) {
+    for (size_t at = 0; at < http->headers.len;) {
+        const char *name = http->headers.ptr + at;
+        const char *value = name + strlen(name) + 1;
+        each(ctx, name, value);
+        at += strlen(name) + strlen(value) + 2;
+    }
+}
+
 struct http *http_new(const char **ret_why) {
     if (!late_load(ret_why)) {
         return NULL;
@@ -127,9 +137,16 @@ static void set_up(struct http *http, const struct http_request *request,
     late.curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request->method);
     late.curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
     late.curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-    late.curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);
+    late.curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, (long)request->follows_redirects);
+    late.curl_easy_setopt(curl, CURLOPT_MAXREDIRS, (long)MOST_REDIRECTS);
+    late.curl_easy_setopt(curl, CURLOPT_POSTREDIR, (long)CURL_REDIR_POST_ALL);
+    late.curl_easy_setopt(curl, CURLOPT_NOBODY, (long)(strcmp(request->method, "HEAD") == 0));
     late.curl_easy_setopt(curl, CURLOPT_PATH_AS_IS, 1L);
-    late.curl_easy_setopt(curl, CURLOPT_PROXY, "");
+    if (!request->heeds_environment) {
+        late.curl_easy_setopt(curl, CURLOPT_PROXY, "");
+    } else if (getenv("CURL_CA_BUNDLE") != NULL) {
+        late.curl_easy_setopt(curl, CURLOPT_CAINFO, getenv("CURL_CA_BUNDLE"));
+    }
     late.curl_easy_setopt(curl, CURLOPT_NETRC, (long)CURL_NETRC_IGNORED);
     late.curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     late.curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, connect);
@@ -188,7 +205,8 @@ void http_send(struct http *http, const struct http_request *request, struct htt
     CURLcode code = late.curl_easy_perform(http->curl);
     *answer = (struct http_answer){.outcome = outcome_of(http->curl, code),
                                    .body = (const uint8_t *)http->body.ptr,
-                                   .body_bytes = http->body.len};
+                                   .body_bytes = http->body.len,
+                                   .timed_out = code == CURLE_OPERATION_TIMEDOUT};
     if (code == CURLE_OK) {
         long status = 0;
         late.curl_easy_getinfo(http->curl, CURLINFO_RESPONSE_CODE, &status);

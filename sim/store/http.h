@@ -1,5 +1,6 @@
 /* One HTTP request at a time, over a connection that is kept. An address is used as it is given: no
- * redirect is followed, no proxy or login is taken from the environment, no path is tidied up. */
+ * redirect is followed, no proxy or login is taken from the environment, no path is tidied up,
+ * unless a request asks for it. */
 #ifndef SIM_STORE_HTTP_H
 #define SIM_STORE_HTTP_H
 
@@ -17,6 +18,8 @@ struct http_request {
     size_t most_bytes;        /* that the answer's body may have */
     uint32_t connect_seconds; /* 0 = 10 */
     uint32_t seconds; /* for all of it; 0 = 180. Half a minute of silence is too much in any case */
+    bool follows_redirects;
+    bool heeds_environment; /* http_proxy, https_proxy, no_proxy, CURL_CA_BUNDLE */
 };
 
 enum http_outcome {
@@ -32,6 +35,7 @@ struct http_answer {
     const uint8_t *body; /* valid until the next request, as is what http_header gives */
     size_t body_bytes;
     const char *error;   /* not ANSWERED: for people */
+    bool timed_out;
 };
 
 /* NULL: *ret_why says what is missing. */
@@ -40,5 +44,7 @@ void http_free(struct http *http);
 void http_send(struct http *http, const struct http_request *request, struct http_answer *answer);
 /* A header of the last answer, NULL if it had none of that name (in lower case). */
 const char *http_header(const struct http *http, const char *name);
+void http_each_header(const struct http *http,
+                      void (*each)(void *ctx, const char *name, const char *value), void *ctx);
 
 #endif

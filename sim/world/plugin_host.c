@@ -10,6 +10,7 @@
 #include "sim/world/plugin_internal.h"
 
 #include "base/hash.h"
+#include "sim/world/plugin_http.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -72,6 +73,10 @@ static bool allowed(struct wg_exporter_ctx *ctx, uint32_t phases, const char *fu
         sim_plugin_breach(ctx, SIM_BREACH_PHASE, 0, "called %s in its %s call", function, where);
     }
     return good;
+}
+
+bool sim_plugin_allowed(struct wg_exporter_ctx *ctx, uint32_t phases, const char *function) {
+    return allowed(ctx, phases, function);
 }
 
 /* --- actions ------------------------------------------------------------------------------- */
@@ -177,6 +182,7 @@ static int32_t cancel(struct wg_exporter_ctx *ctx, uint32_t timer) {
         return WG_EXPORTER_RETRY;
     }
     action->timer = timer;
+    sim_plugin_http_cancel(ctx, timer);
     return WG_EXPORTER_OK;
 }
 
@@ -324,8 +330,15 @@ static void log_text(struct wg_exporter_ctx *ctx, int32_t level, struct wg_expor
     }
 }
 
+static bool has_service(const struct wg_exporter_ctx *ctx) {
+    return ctx->port->options.exporters[ctx->exporter].sink == SIM_SINK_SERVICE;
+}
+
 static int32_t put(struct wg_exporter_ctx *ctx, int64_t position,
                    struct wg_exporter_str document) {
+    if (has_service(ctx)) {
+        return sim_plugin_http_put(ctx, position, document);
+    }
     bool taken = allowed(ctx, SIM_IN_RUNNING, "sink_put") &&
                  sim_sink_put(&ctx->session, ctx->now, position, document.ptr,
                               (size_t)document.len);
@@ -338,6 +351,9 @@ static void wait_for_sink(struct wg_exporter_ctx *ctx, wg_time waited) {
 }
 
 static int32_t flush(struct wg_exporter_ctx *ctx) {
+    if (has_service(ctx)) {
+        return sim_plugin_http_flush(ctx);
+    }
     wg_time waited = 0;
     bool done = allowed(ctx, SIM_IN_RUNNING, "sink_flush") &&
                 sim_sink_flush(&ctx->session, ctx->now, &waited);
@@ -402,6 +418,9 @@ const struct wg_exporter_host *sim_plugin_host(void) {
                                                  .file_append = file_append,
                                                  .file_sync = file_sync,
                                                  .complete = complete,
-                                                 .skip = skip};
+                                                 .skip = skip,
+                                                 .http = sim_plugin_http,
+                                                 .http_start = sim_plugin_http_start,
+                                                 .http_take = sim_plugin_http_take};
     return &host;
 }

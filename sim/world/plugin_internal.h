@@ -6,6 +6,9 @@
 #include "sim/world/plugin_file.h"
 #include "sim/world/plugin_port.h"
 #include "sim/world/plugin_process.h"
+#include "sim/world/plugin_wait.h"
+
+#define SIM_SPARE_STACKS 16
 
 struct sim_plugin_broker {
     bool up;
@@ -17,6 +20,8 @@ struct sim_plugin_broker {
     const struct wg_exporter_plugin **plugins; /* by exporter */
     struct wg_exporter_ctx **instances;        /* by instance number; NULL = none */
     uint32_t instance_capacity;
+    struct wg_exporter_ctx *line;   /* isolated instances in a call; the first has the turn */
+    struct wg_exporter_ctx *doomed; /* those to be destroyed once nobody has it */
 };
 
 struct sim_plugin_port {
@@ -33,6 +38,8 @@ struct sim_plugin_port {
     uint64_t injected_errors;
     struct wg_env json_env; /* memory of `json` */
     struct wg_text json;    /* answer of record_json, reused */
+    struct sim_call_stack *spare_stacks[SIM_SPARE_STACKS];
+    uint32_t spare_count;
 };
 
 /* When a host function may be called. */
@@ -74,6 +81,9 @@ struct wg_exporter_ctx {
     struct sim_stream stream;
     struct sim_sink_session session;
     struct sim_plugin_file *files;
+    wg_node_id broker; /* its place in port->brokers */
+    struct sim_plugin_wait wait;
+    struct sim_plugin_http *http; /* NULL before its first request */
 };
 
 /* A process of that node has been killed (WG_NODE_NONE: all of them, at the end). Looks at what its
@@ -81,6 +91,8 @@ struct wg_exporter_ctx {
 void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node);
 /* The table every plugin gets. */
 const struct wg_exporter_host *sim_plugin_host(void);
+/* Whether a host function may be called now; tells the breach if not. */
+bool sim_plugin_allowed(struct wg_exporter_ctx *ctx, uint32_t phases, const char *function);
 /* Forgets the actions of the last call. */
 void sim_plugin_actions_clear(struct wg_exporter_ctx *ctx);
 /* Tells a PLUGIN_* fact of the call going on. */

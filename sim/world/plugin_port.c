@@ -14,6 +14,7 @@
 #include "sim/world/plugin_internal.h"
 
 #include "base/hash.h"
+#include "sim/world/plugin_http.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -97,6 +98,7 @@ void sim_plugin_port_free(struct sim_plugin_port *port) {
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         sim_sink_free(port->sinks[i]);
     }
+    sim_wait_free_stacks(port);
     wg_text_free(&port->json);
     free(port->brokers);
     free(port->specs);
@@ -151,6 +153,8 @@ static struct wg_exporter_ctx *instance_new(struct sim_plugin_port *port, wg_nod
     ctx->process = port->options.exporters[exporter].isolated ? broker->process : NULL;
     ctx->node = broker->is_beside ? broker->node : node;
     ctx->incarnation = broker->incarnation;
+    ctx->broker = node;
+    ctx->wait.json.env = &port->json_env;
     ctx->exporter = exporter;
     ctx->instance = broker->is_beside ? instance | BESIDE : instance;
     ctx->partition = partition;
@@ -198,6 +202,8 @@ static void instance_free(struct wg_exporter_ctx *ctx) {
     free(ctx->actions);
     sim_sink_session_done(&ctx->session);
     sim_plugin_files_free(&ctx->files);
+    sim_plugin_http_free(ctx);
+    wg_text_free(&ctx->wait.json);
     free(ctx);
 }
 
@@ -360,6 +366,36 @@ void sim_plugin_port_finish(struct sim_plugin_port *port) {
     port->over = true;
 }
 
+void sim_plugin_port_cut_off(struct sim_plugin_port *port, wg_node_id node) {
+    for (wg_node_id each = 0; each < port->broker_count; each++) {
+        struct sim_plugin_broker *broker = &port->brokers[each];
+        if (node != WG_NODE_NONE && node != each) {
+            continue;
+        }
+        for (uint32_t i = 0; i < broker->instance_capacity; i++) {
+            struct wg_exporter_ctx *ctx = broker->instances[i];
+            if (ctx != NULL && ctx->wait.stack != NULL) {
+                before(port, each, &ctx->wait.call, ctx->now);
+                sim_wait_cut_off(ctx);
+                after(port, each, &ctx->wait.call);
+            }
+        }
+        broker->line = NULL;
+    }
+}
+
+static void destroy_doomed(struct sim_plugin_port *port, wg_node_id node) {
+    struct sim_plugin_broker *broker = &port->brokers[node];
+    while (broker->doomed != NULL) {
+        struct wg_exporter_ctx *ctx = broker->doomed;
+        struct wg_plugin_call call = ctx->wait.call;
+        broker->doomed = ctx->wait.next;
+        before(port, node, &call, ctx->now);
+        instance_free(ctx);
+        after(port, node, &call);
+    }
+}
+
 void sim_plugin_port_end_broker(struct sim_plugin_port *port, wg_node_id node) {
     struct sim_plugin_broker *broker = broker_of(port, node);
     if (!broker->up) {
@@ -382,6 +418,7 @@ void sim_plugin_port_end_broker(struct sim_plugin_port *port, wg_node_id node) {
         after(port, node, &call);
         broker->instances[i] = NULL;
     }
+    destroy_doomed(port, node);
     wg_loader_free(broker->loader);
     free(broker->plugins);
     broker->loader = NULL;
@@ -495,6 +532,15 @@ static void destroy(struct sim_plugin_port *port, struct wg_exporter_ctx **slot,
     ctx->now = now;
     ctx->call = call;
     sim_plugin_fact(ctx, SIM_FACT_PLUGIN_CALL, WG_PLUGIN_DESTROY, 0, NULL, 0);
+    struct sim_plugin_broker *broker = &port->brokers[ctx->broker];
+    if (ctx->process != NULL && broker->line != NULL) {
+        sim_plugin_http_free(ctx);
+        ctx->call = NULL;
+        ctx->wait.call = *call;
+        ctx->wait.next = broker->doomed;
+        broker->doomed = ctx;
+        return;
+    }
     before(port, ctx->node, call, now);
     wg_node_id node = ctx->node;
     instance_free(ctx);
@@ -524,8 +570,9 @@ static enum wg_plugin_result judge_answer(struct wg_exporter_ctx *ctx, int32_t a
     return WG_PLUGIN_FAILED;
 }
 
-static enum wg_plugin_result run_call(struct sim_plugin_port *port, struct wg_exporter_ctx *ctx,
-                                      const struct wg_plugin_call *call) {
+/* Whether it has returned. */
+static bool run_call(struct sim_plugin_port *port, struct wg_exporter_ctx *ctx,
+                     const struct wg_plugin_call *call) {
     uint64_t position = call_position(call);
     struct wg_bytes metadata = {NULL, 0};
     if (call->kind == WG_PLUGIN_OPEN) {
@@ -536,10 +583,21 @@ static enum wg_plugin_result run_call(struct sim_plugin_port *port, struct wg_ex
     sim_plugin_fact(ctx, SIM_FACT_PLUGIN_CALL, call->kind, position, shown, metadata.len);
     tell_outside(ctx);
     before(port, ctx->node, call, ctx->now);
-    int32_t answer = enter_plugin(ctx);
-    enter(ctx, SIM_IN_OFF);
-    after(port, ctx->node, call);
-    enum wg_plugin_result result = judge_answer(ctx, answer);
+    if (port->options.services != NULL && sim_wait_is_possible(ctx)) {
+        return sim_wait_run(ctx, enter_plugin);
+    }
+    ctx->wait.answer = enter_plugin(ctx);
+    return true;
+}
+
+static enum wg_plugin_result tell_return(struct sim_plugin_port *port,
+                                         struct wg_exporter_ctx *ctx) {
+    const struct wg_plugin_call *call = ctx->call;
+    uint64_t position = call_position(call);
+    enum wg_plugin_result result = judge_answer(ctx, ctx->wait.answer);
+    if (call->kind == WG_PLUGIN_OPEN && result != WG_PLUGIN_OK) {
+        sim_plugin_http_free(ctx); /* void like its timers */
+    }
     bool accepted = call->kind == WG_PLUGIN_EXPORT && result == WG_PLUGIN_OK;
     port->accepted[ctx->exporter] = port->accepted[ctx->exporter] || accepted;
     if (!ctx->hangs) {
@@ -547,6 +605,40 @@ static enum wg_plugin_result run_call(struct sim_plugin_port *port, struct wg_ex
                         (uint64_t)call->kind << 8 | (uint64_t)result, position, NULL, 0);
     }
     return result;
+}
+
+static void leave_plugin(struct wg_exporter_ctx *ctx, bool has_returned,
+                         struct sim_plugin_outcome *outcome) {
+    enter(ctx, SIM_IN_OFF);
+    after(ctx->port, ctx->node, ctx->call);
+    outcome->call = ctx->call;
+    if (!has_returned) {
+        outcome->waits = true;
+        outcome->waited = ctx->wait.until > ctx->now ? ctx->wait.until - ctx->now : 0;
+        outcome->spent = outcome->waited;
+        return;
+    }
+    outcome->returned.result = (uint8_t)tell_return(ctx->port, ctx);
+    outcome->returned.actions = ctx->actions;
+    outcome->returned.action_count = ctx->action_count;
+    outcome->waited = ctx->waited;
+    outcome->spent = ctx->hangs ? WG_TIME_NEVER : ctx->spent;
+    ctx->call = NULL;
+}
+
+void sim_plugin_port_resume(struct sim_plugin_port *port, wg_node_id node, uint32_t instance,
+                            wg_time now, int64_t wall_ms, struct sim_plugin_outcome *ret_outcome) {
+    struct wg_exporter_ctx *ctx = port->brokers[node].instances[instance];
+    *ret_outcome = (struct sim_plugin_outcome){
+        .returned = {ctx->call->call_id, instance, WG_PLUGIN_FAILED, NULL, 0}};
+    ctx->now = now;
+    ctx->wall_ms = wall_ms;
+    ctx->spent = ctx->waited = 0;
+    before(port, ctx->node, ctx->call, now);
+    leave_plugin(ctx, sim_wait_resume(ctx), ret_outcome);
+    if (!ret_outcome->waits && ctx->process != NULL) {
+        destroy_doomed(port, node); /* the next in line has not begun yet */
+    }
 }
 
 void sim_plugin_port_call(struct sim_plugin_port *port, wg_node_id node,
@@ -572,10 +664,5 @@ void sim_plugin_port_call(struct sim_plugin_port *port, wg_node_id node,
         return;
     }
     begin_call(ctx, call, now, wall_ms);
-    ret_outcome->returned.result = (uint8_t)run_call(port, ctx, call);
-    ret_outcome->returned.actions = ctx->actions;
-    ret_outcome->returned.action_count = ctx->action_count;
-    ret_outcome->waited = ctx->waited;
-    ret_outcome->spent = ctx->hangs ? WG_TIME_NEVER : ctx->spent;
-    ctx->call = NULL;
+    leave_plugin(ctx, run_call(port, ctx, call), ret_outcome);
 }

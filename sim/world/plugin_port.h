@@ -8,6 +8,9 @@
 #include "sim/world/facts.h"
 #include "waggle/node.h"
 
+/* Where an exporter's HTTP requests go. */
+enum sim_sink_kind { SIM_SINK_OWN /* nowhere */, SIM_SINK_SERVICE, SIM_SINK_REAL };
+
 struct sim_plugin_exporter {
     const char *id;
     const char *type;      /* built in, or NULL when `path` is given */
@@ -18,12 +21,15 @@ struct sim_plugin_exporter {
     const char *contents; /* command that tells what an isolated one has stored, or NULL */
     const char *place;    /* folder in which it is run */
     const char *program_json; /* of an isolated one that is a program or a JAR, else NULL */
+    enum sim_sink_kind sink;
 };
 
 struct sim_plugin_outcome {
     struct wg_plugin_return returned; /* actions: valid until the instance's next call or end */
     wg_time spent; /* virtual time of the call; WG_TIME_NEVER: it hangs, there is no return */
     wg_time waited; /* the part of it that the plugin waited for its sink, another machine's time */
+    bool waits; /* no return yet: it goes on after `wake`, which is due within `spent` */
+    const struct wg_plugin_call *call; /* valid as long as the one that was given, or the actions */
 };
 
 /* Everything is borrowed for the life of the port. */
@@ -42,7 +48,12 @@ struct sim_plugin_port_options {
     void (*fail)(void *ctx, const char *message);
     /* A program has died or broken its protocol, and this process ends next. May be NULL. */
     void (*last_words)(void *ctx, const char *words, bool is_breach);
+    /* Of the instance that `call` names, in that process of `node`: its call that waits can go on
+     * (timer == NULL), or that timer of it is due. Needed with `services`. */
+    void (*wake)(void *ctx, wg_node_id node, wg_node_id process, const struct wg_plugin_call *call,
+                 const uint32_t *timer);
     void *ctx;
+    struct sim_services *services; /* NULL = all sinks are SIM_SINK_OWN */
     uint32_t partition_count;
     const char *output_dir; /* of file_append; NULL = bytes are dropped, facts are the same */
     const char *folder;     /* of the run, for isolated exporters; NULL = none */
@@ -98,6 +109,12 @@ void sim_plugin_port_finish(struct sim_plugin_port *port);
 void sim_plugin_port_call(struct sim_plugin_port *port, wg_node_id node,
                           const struct wg_plugin_call *call, wg_time now, int64_t wall_ms,
                           struct sim_plugin_outcome *ret_outcome);
+/* Goes on with the call of that instance that waits. */
+void sim_plugin_port_resume(struct sim_plugin_port *port, wg_node_id node, uint32_t instance,
+                            wg_time now, int64_t wall_ms, struct sim_plugin_outcome *ret_outcome);
+/* The process is about to end (WG_NODE_NONE: all are): its calls that wait come to their ends,
+ * without effect, while the records that they were given are still there. */
+void sim_plugin_port_cut_off(struct sim_plugin_port *port, wg_node_id node);
 
 /* "configure", "open", ...: of enum wg_plugin_call_kind, for messages. */
 const char *sim_plugin_call_name(uint32_t kind);

@@ -20,7 +20,12 @@ bool sim_plugin_tape_replays(const struct sim_plugin_tape *tape);
 #define SIM_TAPE_STRAY "the recorded answers are those of another run"
 
 /* What an entry is about: the same call must ask for it. */
-enum sim_tape_kind { SIM_TAPE_ANSWER, SIM_TAPE_DEATH, SIM_TAPE_CONTENTS };
+enum sim_tape_kind {
+    SIM_TAPE_ANSWER,
+    SIM_TAPE_DEATH,
+    SIM_TAPE_CONTENTS,
+    SIM_TAPE_RESPONSE /* of a real sink */
+};
 
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,
                          size_t len);

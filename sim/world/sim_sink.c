@@ -59,6 +59,13 @@ void sim_sink_note_stored(struct sim_sink *sink, wg_partition_id partition, wg_p
 void sim_sink_set_down(struct sim_sink *sink, bool down) { sink->down = down; }
 void sim_sink_set_slow(struct sim_sink *sink, wg_time extra) { sink->slow = extra; }
 
+bool sim_sink_admits(struct sim_sink *sink, wg_time *ret_delay) {
+    sink->counters.refusals += sink->down;
+    sink->counters.slowed += sink->slow > 0;
+    *ret_delay = sink->slow;
+    return !sink->down;
+}
+
 struct sim_sink_counters sim_sink_counters(const struct sim_sink *sink) { return sink->counters; }
 
 void sim_sink_session_init(struct sim_sink_session *session, struct sim_sink *sink,

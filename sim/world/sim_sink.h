@@ -21,6 +21,8 @@ void sim_sink_free(struct sim_sink *sink);
 /* Faults. While down, put and flush fail; slow adds to every flush, 0 ends it. */
 void sim_sink_set_down(struct sim_sink *sink, bool down);
 void sim_sink_set_slow(struct sim_sink *sink, wg_time extra);
+/* For a request to a service instead: whether the faults let it through, and how much later. */
+bool sim_sink_admits(struct sim_sink *sink, wg_time *ret_delay);
 
 /* The highest position of a partition that was made durable, WG_POSITION_NONE = nothing; and what
  * it is from now on, because somebody else has changed what the sink holds. */

@@ -49,7 +49,32 @@
     X(STORE_BROKEN_UPLOAD, "store.brokenUpload")                                                   \
     X(STORE_DAMAGE, "store.damage")                                                                \
     X(STORE_DENIED, "store.denied")                                                                \
-    X(STORE_NO_BUCKET, "store.noBucket")
+    X(STORE_NO_BUCKET, "store.noBucket")                                                           \
+    X(SERVICE_REFUSED, "service.refused")                                                          \
+    X(SERVICE_RESET, "service.reset")                                                              \
+    X(SERVICE_BLACK_HOLE, "service.blackHole")                                                     \
+    X(SERVICE_SLOW, "service.slow")                                                                \
+    X(SERVICE_ANSWER_LOSS, "service.answerLoss")                                                   \
+    X(SERVICE_BUSY, "service.busy")                                                                \
+    X(SERVICE_TOO_LARGE, "service.tooLarge")                                                       \
+    X(SERVICE_ERROR, "service.error")                                                              \
+    X(SERVICE_DENIED, "service.denied")                                                            \
+    X(SERVICE_TRUNCATED, "service.truncated")                                                      \
+    X(SERVICE_ITEM_BUSY, "service.itemBusy")                                                       \
+    X(SERVICE_ITEM_ERROR, "service.itemError")                                                     \
+    X(SERVICE_MAPPING_ERROR, "service.mappingError")                                               \
+    X(SERVICE_READ_ONLY, "service.readOnly")                                                       \
+    X(SERVICE_NO_AUTO_CREATE, "service.noAutoCreate")                                              \
+    X(SERVICE_DOCUMENT_MISSING, "service.documentMissing")                                         \
+    X(SERVICE_VERSION_CONFLICT, "service.versionConflict")                                         \
+    X(SERVICE_TEMPLATE_REFUSED, "service.templateRefused")                                         \
+    X(SERVICE_NOT_ACKNOWLEDGED, "service.notAcknowledged")                                         \
+    X(SERVICE_LATE_REFRESH, "service.lateRefresh")                                                 \
+    X(SERVICE_RESTART, "service.restart")                                                          \
+    X(SERVICE_RESTORE, "service.restore")                                                          \
+    X(SERVICE_TEMPLATE_LOSS, "service.templateLoss")                                               \
+    X(SERVICE_EXPIRE, "service.expire")                                                            \
+    X(SERVICE_ROLLOVER, "service.rollover")
 
 enum {
 #define FAULT_KIND(kind, name) SIM_FAULT_##kind,

@@ -41,6 +41,7 @@ void judge_ledger_free(struct judge_ledger *ledger) {
         judge_bits_free(&ledger->slots[i].offered);
     }
     judge_deque_free(&ledger->digests);
+    judge_deque_free(&ledger->holdings.records);
     free(ledger->slots);
 }
 
@@ -71,6 +72,7 @@ void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t ex
         wg_position kept = last + 1 > ledger->first_digest ? last + 1 - ledger->first_digest : 0;
         judge_deque_pop_back(&ledger->digests, ledger->digests.count - (uint32_t)kept);
     }
+    judge_holdings_cut(&ledger->holdings, last);
     ledger->restored = last;
     cap(&ledger->excused, last);
     cap(&ledger->reached, last);

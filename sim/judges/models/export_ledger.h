@@ -17,6 +17,7 @@
 
 #include "sim/judges/grow.h"
 #include "sim/judges/judge.h"
+#include "sim/judges/models/holdings.h"
 
 #define JUDGE_NO_INSTANCE UINT64_MAX
 
@@ -81,6 +82,7 @@ struct judge_ledger {
     bool in_burst;
     uint64_t burst;
     struct sim_export_stats stats; /* accepted: up to `prefix` */
+    struct judge_holdings holdings; /* if its sink is a service */
 };
 
 void judge_ledger_init(struct judge_ledger *ledger, uint32_t brokers);

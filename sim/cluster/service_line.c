@@ -1,0 +1,165 @@
+/* The ports of the services (service_line.h). Services stand where the clients do: a broker that is
+ * cut off from those is cut off from them too.
+ *
+ * Invariant: what a real address answers is on the tape before the run learns of it, and a run that
+ * replays a tape opens no connection. */
+#include "sim/cluster/service_line.h"
+
+#include "base/hash.h"
+#include "sim/cluster/cluster.h"
+#include "sim/run/run_folder.h"
+#include "sim/store/real_sink.h"
+#include "sim/world/plugin_tape.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* --- real addresses --------------------------------------------------------------------------- */
+
+/* On the tape; headers and body follow. */
+struct recorded {
+    uint64_t request; /* a hash, to notice the answers of another run */
+    int32_t outcome;
+    uint32_t status;
+    uint64_t header_bytes;
+};
+
+static uint64_t hash_of(const struct sim_cluster *c, const struct sim_http_request *request) {
+    return wg_hash_bytes(request->method, strlen(request->method), (uint64_t)c->now);
+}
+
+static void record(struct sim_plugin_tape *tape, uint64_t request,
+                   const struct sim_http_response *response) {
+    struct recorded head = {request, response->outcome, response->status,
+                            response->headers == NULL ? 0 : strlen(response->headers)};
+    struct sim_service_answer entry = {0};
+    sim_answer_append(&entry, (const char *)&head, sizeof head);
+    sim_answer_append(&entry, response->headers, head.header_bytes);
+    sim_answer_append(&entry, response->body, response->body_bytes);
+    sim_plugin_tape_put(tape, SIM_TAPE_RESPONSE, entry.body, entry.body_bytes);
+    sim_plugin_tape_flush(tape); /* the exporter may die of it */
+    free(entry.body);
+}
+
+static bool replay(struct sim_plugin_tape *tape, uint64_t request,
+                   struct sim_http_response *ret_response) {
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    struct recorded head;
+    bool fits = sim_plugin_tape_take(tape, &kind, &bytes, &len) && kind == SIM_TAPE_RESPONSE &&
+                len >= sizeof head;
+    if (fits) {
+        memcpy(&head, bytes, sizeof head);
+    }
+    if (!fits || head.request != request || head.header_bytes > len - sizeof head) {
+        ret_response->outcome = WG_EXPORTER_HTTP_NOT_SENT;
+        ret_response->body = sim_http_copy(SIM_TAPE_STRAY, strlen(SIM_TAPE_STRAY));
+        return false;
+    }
+    size_t body = sizeof head + head.header_bytes;
+    *ret_response =
+        (struct sim_http_response){.outcome = head.outcome,
+                                   .status = head.status,
+                                   .headers = sim_http_copy(bytes + sizeof head, head.header_bytes),
+                                   .body = sim_http_copy(bytes + body, len - body),
+                                   .body_bytes = len - body};
+    return true;
+}
+
+static void ask_real(void *ctx, uint32_t exporter, const struct sim_http_request *request,
+                     struct sim_http_response *ret_response) {
+    struct sim_cluster *c = ctx;
+    const struct sim_exporter_options *options = &c->scenario->exporters[exporter];
+    struct sim_plugin_tape *tape = c->run->folder == NULL ? NULL : c->run->folder->tape;
+    bool good;
+    if (sim_plugin_tape_replays(tape)) {
+        good = replay(tape, hash_of(c, request), ret_response);
+    } else {
+        good = real_sink_ask(c->real_sink, options->url, request, ret_response);
+        record(tape, hash_of(c, request), ret_response);
+    }
+    if (!good && !c->failed_start) {
+        snprintf(c->error, sizeof c->error, "exporter \"%s\": %s", options->id, ret_response->body);
+        c->failed_start = c->bad_input = true;
+    }
+}
+
+/* --- the cluster ------------------------------------------------------------------------------ */
+
+static int64_t wall_ms(void *ctx) { return sim_cluster_wall_ms(ctx); }
+
+static void set_timer(void *ctx, wg_time at, uint32_t what, uint64_t which) {
+    struct sim_cluster *c = ctx;
+    sim_cluster_push(c, at > c->now ? at : c->now, SIM_ITEM_SERVICE, what, which, NULL);
+}
+
+static bool is_cut(void *ctx, wg_node_id node, bool outwards) {
+    const struct sim_cluster *c = ctx;
+    return outwards ? sim_net_blocked(c->net, node, c->broker_count)
+                    : sim_net_blocked(c->net, c->broker_count, node);
+}
+
+void sim_service_line_open(struct sim_cluster *c) {
+    struct sim_services_ports ports = {.scenario = c->scenario,
+                                       .choices = c->choices,
+                                       .judges = c->judges,
+                                       .now = &c->now,
+                                       .ctx = c,
+                                       .wall_ms = wall_ms,
+                                       .fact = sim_cluster_fact,
+                                       .set_timer = set_timer,
+                                       .is_cut = is_cut,
+                                       .ask_real = ask_real};
+    bool needed = c->scenario->service_count > 0;
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        needed = needed || c->scenario->exporters[i].url != NULL;
+    }
+    if (needed) {
+        c->services = sim_services_new(&ports);
+        c->real_sink = real_sink_new();
+    }
+}
+
+void sim_service_line_close(struct sim_cluster *c) {
+    if (c->services != NULL) {
+        sim_services_free(c->services);
+        real_sink_free(c->real_sink);
+        c->services = NULL;
+    }
+}
+
+void sim_service_line_due(struct sim_cluster *c, const struct sim_item *item) {
+    sim_services_due(c->services, item->target, item->a);
+}
+
+void sim_service_line_fact(struct sim_cluster *c, const struct sim_fact *fact) {
+    static const uint32_t events[] = {[SIM_HTTP_SENT] = SIM_TRIGGER_HTTP_SENT,
+                                      [SIM_HTTP_ARRIVED] = SIM_TRIGGER_HTTP_ARRIVED,
+                                      [SIM_HTTP_SERVED] = SIM_TRIGGER_HTTP_SERVED,
+                                      [SIM_HTTP_ENDED] = SIM_TRIGGER_HTTP_ANSWERED};
+    if (fact->kind != SIM_FACT_HTTP) {
+        sim_services_fact(c->services, fact);
+        return;
+    }
+    bool failed = fact->c == SIM_HTTP_ENDED && fact->d >> 16 != WG_EXPORTER_HTTP_ANSWERED;
+    sim_cluster_trigger(c, failed ? SIM_TRIGGER_HTTP_UNANSWERED : events[fact->c], (int32_t)fact->b,
+                        fact->node, fact->partition);
+}
+
+/* By the queue and the mailbox, so that a process that stands still hears of it when it goes on. */
+void sim_service_line_wake(void *ctx, wg_node_id node, wg_node_id process,
+                           const struct wg_plugin_call *call, const uint32_t *timer) {
+    struct sim_cluster *c = ctx;
+    struct sim_broker *newest = c->brokers[node];
+    struct sim_broker *broker = newest->process == process ? newest : newest->twin;
+    struct sim_actor *actor = sim_broker_actor(broker, call->partition, WG_ACTOR_EXPORTER);
+    if (timer == NULL) {
+        sim_cluster_push(c, c->now, SIM_ITEM_PLUGIN_RETURN, actor->number, broker->incarnation,
+                         NULL);
+        return;
+    }
+    struct wg_event event = {.kind = WG_EVENT_POST,
+                             .u.post = {WG_POST_PLUGIN_TIMER, call->instance, *timer, NULL}};
+    sim_actor_deliver(actor, &event, false);
+}

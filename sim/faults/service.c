@@ -1,0 +1,284 @@
+/* Faults of the services that exporters write to. Chances and delays of the same kind add up; of
+ * limits the lowest holds, of statuses the latest. What they do on the way is in
+ * sim/services/exchange.c, the rest in each service. */
+#include "sim/cluster/cluster.h"
+#include "sim/services/services.h"
+
+#define CERTAIN 1000000u
+#define NO_TROUBLE SIM_TROUBLE_COUNT
+
+/* Whom a fault can hit. */
+#define SEARCH (1u << SIM_SERVICE_SEARCH)
+#define STORES (SEARCH | 1u << SIM_SERVICE_TABLE | 1u << SIM_SERVICE_TOPIC | 1u << SIM_SERVICE_RING)
+#define SIMULATED (STORES | 1u << SIM_SERVICE_RECEIVER)
+#define ANY (SIMULATED | SIM_FAULT_FITS_URL)
+
+static const char *const notices[] = {"reset", "timeout"};
+static const char *const errors[] = {"unavailable", "badGateway", "gatewayTimeout", "internal"};
+static const uint64_t error_statuses[] = {503, 502, 504, 500};
+static const char *const denials[] = {"unauthorized", "forbidden"};
+static const uint64_t denial_statuses[] = {401, 403};
+
+static bool hits(const struct sim_cluster *c, const struct sim_active_fault *fault,
+                 uint32_t service) {
+    return (fault->action.service == 0 || fault->action.service == service + 1) &&
+           sim_fault_fits_service(fault->row, c->scenario, service);
+}
+
+/* --- those that last -------------------------------------------------------------------------- */
+
+static uint64_t combine(const struct sim_fault_param *param, uint64_t sum, uint64_t value) {
+    if (param->unit == SIM_UNIT_DURATION) {
+        return sum + value;
+    }
+    if (param->unit == SIM_UNIT_SIZE) {
+        return sum != 0 && sum < value ? sum : value;
+    }
+    if (param->words == errors) {
+        return error_statuses[value];
+    }
+    return param->words == denials ? denial_statuses[value] : value;
+}
+
+static void add(struct sim_troubles *sum, const struct sim_active_fault *fault) {
+    uint32_t trouble = fault->row->service.trouble;
+    uint64_t chance = CERTAIN;
+    for (uint32_t i = 0; i < SIM_FAULT_PARAMS && fault->row->params[i].name != NULL; i++) {
+        const struct sim_fault_param *param = &fault->row->params[i];
+        if (param->unit == SIM_UNIT_PROBABILITY) {
+            chance = sum->chance[trouble] + fault->action.params[i];
+        } else {
+            sum->value[trouble] = combine(param, sum->value[trouble], fault->action.params[i]);
+        }
+    }
+    sum->chance[trouble] = chance < CERTAIN ? (uint32_t)chance : CERTAIN;
+}
+
+void sim_faults_enforce_on_services(struct sim_cluster *c) {
+    for (uint32_t service = 0; service <= c->scenario->service_count; service++) {
+        struct sim_troubles sum = {0};
+        for (uint32_t i = 0; i < c->active_count; i++) {
+            const struct sim_active_fault *fault = &c->active[i];
+            if (hits(c, fault, service) && fault->row->service.trouble != NO_TROUBLE) {
+                add(&sum, fault);
+            }
+        }
+        sim_services_set_troubles(c->services, service, &sum);
+    }
+}
+
+#define FELT(name, trouble)                                                                        \
+    static uint64_t felt_##name(const struct sim_cluster *c) {                                     \
+        return c->services == NULL ? 0 : sim_services_felt(c->services, trouble);                  \
+    }
+FELT(refused, SIM_TROUBLE_REFUSED)
+FELT(reset, SIM_TROUBLE_RESET)
+FELT(black_hole, SIM_TROUBLE_BLACK_HOLE)
+FELT(slow, SIM_TROUBLE_SLOW)
+FELT(answer_loss, SIM_TROUBLE_ANSWER_LOSS)
+FELT(busy, SIM_TROUBLE_BUSY)
+FELT(too_large, SIM_TROUBLE_TOO_LARGE)
+FELT(error, SIM_TROUBLE_ERROR)
+FELT(denied, SIM_TROUBLE_DENIED)
+FELT(truncated, SIM_TROUBLE_TRUNCATED)
+FELT(item_busy, SIM_TROUBLE_ITEM_BUSY)
+FELT(item_error, SIM_TROUBLE_ITEM_ERROR)
+FELT(mapping, SIM_TROUBLE_MAPPING)
+FELT(read_only, SIM_TROUBLE_READ_ONLY)
+FELT(no_auto_create, SIM_TROUBLE_NO_AUTO_CREATE)
+FELT(document_missing, SIM_TROUBLE_DOCUMENT_MISSING)
+FELT(version_conflict, SIM_TROUBLE_VERSION_CONFLICT)
+FELT(template_refused, SIM_TROUBLE_TEMPLATE_REFUSED)
+FELT(not_acknowledged, SIM_TROUBLE_NOT_ACKNOWLEDGED)
+FELT(late_refresh, SIM_TROUBLE_LATE_REFRESH)
+
+/* --- those that strike ------------------------------------------------------------------------ */
+
+static void strike(struct sim_cluster *c, const struct sim_active_fault *fault,
+                   enum sim_blow blow) {
+    for (uint32_t service = 0; service < c->scenario->service_count; service++) {
+        if (hits(c, fault, service) &&
+            (sim_services_strike(c->services, service, blow) || blow == SIM_BLOW_RESTART)) {
+            sim_fault_felt(c, fault);
+        }
+    }
+}
+
+static void restart(struct sim_cluster *c, struct sim_active_fault *fault) {
+    strike(c, fault, SIM_BLOW_RESTART);
+}
+
+static void copy(struct sim_cluster *c, struct sim_active_fault *fault) {
+    strike(c, fault, SIM_BLOW_COPY);
+}
+
+static void restore(struct sim_cluster *c, const struct sim_active_fault *fault) {
+    strike(c, fault, SIM_BLOW_RESTORE);
+}
+
+static void lose_templates(struct sim_cluster *c, struct sim_active_fault *fault) {
+    strike(c, fault, SIM_BLOW_TEMPLATE_LOSS);
+}
+
+static void expire(struct sim_cluster *c, struct sim_active_fault *fault) {
+    strike(c, fault, SIM_BLOW_EXPIRE);
+}
+
+static void roll_over(struct sim_cluster *c, struct sim_active_fault *fault) {
+    strike(c, fault, SIM_BLOW_ROLLOVER);
+}
+
+#define OF_SERVICES(number, text)                                                                  \
+    .kind = (number), .name = (text), .targets = SIM_TARGETS_SERVICE, .by_name = true
+
+const struct sim_fault_row sim_faults_of_service[] = {
+    {OF_SERVICES(45, "service.refused"),
+     .effect = "Connections to the service are refused.",
+     .healing = "It takes connections again.",
+     .service = {ANY, SIM_TROUBLE_REFUSED},
+     .felt = felt_refused},
+    {OF_SERVICES(46, "service.reset"),
+     .effect = "Connections break before the request has had an effect.",
+     .healing = "Connections hold.",
+     .params = {SIM_PARAM_PROBABILITY(30, 100)},
+     .service = {ANY, SIM_TROUBLE_RESET},
+     .felt = felt_reset},
+    {OF_SERVICES(47, "service.blackHole"),
+     .effect = "Requests and answers vanish, and the exporter waits for its timeout.",
+     .healing = "They get through; those that vanished are not repeated.",
+     .service = {ANY, SIM_TROUBLE_BLACK_HOLE},
+     .felt = felt_black_hole},
+    {OF_SERVICES(48, "service.slow"),
+     .effect = "Requests wait before they are served. They have their effect also after the "
+               "exporter has given up.",
+     .healing = "New requests are served at once, and may overtake those that wait.",
+     .params = {SIM_PARAM_DURATION("latency", WG_US, 10 * WG_MINUTE, 2 * WG_SECOND,
+                                   10 * WG_MS, 40 * WG_SECOND)},
+     .service = {ANY, SIM_TROUBLE_SLOW},
+     .felt = felt_slow},
+    {OF_SERVICES(49, "service.answerLoss"),
+     .effect = "A request has its effect, but its answer is lost.",
+     .healing = "Answers arrive.",
+     .params = {SIM_PARAM_PROBABILITY(30, 100), SIM_PARAM_WORD("noticed", notices)},
+     .service = {ANY, SIM_TROUBLE_ANSWER_LOSS},
+     .felt = felt_answer_loss},
+    {OF_SERVICES(50, "service.busy"),
+     .effect = "Whole requests are refused with 429.",
+     .healing = "Requests are taken.",
+     .params = {SIM_PARAM_PROBABILITY(50, 100)},
+     .service = {ANY, SIM_TROUBLE_BUSY},
+     .felt = felt_busy},
+    {OF_SERVICES(51, "service.tooLarge"),
+     .effect = "Requests above a size are refused with 413.",
+     .healing = "The limit is that of the service again.",
+     .params = {{"limit", SIM_UNIT_SIZE, 1, UINT64_C(1) << 30, 16 << 10, NULL, false,
+                 256, 1 << 20}},
+     .service = {ANY, SIM_TROUBLE_TOO_LARGE},
+     .felt = felt_too_large},
+    {OF_SERVICES(52, "service.error"),
+     .effect = "Requests are answered with 503, 502, 504 or 500, and have no effect.",
+     .healing = "Requests are served.",
+     .params = {SIM_PARAM_PROBABILITY(100, 100), SIM_PARAM_WORD("status", errors)},
+     .service = {ANY, SIM_TROUBLE_ERROR},
+     .felt = felt_error},
+    {OF_SERVICES(53, "service.denied"),
+     .effect = "Requests are refused with 401 or 403.",
+     .healing = "The credentials are right again.",
+     .params = {SIM_PARAM_WORD("status", denials)},
+     .service = {ANY, SIM_TROUBLE_DENIED},
+     .felt = felt_denied},
+    {OF_SERVICES(54, "service.truncated"),
+     .effect = "A request has its effect and its status, but the body of the answer is cut short "
+               "or empty.",
+     .healing = "Answers are whole.",
+     .params = {SIM_PARAM_PROBABILITY(30, 100)},
+     .service = {ANY, SIM_TROUBLE_TRUNCATED},
+     .felt = felt_truncated},
+    {OF_SERVICES(55, "service.itemBusy"),
+     .effect = "Single items of a bulk are refused with 429; the others are written.",
+     .healing = "All items are taken.",
+     .params = {SIM_PARAM_PROBABILITY(10, 100)},
+     .service = {SEARCH, SIM_TROUBLE_ITEM_BUSY},
+     .felt = felt_item_busy},
+    {OF_SERVICES(56, "service.itemError"),
+     .effect = "Single items of a bulk fail with 503; the others are written.",
+     .healing = "All items are taken.",
+     .params = {SIM_PARAM_PROBABILITY(10, 100)},
+     .service = {SEARCH, SIM_TROUBLE_ITEM_ERROR},
+     .felt = felt_item_error},
+    {OF_SERVICES(57, "service.mappingError"),
+     .effect = "The next document is refused with 400, and so each time that it comes again.",
+     .healing = "The document fits.",
+     .service = {SIMULATED, SIM_TROUBLE_MAPPING},
+     .felt = felt_mapping},
+    {OF_SERVICES(58, "service.readOnly"),
+     .effect = "The disk of the service is full: it answers reads and refuses writes.",
+     .healing = "Writes are taken.",
+     .service = {SIMULATED, SIM_TROUBLE_READ_ONLY},
+     .felt = felt_read_only},
+    {OF_SERVICES(59, "service.noAutoCreate"),
+     .effect = "Writes to an index that does not exist fail with 404.",
+     .healing = "A write creates its index.",
+     .service = {SEARCH, SIM_TROUBLE_NO_AUTO_CREATE},
+     .felt = felt_no_auto_create},
+    {OF_SERVICES(60, "service.documentMissing"),
+     .effect = "Single updates fail with 404.",
+     .healing = "Updates find their documents.",
+     .params = {SIM_PARAM_PROBABILITY(10, 100)},
+     .service = {SEARCH, SIM_TROUBLE_DOCUMENT_MISSING},
+     .felt = felt_document_missing},
+    {OF_SERVICES(61, "service.versionConflict"),
+     .effect = "Single updates fail with 409.",
+     .healing = "Updates succeed.",
+     .params = {SIM_PARAM_PROBABILITY(10, 100)},
+     .service = {SEARCH, SIM_TROUBLE_VERSION_CONFLICT},
+     .felt = felt_version_conflict},
+    {OF_SERVICES(62, "service.templateRefused"),
+     .effect = "Templates are refused with 400.",
+     .healing = "Templates are taken.",
+     .service = {SEARCH, SIM_TROUBLE_TEMPLATE_REFUSED},
+     .felt = felt_template_refused},
+    {OF_SERVICES(63, "service.notAcknowledged"),
+     .effect = "Changes of the schema are made, but answered with `acknowledged: false`.",
+     .healing = "They are acknowledged.",
+     .service = {SEARCH, SIM_TROUBLE_NOT_ACKNOWLEDGED},
+     .felt = felt_not_acknowledged},
+    {OF_SERVICES(64, "service.lateRefresh"),
+     .effect = "Searches see writes later than usual.",
+     .healing = "They see them after the next refresh.",
+     .params = {SIM_PARAM_DURATION("delay", WG_US, 10 * WG_MINUTE, 5 * WG_SECOND,
+                                   10 * WG_MS, 30 * WG_SECOND)},
+     .service = {SEARCH, SIM_TROUBLE_LATE_REFRESH},
+     .felt = felt_late_refresh},
+    {OF_SERVICES(65, "service.restart"),
+     .effect = "The service crashes, forgets what it had not synced (`syncEvery`), and refuses "
+               "connections.",
+     .healing = "It is up again.",
+     .service = {SIMULATED, SIM_TROUBLE_REFUSED},
+     .begin = restart},
+    {OF_SERVICES(66, "service.restore"),
+     .effect = "A copy of the service is made; `for` is its age when it is needed.",
+     .healing = "The service goes back to the copy, and has lost what came since.",
+     .service = {STORES, NO_TROUBLE},
+     .begin = copy,
+     .end = restore},
+    {OF_SERVICES(67, "service.templateLoss"),
+     .effect = "The search engine loses its templates; new indices get dynamic mappings.",
+     .healing = "None: an exporter has to put them again.",
+     .is_momentary = true,
+     .service = {SEARCH, NO_TROUBLE},
+     .begin = lose_templates},
+    {OF_SERVICES(68, "service.expire"),
+     .effect = "The oldest index is deleted while it is still needed.",
+     .healing = "None: its documents are gone.",
+     .is_momentary = true,
+     .service = {SEARCH, NO_TROUBLE},
+     .begin = expire},
+    {OF_SERVICES(69, "service.rollover"),
+     .effect = "As after an upgrade, the same writes go to new indices: a record that comes "
+               "again is stored twice.",
+     .healing = "None.",
+     .is_momentary = true,
+     .service = {SEARCH, NO_TROUBLE},
+     .begin = roll_over},
+    {.name = NULL}};

@@ -1,0 +1,41 @@
+/* Judge sink-duplicates: the rule at the end says what it demands.
+ *
+ * Sound: judged at the end only, because who moves a document copies it first.
+ * Evidence: facts SINK_HOLDS. Memory: that of the holdings. */
+#include "sim/judges/rule.h"
+
+static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+    const struct judge_holdings *holdings = &judge_ledger(b, p, exporter)->holdings;
+    struct judge_position_list twice = {0};
+    if (!holdings->forbids_duplicates) {
+        return;
+    }
+    judge_weigh(b, RULE_SINK_DUPLICATES);
+    for (uint32_t i = 0; i < holdings->records.count; i++) {
+        const struct judge_holding *holding = judge_deque_at(&holdings->records, i);
+        if (holding->copies > 1) {
+            judge_position_list_add(&twice, (wg_position)i + 1);
+        }
+    }
+    if (twice.count > 0) {
+        judge_violate(b, RULE_SINK_DUPLICATES, SIM_BLAME_PLUGIN, p, (int32_t)exporter,
+                      "the sink of exporter %s holds %llu record(s) more than once: %s",
+                      judge_exporter_id(b, exporter), (unsigned long long)twice.count, twice.text);
+    }
+}
+
+static void on_finish(struct sim_judges *b) {
+    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+        for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
+            look_at(b, p, e);
+        }
+    }
+}
+
+const struct judge_rule judge_sink_duplicates_rule = {
+    .id = "sink-duplicates",
+    .demand = "At the end of the run a service holds no record twice, however often it was sent.",
+    .scope = "Simulated services with `duplicates: forbidden`; the others only count them.",
+    .blame = "plugin",
+    .on = {.finish = on_finish},
+};

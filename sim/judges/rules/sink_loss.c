@@ -1,0 +1,56 @@
+/* Judge sink-loss: the rule at the end says what it demands.
+ *
+ * Sound: judged at the end only, because a record that is gone may still be exported again.
+ * Evidence: facts SINK_HOLDS. Memory: that of the holdings. */
+#include "sim/judges/rule.h"
+
+static const struct cause {
+    enum sim_holding fate;
+    enum sim_blame blame;
+    const char *story;
+} causes[] = {
+    {SIM_HOLD_DROPPED, SIM_BLAME_SINK, "taken for duplicates of other records and dropped"},
+    {SIM_HOLD_OVERWRITTEN, SIM_BLAME_PLUGIN, "overwritten by other records with the same id"},
+    {SIM_HOLD_DELETED, SIM_BLAME_PLUGIN, "deleted by an exporter"},
+    {SIM_HOLD_FORGOTTEN, SIM_BLAME_SINK, "forgotten after it had answered for them"},
+    {SIM_HOLD_UNREAD, SIM_BLAME_SINK, "overwritten before they were read"}};
+
+static void look_for(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
+                     const struct cause *cause) {
+    const struct judge_deque *records = &judge_ledger(b, p, exporter)->holdings.records;
+    struct judge_position_list lost = {0};
+    if (records->count > 0) {
+        judge_weigh(b, RULE_SINK_LOSS);
+    }
+    for (uint32_t i = 0; i < records->count; i++) {
+        const struct judge_holding *holding = judge_deque_at(records, i);
+        if (judge_holding_is_lost(holding) && holding->fate == cause->fate) {
+            judge_position_list_add(&lost, (wg_position)i + 1);
+        }
+    }
+    if (lost.count > 0) {
+        judge_violate(b, RULE_SINK_LOSS, cause->blame, p, (int32_t)exporter,
+                      "the sink of exporter %s has lost %llu record(s), %s: %s",
+                      judge_exporter_id(b, exporter), (unsigned long long)lost.count, cause->story,
+                      lost.text);
+    }
+}
+
+static void on_finish(struct sim_judges *b) {
+    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+        for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
+            for (size_t i = 0; i < sizeof causes / sizeof causes[0]; i++) {
+                look_for(b, p, e, &causes[i]);
+            }
+        }
+    }
+}
+
+const struct judge_rule judge_sink_loss_rule = {
+    .id = "sink-loss",
+    .demand = "A record that a service has answered for is still there at the end of the run, or "
+              "has reached the service's reader.",
+    .scope = "Simulated services. What their retention deletes as configured is no loss.",
+    .blame = "plugin if it overwrote or deleted the record; otherwise sink",
+    .on = {.finish = on_finish},
+};

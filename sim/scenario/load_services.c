@@ -1,0 +1,341 @@
+/* Reads the services of a scenario and the sinks of its exporters (load_services.h). */
+#include "sim/scenario/load_services.h"
+
+#include "sim/faults/fault.h"
+#include "sim/scenario/scenario_errors.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define SERVICES_MAX 16u
+#define SERVICE(member) offsetof(struct sim_service_options, member)
+#define MS ((uint64_t)WG_MS)
+#define DAY ((uint64_t)WG_MINUTE * 60 * 24)
+#define GIB (UINT64_C(1) << 30)
+#define FROM_ENVIRONMENT "${env."
+#define WORDS(name, ...)                                                                           \
+    static const char *const name##_names[] = {__VA_ARGS__};                                       \
+    static const struct sim_words name = {name##_names, SIM_COUNT_OF(name##_names)}
+
+WORDS(kinds, "search", "table", "topic", "ring", "receiver"); /* enum sim_service_kind */
+WORDS(duplicates, "allowed", "forbidden");
+WORDS(flavors, "elasticsearch", "opensearch");
+WORDS(row_keys, "position", "key");
+WORDS(conflicts, "refuse", "ignore");
+
+static const struct sim_field service_rows[] = {
+    {"id", sim_read_name, SERVICE(id), 0, 0, true, NULL, "Its name; unique among the services."},
+    {"type", sim_read_word, SERVICE(kind), 0, 0, true, &kinds, "What it is (docs/SERVICES.md)."},
+    {"latency", sim_read_latency, SERVICE(latency), 0, DAY, false, NULL,
+     "From a request to its answer: a least time, and the mean of what comes on top.", "3ms"},
+    {"maxRequestSize", sim_read_size, SERVICE(max_request_bytes), 1, GIB, false, NULL,
+     "Larger requests are refused with 413.", "100MiB"},
+    {"syncEvery", sim_read_duration, SERVICE(sync_every), 0, DAY, false, NULL,
+     "What it has answered for becomes durable that often; 0s = before it answers.", "0s"},
+    {"duplicates", sim_read_word, SERVICE(forbids_duplicates), 0, 0, false, &duplicates,
+     "Whether it may hold a record twice; unless given, all but a search engine may."},
+    {"token", sim_read_text, SERVICE(token), 0, 0, false, NULL,
+     "Requests without it in their Authorization header are refused with 401."},
+    {"refresh", sim_read_duration, SERVICE(refresh), 0, DAY, false, NULL,
+     "search: how long it takes until searches see a write.", "1s"},
+    {"flavor", sim_read_word, SERVICE(is_opensearch), 0, 0, false, &flavors,
+     "search: which product it answers like.", "elasticsearch"},
+    {"indexPrefix", sim_read_text, SERVICE(index_prefix), 0, 0, false, NULL,
+     "search: the prefix under which web applications look for their indices."},
+    {"unique", sim_read_word, SERVICE(row_key), 0, 0, false, &row_keys,
+     "table: its unique key is partition and position, or the key of the record.", "position"},
+    {"onConflict", sim_read_word, SERVICE(ignores_conflicts), 0, 0, false, &conflicts,
+     "table: a row whose key it has fails the request with 409, or is dropped.", "refuse"},
+    {"maxMessageSize", sim_read_size, SERVICE(max_message_bytes), 1, GIB, false, NULL,
+     "topic: a larger document fails the request with 413.", "1MiB"},
+    {"capacity", sim_read_count, SERVICE(capacity), 1, 100000000, false, NULL,
+     "ring: how many records it keeps.", "10000"},
+    {"readBatch", sim_read_count, SERVICE(read_batch), 1, 100000000, false, NULL,
+     "ring: how many records its reader takes at a time.", "100"},
+    {"readEvery", sim_read_duration, SERVICE(read_every), MS, DAY, false, NULL,
+     "ring: how often its reader comes.", "100ms"},
+    {"silence", sim_read_duration, SERVICE(silence), 0, DAY, false, NULL,
+     "receiver: it reports when no heartbeat has come for so long; 0s = never.", "0s"},
+    {"canary", sim_read_text, SERVICE(canary), 0, 0, false, NULL,
+     "receiver: the process whose incidents are heartbeats; any alert is one unless given."},
+};
+SIM_TABLE(sim_service_keys, service_rows);
+
+static const struct {
+    const char *key;
+    enum sim_service_kind kind;
+} own_keys[] = {{"refresh", SIM_SERVICE_SEARCH},     {"flavor", SIM_SERVICE_SEARCH},
+                {"indexPrefix", SIM_SERVICE_SEARCH}, {"unique", SIM_SERVICE_TABLE},
+                {"onConflict", SIM_SERVICE_TABLE},   {"maxMessageSize", SIM_SERVICE_TOPIC},
+                {"capacity", SIM_SERVICE_RING},      {"readBatch", SIM_SERVICE_RING},
+                {"readEvery", SIM_SERVICE_RING},     {"silence", SIM_SERVICE_RECEIVER},
+                {"canary", SIM_SERVICE_RECEIVER}};
+
+bool sim_service_has_key(uint32_t kind, const char *key) {
+    for (size_t i = 0; i < SIM_COUNT_OF(own_keys); i++) {
+        if (strcmp(own_keys[i].key, key) == 0) {
+            return own_keys[i].kind == kind;
+        }
+    }
+    return kind != SIM_SERVICE_RECEIVER || strcmp(key, "syncEvery") != 0;
+}
+
+static const struct sim_service_options standard = {.kind = UINT32_MAX,
+                                                    .latency = {3 * WG_MS, 0},
+                                                    .max_request_bytes = 100 << 20,
+                                                    .refresh = WG_SECOND,
+                                                    .max_message_bytes = 1 << 20,
+                                                    .capacity = 10000,
+                                                    .read_batch = 100,
+                                                    .read_every = 100 * WG_MS};
+
+void sim_service_options_done(struct sim_service_options *service) {
+    free(service->id);
+    free(service->token);
+    free(service->index_prefix);
+    free(service->canary);
+}
+
+/* --- services --------------------------------------------------------------------------------- */
+
+static bool has_process(const struct sim_scenario *scenario, const char *id) {
+    bool found = strcmp(id, "one-task") == 0;
+    for (uint32_t i = 0; i < scenario->process_count && !found; i++) {
+        found = scenario->processes[i].id != NULL && strcmp(scenario->processes[i].id, id) == 0;
+    }
+    return found;
+}
+
+static SIM_READER(read_one_service) {
+    struct sim_service_options *service = target;
+    (void)field;
+    *service = standard;
+    if (!sim_load_fields(loader, node, service_rows, SIM_COUNT_OF(service_rows), service) ||
+        service->kind == UINT32_MAX) {
+        return;
+    }
+    if (sim_find_key(node, "duplicates") == NULL) {
+        service->forbids_duplicates = service->kind == SIM_SERVICE_SEARCH;
+    }
+    for (size_t i = 0; i < SIM_COUNT_OF(service_rows); i++) {
+        const struct sim_yaml_node *value = sim_find_key(node, service_rows[i].key);
+        if (value != NULL && !sim_service_has_key(service->kind, service_rows[i].key)) {
+            sim_load_error(loader, value, SIM_WG_CONFLICT, "a service of type `%s` has no `%s`",
+                           kinds.names[service->kind], service_rows[i].key);
+        }
+    }
+    if (service->canary != NULL && !has_process(loader->scenario, service->canary)) {
+        sim_load_error(loader, sim_find_key(node, "canary"), SIM_WG_REFERENCE,
+                       "no process is called `%.60s`", service->canary);
+    }
+}
+
+/* Index + 1; 0 = none is called so. */
+static uint32_t find_service(const struct sim_scenario *scenario, const char *id) {
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        if (scenario->services[i].id != NULL && strcmp(scenario->services[i].id, id) == 0) {
+            return i + 1;
+        }
+    }
+    return 0;
+}
+
+SIM_READER(sim_read_services) {
+    struct sim_scenario *scenario = target;
+    (void)field;
+    scenario->services = sim_load_list(loader, node, sizeof *scenario->services, SERVICES_MAX,
+                                       read_one_service, &scenario->service_count);
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        const char *id = scenario->services[i].id;
+        if (id != NULL && find_service(scenario, id) != i + 1) {
+            sim_load_error(loader, node->items[i], SIM_WG_DUPLICATE_ID,
+                           "two services are called `%s`", id);
+        }
+    }
+}
+
+SIM_READER(sim_read_service) {
+    const struct sim_scenario *scenario = loader->scenario;
+    const char *text = sim_scalar_text(loader, node), *ids[SERVICES_MAX];
+    uint32_t number = text == NULL ? 0 : find_service(scenario, text);
+    size_t count = 0;
+    memcpy((char *)target + field->offset, &number, sizeof number);
+    if (text == NULL || number != 0) {
+        return;
+    }
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        ids[count] = scenario->services[i].id;
+        count += ids[count] != NULL;
+    }
+    struct sim_diagnostic *entry =
+        sim_load_error(loader, node, SIM_WG_REFERENCE, "no service is called `%.60s`", text);
+    if (count > 0) {
+        sim_help_nearest(entry, text, ids, count);
+    } else {
+        sim_diagnostic_help(entry, "name it under `services`");
+    }
+}
+
+void sim_check_service_fault(struct sim_loader *loader, const struct sim_yaml_node *node,
+                             uint32_t kind, uint32_t service) {
+    const struct sim_scenario *scenario = loader->scenario;
+    const struct sim_fault_row *row = sim_fault_row(kind);
+    if (row->targets != SIM_TARGETS_SERVICE) {
+        if (service != 0) {
+            sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` has nothing to do with services",
+                           row->name);
+        }
+        return;
+    }
+    bool fits = loader->diagnostics->errors > 0; /* then the services may not be what was meant */
+    for (uint32_t i = 0; i <= scenario->service_count && !fits; i++) {
+        fits = (service == 0 || service == i + 1) && sim_fault_fits_service(row, scenario, i);
+    }
+    if (fits) {
+        return;
+    }
+    char types[80] = "";
+    for (size_t i = 0; i < kinds.count; i++) {
+        size_t used = strlen(types);
+        if ((row->service.kinds >> i & 1) != 0) {
+            snprintf(types + used, sizeof types - used, "%s%s", used == 0 ? "" : ", ",
+                     kinds.names[i]);
+        }
+    }
+    sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` needs a service of type %s", row->name,
+                   types);
+}
+
+/* --- sinks ------------------------------------------------------------------------------------ */
+
+static void refuse_secret(struct sim_loader *loader, const struct sim_yaml_node *node) {
+    struct sim_diagnostic *entry =
+        sim_load_error(loader, node, SIM_WG_CONFLICT,
+                       "a secret of a real sink would be copied to run directories");
+    sim_diagnostic_help(entry, "put it into the environment and write \"${env.NAME}\"");
+}
+
+SIM_READER(sim_read_url) {
+    const char *text = sim_scalar_text(loader, node);
+    if (text == NULL) {
+        return;
+    }
+    bool is_http = strncasecmp(text, "http://", 7) == 0 || strncasecmp(text, "https://", 8) == 0;
+    const char *host = is_http ? strstr(text, "://") + 3 : text;
+    size_t host_bytes = strcspn(host, "/?#");
+    if ((!is_http && strstr(text, FROM_ENVIRONMENT) != text) || host_bytes == 0 ||
+        strpbrk(text, " \t\r\n") != NULL) {
+        struct sim_diagnostic *entry =
+            sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "this is no address of HTTP");
+        sim_diagnostic_help(entry, "as in http://localhost:9200, or \"${env.NAME}\"");
+    } else if (memchr(host, '@', host_bytes) != NULL) {
+        refuse_secret(loader, node);
+    } else {
+        sim_read_text(loader, node, field, target);
+    }
+}
+
+static bool names_secret(const char *key) {
+    static const char *const endings[] = {"password", "token",   "secret",       "apikey",
+                                          "api_key",  "api-key", "authorization"};
+    size_t len = strlen(key);
+    for (size_t i = 0; i < SIM_COUNT_OF(endings); i++) {
+        size_t tail = strlen(endings[i]);
+        if (len >= tail && strcasecmp(key + len - tail, endings[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void check_secrets(struct sim_loader *loader, const struct sim_yaml_node *node) {
+    for (uint32_t i = 0; node != NULL && i < node->item_count; i++) {
+        const struct sim_yaml_node *item = node->items[i];
+        const char *key =
+            node->kind == SIM_YAML_MAPPING && i % 2 == 1 ? node->items[i - 1]->text : NULL;
+        if (item->kind != SIM_YAML_SCALAR) {
+            check_secrets(loader, item);
+        } else if (key != NULL && names_secret(key) && item->len > 0 &&
+                   strcmp(item->text, "null") != 0 &&
+                   strstr(item->text, FROM_ENVIRONMENT) == NULL) {
+            refuse_secret(loader, item);
+        }
+    }
+}
+
+/* The kind of service that a built-in exporter is made for; UINT32_MAX = none. */
+static uint32_t kind_for(const char *type) {
+    if (type != NULL && (strcmp(type, "elasticsearch") == 0 || strcmp(type, "camunda") == 0)) {
+        return SIM_SERVICE_SEARCH;
+    }
+    return type != NULL && strcmp(type, "webhook") == 0 ? SIM_SERVICE_RECEIVER : UINT32_MAX;
+}
+
+static uint32_t provide(struct sim_loader *loader, const struct sim_yaml_node *node,
+                        uint32_t kind) {
+    struct sim_scenario *scenario = loader->scenario;
+    uint32_t count = scenario->service_count;
+    for (uint32_t i = 0; i < count; i++) {
+        if (scenario->services[i].kind == kind) {
+            return i + 1;
+        }
+    }
+    if (count == SERVICES_MAX || find_service(scenario, kinds.names[kind]) != 0) {
+        sim_load_error(loader, node, SIM_WG_MISSING, "it needs a service of type `%s`",
+                       kinds.names[kind]);
+        return 0;
+    }
+    scenario->services = realloc(scenario->services, (count + 1) * sizeof standard);
+    if (scenario->services == NULL) {
+        abort();
+    }
+    scenario->services[count] = standard;
+    scenario->services[count].id = sim_copy_text(kinds.names[kind]);
+    scenario->services[count].kind = kind;
+    scenario->services[count].forbids_duplicates = kind == SIM_SERVICE_SEARCH;
+    return ++scenario->service_count;
+}
+
+/* Built-in exporters that would quietly write elsewhere, or never be understood. */
+static void check_fit(struct sim_loader *loader, const struct sim_yaml_node *sink,
+                      const struct sim_exporter_options *exporter) {
+    uint32_t wanted = kind_for(exporter->type);
+    bool fits = wanted != UINT32_MAX;
+    if (exporter->service != 0) {
+        bool is_search =
+            loader->scenario->services[exporter->service - 1].kind == SIM_SERVICE_SEARCH;
+        fits = is_search == (wanted == SIM_SERVICE_SEARCH) && strcmp(exporter->type, "ndjson") != 0;
+    }
+    if (!fits) {
+        sim_load_error(loader, sink, SIM_WG_CONFLICT, "an exporter of type `%s` cannot write to %s",
+                       exporter->type, exporter->service != 0 ? "this service" : "a `url`");
+    }
+}
+
+void sim_load_sink(struct sim_loader *loader, const struct sim_yaml_node *node,
+                   struct sim_exporter_options *exporter) {
+    const struct sim_yaml_node *sink = sim_find_key(node, "sink");
+    if (exporter->service == 0 && exporter->url == NULL && kind_for(exporter->type) != UINT32_MAX) {
+        exporter->service = provide(loader, node, kind_for(exporter->type));
+    }
+    if (exporter->service == 0 && exporter->url == NULL) {
+        if (loader->diagnostics->errors == 0 &&
+            strstr(exporter->args_json, "${sink.url}") != NULL) {
+            sim_load_error(loader, sim_find_key(node, "args"), SIM_WG_MISSING,
+                           "`${sink.url}` needs `service` or `url` under `sink`");
+        }
+    } else if (exporter->service != 0 && (exporter->url != NULL || exporter->contents != NULL)) {
+        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`service` and `%s` exclude each other",
+                       exporter->url != NULL ? "url" : "contents");
+    } else if (exporter->service != 0 && sink != NULL && sink->kind == SIM_YAML_MAPPING &&
+               sim_find_key(sink, "latency") != NULL) {
+        sim_load_error(loader, sink, SIM_WG_CONFLICT,
+                       "the `latency` of a service is given under `services`");
+    } else if (exporter->type != NULL) {
+        check_fit(loader, sink, exporter);
+    }
+    if (exporter->url != NULL) {
+        check_secrets(loader, sim_find_key(node, "args"));
+    }
+}

@@ -1,0 +1,344 @@
+/* The way of one HTTP request: it is sent, arrives, is served, and its answer returns, each at a
+ * moment of its own. Real addresses are asked at the moment of serving, so the same faults can fall
+ * on the way to them.
+ *
+ * Invariants
+ *  1. A caller that stays hears of the end once, and no later than its timeout.
+ *  2. Neither a timeout nor the caller's death calls back a request that has left.
+ *  3. An exchange lives as long as a timer of it is set. */
+#include "sim/services/internal.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+enum { SITE_JITTER = 1, LEGS = 3 };
+
+struct sim_exchange {
+    struct sim_service *service;
+    struct sim_exchange_caller caller; /* ended == NULL: it has heard of the end, or is gone */
+    struct sim_http_request request;
+    struct sim_http_response response;
+    uint64_t number;
+    wg_time deadline;
+    uint32_t timers;
+    uint32_t restarts; /* of the service when the request arrived */
+    bool times_out;    /* the timer for that is set */
+};
+
+static void tell(const struct sim_exchange *x, enum sim_http_moment moment, uint64_t detail) {
+    const struct sim_services_ports *ports = &x->service->all->ports;
+    struct sim_fact fact = {.kind = SIM_FACT_HTTP,
+                            .node = x->caller.node,
+                            .partition = x->caller.partition,
+                            .at = *ports->now,
+                            .a = x->number,
+                            .b = x->caller.exporter,
+                            .c = moment,
+                            .d = detail};
+    ports->fact(ports->ctx, &fact);
+}
+
+/* --- time ------------------------------------------------------------------------------------- */
+
+static void set_timer(struct sim_exchange *x, enum sim_service_timer what, wg_time at) {
+    const struct sim_services_ports *ports = &x->service->all->ports;
+    x->timers++;
+    ports->set_timer(ports->ctx, at, what, x->number);
+}
+
+/* Only when it is clear that it will come: most exchanges leave nothing behind in the queue. */
+static void await_timeout(struct sim_exchange *x) {
+    if (!x->times_out) {
+        x->times_out = true;
+        set_timer(x, SIM_DUE_TIMEOUT, x->deadline);
+    }
+}
+
+static struct sim_latency latency_of(const struct sim_exchange *x) {
+    return x->service->options != NULL
+               ? x->service->options->latency
+               : sim_service_scenario(x->service)->exporters[x->caller.exporter].sink_latency;
+}
+
+/* A leg takes some time in any case, or who asks again at once could stop the clock. */
+static void go_on(struct sim_exchange *x, enum sim_service_timer next, wg_time extra) {
+    wg_time leg = latency_of(x).base / LEGS;
+    wg_time at = sim_service_now(x->service) + (leg > 10 * WG_US ? leg : 10 * WG_US) + extra;
+    if (at > x->deadline) {
+        await_timeout(x);
+    }
+    set_timer(x, next, at);
+}
+
+/* --- ends ------------------------------------------------------------------------------------- */
+
+static void fail(struct sim_exchange *x, int32_t outcome, const char *why) {
+    sim_http_response_done(&x->response);
+    x->response = (struct sim_http_response){
+        .outcome = outcome, .body = sim_http_copy(why, strlen(why)), .body_bytes = strlen(why)};
+}
+
+static void turn_back(struct sim_exchange *x, int32_t outcome, const char *why) {
+    fail(x, outcome, why);
+    go_on(x, SIM_DUE_RETURN, 0);
+}
+
+static void end(struct sim_exchange *x) {
+    struct sim_exchange_caller caller = x->caller;
+    struct sim_http_response response = x->response;
+    if (caller.ended != NULL) {
+        x->caller.ended = NULL;
+        x->response = (struct sim_http_response){0};
+        x->service->failed_requests += response.status == 0 || response.status >= 400;
+        tell(x, SIM_HTTP_ENDED, (uint64_t)response.outcome << 16 | response.status);
+        caller.ended(caller.ctx, response);
+    }
+}
+
+/* --- serving ---------------------------------------------------------------------------------- */
+
+static bool bears_token(const char *headers, const char *token) {
+    static const char name[] = "authorization:", scheme[] = "bearer ";
+    const char *line = headers;
+    while (*line != '\0' && strncasecmp(line, name, sizeof name - 1) != 0) {
+        line += strcspn(line, "\n");
+        line += *line == '\n';
+    }
+    if (*line == '\0') {
+        return false;
+    }
+    line += sizeof name - 1;
+    line += strspn(line, " \t");
+    line += strncasecmp(line, scheme, sizeof scheme - 1) == 0 ? sizeof scheme - 1 : 0;
+    return strcspn(line, "\r\n") == strlen(token) && strncmp(line, token, strlen(token)) == 0;
+}
+
+static uint64_t limit_for(struct sim_service *service, size_t bytes) {
+    uint64_t lowered = sim_service_trouble_value(service, SIM_TROUBLE_TOO_LARGE);
+    if (bytes > lowered && sim_service_suffers(service, SIM_TROUBLE_TOO_LARGE)) {
+        return lowered;
+    }
+    return service->options == NULL ? UINT64_MAX : service->options->max_request_bytes;
+}
+
+/* What stands in front of any service: proxy, login, limits. */
+static bool is_turned_away(const struct sim_exchange *x, struct sim_service_answer *answer) {
+    struct sim_service *service = x->service;
+    const char *token = service->options == NULL ? NULL : service->options->token;
+    uint64_t limit = limit_for(service, x->request.body_bytes);
+    if (x->request.body_bytes > limit) {
+        sim_answer_error(answer, 413, "content_too_long",
+                         "the request has %zu bytes, at most %llu are taken", x->request.body_bytes,
+                         (unsigned long long)limit);
+    } else if (sim_service_suffers(service, SIM_TROUBLE_ERROR)) {
+        sim_answer_error(answer, (uint32_t)sim_service_trouble_value(service, SIM_TROUBLE_ERROR),
+                         "unavailable", "the service is not available");
+    } else if (sim_service_suffers(service, SIM_TROUBLE_DENIED)) {
+        sim_answer_error(answer, (uint32_t)sim_service_trouble_value(service, SIM_TROUBLE_DENIED),
+                         "security_exception", "the credentials are not accepted");
+    } else if (token != NULL && !bears_token(x->request.headers, token)) {
+        sim_answer_error(answer, 401, "security_exception", "the token is wrong or missing");
+    } else if (sim_service_suffers(service, SIM_TROUBLE_BUSY)) {
+        sim_answer_error(answer, 429, "es_rejected_execution_exception", "the queue is full");
+    }
+    return answer->status != 200;
+}
+
+static void ask_service(struct sim_exchange *x, struct sim_service_answer *answer) {
+    char *path = x->request.url;
+    if (strncasecmp(path, "http", 4) == 0) {
+        path = strstr(path, "://") + 3;
+        path += strcspn(path, "/?");
+    }
+    char *query = path + strcspn(path, "?");
+    if (*query == '?') {
+        *query++ = '\0';
+    }
+    struct sim_service_request request = {.method = x->request.method,
+                                          .path = *path == '\0' ? "/" : path,
+                                          .query = query,
+                                          .headers = x->request.headers,
+                                          .body = x->request.body,
+                                          .body_bytes = x->request.body_bytes,
+                                          .exporter = x->caller.exporter,
+                                          .partition = x->caller.partition,
+                                          .positions = x->request.positions,
+                                          .position_count = x->request.position_count,
+                                          .document_bytes = x->request.document_bytes};
+    x->service->type->serve(x->service->self, &request, answer);
+}
+
+static void take_answer(struct sim_exchange *x, const struct sim_service_answer *answer) {
+    const struct sim_service_options *options = x->service->options;
+    /* Elastic's clients talk to nobody who does not say so. */
+    bool elastic =
+        options != NULL && options->kind == SIM_SERVICE_SEARCH && !options->is_opensearch;
+    const char *headers = elastic
+                              ? "content-type: application/json\nx-elastic-product: Elasticsearch\n"
+                              : "content-type: application/json\n";
+    bool head = strcmp(x->request.method, "HEAD") == 0;
+    x->response = (struct sim_http_response){.status = answer->status,
+                                             .headers = sim_http_copy(headers, strlen(headers)),
+                                             .body = answer->body,
+                                             .body_bytes = head ? 0 : answer->body_bytes};
+}
+
+/* Fills the response; how long the work takes. */
+static wg_time carry_out(struct sim_exchange *x) {
+    struct sim_services *all = x->service->all;
+    struct sim_service_answer answer = {.status = 200};
+    all->serving = &x->caller;
+    sim_writer_of(all, x->caller.exporter, x->caller.partition)->refusal[0] = '\0';
+    sim_http_response_done(&x->response);
+    if (is_turned_away(x, &answer)) {
+        take_answer(x, &answer);
+    } else if (x->service->type == NULL) {
+        all->ports.ask_real(all->ports.ctx, x->caller.exporter, &x->request, &x->response);
+    } else {
+        ask_service(x, &answer);
+        take_answer(x, &answer);
+    }
+    if (x->response.outcome != WG_EXPORTER_HTTP_ANSWERED) {
+        sim_service_refuses(x->service, "%s", x->response.body);
+    } else if (x->response.status >= 300) {
+        sim_service_refuses(x->service, "%u%s%s", x->response.status,
+                            answer.reason[0] == '\0' ? "" : ", ", answer.reason);
+    }
+    all->serving = NULL;
+    return answer.work;
+}
+
+/* --- the moments ------------------------------------------------------------------------------ */
+
+static bool is_swallowed(struct sim_exchange *x, bool outwards) {
+    const struct sim_services_ports *ports = &x->service->all->ports;
+    return ports->is_cut(ports->ctx, x->caller.node, outwards) ||
+           sim_service_suffers(x->service, SIM_TROUBLE_BLACK_HOLE);
+}
+
+static void leave(struct sim_exchange *x) {
+    if (x->caller.ended != NULL) {
+        x->service->requests++;
+        tell(x, SIM_HTTP_SENT, x->request.body_bytes);
+        go_on(x, SIM_DUE_ARRIVE, 0);
+    }
+}
+
+static void arrive(struct sim_exchange *x) {
+    struct sim_service *service = x->service;
+    if (is_swallowed(x, true)) {
+        await_timeout(x);
+        return;
+    }
+    if (x->caller.is_refused || sim_service_suffers(service, SIM_TROUBLE_REFUSED)) {
+        turn_back(x, WG_EXPORTER_HTTP_NOT_SENT, "connection refused");
+        return;
+    }
+    wg_time wait = x->caller.delay, jitter = latency_of(x).jitter;
+    wait += jitter > 0 ? sim_exponential(&service->stream, SITE_JITTER, jitter) : 0;
+    if (sim_service_suffers(service, SIM_TROUBLE_SLOW)) {
+        wait += (wg_time)sim_service_trouble_value(service, SIM_TROUBLE_SLOW);
+    }
+    x->restarts = service->restarts;
+    tell(x, SIM_HTTP_ARRIVED, 0);
+    go_on(x, SIM_DUE_SERVE, wait);
+}
+
+static void serve(struct sim_exchange *x) {
+    if (x->restarts != x->service->restarts || sim_service_suffers(x->service, SIM_TROUBLE_RESET)) {
+        turn_back(x, WG_EXPORTER_HTTP_BROKEN, "connection reset");
+        return;
+    }
+    wg_time work = carry_out(x);
+    tell(x, SIM_HTTP_SERVED, x->response.status);
+    go_on(x, SIM_DUE_RETURN, work);
+}
+
+static void come_back(struct sim_exchange *x) {
+    struct sim_service *service = x->service;
+    struct sim_http_response *response = &x->response;
+    bool answered = response->outcome == WG_EXPORTER_HTTP_ANSWERED;
+    if (x->caller.ended == NULL) {
+        return;
+    }
+    bool lost = answered && sim_service_suffers(service, SIM_TROUBLE_ANSWER_LOSS);
+    bool silently = lost && sim_service_trouble_value(service, SIM_TROUBLE_ANSWER_LOSS) != 0;
+    if (silently || response->outcome == WG_EXPORTER_HTTP_TIMEOUT || is_swallowed(x, false)) {
+        await_timeout(x);
+        return;
+    }
+    if (lost) {
+        fail(x, WG_EXPORTER_HTTP_BROKEN, "connection reset");
+    } else if (answered && response->body_bytes > 0 &&
+               sim_service_suffers(service, SIM_TROUBLE_TRUNCATED)) {
+        response->body_bytes = sim_service_choose(service, (uint32_t)response->body_bytes);
+        response->body[response->body_bytes] = '\0';
+    }
+    end(x);
+}
+
+static void time_out(struct sim_exchange *x) {
+    fail(x, WG_EXPORTER_HTTP_TIMEOUT, "no answer came in time");
+    end(x);
+}
+
+/* --- the list --------------------------------------------------------------------------------- */
+
+static struct sim_exchange **slot_of(const struct sim_services *services, uint64_t number) {
+    return judge_deque_at(&services->exchanges, (uint32_t)(number - services->first_exchange));
+}
+
+struct sim_exchange *sim_exchange_begin(struct sim_services *services,
+                                        const struct sim_exchange_caller *caller,
+                                        struct sim_http_request request) {
+    struct sim_exchange *x = judge_alloc(sizeof *x);
+    x->service = sim_service_of(services, caller->exporter);
+    x->caller = *caller;
+    x->request = request;
+    x->number = services->first_exchange + services->exchanges.count;
+    x->deadline = caller->leaves_at + request.timeout;
+    *(struct sim_exchange **)judge_deque_push(&services->exchanges) = x;
+    set_timer(x, SIM_DUE_SEND, caller->leaves_at);
+    return x;
+}
+
+void sim_exchange_leave(struct sim_exchange *exchange) { exchange->caller.ended = NULL; }
+
+static void release(struct sim_services *services, struct sim_exchange *x) {
+    *slot_of(services, x->number) = NULL;
+    free(x->request.method);
+    free(x->request.url);
+    free(x->request.headers);
+    free(x->request.user);
+    free(x->request.password);
+    free(x->request.body);
+    free(x->request.positions);
+    free(x->request.document_bytes);
+    sim_http_response_done(&x->response);
+    free(x);
+    while (services->exchanges.count > 0 && *slot_of(services, services->first_exchange) == NULL) {
+        judge_deque_pop_front(&services->exchanges, 1);
+        services->first_exchange++;
+    }
+}
+
+void sim_exchange_due(struct sim_services *services, uint32_t what, uint64_t number) {
+    static void (*const moments[])(struct sim_exchange *) = {[SIM_DUE_SEND] = leave,
+                                                             [SIM_DUE_ARRIVE] = arrive,
+                                                             [SIM_DUE_SERVE] = serve,
+                                                             [SIM_DUE_RETURN] = come_back,
+                                                             [SIM_DUE_TIMEOUT] = time_out};
+    struct sim_exchange *x = *slot_of(services, number);
+    moments[what](x);
+    if (--x->timers == 0) {
+        release(services, x);
+    }
+}
+
+void sim_exchanges_free(struct sim_services *services) {
+    while (services->exchanges.count > 0) {
+        release(services, *slot_of(services, services->first_exchange));
+    }
+    judge_deque_free(&services->exchanges);
+}

@@ -1,0 +1,54 @@
+/* What service.c (the services) and exchange.c (the way to them) share. */
+#ifndef SIM_SERVICES_INTERNAL_H
+#define SIM_SERVICES_INTERNAL_H
+
+#include "sim/judges/grow.h"
+#include "sim/services/services.h"
+
+/* What a timer is for. Their numbers are part of the run hash. */
+enum sim_service_timer {
+    SIM_DUE_WAKE, /* which = service; of all others the exchange */
+    SIM_DUE_SEND,
+    SIM_DUE_ARRIVE,
+    SIM_DUE_SERVE,
+    SIM_DUE_RETURN,
+    SIM_DUE_TIMEOUT
+};
+
+struct sim_service {
+    struct sim_services *all;
+    const struct sim_service_options *options; /* NULL: it stands for real addresses */
+    const struct sim_service_type *type;
+    void *self;
+    struct sim_stream stream;
+    struct sim_troubles troubles;
+    bool has_poison;
+    uint64_t poison;
+    uint32_t restarts;
+    uint64_t requests, failed_requests;
+    struct judge_deque figures; /* struct sim_figure */
+};
+
+/* One exporter on one partition. */
+struct sim_writer {
+    wg_position acknowledged;
+    char refusal[SIM_REASON_MAX + 32];
+};
+
+struct sim_services {
+    struct sim_services_ports ports;
+    struct sim_service *list; /* those of the scenario, then the one for real addresses */
+    struct sim_writer *writers;
+    const struct sim_exchange_caller *serving; /* NULL = nobody is being served */
+    uint64_t felt[SIM_TROUBLE_COUNT];
+    struct judge_deque exchanges; /* pointers by number, NULL = over */
+    uint64_t first_exchange;
+};
+
+struct sim_service *sim_service_of(const struct sim_services *services, uint32_t exporter);
+struct sim_writer *sim_writer_of(const struct sim_services *services, uint32_t exporter,
+                                 wg_partition_id partition);
+void sim_exchange_due(struct sim_services *services, uint32_t what, uint64_t number);
+void sim_exchanges_free(struct sim_services *services);
+
+#endif

@@ -1,0 +1,125 @@
+/* The list of records behind the simple services (record_list.h). Of a document it keeps the hash.
+ */
+#include "sim/services/record_list.h"
+
+#include "base/hash.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { PAGE = 1000 };
+
+void sim_list_init(struct sim_record_list *list, struct sim_service *service,
+                   const struct sim_service_options *options) {
+    *list = (struct sim_record_list){.service = service,
+                                     .options = options,
+                                     .entries.elem = sizeof(struct sim_list_entry),
+                                     .documents.elem = sizeof(struct sim_document)};
+}
+
+void sim_list_done(struct sim_record_list *list) {
+    judge_deque_free(&list->entries);
+    judge_deque_free(&list->documents);
+}
+
+uint64_t sim_record_identity(const struct sim_held_record *record) {
+    return wg_hash_mix((uint64_t)record->exporter << 32 | record->partition,
+                       (uint64_t)record->position) | 1;
+}
+
+/* What follows `start` in the first parameter that begins so; NULL = none does. */
+static const char *behind(const char *query, const char *start) {
+    while (*query != '\0' && strncmp(query, start, strlen(start)) != 0) {
+        query += strcspn(query, "&");
+        query += *query == '&';
+    }
+    return *query == '\0' ? NULL : query + strlen(start);
+}
+
+bool sim_query_has(const char *query, const char *pair) {
+    const char *rest = behind(query, pair);
+    return rest != NULL && (*rest == '\0' || *rest == '&');
+}
+
+static void show(const struct sim_record_list *list, const struct sim_service_request *request,
+                 struct sim_service_answer *answer) {
+    const char *given = behind(request->query, "from=");
+    uint64_t from = given == NULL ? 0 : strtoull(given, NULL, 10);
+    sim_answer_printf(answer, "{\"count\":%u,\"records\":[", list->entries.count);
+    for (uint64_t i = from; i < list->entries.count && i - from < PAGE; i++) {
+        const struct sim_held_record *record = &sim_list_entry(list, (uint32_t)i)->record;
+        sim_answer_printf(answer, "%s{\"partitionId\":%u,\"position\":%lld}", i == from ? "" : ",",
+                          record->partition, (long long)record->position);
+    }
+    sim_answer_printf(answer, "]}");
+}
+
+static bool can_store(struct sim_record_list *list, struct sim_service_answer *answer) {
+    if (sim_service_suffers(list->service, SIM_TROUBLE_READ_ONLY)) {
+        sim_answer_error(answer, 403, "read_only", "the disk is full, nothing is written");
+        return false;
+    }
+    for (uint32_t i = 0; i < list->documents.count; i++) {
+        const struct sim_held_record *record = &sim_list_document(list, i)->record;
+        if (sim_service_is_poison(list->service, sim_record_identity(record))) {
+            sim_answer_error(answer, 400, "invalid_record", "record %lld does not fit the schema",
+                             (long long)record->position);
+            return false;
+        }
+    }
+    return true;
+}
+
+bool sim_list_receive(struct sim_record_list *list, const struct sim_service_request *request,
+                      struct sim_service_answer *answer) {
+    judge_deque_pop_back(&list->documents, list->documents.count);
+    if (strcmp(request->method, "POST") == 0 || strcmp(request->method, "PUT") == 0) {
+        return sim_documents_read(request, &list->documents, answer) && can_store(list, answer);
+    }
+    if (strcmp(request->method, "GET") == 0 || strcmp(request->method, "HEAD") == 0) {
+        show(list, request, answer);
+    } else {
+        sim_answer_error(answer, 405, "method_not_allowed",
+                         "%s is not allowed, only GET, POST and PUT", request->method);
+    }
+    return false;
+}
+
+void sim_list_append(struct sim_record_list *list, const struct sim_held_record *record,
+                     enum sim_holding how) {
+    struct sim_list_entry *entry = judge_deque_push(&list->entries);
+    *entry = (struct sim_list_entry){*record, sim_service_now(list->service)};
+    sim_service_holds(list->service, record, how);
+}
+
+void sim_list_store(struct sim_record_list *list, struct sim_service_answer *answer) {
+    sim_answer_printf(answer, "{\"stored\":%u,\"offset\":%u}", list->documents.count,
+                      list->entries.count);
+    for (uint32_t i = 0; i < list->documents.count; i++) {
+        sim_list_append(list, &sim_list_document(list, i)->record, SIM_HOLD_ADDED);
+    }
+}
+
+uint32_t sim_list_survivors(struct sim_record_list *list, enum sim_blow blow) {
+    uint32_t kept = list->entries.count;
+    wg_time every = list->options->sync_every;
+    if (blow == SIM_BLOW_RESTART && every > 0) {
+        wg_time synced = sim_service_now(list->service) / every * every;
+        while (kept > 0 && sim_list_entry(list, kept - 1)->at >= synced) {
+            kept--;
+        }
+    } else if (blow == SIM_BLOW_RESTORE) {
+        kept = list->copied;
+    }
+    list->copied = blow == SIM_BLOW_COPY || kept < list->copied ? kept : list->copied;
+    return kept;
+}
+
+bool sim_list_forget(struct sim_record_list *list, uint32_t kept) {
+    uint32_t count = list->entries.count;
+    for (uint32_t i = kept; i < count; i++) {
+        sim_service_holds(list->service, &sim_list_entry(list, i)->record, SIM_HOLD_FORGOTTEN);
+    }
+    judge_deque_pop_back(&list->entries, count - kept);
+    return kept < count;
+}

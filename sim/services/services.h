@@ -1,0 +1,110 @@
+/* All that exporters of one run write to over HTTP, and the way there, as the rest of the run sees
+ * it. service.h is the view from inside a service. */
+#ifndef SIM_SERVICES_SERVICES_H
+#define SIM_SERVICES_SERVICES_H
+
+#include "sim/kernel/choice.h"
+#include "sim/services/service.h"
+#include "waggle/exporter.h"
+
+/* What `${sink.url}` stands for where no socket is needed; no such host can exist. */
+#define SIM_SINK_URL "http://sink.invalid"
+#define SIM_HTTP_TIMEOUT (30 * WG_SECOND)
+
+/* Texts are from malloc and end with NUL. */
+struct sim_http_request {
+    char *method, *url, *headers, *user, *password, *body;
+    size_t body_bytes;
+    bool follows_redirects;
+    wg_time timeout;
+    int64_t *positions;
+    size_t *document_bytes; /* as in struct sim_service_request */
+    size_t position_count;
+};
+
+struct sim_http_response {
+    int32_t outcome; /* WG_EXPORTER_HTTP_... */
+    uint32_t status;
+    char *headers, *body; /* from malloc, or NULL; unless it is answered the body says why */
+    size_t body_bytes;
+};
+void sim_http_response_done(struct sim_http_response *response);
+/* A copy from malloc with a NUL behind it. */
+void *sim_http_copy(const void *bytes, size_t len);
+
+struct sim_services_ports {
+    const struct sim_scenario *scenario;
+    struct sim_choices *choices;
+    struct sim_judges *judges;
+    const wg_time *now;
+    void *ctx;
+    int64_t (*wall_ms)(void *ctx);
+    void (*fact)(void *ctx, const struct sim_fact *fact);
+    /* Call sim_services_due with the same numbers then. */
+    void (*set_timer)(void *ctx, wg_time at, uint32_t what, uint64_t which);
+    bool (*is_cut)(void *ctx, wg_node_id node, bool outwards);
+    /* Carries out a request of an exporter whose sink is a real address. */
+    void (*ask_real)(void *ctx, uint32_t exporter, const struct sim_http_request *request,
+                     struct sim_http_response *ret_response);
+};
+
+struct sim_services;
+
+struct sim_services *sim_services_new(const struct sim_services_ports *ports);
+void sim_services_free(struct sim_services *services);
+void sim_services_due(struct sim_services *services, uint32_t what, uint64_t which);
+/* Hears of phases, and of what exporters are handed and acknowledge. */
+void sim_services_fact(struct sim_services *services, const struct sim_fact *fact);
+
+/* --- exchanges -------------------------------------------------------------------------------- */
+
+struct sim_exchange;
+
+struct sim_exchange_caller {
+    wg_node_id node;
+    wg_partition_id partition;
+    uint32_t exporter;
+    wg_time leaves_at;
+    bool is_refused; /* by a fault of this exporter's sink, ... */
+    wg_time delay;   /* ... or slowed */
+    /* Called once, and never from within sim_exchange_begin; takes over the response. */
+    void (*ended)(void *ctx, struct sim_http_response response);
+    void *ctx;
+};
+
+/* Takes over the request. The exchange is valid until it has ended or is left. */
+struct sim_exchange *sim_exchange_begin(struct sim_services *services,
+                                        const struct sim_exchange_caller *caller,
+                                        struct sim_http_request request);
+/* The caller is gone. A request that has left goes on without it. */
+void sim_exchange_leave(struct sim_exchange *exchange);
+
+/* --- faults; `service` is an index, and the one behind the last stands for real addresses ----- */
+
+struct sim_troubles {
+    uint32_t chance[SIM_TROUBLE_COUNT]; /* per million */
+    uint64_t value[SIM_TROUBLE_COUNT];
+};
+void sim_services_set_troubles(struct sim_services *services, uint32_t service,
+                               const struct sim_troubles *troubles);
+/* Whether it had an effect. */
+bool sim_services_strike(struct sim_services *services, uint32_t service, enum sim_blow blow);
+uint64_t sim_services_felt(const struct sim_services *services, enum sim_trouble trouble);
+
+/* --- for verdict and result ------------------------------------------------------------------- */
+
+/* The id of a service for which the end of the run is to wait; NULL = none. */
+const char *sim_services_settling(const struct sim_services *services);
+/* Why the last request of that exporter and partition was refused; "" = it was not. */
+const char *sim_services_refusal(const struct sim_services *services, uint32_t exporter,
+                                 wg_partition_id partition);
+
+struct sim_figure {
+    const char *name;
+    uint64_t value;
+};
+/* Figure `i` of a service once the run is over; NULL behind the last. */
+const struct sim_figure *sim_services_figure(const struct sim_services *services, uint32_t service,
+                                             uint32_t i);
+
+#endif

@@ -1,0 +1,238 @@
+/* Turns an exporter's request into one of http.h, and its answer back (real_sink.h). */
+#include "sim/store/real_sink.h"
+
+#include "sim/judges/grow.h"
+#include "sim/store/http.h"
+#include "sim/store/late.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Shorter values stand in answers by chance, as "admin" may, and hiding them would garble those. */
+enum { SHORTEST_SECRET = 8, ANSWER_MAX = 256 << 20 };
+
+struct real_sink {
+    struct http *http;          /* made for the first request */
+    struct judge_deque secrets; /* char * */
+    char problem[300];          /* "" = none */
+};
+
+struct real_sink *real_sink_new(void) {
+    struct real_sink *sink = judge_alloc(sizeof *sink);
+    sink->secrets.elem = sizeof(char *);
+    return sink;
+}
+
+static char *secret_at(const struct real_sink *sink, uint32_t i) {
+    return *(char **)judge_deque_at(&sink->secrets, i);
+}
+
+void real_sink_free(struct real_sink *sink) {
+    for (uint32_t i = 0; i < sink->secrets.count; i++) {
+        free(secret_at(sink, i));
+    }
+    judge_deque_free(&sink->secrets);
+    http_free(sink->http);
+    free(sink);
+}
+
+/* --- secrets ---------------------------------------------------------------------------------- */
+
+static void remember(struct real_sink *sink, const char *secret) {
+    bool needless = strlen(secret) < SHORTEST_SECRET;
+    for (uint32_t i = 0; i < sink->secrets.count && !needless; i++) {
+        needless = strcmp(secret_at(sink, i), secret) == 0;
+    }
+    if (!needless) {
+        *(char **)judge_deque_push(&sink->secrets) = sim_http_copy(secret, strlen(secret));
+    }
+}
+
+static char *without_secrets(const struct real_sink *sink, const void *bytes, size_t len) {
+    char *copy = sim_http_copy(bytes, len);
+    for (uint32_t i = 0; i < sink->secrets.count; i++) {
+        const char *secret = secret_at(sink, i);
+        size_t size = strlen(secret);
+        for (char *at = copy; (at = memmem(at, len - (size_t)(at - copy), secret, size)) != NULL;
+             at += size) {
+            memset(at, '*', size);
+        }
+    }
+    return copy;
+}
+
+/* A line end at the end of a value is that of the file which it was read from. */
+static void append_variable(struct real_sink *sink, const char *name,
+                            struct sim_service_answer *to) {
+    const char *value = getenv(name);
+    size_t len = value == NULL ? 0 : strcspn(value, "\r\n");
+    if (len == 0 || value[len + strspn(value + len, "\r\n")] != '\0') {
+        snprintf(sink->problem, sizeof sink->problem, "the environment variable %.100s %s", name,
+                 len == 0 ? "is not set" : "has several lines");
+        return;
+    }
+    sim_answer_append(to, value, len);
+    remember(sink, to->body + to->body_bytes - len);
+}
+
+static void append_expanded(struct real_sink *sink, const char *text,
+                            struct sim_service_answer *to) {
+    static const char opening[] = "${env.";
+    const char *start, *end;
+    while ((start = strstr(text, opening)) != NULL && (end = strchr(start, '}')) != NULL) {
+        sim_answer_append(to, text, (size_t)(start - text));
+        start += sizeof opening - 1;
+        char *name = sim_http_copy(start, (size_t)(end - start));
+        append_variable(sink, name, to);
+        free(name);
+        text = end + 1;
+    }
+    sim_answer_append(to, text, strlen(text));
+}
+
+/* Encoded here and not by libcurl, because this form of the password must be hidden too. */
+static void append_login(struct real_sink *sink, const struct sim_http_request *request,
+                         struct sim_service_answer *headers) {
+    struct sim_service_answer login = {0};
+    append_expanded(sink, request->user, &login);
+    sim_answer_append(&login, ":", 1);
+    append_expanded(sink, request->password, &login);
+    char *encoded = judge_alloc(2 * login.body_bytes + 5);
+    late.EVP_EncodeBlock((uint8_t *)encoded, (const uint8_t *)login.body, (int)login.body_bytes);
+    remember(sink, encoded);
+    sim_answer_printf(headers, "\nAuthorization: Basic %s", encoded);
+    free(encoded);
+    free(login.body);
+}
+
+/* --- the request ------------------------------------------------------------------------------ */
+
+/* Of scheme, host and port; 0 = it is no address of HTTP. */
+static size_t origin_bytes(const char *url) {
+    size_t scheme = strncasecmp(url, "http://", 7) == 0    ? 7
+                    : strncasecmp(url, "https://", 8) == 0 ? 8
+                                                           : 0;
+    return scheme == 0 ? 0 : scheme + strcspn(url + scheme, "/?#");
+}
+
+static void make_url(struct real_sink *sink, const char *address, const char *asked,
+                     struct sim_service_answer *url) {
+    append_expanded(sink, address, url);
+    size_t own = origin_bytes(url->body), other = origin_bytes(asked);
+    if (sink->problem[0] != '\0') {
+        return;
+    }
+    if (own == 0) {
+        snprintf(sink->problem, sizeof sink->problem,
+                 "its sink %.100s begins with neither http:// nor https://", address);
+        return;
+    }
+    if (address[0] == '$') {
+        remember(sink, url->body + own); /* the path of a webhook often is its password */
+    }
+    if (other == strlen(SIM_SINK_URL) && strncmp(asked, SIM_SINK_URL, other) == 0) {
+        asked += other;
+    } else if (other == own && strncasecmp(asked, url->body, own) == 0) {
+        url->body_bytes = 0;
+    } else if (other > 0) {
+        snprintf(sink->problem, sizeof sink->problem,
+                 "it asks another host than its sink %.100s; write ${sink.url} in its args",
+                 address);
+    }
+    if (asked[0] == '/' && url->body[url->body_bytes - 1] == '/') {
+        asked++;
+    }
+    sim_answer_append(url, asked, strlen(asked));
+}
+
+/* Cuts `text` into its lines; NULL ends the list. */
+static const char **lines_of(char *text) {
+    const char **lines = judge_alloc((strlen(text) / 2 + 2) * sizeof *lines);
+    char *rest = NULL;
+    for (size_t i = 0; (lines[i] = strtok_r(i == 0 ? text : NULL, "\r\n", &rest)) != NULL; i++) {
+    }
+    return lines;
+}
+
+/* --- the answer ------------------------------------------------------------------------------- */
+
+static struct sim_http_response failure(const struct real_sink *sink, int32_t outcome,
+                                        const char *why) {
+    return (struct sim_http_response){.outcome = outcome,
+                                      .body = without_secrets(sink, why, strlen(why)),
+                                      .body_bytes = strlen(why)};
+}
+
+/* A cookie may be as good as the password that it was given for. */
+static void add_header(void *lines, const char *name, const char *value) {
+    if (strcmp(name, "set-cookie") != 0) {
+        sim_answer_printf(lines, "%s: %s\n", name, value);
+    }
+}
+
+static struct sim_http_response response_of(struct real_sink *sink,
+                                            const struct http_answer *answer) {
+    if (answer->outcome == HTTP_IN_VAIN) {
+        snprintf(sink->problem, sizeof sink->problem, "%s", answer->error);
+        return (struct sim_http_response){0};
+    }
+    if (answer->outcome != HTTP_ANSWERED) {
+        int32_t outcome = answer->outcome == HTTP_LOST ? WG_EXPORTER_HTTP_BROKEN
+                                                       : WG_EXPORTER_HTTP_NOT_SENT;
+        return failure(sink, answer->timed_out ? WG_EXPORTER_HTTP_TIMEOUT : outcome, answer->error);
+    }
+    struct sim_service_answer lines = {0};
+    http_each_header(sink->http, add_header, &lines);
+    struct sim_http_response response = {
+        .status = answer->status,
+        .headers = without_secrets(sink, lines.body, lines.body_bytes),
+        .body = without_secrets(sink, answer->body, answer->body_bytes),
+        .body_bytes = answer->body_bytes};
+    free(lines.body);
+    return response;
+}
+
+static struct sim_http_response send_to(struct real_sink *sink, const char *url, char *headers,
+                                        const struct sim_http_request *request) {
+    const char **lines = lines_of(headers);
+    /* Servers want to be told the length of a POST, PUT or PATCH also if it is 0. */
+    bool has_body = request->body_bytes > 0 || request->method[0] == 'P';
+    struct http_request real = {.method = request->method,
+                                .url = url,
+                                .headers = lines,
+                                .body = has_body ? request->body : NULL,
+                                .body_bytes = request->body_bytes,
+                                .most_bytes = ANSWER_MAX,
+                                .seconds = (uint32_t)((request->timeout - 1) / WG_SECOND + 1),
+                                .follows_redirects = request->follows_redirects,
+                                .heeds_environment = true};
+    struct http_answer answer;
+    http_send(sink->http, &real, &answer);
+    free(lines);
+    return response_of(sink, &answer);
+}
+
+bool real_sink_ask(struct real_sink *sink, const char *address,
+                   const struct sim_http_request *request, struct sim_http_response *ret_response) {
+    struct sim_service_answer url = {0}, headers = {0};
+    const char *missing = NULL;
+    if (sink->http == NULL && (sink->http = http_new(&missing)) == NULL) {
+        *ret_response = failure(sink, WG_EXPORTER_HTTP_NOT_SENT, missing);
+        return false;
+    }
+    make_url(sink, address, request->url, &url);
+    append_expanded(sink, request->headers, &headers);
+    if (request->user[0] != '\0') {
+        append_login(sink, request, &headers);
+    }
+    if (sink->problem[0] == '\0') {
+        *ret_response = send_to(sink, url.body, headers.body, request);
+    }
+    if (sink->problem[0] != '\0') {
+        *ret_response = failure(sink, WG_EXPORTER_HTTP_NOT_SENT, sink->problem);
+    }
+    free(url.body);
+    free(headers.body);
+    return sink->problem[0] == '\0';
+}

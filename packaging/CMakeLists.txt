@@ -20,6 +20,7 @@ install(FILES ${PROJECT_BINARY_DIR}/waggle.bash RENAME waggle
 # For CMake and for pkg-config. From lib/pkgconfig up to the prefix, so that the installed tree may be moved.
 file(RELATIVE_PATH WG_PC_UP /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
 configure_file(waggle-exporter.pc.in waggle-exporter.pc @ONLY)
+configure_file(waggle-fuzz.pc.in waggle-fuzz.pc @ONLY)
 set(config ${CMAKE_INSTALL_LIBDIR}/cmake/waggle)
 configure_package_config_file(waggle-config.cmake.in waggle-config.cmake INSTALL_DESTINATION ${config}
                               NO_SET_AND_CHECK_MACRO NO_CHECK_REQUIRED_COMPONENTS_MACRO)
@@ -30,7 +31,8 @@ install(TARGETS waggle waggle_exporter EXPORT waggle-targets
 install(EXPORT waggle-targets NAMESPACE waggle:: DESTINATION ${config})
 install(FILES waggle-add-exporter.cmake ${CMAKE_CURRENT_BINARY_DIR}/waggle-config.cmake
               ${CMAKE_CURRENT_BINARY_DIR}/waggle-config-version.cmake DESTINATION ${config})
-install(FILES ${CMAKE_CURRENT_BINARY_DIR}/waggle-exporter.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/waggle-exporter.pc ${CMAKE_CURRENT_BINARY_DIR}/waggle-fuzz.pc
+        DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
 
 set(top ${PROJECT_SOURCE_DIR})
 install(FILES ${top}/engine/include/waggle/exporter.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/waggle)
@@ -55,5 +57,5 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # Loaded when a command first needs them, so no tool can see them.
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libcurl4, libssl3, libzstd1, zlib1g, libmicrohttpd12")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libcurl4, libssl3, libzstd1, zlib1g, libmicrohttpd12, liblsan0")
 include(CPack)

@@ -162,7 +162,7 @@ static bool put_json_text(struct wg_import_value *import, const char *name, cons
     return good;
 }
 
-static bool holds_json_text(const char *name) {
+bool wg_import_holds_json(const char *name) {
     return strcmp(name, "value") == 0 || strcmp(name, "decisionOutput") == 0 ||
            strcmp(name, "inputValue") == 0 || strcmp(name, "outputValue") == 0;
 }
@@ -178,7 +178,7 @@ static bool put_binary(struct wg_import_value *import, const struct wg_property 
         if (!put_any(import, value, 0)) {
             return false;
         }
-    } else if (!import->raw && holds_json_text(p->name)) {
+    } else if (!import->raw && wg_import_holds_json(p->name)) {
         if (!put_json_text(import, p->name, value)) {
             return false;
         }
@@ -192,11 +192,7 @@ static bool put_binary(struct wg_import_value *import, const struct wg_property 
 
 /* --- properties ------------------------------------------------------------------------------- */
 
-static const char *exported_name(const struct wg_import_value *import, uint8_t value_type,
-                                 const char *wire) {
-    if (import->raw) {
-        return wire;
-    }
+const char *wg_import_exported_name(uint8_t value_type, const char *wire) {
     if (strcmp(wire, "isDuplicate") == 0) {
         return "duplicate";
     }
@@ -204,6 +200,11 @@ static const char *exported_name(const struct wg_import_value *import, uint8_t v
         return strcmp(wire, "id") == 0 ? "checkpointId" : "checkpointPosition";
     }
     return wire;
+}
+
+static const char *exported_name(const struct wg_import_value *import, uint8_t value_type,
+                                 const char *wire) {
+    return import->raw ? wire : wg_import_exported_name(value_type, wire);
 }
 
 static bool are_integers(const json_t *array) {

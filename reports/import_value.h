@@ -19,6 +19,10 @@ bool wg_import_value(struct wg_import_value *import, uint8_t value_type, const j
 /* Numbers by the names that Zeebe prints; 255 for "NULL_VAL", -1 if there is no such name. */
 int wg_import_value_type(const char *name);
 int wg_import_intent(uint8_t value_type, const char *name);
+/* What exporters call the property that has this name on the wire. */
+const char *wg_import_exported_name(uint8_t value_type, const char *wire);
+/* Whether exporters show that binary property as JSON text, and not as base64. */
+bool wg_import_holds_json(const char *name);
 /* Decoded bytes of base64 (standard, padded) appended to `out`. */
 bool wg_import_base64(struct wg_writer *out, const char *text, size_t len);
 

@@ -13,6 +13,7 @@
 #include <link.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -129,8 +130,18 @@ static void loader_error(const char *name, char *reason, size_t size) {
     snprintf(reason, size, "%s", text);
 }
 
+static bool copies_are(const char *how) {
+    const char *value = getenv(WG_COPIES_VARIABLE);
+    return value != NULL && strcmp(value, how) == 0;
+}
+
 enum wg_loader_code wg_private_copy_load(const char *path, struct wg_private_copy *ret_copy,
                                          char *reason, size_t size) {
+    void *shared = copies_are(WG_COPIES_NONE) ? dlopen(path, RTLD_NOW | RTLD_NOLOAD) : NULL;
+    if (shared != NULL) {
+        *ret_copy = (struct wg_private_copy){-1, shared};
+        return WG_LOADER_OK;
+    }
     int fd = copy_file(path);
     if (fd < 0) {
         snprintf(reason, size, "%s", strerror(errno));
@@ -159,6 +170,9 @@ void *wg_private_copy_symbol(const struct wg_private_copy *copy, const char *nam
 }
 
 void wg_private_copy_unload(struct wg_private_copy *copy) {
+    if (copy->fd < 0 || copies_are(WG_COPIES_STAY)) {
+        return;
+    }
     char name[NAME_BYTES];
     copy_name(copy->fd, name);
     dlclose(copy->handle);

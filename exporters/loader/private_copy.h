@@ -4,6 +4,13 @@
 
 #include "exporters/loader/loader.h"
 
+/* In the environment of a process with a sanitizer. STAY: copies are never unloaded, or what their
+ * globals point to would look lost. NONE: all use the one that the process was started with, whose
+ * branches libFuzzer counts. */
+#define WG_COPIES_VARIABLE "WAGGLE_PLUGIN_COPIES"
+#define WG_COPIES_STAY "stay"
+#define WG_COPIES_NONE "none"
+
 struct wg_private_copy {
     int fd;       /* of the copy; it stays open while the library is loaded */
     void *handle; /* of dlopen */

@@ -8,8 +8,10 @@ wg_library(sim_cli
           cmd_diff.c cmd_doctor.c cmd_version.c cmd_worker.c cmd_exporters.c
           cmd_backup.c cmd_restore.c restore_stage.c tree_disk.c backup_states.c backup_scratch.c backup_verify.c backup_journal.c backup_snapshot.c
           cmd_record.c record_raft.c cmd_journal.c journal_files.c journal_print.c journal_writer.c json_stream.c json_value.c
+          preload.c cmd_plugin.c cmd_plugin_bench.c cmd_plugin_info.c cmd_plugin_test.c cmd_plugin_fuzz.c
+          cmd_plugin_libfuzzer.c
           utf16.c hex_dump.c bytes_io.c host_env.c file_disk.c
-  DEPS sim_shrink sim_scenario sim_live wg_reports wg_import wg_journal sim_store wg_exporter_process)
+  DEPS sim_kit sim_shrink sim_scenario sim_live wg_reports wg_import wg_journal sim_store wg_exporter_process)
 target_compile_definitions(sim_cli PRIVATE WG_VERSION="${PROJECT_VERSION}" _GNU_SOURCE)
 
 # The runner is linked by name last: sim_cli calls sim_run() and nothing calls back.

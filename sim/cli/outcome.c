@@ -1,5 +1,6 @@
 /* What `run` and `replay` share. */
 #include "sim/cli/outcome.h"
+#include "sim/cli/preload.h"
 #include "sim/cli/refused_args.h"
 #include "sim/cli/version.h"
 #include "sim/run/run.h"
@@ -8,7 +9,7 @@
 #include <stdlib.h>
 
 int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
-    int status = CLI_OK;
+    int status = refuse ? CLI_OK : cli_preload_sanitizer(selection);
     for (uint32_t i = 0; i < selection->count; i++) {
         const struct sim_scenario *scenario = selection->scenarios[i];
         for (uint32_t j = 0; j < scenario->exporter_count; j++) {
@@ -22,7 +23,7 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
                 fprintf(stderr, "waggle: %s: exporter %s: what it has stored is told by: %s\n",
                         scenario->path, exporter->id, exporter->contents);
             }
-            status = refuse ? CLI_FOREIGN : CLI_OK;
+            status = refuse ? CLI_FOREIGN : status;
         }
     }
     return status;

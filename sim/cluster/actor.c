@@ -290,6 +290,9 @@ static bool call_plugin(struct sim_actor *actor, const struct wg_plugin_call *ca
         if (c->coverage != NULL) {
             sim_coverage_record(c->coverage, call->record);
         }
+        if (c->plugins.stand_ins != NULL) {
+            call = sim_stand_ins_call(c->plugins.stand_ins, call);
+        }
     }
     sim_plugin_port_call(c->port, broker->process, call, c->now, sim_broker_wall_ms(broker),
                          &outcome);

@@ -74,7 +74,13 @@ static void take_fact(void *ctx, const struct sim_fact *fact) {
     uint32_t in_call = box->in_call;
     box->in_call = 0;
     sim_refusals_fact(c->plugins.refusals, fact);
-    sim_cluster_fact(c, fact);
+    c->plugins.opened_with_metadata += fact->kind == SIM_FACT_PLUGIN_CALL && fact->len > 0;
+    if (c->plugins.stand_ins == NULL) {
+        sim_cluster_fact(c, fact);
+    } else {
+        struct sim_fact judged = sim_stand_ins_fact(c->plugins.stand_ins, fact);
+        sim_cluster_fact(c, &judged);
+    }
     if (c->run->until != NULL) {
         sim_until_is_reached(c); /* now a debugger finds the exporter's line on the stack */
     }
@@ -147,6 +153,7 @@ void sim_plugins_done(struct sim_cluster *c) {
     }
     free(c->plugins.exporters);
     free(c->plugins.refusals);
+    sim_stand_ins_free(c->plugins.stand_ins);
 }
 
 static enum sim_sink_kind sink_of(const struct sim_exporter_options *exporter) {
@@ -176,6 +183,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
                                          .contents = e->contents,
                                          .place = e->place};
     }
+    c->plugins.stand_ins = sim_stand_ins_new(c->scenario);
     c->plugins.refusals = sim_refusals_new(count, c->partition_count);
     memset(&c->run->black_box->log, 0, sizeof c->run->black_box->log);
     struct sim_plugin_port_options options;

@@ -3,6 +3,7 @@
 #define SIM_CLUSTER_PLUGINS_H
 
 #include "sim/run/plugin_guard.h"
+#include "sim/run/stand_ins.h"
 #include "sim/world/plugin_port.h"
 
 struct sim_broker;
@@ -12,6 +13,8 @@ struct sim_plugins {
     struct sim_plugin_exporter *exporters;
     struct sim_plugin_guard guard;
     struct sim_refusals *refusals;
+    struct sim_stand_ins *stand_ins; /* NULL = the scenario has no `records` */
+    uint64_t opened_with_metadata;
 };
 
 /* Fills c->plugins and returns the port. */

@@ -20,7 +20,8 @@ static const struct sim_invariant found_by_run[] = {
     {"plugin-hang", "Every plugin call returns.", NULL, "plugin"},
     {"plugin-crash", "No plugin call ends its process.", NULL, "plugin"},
     {"plugin-memory",
-     "Plugin calls do not take so much memory that the process runs out of it.", NULL, "plugin"},
+     "Plugin calls do not take so much memory that the process runs out of it. With "
+     "`leaks: check`, they lose none.", NULL, "plugin"},
     {"assertion",
      "No assertion of the engine fails. The message names the place and what did not hold.", NULL,
      "engine"},

@@ -10,6 +10,7 @@
 
 #include "sim/operator/operator.h"
 #include "sim/run/convergence.h"
+#include "sim/run/sanitizer.h"
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
 #include "sim/story/story.h"
@@ -46,6 +47,9 @@ void sim_phases_run(struct sim_cluster *c) {
     }
     enter(c, SIM_PHASE_END);
     sim_judges_finish(c->judges, c->now);
+    if (c->scenario->checks_leaks != 0) {
+        sim_sanitizer_judge(c);
+    }
     sim_until_is_reached(c);
 }
 

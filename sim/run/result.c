@@ -217,6 +217,12 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
         add_counter(r, "schedule.", "failed", s.failed);
         add_counter(r, "schedule.", "deleted", s.deleted);
     }
+    if (c->plugins.stand_ins != NULL) {
+        add_counter(r, "exporter.", "standIns", sim_stand_ins_count(c->plugins.stand_ins));
+    }
+    if (c->plugins.opened_with_metadata > 0) {
+        add_counter(r, "exporter.", "openedWithMetadata", c->plugins.opened_with_metadata);
+    }
     add_counter(r, "engine.", "steps", c->steps);
     if (c->assertions > 0) {
         add_counter(r, "engine.", "assertionsReported", c->assertions);

@@ -12,4 +12,9 @@ int sim_sanitizer_find_leaks(void) __asm__("__lsan_do_recoverable_leak_check")
 
 static inline bool sim_sanitizer_is_loaded(void) { return sim_sanitizer_find_leaks != NULL; }
 
+struct sim_cluster;
+
+/* For `leaks: check`, at the end of the run. */
+void sim_sanitizer_judge(struct sim_cluster *c);
+
 #endif

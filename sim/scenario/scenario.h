@@ -281,6 +281,9 @@ struct sim_scenario {
     uint32_t tolerate_count;
     struct sim_step_options *steps;
     uint32_t step_count;
+    struct sim_stand_in *stand_ins; /* `records:` */
+    uint32_t stand_in_count;
+    uint32_t checks_leaks;
     bool budget_exceed; /* budget: exceed */
     wg_time duration;   /* least end of chaos; 0 = from the rest */
     uint32_t seeds_demo, seeds_ci, seeds_nightly;

@@ -7,6 +7,7 @@
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/scenario/stand_in.h"
 #include "sim/scenario/step_table.h"
 #include "sim/scenario/trigger_table.h"
 #include "sim/scenario/verdict_rules.h"
@@ -709,6 +710,7 @@ void sim_scenario_dump(const struct sim_scenario *scenario, FILE *out) {
     put_workloads(scenario, out);
     put_services(scenario, out);
     put_exporters(scenario, out);
+    sim_dump_records(scenario, out);
     fputs(scenario->fault_count == 0 ? "" : "faults:\n", out);
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         put_fault(scenario, &scenario->faults[i], out);

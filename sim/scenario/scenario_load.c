@@ -3,6 +3,7 @@
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
+#include "sim/scenario/stand_in.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -34,6 +35,9 @@ static void read_budget(struct sim_loader *loader, const struct sim_yaml_node *n
     sim_read_word(loader, node, &word, &choice);
     ((struct sim_scenario *)target)->budget_exceed = choice == 1;
 }
+
+static const char *const leak_names[] = {"ignore", "check"};
+static const struct sim_words leak_words = {leak_names, SIM_COUNT_OF(leak_names)};
 
 static const struct sim_field seed_rows[] = {
     {"demo", sim_read_count, SCENARIO(seeds_demo), 1, 1000000, false, NULL,
@@ -70,6 +74,13 @@ static const struct sim_field top_fields[] = {
      "A broker's application.yaml, relative to this file, whose exporters join `exporters` "
      "(docs/JARS.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
+    {"records", sim_read_records, 0, 0, 0, false, NULL,
+     "Records that each exporter gets in each partition in place of its next ones, if its filter "
+     "takes them; up to 1000 entries.",
+     NULL, &sim_record_keys, SIM_SHAPE_LIST},
+    {"leaks", sim_read_word, SCENARIO(checks_leaks), 0, 0, false, &leak_words,
+     "`check`: LeakSanitizer looks for memory that shared objects have lost; not isolated ones.",
+     "ignore", NULL, 0},
     {"faults", sim_read_faults, 0, 0, 0, false, NULL, "What goes wrong, and when.", NULL,
      &sim_fault_keys, SIM_SHAPE_FAULTS},
     {"nemesis", sim_read_nemesis, 0, 0, 0, false, NULL,
@@ -130,6 +141,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
         free(scenario->steps[i].body);
     }
     free(scenario->steps);
+    sim_free_records(scenario);
     free(scenario->name);
     free(scenario->path);
     free(scenario->description);

@@ -69,6 +69,9 @@ MAY_INCLUDE = {
     "sim/operator/points*": ["sim/", "waggle/", "codec/backup_manifest.h"],
     "sim/story": ["waggle/", "codec/values.h", "sim/", "reports/"],
     "sim/cli": ["sim/", "reports/", "waggle/"],
+    "sim/cli/preload*": ["sim/", "reports/", "exporters/loader/private_copy.h"],
+    "sim/cli/cmd_plugin_libfuzzer*": ["sim/", "reports/", "exporters/loader/private_copy.h"],
+    "sim/scenario/stand_in*": ["waggle/record.h"],
     "sim/cli/cmd_exporters*": ["sim/cli/", "exporters/process/"],
     # `record` and `journal` are tools over the formats themselves
     "sim/cli/cmd_record*": ["sim/", "reports/", "waggle/", "codec/", "base/"],

@@ -1,0 +1,396 @@
+/* Makes records by the codec's tables: each property has a value of its kind, and texts are UTF-8.
+ * A record names only what differs from the defaults, so a finding is short. */
+#include "sim/kit/hostile.h"
+
+#include "codec/value_tables.h"
+#include "reports/import_value.h"
+#include "sim/cluster/memory.h"
+#include "sim/run/stand_ins.h"
+
+#include <stdlib.h>
+
+#define RECORDS_MAX 64u
+#define LONG_TEXTS_MAX (256u << 10) /* together: escaped they still fit into a scenario */
+#define HUGE_BYTES (3u << 20)
+#define DEEPEST 48u
+#define UNKNOWN_VALUE_TYPE 199
+#define UNKNOWN_INTENT 200
+
+#define TEXT(literal)                                                                              \
+    { (const uint8_t *)(literal), sizeof(literal) - 1 }
+static const struct wg_bytes texts[] = {
+    TEXT(""),
+    TEXT("it's \"quoted\" \\"),
+    TEXT("line\nbreak\r\n\ttab"),
+    TEXT("nul\0inside"),
+    TEXT("%s%s%s%s%n"),
+    TEXT("\xc3\xa4\xe6\x97\xa5\xf0\x9f\x90\x9d\xe2\x80\xa8\xef\xbb\xbf"), /* 2 to 4 bytes each */
+    TEXT("\x01\x1b\x7f"),
+    TEXT("a/b c,d;e.f?g=<h>&i"),
+    TEXT("\",\"position\":1}"),
+    TEXT(" "),
+    TEXT("null"),
+};
+static const int64_t numbers[] = {0,
+                                  -1,
+                                  1,
+                                  255,
+                                  65536,
+                                  INT32_MAX,
+                                  INT32_MIN,
+                                  INT64_C(1) << 32,
+                                  INT64_MAX,
+                                  INT64_MIN,
+                                  (INT64_C(1) << 53) + 1};
+/* 1970, a leap day's last millisecond, the end of 32 bits, the end of the year 9999. */
+static const int64_t timestamps[] = {0, 1709251199999, 2147483648000, 253402300799999};
+
+struct maker {
+    struct kit_input *input;
+    size_t long_bytes;
+};
+
+static json_t *text_of(struct wg_bytes text) {
+    return json_stringn((const char *)text.ptr, text.len);
+}
+
+static json_t *long_text(const char *unit, size_t len) {
+    size_t width = strlen(unit);
+    char *bytes = sim_must_alloc(len);
+    for (size_t i = 0; i < len; i++) {
+        bytes[i] = unit[i % width];
+    }
+    json_t *text = json_stringn(bytes, len - len % width);
+    free(bytes);
+    return text;
+}
+
+/* The input's own bytes, up to the first that is not printable: libFuzzer writes there what it has
+ * seen the plugin compare. */
+static json_t *verbatim_text(struct kit_input *input) {
+    const char *start = input->left == 0 ? "" : (const char *)input->bytes;
+    size_t len = 0;
+    for (uint32_t c = kit_choose(input, 256); c >= ' ' && c < 0x7f; c = kit_choose(input, 256)) {
+        len++;
+    }
+    return json_stringn(start, len);
+}
+
+static json_t *make_text(struct maker *maker) {
+    static const size_t lengths[] = {32, 64, 128, 256, 257, 1024, 4097, 65537};
+    static const char *const units[] = {"x", "\xe6\x97\xa5", "\""};
+    uint32_t sort = kit_choose(maker->input, 8);
+    if (sort < 3) {
+        return verbatim_text(maker->input);
+    }
+    if (sort < 7 || maker->long_bytes > LONG_TEXTS_MAX) {
+        return text_of(KIT_PICK(maker->input, texts));
+    }
+    size_t len = KIT_PICK(maker->input, lengths);
+    maker->long_bytes += len;
+    return long_text(KIT_PICK(maker->input, units), len);
+}
+
+static int64_t make_number(struct kit_input *input) {
+    if (kit_choose(input, 4) < 3) {
+        return KIT_PICK(input, numbers);
+    }
+    uint64_t verbatim = 0;
+    for (unsigned i = 0; i < 8; i++) {
+        verbatim |= (uint64_t)kit_choose(input, 256) << 8 * i;
+    }
+    return (int64_t)verbatim;
+}
+
+static json_t *integer_for(uint8_t kind, int64_t number) {
+    return json_integer(kind == WG_P_INT32 ? (int32_t)number : number);
+}
+
+static json_t *make_scalar(struct maker *maker) {
+    static const double reals[] = {0.1, -0.0, 1.7976931348623157e308, 5e-324};
+    switch (kit_choose(maker->input, 6)) {
+    case 0:
+        return json_null();
+    case 1:
+        return json_boolean(kit_choose(maker->input, 2));
+    case 2:
+        return json_integer(make_number(maker->input));
+    case 3:
+        return json_real(KIT_PICK(maker->input, reals));
+    default:
+        return make_text(maker);
+    }
+}
+
+/* The value of a variable. Its names are those that a search in the record's text stumbles on. */
+static json_t *make_any(struct maker *maker) {
+    static const uint32_t depths[] = {0, 0, 0, 0, 1, 2, 3, DEEPEST};
+    static const char *const names[] = {NULL, "position", "value", "key", "a.b", ""};
+    json_t *value = make_scalar(maker);
+    const char *name = KIT_PICK(maker->input, names);
+    for (uint32_t depth = KIT_PICK(maker->input, depths); depth > 0; depth--) {
+        value = name == NULL ? json_pack("[o]", value) : json_pack("{so}", name, value);
+    }
+    return value;
+}
+
+static json_t *make_map(struct maker *maker, json_t *(*make_entry)(struct maker *)) {
+    json_t *map = json_object();
+    for (uint32_t count = 1 + kit_choose(maker->input, 3); count > 0; count--) {
+        json_t *name = make_text(maker);
+        json_object_set_new(map, json_string_value(name), make_entry(maker));
+        json_decref(name);
+    }
+    return map;
+}
+
+static json_t *as_json_text(json_t *value) {
+    char *text = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT);
+    json_t *string = json_string(text);
+    free(text);
+    json_decref(value);
+    return string;
+}
+
+static json_t *make_value(struct maker *maker, const struct wg_schema *schema, uint8_t value_type);
+
+static json_t *make_array(struct maker *maker, const struct wg_property *property) {
+    json_t *array = json_array();
+    for (uint32_t count = 1 + kit_choose(maker->input, 3); count > 0; count--) {
+        uint8_t kind = property->element_kind;
+        json_t *element = kind == WG_P_MAP   ? make_value(maker, property->element, WG_VT_NULL)
+                          : kind == WG_P_STR ? make_text(maker)
+                                             : integer_for(kind, make_number(maker->input));
+        json_array_append_new(array, kind == WG_P_ARRAY ? json_pack("[o]", element) : element);
+    }
+    return array;
+}
+
+/* NULL: it keeps its default, as names of constants do. */
+static json_t *make_property(struct maker *maker, const struct wg_property *property) {
+    static const char *const binaries[] = {"AA==", "//7/", "PD94bWw="};
+    switch (property->kind) {
+    case WG_P_INT64:
+    case WG_P_INT32:
+        return integer_for(property->kind, make_number(maker->input));
+    case WG_P_BOOL:
+        return json_boolean(property->number <= 0);
+    case WG_P_STR:
+        return make_text(maker);
+    case WG_P_BIN:
+        return wg_import_holds_json(property->name) ? as_json_text(make_any(maker))
+                                                    : json_string(KIT_PICK(maker->input, binaries));
+    case WG_P_DOC:
+        return make_map(maker, make_any);
+    case WG_P_RAW:
+        return make_map(maker, make_text); /* headers */
+    case WG_P_ARRAY:
+        return make_array(maker, property);
+    default:
+        return NULL;
+    }
+}
+
+static json_t *make_value(struct maker *maker, const struct wg_schema *schema, uint8_t value_type) {
+    json_t *value = json_object();
+    for (uint32_t count = kit_choose(maker->input, 6); count > 0; count--) {
+        const struct wg_property *property =
+            &schema->properties[kit_choose(maker->input, schema->count)];
+        json_t *made = make_property(maker, property);
+        if (made != NULL) {
+            json_object_set_new(value, wg_import_exported_name(value_type, property->name), made);
+        }
+    }
+    return value;
+}
+
+/* --- types ------------------------------------------------------------------------------------ */
+
+struct choices {
+    uint8_t numbers[256];
+    uint32_t count;
+};
+
+static struct choices record_types_of(const struct wg_record_filter *filter) {
+    struct choices types = {0};
+    for (uint32_t type = WG_EVENT; type <= WG_REJECTION; type++) {
+        types.numbers[types.count] = (uint8_t)type;
+        types.count += (uint32_t)(filter->record_types >> type & 1);
+    }
+    return types;
+}
+
+/* Not distributed commands: their values hold another one, and must agree with it. */
+static struct choices value_types_of(const struct wg_record_filter *filter) {
+    struct choices types = {0};
+    uint8_t record_type = record_types_of(filter).numbers[0];
+    for (uint8_t type = 0; type < WG_VT_NULL; type++) {
+        types.numbers[types.count] = type;
+        types.count += wg_value_schemas[type].count > 0 && type != WG_VT_COMMAND_DISTRIBUTION &&
+                       sim_filter_takes(filter, record_type, type);
+    }
+    return types;
+}
+
+static struct choices intents_of(uint8_t value_type) {
+    static const int32_t version[3] = {8, 6, 0};
+    struct choices intents = {0};
+    for (uint8_t intent = 0; intent < 64; intent++) {
+        intents.numbers[intents.count] = intent;
+        intents.count += wg_intent_name_of(version, value_type, intent) != NULL;
+    }
+    return intents;
+}
+
+static uint8_t choose_of(struct kit_input *input, struct choices choices) {
+    return choices.numbers[choices.count == 0 ? 0 : kit_choose(input, choices.count)];
+}
+
+static json_t *name_or_number(const char *name, uint8_t number) {
+    return name != NULL ? json_string(name) : json_integer(number);
+}
+
+/* Adds a record to the list, which takes `value` over and keeps the record. */
+static json_t *add_record(json_t *list, uint8_t record_type, uint8_t value_type, uint8_t intent,
+                          json_t *value) {
+    json_t *record =
+        json_pack("{sssososo}", "recordType", wg_record_type_name(record_type), "valueType",
+                  name_or_number(wg_value_type_name(value_type), value_type), "intent",
+                  name_or_number(wg_intent_name(value_type, intent), intent), "value", value);
+    if (record_type == WG_REJECTION) {
+        json_object_set_new(record, "rejectionType", json_string("INVALID_ARGUMENT"));
+    }
+    json_array_append_new(list, record);
+    return record;
+}
+
+/* --- lists ------------------------------------------------------------------------------------ */
+
+static void vary_head(struct maker *maker, json_t *record, uint8_t record_type) {
+    static const int64_t keys[] = {-1, (INT64_C(1) << 53) + 1, INT64_MAX};
+    uint32_t sort = kit_choose(maker->input, 12);
+    if (sort == 9) {
+        json_object_set_new(record, "key", json_integer(KIT_PICK(maker->input, keys)));
+    } else if (sort == 10) {
+        json_object_set_new(record, "timestamp", json_integer(KIT_PICK(maker->input, timestamps)));
+    } else if (sort == 11) {
+        json_object_set_new(record, "operationReference", json_integer(make_number(maker->input)));
+    }
+    if (record_type == WG_REJECTION) {
+        json_object_set_new(record, "rejectionReason", make_text(maker));
+    }
+}
+
+json_t *kit_records_of_input(const struct wg_record_filter *filter, struct kit_input *input) {
+    struct maker maker = {.input = input};
+    struct choices types = value_types_of(filter);
+    json_t *list = json_array();
+    while (types.count > 0 && input->left > 0 && json_array_size(list) < RECORDS_MAX) {
+        uint8_t record_type = choose_of(input, record_types_of(filter));
+        uint8_t type = choose_of(input, types);
+        uint8_t intent = choose_of(input, intents_of(type));
+        json_t *value = make_value(&maker, &wg_value_schemas[type], type);
+        vary_head(&maker, add_record(list, record_type, type, intent, value), record_type);
+    }
+    return list;
+}
+
+json_t *kit_records_of_all_types(const struct wg_record_filter *filter) {
+    struct choices types = value_types_of(filter);
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < types.count; i++) {
+        struct choices intents = intents_of(types.numbers[i]);
+        for (uint32_t k = 0; k < intents.count; k++) {
+            add_record(list, record_types_of(filter).numbers[0], types.numbers[i],
+                       intents.numbers[k], json_object());
+        }
+    }
+    return list;
+}
+
+json_t *kit_records_unknown(const struct wg_record_filter *filter) {
+    uint8_t record_type = record_types_of(filter).numbers[0];
+    uint8_t known = value_types_of(filter).numbers[0];
+    json_t *list = json_array(), *value = json_pack("{s[is]}", "ofALaterVersion", 1, "two");
+    add_record(list, record_type, known, intents_of(known).numbers[0], json_incref(value));
+    add_record(list, record_type, known, UNKNOWN_INTENT, json_object());
+    add_record(list, record_type, UNKNOWN_VALUE_TYPE, 0, value);
+    return list;
+}
+
+/* `odd`, a text or an integer, as a value of that property; NULL if it cannot be one. */
+static json_t *fitted(const struct wg_property *property, json_t *odd) {
+    bool is_number = property->kind == WG_P_INT64 || property->kind == WG_P_INT32;
+    if (property->kind == WG_P_DOC) {
+        return json_pack("{sO}", "odd", odd);
+    }
+    if (property->kind == WG_P_BIN && wg_import_holds_json(property->name)) {
+        return as_json_text(json_incref(odd));
+    }
+    if (json_is_integer(odd)) {
+        return is_number ? integer_for(property->kind, json_integer_value(odd)) : NULL;
+    }
+    return property->kind == WG_P_STR ? json_incref(odd) : NULL;
+}
+
+/* One record of each type, with `odd` wherever it fits. Takes `odd` over. */
+static void add_each_type(json_t *list, const struct wg_record_filter *filter, json_t *odd) {
+    struct choices types = value_types_of(filter);
+    for (uint32_t i = 0; i < types.count; i++) {
+        uint8_t type = types.numbers[i];
+        json_t *value = json_object();
+        for (uint32_t k = 0; k < wg_value_schemas[type].count; k++) {
+            const struct wg_property *property = &wg_value_schemas[type].properties[k];
+            json_t *made = fitted(property, odd);
+            if (made != NULL) {
+                json_object_set_new(value, wg_import_exported_name(type, property->name), made);
+            }
+        }
+        add_record(list, record_types_of(filter).numbers[0], type, intents_of(type).numbers[0],
+                   value);
+    }
+    json_decref(odd);
+}
+
+json_t *kit_records_with_odd_texts(const struct wg_record_filter *filter) {
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < KIT_COUNT(texts); i++) {
+        add_each_type(list, filter, text_of(texts[i]));
+    }
+    return list;
+}
+
+json_t *kit_records_with_odd_numbers(const struct wg_record_filter *filter) {
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < KIT_COUNT(numbers); i++) {
+        add_each_type(list, filter, json_integer(numbers[i]));
+    }
+    for (size_t i = 0; i < json_array_size(list) && i < KIT_COUNT(timestamps); i++) {
+        json_object_set_new(json_array_get(list, i), "timestamp", json_integer(timestamps[i]));
+    }
+    return list;
+}
+
+/* Where users put what they like: variables, and messages of errors. */
+static bool may_be_huge(const struct wg_property *property) {
+    return property->kind == WG_P_DOC || strcmp(property->name, "value") == 0 ||
+           strcmp(property->name, "errorMessage") == 0;
+}
+
+json_t *kit_records_huge(const struct wg_record_filter *filter) {
+    struct choices types = value_types_of(filter);
+    json_t *list = json_array(), *huge = long_text("x", HUGE_BYTES);
+    for (uint32_t i = 0; i < types.count; i++) {
+        uint8_t type = types.numbers[i];
+        for (uint32_t k = 0; k < wg_value_schemas[type].count && json_array_size(list) == 0; k++) {
+            const struct wg_property *property = &wg_value_schemas[type].properties[k];
+            if (may_be_huge(property)) {
+                add_record(list, record_types_of(filter).numbers[0], type,
+                           intents_of(type).numbers[0],
+                           json_pack("{so}", property->name, fitted(property, huge)));
+            }
+        }
+    }
+    json_decref(huge);
+    return list;
+}

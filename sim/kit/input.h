@@ -1,0 +1,34 @@
+/* Bytes that decide a generated run: libFuzzer's, or those of a seed. Any bytes will do. Behind
+ * their end come zeros, and 0 is the dullest choice. */
+#ifndef SIM_KIT_INPUT_H
+#define SIM_KIT_INPUT_H
+
+#include "base/hash.h"
+
+#define KIT_INPUT_MAX 2048u
+#define KIT_COUNT(array) ((uint32_t)(sizeof(array) / sizeof((array)[0])))
+#define KIT_PICK(input, array) ((array)[kit_choose((input), KIT_COUNT(array))])
+
+struct kit_input {
+    const uint8_t *bytes;
+    size_t left;
+};
+
+/* Below `bound`, which is at most 256. */
+static inline uint32_t kit_choose(struct kit_input *input, uint32_t bound) {
+    if (input->left == 0) {
+        return 0;
+    }
+    input->left--;
+    return *input->bytes++ % bound;
+}
+
+static inline struct kit_input kit_input_of_seed(uint64_t seed, uint8_t *room, size_t size) {
+    uint64_t start = wg_hash_mix(seed, 0);
+    for (size_t i = 0; i < size; i++) {
+        room[i] = (uint8_t)wg_hash_mix(wg_hash_mix(start, i), start);
+    }
+    return (struct kit_input){room, size};
+}
+
+#endif

@@ -1,0 +1,39 @@
+/* What is done to the exporter in one run. Whatever the kit finds, it finds by running the plan as
+ * an ordinary scenario before the ordinary judges: so every finding is a file that repeats it. */
+#ifndef SIM_KIT_PLAN_H
+#define SIM_KIT_PLAN_H
+
+#include "reports/result.h"
+#include "sim/kit/input.h"
+#include "sim/kit/target.h"
+
+#include <jansson.h>
+
+struct kit_plan {
+    uint64_t seed;
+    char *yaml;            /* cluster, workload, faults, steps; `@` is the exporter's id */
+    const char *neighbour; /* args of a `faulty` exporter behind it, or NULL */
+    json_t *records;       /* list for `records:`, or NULL */
+    uint32_t records_from;
+    bool checks_leaks;
+};
+
+/* `small`: one broker and little load, for a plugin whose globals all brokers would share. */
+struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_input input,
+                                  bool small);
+struct kit_plan kit_plan_of_seed(const struct kit_target *target, uint64_t seed);
+void kit_plan_done(struct kit_plan *plan);
+/* The text of its scenario, to be freed. */
+char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *target,
+                        const char *name);
+
+/* cut.c: takes from the plan's records all that `fails` does not need. That gets the plan as it
+ * would be; `hurry` says when time is up. */
+struct kit_cutter {
+    bool (*fails)(void *ctx, const struct kit_plan *plan);
+    bool (*hurry)(void *ctx);
+    void *ctx;
+};
+void kit_cut_records(struct kit_plan *plan, const struct kit_cutter *cutter);
+
+#endif

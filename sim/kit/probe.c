@@ -1,0 +1,71 @@
+/* Asks an exporter who it is and which records it takes. Foreign code stays out of the command's
+ * own process, so a child asks. */
+#include "sim/kit/target.h"
+
+#include "sim/cluster/cluster.h"
+#include "sim/run/run_folder.h"
+#include "sim/world/plugin_internal.h"
+
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+static void ask(struct sim_cluster *c, struct kit_traits *traits) {
+    const struct wg_exporter_plugin *plugin = c->port->brokers[0].plugins[0];
+    snprintf(traits->name, sizeof traits->name, "%s", plugin->name == NULL ? "" : plugin->name);
+    snprintf(traits->version, sizeof traits->version, "%s",
+             plugin->version == NULL ? "" : plugin->version);
+    traits->abi_major = plugin->abi_major;
+    traits->abi_minor = plugin->abi_minor;
+    struct wg_plugin_call call = {.instance = 1, .kind = WG_PLUGIN_CONFIGURE, .partition = 1};
+    struct sim_plugin_outcome outcome;
+    sim_plugin_port_call(c->port, 0, &call, 0, sim_cluster_wall_ms(c), &outcome);
+    for (uint32_t i = 0; i < outcome.returned.action_count; i++) {
+        if (outcome.returned.actions[i].kind == WG_PLUGIN_SET_FILTER) {
+            traits->filter = outcome.returned.actions[i].filter;
+        }
+    }
+}
+
+static bool load_and_ask(const struct sim_run_options *run, struct kit_traits *traits) {
+    char message[512];
+    struct sim_cluster *c = sim_cluster_new(run);
+    bool loaded = sim_plugin_port_start_broker(c->port, 0, 1, sim_cluster_wall_ms(c), message,
+                                               sizeof message) == WG_LOADER_OK;
+    if (loaded) {
+        ask(c, traits);
+    }
+    sim_cluster_free(c);
+    return loaded;
+}
+
+bool kit_probe(const struct sim_scenario *scenario, unsigned seconds, struct kit_traits *ret) {
+    char message[512];
+    struct sim_black_box box = {0};
+    struct sim_run_folder folder;
+    struct sim_run_options run = {.scenario = scenario, .black_box = &box, .folder = &folder};
+    *ret = (struct kit_traits){0};
+    memset(&ret->filter, 0xff, sizeof ret->filter);
+    struct kit_traits *shared =
+        mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (shared == MAP_FAILED) {
+        return false;
+    }
+    *shared = *ret;
+    fflush(NULL);
+    pid_t child = sim_run_folder_open(&folder, &run, message, sizeof message) ? fork() : -1;
+    if (child == 0) {
+        alarm(seconds);
+        dup2(STDERR_FILENO, STDOUT_FILENO);
+        _exit(load_and_ask(&run, shared) ? 0 : 1);
+    }
+    int status = 1;
+    bool good = child > 0 && waitpid(child, &status, 0) == child && status == 0;
+    if (good) {
+        *ret = *shared;
+    }
+    sim_run_folder_close(&folder);
+    munmap(shared, sizeof *shared);
+    return good;
+}

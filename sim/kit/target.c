@@ -1,0 +1,163 @@
+/* Whatever names the exporter becomes a scenario and goes through the reader of scenarios: so the
+ * kit takes all that `exporters:` takes, with the same checks. */
+#include "sim/kit/target.h"
+
+#include "reports/result_json.h"
+#include "sim/kit/text_stream.h"
+#include "sim/scenario/exporter_table.h"
+#include "sim/scenario/scenario_dump.h"
+#include "sim/scenario/scenario_load.h"
+
+#include <jansson.h>
+#include <string.h>
+#include <strings.h>
+
+static bool ends_with(const char *text, const char *end) {
+    size_t len = strlen(text), end_len = strlen(end);
+    return len >= end_len && strcasecmp(text + len - end_len, end) == 0;
+}
+
+static bool refuse(const char *why) {
+    fprintf(stderr, "waggle: %s\n", why);
+    return false;
+}
+
+static void put_quoted(const char *before, const char *text, FILE *out) {
+    json_t *string = wg_json_text(text);
+    fputs(before, out);
+    json_dumpf(string, out, JSON_ENCODE_ANY);
+    json_decref(string);
+}
+
+static void put_code(const struct kit_target_words *given, FILE *out) {
+    const char *first = given->words[0];
+    if (given->class_name != NULL) {
+        put_quoted("jarPath: ", first, out);
+        put_quoted("\n    className: ", given->class_name, out);
+    } else if (given->count == 1 && (ends_with(first, ".so") || strstr(first, ".so.") != NULL)) {
+        put_quoted("path: ", first, out);
+    } else if (given->count == 1 && sim_exporter_type(first) != NULL) {
+        put_quoted("type: ", first, out);
+    } else {
+        for (uint32_t i = 0; i < given->count; i++) {
+            put_quoted(i == 0 ? "type: stdio\n    command: [" : ", ", given->words[i], out);
+        }
+        fputc(']', out);
+    }
+}
+
+static void parse_words(const struct kit_target_words *given, struct sim_scenario **ret,
+                        struct sim_diagnostics *diagnostics) {
+    struct kit_text text;
+    FILE *out = kit_text_open(&text);
+    fputs("apiVersion: " SIM_SCENARIO_API "\nname: target\nduration: 1s\n"
+          "exporters:\n  - id: mine\n    ",
+          out);
+    put_code(given, out);
+    if (given->contents != NULL) {
+        put_quoted("\n    sink:\n      contents: ", given->contents, out);
+    }
+    if (given->args != NULL) {
+        fputs("\n    args:\n      ", out);
+        for (const char *at = given->args; *at != '\0'; at++) {
+            fprintf(out, *at == '\n' ? "%c      " : "%c", *at);
+        }
+    }
+    char *yaml = kit_text_close(&text);
+    sim_scenario_parse("(command line)", yaml, text.len, ret, diagnostics);
+    free(yaml);
+}
+
+static bool load_source(const struct kit_target_words *given, struct sim_scenario **ret) {
+    const char *only = given->count == 1 ? given->words[0] : "";
+    bool is_scenario = ends_with(only, ".yaml") || ends_with(only, ".yml");
+    if (ends_with(only, ".jar") != (given->class_name != NULL)) {
+        return refuse("a JAR needs --class with the name of its exporter, and nothing else does");
+    }
+    if (is_scenario && (given->args != NULL || given->contents != NULL)) {
+        return refuse("--args and --contents do not go with a scenario: it has keys for them");
+    }
+    struct sim_diagnostics diagnostics = {0};
+    if (is_scenario) {
+        sim_scenario_load(only, ret, &diagnostics);
+    } else {
+        parse_words(given, ret, &diagnostics);
+    }
+    if (*ret == NULL) {
+        sim_diagnostics_print(&diagnostics, stderr);
+    }
+    sim_diagnostics_done(&diagnostics);
+    return *ret != NULL;
+}
+
+/* Without an id the only one, or the only one that is no recorder. */
+static struct sim_exporter_options *pick(const struct sim_scenario *source, const char *id) {
+    struct sim_exporter_options *picked = NULL;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < source->exporter_count; i++) {
+        struct sim_exporter_options *one = &source->exporters[i];
+        bool recorder = one->type != NULL && strcmp(one->type, "recorder") == 0;
+        if (id != NULL ? strcmp(one->id, id) == 0 : !recorder || source->exporter_count == 1) {
+            picked = one;
+            count++;
+        }
+    }
+    if (count == 1) {
+        return picked;
+    }
+    fprintf(stderr, "waggle: %s: name one of its exporters with --exporter:", source->path);
+    for (uint32_t i = 0; i < source->exporter_count; i++) {
+        fprintf(stderr, " %s", source->exporters[i].id);
+    }
+    fputs(source->exporter_count == 0 ? " it has none\n" : "\n", stderr);
+    return NULL;
+}
+
+/* In a dump all that belongs to a top-level key is indented. */
+static void copy_block(const char *dump, const char *head, FILE *out) {
+    const char *start = strstr(dump, head), *end = start;
+    if (start == NULL) {
+        return;
+    }
+    do {
+        end = strchr(end + 1, '\n');
+    } while (end[1] == ' ');
+    fwrite(start + 1, 1, (size_t)(end - start), out);
+}
+
+static char *yaml_of(const struct sim_scenario *source, struct sim_exporter_options *exporter) {
+    struct sim_scenario alone = {.name = source->name,
+                                 .cluster = source->cluster,
+                                 .exporters = exporter,
+                                 .exporter_count = 1,
+                                 .services = source->services,
+                                 .service_count = source->service_count};
+    struct kit_text text;
+    sim_scenario_dump(&alone, kit_text_open(&text));
+    char *dump = kit_text_close(&text);
+    FILE *out = kit_text_open(&text);
+    copy_block(dump, "\nservices:", out);
+    copy_block(dump, "\nexporters:", out);
+    free(dump);
+    return kit_text_close(&text);
+}
+
+bool kit_target_load(const struct kit_target_words *given, struct kit_target *ret_target) {
+    *ret_target = (struct kit_target){0};
+    if (!load_source(given, &ret_target->source)) {
+        return false;
+    }
+    struct sim_exporter_options *exporter = pick(ret_target->source, given->exporter);
+    ret_target->exporter = exporter;
+    ret_target->yaml = exporter == NULL ? NULL : yaml_of(ret_target->source, exporter);
+    return exporter != NULL;
+}
+
+void kit_target_done(struct kit_target *target) {
+    sim_scenario_free(target->source);
+    free(target->yaml);
+}
+
+bool kit_target_is_in_process(const struct kit_target *target) {
+    return target->exporter->path != NULL && target->exporter->isolated == 0;
+}

@@ -1,0 +1,27 @@
+/* An entry of `records:`: a record that exporters get in place of one of the log. */
+#ifndef SIM_SCENARIO_STAND_IN_H
+#define SIM_SCENARIO_STAND_IN_H
+
+#include "waggle/record.h"
+
+#include <stdio.h>
+
+#define SIM_STAND_INS_MAX 1000
+
+struct sim_scenario;
+
+struct sim_stand_in {
+    uint64_t from; /* least position */
+    char *json;    /* as it was given, in ASCII */
+    struct wg_record record;
+    uint8_t *memory; /* of its bytes */
+    bool has_key, has_timestamp;
+};
+
+/* One entry of the list. `json` is in ASCII. */
+void sim_stand_in_dump(uint64_t from, const char *json, FILE *out);
+/* The keys `records` and `leaks`, unless they have their defaults. */
+void sim_dump_records(const struct sim_scenario *scenario, FILE *out);
+void sim_free_records(struct sim_scenario *scenario);
+
+#endif

@@ -107,9 +107,10 @@ static void check_entry(struct sim_judges *b, wg_node_id node, const struct wg_c
     const struct judge_canon *canon = judge_canon(b, claim->partition);
     const struct judge_canon_entry *entry = judge_canon_at(canon, claim->a);
     wg_position processed = (wg_position)claim->c, exported = (wg_position)claim->d;
-    /* At -1 the sender kept the entry of its snapshot before; how far that was exported is not told. */
-    bool kept = claim->kind == WG_CLAIM_SNAPSHOT_RECEIVED && exported == 0;
-    wg_position bound = processed < exported || kept ? processed : exported;
+    /* Whoever took it may have kept the entry of its snapshot before, as an exporter that is enabled
+     * anew can begin behind that. This is known, and judged, only there. */
+    bool received = claim->kind == WG_CLAIM_SNAPSHOT_RECEIVED;
+    wg_position bound = processed < exported || received ? processed : exported;
     if (processed > canon->last_position || claim->a > judge_canon_last(canon)) {
         judge_violate(b, RULE_SNAPSHOT, SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u persisted a snapshot of entry %llu, processed up to %lld, while "

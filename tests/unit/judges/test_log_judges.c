@@ -773,6 +773,10 @@ static void judge_snapshot_stays_silent_on_growing_ids(void **state) {
     world_claim(w, 0, WG_CLAIM_SNAPSHOT, 0, 0, 4, 0);
     world_claim(w, 0, WG_CLAIM_SNAPSHOT, 3, 1, 4, (uint64_t)WG_POSITION_MAX);
     world_claim(w, 0, WG_CLAIM_SNAPSHOT_RECEIVED, 4, 1, 5, 5);
+    /* An exporter was enabled anew and began behind the entry, which the next snapshot keeps. */
+    world_claim(w, 1, WG_CLAIM_SNAPSHOT, 3, 1, 4, 4);
+    world_claim(w, 1, WG_CLAIM_SNAPSHOT, 3, 1, 5, 1);
+    world_claim(w, 2, WG_CLAIM_SNAPSHOT_RECEIVED, 3, 1, 5, 1);
     world_expect_silence(w);
     world_free(w);
 }

@@ -401,6 +401,15 @@ static bool has_stood(const struct sim_judges *b, const struct judge_ledger *led
     return ledger->moved_at + LONGEST_CALL <= b->now;
 }
 
+/* Where no leader gets its services installed, no exporter runs: then only the time until it was
+ * last handed a record speaks against it. */
+static bool had_time(const struct sim_judges *b, wg_partition_id p,
+                     const struct judge_ledger *ledger) {
+    return judge_leader(b, p) != WG_NODE_NONE ||
+           (ledger->instances > 0 &&
+            ledger->moved_at + LONGEST_CALL <= ledger->slots[ledger->last_node].called);
+}
+
 /* An exporter that does not take the record after all that it has acknowledged. */
 static bool is_refused(const struct sim_judges *b, wg_partition_id p,
                        struct sim_log_holder *ret_holder) {
@@ -432,7 +441,7 @@ bool sim_judges_log_holder(const struct sim_judges *b, wg_partition_id p,
             ret_holder->exporter = (int32_t)e;
         }
     }
-    if (lowest == NULL || !has_stood(b, lowest)) {
+    if (lowest == NULL || !has_stood(b, lowest) || !had_time(b, p, lowest)) {
         return false;
     }
     ret_holder->acknowledged = furthest(lowest);

@@ -886,8 +886,26 @@ static void judge_keeps_violations_of_others(void **state) {
     world_free(w);
 }
 
+/* Its leader dies, and no other one follows. */
+static void an_exporter_holds_the_log_only_if_it_had_time(void **state) {
+    (void)state;
+    for (wg_time minutes = 0; minutes <= 2; minutes += 2) {
+        struct world *w = with_exporter(2);
+        struct sim_log_holder holder;
+        deliver(w, 0, 1, 1, 1);
+        w->now += minutes * WG_MINUTE;
+        deliver(w, 0, 1, 2, 2);
+        world_end(w, 0, SIM_END_KILL);
+        w->now += 5 * WG_MINUTE;
+        world_start(w, 0);
+        assert_int_equal(sim_judges_log_holder(w->judges, 1, &holder), minutes > 0);
+        world_free(w);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(an_exporter_holds_the_log_only_if_it_had_time),
         cmocka_unit_test(judge_export_at_least_once_fires_when_a_record_is_missing_at_the_end),
         cmocka_unit_test(judge_export_at_least_once_is_excused_for_each_partition_alone),
         cmocka_unit_test(judge_export_at_least_once_blames_a_plugin_that_took_the_record),

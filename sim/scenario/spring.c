@@ -12,7 +12,7 @@
 
 #define PARTS_MAX 16        /* of one key; what is behind them stays in one piece */
 #define NESTING_MAX 16      /* of placeholders */
-#define WORK_MAX (4u << 20) /* bytes looked at for all placeholders */
+#define WORK_MAX (4u << 20) /* bytes and keys looked at where a small file can grow */
 
 struct name {
     const char *ptr;
@@ -93,9 +93,6 @@ static json_t *branch(json_t *tree, struct name part) {
 static void put_members(json_t *tree, json_t *collection);
 
 static void put(json_t *tree, struct name path, json_t *value) {
-    if (json_is_object(value) && json_object_size(value) == 0) {
-        return; /* it has no property */
-    }
     struct name part = take_part(&path);
     for (int count = 1; path.len > 0; count++) {
         tree = branch(tree, part);
@@ -341,18 +338,24 @@ static bool add_source(struct sources *sources, json_t *tree) {
     return active >= 0;
 }
 
-/* Spring looks the properties of an exporter up by a name in which spelling does not count. So
- * `myExp` in a file and MYEXP in the environment are two exporters that have all of both. */
-static void share_among_alike(json_t *exporters) {
-    const char *id;
-    json_t *exporter;
-    json_object_foreach(exporters, id, exporter) {
-        json_t *last = get_alike(exporters, name_of(id));
-        if (last != exporter) {
-            lay_over(exporter, last);
-            lay_over(last, exporter);
+/* Spring looks properties up by names in which spelling does not count. So `myExp` in a file and
+ * MYEXP in the environment are two exporters that have all of both. False: that grows too large. */
+static bool share_among_alike(struct sources *sources, json_t *tree) {
+    const char *key;
+    json_t *value;
+    json_object_foreach(tree, key, value) {
+        json_t *last = get_alike(tree, name_of(key));
+        sources->work += json_object_size(tree);
+        if (last != value && sources->work <= WORK_MAX) {
+            lay_over(value, last);
+            lay_over(last, value);
+            sources->work += json_dumpb(value, NULL, 0, 0);
+        }
+        if (sources->work > WORK_MAX || !share_among_alike(sources, value)) {
+            return false;
         }
     }
+    return true;
 }
 
 static bool gather(struct sources *sources, json_t *documents, char *why, size_t size) {
@@ -363,7 +366,10 @@ static bool gather(struct sources *sources, json_t *documents, char *why, size_t
         }
     }
     add_source(sources, tree_of_environment(sources->environment));
-    share_among_alike(sources->exporters);
+    if (!share_among_alike(sources, sources->exporters)) {
+        snprintf(why, size, "its exporters have too many keys");
+        return false;
+    }
     const char *key = expand_all(sources, sources->exporters);
     if (key != NULL) {
         snprintf(why, size, "the placeholders of `%.60s` have no end, or give no UTF-8", key);

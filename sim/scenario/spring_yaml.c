@@ -1,5 +1,5 @@
 /* See spring_yaml.h. libyaml gives nodes; here they get their types, and aliases are written out
- * within the limits of a scenario. */
+ * within limits. */
 #include "sim/scenario/spring_yaml.h"
 
 #include "sim/scenario/yaml_tree.h"
@@ -10,6 +10,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define NODES_MAX 10000 /* names are compared each with each */
 
 struct reading {
     yaml_document_t document;
@@ -127,9 +129,9 @@ static json_t *mapping_of(struct reading *reading, const yaml_node_t *node, uint
 static json_t *value_of(struct reading *reading, int number, uint32_t depth) {
     const yaml_node_t *node = yaml_document_get_node(&reading->document, number);
     reading->bytes += node->type == YAML_SCALAR_NODE ? node->data.scalar.length : 0;
-    if (depth > SIM_YAML_MAX_DEPTH || ++reading->nodes > SIM_YAML_MAX_NODES ||
+    if (depth > SIM_YAML_MAX_DEPTH || ++reading->nodes > NODES_MAX ||
         reading->bytes > SIM_YAML_MAX_BYTES) {
-        refuse(reading, number, "too deep or too large with its aliases written out");
+        refuse(reading, number, "too deep, too large or over 10,000 values, aliases written out");
     }
     if (reading->problem != NULL) {
         return json_null();

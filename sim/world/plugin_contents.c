@@ -128,8 +128,11 @@ static bool run(const struct sim_contents_options *options, struct output *out, 
 /* --- its answer ------------------------------------------------------------------------------- */
 
 static bool read_object(const char *line, size_t len, struct sim_stored *ret_entry) {
-    json_t *object = json_loadb(line, len, JSON_REJECT_DUPLICATES, NULL);
+    json_t *object = json_loadb(line, len, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, NULL);
     json_t *partition = json_object_get(object, "partition");
+    if (partition == NULL) { /* a whole record, as exporters store it */
+        partition = json_object_get(object, "partitionId");
+    }
     json_t *position = json_object_get(object, "position");
     bool good = json_is_integer(partition) && json_is_integer(position);
     *ret_entry = (struct sim_stored){json_integer_value(partition), json_integer_value(position)};

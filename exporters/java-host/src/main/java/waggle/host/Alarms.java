@@ -1,0 +1,174 @@
+package waggle.host;
+
+import java.util.Comparator;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The virtual clock of this JVM, and the threads that wait for it. Alarms belong to no instance,
+ * because a static executor does not: each open instance keeps a timer for the next one.
+ */
+final class Alarms {
+  static final long NEVER = Long.MAX_VALUE;
+
+  /** Its wake sets a thread going, and returns how to tell that this has come to rest again. */
+  record Alarm(long due, long order, Supplier<BooleanSupplier> wake) {}
+
+  private static final long LONGEST = NEVER / 4;
+  private static final long TICK = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long LOOK = TimeUnit.MICROSECONDS.toNanos(50);
+  private static final long BLOCKED_AFTER = TimeUnit.SECONDS.toNanos(2);
+  private static final Thread CALLER = Thread.currentThread();
+  private static final Set<Thread> SLEEPERS = ConcurrentHashMap.newKeySet();
+  private static final TreeSet<Alarm> QUEUE =
+      new TreeSet<>(Comparator.comparingLong(Alarm::due).thenComparingLong(Alarm::order));
+
+  private static long wall; // nanoseconds; faults make it jump
+  private static long nanos; // never goes back
+  private static long ahead; // nanos over wall
+  private static long slept; // by the caller, in this call
+  private static long alarms;
+  private static volatile long callBegan = NEVER; // real time
+
+  static {
+    Thread.ofPlatform().daemon().group(CALLER.getThreadGroup().getParent()).start(Alarms::watch);
+  }
+
+  private Alarms() {}
+
+  static synchronized void beginCall(long wallMillis) {
+    wall = TimeUnit.MILLISECONDS.toNanos(wallMillis);
+    nanos = Math.max(nanos, wall + ahead);
+    slept = 0;
+    callBegan = System.nanoTime();
+  }
+
+  /** Returns the virtual time that the call has slept. */
+  static synchronized long endCall() {
+    callBegan = NEVER;
+    return slept;
+  }
+
+  static synchronized long wallMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(wall);
+  }
+
+  static synchronized long nanos() {
+    return nanos;
+  }
+
+  static synchronized long next() {
+    return QUEUE.isEmpty() ? NEVER : QUEUE.first().due();
+  }
+
+  static synchronized Alarm set(long delay, Supplier<BooleanSupplier> wake) {
+    var alarm = new Alarm(nanos + Math.clamp(delay, 0, LONGEST), alarms++, wake);
+    QUEUE.add(alarm);
+    return alarm;
+  }
+
+  static synchronized void cancel(Alarm alarm) {
+    QUEUE.remove(alarm);
+  }
+
+  static boolean hasOtherThreads() {
+    return CALLER.getThreadGroup().activeCount() > 1;
+  }
+
+  static boolean isAsleep(Thread thread) {
+    return thread != null && SLEEPERS.contains(thread);
+  }
+
+  /** The timer for that moment has come, whatever the wall clock says. */
+  static void reach(long due) {
+    synchronized (Alarms.class) {
+      if (due != NEVER && due > nanos) {
+        nanos = due;
+        ahead = due - wall;
+      }
+    }
+    ring();
+  }
+
+  static void sleep(long duration) throws InterruptedException {
+    Thread thread = Thread.currentThread();
+    if (thread == CALLER) {
+      sleepInCall(Math.clamp(duration, 0, LONGEST));
+      return;
+    }
+    var woken = new CountDownLatch(1);
+    var resumed = new CountDownLatch(1);
+    Alarm alarm;
+    synchronized (Alarms.class) {
+      alarm = set(duration, () -> {
+        woken.countDown();
+        return () -> resumed.getCount() == 0 && thread.getState() != Thread.State.RUNNABLE;
+      });
+      SLEEPERS.add(thread);
+    }
+    try {
+      woken.await();
+    } finally {
+      cancel(alarm);
+      SLEEPERS.remove(thread);
+      resumed.countDown();
+    }
+  }
+
+  private static void sleepInCall(long duration) throws InterruptedException {
+    if (hasOtherThreads()) { // it may be polling for one of them
+      TimeUnit.NANOSECONDS.sleep(Math.min(duration, TICK));
+    }
+    synchronized (Alarms.class) {
+      slept += duration;
+      pass(duration);
+    }
+    ring();
+  }
+
+  private static synchronized void pass(long duration) {
+    wall += duration;
+    nanos += duration;
+  }
+
+  private static synchronized Alarm takeDue(long setBefore) {
+    return next() <= nanos && QUEUE.first().order() < setBefore ? QUEUE.pollFirst() : null;
+  }
+
+  /** One after the other, so that what they do falls into this call, in the same order. */
+  private static void ring() {
+    long known;
+    synchronized (Alarms.class) {
+      known = alarms; // or a task that comes again without delay would never let us go
+    }
+    for (Alarm alarm = takeDue(known); alarm != null; alarm = takeDue(known)) {
+      BooleanSupplier rests = alarm.wake().get();
+      long began = System.nanoTime();
+      while (!rests.getAsBoolean() && System.nanoTime() - began < BLOCKED_AFTER) {
+        LockSupport.parkNanos(LOOK);
+      }
+    }
+  }
+
+  /**
+   * A call may wait for a deadline, or for a thread that waits for an alarm. So in one that lasts,
+   * this clock runs on as a real one. The simulator's does not.
+   */
+  private static void watch() {
+    while (true) {
+      long began = callBegan;
+      boolean blocked = began != NEVER && System.nanoTime() - began > BLOCKED_AFTER;
+      if (blocked) {
+        pass(TICK);
+        ring();
+      }
+      LockSupport.parkNanos(blocked ? TICK : BLOCKED_AFTER / 4);
+    }
+  }
+}

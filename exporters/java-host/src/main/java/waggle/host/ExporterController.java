@@ -1,0 +1,102 @@
+package waggle.host;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.camunda.zeebe.exporter.api.context.Controller;
+import io.camunda.zeebe.exporter.api.context.ScheduledTask;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** What an exporter tells its broker, from any thread. It leaves with the next answer. */
+final class ExporterController implements Controller {
+  private final Map<Long, Runnable> tasks = new HashMap<>();
+  private final ArrayNode timerActions = Json.MAPPER.createArrayNode();
+  private long timers;
+  private long position = -1;
+  private long toldPosition = -1;
+  private byte[] metadata;
+  private boolean hasNewMetadata;
+
+  synchronized void reset(long storedPosition, byte[] storedMetadata) {
+    position = storedPosition;
+    toldPosition = storedPosition;
+    metadata = storedMetadata;
+  }
+
+  @Override
+  public void updateLastExportedRecordPosition(long exported) {
+    updateLastExportedRecordPosition(exported, null);
+  }
+
+  @Override
+  public synchronized void updateLastExportedRecordPosition(long exported, byte[] bytes) {
+    if (exported > position) {
+      position = exported;
+      if (bytes != null) {
+        metadata = bytes.clone();
+        hasNewMetadata = true;
+      }
+      notifyAll();
+    }
+  }
+
+  @Override
+  public synchronized long getLastExportedRecordPosition() {
+    return position;
+  }
+
+  @Override
+  public synchronized Optional<byte[]> readMetadata() {
+    return Optional.ofNullable(metadata).filter(bytes -> bytes.length > 0).map(byte[]::clone);
+  }
+
+  @Override
+  public synchronized ScheduledTask scheduleCancellableTask(Duration delay, Runnable task) {
+    long timer = ++timers;
+    tasks.put(timer, task);
+    Json.action(timerActions, "schedule").put("timer", timer)
+        .put("delayNs", Math.max(0, TimeUnit.NANOSECONDS.convert(delay)));
+    return () -> cancel(timer);
+  }
+
+  private synchronized void cancel(long timer) {
+    if (tasks.remove(timer) != null) {
+      Json.action(timerActions, "cancel").put("timer", timer);
+    }
+  }
+
+  void run(long timer) {
+    Runnable task;
+    synchronized (this) {
+      task = tasks.remove(timer);
+    }
+    if (task != null) {
+      task.run();
+    }
+  }
+
+  synchronized void awaitAbove(long known, long millis) throws InterruptedException {
+    if (position <= known) {
+      wait(millis);
+    }
+  }
+
+  /** Timers end with close and with an open that fails. */
+  synchronized void drainTo(ArrayNode actions, boolean withTimers) {
+    if (position > toldPosition) {
+      ObjectNode ack = Json.action(actions, "ack").put("position", position);
+      if (hasNewMetadata) {
+        ack.put("metadataBase64", metadata);
+      }
+    }
+    if (withTimers) {
+      actions.addAll(timerActions);
+    }
+    toldPosition = position;
+    hasNewMetadata = false;
+    timerActions.removeAll();
+  }
+}

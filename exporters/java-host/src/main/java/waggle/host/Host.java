@@ -1,0 +1,108 @@
+package waggle.host;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.BufferedReader;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The JVM of one broker process: answers the line protocol for all its Java exporters. */
+public final class Host {
+  private static final String RECORD_KEY = "\"record\":";
+
+  // As in a broker, statics of a JAR are shared by partitions and last until the process ends.
+  private final Map<String, JarLoader> loaders = new HashMap<>();
+  private final Map<Long, Instance> instances = new HashMap<>();
+
+  Host() {}
+
+  /** Serves standard input until it ends. */
+  public static void main(String[] arguments) throws IOException {
+    if (arguments.length > 0) {
+      Rehearsal.play();
+      return;
+    }
+    var calls = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    var answers = new FileOutputStream(FileDescriptor.out);
+    System.setIn(InputStream.nullInputStream());
+    System.setOut(System.err);
+    var host = new Host();
+    int status = 0;
+    try {
+      for (String line = calls.readLine(); line != null; line = calls.readLine()) {
+        answers.write((host.answer(line) + "\n").getBytes(StandardCharsets.UTF_8));
+      }
+    } catch (Throwable failure) {
+      failure.printStackTrace();
+      status = 1;
+    }
+    // Exporters leave threads behind, and their shutdown hooks would flush what a kill loses.
+    Runtime.getRuntime().halt(status);
+  }
+
+  ObjectNode answer(String line) throws IOException {
+    JsonNode call = Json.MAPPER.readTree(line);
+    ObjectNode answer = Json.MAPPER.createObjectNode();
+    answer.put("call", call.path("call").asLong()).put("result", "ok");
+    String what = call.path("do").asText();
+    long number = call.path("instance").asLong();
+    if (what.equals("destroy")) {
+      instances.remove(number);
+      return answer;
+    }
+    Alarms.beginCall(call.path("now").asLong());
+    try {
+      if (what.equals("configure")) {
+        answer.putArray("features").add("instances").add("idle");
+        instances.put(number, new Instance(loader(call.path("jarPath").asText()), call));
+      } else {
+        dispatch(instances.get(number), what, call, line);
+      }
+    } catch (Throwable failure) {
+      answer.put("result", "retry").put("reason", Logs.describe(failure));
+    }
+    Thread.interrupted(); // an exporter's interrupt must not reach the next call
+    ArrayNode actions = answer.putArray("actions");
+    long slept = Alarms.endCall();
+    if (slept > 0) {
+      Json.action(actions, "spend").put("ns", slept);
+    }
+    Logs.drainTo(actions);
+    if (instances.containsKey(number)) {
+      instances.get(number).drainTo(actions);
+    }
+    return answer;
+  }
+
+  private static void dispatch(Instance instance, String what, JsonNode call, String line)
+      throws IOException, InterruptedException {
+    instance.enter();
+    switch (what) {
+      case "open" -> instance.open(
+          call.path("position").asLong(), call.path("metadataBase64").binaryValue());
+      case "export" -> instance.export(Records.of(call.path("record"), recordText(line)));
+      case "timer" -> instance.timer(call.path("timer").asLong());
+      case "idle" -> instance.idle();
+      case "close" -> instance.close();
+      default -> throw new IllegalStateException("build the Java host again: it lacks " + what);
+    }
+  }
+
+  private static String recordText(String line) {
+    return line.substring(line.indexOf(RECORD_KEY) + RECORD_KEY.length(), line.length() - 1);
+  }
+
+  private JarLoader loader(String path) throws IOException {
+    if (!loaders.containsKey(path)) {
+      loaders.put(path, new JarLoader(path));
+    }
+    return loaders.get(path);
+  }
+}

@@ -1,0 +1,98 @@
+package waggle.host;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.camunda.zeebe.exporter.api.Exporter;
+import io.camunda.zeebe.protocol.record.Record;
+
+/** One exporter of one partition. Only the thread that answers calls comes here. */
+final class Instance {
+  private static final long ALARM_TIMER = 0; // those of the controller count from 1
+  private static final int IDLES_BEFORE_WAITING = 15;
+  private static final int IDLES_WITH_WAITING = 200;
+  private static final long WAIT_MILLIS = 50;
+
+  private final JarLoader loader;
+  private final Exporter exporter;
+  private final ExporterContext context;
+  private final ExporterController controller = new ExporterController();
+  private final ArrayNode actions = Json.MAPPER.createArrayNode();
+  private boolean isOpen;
+  private long accepted = -1;
+  private long armedFor = Alarms.NEVER;
+  private long acknowledgedAtIdle = -1;
+  private int idlesInVain;
+
+  Instance(JarLoader loader, JsonNode call) throws Exception {
+    this.loader = loader;
+    enter();
+    exporter = loader.newExporter(call.path("className").asText());
+    context = new ExporterContext(call);
+    exporter.configure(context);
+    context.describeFilter(Json.action(actions, "filter"));
+  }
+
+  void enter() {
+    Thread.currentThread().setContextClassLoader(loader);
+  }
+
+  void open(long position, byte[] metadata) {
+    controller.reset(position, metadata);
+    exporter.open(controller);
+    isOpen = true;
+  }
+
+  void export(Record<?> record) {
+    long position = record.getPosition();
+    if (context.accepts(record)) {
+      exporter.export(record);
+      accepted = position;
+      return;
+    }
+    // Its filter has narrowed since configure. A broker moves past such a record if none waits.
+    Json.action(actions, "skip").put("position", position);
+    if (controller.getLastExportedRecordPosition() >= accepted) {
+      controller.updateLastExportedRecordPosition(position);
+    }
+  }
+
+  void timer(long timer) {
+    if (timer == ALARM_TIMER) {
+      Alarms.reach(armedFor);
+      armedFor = Alarms.NEVER;
+    } else {
+      controller.run(timer);
+    }
+  }
+
+  /**
+   * Threads of network clients live in real time, in which virtual minutes pass at once. They get
+   * some ten real seconds for the next acknowledgement before the exporter counts as stuck.
+   */
+  void idle() throws InterruptedException {
+    long acknowledged = controller.getLastExportedRecordPosition();
+    idlesInVain = acknowledged == acknowledgedAtIdle ? idlesInVain + 1 : 0;
+    acknowledgedAtIdle = acknowledged;
+    int waits = idlesInVain - IDLES_BEFORE_WAITING;
+    if (waits >= 0 && waits < IDLES_WITH_WAITING && Alarms.hasOtherThreads()) {
+      controller.awaitAbove(acknowledged, WAIT_MILLIS);
+    }
+  }
+
+  void close() {
+    isOpen = false;
+    exporter.close();
+  }
+
+  void drainTo(ArrayNode answer) {
+    answer.addAll(actions);
+    actions.removeAll();
+    controller.drainTo(answer, isOpen);
+    long next = Alarms.next();
+    if (isOpen && next < armedFor) {
+      armedFor = next;
+      Json.action(answer, "schedule").put("timer", ALARM_TIMER)
+          .put("delayNs", Math.max(0, next - Alarms.nanos()));
+    }
+  }
+}

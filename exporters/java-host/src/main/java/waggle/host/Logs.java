@@ -1,0 +1,156 @@
+package waggle.host;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+import org.slf4j.ILoggerFactory;
+import org.slf4j.IMarkerFactory;
+import org.slf4j.Logger;
+import org.slf4j.Marker;
+import org.slf4j.event.Level;
+import org.slf4j.helpers.BasicMDCAdapter;
+import org.slf4j.helpers.BasicMarkerFactory;
+import org.slf4j.helpers.LegacyAbstractLogger;
+import org.slf4j.helpers.MessageFormatter;
+import org.slf4j.spi.MDCAdapter;
+import org.slf4j.spi.SLF4JServiceProvider;
+
+/** What exporters log, and the warnings of their libraries, leave with the next answer. */
+public final class Logs implements SLF4JServiceProvider {
+  // Together well below the limit of a line.
+  private static final int LINES_MAX = 500;
+  private static final int TEXT_MAX = 2000;
+  private static final int STACKS_MAX = 100;
+  private static final int CAUSES_MAX = 20;
+  private static final Level OWN_LEVEL =
+      "debug".equalsIgnoreCase(System.getenv("WAGGLE_LOG")) ? Level.DEBUG : Level.INFO;
+  private static final ArrayNode LINES = Json.MAPPER.createArrayNode();
+  private static final Set<String> PRINTED = new HashSet<>();
+
+  private final IMarkerFactory markers = new BasicMarkerFactory();
+  private final MDCAdapter contexts = new BasicMDCAdapter();
+
+  static Logger ofExporter(String id) {
+    return new Log("io.camunda.zeebe.broker.exporter." + id, OWN_LEVEL);
+  }
+
+  /** The cause goes first, because reports cut long lines. */
+  static void add(String level, String message, Throwable failure) {
+    String text = cut(failure == null ? message : describe(failure) + "; " + message);
+    synchronized (LINES) {
+      if (LINES.size() < LINES_MAX) {
+        Json.action(LINES, "log").put("level", level).put("text", text);
+      } else {
+        System.err.println(level + ": " + text);
+      }
+    }
+  }
+
+  static void drainTo(ArrayNode actions) {
+    synchronized (LINES) {
+      actions.addAll(LINES);
+      LINES.removeAll();
+    }
+  }
+
+  /** The root cause and the exporter's line. The stack goes to standard error, once. */
+  static String describe(Throwable failure) {
+    Throwable root = failure;
+    for (int i = 0; i < CAUSES_MAX && root.getCause() != null; i++) {
+      root = root.getCause();
+    }
+    String kind = root.getClass().getSimpleName();
+    String place = placeOf(root).isEmpty() ? placeOf(failure) : placeOf(root);
+    synchronized (PRINTED) {
+      if (!place.isEmpty() && PRINTED.size() < STACKS_MAX && PRINTED.add(kind + place)) {
+        failure.printStackTrace();
+      }
+    }
+    return cut(root.getMessage() == null ? kind : kind + ": " + root.getMessage()) + place;
+  }
+
+  private static String placeOf(Throwable failure) {
+    for (StackTraceElement frame : failure.getStackTrace()) {
+      if (OwnPackages.have(frame.getClassName())) {
+        return " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")";
+      }
+    }
+    return "";
+  }
+
+  private static String cut(String text) {
+    return text.length() <= TEXT_MAX ? text : text.substring(0, TEXT_MAX) + "...";
+  }
+
+  @Override
+  public ILoggerFactory getLoggerFactory() {
+    return name -> new Log(name, OwnPackages.have(name) ? OWN_LEVEL : Level.WARN);
+  }
+
+  @Override
+  public IMarkerFactory getMarkerFactory() {
+    return markers;
+  }
+
+  @Override
+  public MDCAdapter getMDCAdapter() {
+    return contexts;
+  }
+
+  @Override
+  public String getRequestedApiVersion() {
+    return "2.0";
+  }
+
+  @Override
+  public void initialize() {}
+
+  private static final class Log extends LegacyAbstractLogger {
+    private static final long serialVersionUID = 1;
+
+    private final Level least;
+
+    Log(String name, Level least) {
+      this.name = name;
+      this.least = least;
+    }
+
+    @Override
+    public boolean isTraceEnabled() {
+      return false;
+    }
+
+    @Override
+    public boolean isDebugEnabled() {
+      return least == Level.DEBUG;
+    }
+
+    @Override
+    public boolean isInfoEnabled() {
+      return least != Level.WARN;
+    }
+
+    @Override
+    public boolean isWarnEnabled() {
+      return true;
+    }
+
+    @Override
+    public boolean isErrorEnabled() {
+      return true;
+    }
+
+    @Override
+    protected String getFullyQualifiedCallerName() {
+      return null;
+    }
+
+    @Override
+    protected void handleNormalizedLoggingCall(
+        Level level, Marker marker, String pattern, Object[] arguments, Throwable failure) {
+      add(level == Level.WARN ? "warning" : level.name().toLowerCase(Locale.ROOT),
+          String.valueOf(MessageFormatter.basicArrayFormat(pattern, arguments)), failure);
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package waggle.host;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+
+/** Tells exporters from their libraries, which need real time for their networks. */
+final class OwnPackages {
+  private static final String NAMED = System.getenv("WAGGLE_OWN_PACKAGES");
+  private static final Set<String> PACKAGES = new CopyOnWriteArraySet<>(
+      NAMED == null || NAMED.isBlank() ? List.of() : List.of(NAMED.strip().split("[, ]+")));
+
+  private OwnPackages() {}
+
+  static String packageOf(String className) {
+    return className.substring(0, Math.max(0, className.lastIndexOf('.')));
+  }
+
+  static void addThatOf(String exporterClass) {
+    if (NAMED == null) {
+      PACKAGES.add(packageOf(exporterClass));
+    }
+  }
+
+  static boolean have(String className) {
+    for (String own : PACKAGES) {
+      if (own.isEmpty() ? !className.contains(".") : className.startsWith(own + ".")) {
+        return !className.contains(".shaded.");
+      }
+    }
+    return false;
+  }
+}

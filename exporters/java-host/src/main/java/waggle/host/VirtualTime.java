@@ -1,0 +1,77 @@
+package waggle.host;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/** Twins of methods of the JDK: TimeRewriter finds them by name and type. */
+public final class VirtualTime {
+  private VirtualTime() {}
+
+  public static long currentTimeMillis() {
+    return Alarms.wallMillis();
+  }
+
+  public static long nanoTime() {
+    return Alarms.nanos();
+  }
+
+  public static Instant now() {
+    return Instant.ofEpochMilli(Alarms.wallMillis());
+  }
+
+  public static InstantSource system() {
+    return VirtualTime::now;
+  }
+
+  public static Clock system(ZoneId zone) {
+    return system().withZone(zone);
+  }
+
+  @SuppressWarnings("checkstyle:AbbreviationAsWordInName") // the JDK's name
+  public static Clock systemUTC() {
+    return system(ZoneOffset.UTC);
+  }
+
+  public static Clock systemDefaultZone() {
+    return system(ZoneId.systemDefault());
+  }
+
+  public static void sleep(long millis) throws InterruptedException {
+    sleep(TimeUnit.MILLISECONDS, millis);
+  }
+
+  public static void sleep(long millis, int nanos) throws InterruptedException {
+    sleep(Duration.ofMillis(millis).plusNanos(nanos));
+  }
+
+  public static void sleep(Duration duration) throws InterruptedException {
+    Alarms.sleep(TimeUnit.NANOSECONDS.convert(duration));
+  }
+
+  public static void sleep(TimeUnit unit, long duration) throws InterruptedException {
+    Alarms.sleep(unit.toNanos(duration));
+  }
+
+  public static ScheduledExecutorService newSingleThreadScheduledExecutor() {
+    return new VirtualScheduler(1);
+  }
+
+  public static ScheduledExecutorService newSingleThreadScheduledExecutor(ThreadFactory factory) {
+    return new VirtualScheduler(1, factory);
+  }
+
+  public static ScheduledExecutorService newScheduledThreadPool(int threads) {
+    return new VirtualScheduler(threads);
+  }
+
+  public static ScheduledExecutorService newScheduledThreadPool(int threads, ThreadFactory maker) {
+    return new VirtualScheduler(threads, maker);
+  }
+}

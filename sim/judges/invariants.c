@@ -28,6 +28,19 @@ static const struct sim_invariant found_by_run[] = {
     {"heartbeat",
      "A webhook receiver with `silence` is never without a heartbeat for that long.", NULL,
      "sink, though the break may be anywhere between the engine and the receiver"},
+    {"operator-view",
+     "Web applications find each instance, flow node, variable, incident, job, task and process "
+     "once and as the log has it. An instance is archived whole or not at all, and a deleted "
+     "process never shows as active again.",
+     "The exporter `camunda` on a simulated search engine, within 3 minutes after all was "
+     "acknowledged. Not what retention has deleted, nor after the exporter was disabled or the "
+     "cluster restored.",
+     "plugin; configuration for a wrong index prefix; sink once that has lost something"},
+    {"record-sequence",
+     "The `sequence` of records rises by one within a partition and value type.",
+     "Acknowledged records in a simulated search engine; gaps only while it has lost none and "
+     "retention has deleted none. Not after the exporter was disabled or the cluster restored.",
+     "plugin"},
     {"fault-target",
      "Every fault of the scenario finds its target, and the event it waits for happens.", NULL,
      "configuration"},

@@ -283,6 +283,10 @@ static void put_messages(const struct sim_workload_options *workload, FILE *out)
         fputs(", redeploy: ", out);
         put_time(workload->redeploy, out);
     }
+    if (workload->delete_after > 0) {
+        fputs(", deleteAfter: ", out);
+        put_time(workload->delete_after, out);
+    }
     if (workload->trickle > 0) {
         fputs(", trickle: ", out);
         put_time(workload->trickle, out);

@@ -120,6 +120,9 @@ uint32_t sim_service_choose(struct sim_service *service, uint32_t bound);
  * on their way when the run ends. */
 wg_position sim_service_acknowledged(const struct sim_service *service, uint32_t exporter,
                                      wg_partition_id partition);
+/* Whether it had to store the whole log: it was never disabled, and no record was taken back. */
+bool sim_service_was_owed_all(const struct sim_service *service, uint32_t exporter,
+                              wg_partition_id partition);
 
 /* Whether that fault strikes here and now; it is counted as felt then. Cheap while none holds. */
 bool sim_service_suffers(struct sim_service *service, enum sim_trouble trouble);

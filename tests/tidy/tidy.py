@@ -42,6 +42,9 @@ MAY_INCLUDE = {
     "sim/services": ["base/", "waggle/", "codec/", "sim/kernel/", "sim/services/",
                      "sim/world/facts.h", "sim/world/epoch.h", "sim/scenario/scenario.h",
                      "sim/judges/"],
+    # the search engine reads and writes JSON as its exporters do, but knows none of their rules
+    "sim/services/search": ["base/hash.h", "codec/record_json.h", "sim/services/", "exporters/common/text.h",
+                            "exporters/common/json_scan.h", "exporters/common/dates.h"],
     "sim/world/plugin_http*": ["waggle/", "sim/world/", "sim/services/", "sim/judges/grow.h"],
     "sim/world/plugin_door*": ["waggle/", "sim/world/", "sim/services/", "sim/judges/grow.h",
                                "sim/live/http_door.h", "exporters/process/"],

@@ -7,4 +7,5 @@ wg_library(sim_plugin_port
            ${world}/plugin_file.c ${world}/plugin_process.c ${world}/plugin_tape.c ${world}/plugin_storage.c ${world}/plugin_contents.c ${world}/child_process.c
            ${world}/plugin_program.c ${world}/program_talk.c ${world}/program_pipe.c
            ${world}/call_stack.c ${world}/plugin_wait.c ${world}/plugin_http.c
-           DEPS sim_services wg_exporter_loader wg_exporter_stdio wg_exporter_process wg_codec sim_kernel)
+           ${world}/plugin_door.c
+           DEPS sim_services sim_http_door wg_exporter_loader wg_exporter_stdio wg_exporter_process wg_codec sim_kernel)

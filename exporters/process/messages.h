@@ -47,6 +47,9 @@ enum wg_ask_kind {
     WG_ASK_SYNC,   /* x=name */
     WG_ASK_COMPLETE, /* a=position b=result */
     WG_ASK_SKIP,     /* a=position */
+    WG_ASK_HTTP,       /* b=1: there is room for a response; x=request (http_parcel.h) */
+    WG_ASK_HTTP_START, /* a=timer x=request */
+    WG_ASK_HTTP_TAKE,  /* a=timer b=as above */
     WG_ASK_KINDS
 };
 

@@ -9,6 +9,7 @@
 
 #include "exporters/loader/loader.h"
 #include "exporters/process/channel.h"
+#include "exporters/process/http_parcel.h"
 #include "exporters/process/messages.h"
 
 #include <stdlib.h>
@@ -201,9 +202,9 @@ static void spend(struct wg_exporter_ctx *ctx, int64_t ns) {
     tell(ctx, (struct wg_ask){.kind = WG_ASK_SPEND, .wants = !plain, .a = ns});
 }
 
+/* Handed over at once: the last line before a crash is the one that matters. */
 static void log_text(struct wg_exporter_ctx *ctx, int32_t level, struct wg_exporter_str text) {
-    bool plain = is_plain(ctx, RUNNING | CONFIGURE | CREATE, text.len);
-    tell(ctx, (struct wg_ask){.kind = WG_ASK_LOG, .wants = !plain, .a = level, .x = text});
+    tell(ctx, (struct wg_ask){.kind = WG_ASK_LOG, .wants = true, .a = level, .x = text});
 }
 
 static struct wg_exporter_str record_json(struct wg_exporter_ctx *ctx,
@@ -262,6 +263,41 @@ static int32_t skip(struct wg_exporter_ctx *ctx, int64_t position) {
         .number;
 }
 
+static int32_t use_http(struct wg_exporter_ctx *ctx, struct wg_ask ask,
+                        const struct wg_exporter_http_request *request,
+                        struct wg_exporter_http_response *response) {
+    char *packed = NULL;
+    if (request != NULL && request->struct_size >= sizeof *request) {
+        packed = wg_pack_request(request, WG_CHANNEL_ROOM - 2 * WAITING_BYTES, &ask.x.len);
+    }
+    ask.x.ptr = packed;
+    ask.b = response != NULL && response->struct_size >= sizeof *response;
+    ask.wants = ctx->clock_moved = true;
+    struct answer answer = tell(ctx, ask);
+    free(packed);
+    if (ask.b != 0 && !wg_unpack_response(answer.text, response)) {
+        response->outcome = WG_EXPORTER_HTTP_BROKEN;
+        response->error = text_of("an isolated exporter gets at most 16 MiB of answers in a call");
+        return WG_EXPORTER_RETRY;
+    }
+    return (int32_t)answer.number;
+}
+
+static int32_t http(struct wg_exporter_ctx *ctx, const struct wg_exporter_http_request *request,
+                    struct wg_exporter_http_response *response) {
+    return use_http(ctx, (struct wg_ask){.kind = WG_ASK_HTTP}, request, response);
+}
+
+static int32_t http_start(struct wg_exporter_ctx *ctx,
+                          const struct wg_exporter_http_request *request, uint32_t timer) {
+    return use_http(ctx, (struct wg_ask){.kind = WG_ASK_HTTP_START, .a = timer}, request, NULL);
+}
+
+static int32_t http_take(struct wg_exporter_ctx *ctx, uint32_t timer,
+                         struct wg_exporter_http_response *response) {
+    return use_http(ctx, (struct wg_ask){.kind = WG_ASK_HTTP_TAKE, .a = timer}, NULL, response);
+}
+
 static const struct wg_exporter_host host_table = {.struct_size = sizeof host_table,
                                                    .abi_major = WG_EXPORTER_ABI_MAJOR,
                                                    .abi_minor = WG_EXPORTER_ABI_MINOR,
@@ -284,7 +320,10 @@ static const struct wg_exporter_host host_table = {.struct_size = sizeof host_ta
                                                    .file_append = file_append,
                                                    .file_sync = file_sync,
                                                    .complete = complete,
-                                                   .skip = skip};
+                                                   .skip = skip,
+                                                   .http = http,
+                                                   .http_start = http_start,
+                                                   .http_take = http_take};
 
 /* --- calls ---------------------------------------------------------------------------------- */
 

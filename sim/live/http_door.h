@@ -4,6 +4,7 @@
 #define SIM_LIVE_HTTP_DOOR_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #define HTTP_BODY_MAX 8192u
@@ -11,6 +12,8 @@
 struct http_request {
     char *method, *uri; /* as sent, with the query */
     char *body;         /* "" = none; a 0 byte ends it */
+    size_t body_bytes;
+    char *headers; /* lines of "Name: value", without those about the connection */
 };
 
 /* False: this program or this machine has no HTTP server, and *ret_why says what is missing. */
@@ -18,11 +21,16 @@ bool http_door_is_there(const char **ret_why);
 
 /* Serves a socket that listens, and closes it in the end. NULL = it cannot be served. */
 struct http_door *http_door_open(int socket);
+/* The same on a free port of 127.0.0.1, for bodies of another size. NULL and errno. */
+struct http_door *http_door_open_loopback(size_t body_max, uint16_t *ret_port);
 /* The next request, for which it waits up to so many milliseconds; NULL = none came. Belongs to the
  * door, until it is answered. */
 const struct http_request *http_door_next(struct http_door *door, int32_t wait_ms);
 /* Answers the request that was handed out last; `status` 0 closes its connection without a word. */
 void http_door_answer(struct http_door *door, uint32_t status, const char *body);
+/* The same with any bytes, and with lines of "name: value". */
+void http_door_answer_with(struct http_door *door, uint32_t status, const char *headers,
+                           const char *body, size_t body_bytes);
 /* Refuses who still waits, and sends what is to be sent. */
 void http_door_close(struct http_door *door);
 

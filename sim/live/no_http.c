@@ -27,4 +27,17 @@ void http_door_answer(struct http_door *door, uint32_t status, const char *body)
     (void)body;
 }
 
+struct http_door *http_door_open_loopback(size_t body_max, uint16_t *ret_port) {
+    (void)body_max;
+    *ret_port = 0;
+    return NULL;
+}
+
+void http_door_answer_with(struct http_door *door, uint32_t status, const char *headers,
+                           const char *body, size_t body_bytes) {
+    (void)headers;
+    (void)body_bytes;
+    http_door_answer(door, status, body);
+}
+
 void http_door_close(struct http_door *door) { (void)door; }

@@ -332,7 +332,7 @@ void sim_load_sink(struct sim_loader *loader, const struct sim_yaml_node *node,
                sim_find_key(sink, "latency") != NULL) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT,
                        "the `latency` of a service is given under `services`");
-    } else if (exporter->type != NULL) {
+    } else if (exporter->type != NULL && strcmp(exporter->type, "stdio") != 0) {
         check_fit(loader, sink, exporter);
     }
     if (exporter->url != NULL) {

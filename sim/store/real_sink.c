@@ -12,6 +12,9 @@
 /* Shorter values stand in answers by chance, as "admin" may, and hiding them would garble those. */
 enum { SHORTEST_SECRET = 8, ANSWER_MAX = 256 << 20 };
 
+/* Virtual time stands still meanwhile, and after half a minute of that a run counts as hanging. */
+#define LONGEST_WAIT (20 * WG_SECOND)
+
 struct real_sink {
     struct http *http;          /* made for the first request */
     struct judge_deque secrets; /* char * */
@@ -100,10 +103,18 @@ static void append_login(struct real_sink *sink, const struct sim_http_request *
     append_expanded(sink, request->password, &login);
     char *encoded = judge_alloc(2 * login.body_bytes + 5);
     late.EVP_EncodeBlock((uint8_t *)encoded, (const uint8_t *)login.body, (int)login.body_bytes);
-    remember(sink, encoded);
     sim_answer_printf(headers, "\nAuthorization: Basic %s", encoded);
     free(encoded);
     free(login.body);
+}
+
+/* A program with its own client brings its credentials itself. */
+static void remember_authorization(struct real_sink *sink, const char *const *lines) {
+    for (; *lines != NULL; lines++) {
+        if (strncasecmp(*lines, "authorization: ", 15) == 0) {
+            remember(sink, strrchr(*lines, ' ') + 1);
+        }
+    }
 }
 
 /* --- the request ------------------------------------------------------------------------------ */
@@ -131,9 +142,7 @@ static void make_url(struct real_sink *sink, const char *address, const char *as
     if (address[0] == '$') {
         remember(sink, url->body + own); /* the path of a webhook often is its password */
     }
-    if (other == strlen(SIM_SINK_URL) && strncmp(asked, SIM_SINK_URL, other) == 0) {
-        asked += other;
-    } else if (other == own && strncasecmp(asked, url->body, own) == 0) {
+    if (other == own && strncasecmp(asked, url->body, own) == 0) {
         url->body_bytes = 0;
     } else if (other > 0) {
         snprintf(sink->problem, sizeof sink->problem,
@@ -198,16 +207,18 @@ static struct sim_http_response send_to(struct real_sink *sink, const char *url,
     const char **lines = lines_of(headers);
     /* Servers want to be told the length of a POST, PUT or PATCH also if it is 0. */
     bool has_body = request->body_bytes > 0 || request->method[0] == 'P';
+    wg_time wait = request->timeout < LONGEST_WAIT ? request->timeout : LONGEST_WAIT;
     struct http_request real = {.method = request->method,
                                 .url = url,
                                 .headers = lines,
                                 .body = has_body ? request->body : NULL,
                                 .body_bytes = request->body_bytes,
                                 .most_bytes = ANSWER_MAX,
-                                .seconds = (uint32_t)((request->timeout - 1) / WG_SECOND + 1),
+                                .seconds = (uint32_t)((wait - 1) / WG_SECOND + 1),
                                 .follows_redirects = request->follows_redirects,
                                 .heeds_environment = true};
     struct http_answer answer;
+    remember_authorization(sink, lines);
     http_send(sink->http, &real, &answer);
     free(lines);
     return response_of(sink, &answer);

@@ -242,7 +242,7 @@ static int32_t partition_id(struct wg_exporter_ctx *ctx) {
 }
 
 static struct wg_exporter_str args_json(struct wg_exporter_ctx *ctx) {
-    const char *args = ctx->port->options.exporters[ctx->exporter].args_json;
+    const char *args = sim_door_of(ctx)->args_json;
     return allowed(ctx, SIM_IN_ANY, "args_json") ? text_of(args == NULL ? "{}" : args)
                                                  : (struct wg_exporter_str){NULL, 0};
 }

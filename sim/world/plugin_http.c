@@ -62,7 +62,7 @@ static bool begins(struct wg_exporter_str text, const char *start) {
 /* What is wrong with it; NULL = nothing. */
 static const char *flaw_of(const struct wg_exporter_http_request *r) {
     if (r == NULL || r->struct_size < sizeof *r) {
-        return "a struct that is too small";
+        return "a struct that is too small, or more bytes than its process can hand over";
     }
     if (!is_within(r->method, 'A', 'Z')) {
         return "a method that is not capital letters";
@@ -137,6 +137,14 @@ static void has_ended(void *argument, struct sim_http_response response) {
     }
 }
 
+/* `${sink.url}` is the sink itself, also where it is a loopback port. */
+static void strip_door(char *url, const char *door) {
+    size_t len = strlen(door);
+    if (strncmp(url, door, len) == 0 && strchr("/?", url[len]) != NULL) {
+        memmove(url, url + len, strlen(url + len) + 1);
+    }
+}
+
 static void send_off(struct errand *errand, struct sim_http_request request) {
     struct wg_exporter_ctx *ctx = errand->ctx;
     struct sim_exchange_caller caller = {.node = ctx->node,
@@ -145,6 +153,7 @@ static void send_off(struct errand *errand, struct sim_http_request request) {
                                          .leaves_at = ctx->now + ctx->spent,
                                          .ended = has_ended,
                                          .ctx = errand};
+    strip_door(request.url, sim_door_of(ctx)->url);
     caller.is_refused = !sim_sink_admits(ctx->session.sink, &caller.delay);
     errand->exchange = sim_exchange_begin(ctx->port->options.services, &caller, request);
 }

@@ -3,6 +3,7 @@
 #define SIM_WORLD_PLUGIN_INTERNAL_H
 
 #include "codec/record_json.h"
+#include "sim/world/plugin_door.h"
 #include "sim/world/plugin_file.h"
 #include "sim/world/plugin_port.h"
 #include "sim/world/plugin_process.h"
@@ -18,6 +19,7 @@ struct sim_plugin_broker {
     struct wg_loader *loader;
     struct sim_plugin_process *process; /* of isolated exporters; NULL = there are none */
     const struct wg_exporter_plugin **plugins; /* by exporter */
+    struct sim_plugin_door *doors;             /* by exporter */
     struct wg_exporter_ctx **instances;        /* by instance number; NULL = none */
     uint32_t instance_capacity;
     struct wg_exporter_ctx *line;   /* isolated instances in a call; the first has the turn */

@@ -308,12 +308,15 @@ static enum wg_loader_code load_isolated(struct sim_plugin_port *port,
     if (broker->process == NULL) {
         broker->process = sim_plugin_process_new(&port->options);
     }
-    return sim_plugin_process_find(broker->process, exporter, spec, &broker->plugins[exporter],
-                                   message, size);
+    return sim_plugin_process_find(broker->process, exporter, broker->doors[exporter].program_json,
+                                   spec, &broker->plugins[exporter], message, size);
 }
 
 static enum wg_loader_code load(struct sim_plugin_port *port, struct sim_plugin_broker *broker,
                                 uint32_t exporter, char *message, size_t size) {
+    if (!sim_door_open(&broker->doors[exporter], &port->options, exporter, message, size)) {
+        return WG_LOADER_MISSING;
+    }
     if (port->options.exporters[exporter].isolated) {
         return load_isolated(port, broker, exporter, message, size);
     }
@@ -330,6 +333,7 @@ enum wg_loader_code sim_plugin_port_start_broker(struct sim_plugin_port *port, w
     broker->incarnation = incarnation;
     broker->loader = wg_loader_new();
     broker->plugins = checked(calloc(count + 1u, sizeof(struct wg_exporter_plugin *)));
+    broker->doors = checked(calloc(count + 1u, sizeof *broker->doors));
     broker->up = true;
     enum wg_loader_code code = wg_loader_check_ids(port->specs, count, message, size);
     for (uint32_t i = 0; i < count && code == WG_LOADER_OK; i++) {
@@ -419,6 +423,10 @@ void sim_plugin_port_end_broker(struct sim_plugin_port *port, wg_node_id node) {
         broker->instances[i] = NULL;
     }
     destroy_doomed(port, node);
+    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
+        sim_door_close(&broker->doors[i]);
+    }
+    free(broker->doors);
     wg_loader_free(broker->loader);
     free(broker->plugins);
     broker->loader = NULL;

@@ -1,14 +1,15 @@
 /* The host's side of exporters in a process of their own (exporters/process/messages.h).
  *
- * One call is on its way at a time, and virtual time stands still until it has returned. If the
- * process dies in a call, so does the simulator, in the same way: whoever runs that finds the
- * exporter and its call in the black box, as with a plugin that crashes in here.
+ * One call is on its way at a time, and virtual time stands still until it has returned or waits
+ * for its sink. If the process dies in a call, so does the simulator, in the same way: whoever runs
+ * that finds the exporter and its call in the black box, as with a plugin that crashes in here.
  *
  * Invariant: what the exporters tell is the only thing that a run learns of them. So the same words
  * from a tape give the same run. */
 #include "sim/world/plugin_process.h"
 
 #include "exporters/process/channel.h"
+#include "exporters/process/http_parcel.h"
 #include "exporters/process/messages.h"
 #include "sim/world/child_process.h"
 #include "sim/world/plugin_internal.h"
@@ -29,6 +30,8 @@ struct sim_plugin_process {
     struct wg_parcel out;               /* to the exporters */
     struct wg_exporter_plugin *plugins; /* by exporter */
     uint32_t instances;                 /* made so far */
+    struct wg_exporter_ctx *caller;     /* of the call on its way; NULL = a library is loaded */
+    char *response;                     /* the last one of an exchange, packed */
 };
 
 /* What create() returns here: an instance over there. */
@@ -48,8 +51,17 @@ static void *checked(void *memory) {
 
 /* --- turns ----------------------------------------------------------------------------------- */
 
+static bool is_cut_off(const struct sim_plugin_process *process) {
+    return process->caller != NULL && process->caller->wait.is_cut_off;
+}
+
+static bool serve_door(const struct sim_plugin_process *process) {
+    return process->caller == NULL || sim_door_serve(process->caller);
+}
+
 static bool is_gone(void *ctx) {
-    return sim_child_is_dead(((const struct sim_plugin_process *)ctx)->pid);
+    const struct sim_plugin_process *process = ctx;
+    return !serve_door(process) || sim_child_is_dead(process->pid);
 }
 
 /* Whatever is asked from now on fails, until the run has ended. */
@@ -70,7 +82,7 @@ static void take_recorded(struct sim_plugin_process *process) {
     size_t len;
     if (process->is_astray ||
         !sim_plugin_tape_take(process->port->tape, &kind, &bytes, &len) ||
-        kind == SIM_TAPE_CONTENTS || len > WG_CHANNEL_ROOM) {
+        kind > SIM_TAPE_DEATH || len > WG_CHANNEL_ROOM) {
         go_astray(process);
         return;
     }
@@ -83,16 +95,23 @@ static void take_recorded(struct sim_plugin_process *process) {
     process->channel->to_host_len = (uint32_t)len;
 }
 
-/* Gives the turn away and has it back. */
+/* Gives the turn away and has it back; with nothing if the broker has died. */
 static struct wg_parcel exchange(struct sim_plugin_process *process) {
     struct wg_channel *channel = process->channel;
     struct sim_plugin_tape *tape = process->port->tape;
+    if (!serve_door(process)) {
+        return (struct wg_parcel){.bytes = NULL};
+    }
     if (sim_plugin_tape_replays(tape)) {
         take_recorded(process);
     } else {
         channel->to_exporters_len = (uint32_t)process->out.len;
         wg_channel_give(channel, WG_TURN_EXPORTERS);
-        if (!wg_channel_wait(channel, WG_TURN_HOST, is_gone, process)) {
+        bool is_back = wg_channel_wait(channel, WG_TURN_HOST, is_gone, process);
+        if (is_cut_off(process)) {
+            return (struct wg_parcel){.bytes = NULL};
+        }
+        if (!is_back) {
             int status = sim_child_end(process->pid);
             sim_plugin_tape_put(tape, SIM_TAPE_DEATH, &status, sizeof status);
             sim_plugin_tape_flush(tape);
@@ -126,6 +145,26 @@ static struct wg_exporter_str record_json(struct remote *remote, bool own) {
     remote->wants_json = own;
     record.host_record = own && remote->ctx->call != NULL ? remote->ctx->call->record : NULL;
     return sim_plugin_host()->record_json(remote->ctx, own ? &record : NULL);
+}
+
+static struct answer use_http(struct remote *remote, const struct wg_ask *ask) {
+    const struct wg_exporter_host *host = sim_plugin_host();
+    struct wg_exporter_http_request unpacked;
+    const struct wg_exporter_http_request *request =
+        wg_unpack_request(ask->x, &unpacked) ? &unpacked : NULL;
+    struct wg_exporter_http_response response = {.struct_size = ask->b != 0 ? sizeof response : 0};
+    struct answer answer = {0};
+    if (ask->kind == WG_ASK_HTTP_START) {
+        answer.number = host->http_start(remote->ctx, request, (uint32_t)ask->a);
+        return answer;
+    }
+    answer.number = ask->kind == WG_ASK_HTTP
+                        ? host->http(remote->ctx, request, &response)
+                        : host->http_take(remote->ctx, (uint32_t)ask->a, &response);
+    free(remote->process->response);
+    remote->process->response = wg_pack_response(&response, WG_CHANNEL_ROOM, &answer.text.len);
+    answer.text.ptr = remote->process->response;
+    return answer;
 }
 
 static struct answer answer_to(struct remote *remote, const struct wg_ask *ask) {
@@ -167,6 +206,10 @@ static struct answer answer_to(struct remote *remote, const struct wg_ask *ask) 
         return (struct answer){host->complete(ctx, ask->a, (int32_t)ask->b), none};
     case WG_ASK_SKIP:
         return (struct answer){host->skip(ctx, ask->a), none};
+    case WG_ASK_HTTP:
+    case WG_ASK_HTTP_START:
+    case WG_ASK_HTTP_TAKE:
+        return use_http(remote, ask);
     default:
         go_astray(remote->process);
         return (struct answer){WG_EXPORTER_RETRY, none};
@@ -196,6 +239,7 @@ static void pack_answer(struct wg_parcel *out, const struct answer *answer) {
 
 /* Hands the call over that was packed, and answers until it has returned. */
 static struct wg_ask converse(struct sim_plugin_process *process, struct remote *remote) {
+    process->caller = remote == NULL ? NULL : remote->ctx;
     for (;;) {
         struct wg_parcel in = exchange(process);
         while (!in.broken) {
@@ -329,17 +373,20 @@ void sim_plugin_process_free(struct sim_plugin_process *process) {
         sim_plugin_process_kill(process);
         sim_programs_free(process->programs);
         wg_channel_unmap(process->channel);
+        free(process->response);
         free(process->plugins);
         free(process);
     }
 }
 
 enum wg_loader_code sim_plugin_process_find(struct sim_plugin_process *process, uint32_t exporter,
+                                            const char *program_json,
                                             const struct wg_exporter_spec *spec,
                                             const struct wg_exporter_plugin **ret_plugin,
                                             char *message, size_t size) {
-    if (process->port->exporters[exporter].program_json != NULL) {
-        return sim_programs_find(process->programs, exporter, ret_plugin, message, size);
+    if (program_json != NULL) {
+        return sim_programs_find(process->programs, exporter, program_json, ret_plugin, message,
+                                 size);
     }
     if (process->channel == NULL && !start(process)) {
         process->pid = 0;

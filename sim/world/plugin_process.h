@@ -18,8 +18,9 @@ struct sim_programs *sim_plugin_process_programs(const struct sim_plugin_process
 void sim_plugin_process_kill(struct sim_plugin_process *process);
 void sim_plugin_process_free(struct sim_plugin_process *process);
 
-/* As wg_loader_find, of the exporter with that number. */
+/* As wg_loader_find, of the exporter with that number; `program_json` if it is a program. */
 enum wg_loader_code sim_plugin_process_find(struct sim_plugin_process *process, uint32_t exporter,
+                                            const char *program_json,
                                             const struct wg_exporter_spec *spec,
                                             const struct wg_exporter_plugin **ret_plugin,
                                             char *message, size_t size);

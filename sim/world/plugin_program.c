@@ -165,7 +165,9 @@ static bool ask(struct instance *instance, struct stdio_call call,
                 struct stdio_answer *ret_answer) {
     call.instance = instance->number;
     call.now_ms = instance->ctx->wall_ms + instance->ctx->spent / WG_MS;
-    return sim_program_talk_ask(&instance->process->talk, &call, ret_answer);
+    instance->process->talk.pipe.caller = instance->ctx;
+    return !instance->ctx->wait.is_cut_off &&
+           sim_program_talk_ask(&instance->process->talk, &call, ret_answer);
 }
 
 static int32_t conclude(struct instance *instance, const struct stdio_answer *answer) {
@@ -330,6 +332,7 @@ void sim_programs_free(struct sim_programs *programs) {
 }
 
 enum wg_loader_code sim_programs_find(struct sim_programs *programs, uint32_t exporter,
+                                      const char *program_json,
                                       const struct wg_exporter_plugin **ret_plugin, char *message,
                                       size_t size) {
     static const struct wg_exporter_plugin plugin = {.struct_size = sizeof plugin,
@@ -345,7 +348,7 @@ enum wg_loader_code sim_programs_find(struct sim_programs *programs, uint32_t ex
                                                      .on_timer = on_timer,
                                                      .close = close_it};
     const struct sim_plugin_exporter *options = &programs->port->exporters[exporter];
-    programs->described[exporter] = json_loads(options->program_json, 0, NULL);
+    programs->described[exporter] = json_loads(program_json, 0, NULL);
     if (programs->described[exporter] == NULL) {
         snprintf(message, size, "exporter \"%s\": the folder of the run is no UTF-8", options->id);
         return WG_LOADER_MISSING;

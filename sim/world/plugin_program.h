@@ -14,6 +14,7 @@ void sim_programs_free(struct sim_programs *programs);
 
 /* As wg_loader_find, of the exporter with that number. Starts its program. */
 enum wg_loader_code sim_programs_find(struct sim_programs *programs, uint32_t exporter,
+                                      const char *program_json,
                                       const struct wg_exporter_plugin **ret_plugin, char *message,
                                       size_t size);
 

@@ -16,6 +16,8 @@ struct sim_plugin_tape {
     bool replays;
     uint8_t *bytes; /* of the entry taken last */
     size_t room;
+    uint32_t head[2]; /* of the next entry, if it has been read */
+    bool has_head;
 };
 
 /* What is wrong with the head; NULL = nothing. */
@@ -79,12 +81,22 @@ void sim_plugin_tape_flush(struct sim_plugin_tape *tape) {
     }
 }
 
+static bool read_head(struct sim_plugin_tape *tape) {
+    tape->has_head = tape->has_head || fread(tape->head, sizeof tape->head, 1, tape->file) == 1;
+    return tape->has_head;
+}
+
+bool sim_plugin_tape_next_is(struct sim_plugin_tape *tape, enum sim_tape_kind kind) {
+    return read_head(tape) && tape->head[0] == kind;
+}
+
 bool sim_plugin_tape_take(struct sim_plugin_tape *tape, enum sim_tape_kind *ret_kind,
                           const uint8_t **ret_bytes, size_t *ret_len) {
-    uint32_t head[2];
-    if (fread(head, sizeof head, 1, tape->file) != 1 || head[1] > ENTRY_MAX) {
+    const uint32_t *head = tape->head;
+    if (!read_head(tape) || head[1] > ENTRY_MAX) {
         return false;
     }
+    tape->has_head = false;
     if (head[1] > tape->room) {
         tape->room = head[1];
         tape->bytes = realloc(tape->bytes, tape->room);

@@ -24,13 +24,15 @@ enum sim_tape_kind {
     SIM_TAPE_ANSWER,
     SIM_TAPE_DEATH,
     SIM_TAPE_CONTENTS,
-    SIM_TAPE_RESPONSE /* of a real sink */
+    SIM_TAPE_RESPONSE, /* of a real sink */
+    SIM_TAPE_REQUEST   /* that came in at a loopback port */
 };
 
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,
                          size_t len);
 /* All that was put so far is in the file, whatever comes now. */
 void sim_plugin_tape_flush(struct sim_plugin_tape *tape);
+bool sim_plugin_tape_next_is(struct sim_plugin_tape *tape, enum sim_tape_kind kind);
 /* The next entry, valid until the next call; false: there is none, or the file is damaged. */
 bool sim_plugin_tape_take(struct sim_plugin_tape *tape, enum sim_tape_kind *ret_kind,
                           const uint8_t **ret_bytes, size_t *ret_len);

@@ -68,8 +68,10 @@ static void on_stack(void *argument) {
     if (is_isolated(ctx)) {
         take_turn(ctx);
     }
-    ctx->wait.answer = ctx->wait.function(ctx);
-    if (is_isolated(ctx)) {
+    if (!ctx->wait.is_cut_off) {
+        ctx->wait.answer = ctx->wait.function(ctx);
+    }
+    if (is_isolated(ctx) && !ctx->wait.is_cut_off) {
         pass_turn(ctx);
     }
 }
@@ -102,11 +104,10 @@ bool sim_wait_resume(struct wg_exporter_ctx *ctx) {
     return settle(ctx, sim_call_stack_resume(ctx->wait.stack));
 }
 
-/* A plugin in this process goes on, so that it can free what it holds. An isolated one is killed.
- */
+/* The call goes on so that it can free what it holds. An isolated exporter hears no more of it. */
 void sim_wait_cut_off(struct wg_exporter_ctx *ctx) {
     ctx->wait.is_cut_off = ctx->hangs = true;
-    if (is_isolated(ctx) || !sim_wait_resume(ctx)) {
+    if (!sim_wait_resume(ctx)) {
         sim_call_stack_free(ctx->wait.stack);
         ctx->wait.stack = NULL;
     }

@@ -4,6 +4,7 @@
 #include "sim/world/program_pipe.h"
 
 #include "exporters/stdio/protocol.h"
+#include "sim/world/plugin_internal.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -84,10 +85,14 @@ int sim_program_pipe_end(struct sim_program_pipe *pipe) {
     return status;
 }
 
-/* The one place where the simulator waits for a program. False: it has died. */
+/* The one place where the simulator waits for a program. False: it or its broker has died. */
 static bool wait_for(const struct sim_program_pipe *pipe, int fd, short events) {
     struct pollfd wanted = {.fd = fd, .events = events};
-    while (poll(&wanted, 1, LOOK_EVERY_MS) <= 0) {
+    int patience_ms = sim_door_of(pipe->caller)->server != NULL ? 1 : LOOK_EVERY_MS;
+    while (poll(&wanted, 1, patience_ms) <= 0) {
+        if (!sim_door_serve(pipe->caller)) {
+            return false;
+        }
         if (sim_child_is_dead(pipe->pid)) {
             return poll(&wanted, 1, 0) > 0; /* its last word may have come meanwhile */
         }
@@ -137,6 +142,9 @@ enum sim_pipe_outcome sim_program_pipe_ask(struct sim_program_pipe *pipe,
     while (!next_line(pipe, ret_answer)) {
         ssize_t got =
             wait_for(pipe, pipe->from, POLLIN) ? read(pipe->from, bytes, sizeof bytes) : 0;
+        if (pipe->caller->wait.is_cut_off) {
+            return SIM_PIPE_CUT_OFF;
+        }
         if (got <= 0) {
             return dies_soon(pipe->pid) ? SIM_PIPE_DIED : SIM_PIPE_CLOSED;
         }

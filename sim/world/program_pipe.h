@@ -11,13 +11,15 @@ struct sim_program_pipe {
     int to, from;
     int lifeline; /* when this is closed, the kernel kills the program */
     struct stdio_lines lines;
+    struct wg_exporter_ctx *caller; /* whose loopback port is served while an answer is awaited */
 };
 
 enum sim_pipe_outcome {
     SIM_PIPE_LINE,
     SIM_PIPE_TOO_LONG,
     SIM_PIPE_CLOSED, /* its output, and it runs on */
-    SIM_PIPE_DIED
+    SIM_PIPE_DIED,
+    SIM_PIPE_CUT_OFF /* its broker has died while it waited for its sink */
 };
 
 /* `in`, `out` and `extra` of the options are set here. False and errno when it cannot start. */

@@ -2,6 +2,7 @@
 #include "sim/world/program_talk.h"
 
 #include "exporters/loader/launch.h"
+#include "sim/world/plugin_door.h"
 #include "sim/world/plugin_tape.h"
 
 #include <errno.h>
@@ -92,6 +93,8 @@ static struct wg_exporter_str ask_live(struct sim_program_talk *talk, struct wg_
                STDIO_MAX_LINE_BYTES);
     case SIM_PIPE_CLOSED:
         breach(talk, "it closed its standard output");
+    case SIM_PIPE_CUT_OFF:
+        return (struct wg_exporter_str){NULL, 0};
     case SIM_PIPE_DIED:
         break;
     }
@@ -150,6 +153,9 @@ bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call
                           struct stdio_answer *ret_answer) {
     struct stdio_error error;
     size_t len;
+    if (!sim_door_serve(talk->pipe.caller)) { /* what its threads have sent since the last call */
+        return false;
+    }
     call->call = call->kind == STDIO_RESULTS ? talk->calls : ++talk->calls;
     if (sim_plugin_tape_replays(talk->port->tape)) {
         return take_recorded(talk, ret_answer) || stop(talk, SIM_TAPE_STRAY);
@@ -160,6 +166,9 @@ bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call
     }
     struct wg_exporter_str answer = ask_live(talk, (struct wg_exporter_str){line, len});
     free(line);
+    if (answer.ptr == NULL) {
+        return false;
+    }
     understand(talk, answer, ret_answer);
     sim_plugin_tape_put(talk->port->tape, SIM_TAPE_ANSWER, answer.ptr, answer.len);
     return true;

@@ -17,7 +17,7 @@ bool sim_program_talk_start(struct sim_program_talk *talk, const json_t *program
                             size_t size);
 /* Numbers the call and has it answered. If the program dies or breaks the protocol, the simulator
  * leaves word of it and ends, as with a plugin that crashes. False: the run has been stopped for a
- * reason that is not the program's. */
+ * reason that is not the program's, or its broker has died. */
 bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call,
                           struct stdio_answer *ret_answer);
 

@@ -33,7 +33,9 @@ def main():
     total = counters(waggle, os.path.join(source, "tests", "integration", "all-faults.yaml"), "1..3")
     world = counters(waggle, os.path.join(source, "tests", "integration", "all-faults-world.yaml"), "1..2")
     store = counters(waggle, os.path.join(source, "tests", "integration", "all-faults-store.yaml"), "1..1")
-    for name, value in [*world.items(), *store.items()]:
+    path = os.path.join(source, "tests", "integration", "all-faults-services.yaml")
+    services = counters(waggle, path, "1..1")
+    for name, value in [*world.items(), *store.items(), *services.items()]:
         total[name] = total.get(name, 0) + value
     other = counters(waggle, os.path.join(source, "scenarios", "follower-gets-snapshot.yaml"), "1..1")
     syncs = counters(waggle, os.path.join(source, "scenarios", "fsync-errors.yaml"), "1..1")

@@ -40,6 +40,7 @@ install(DIRECTORY ${top}/exporters/template DESTINATION ${CMAKE_INSTALL_DATADIR}
 install(FILES ${top}/exporters/sqlite/exporter.c ${top}/exporters/sqlite/scenario.yaml
         DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle/sqlite)
 install(DIRECTORY ${top}/scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle)
+install(DIRECTORY sweeps DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle USE_SOURCE_PERMISSIONS)
 install(FILES ${top}/README.md ${top}/CHANGELOG.md ${top}/CONTRIBUTING.md ${top}/LICENSE copyright
         DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(DIRECTORY ${top}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING PATTERN "*.md")

@@ -1,5 +1,5 @@
 wg_library(wg_reports
-  SOURCES text.c result.c result_json.c result_parse.c result_file.c result_diff.c report_json.c report_junit.c
+  SOURCES failure.c text.c result.c result_json.c result_parse.c result_file.c result_diff.c report_json.c report_junit.c
           reached.c report_coverage.c report_human.c report_table.c report_markdown.c report_github.c logs.c sinks.c tolerated.c
           finding.c latency.c moments_text.c phrase.c summary.c wording.c
   DEPS PkgConfig::JANSSON)

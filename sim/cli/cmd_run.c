@@ -114,7 +114,7 @@ static int run_sweep(const struct cli *cli, const struct cli_run_arguments *argu
     cli_sweep_run(sweep);
     int64_t wall_ns = cli_monotonic_ns() - began;
     if (sweep->interrupted == 0 && !sweep->broken) {
-        cli_ledger_end(ledger);
+        cli_ledger_end(ledger, sweep);
         if (arguments->shrink_ns > 0) {
             cli_sweep_shrink(sweep, time_for_shrinking(arguments, wall_ns));
         }

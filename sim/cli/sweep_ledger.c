@@ -12,8 +12,6 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#define END "{\"ended\":true}"
-
 bool cli_ledger_open(struct cli_ledger *ledger, const char *run_dir) {
     char *path = cli_text("%s/" CLI_LEDGER_FILE, run_dir);
     *ledger = (struct cli_ledger){.run_dir = run_dir, .file = fopen(path, "ae")};
@@ -73,9 +71,13 @@ void cli_ledger_add(void *ctx, const struct cli_job *job) {
     put_result(ledger, object);
 }
 
-void cli_ledger_end(struct cli_ledger *ledger) {
+void cli_ledger_end(struct cli_ledger *ledger, const struct cli_sweep *sweep) {
+    uint32_t done = 0;
+    for (uint32_t i = 0; i < sweep->job_count; i++) {
+        done += sweep->jobs[i].done;
+    }
     if (!ferror(ledger->file)) {
-        fputs(END "\n", ledger->file);
+        fprintf(ledger->file, "{\"ended\":true,\"runs\":%u}\n", done);
         fflush(ledger->file);
     }
 }
@@ -122,7 +124,8 @@ struct cli_job_index cli_job_index_of(const struct cli_sweep *sweep) {
 }
 
 /* What is wrong with it, or NULL. */
-static const char *take_run(json_t *object, struct cli_shard shard, struct cli_job_index index) {
+static const char *take_run(json_t *object, struct cli_shard shard, struct cli_job_index index,
+                            uint32_t *runs) {
     struct wg_run_result run;
     const char *name, *path;
     json_int_t wall_ns;
@@ -143,6 +146,7 @@ static const char *take_run(json_t *object, struct cli_shard shard, struct cli_j
     job->result = run;
     job->result.wall_ns = wall_ns;
     job->status = status;
+    *runs += !job->earlier;
     job->earlier = true;
     return NULL;
 }
@@ -153,6 +157,7 @@ bool cli_ledger_read(const char *run_dir, struct cli_shard shard, struct cli_job
     FILE *in = fopen(path, "re");
     const char *flaw = NULL;
     char *line = NULL;
+    uint32_t runs = 0;
     size_t room = 0, number = 0;
     *ret_state = (struct cli_ledger_state){0};
     for (ssize_t len; in != NULL && flaw == NULL && (len = getline(&line, &room, in)) > 0 &&
@@ -161,7 +166,11 @@ bool cli_ledger_read(const char *run_dir, struct cli_shard shard, struct cli_job
         json_t *object = json_loadb(line, (size_t)len, JSON_REJECT_DUPLICATES, NULL);
         ret_state->bytes += len;
         ret_state->ended = json_is_true(json_object_get(object, "ended"));
-        flaw = ret_state->ended ? NULL : take_run(object, shard, index);
+        if (!ret_state->ended) {
+            flaw = take_run(object, shard, index, &runs);
+        } else if (json_integer_value(json_object_get(object, "runs")) > runs) {
+            flaw = "lines are missing before this one";
+        }
         json_decref(object);
     }
     bool good = in != NULL && !ferror(in) && flaw == NULL;

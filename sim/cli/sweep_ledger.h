@@ -22,7 +22,7 @@ bool cli_ledger_open(struct cli_ledger *ledger, const char *run_dir);
 bool cli_ledger_begin(struct cli_ledger *ledger, const struct cli_sweep *sweep, off_t bytes);
 /* For `finished` of a sweep; ctx is the ledger. */
 void cli_ledger_add(void *ctx, const struct cli_job *job);
-void cli_ledger_end(struct cli_ledger *ledger);
+void cli_ledger_end(struct cli_ledger *ledger, const struct cli_sweep *sweep);
 /* False: something of it was not written. Zeroed is fine. */
 bool cli_ledger_close(struct cli_ledger *ledger);
 

@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 static char *copy(const char *text) {
@@ -61,6 +62,9 @@ static void accidents(const struct sim_run_options *options) {
     if (named(scenario, "crash") && odd) {
         signal(SIGABRT, SIG_DFL);
         abort();
+    }
+    if (named(scenario, "once") && mkdir("has-crashed", 0777) == 0) {
+        _exit(9);
     }
     if (named(scenario, "exit") && odd) {
         _exit(9);

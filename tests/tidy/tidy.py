@@ -71,6 +71,7 @@ MAY_INCLUDE = {
     "sim/operator/restore*": ["sim/", "waggle/", "backup/restore.h"],
     "sim/operator/points*": ["sim/", "waggle/", "codec/backup_manifest.h"],
     "sim/story": ["waggle/", "codec/values.h", "sim/", "reports/"],
+    "sim/shrink": ["sim/shrink/", "sim/scenario/", "sim/faults/fault.h", "reports/"],
     "sim/cli": ["sim/", "reports/", "waggle/"],
     "sim/cli/preload*": ["sim/", "reports/", "exporters/loader/private_copy.h"],
     "sim/cli/cmd_plugin_libfuzzer*": ["sim/", "reports/", "exporters/loader/private_copy.h"],

@@ -1,0 +1,38 @@
+# For .github/workflows/. Yours to fill in: an image with waggle.
+name: waggle
+on: [push, pull_request]
+permissions:
+  contents: read
+jobs:
+  shard:
+    runs-on: ubuntu-latest
+    container: registry.example.com/waggle
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    steps:
+      - uses: actions/checkout@v4
+      # A red run (1) is for the merge to tell.
+      - run: >-
+          waggle run scenarios/ --profile ci --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+          --out shards/${{ matrix.shard }} || [ $? -eq 1 ]
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with:
+          name: shard-${{ matrix.shard }}
+          path: shards/
+          overwrite: true
+  merge:
+    needs: shard
+    if: ${{ !cancelled() }}
+    runs-on: ubuntu-latest
+    container: registry.example.com/waggle
+    steps:
+      - uses: actions/checkout@v4 # annotations point into it
+      - uses: actions/download-artifact@v4
+        with: { pattern: shard-*, path: shards, merge-multiple: true }
+      - run: waggle merge shards --out merged --reporter github --reporter junit=merged/junit.xml
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with: { name: waggle, path: merged/, overwrite: true }

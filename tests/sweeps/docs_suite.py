@@ -1,0 +1,113 @@
+"""Runs the `waggle` commands in the README and docs/, word for word, page by page and in order.
+
+Each page gets a folder with the files that its commands name (STAND_INS) or that it shows after
+`$ cat`. Scenarios there are tiny, so that a thousand seeds are affordable. A command must end with
+0, or with 1 if it is about something that is red on purpose. Of commands that cannot be run
+here, and of those within sentences, the name and the options must exist."""
+
+import json
+import re
+import sys
+
+from sweep_case import REAL, RED, ROOT, SMALL, Case, main
+
+sys.path.insert(0, str(ROOT / "tests" / "suites"))
+from backup_suite import make_backup  # type: ignore
+from wire_suite import ENTRY, RECORD, Bench, zdb_entries  # type: ignore
+
+PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/*.md"))]
+IDLE = SMALL + "duration: 1s\nseeds: { demo: 1, ci: 2, nightly: 16 }\n"
+RED_ON_PURPOSE = r"^waggle (run|replay) my-exporter"
+# A pattern for "PAGE: COMMAND", and the test that does the same with all that it needs.
+ELSEWHERE = {
+    r"waggle live-api": "tests/integration/live_api.py",
+    r"^EXPORTERS.md: ": "tests/package/installed_suite.py",
+}
+
+
+def store(case):
+    make_backup(Bench(str(REAL), str(case.folder)), 7)
+    prefix = "ZEEBE_BROKER_DATA_BACKUP_"
+    case.env |= {f"{prefix}STORE": "FILESYSTEM", f"{prefix}FILESYSTEM_BASEPATH": "store"}
+    broker = {"cluster": {"partitionsCount": 2}, "data": {"directory": str(case.folder / "data")}}
+    case.write("application.yaml", json.dumps({"zeebe": {"broker": broker}}))
+
+
+def journal(case):
+    case.write("dump.json", json.dumps(zdb_entries(1, 3)))
+    case.shell("mkdir -p data/partitions; waggle journal import dump.json data/partitions/1")
+
+
+def two_sweeps(case):
+    for name in ("before", "after"):
+        case.waggle(f"run {case.scenario('idle', IDLE)} --out waggle-out/{name}")
+
+
+# What a command holds, and what is made before the first such one of a page.
+STAND_INS = {
+    "scenarios/": lambda case: case.scenario("idle", IDLE),
+    "my-exporter.yaml": lambda case: case.shell(f"mv -n {case.scenario('my-exporter', RED)} ."),
+    "> docs/": lambda case: case.shell("mkdir docs"),
+    "record.hex": lambda case: case.write("record.hex", ENTRY.hex()),
+    "records.ndjson": lambda case: case.write("records.ndjson", json.dumps(RECORD) + "\n"),
+    "data/partitions/1": journal,
+    "waggle backup": store,
+    "waggle-out/before": two_sweeps,
+}
+
+
+def commands(page):
+    """Each with what the page shows as its output."""
+    for kind, block in re.findall(r"^```(sh|console)\n(.*?)^```", page.read_text(), re.S | re.M):
+        text = block.replace("\\\n", "")
+        for step in re.split(r"^\$ ", text, flags=re.M) if kind == "console" else text.split("\n"):
+            line, _, shown = step.partition("\n")
+            yield re.sub(r"\s+# .*", "", line), shown
+
+
+class Docs(Case):
+    def run_page(self, page):
+        self.setUp()
+        unmade, count = dict(STAND_INS), 0
+        for line, shown in commands(page):
+            if re.fullmatch(r"cat [\w.-]+", line):
+                self.write(line[4:], shown)
+            elsewhere = any(re.search(pattern, f"{page.name}: {line}") for pattern in ELSEWHERE)
+            if elsewhere or not line.startswith("waggle "):
+                continue
+            self.assertNotIn("://", line, "it names an address: that needs a test of its own")
+            for word in [word for word in unmade if word in line]:
+                unmade.pop(word)(self)
+            for path, name in re.findall(r"(scenarios/(?:\S*/)?([\w-]+)\.yaml)", line):
+                self.assertTrue((ROOT / path).exists(), path)
+                self.write(path, f"apiVersion: waggle/v1alpha1\nname: {name}\n{IDLE}")
+            code = 1 if re.search(RED_ON_PURPOSE, line) else 0
+            said = self.shell(line.replace("/mnt/backups", "store"), code)
+            for sums in re.findall(r"^\d+ passed, .*", shown, re.M):
+                self.assertIn(sums, said)
+            count += 1
+        return count
+
+    def test_commands_run(self):
+        count = 0
+        for page in PAGES:
+            with self.subTest(page.name):
+                count += self.run_page(page)
+        print(f"{count} commands were run")
+        self.assertGreater(count, 30)
+        self.assertEqual([test for test in ELSEWHERE.values() if not (ROOT / test).exists()], [])
+
+    def test_commands_and_options_exist(self):
+        helps = {"help": ""}
+        for page in PAGES:
+            inline = re.findall(r"`(waggle\s[^`]*)`", page.read_text())
+            for line in inline + [line for line, _ in commands(page)]:
+                for name, rest in re.findall(r"(?:^|\| )waggle\s+([a-z][a-z-]*)([^|;]*)", line):
+                    with self.subTest(page=page.name, line=line):
+                        if name not in helps:
+                            helps[name] = self.waggle(f"help {name}")
+                        for option in re.findall(r"\s(--[\w-]+)", rest.split(" -- ")[0]):
+                            self.assertRegex(helps[name], option + r"(?![\w-])")
+
+
+main()

@@ -1,0 +1,7 @@
+# election-safety (blame: engine) at 1m01s: two <leaders> & ?
+# Shrunk from b-fails, seed 1, which had 0 faults.
+# waggle replay shrunk.yaml --seed 1
+apiVersion: waggle/v1alpha1
+name: b-fails-shrunk
+cluster: { brokers: 1, replicationFactor: 1 }
+workload: [{ process: one-task, rate: 6/m, until: 1s }]

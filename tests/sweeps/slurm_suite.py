@@ -1,0 +1,75 @@
+"""Four shards and their merge by the ready script, on a real Slurm that is started for it."""
+
+import getpass
+import os
+import re
+import shutil
+import socket
+import subprocess
+import time
+
+from sweep_case import FULL, HERE, RED, ROOT, Case, main
+
+DAEMONS = "/usr/sbin"
+
+
+def free_ports():
+    with socket.create_server(("127.0.0.1", 0)) as a, socket.create_server(("127.0.0.1", 0)) as b:
+        return a.getsockname()[1], b.getsockname()[1]
+
+
+class Slurm(Case):
+    def start(self, name, *words):
+        """The kernel ends it too if this test is killed outright."""
+        command = ["setpriv", "--pdeathsig", "TERM", f"{DAEMONS}/{name}", *words]
+        with open(self.folder / "log", "a") as log:
+            daemon = subprocess.Popen(command, env=self.env, stdout=log, stderr=log)
+        self.addCleanup(daemon.wait)
+        self.addCleanup(daemon.terminate)
+
+    def wait_for(self, line, pattern):
+        deadline = time.monotonic() + 300
+        while not re.search(pattern, said := self.shell(line, (0, 1))):
+            self.assertLess(time.monotonic(), deadline, said + self.read("log")[-3000:])
+            time.sleep(0.5)
+        return said
+
+    def setUp(self):
+        super().setUp()
+        host, user = socket.gethostname().split(".")[0], getpass.getuser()
+        text = (HERE / "slurm.conf.in").read_text()
+        text = text.format(host=host, user=user, ports=free_ports(), folder=self.folder)
+        self.env["SLURM_CONF"] = str(self.write("slurm.conf", text))
+        self.shell("mkdir controller node")
+        self.write("munge.key-file", os.urandom(1024)).chmod(0o400)
+        files = ("key-file", "socket", "pid-file", "log-file", "seed-file")
+        self.start("munged", "-F", "--force", *(f"--{f}={self.folder}/munge.{f}" for f in files))
+        self.wait_for("ls", "munge.pid-file")
+        self.start("slurmctld", "-D")
+        self.start("slurmd", "-D")
+        self.wait_for("sinfo --noheader --format=%T", "^idle$")
+
+    def test_four_shards_give_what_one_machine_gives(self):
+        self.scenario("green")
+        self.scenario("red", RED)
+        job = self.shell(f"'{ROOT}/packaging/sweeps/slurm-sweep' 4 'my out' scenarios --seeds 12")
+        state = self.wait_for(f"scontrol show job {job}", "JobState=(COMPLETED|FAILED)")
+        self.assertIn("12 passed, 12 failed, 0 skipped", self.read("my out/logs/merge.txt"))
+        self.assertIn("ExitCode=1:0", state)
+        self.assertEqual(sum(len(self.runs(f"my out/shards/{i}")) for i in "1234"), 24)
+        self.waggle("run scenarios --seeds 12 --out whole", 1)
+        self.assertEqual(self.read("my out/merged/results.json"), self.read("whole/results.json"))
+
+
+def obstacle():
+    if not FULL:
+        return "needs WAGGLE_TEST_FULL=1"
+    if not shutil.which("slurmctld", path=DAEMONS):
+        return "needs Slurm, which script/bootstrap installs with WAGGLE_TEST_FULL=1"
+    # Its daemons listen where the name of the host leads.
+    if not socket.gethostbyname(socket.gethostname()).startswith("127."):
+        return "the name of this host does not lead to loopback"
+    return ""
+
+
+main(obstacle())

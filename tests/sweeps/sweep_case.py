@@ -1,0 +1,81 @@
+"""What the suites of this folder share.
+
+usage: NAME_suite.py WAGGLE FAKE [arguments of unittest]
+
+FAKE is the command over a simulator that does what a scenario's name asks for (fake_run.c)."""
+
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parent.parent
+REAL, FAKE = (Path(word).resolve() for word in sys.argv[1:3])
+FULL = bool(os.environ.get("WAGGLE_TEST_FULL"))
+SMALL = "cluster: { brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB }\n"
+LOAD = "workload: [{ process: one-task, rate: 1/s, until: 2s, trickle: 4s }]\n"
+GREEN = SMALL + LOAD + "exporters: [{ id: mine, type: recorder }]\n"
+RED = SMALL + LOAD + "exporters: [{ id: mine, type: faulty, args: { mode: acks-early } }]\n"
+
+
+class Case(unittest.TestCase):
+    """A folder of its own, and no variables of the pipeline in which the tests themselves run."""
+
+    program = REAL
+    maxDiff = None
+
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.env = {key: value for key, value in os.environ.items() if "SAN_" in key}
+        self.env |= {"PATH": f"{REAL.parent}:{os.environ['PATH']}", "WAGGLE_SHRINK": "off"}
+
+    def write(self, name, text):
+        path = self.folder / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(text if isinstance(text, bytes) else text.encode())
+        return path
+
+    def read(self, name):
+        return (self.folder / name).read_text()
+
+    def scenario(self, name, body=GREEN):
+        text = f"apiVersion: waggle/v1alpha1\nname: {name}\n{body}"
+        return self.write(f"scenarios/{name}.yaml", text)
+
+    def shell(self, line, code=0, says="", **variables):
+        """Its stdout; `code` may be several."""
+        done = subprocess.run(
+            ["bash", "-ec", line],
+            cwd=self.folder,
+            env=self.env | variables,
+            text=True,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            errors="replace",
+            timeout=600,
+        )
+        codes = code if isinstance(code, tuple) else (code,)
+        self.assertIn(done.returncode, codes, f"{line}\n{done.stdout[-2000:]}\n{done.stderr}")
+        self.assertIn(says, done.stderr)
+        return done.stdout
+
+    def waggle(self, line, code=0, says="", **variables):
+        return self.shell(f"'{self.program}' {line}", code, says, **variables)
+
+    def runs(self, folder):
+        return json.loads(self.read(f"{folder}/results.json"))["runs"]
+
+    def tree(self, name):
+        top = self.folder / name
+        return {str(p.relative_to(top)): p.read_bytes() for p in top.rglob("*") if p.is_file()}
+
+
+def main(skip=""):
+    if skip:
+        print(f"skipped: {skip}")
+        sys.exit(77)
+    unittest.main(argv=[sys.argv[0], *sys.argv[3:]])

@@ -42,7 +42,8 @@ static bool make_jobs(struct test *test) {
         at += len;
     }
     for (uint32_t i = 0; good && i < kit_situation_count; i++) {
-        if (bench->only == NULL || chosen[i]) {
+        bool fits = !kit_situations[i].needs_service || bench->target.exporter->service != 0;
+        if (fits && (bench->only == NULL || chosen[i])) {
             struct kit_plan plan = kit_situation_plan(&kit_situations[i], &bench->target);
             uint32_t n = test->sweep.job_count++;
             plan.seed = bench->seed;
@@ -80,8 +81,8 @@ static int write_junit(const struct test *test) {
 static int play(struct test *test) {
     struct cli_bench *bench = test->bench;
     uint32_t count = test->sweep.job_count, skipped = 0;
-    fprintf(stderr, "waggle: playing %u of %u situations; their scenarios are in %s\n", count,
-            kit_situation_count, bench->folder);
+    fprintf(stderr, "waggle: situations to play: %u; their scenarios are in %s\n", count,
+            bench->folder);
     cli_bench_run(bench, &test->sweep);
     for (uint32_t i = 0; i < count; i++) {
         struct cli_job *job = &test->sweep.jobs[i];

@@ -12,13 +12,17 @@
 #define LOGS_SHOWN 3u
 #define INDENT 9
 
-static bool came_about(const struct kit_situation *situation, const struct wg_run_result *run) {
-    for (uint32_t i = 0; i < run->counter_count; i++) {
-        if (strcmp(run->counters[i].name, situation->proof.counter) == 0) {
-            return run->counters[i].value > 0;
-        }
+static bool came_about(const struct kit_mark *mark, const struct kit_target *target) {
+    struct kit_text text;
+    kit_put_for_target(mark->situation->proof.counter, target, kit_text_open(&text));
+    char *name = kit_text_close(&text);
+    bool counted = false;
+    for (uint32_t i = 0; i < mark->run->counter_count; i++) {
+        const struct wg_result_counter *counter = &mark->run->counters[i];
+        counted = counted || (strcmp(counter->name, name) == 0 && counter->value > 0);
     }
-    return false;
+    free(name);
+    return counted;
 }
 
 static enum wg_verdict weigh_clean_run(const struct kit_mark *mark, const struct kit_target *target,
@@ -34,7 +38,7 @@ static enum wg_verdict weigh_clean_run(const struct kit_mark *mark, const struct
         fputs("its filter takes no record of this load", out);
     } else if (mark->situation->checks_leaks && !target->checks_leaks) {
         fputs("needs LeakSanitizer, and a shared object that is not isolated", out);
-    } else if (!came_about(mark->situation, mark->run)) {
+    } else if (!came_about(mark, target)) {
         fputs(mark->situation->proof.otherwise, out);
     } else {
         fprintf(out, "%" PRIu64 " records, %" PRIu64 " again", delivered - duplicates, duplicates);

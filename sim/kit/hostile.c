@@ -211,35 +211,40 @@ struct choices {
     uint32_t count;
 };
 
-static struct choices record_types_of(const struct wg_record_filter *filter) {
+/* An event, or a command and its rejection, as far as the filter takes them. */
+static struct choices record_types_of(const struct wg_record_filter *filter, uint8_t value_type,
+                                      uint8_t intent) {
     struct choices types = {0};
     for (uint32_t type = WG_EVENT; type <= WG_REJECTION; type++) {
-        types.numbers[types.count] = (uint8_t)type;
-        types.count += (uint32_t)(filter->record_types >> type & 1);
+        if ((type == WG_EVENT) == wg_intent_is_event(value_type, intent) &&
+            sim_filter_takes(filter, (uint8_t)type, value_type)) {
+            types.numbers[types.count++] = (uint8_t)type;
+        }
     }
     return types;
+}
+
+static struct choices intents_of(const struct wg_record_filter *filter, uint8_t value_type) {
+    struct choices intents = {0};
+    for (uint8_t intent = 0; intent < UNKNOWN_INTENT; intent++) {
+        if (wg_intent_name(value_type, intent) != NULL &&
+            record_types_of(filter, value_type, intent).count > 0) {
+            intents.numbers[intents.count++] = intent;
+        }
+    }
+    return intents;
 }
 
 /* Not distributed commands: their values hold another one, and must agree with it. */
 static struct choices value_types_of(const struct wg_record_filter *filter) {
     struct choices types = {0};
-    uint8_t record_type = record_types_of(filter).numbers[0];
-    for (uint8_t type = 0; type < WG_VT_NULL; type++) {
-        types.numbers[types.count] = type;
-        types.count += wg_value_schemas[type].count > 0 && type != WG_VT_COMMAND_DISTRIBUTION &&
-                       sim_filter_takes(filter, record_type, type);
+    for (uint32_t type = 0; type < WG_VT_NULL; type++) {
+        if (wg_value_schemas[type].count > 0 && type != WG_VT_COMMAND_DISTRIBUTION &&
+            intents_of(filter, (uint8_t)type).count > 0) {
+            types.numbers[types.count++] = (uint8_t)type;
+        }
     }
     return types;
-}
-
-static struct choices intents_of(uint8_t value_type) {
-    static const int32_t version[3] = {8, 6, 0};
-    struct choices intents = {0};
-    for (uint8_t intent = 0; intent < 64; intent++) {
-        intents.numbers[intents.count] = intent;
-        intents.count += wg_intent_name_of(version, value_type, intent) != NULL;
-    }
-    return intents;
 }
 
 static uint8_t choose_of(struct kit_input *input, struct choices choices) {
@@ -264,6 +269,19 @@ static json_t *add_record(json_t *list, uint8_t record_type, uint8_t value_type,
     return record;
 }
 
+/* With the first intent that the filter takes, of an event if there is one: those are stored. */
+static void add_typical(json_t *list, const struct wg_record_filter *filter, uint8_t value_type,
+                        json_t *value) {
+    struct choices intents = intents_of(filter, value_type);
+    uint32_t i = 0;
+    while (i + 1 < intents.count && !wg_intent_is_event(value_type, intents.numbers[i])) {
+        i++;
+    }
+    uint8_t intent = intents.numbers[i];
+    add_record(list, record_types_of(filter, value_type, intent).numbers[0], value_type, intent,
+               value);
+}
+
 /* --- lists ------------------------------------------------------------------------------------ */
 
 static void vary_head(struct maker *maker, json_t *record, uint8_t record_type) {
@@ -286,9 +304,9 @@ json_t *kit_records_of_input(const struct wg_record_filter *filter, struct kit_i
     struct choices types = value_types_of(filter);
     json_t *list = json_array();
     while (types.count > 0 && input->left > 0 && json_array_size(list) < RECORDS_MAX) {
-        uint8_t record_type = choose_of(input, record_types_of(filter));
         uint8_t type = choose_of(input, types);
-        uint8_t intent = choose_of(input, intents_of(type));
+        uint8_t intent = choose_of(input, intents_of(filter, type));
+        uint8_t record_type = choose_of(input, record_types_of(filter, type, intent));
         json_t *value = make_value(&maker, &wg_value_schemas[type], type);
         vary_head(&maker, add_record(list, record_type, type, intent, value), record_type);
     }
@@ -299,20 +317,21 @@ json_t *kit_records_of_all_types(const struct wg_record_filter *filter) {
     struct choices types = value_types_of(filter);
     json_t *list = json_array();
     for (uint32_t i = 0; i < types.count; i++) {
-        struct choices intents = intents_of(types.numbers[i]);
+        struct choices intents = intents_of(filter, types.numbers[i]);
         for (uint32_t k = 0; k < intents.count; k++) {
-            add_record(list, record_types_of(filter).numbers[0], types.numbers[i],
-                       intents.numbers[k], json_object());
+            uint8_t type = types.numbers[i], intent = intents.numbers[k];
+            add_record(list, record_types_of(filter, type, intent).numbers[0], type, intent,
+                       json_object());
         }
     }
     return list;
 }
 
 json_t *kit_records_unknown(const struct wg_record_filter *filter) {
-    uint8_t record_type = record_types_of(filter).numbers[0];
+    uint8_t record_type = (filter->record_types >> WG_EVENT & 1) != 0 ? WG_EVENT : WG_COMMAND;
     uint8_t known = value_types_of(filter).numbers[0];
     json_t *list = json_array(), *value = json_pack("{s[is]}", "ofALaterVersion", 1, "two");
-    add_record(list, record_type, known, intents_of(known).numbers[0], json_incref(value));
+    add_typical(list, filter, known, json_incref(value));
     add_record(list, record_type, known, UNKNOWN_INTENT, json_object());
     add_record(list, record_type, UNKNOWN_VALUE_TYPE, 0, value);
     return list;
@@ -346,8 +365,7 @@ static void add_each_type(json_t *list, const struct wg_record_filter *filter, j
                 json_object_set_new(value, wg_import_exported_name(type, property->name), made);
             }
         }
-        add_record(list, record_types_of(filter).numbers[0], type, intents_of(type).numbers[0],
-                   value);
+        add_typical(list, filter, type, value);
     }
     json_decref(odd);
 }
@@ -385,9 +403,8 @@ json_t *kit_records_huge(const struct wg_record_filter *filter) {
         for (uint32_t k = 0; k < wg_value_schemas[type].count && json_array_size(list) == 0; k++) {
             const struct wg_property *property = &wg_value_schemas[type].properties[k];
             if (may_be_huge(property)) {
-                add_record(list, record_types_of(filter).numbers[0], type,
-                           intents_of(type).numbers[0],
-                           json_pack("{so}", property->name, fitted(property, huge)));
+                add_typical(list, filter, type,
+                            json_pack("{so}", property->name, fitted(property, huge)));
             }
         }
     }

@@ -10,7 +10,7 @@
 
 /* For as long as the input lasts. */
 json_t *kit_records_of_input(const struct wg_record_filter *filter, struct kit_input *input);
-/* Each value type of 8.6 with each of its intents, and nothing but defaults. */
+/* Each value type of 8.6 with each of its intents up to 8.8, and nothing but defaults. */
 json_t *kit_records_of_all_types(const struct wg_record_filter *filter);
 /* Value types, intents and properties that 8.6 does not have. */
 json_t *kit_records_unknown(const struct wg_record_filter *filter);

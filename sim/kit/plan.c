@@ -14,9 +14,9 @@
 static const char *const faults[] = {
     "broker.kill" LEADER,
     "broker.stop" LEADER,
-    "sink.down, exporter: @",
-    "sink.down, exporter: @",
-    "sink.slow, exporter: @",
+    "sink.down",
+    "sink.down",
+    "sink.slow",
     "exporter.error",
     "broker.powerLoss" LEADER,
     "broker.pause" LEADER,
@@ -28,12 +28,24 @@ static const char *const faults[] = {
     "network.partition" LEADER, /* last: not with one broker */
 };
 
-static void put_faults(struct kit_input *input, uint32_t brokers, uint32_t seconds, FILE *out) {
+/* Those after which a right exporter has lost nothing. */
+static const char *const service_faults[] = {"service.answerLoss", "service.reset",
+                                             "service.busy",       "service.error",
+                                             "service.blackHole",  "service.truncated"};
+
+static const char *choose_fault(struct kit_input *input, uint32_t brokers, bool has_service) {
+    uint32_t common = KIT_COUNT(faults) - (brokers == 1);
+    uint32_t chosen = kit_choose(input, common + (has_service ? KIT_COUNT(service_faults) : 0));
+    return chosen < common ? faults[chosen] : service_faults[chosen - common];
+}
+
+static void put_faults(struct kit_input *input, uint32_t brokers, bool has_service,
+                       uint32_t seconds, FILE *out) {
     static const char *const lengths[] = {"1s", "100ms", "3s", "8s", "20s"};
     uint32_t count = kit_choose(input, FAULTS_MAX + 1);
     fputs(count == 0 ? "" : "faults:\n", out);
     for (uint32_t i = 0; i < count; i++) {
-        const char *fault = faults[kit_choose(input, KIT_COUNT(faults) - (brokers == 1))];
+        const char *fault = choose_fault(input, brokers, has_service);
         uint32_t when = kit_choose(input, 256);
         if (when % 8 == 7) {
             fprintf(out, "  - { after: { event: exporter.ack, nth: %u }", 1 + when / 64);
@@ -44,7 +56,7 @@ static void put_faults(struct kit_input *input, uint32_t brokers, uint32_t secon
     }
 }
 
-static char *make_setting(struct kit_input *input, bool small) {
+static char *make_setting(struct kit_input *input, bool small, bool has_service) {
     static const uint32_t lengths[] = {2, 5, 10, 20};
     uint32_t brokers = kit_choose(input, 2) == 1 && !small ? 3 : 1;
     uint32_t partitions = kit_choose(input, 4) == 3 ? 2 : 1;
@@ -62,7 +74,7 @@ static char *make_setting(struct kit_input *input, bool small) {
             "workload: [{ process: one-task, rate: %u/s, until: %us, failures: 20%%, "
             "variables: 16B, trickle: 4s }]\n",
             rate, seconds);
-    put_faults(input, brokers, seconds, out);
+    put_faults(input, brokers, has_service, seconds, out);
     return kit_text_close(&text);
 }
 
@@ -74,7 +86,7 @@ struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_in
     plan.seed = 1 + kit_choose(&head, 256);
     plan.neighbour = kit_choose(&head, 8) == 7 ? "mode: fails, chance: 3, mendAfter: 20s" : NULL;
     plan.records_from = kit_choose(&head, small ? 16 : 256);
-    plan.yaml = make_setting(&head, small);
+    plan.yaml = make_setting(&head, small, target->exporter->service != 0);
     plan.records = kit_records_of_input(&target->traits.filter, &rest);
     return plan;
 }
@@ -90,6 +102,26 @@ void kit_plan_done(struct kit_plan *plan) {
     *plan = (struct kit_plan){0};
 }
 
+void kit_put_for_target(const char *text, const struct kit_target *target, FILE *out) {
+    static const char *const renamed[][2] = {{"sink.down", "service.refused"},
+                                             {"sink.slow", "service.slow"}};
+    while (*text != '\0') {
+        uint32_t i = target->exporter->service == 0 ? KIT_COUNT(renamed) : 0;
+        while (i < KIT_COUNT(renamed) && strncmp(text, renamed[i][0], strlen(renamed[i][0])) != 0) {
+            i++;
+        }
+        if (i < KIT_COUNT(renamed)) {
+            fputs(renamed[i][1], out);
+            text += strlen(renamed[i][0]);
+        } else if (*text == '@') {
+            fprintf(out, "\"%s\"", target->exporter->id);
+            text++;
+        } else {
+            fputc(*text++, out);
+        }
+    }
+}
+
 char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *target,
                         const char *name) {
     struct kit_text text;
@@ -98,13 +130,7 @@ char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *ta
     if (plan->neighbour != NULL) {
         fprintf(out, "  - { id: its-neighbour, type: faulty, args: { %s } }\n", plan->neighbour);
     }
-    for (const char *at = plan->yaml; *at != '\0'; at++) {
-        if (*at == '@') {
-            fprintf(out, "\"%s\"", target->exporter->id);
-        } else {
-            fputc(*at, out);
-        }
-    }
+    kit_put_for_target(plan->yaml, target, out);
     fputs(plan->checks_leaks ? "leaks: check\n" : "", out);
     fputs(json_array_size(plan->records) == 0 ? "" : "records:\n", out);
     for (size_t i = 0; i < json_array_size(plan->records); i++) {

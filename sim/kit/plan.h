@@ -11,7 +11,7 @@
 
 struct kit_plan {
     uint64_t seed;
-    char *yaml;            /* cluster, workload, faults, steps; `@` is the exporter's id */
+    char *yaml;            /* cluster, workload, faults, steps, for kit_put_for_target */
     const char *neighbour; /* args of a `faulty` exporter behind it, or NULL */
     json_t *records;       /* list for `records:`, or NULL */
     uint32_t records_from;
@@ -23,6 +23,9 @@ struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_in
                                   bool small);
 struct kit_plan kit_plan_of_seed(const struct kit_target *target, uint64_t seed);
 void kit_plan_done(struct kit_plan *plan);
+/* Writes `text` with the exporter's id for `@`; if its sink is a service, with the faults of
+ * services for those of sinks. */
+void kit_put_for_target(const char *text, const struct kit_target *target, FILE *out);
 /* The text of its scenario, to be freed. */
 char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *target,
                         const char *name);

@@ -8,7 +8,7 @@
 #define ONE "brokers: 1, replicationFactor: 1"
 #define THREE "brokers: 3"
 
-#define NO_SINK "it uses no simulated sink"
+#define NO_SINK "it wrote to no simulated sink at that time"
 #define GOT_RECORDS "reached.exporter.export", "its filter takes no record of this load"
 #define RESTARTED "reached.broker.restart", "no broker started again"
 #define STOOD_IN "exporter.standIns", "its filter takes no such record"
@@ -174,6 +174,24 @@ const struct kit_situation kit_situations[] = {
              "  - { at: 8s, fault: sink.down, for: 7s }\n"
              "  - { at: 10s, fault: broker.stop, target: { leaderOf: 1 }, for: 2s }\n",
      .proof = {SINK_FELT("sink.down")}},
+    {.name = "answer-lost",
+     .expected = "sends again what the service has taken without an answer",
+     .advice = "No answer does not mean no effect: make requests idempotent.",
+     .yaml = "faults: [{ at: 4s, fault: service.answerLoss, probability: 70%, for: 12s }]\n",
+     .proof = {SINK_FELT("service.answerLoss")},
+     .needs_service = true},
+    {.name = "service-errors",
+     .expected = "tries again after 503",
+     .advice = "Look at the status before you acknowledge.",
+     .yaml = "faults: [{ at: 4s, fault: service.error, for: 12s }]\n",
+     .proof = {SINK_FELT("service.error")},
+     .needs_service = true},
+    {.name = "service-silent",
+     .expected = "gives up a request that is never answered, and sends it again",
+     .advice = "Each request needs a timeout.",
+     .yaml = "faults: [{ at: 4s, fault: service.blackHole, for: 12s }]\n",
+     .proof = {SINK_FELT("service.blackHole")},
+     .needs_service = true},
     {.name = "pause",
      .expected = "goes on after exporting was paused",
      .advice = "No record comes in a pause, and many after it.",
@@ -268,7 +286,7 @@ struct kit_plan kit_situation_plan(const struct kit_situation *situation,
             "workload: [{ process: one-task, %s, failures: 20%%, variables: 16B, trickle: 4s }]\n"
             "%s",
             situation->cluster == NULL ? ONE : situation->cluster,
-            situation->workload == NULL ? "rate: 3/s, until: 20s" : situation->workload,
+            situation->workload == NULL ? "rate: 2/s, until: 20s" : situation->workload,
             situation->yaml == NULL ? "" : situation->yaml);
     return (struct kit_plan){
         .yaml = kit_text_close(&text),

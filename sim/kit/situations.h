@@ -19,6 +19,7 @@ struct kit_situation {
     json_t *(*records)(const struct wg_record_filter *filter);
     struct kit_proof proof;
     bool checks_leaks;
+    bool needs_service; /* played only if the exporter writes to a simulated one */
 };
 
 /* The first one has no faults. */

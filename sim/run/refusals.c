@@ -11,6 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define LEVELS_QUOTED 2 /* errors and warnings */
+
 struct call {
     uint32_t kind;        /* enum wg_plugin_call_kind */
     wg_position position; /* export; else 0 */
@@ -21,9 +23,9 @@ struct stream {
     struct call exported, refused;
     uint64_t tries; /* of `refused`; 0 = nothing is refused */
     wg_time since;
-    bool pending, has_accepted, has_acknowledged;
-    int32_t error_level;
-    char error[SIM_LOG_TEXT];
+    uint64_t accepted;
+    bool pending, has_acknowledged;
+    char said[LEVELS_QUOTED][SIM_LOG_TEXT]; /* last, by level */
 };
 
 struct sim_refusals {
@@ -47,7 +49,7 @@ static void take_return(struct stream *stream, const struct sim_fact *fact) {
     wg_position position = (wg_position)fact->d;
     bool same_kind = stream->tries > 0 && stream->refused.kind == kind;
     if (result == WG_PLUGIN_OK) {
-        stream->has_accepted |= kind == WG_PLUGIN_EXPORT;
+        stream->accepted += kind == WG_PLUGIN_EXPORT;
         stream->tries = same_kind && position >= stream->refused.position ? 0 : stream->tries;
         return;
     }
@@ -82,14 +84,11 @@ void sim_refusals_fact(struct sim_refusals *refusals, const struct sim_fact *fac
 }
 
 void sim_refusals_log(struct sim_refusals *refusals, const struct sim_log_line *line) {
-    if (line->partition == 0 || line->level > 1) {
+    if (line->partition == 0 || line->level >= LEVELS_QUOTED) {
         return;
     }
     struct stream *stream = &refusals->streams[index_of(refusals, line->exporter, line->partition)];
-    if (stream->error[0] == '\0' || line->level <= stream->error_level) {
-        stream->error_level = line->level;
-        memcpy(stream->error, line->text, sizeof stream->error);
-    }
+    memcpy(stream->said[line->level], line->text, sizeof line->text);
 }
 
 static void print_name(const char *name, const char *what, uint8_t number, FILE *out) {
@@ -123,14 +122,17 @@ static void print_refusal(const struct stream *stream, wg_time t0, FILE *out) {
 }
 
 static void print_stream(const struct stream *stream, wg_time t0, FILE *out) {
+    if (stream->accepted > 0 && !stream->has_acknowledged) {
+        fprintf(out, "; it never acknowledges: none of the %" PRIu64 " records that it took",
+                stream->accepted);
+    }
     if (stream->tries > 0) {
         print_refusal(stream, t0, out);
-    } else if (stream->has_accepted && !stream->has_acknowledged) {
-        fputs("; it takes records and never acknowledges one, so the log is never compacted", out);
     }
-    if (stream->error[0] != '\0') {
-        fprintf(out, "; its last %s: \"%s\"", sim_log_level_name(stream->error_level),
-                stream->error);
+    for (int32_t level = 0; level < LEVELS_QUOTED; level++) {
+        if (stream->said[level][0] != '\0') {
+            fprintf(out, "; its last %s: \"%s\"", sim_log_level_name(level), stream->said[level]);
+        }
     }
 }
 

@@ -1,0 +1,17 @@
+# `waggle plugin`, and what leads an exporter's author to his line of code.
+wg_test(kit_records SOURCES test_records.c DEPS sim_kit)
+
+function(wg_kit_suite name)
+  add_test(NAME kit_${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_suite.py ${ARGN})
+  set_tests_properties(kit_${name} PROPERTIES TIMEOUT 1800 LABELS integration
+                       ENVIRONMENT "WAGGLE=$<TARGET_FILE:waggle>;WAGGLE_SHRINK=off;PYTHONDONTWRITEBYTECODE=1")
+endfunction()
+
+wg_kit_suite(verdict)
+if(WG_SANITIZE)
+  wg_kit_suite(card Usage)
+else()
+  foreach(suite card fuzz storage tutorial)
+    wg_kit_suite(${suite})
+  endforeach()
+endif()

@@ -1,0 +1,77 @@
+"""What the kit's suites share. WAGGLE in the environment names the program."""
+
+import atexit
+import functools
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+WAGGLE = Path(os.environ["WAGGLE"]).resolve()
+DATA = Path(os.environ.get("WAGGLE_REAL_DATA", ROOT.parent / "shared" / "data"))
+FULL = bool(os.environ.get("WAGGLE_TEST_FULL"))
+BUGGY = ROOT / "tests/kit/buggy.c"
+SCRATCH = Path(tempfile.mkdtemp())
+atexit.register(shutil.rmtree, SCRATCH)
+
+full_tier = unittest.skipUnless(FULL, "needs WAGGLE_TEST_FULL=1")
+
+
+@functools.cache
+def built(source, *flags):
+    plugin = Path(tempfile.mkdtemp(dir=SCRATCH)) / "libmine.so"
+    command = ["cc", "-g", "-fPIC", "-shared", f"-I{ROOT}/engine/include", source, *flags]
+    subprocess.run([*command, "-o", plugin], check=True)
+    return plugin
+
+
+def buggy(bug):
+    return built(BUGGY), "--args", f"bug: {bug}"
+
+
+class Bench(unittest.TestCase):
+    """Each test works in an empty folder, whose name needs quotes."""
+
+    def setUp(self):
+        self.folder = Path(tempfile.mkdtemp(prefix="it is ", dir=SCRATCH))
+        self.environment = dict(os.environ)
+
+    def command(self, code, *words):
+        done = subprocess.run(
+            [str(word) for word in words],
+            cwd=self.folder,
+            env=self.environment,
+            capture_output=True,
+            errors="replace",
+            check=False,
+        )
+        if code is not None:
+            self.assertEqual(done.returncode, code, done.stdout[-4000:] + done.stderr[-4000:])
+        return done
+
+    def shell(self, code, line):
+        return self.command(code, "sh", "-c", line)
+
+    def waggle(self, code, *words):
+        return self.command(code, WAGGLE, *words)
+
+    def json(self, code, command, *words):
+        return json.loads(self.waggle(code, command, "--format", "json", *words).stdout)
+
+    def scenario(self, exporter, more="", cluster="brokers: 1, replicationFactor: 1"):
+        (self.folder / "s.yaml").write_text(
+            f"apiVersion: waggle/v1alpha1\nname: s\ncluster: {{ {cluster} }}\n"
+            "workload: [{ process: one-task, rate: 2/s, until: 10s, trickle: 4s }]\n"
+            f"exporters: [{{ id: mine, {exporter} }}]\n{more}\n"
+        )
+        return "s.yaml"
+
+    def need_leak_sanitizer(self):
+        """It needs ptrace, which some containers forbid."""
+        done = self.shell(None, "LD_PRELOAD=liblsan.so.0 /bin/true")
+        if done.returncode != 0 or done.stderr:
+            self.skipTest(f"LeakSanitizer does not work here: {done.stderr}")

@@ -1,0 +1,106 @@
+"""`waggle plugin info` and `test`: a right exporter passes, and a mistake fails its situation."""
+
+import unittest
+from xml.etree import ElementTree
+
+from bench import FULL, ROOT, Bench, buggy, built, full_tier
+
+MISTAKES = {
+    "global": ("two-partitions", "ack-soundness"),
+    "put_unchecked": ("sink-down", "ack-soundness"),
+    "flush_unchecked": ("sink-flaps", "ack-soundness"),
+    "close_unchecked": ("close-with-sink-down", "ack-soundness"),
+    "dated": ("re-delivery", "export-committed"),
+    "metadata": ("metadata-round-trip", "plugin-crash"),
+    "unopened": ("close-without-open", "plugin-crash"),
+    "opened_twice": ("open-fails", "plugin-crash"),
+    "empty_close": ("neighbour-open-fails", "plugin-contract"),
+    "gap": ("gaps", "liveness"),
+    "clock": ("clock-jumps", "liveness"),
+    "rejection": ("rejections", "liveness"),
+    "form": ("every-type", "liveness"),
+    "unknown": ("unknown-type", "liveness"),
+    "huge": ("huge-record", "liveness"),
+    "nul": ("odd-texts", "liveness"),
+    "number": ("odd-numbers", "liveness"),
+}
+
+
+class Card(Bench):
+    def marks(self, code, *words):
+        return {one["name"]: one for one in self.json(code, "plugin", "test", *words)["situations"]}
+
+    def test_a_right_exporter_meets_every_situation_and_passes(self):
+        marks = self.marks(0, *buggy("none"), "--leaks", "ignore")
+        self.assertGreaterEqual(len(marks), 25)
+        self.assertEqual([name for name in marks if marks[name]["verdict"] != "passed"], ["leaks"])
+        for name in ("re-delivery", "kill-in-mid-flush", "kill-at-acknowledge"):
+            self.assertRegex(marks[name]["happened"], r", [1-9]\d* again")
+
+    def test_each_mistake_fails_its_situation_and_not_the_steady_one(self):
+        for bug, (name, invariant) in MISTAKES.items():
+            with self.subTest(bug):
+                if FULL:
+                    self.marks(0, *buggy(bug), "--only", "steady")
+                marks = self.marks(1, *buggy(bug), "--only", name, "--leaks", "ignore")
+                self.assertEqual(marks[name]["invariant"], invariant)
+
+    def test_a_leak_on_the_path_of_an_error_is_traced_to_its_line(self):
+        self.need_leak_sanitizer()
+        self.marks(0, *buggy("none"), "--only", "leaks")
+        mark = self.marks(1, *buggy("leak"), "--only", "leaks")["leaks"]
+        self.assertEqual(mark["invariant"], "plugin-memory")
+        self.assertRegex(self.shell(1, mark["repeat"]).stderr, r"in store .*buggy\.c:\d+")
+
+    def test_a_program_is_a_target(self):
+        program = next((ROOT / "exporters/template").rglob("exporter.py"))
+        marks = self.marks(0, "--only", "restart", "--", "python3", program)
+        self.assertEqual(marks["restart"]["verdict"], "passed")
+
+    @full_tier
+    def test_an_exporter_that_blocks_is_given_up(self):
+        marks = self.marks(1, "faulty", "--args", "mode: blocks", "--run-timeout", "2s", "-j1")
+        self.assertEqual([one["verdict"] for one in marks.values()].count("failed"), 3)
+        self.assertEqual(marks["chaos"]["happened"], "not played")
+
+
+class Usage(Bench):
+    def test_info_tells_name_and_filter_and_leaves_nothing(self):
+        info = self.json(0, "plugin", "info", *buggy("magic"))
+        told = [info[key] for key in ("name", "version", "record_types", "value_types", "fuzzer")]
+        self.assertEqual(told, ["buggy", "1.2", ["EVENT"], ["JOB"], "seeds"])
+        self.assertEqual(list(self.folder.iterdir()), [])
+
+    def test_a_failure_says_what_to_do_and_its_line_can_be_pasted(self):
+        words = ["--only", "gaps", "--out", "it's out", "--junit", "j.xml"]
+        card = self.waggle(1, "plugin", "test", *buggy("gap"), *words).stdout
+        self.assertRegex(card, r"(?s)expected: it takes.*happened: liveness.*log of mine.*advice: ")
+        line = card.split("repeat:")[1].splitlines()[0]
+        self.assertIn("refuses record 24 ", self.shell(1, line).stdout)
+        self.assertEqual(len(ElementTree.parse(self.folder / "j.xml").findall(".//failure")), 1)
+
+    def test_what_did_not_come_about_is_not_passed(self):
+        card = self.waggle(4, "plugin", "test", "recorder", "--only", "metadata-round-trip").stdout
+        self.assertRegex(card, "skipped +metadata-round-trip +it stores no metadata")
+
+    def test_wrong_input_is_named(self):
+        template = built(ROOT / "exporters/template/exporter.c")
+        gallery = ROOT / "scenarios/gallery/loses.yaml"
+        for code, words, complaint in (
+            (2, ["test"], "and an exporter"),
+            (2, ["try", "recorder"], "not try"),
+            (5, ["info", "missing.so"], "No such file"),
+            (2, ["info", "mine.jar"], "--class"),
+            (2, ["info", template, "--args", "batch: 0"], "a number from 1 to 1000"),
+            (2, ["info", "recorder", "--args", "{ bulk"], "WG0101"),
+            (2, ["info", gallery, "--exporter", "x"], "bad"),
+            (2, ["test", "recorder", "--only", "kil"], "kill-in-mid-flush"),
+            (2, ["test", "recorder", "--time", "1s"], "no option --time"),
+            (2, ["fuzz", "recorder", "--runs", "0"], "--runs takes"),
+        ):
+            with self.subTest(words):
+                self.assertIn(complaint, self.waggle(code, "plugin", *words).stderr)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

@@ -1,0 +1,74 @@
+"""Exporters with storage of their own: under the kit, in every report, and over many seeds."""
+
+import unittest
+
+from bench import ROOT, Bench, built, full_tier
+
+ROWS = (
+    'for db in "${run.folder}"/*.db; do '
+    'sqlite3 -separator " " "$db" "SELECT partition, position FROM records"; done'
+)
+ARGS = 'folder: "${run.folder}", bulk: 200'
+KILL = "faults: [{ at: 5s, fault: broker.kill, target: { leaderOf: 1 }, for: 6s }]"
+# Each would run if the process ended in any tidy way.
+FAREWELL = r"""
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+static FILE *file;
+__attribute__((constructor)) static void begin(void) {
+    char path[4096];
+    snprintf(path, sizeof path, "%s/process-%d", getenv("WAGGLE_RUN_FOLDER"), getpid());
+    file = fopen(path, "w");
+    fputs("buffered", file);
+}
+__attribute__((destructor)) static void end(void) { fclose(file); }
+"""
+
+
+def sqlite():
+    return built(ROOT / "exporters/sqlite/exporter.c", "-lsqlite3")
+
+
+class Storage(Bench):
+    def failover(self, keys, args=ARGS):
+        return self.scenario(f"path: {sqlite()}, args: {{ {args} }}, {keys}", KILL, "brokers: 3")
+
+    def test_the_card_finds_an_early_acknowledgement_only_where_it_can_see(self):
+        words = ["plugin", "test", sqlite(), "--only", "kill-at-acknowledge", "--args"]
+        early = f"{{ {ARGS}, acks: early }}"
+        self.assertIn("sink not seen", self.waggle(0, *words, early).stdout)
+        self.assertIn("ack-soundness", self.waggle(1, *words, early, "--contents", ROWS).stdout)
+
+    def test_every_report_says_that_the_sink_is_not_seen(self):
+        names = ("junit", "md", "json")
+        reporters = [word for name in names for word in ("--reporter", f"{name}={name}.out")]
+        said = self.waggle(0, "run", self.failover("isolate: none"), "--seed", "1", *reporters)
+        self.assertIn("sink not seen", said.stdout)
+        for name in names:
+            self.assertIn("not seen", (self.folder / f"{name}.out").read_text(), name)
+
+    def test_each_broker_process_has_one_that_dies_unflushed_in_a_fresh_folder(self):
+        (self.folder / "farewell.c").write_text(FAREWELL)
+        plugin = built(ROOT / "exporters/template/exporter.c", self.folder / "farewell.c")
+        scenario = self.scenario(f"path: {plugin}, isolate: process", KILL, "brokers: 3")
+        storage = self.folder / "o/runs/s/1/storage"
+        storage.mkdir(parents=True)
+        (storage / "stale").write_text("of another run")
+        self.waggle(0, "run", scenario, "--seed", "1", "--out", "o", "--keep-storage")
+        self.assertEqual([path.read_text() for path in storage.iterdir()], [""] * 4)
+
+    @full_tier
+    def test_a_right_one_is_green_both_ways_over_a_thousand_seeds(self):
+        for keys in (f"sink: {{ contents: '{ROWS}' }}", "isolate: none"):
+            said = self.waggle(0, "run", self.failover(keys), "--seeds", "1000").stdout
+            self.assertIn("1000 passed, 0 failed", said)
+
+    def test_one_that_acknowledges_first_is_red_within_twenty(self):
+        scenario = self.failover(f"sink: {{ contents: '{ROWS}' }}", ARGS + ", acks: early")
+        said = self.waggle(1, "run", scenario, "--seeds", "20", "--max-fail", "1", "-j1").stdout
+        self.assertIn("ack-soundness (blame: plugin)", said)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

@@ -1,0 +1,96 @@
+/* Whatever the kit makes of any bytes is a scenario, and its records are ones that a broker could
+ * have written: else a right exporter would be blamed for them. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "codec/values.h"
+#include "sim/kit/hostile.h"
+#include "sim/kit/situations.h"
+#include "sim/run/stand_ins.h"
+#include "sim/scenario/scenario_load.h"
+#include "sim/scenario/stand_in.h"
+
+#include <stdlib.h>
+
+static struct kit_target recorder(void) {
+    const char *word = "recorder";
+    struct kit_target target;
+    assert_true(kit_target_load(&(struct kit_target_words){.words = &word, .count = 1}, &target));
+    memset(&target.traits.filter, 0xff, sizeof target.traits.filter);
+    return target;
+}
+
+/* The number of its records. Ends the plan. */
+static uint32_t check(struct kit_plan plan, const struct kit_target *target) {
+    struct sim_diagnostics diagnostics = {0};
+    struct sim_scenario *scenario = NULL;
+    char *text = kit_plan_scenario(&plan, target, "plan");
+    if (sim_scenario_parse("plan", text, strlen(text), &scenario, &diagnostics) != 0) {
+        sim_diagnostics_print(&diagnostics, stderr);
+        fail();
+    }
+    uint32_t count = scenario->stand_in_count;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct wg_record *record = &scenario->stand_ins[i].record;
+        union wg_any_typed_value value;
+        assert_int_equal(wg_value_decode(record->value_type, record->value, &value), WG_OK);
+        assert_non_null(wg_intent_name(record->value_type, record->intent));
+        assert_int_equal(wg_intent_is_event(record->value_type, record->intent),
+                         record->record_type == WG_EVENT);
+        assert_true(
+            sim_filter_takes(&target->traits.filter, record->record_type, record->value_type));
+    }
+    sim_scenario_free(scenario);
+    sim_diagnostics_done(&diagnostics);
+    free(text);
+    kit_plan_done(&plan);
+    return count;
+}
+
+static void seeds_give_valid_records_that_the_filter_takes(void **state) {
+    struct kit_target target = recorder();
+    (void)state;
+    for (uint64_t seed = 0; seed < 40; seed++) {
+        if (seed == 30) {
+            target.traits.filter = (struct wg_record_filter){1 << WG_REJECTION, {1 << WG_VT_JOB}};
+        }
+        assert_true(check(kit_plan_of_seed(&target, seed), &target) > 0);
+    }
+    kit_target_done(&target);
+}
+
+static void so_do_inputs_of_one_byte_and_any_length(void **state) {
+    struct kit_target target = recorder();
+    uint8_t bytes[KIT_INPUT_MAX];
+    (void)state;
+    for (size_t byte = 0; byte < 256; byte += 5) {
+        memset(bytes, (int)byte, sizeof bytes);
+        check(kit_plan_of_input(&target, (struct kit_input){bytes, byte * 8}, true), &target);
+    }
+    kit_target_done(&target);
+}
+
+static void so_do_the_situations(void **state) {
+    struct kit_target target = recorder();
+    (void)state;
+    for (uint32_t i = 0; i < kit_situation_count; i++) {
+        if (kit_situations[i].records != kit_records_unknown && !kit_situations[i].needs_service) {
+            uint32_t count = check(kit_situation_plan(&kit_situations[i], &target), &target);
+            assert_int_equal(count > 0, kit_situations[i].records != NULL);
+        }
+    }
+    kit_target_done(&target);
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(seeds_give_valid_records_that_the_filter_takes),
+        cmocka_unit_test(so_do_inputs_of_one_byte_and_any_length),
+        cmocka_unit_test(so_do_the_situations),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

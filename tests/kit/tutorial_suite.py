@@ -1,0 +1,75 @@
+"""With Waggle installed into an empty folder: docs/TUTORIAL.md, command by command, and plugins
+with libFuzzer in them."""
+
+import re
+import subprocess
+import unittest
+
+from bench import BUGGY, ROOT, SCRATCH, WAGGLE, Bench, full_tier
+
+PREFIX = SCRATCH / "prefix"
+
+
+def steps(page):
+    """Each command of its console blocks, with the lines that it is shown to print."""
+    for block in re.findall(r"(?s)```console\n(.*?)```", page):
+        for step in re.split(r"(?m)^\$ ", block.replace("\\\n", ""))[1:]:
+            command, *lines = step.splitlines()
+            yield command, lines
+
+
+class Installed(Bench):
+    @classmethod
+    def setUpClass(cls):
+        command = ["cmake", "--install", WAGGLE.parent, "--prefix", PREFIX]
+        subprocess.run(command, check=True, capture_output=True)
+
+    def setUp(self):
+        super().setUp()
+        self.environment["PATH"] = f"{PREFIX}/bin:{self.environment['PATH']}"
+        self.environment["PKG_CONFIG_PATH"] = str(next(PREFIX.rglob("pkgconfig")))
+
+    def test_the_tutorial_prints_what_it_shows(self):
+        self.need_leak_sanitizer()  # as gdb does, it needs ptrace
+        tutorial = list(steps((ROOT / "docs/TUTORIAL.md").read_text()))
+        self.assertGreaterEqual(len(tutorial), 10)
+        for command, lines in tutorial:
+            red = "(blame: plugin)" in "".join(lines)
+            rest = self.shell(int(red), f"exec 2>&1; {command}").stdout
+            for part in (part.strip() for line in lines for part in line.split("...")):
+                self.assertIn(part, rest, command)
+                rest = rest[rest.index(part) + len(part) :]
+
+    def finding(self, plugin, bug):
+        words = ["--args", f"bug: {bug}", "--time", "25m", "--shrink", "off"]
+        said = self.waggle(1, "plugin", "fuzz", plugin, *words).stdout
+        self.assertIn("runs by libFuzzer and 0 runs by seeds", said)
+        return said
+
+    def by_pkg_config(self):
+        flags = "$(pkg-config --cflags --libs waggle-fuzz)"
+        self.shell(0, f"clang-14 -fPIC -shared '{BUGGY}' {flags} -o libmine.so")
+        return "libmine.so"
+
+    def test_libfuzzer_finds_a_lost_record(self):
+        self.assertIn("ack-soundness", self.finding(self.by_pkg_config(), "put_unchecked"))
+
+    @full_tier
+    def test_libfuzzer_finds_a_number_that_no_seed_has(self):
+        self.finding(self.by_pkg_config(), "magic")
+        self.assertIn("31415926535897", next(self.folder.rglob("finding.yaml")).read_text())
+
+    @full_tier
+    def test_the_cmake_function_builds_one_in_which_overflow_and_leak_are_found(self):
+        (self.folder / "CMakeLists.txt").write_text(
+            "cmake_minimum_required(VERSION 3.16)\nproject(mine C)\n"
+            f'find_package(waggle REQUIRED)\nwaggle_add_fuzzer(mine "{BUGGY}")\n'
+        )
+        self.shell(0, "CC=clang-14 cmake -B build && cmake --build build")
+        self.assertIn("heap-buffer-overflow", self.finding("build/libmine.so", "overflow"))
+        self.need_leak_sanitizer()
+        self.assertIn("plugin-memory", self.finding("build/libmine.so", "leak"))
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

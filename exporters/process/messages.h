@@ -50,6 +50,7 @@ enum wg_ask_kind {
     WG_ASK_HTTP,       /* b=1: there is room for a response; x=request (http_parcel.h) */
     WG_ASK_HTTP_START, /* a=timer x=request */
     WG_ASK_HTTP_TAKE,  /* a=timer b=as above */
+    WG_ASK_METRIC,     /* a=more x=name */
     WG_ASK_KINDS
 };
 

@@ -207,6 +207,10 @@ static void log_text(struct wg_exporter_ctx *ctx, int32_t level, struct wg_expor
     tell(ctx, (struct wg_ask){.kind = WG_ASK_LOG, .wants = true, .a = level, .x = text});
 }
 
+static void metric(struct wg_exporter_ctx *ctx, struct wg_exporter_str name, int64_t more) {
+    tell(ctx, (struct wg_ask){.kind = WG_ASK_METRIC, .wants = true, .a = more, .x = name});
+}
+
 static struct wg_exporter_str record_json(struct wg_exporter_ctx *ctx,
                                           const struct wg_exporter_record *record) {
     bool own = ctx->record != NULL && record != NULL && record->host_record == ctx->record;
@@ -323,7 +327,8 @@ static const struct wg_exporter_host host_table = {.struct_size = sizeof host_ta
                                                    .skip = skip,
                                                    .http = http,
                                                    .http_start = http_start,
-                                                   .http_take = http_take};
+                                                   .http_take = http_take,
+                                                   .metric = metric};
 
 /* --- calls ---------------------------------------------------------------------------------- */
 

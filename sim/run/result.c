@@ -12,6 +12,7 @@
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
 #include "sim/services/services.h"
+#include "sim/world/plugin_metrics.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -171,6 +172,15 @@ static void fill_figures(const struct sim_cluster *c, struct wg_run_result *r) {
         for (uint32_t i = 0; (figure = sim_services_figure(c->services, service, i)) != NULL; i++) {
             add_counter(r, prefix, figure->name, figure->value);
         }
+    }
+}
+
+static void fill_plugin_metrics(const struct sim_cluster *c, struct wg_run_result *r) {
+    const struct sim_plugin_metric *metric;
+    for (uint32_t i = 0; c->port != NULL && (metric = sim_plugin_metric(c->port, i)) != NULL; i++) {
+        char prefix[80];
+        snprintf(prefix, sizeof prefix, "metric.%s.", c->scenario->exporters[metric->exporter].id);
+        add_counter(r, prefix, metric->name, metric->value);
     }
 }
 
@@ -467,6 +477,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     fill_retention(c, r);
     fill_counters(c, r);
     fill_figures(c, r);
+    fill_plugin_metrics(c, r);
     fill_reached(c, r);
     if (c->coverage != NULL) {
         sim_coverage_each(c->coverage, add_reached, r);

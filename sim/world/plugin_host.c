@@ -8,6 +8,7 @@
  *  4. What a plugin must not do is refused, or bent into what exporter.h says, and told as a
  *     breach: nobody has to guess why nothing happened. */
 #include "sim/world/plugin_internal.h"
+#include "sim/world/plugin_metrics.h"
 
 #include "base/hash.h"
 #include "sim/world/plugin_http.h"
@@ -330,6 +331,12 @@ static void log_text(struct wg_exporter_ctx *ctx, int32_t level, struct wg_expor
     }
 }
 
+static void metric(struct wg_exporter_ctx *ctx, struct wg_exporter_str name, int64_t more) {
+    if (allowed(ctx, SIM_IN_ANY, "metric")) {
+        sim_plugin_count(ctx, name, more);
+    }
+}
+
 static bool has_service(const struct wg_exporter_ctx *ctx) {
     return ctx->port->options.exporters[ctx->exporter].sink == SIM_SINK_SERVICE;
 }
@@ -421,6 +428,7 @@ const struct wg_exporter_host *sim_plugin_host(void) {
                                                  .skip = skip,
                                                  .http = sim_plugin_http,
                                                  .http_start = sim_plugin_http_start,
-                                                 .http_take = sim_plugin_http_take};
+                                                 .http_take = sim_plugin_http_take,
+                                                 .metric = metric};
     return &host;
 }

@@ -42,6 +42,8 @@ struct sim_plugin_port {
     struct wg_text json;    /* answer of record_json, reused */
     struct sim_call_stack *spare_stacks[SIM_SPARE_STACKS];
     uint32_t spare_count;
+    struct sim_plugin_metric *metrics;
+    uint32_t metric_count;
 };
 
 /* When a host function may be called. */

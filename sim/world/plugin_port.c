@@ -105,6 +105,7 @@ void sim_plugin_port_free(struct sim_plugin_port *port) {
     free(port->sinks);
     free(port->errors);
     free(port->accepted);
+    free(port->metrics);
     free(port);
 }
 

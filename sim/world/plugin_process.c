@@ -187,6 +187,9 @@ static struct answer answer_to(struct remote *remote, const struct wg_ask *ask) 
     case WG_ASK_SPEND:
         host->spend(ctx, ask->a);
         return (struct answer){0, none};
+    case WG_ASK_METRIC:
+        host->metric(ctx, ask->x, ask->a);
+        return (struct answer){0, none};
     case WG_ASK_LOG:
         host->log(ctx, (int32_t)ask->a, ask->x);
         return (struct answer){0, none};

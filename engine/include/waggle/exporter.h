@@ -21,7 +21,7 @@
  *   0.1  first draft
  *   0.2  host->complete; PENDING has a meaning
  *   0.3  an instance whose open failed may be opened again; host->skip
- *   0.4  host->http, http_start, http_take
+ *   0.4  host->http, http_start, http_take, metric
  * This header stands alone and is valid C and C++. */
 #ifndef WAGGLE_EXPORTER_H
 #define WAGGLE_EXPORTER_H
@@ -198,6 +198,10 @@ struct wg_exporter_host {
      * it has not ended yet, FATAL = the number has no exchange. */
     int32_t (*http_take)(struct wg_exporter_ctx *, uint32_t timer,
                          struct wg_exporter_http_response *);
+    /* Since 0.4. Any call. Adds to the counter `metric.ID.NAME` of the run's result, which all
+     * instances of this exporter share. A name is up to 63 letters, digits, "_", "." and "-"; a run
+     * has up to 256; `more` is not negative. */
+    void (*metric)(struct wg_exporter_ctx *, struct wg_exporter_str name, int64_t more);
 };
 
 /* What a plugin offers. Every function gets the instance that create() made. */

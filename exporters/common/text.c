@@ -7,18 +7,29 @@
 
 enum { LEAST_ITEMS = 16, USUAL_LINE = 256 };
 
+static void *granted(void *memory) {
+    if (memory == NULL) {
+        fputs("waggle: out of memory\n", stderr);
+        abort();
+    }
+    return memory;
+}
+
+void *exporter_alloc(size_t bytes) {
+    return granted(malloc(bytes));
+}
+
+void *exporter_zeros(size_t bytes) {
+    return granted(calloc(1, bytes));
+}
+
 void *exporter_grow(void *items, size_t *capacity, size_t count, size_t item_bytes) {
     if (count <= *capacity) {
         return items;
     }
     size_t doubled = *capacity < LEAST_ITEMS ? LEAST_ITEMS : 2 * *capacity;
     *capacity = count > doubled ? count : doubled;
-    void *grown = realloc(items, *capacity * item_bytes);
-    if (grown == NULL) {
-        fputs("waggle: out of memory\n", stderr);
-        abort();
-    }
-    return grown;
+    return granted(realloc(items, *capacity * item_bytes));
 }
 
 text_view text_cut(text_view *rest, char mark) {

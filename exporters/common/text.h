@@ -36,6 +36,8 @@ struct text {
     size_t len, capacity;
 };
 
+void *exporter_alloc(size_t bytes) __attribute__((returns_nonnull));
+void *exporter_zeros(size_t bytes) __attribute__((returns_nonnull));
 /* Makes `items` large enough for `count` of them; *capacity says how many fit. */
 void *exporter_grow(void *items, size_t *capacity, size_t count, size_t item_bytes);
 

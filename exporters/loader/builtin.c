@@ -1,6 +1,8 @@
 /* The table of built-in exporters. */
 #include "exporters/loader/builtin.h"
 
+#include "exporters/camunda/camunda.h"
+#include "exporters/elasticsearch/elasticsearch.h"
 #include "exporters/faulty/faulty.h"
 #include "exporters/ndjson/ndjson.h"
 #include "exporters/recorder/recorder.h"
@@ -14,6 +16,8 @@ const struct wg_builtin_exporter *wg_builtin_exporter(uint32_t index) {
         {"ndjson", wg_ndjson_exporter},
         {"faulty", wg_faulty_exporter},
         {"webhook", wg_webhook_exporter},
+        {"elasticsearch", wg_elasticsearch_exporter},
+        {"camunda", wg_camunda_exporter},
     };
     return index < sizeof table / sizeof table[0] ? &table[index] : NULL;
 }

@@ -1,6 +1,8 @@
 /* The rows of exporter_table.h. Nothing here is read by a loader: offsets and readers are unused. */
 #include "sim/scenario/exporter_table.h"
 
+#include "sim/scenario/search_args.h"
+
 #include <string.h>
 
 #define ARG(key, shape, least, words, about, standard, table)                                      \
@@ -94,6 +96,10 @@ const struct sim_exporter_type sim_exporter_types[] = {
     {"faulty", "A recorder with one bad habit, to be caught by judges.", &faulty_args},
     {"webhook", "Posts each incident that is created, and never holds up the other exporters.",
      &webhook_args},
+    {"elasticsearch", "Writes every record as a document to Elasticsearch or OpenSearch.",
+     &sim_elasticsearch_args},
+    {"camunda", "Writes the indices that web applications query, and archives them.",
+     &sim_camunda_args},
 };
 const uint32_t sim_exporter_type_count = SIM_COUNT_OF(sim_exporter_types);
 

@@ -16,6 +16,7 @@
 enum { SITE_OWN = 2, SITE_TROUBLE };
 
 static const struct sim_service_type *const types[] = {
+    [SIM_SERVICE_SEARCH] = &sim_search_service,
     [SIM_SERVICE_TABLE] = &sim_table_service,
     [SIM_SERVICE_TOPIC] = &sim_topic_service,
     [SIM_SERVICE_RING] = &sim_ring_service,

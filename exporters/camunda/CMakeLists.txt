@@ -1,0 +1,3 @@
+wg_library(wg_exporter_camunda
+           SOURCES camunda.c options.c indices.c batch.c handlers.c task.c incident_task.c archiver.c
+           DEPS wg_exporter_common)

@@ -1,0 +1,2 @@
+wg_library(wg_exporter_elasticsearch SOURCES elasticsearch.c options.c templates.c value_types.c
+           DEPS wg_exporter_common)

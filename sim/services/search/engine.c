@@ -1,0 +1,205 @@
+/* The life of the search engine between requests: time that passes, and faults that take it back
+ * to an earlier moment. */
+#include "sim/services/search/engine.h"
+
+#include <stdlib.h>
+
+/* All is kept in memory, so there has to be an end: indices turn read-only, as on a full disk. */
+#define DISK_BYTES (UINT64_C(2) << 30)
+
+void search_engine_init(struct search_engine *engine, struct sim_service *service,
+                        const struct sim_service_options *options) {
+    const struct sim_scenario *scenario = sim_service_scenario(service);
+    *engine = (struct search_engine){.service = service,
+                                     .options = options,
+                                     .copied_at = WG_TIME_NEVER,
+                                     .exporters = scenario->exporter_count,
+                                     .partitions = scenario->cluster.partitions};
+    size_t streams = (size_t)engine->exporters * engine->partitions;
+    engine->streams = exporter_zeros((streams + 1) * sizeof *engine->streams);
+    for (size_t i = 0; i < streams; i++) {
+        const char *type = scenario->exporters[i / engine->partitions].type;
+        engine->streams[i].names_positions = type != NULL && strcmp(type, "camunda") == 0;
+    }
+}
+
+static void free_indices(struct search_index **list) {
+    while (*list != NULL) {
+        struct search_index *index = *list;
+        *list = index->next;
+        search_index_free(index);
+    }
+}
+
+static void drop_newest_entry(struct search_engine *engine) {
+    struct search_entry *entry = engine->entries;
+    engine->entries = entry->older;
+    text_free(&entry->name);
+    text_free(&entry->body);
+    free(entry);
+}
+
+void search_engine_done(struct search_engine *engine) {
+    free_indices(&engine->indices);
+    free_indices(&engine->deleted);
+    while (engine->entries != NULL) {
+        drop_newest_entry(engine);
+    }
+    for (size_t i = 0; i < (size_t)engine->exporters * engine->partitions; i++) {
+        free(engine->streams[i].stored_at);
+    }
+    free(engine->streams);
+    free(engine->items);
+    text_free(&engine->out);
+    text_free(&engine->merged);
+    text_free(&engine->path);
+    text_free(&engine->scratch);
+}
+
+static bool is_of_age(const struct search_engine *engine, const struct search_index *index) {
+    if (index->policy.len == 0) {
+        return false;
+    }
+    const struct search_entry *policy = search_entry_named(
+        engine, engine->options->is_opensearch ? SEARCH_ISM_POLICY : SEARCH_ILM_POLICY,
+        text_all(&index->policy));
+    return policy != NULL && policy->age_ms >= 0 &&
+           (engine->now - index->created_at) / WG_MS >= policy->age_ms;
+}
+
+static wg_time last_tick(wg_time now, wg_time every) {
+    return every == 0 ? now : now - now % every;
+}
+
+void search_engine_advance(struct search_engine *engine) {
+    uint64_t bytes = 0;
+    engine->now = sim_service_now(engine->service);
+    wg_time late =
+        sim_service_suffers(engine->service, SIM_TROUBLE_LATE_REFRESH)
+            ? (wg_time)sim_service_trouble_value(engine->service, SIM_TROUBLE_LATE_REFRESH)
+            : 0;
+    wg_time refreshed_at = last_tick(engine->now - late, engine->options->refresh);
+    engine->refreshed_at =
+        refreshed_at > engine->refreshed_at ? refreshed_at : engine->refreshed_at;
+    for (struct search_index *index = engine->indices, *next = NULL; index != NULL; index = next) {
+        next = index->next;
+        if (!is_of_age(engine, index)) {
+            bytes += index->bytes;
+            continue;
+        }
+        if (engine->expires != NULL) {
+            engine->expires(engine->ctx, index);
+        }
+        search_delete_index(engine, index, SIM_HOLD_EXPIRED);
+        engine->expired_indices++;
+    }
+    engine->is_full = bytes >= DISK_BYTES;
+}
+
+static void undo_writes(struct search_engine *engine, wg_time after) {
+    for (struct search_index *index = engine->indices; index != NULL; index = index->next) {
+        for (size_t i = 0; i < index->count; i++) {
+            const struct search_version *newest = index->documents[i].newest, *kept = newest;
+            while (kept != NULL && kept->at > after) {
+                kept = kept->older;
+            }
+            if (kept != newest) {
+                search_tell_change(engine, newest, kept, SIM_HOLD_FORGOTTEN);
+                index->documents[i].newest = kept;
+                engine->has_lost = true;
+            }
+        }
+        index->refreshed = index->writes;
+    }
+    search_forget_positions(engine, after);
+}
+
+static void bring_back_deleted(struct search_engine *engine) {
+    while (engine->deleted != NULL) {
+        struct search_index *index = engine->deleted, **place = &engine->indices;
+        while (*place != NULL && (*place)->created_at <= index->created_at) {
+            place = &(*place)->next;
+        }
+        engine->deleted = index->next;
+        index->next = *place;
+        *place = index;
+        for (size_t i = 0; i < index->count; i++) {
+            search_tell_change(engine, NULL, index->documents[i].newest, SIM_HOLD_FORGOTTEN);
+        }
+    }
+}
+
+static bool restore(struct search_engine *engine) {
+    wg_time copy = engine->copied_at;
+    if (copy == WG_TIME_NEVER) {
+        return false;
+    }
+    bring_back_deleted(engine);
+    undo_writes(engine, copy);
+    for (struct search_index *index = engine->indices, *next = NULL; index != NULL; index = next) {
+        next = index->next;
+        if (index->created_at > copy) {
+            search_delete_index(engine, index, SIM_HOLD_FORGOTTEN);
+        }
+    }
+    while (engine->entries != NULL && engine->entries->from > copy) {
+        drop_newest_entry(engine);
+    }
+    for (struct search_entry *entry = engine->entries; entry != NULL; entry = entry->older) {
+        entry->until = entry->until > copy ? WG_TIME_NEVER : entry->until;
+    }
+    return true;
+}
+
+static bool lose_templates(struct search_engine *engine) {
+    bool any = false;
+    for (struct search_entry *entry = engine->entries; entry != NULL; entry = entry->older) {
+        if (entry->kind <= SEARCH_TEMPLATE && entry->until == WG_TIME_NEVER) {
+            entry->until = engine->now;
+            any = true;
+        }
+    }
+    return any;
+}
+
+static bool lose_oldest_index(struct search_engine *engine) {
+    for (struct search_index *index = engine->indices; index != NULL; index = index->next) {
+        if (index->count > 0) {
+            search_delete_index(engine, index, SIM_HOLD_FORGOTTEN);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Only indices of records have the broker's version in their names. */
+static bool roll_over(struct search_engine *engine) {
+    bool any = false;
+    for (struct search_index *index = engine->indices; index != NULL; index = index->next) {
+        index->rolled_over = index->has_records;
+        any = any || index->rolled_over;
+    }
+    return any;
+}
+
+bool search_engine_strike(struct search_engine *engine, enum sim_blow blow) {
+    search_engine_advance(engine);
+    wg_time synced_at = last_tick(engine->now, engine->options->sync_every);
+    switch (blow) {
+    case SIM_BLOW_RESTART:
+        undo_writes(engine, synced_at > engine->flushed_at ? synced_at : engine->flushed_at);
+        return true;
+    case SIM_BLOW_COPY:
+        free_indices(&engine->deleted);
+        engine->copied_at = engine->flushed_at = engine->now;
+        return true;
+    case SIM_BLOW_RESTORE:
+        return restore(engine);
+    case SIM_BLOW_TEMPLATE_LOSS:
+        return lose_templates(engine);
+    case SIM_BLOW_EXPIRE:
+        return lose_oldest_index(engine);
+    default:
+        return roll_over(engine);
+    }
+}

@@ -1,0 +1,151 @@
+/* The simulated search engine: that part of Elasticsearch and OpenSearch which exporters use. What
+ * it does not know it refuses by name; it never passes over a query that it has not understood. */
+#ifndef SIM_SERVICES_SEARCH_ENGINE_H
+#define SIM_SERVICES_SEARCH_ENGINE_H
+
+#include "sim/services/search/index.h"
+
+enum search_entry_kind { SEARCH_COMPONENT, SEARCH_TEMPLATE, SEARCH_ILM_POLICY, SEARCH_ISM_POLICY };
+
+/* One version of a template or a policy. */
+struct search_entry {
+    struct search_entry *older;
+    enum search_entry_kind kind;
+    struct text name, body;
+    int64_t seq_no;
+    int64_t age_ms; /* of a policy: at which an index is deleted, -1 = never */
+    wg_time from, until;
+};
+
+/* Of one exporter and partition: the records that have no document of their own. */
+struct search_stream {
+    bool names_positions; /* so "position" in its documents does not make them records */
+    wg_time *stored_at;   /* by position; WG_TIME_NEVER = not stored */
+    size_t count, capacity;
+};
+
+struct search_engine {
+    struct sim_service *service;
+    const struct sim_service_options *options;
+    struct search_index *indices;
+    struct search_index *deleted; /* those that a restore would bring back */
+    struct search_index *last_written;
+    struct search_entry *entries;
+    struct search_stream *streams;
+    uint32_t exporters, partitions;
+    wg_time now, refreshed_at, flushed_at, copied_at;
+    bool is_full;
+    bool has_lost; /* a fault has taken something away that it had answered for */
+    uint64_t made_ids, expired_indices;
+    struct search_write *items; /* of a bulk */
+    size_t item_capacity;
+    struct text out, merged, path, scratch;
+    /* Hears of an index before retention deletes it; may be NULL. */
+    void (*expires)(void *ctx, const struct search_index *index);
+    void *ctx;
+};
+
+/* A request that is being served. Its answer grows in engine->out. */
+struct search_call {
+    struct search_engine *engine;
+    const struct sim_service_request *request;
+    text_view names[2]; /* the open places of its route, decoded */
+    text_view parameters, body;
+    bool refreshes; /* searches are to see its writes at once */
+    int variant;    /* of its route */
+    uint32_t status;
+    struct search_refusal refusal;
+};
+
+/* --- engine.c --- */
+void search_engine_init(struct search_engine *engine, struct sim_service *service,
+                        const struct sim_service_options *options);
+void search_engine_done(struct search_engine *engine);
+/* Catches up with the time that has passed: refreshes, and deletes what has come of age. */
+void search_engine_advance(struct search_engine *engine);
+bool search_engine_strike(struct search_engine *engine, enum sim_blow blow);
+
+/* --- routes.c --- */
+void search_engine_serve(struct search_engine *engine, const struct sim_service_request *request,
+                         struct sim_service_answer *answer);
+/* Of the URL; "true" for one without a value. */
+text_view search_parameter(const struct search_call *call, const char *name);
+/* Whether the object has no members but those, which have commas between them. */
+bool search_knows_all(text_view object, const char *known, struct search_refusal *refusal);
+
+/* --- catalog.c --- */
+/* Whether a name fits a list of patterns with "*"; "-" before one excludes. */
+bool search_name_fits(text_view patterns, text_view name);
+bool search_index_is_meant(const struct search_index *index, text_view patterns);
+/* Whether each name of the list that is no pattern is an index or an alias. */
+bool search_all_exist(struct search_call *call, text_view patterns);
+struct search_index *search_index_named(const struct search_engine *engine, text_view name);
+struct search_entry *search_entry_named(const struct search_engine *engine,
+                                        enum search_entry_kind kind, text_view name);
+/* With what its templates say, and then `body`. NULL = refused. */
+struct search_index *search_create_index(struct search_engine *engine, text_view name,
+                                         text_view body, struct search_refusal *refusal);
+void search_delete_index(struct search_engine *engine, struct search_index *index,
+                         enum sim_holding how);
+void search_set_alias(struct search_index *index, text_view alias, bool on);
+void search_apply_settings(struct search_index *index, text_view settings);
+
+/* --- holdings.c: what the judges are told --- */
+/* Fills in which record a document with those marks is. */
+void search_identify(const struct search_call *call, const text_view *marks,
+                     struct search_version *version);
+/* A document changes; either may be NULL. `gone`: what is told of a record that leaves it. */
+void search_tell_change(struct search_engine *engine, const struct search_version *before,
+                        const struct search_version *after, enum sim_holding gone);
+/* The request has succeeded as a whole. */
+void search_tell_positions(const struct search_call *call);
+void search_forget_positions(struct search_engine *engine, wg_time after);
+
+/* --- write.c --- */
+enum search_action { SEARCH_INDEX, SEARCH_CREATE, SEARCH_UPDATE, SEARCH_DELETE };
+struct search_write {
+    enum search_action action;
+    text_view index, id, routing, version, version_type, if_seq_no, body;
+    const struct search_version *copy_of; /* it is that record, or none as that is none */
+    /* What has come of it. */
+    struct search_index *target;
+    const struct search_version *written;
+    const char *result;
+    uint32_t status;
+    bool is_outdated; /* refused because the index has this document or a newer one */
+    bool is_record;
+};
+/* False: call->refusal says why not. */
+bool search_write(struct search_call *call, struct search_write *write);
+void search_put_error(struct text *out, const struct search_refusal *refusal);
+
+/* --- what routes lead to; false = refused --- */
+bool search_serve_bulk(struct search_call *call);
+bool search_serve_write(struct search_call *call); /* variant: the action */
+bool search_serve_get(struct search_call *call);
+bool search_serve_sink_flush(struct search_call *call);
+bool search_serve_search(struct search_call *call);
+bool search_serve_count(struct search_call *call);
+bool search_serve_reindex(struct search_call *call);
+bool search_serve_delete_by_query(struct search_call *call);
+bool search_serve_put_entry(struct search_call *call); /* variant of these three: the kind */
+bool search_serve_get_entry(struct search_call *call);
+bool search_serve_delete_entry(struct search_call *call);
+bool search_serve_create_index(struct search_call *call);
+bool search_serve_describe(struct search_call *call);
+bool search_serve_aliases(struct search_call *call);
+enum search_change {
+    SEARCH_DROP,
+    SEARCH_REFRESH,
+    SEARCH_FLUSH,
+    SEARCH_SETTINGS,
+    SEARCH_MAPPING,
+    SEARCH_ALIAS,
+    SEARCH_UNALIAS,
+    SEARCH_MANAGE,
+    SEARCH_UNMANAGE
+};
+bool search_serve_change(struct search_call *call); /* variant: what is done to indices */
+bool search_acknowledge(struct search_call *call);
+
+#endif

@@ -1,0 +1,99 @@
+/* Tells the judges which records the search engine holds: those that are a document each, and
+ * those that an exporter has worked into the documents of a request. */
+#include "base/hash.h"
+#include "sim/services/search/engine.h"
+
+/* No run gets so far; what a request names beyond it is told, but never forgotten. */
+#define FARTHEST_POSITION (INT64_C(1) << 27)
+
+static struct search_stream *stream_of(const struct search_call *call) {
+    const struct search_engine *engine = call->engine;
+    const struct sim_service_request *request = call->request;
+    bool known = request->exporter < engine->exporters && request->partition >= 1 &&
+                 request->partition <= engine->partitions;
+    return known ? &engine->streams[request->exporter * engine->partitions + request->partition - 1]
+                 : NULL;
+}
+
+/* Two chains of sixteen bytes a step: one of eight would wait for each multiplication. */
+static uint64_t content_hash(text_view source) {
+    const uint8_t *at = (const uint8_t *)source.ptr;
+    uint64_t even = 1, odd = 2;
+    size_t left = source.len;
+    for (; left >= 32; left -= 32, at += 32) {
+        even = wg_hash_mix(even ^ wg_hash_load8(at), wg_hash_load8(at + 8));
+        odd = wg_hash_mix(odd ^ wg_hash_load8(at + 16), wg_hash_load8(at + 24));
+    }
+    return wg_hash_bytes(at, left, wg_hash_mix(even, odd)) | 1;
+}
+
+void search_identify(const struct search_call *call, const text_view *marks,
+                     struct search_version *version) {
+    const struct search_stream *stream = stream_of(call);
+    text_view type = marks[SEARCH_MARK_VALUE_TYPE];
+    int64_t partition = scan_int_or(marks[SEARCH_MARK_PARTITION], 0);
+    int64_t position = scan_int_or(marks[SEARCH_MARK_POSITION], 0);
+    bool is_entity = type.len == 0 && (call->request->position_count > 0 ||
+                                       (stream != NULL && stream->names_positions));
+    if (is_entity || partition < 1 || partition > call->engine->partitions || position < 1) {
+        return;
+    }
+    version->record = (struct sim_held_record){call->request->exporter, (wg_partition_id)partition,
+                                               position, content_hash(version->source)};
+    version->sequence = scan_int_or(marks[SEARCH_MARK_SEQUENCE], 0);
+    version->value_type = (uint32_t)wg_hash_bytes(type.ptr, type.len, 0);
+}
+
+void search_tell_change(struct search_engine *engine, const struct search_version *before,
+                        const struct search_version *after, enum sim_holding gone) {
+    bool was = before != NULL && before->record.position != 0;
+    bool is = after != NULL && after->record.position != 0;
+    bool stays = was && is && before->record.position == after->record.position &&
+                 before->record.partition == after->record.partition;
+    if (was && !stays) {
+        sim_service_holds(engine->service, &before->record, gone);
+    }
+    if (is && !(stays && gone == SIM_HOLD_FORGOTTEN)) {
+        sim_service_holds(engine->service, &after->record,
+                          stays ? SIM_HOLD_REPLACED : SIM_HOLD_ADDED);
+    }
+}
+
+static void remember(struct search_stream *stream, size_t position, wg_time now) {
+    stream->stored_at =
+        exporter_grow(stream->stored_at, &stream->capacity, position + 1, sizeof now);
+    while (stream->count <= position) {
+        stream->stored_at[stream->count++] = WG_TIME_NEVER;
+    }
+    if (stream->stored_at[position] == WG_TIME_NEVER) {
+        stream->stored_at[position] = now;
+    }
+}
+
+void search_tell_positions(const struct search_call *call) {
+    const struct sim_service_request *request = call->request;
+    struct search_stream *stream = stream_of(call);
+    for (size_t i = 0; stream != NULL && i < request->position_count; i++) {
+        struct sim_held_record record = {request->exporter, request->partition,
+                                         request->positions[i], 0};
+        stream->names_positions = true;
+        if (record.position > 0 && record.position < FARTHEST_POSITION) {
+            remember(stream, (size_t)record.position, call->engine->now);
+        }
+        sim_service_holds(call->engine->service, &record, SIM_HOLD_REPLACED);
+    }
+}
+
+void search_forget_positions(struct search_engine *engine, wg_time after) {
+    for (uint32_t i = 0; i < engine->exporters * engine->partitions; i++) {
+        struct search_stream *stream = &engine->streams[i];
+        struct sim_held_record record = {i / engine->partitions, i % engine->partitions + 1, 0, 0};
+        for (; (size_t)record.position < stream->count; record.position++) {
+            wg_time *at = &stream->stored_at[record.position];
+            if (*at != WG_TIME_NEVER && *at > after) {
+                *at = WG_TIME_NEVER;
+                sim_service_holds(engine->service, &record, SIM_HOLD_FORGOTTEN);
+            }
+        }
+    }
+}

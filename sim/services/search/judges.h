@@ -1,0 +1,21 @@
+/* The two judges that look into the search engine at the end of a run. */
+#ifndef SIM_SERVICES_SEARCH_JUDGES_H
+#define SIM_SERVICES_SEARCH_JUDGES_H
+
+#include "sim/services/search/engine.h"
+
+/* record-sequence */
+void search_judge_sequences(const struct search_engine *engine);
+
+/* operator-view, of what that exporter of the type `camunda` is to write. */
+struct operator_view;
+struct operator_view *operator_view_new(struct search_engine *engine, uint32_t exporter);
+void operator_view_free(struct operator_view *view);
+void operator_view_witness(struct operator_view *view, uint32_t exporter, wg_partition_id partition,
+                           const struct wg_record *record);
+/* All else has converged: whether something is wrong that tasks in the background may still mend.
+ */
+bool operator_view_is_settling(struct operator_view *view);
+void operator_view_finish(struct operator_view *view);
+
+#endif

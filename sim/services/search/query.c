@@ -1,0 +1,317 @@
+/* A query is compiled for each index, whose mapping says how values compare, and then held against
+ * every document: there is no inverted index, as exporters write far more often than they ask. */
+#include "sim/services/search/query.h"
+
+#include "exporters/common/dates.h"
+
+#include <stdlib.h>
+#include <strings.h>
+
+#define MALFORMED "parsing_exception"
+
+enum test { ALL_OF, ANY_OF, NONE_OF, EXISTS, EQUALS, HAS_WORD, ABOVE, AT_LEAST, BELOW, AT_MOST };
+
+struct clause {
+    enum test test;
+    struct clause *parts, *last_part, *next;
+    text_view path;
+    enum search_type type;
+    struct search_term *terms;
+    size_t count, capacity;
+};
+
+struct compiler {
+    const struct search_mapping *mapping;
+    int64_t now_ms;
+    struct search_refusal *refusal;
+};
+
+/* A whole number that is ordered as the fraction is. */
+static bool rank_of(text_view text, int64_t *ret_rank) {
+    char digits[40] = {0}, *end = digits;
+    memcpy(digits, text.ptr, text.len < sizeof digits ? text.len : 0);
+    double number = strtod(digits, &end);
+    memcpy(ret_rank, &number, sizeof number);
+    *ret_rank = *ret_rank < 0 ? INT64_MIN - *ret_rank : *ret_rank;
+    return end != digits;
+}
+
+bool search_term_of(enum search_type type, text_view value, struct search_term *ret_term) {
+    text_view text = scan_text(value);
+    *ret_term = (struct search_term){.number = 0};
+    if (value.len == 0 || value.ptr[0] == 'n') {
+        return false;
+    }
+    switch (type) {
+    case SEARCH_LONG:
+    case SEARCH_INTEGER:
+        return scan_int(text, &ret_term->number) ||
+               scan_int(text_cut(&text, '.'), &ret_term->number);
+    case SEARCH_DOUBLE:
+        return rank_of(text, &ret_term->number);
+    case SEARCH_DATE:
+        return scan_int(text, &ret_term->number) || date_parse(text, &ret_term->number);
+    default:
+        ret_term->text =
+            type == SEARCH_JOIN && value.ptr[0] == '{' ? scan_text(scan_get(value, "name")) : text;
+        return type != SEARCH_UNINDEXED;
+    }
+}
+
+int search_term_order(const struct search_term *a, const struct search_term *b) {
+    if (a->number != b->number) {
+        return a->number < b->number ? -1 : 1;
+    }
+    size_t shared = a->text.len < b->text.len ? a->text.len : b->text.len;
+    int order = shared == 0 ? 0 : memcmp(a->text.ptr, b->text.ptr, shared);
+    return order != 0 ? order : (a->text.len > b->text.len) - (a->text.len < b->text.len);
+}
+
+/* --- compiling -------------------------------------------------------------------------------- */
+
+static struct clause *add_part(struct clause *whole, enum test test) {
+    struct clause *part = exporter_zeros(sizeof *part);
+    part->test = test;
+    *(whole->parts == NULL ? &whole->parts : &whole->last_part->next) = part;
+    whole->last_part = part;
+    return part;
+}
+
+static void free_parts(struct clause *whole) {
+    for (struct clause *part = whole->parts, *next = NULL; part != NULL; part = next) {
+        next = part->next;
+        free_parts(part);
+        free(part->terms);
+        free(part);
+    }
+}
+
+/* "now" or "now-1h". */
+static bool is_date_math(const struct compiler *compiler, text_view text, int64_t *ret_ms) {
+    int64_t age = 0;
+    bool is =
+        text_is(text_cut(&text, '-'), "now") && (text.ptr == NULL || date_parse_age(text, &age));
+    *ret_ms = compiler->now_ms - age;
+    return is;
+}
+
+static bool add_test(const struct compiler *compiler, struct clause *whole, enum test test,
+                     text_view path, text_view values) {
+    struct clause *part = add_part(whole, test);
+    part->type =
+        text_is(path, "_id") ? SEARCH_KEYWORD : search_mapping_type(compiler->mapping, &path);
+    part->path = path;
+    for (struct scan item = scan_items(values);
+         part->type != SEARCH_UNINDEXED && scan_next(&item);) {
+        part->terms =
+            exporter_grow(part->terms, &part->capacity, part->count + 1, sizeof *part->terms);
+        struct search_term *term = &part->terms[part->count++];
+        if (!search_term_of(part->type, item.value, term) &&
+            !(part->type == SEARCH_DATE &&
+              is_date_math(compiler, scan_text(item.value), &term->number))) {
+            return search_refuse(compiler->refusal, 400, MALFORMED,
+                                 "field [%.*s] cannot be compared with %.*s", TEXT_ARG(path),
+                                 TEXT_ARG(item.value));
+        }
+    }
+    return true;
+}
+
+static bool add_range(const struct compiler *compiler, struct clause *whole, text_view path,
+                      text_view bounds) {
+    static const char *const names[] = {"gt", "gte", "lt", "lte"};
+    struct clause *all = add_part(whole, ALL_OF);
+    for (enum test test = ABOVE; test <= AT_MOST; test++) {
+        text_view bound = scan_get(bounds, names[test - ABOVE]);
+        if (bound.len > 0 && !add_test(compiler, all, test, path, bound)) {
+            return false;
+        }
+    }
+    return search_knows_all(bounds, "gt,gte,lt,lte,format,boost", compiler->refusal);
+}
+
+static bool add_query(const struct compiler *compiler, struct clause *whole, text_view query);
+
+static bool add_queries(const struct compiler *compiler, struct clause *whole, text_view queries) {
+    for (struct scan item = scan_items(queries); scan_next(&item);) {
+        if (!add_query(compiler, whole, item.value)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool add_bool(const struct compiler *compiler, struct clause *whole, text_view body) {
+    struct clause *all = add_part(whole, ALL_OF);
+    if (!search_knows_all(body, "must,filter,must_not,should,minimum_should_match,boost",
+                          compiler->refusal) ||
+        !add_queries(compiler, all, scan_get(body, "filter")) ||
+        !add_queries(compiler, all, scan_get(body, "must"))) {
+        return false;
+    }
+    text_view should = scan_get(body, "should"),
+              least = scan_text(scan_get(body, "minimum_should_match"));
+    struct scan first = scan_items(should);
+    if (least.len > 0 && !text_is(least, "1")) {
+        return search_refuse(compiler->refusal, 400, MALFORMED,
+                             "[minimum_should_match] is simulated only as 1");
+    }
+    bool needs_one = scan_next(&first) && (least.len > 0 || all->parts == NULL);
+    return (!needs_one || add_queries(compiler, add_part(all, ANY_OF), should)) &&
+           add_queries(compiler, add_part(all, NONE_OF), scan_get(body, "must_not"));
+}
+
+static bool add_query(const struct compiler *compiler, struct clause *whole, text_view query) {
+    struct scan kind = scan_members(query);
+    scan_next(&kind);
+    struct scan field = scan_members(kind.value), second = kind;
+    if (kind.value.len == 0 || scan_next(&second)) {
+        return search_refuse(compiler->refusal, 400, MALFORMED,
+                             "a query is an object with one member");
+    }
+    if (search_name_fits(text_of("bool,constant_score,match_all"), kind.name)) {
+        return add_bool(compiler, whole, kind.value);
+    }
+    if (text_is(kind.name, "ids")) {
+        return add_test(compiler, whole, EQUALS, text_of("_id"), scan_get(kind.value, "values"));
+    }
+    if (text_is(kind.name, "exists")) {
+        return add_test(compiler, whole, EXISTS, scan_text(scan_get(kind.value, "field")),
+                        TEXT_NONE);
+    }
+    if (!search_name_fits(text_of("term,terms,match,range"), kind.name) || !scan_next(&field)) {
+        return search_refuse(compiler->refusal, 400, MALFORMED,
+                             "the query [%.*s] is empty or not simulated", TEXT_ARG(kind.name));
+    }
+    if (text_is(kind.name, "range")) {
+        return add_range(compiler, whole, field.name, field.value);
+    }
+    bool is_match = text_is(kind.name, "match");
+    text_view values = scan_begins(field.value, '{')
+                           ? scan_get(field.value, is_match ? "query" : "value")
+                           : field.value;
+    return search_knows_all(field.value, "query,value,boost", compiler->refusal) &&
+           add_test(compiler, whole, is_match ? HAS_WORD : EQUALS, field.name, values);
+}
+
+/* --- matching --------------------------------------------------------------------------------- */
+
+static bool is_letter(char c) {
+    return ((c | ' ') >= 'a' && (c | ' ') <= 'z') || (c >= '0' && c <= '9') || c == '_' ||
+           (c & 0x80) != 0;
+}
+
+/* Takes it off a text that is not empty; it may be empty itself. */
+static text_view next_word(text_view *rest) {
+    text_view word = {rest->ptr, 0};
+    while (word.len < rest->len && is_letter(word.ptr[word.len])) {
+        word.len++;
+    }
+    *rest = word.len == rest->len ? TEXT_NONE
+                                  : text_between(word.ptr + word.len + 1, rest->ptr + rest->len);
+    return word;
+}
+
+static bool has_word(text_view text, text_view wanted) {
+    while (text.len > 0 && wanted.len > 0) {
+        text_view word = next_word(&text);
+        if (word.len == wanted.len && strncasecmp(word.ptr, wanted.ptr, word.len) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A text is indexed as words in lower case. `match` takes its own text apart likewise; `term` does
+ * not, which is why it finds no "ACTIVE" in an index that has lost its template. */
+static bool text_matches(enum test test, text_view text, text_view wanted) {
+    while (test == HAS_WORD && wanted.len > 0) {
+        if (has_word(text, next_word(&wanted))) {
+            return true;
+        }
+    }
+    for (size_t i = 0; i < wanted.len; i++) {
+        if (wanted.ptr[i] >= 'A' && wanted.ptr[i] <= 'Z') {
+            return false;
+        }
+    }
+    return has_word(text, wanted);
+}
+
+static bool passes(const struct clause *clause, const struct search_term *term) {
+    enum test test = clause->test;
+    for (size_t i = 0; i < clause->count; i++) {
+        int order = search_term_order(term, &clause->terms[i]);
+        bool holds = order == 0  ? test != ABOVE && test != BELOW
+                     : order > 0 ? test == ABOVE || test == AT_LEAST
+                                 : test >= BELOW;
+        if (clause->type == SEARCH_TEXT && test < ABOVE
+                ? text_matches(test, term->text, clause->terms[i].text)
+                : holds) {
+            return true;
+        }
+    }
+    return test == EXISTS;
+}
+
+/* Whether some value at that path passes; arrays may stand at any step of it. */
+static bool some_value_passes(const struct clause *clause, text_view value, text_view path) {
+    struct search_term term;
+    if (scan_begins(value, '[')) {
+        for (struct scan item = scan_items(value); scan_next(&item);) {
+            if (some_value_passes(clause, item.value, path)) {
+                return true;
+            }
+        }
+        return false;
+    }
+    if (path.len > 0 && value.len > 0) {
+        text_view inner = scan_find(value, text_cut(&path, '.'));
+        return some_value_passes(clause, inner, path);
+    }
+    return search_term_of(clause->type, value, &term) && passes(clause, &term);
+}
+
+static bool matches(const struct clause *clause, text_view id, text_view source) {
+    if (clause->test > NONE_OF) {
+        return text_is(clause->path, "_id") ? passes(clause, &(struct search_term){.text = id})
+                                            : some_value_passes(clause, source, clause->path);
+    }
+    for (const struct clause *part = clause->parts; part != NULL; part = part->next) {
+        if (matches(part, id, source) != (clause->test == ALL_OF)) {
+            return clause->test == ANY_OF;
+        }
+    }
+    return clause->test != ANY_OF;
+}
+
+static bool find_in(struct search_call *call, struct search_index *index, text_view query,
+                    struct search_hits *hits) {
+    struct compiler compiler = {index->mapping, sim_service_wall_ms(call->engine->service),
+                                &call->refusal};
+    struct clause root = {.test = ALL_OF};
+    bool understood = query.len == 0 || add_query(&compiler, &root, query);
+    for (size_t i = 0; understood && i < index->count; i++) {
+        const struct search_document *document = &index->documents[i];
+        const struct search_version *version =
+            search_index_visible(index, document, call->engine->refreshed_at);
+        if (version != NULL && matches(&root, document->id, version->source)) {
+            hits->items =
+                exporter_grow(hits->items, &hits->capacity, hits->count + 1, sizeof *hits->items);
+            hits->items[hits->count++] =
+                (struct search_hit){index, document->id, document->routing, version};
+        }
+    }
+    free_parts(&root);
+    return understood;
+}
+
+bool search_find(struct search_call *call, text_view indices, text_view query,
+                 struct search_hits *hits) {
+    for (struct search_index *index = call->engine->indices; index != NULL; index = index->next) {
+        if (search_index_is_meant(index, indices) && !find_in(call, index, query, hits)) {
+            return false;
+        }
+    }
+    return search_all_exist(call, indices);
+}

@@ -1,0 +1,87 @@
+/* Judge record-sequence. Importers read each value type by `sequence`: they pass over a record
+ * whose number they have had, and wait at a gap. Only acknowledged records are judged, for others
+ * may be missing still; and gaps only while nothing has left the search engine. */
+#include "sim/services/search/judges.h"
+#include "sim/services/search/sort.h"
+
+#include <stdlib.h>
+
+struct numbered {
+    wg_position position;
+    int64_t sequence;
+    uint32_t value_type;
+};
+
+struct stream {
+    struct numbered *items;
+    size_t count, capacity;
+};
+
+static int order_of(const void *one, const void *other, const void *ctx) {
+    const struct numbered *a = one, *b = other;
+    (void)ctx;
+    if (a->value_type != b->value_type) {
+        return a->value_type < b->value_type ? -1 : 1;
+    }
+    return (a->position > b->position) - (a->position < b->position);
+}
+
+static void collect(const struct search_engine *engine, const struct search_index *index,
+                    struct stream *streams) {
+    for (size_t i = 0; index->has_records && i < index->count; i++) {
+        const struct search_version *version = index->documents[i].newest;
+        if (version == NULL || version->sequence <= 0 ||
+            version->record.exporter >= engine->exporters) {
+            continue;
+        }
+        struct stream *stream =
+            &streams[version->record.exporter * engine->partitions + version->record.partition - 1];
+        stream->items = exporter_grow(stream->items, &stream->capacity, stream->count + 1,
+                                      sizeof *stream->items);
+        stream->items[stream->count++] =
+            (struct numbered){version->record.position, version->sequence, version->value_type};
+    }
+}
+
+static void judge(const struct search_engine *engine, struct stream *stream, uint32_t exporter,
+                  wg_partition_id partition) {
+    wg_position acknowledged = sim_service_acknowledged(engine->service, exporter, partition);
+    bool is_whole = !engine->has_lost && engine->expired_indices == 0;
+    search_sort(stream->items, stream->count, sizeof *stream->items, order_of, NULL);
+    for (size_t i = 1; i < stream->count; i++) {
+        const struct numbered *before = &stream->items[i - 1], *next = &stream->items[i];
+        int64_t step = next->sequence - before->sequence;
+        /* Upstream's numbers begin with the partition; others may count in any way. */
+        bool is_comparable = before->value_type == next->value_type &&
+                             before->position < next->position &&
+                             wg_key_partition(next->sequence) == partition;
+        if (is_comparable && next->position <= acknowledged &&
+            (step < 1 || (step > 1 && is_whole))) {
+            sim_service_violate(
+                engine->service, "record-sequence", SIM_BLAME_PLUGIN, partition, (int32_t)exporter,
+                "record %lld has the sequence %lld, and the next of its value type, record %lld, "
+                "has %lld: an importer would %s",
+                (long long)before->position, (long long)before->sequence, (long long)next->position,
+                (long long)next->sequence, step < 1 ? "pass over it" : "wait for those between");
+            return;
+        }
+    }
+}
+
+void search_judge_sequences(const struct search_engine *engine) {
+    uint32_t count = engine->exporters * engine->partitions;
+    struct stream *streams = exporter_zeros((count + 1) * sizeof *streams);
+    for (const struct search_index *index = engine->indices; index != NULL; index = index->next) {
+        collect(engine, index, streams);
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t exporter = i / engine->partitions;
+        wg_partition_id partition = i % engine->partitions + 1;
+        if (streams[i].count > 0 &&
+            sim_service_was_owed_all(engine->service, exporter, partition)) {
+            judge(engine, &streams[i], exporter, partition);
+        }
+        free(streams[i].items);
+    }
+    free(streams);
+}

@@ -1,0 +1,195 @@
+/* Which request leads where. */
+#include "sim/services/search/engine.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+static bool serve_about(struct search_call *call) {
+    text_format(&call->engine->out,
+                "{\"name\":\"waggle\",\"cluster_name\":\"waggle\",\"version\":{%s}}",
+                call->engine->options->is_opensearch
+                    ? "\"distribution\":\"opensearch\",\"number\":\"2.19.0\""
+                    : "\"number\":\"8.13.0\"");
+    return true;
+}
+
+static bool serve_health(struct search_call *call) {
+    text_add(&call->engine->out,
+             "{\"cluster_name\":\"waggle\",\"status\":\"green\",\"timed_out\":false}");
+    return true;
+}
+
+/* In a path, "@" stands for indices and "*" for any name. */
+static const struct route {
+    const char *methods, *path;
+    bool (*serve)(struct search_call *call);
+    int variant;
+} routes[] = {
+    {"POST,PUT", "_bulk", search_serve_bulk, 0},
+    {"GET,POST", "@/_search", search_serve_search, 0},
+    {"GET,POST", "@/_refresh", search_serve_change, SEARCH_REFRESH},
+    {"POST", "_reindex", search_serve_reindex, 0},
+    {"POST", "@/_delete_by_query", search_serve_delete_by_query, 0},
+    {"PUT", "@", search_serve_create_index, 0},
+    {"PUT,POST", "_index_template/*", search_serve_put_entry, SEARCH_TEMPLATE},
+    {"GET,HEAD", "_index_template/*", search_serve_get_entry, SEARCH_TEMPLATE},
+    {"DELETE", "_index_template/*", search_serve_delete_entry, SEARCH_TEMPLATE},
+    {"PUT,POST", "_component_template/*", search_serve_put_entry, SEARCH_COMPONENT},
+    {"GET,HEAD", "_component_template/*", search_serve_get_entry, SEARCH_COMPONENT},
+    {"DELETE", "_component_template/*", search_serve_delete_entry, SEARCH_COMPONENT},
+    {"PUT", "_ilm/policy/*", search_serve_put_entry, SEARCH_ILM_POLICY},
+    {"GET", "_ilm/policy/*", search_serve_get_entry, SEARCH_ILM_POLICY},
+    {"DELETE", "_ilm/policy/*", search_serve_delete_entry, SEARCH_ILM_POLICY},
+    {"PUT", "_plugins/_ism/policies/*", search_serve_put_entry, SEARCH_ISM_POLICY},
+    {"GET", "_plugins/_ism/policies/*", search_serve_get_entry, SEARCH_ISM_POLICY},
+    {"DELETE", "_plugins/_ism/policies/*", search_serve_delete_entry, SEARCH_ISM_POLICY},
+    {"POST", "_plugins/_ism/add/@", search_serve_change, SEARCH_MANAGE},
+    {"POST", "_plugins/_ism/remove/@", search_serve_change, SEARCH_UNMANAGE},
+    {"POST,PUT", "@/_bulk", search_serve_bulk, 0},
+    {"POST", "@/_doc", search_serve_write, SEARCH_INDEX},
+    {"PUT,POST", "@/_doc/*", search_serve_write, SEARCH_INDEX},
+    {"PUT,POST", "@/_create/*", search_serve_write, SEARCH_CREATE},
+    {"POST", "@/_update/*", search_serve_write, SEARCH_UPDATE},
+    {"DELETE", "@/_doc/*", search_serve_write, SEARCH_DELETE},
+    {"GET,HEAD", "@/_doc/*", search_serve_get, 0},
+    {"GET,POST", "_search", search_serve_search, 0},
+    {"GET,POST", "_count", search_serve_count, 0},
+    {"GET,POST", "@/_count", search_serve_count, 0},
+    {"GET,POST", "_refresh", search_serve_change, SEARCH_REFRESH},
+    {"GET,POST", "_flush", search_serve_change, SEARCH_FLUSH},
+    {"GET,POST", "@/_flush", search_serve_change, SEARCH_FLUSH},
+    {"GET,HEAD", "@", search_serve_describe, 0},
+    {"DELETE", "@", search_serve_change, SEARCH_DROP},
+    {"GET", "@/_mapping", search_serve_describe, 0},
+    {"PUT,POST", "@/_mapping", search_serve_change, SEARCH_MAPPING},
+    {"GET", "@/_settings", search_serve_describe, 0},
+    {"PUT", "@/_settings", search_serve_change, SEARCH_SETTINGS},
+    {"GET", "@/_alias", search_serve_describe, 0},
+    {"GET,HEAD", "_alias/@", search_serve_describe, 0},
+    {"PUT,POST", "@/_alias/*", search_serve_change, SEARCH_ALIAS},
+    {"DELETE", "@/_alias/*", search_serve_change, SEARCH_UNALIAS},
+    {"POST", "_aliases", search_serve_aliases, 0},
+    {"GET,HEAD", "", serve_about, 0},
+    {"GET", "_cluster/health", serve_health, 0},
+};
+
+/* Decodes a URL's `%41`, escapes as JSON does, and writes a newline, which cannot occur otherwise
+ * then, for each separator. */
+static void decode(struct text *out, const char *at, char separator) {
+    const char specials[] = {separator, '%', 0};
+    while (*at != 0) {
+        size_t plain = strcspn(at, specials);
+        if (*at == separator) {
+            text_add(out, "\n");
+            at++;
+        } else if (*at == '%' && isxdigit((unsigned char)at[1]) && isxdigit((unsigned char)at[2])) {
+            char byte = (char)strtol((char[]){at[1], at[2], 0}, NULL, 16);
+            text_escaped(out, (text_view){&byte, 1});
+            at += 3;
+        } else {
+            plain += plain == 0;
+            text_escaped(out, (text_view){at, plain});
+            at += plain;
+        }
+    }
+}
+
+text_view search_parameter(const struct search_call *call, const char *name) {
+    for (text_view rest = call->parameters; rest.len > 0;) {
+        text_view value = text_cut(&rest, '\n');
+        if (text_is(text_cut(&value, '='), name)) {
+            return value.len > 0 ? value : text_of("true");
+        }
+    }
+    return TEXT_NONE;
+}
+
+bool search_knows_all(text_view object, const char *known, struct search_refusal *refusal) {
+    for (struct scan member = scan_members(object); scan_next(&member);) {
+        if (!search_name_fits(text_of(known), member.name)) {
+            return search_refuse(refusal, 400, "parsing_exception",
+                                 "[%.*s] is unknown or not simulated", TEXT_ARG(member.name));
+        }
+    }
+    return true;
+}
+
+static bool follows(const struct route *route, text_view path, struct search_call *call) {
+    text_view *name = call->names;
+    call->names[0] = call->names[1] = TEXT_NONE;
+    for (text_view pattern = text_of(route->path); pattern.len > 0;) {
+        text_view wanted = text_cut(&pattern, '/'), step = text_cut(&path, '\n');
+        bool may_be_indices = !scan_begins(step, '_') || text_is(step, "_all");
+        if (step.len > 0 && (text_is(wanted, "*") || (text_is(wanted, "@") && may_be_indices))) {
+            *name++ = step;
+        } else if (!text_equal(wanted, step)) {
+            return false;
+        }
+    }
+    const char *others = call->engine->options->is_opensearch ? "_ilm/*" : "_plugins/*";
+    return path.len == 0 &&
+           search_name_fits(text_of(route->methods), text_of(call->request->method)) &&
+           !search_name_fits(text_of(others), text_of(route->path));
+}
+
+static bool follow(const struct route *route, struct search_call *call) {
+    static const char *const unknown[] = {"q", "sort", "scroll", "pipeline"};
+    text_view refresh = search_parameter(call, "refresh");
+    call->refreshes = refresh.len > 0 && !text_is(refresh, "false");
+    call->variant = route->variant;
+    for (size_t i = 0; i < sizeof unknown / sizeof unknown[0]; i++) {
+        if (search_parameter(call, unknown[i]).len > 0) {
+            return search_refuse(&call->refusal, 400, "illegal_argument_exception",
+                                 "the parameter [%s] is not simulated", unknown[i]);
+        }
+    }
+    if (route->serve != search_serve_bulk && call->body.len > 0) {
+        call->body = scan_whole(call->body);
+        if (!scan_begins(call->body, '{')) {
+            return search_refuse(&call->refusal, 400, "parse_exception",
+                                 "the body is no JSON object");
+        }
+    }
+    return route->serve(call);
+}
+
+static bool dispatch(struct search_call *call) {
+    const struct sim_service_request *request = call->request;
+    struct text *url = &call->engine->path;
+    url->len = 0;
+    text_room(url, 1);
+    decode(url, request->path + strspn(request->path, "/"), '/');
+    size_t path_len = url->len;
+    decode(url, request->query, '&');
+    call->parameters = text_between(url->ptr + path_len, url->ptr + url->len);
+    for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
+        if (follows(&routes[i], (text_view){url->ptr, path_len}, call)) {
+            return follow(&routes[i], call);
+        }
+    }
+    return search_refuse(&call->refusal, 400, "illegal_argument_exception",
+                         "no handler found for %s %s in the simulated %s", request->method,
+                         request->path,
+                         call->engine->options->is_opensearch ? "OpenSearch" : "Elasticsearch");
+}
+
+void search_engine_serve(struct search_engine *engine, const struct sim_service_request *request,
+                         struct sim_service_answer *answer) {
+    struct search_call call = {.engine = engine,
+                               .request = request,
+                               .body = {request->body, request->body_bytes},
+                               .status = 200};
+    search_engine_advance(engine);
+    engine->out.len = 0;
+    bool served =
+        request->document_bytes != NULL ? search_serve_sink_flush(&call) : dispatch(&call);
+    answer->status = served ? call.status : call.refusal.status;
+    if (strcmp(request->method, "HEAD") == 0) {
+        return;
+    }
+    if (!served) {
+        sim_answer_error(answer, call.refusal.status, call.refusal.type, "%s", call.refusal.reason);
+    } else if (engine->out.len > 0) {
+        sim_answer_append(answer, engine->out.ptr, engine->out.len);
+    }
+}

@@ -1,0 +1,89 @@
+/* The service `search`: requests go to the search engine (engine.h), committed records to the
+ * judges that will look into it (judges.h). */
+#include "sim/services/search/judges.h"
+
+#include <stdlib.h>
+
+struct search {
+    struct search_engine engine;
+    struct operator_view *view; /* NULL = nobody writes for web applications */
+};
+
+static void *create(struct sim_service *service, const struct sim_service_options *options) {
+    const struct sim_scenario *scenario = sim_service_scenario(service);
+    struct search *search = exporter_zeros(sizeof *search);
+    search_engine_init(&search->engine, service, options);
+    for (uint32_t i = 0; i < scenario->exporter_count && search->view == NULL; i++) {
+        const struct sim_exporter_options *exporter = &scenario->exporters[i];
+        if (exporter->service != 0 && &scenario->services[exporter->service - 1] == options &&
+            exporter->type != NULL && strcmp(exporter->type, "camunda") == 0) {
+            search->view = operator_view_new(&search->engine, i);
+        }
+    }
+    return search;
+}
+
+static void destroy(void *self) {
+    struct search *search = self;
+    if (search->view != NULL) {
+        operator_view_free(search->view);
+    }
+    search_engine_done(&search->engine);
+    free(search);
+}
+
+static void serve(void *self, const struct sim_service_request *request,
+                  struct sim_service_answer *answer) {
+    search_engine_serve(&((struct search *)self)->engine, request, answer);
+}
+
+static bool strike(void *self, enum sim_blow blow) {
+    return search_engine_strike(&((struct search *)self)->engine, blow);
+}
+
+static void witness(void *self, uint32_t exporter, wg_partition_id partition,
+                    const struct wg_record *record) {
+    struct search *search = self;
+    if (search->view != NULL) {
+        operator_view_witness(search->view, exporter, partition, record);
+    }
+}
+
+static bool is_settling(void *self) {
+    struct search *search = self;
+    return search->view != NULL && operator_view_is_settling(search->view);
+}
+
+static void tell_figures(const struct search_engine *engine) {
+    uint64_t indices = 0, documents = 0, bytes = 0;
+    for (const struct search_index *index = engine->indices; index != NULL; index = index->next) {
+        indices++;
+        for (size_t i = 0; i < index->count; i++) {
+            const struct search_version *version = search_alive(index->documents[i].newest);
+            documents += version != NULL;
+            bytes += version == NULL ? 0 : version->source.len;
+        }
+    }
+    sim_service_figure(engine->service, "indices", indices);
+    sim_service_figure(engine->service, "expiredIndices", engine->expired_indices);
+    sim_service_figure(engine->service, "documents", documents);
+    sim_service_figure(engine->service, "documentBytes", bytes);
+}
+
+static void finish(void *self) {
+    struct search *search = self;
+    search_engine_advance(&search->engine);
+    tell_figures(&search->engine);
+    search_judge_sequences(&search->engine);
+    if (search->view != NULL) {
+        operator_view_finish(search->view);
+    }
+}
+
+const struct sim_service_type sim_search_service = {.create = create,
+                                                    .destroy = destroy,
+                                                    .serve = serve,
+                                                    .strike = strike,
+                                                    .witness = witness,
+                                                    .is_settling = is_settling,
+                                                    .finish = finish};

@@ -1,0 +1,201 @@
+/* The simulated search engine: the requests that a real one answers alike, then time and faults. */
+#include "tests/search/small_world.h"
+
+#include <jansson.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+static struct sim_service world;
+
+static int begin(void **unused) {
+    (void)unused;
+    world_begin(&world);
+    return 0;
+}
+
+static int end(void **unused) {
+    (void)unused;
+    world_end(&world);
+    return 0;
+}
+
+static uint32_t ask(const char *request, const char *body) {
+    return world_ask(&world, text_of(request), text_of(body));
+}
+
+static uint32_t put_record(int id, int position) {
+    char request[40], body[80];
+    snprintf(request, sizeof request, "PUT /r/_doc/%d", id);
+    snprintf(body, sizeof body, "{\"partitionId\":1,\"position\":%d}", position);
+    return ask(request, body);
+}
+
+static int64_t count(void) {
+    assert_int_equal(ask("GET /_count", ""), 200);
+    return scan_int_or(scan_get(world_answer(&world), "count"), -1);
+}
+
+static bool holds(json_t *answer, json_t *wanted) {
+    const char *key = NULL;
+    json_t *part = NULL;
+    bool all = answer != NULL && json_typeof(answer) == json_typeof(wanted) &&
+               json_array_size(answer) == json_array_size(wanted);
+    json_object_foreach(wanted, key, part) {
+        all = all && holds(json_object_get(answer, key), part);
+    }
+    for (size_t i = 0; i < json_array_size(wanted); i++) {
+        all = all && holds(json_array_get(answer, i), json_array_get(wanted, i));
+    }
+    return json_is_object(wanted) || json_is_array(wanted) ? all : json_equal(answer, wanted);
+}
+
+static bool answers_so(text_view body, const char *line) {
+    text_view request = text_cut(&body, '\n');
+    char *json = NULL;
+    bool alike = world_ask(&world, request, body) == strtoul(line, &json, 10);
+    json_t *answer = json_loadb(world.answer.body, world.answer.body_bytes, 0, NULL);
+    json_t *wanted = json_loads(json, 0, NULL);
+    alike = alike && wanted != NULL && holds(answer, wanted);
+    if (!alike) {
+        fprintf(stderr, "%.*s: %u %.*s\n", TEXT_ARG(request), world.answer.status,
+                TEXT_ARG(world_answer(&world)));
+    }
+    json_decref(answer);
+    json_decref(wanted);
+    return alike;
+}
+
+static void it_answers_as_a_real_one(void **unused) {
+    (void)unused;
+    FILE *file = fopen("tests/search/requests.txt", "r");
+    struct text request = {.ptr = NULL};
+    char line[2048];
+    int asked = 0, alike = 0;
+    assert_non_null(file);
+    while (fgets(line, sizeof line, file) != NULL) {
+        if (line[0] == '<') {
+            asked++;
+            alike += answers_so(text_all(&request), line + 2);
+            request.len = 0;
+        } else if (line[0] != '#') {
+            text_add(&request, line[0] == '>' ? line + 2 : line);
+        }
+    }
+    fclose(file);
+    text_free(&request);
+    assert_true(asked > 40);
+    assert_int_equal(alike, asked);
+}
+
+static void what_is_not_simulated_is_refused(void **unused) {
+    (void)unused;
+    put_record(1, 1);
+    assert_int_equal(ask("POST /r/_search", "{\"aggs\":{}}"), 400);
+    assert_int_equal(ask("GET /r/_search?q=a:1", ""), 400);
+    assert_int_equal(ask("POST /r/_update/1", "{\"script\":\"\"}"), 400);
+    assert_int_equal(ask("GET /_plugins/_ism/policies/p", ""), 400);
+    assert_int_equal(ask("POST /r/_bulk", "{\"index\":{}}\n{}"), 400);
+}
+
+static void searches_see_writes_after_the_refresh(void **unused) {
+    (void)unused;
+    put_record(1, 1);
+    assert_int_equal(count(), 0);
+    world.now += WG_SECOND;
+    assert_int_equal(count(), 1);
+    world.troubles[SIM_TROUBLE_LATE_REFRESH] = true;
+    put_record(2, 2);
+    world.now += WG_MINUTE;
+    assert_int_equal(count(), 1);
+    world.now += WG_SECOND;
+    assert_int_equal(count(), 2);
+}
+
+static void judges_hear_what_happens_to_records(void **unused) {
+    (void)unused;
+    put_record(1, 1);
+    put_record(1, 1);
+    put_record(1, 2);
+    ask("DELETE /r/_doc/1", "");
+    assert_int_equal(world.told[SIM_HOLD_ADDED], 2);
+    assert_int_equal(world.told[SIM_HOLD_REPLACED], 1);
+    assert_int_equal(world.told[SIM_HOLD_OVERWRITTEN], 1);
+    assert_int_equal(world.told[SIM_HOLD_DELETED], 1);
+}
+
+static void a_restart_forgets_what_was_not_synced(void **unused) {
+    (void)unused;
+    world.options.sync_every = 5 * WG_SECOND;
+    put_record(1, 1);
+    world.now += 6 * WG_SECOND;
+    put_record(1, 1);
+    put_record(2, 2);
+    search_engine_strike(&world.engine, SIM_BLOW_RESTART);
+    assert_int_equal(count(), 1);
+    assert_int_equal(world.told[SIM_HOLD_FORGOTTEN], 1);
+    assert_int_equal(put_record(2, 2), 201);
+    ask("POST /_flush", "");
+    search_engine_strike(&world.engine, SIM_BLOW_RESTART);
+    assert_int_equal(count(), 2);
+}
+
+static void an_old_copy_has_what_there_was(void **unused) {
+    (void)unused;
+    put_record(1, 1);
+    ask("PUT /_index_template/old", "{\"index_patterns\":[\"o*\"]}");
+    search_engine_strike(&world.engine, SIM_BLOW_COPY);
+    put_record(2, 2);
+    ask("PUT /_index_template/new", "{\"index_patterns\":[\"n*\"]}");
+    assert_true(search_engine_strike(&world.engine, SIM_BLOW_TEMPLATE_LOSS));
+    assert_true(search_engine_strike(&world.engine, SIM_BLOW_EXPIRE));
+    assert_int_equal(ask("GET /_index_template/old", ""), 404);
+    assert_int_equal(ask("GET /r/_doc/1", ""), 404);
+    put_record(3, 3);
+    assert_true(search_engine_strike(&world.engine, SIM_BLOW_RESTORE));
+    assert_int_equal(count(), 1);
+    assert_int_equal(ask("GET /r/_doc/1", ""), 200);
+    assert_int_equal(ask("GET /_index_template/old", ""), 200);
+    assert_int_equal(ask("GET /_index_template/new", ""), 404);
+    assert_int_equal(world.told[SIM_HOLD_ADDED] - world.told[SIM_HOLD_FORGOTTEN], 1);
+}
+
+static void after_a_rollover_the_same_id_is_stored_again(void **unused) {
+    (void)unused;
+    put_record(1, 1);
+    assert_true(search_engine_strike(&world.engine, SIM_BLOW_ROLLOVER));
+    assert_int_equal(put_record(1, 1), 201);
+    assert_int_equal(put_record(1, 1), 200);
+}
+
+static void each_trouble_refuses_a_write(void **unused) {
+    (void)unused;
+    static const uint32_t cases[][2] = {
+        {SIM_TROUBLE_NO_AUTO_CREATE, 404},   {SIM_TROUBLE_ITEM_BUSY, 429},
+        {SIM_TROUBLE_ITEM_ERROR, 503},       {SIM_TROUBLE_MAPPING, 400},
+        {SIM_TROUBLE_READ_ONLY, 429},        {SIM_TROUBLE_DOCUMENT_MISSING, 404},
+        {SIM_TROUBLE_VERSION_CONFLICT, 409}, {SIM_TROUBLE_NOT_ACKNOWLEDGED, 201}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        world.troubles[cases[i][0]] = true;
+        assert_int_equal(ask("POST /r/_update/1", "{\"doc\":{},\"upsert\":{}}"), cases[i][1]);
+        world.troubles[cases[i][0]] = false;
+    }
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(it_answers_as_a_real_one, begin, end),
+        cmocka_unit_test_setup_teardown(what_is_not_simulated_is_refused, begin, end),
+        cmocka_unit_test_setup_teardown(searches_see_writes_after_the_refresh, begin, end),
+        cmocka_unit_test_setup_teardown(judges_hear_what_happens_to_records, begin, end),
+        cmocka_unit_test_setup_teardown(a_restart_forgets_what_was_not_synced, begin, end),
+        cmocka_unit_test_setup_teardown(an_old_copy_has_what_there_was, begin, end),
+        cmocka_unit_test_setup_teardown(after_a_rollover_the_same_id_is_stored_again, begin, end),
+        cmocka_unit_test_setup_teardown(each_trouble_refuses_a_write, begin, end),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

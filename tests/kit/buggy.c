@@ -56,7 +56,8 @@ static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx 
 static int32_t configure(void *instance) {
     struct buggy *b = instance;
     struct wg_exporter_filter jobs = {sizeof jobs, 0, 1, {1 << JOB}};
-    return b->bug == BUG_magic ? b->host->set_filter(b->ctx, &jobs) : WG_EXPORTER_OK;
+    bool filters = b->bug == BUG_magic || b->bug == BUG_long_worker;
+    return filters ? b->host->set_filter(b->ctx, &jobs) : WG_EXPORTER_OK;
 }
 
 static int32_t open_it(void *instance) {

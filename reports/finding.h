@@ -4,11 +4,6 @@
 
 #include "reports/result.h"
 
-/* In the folder of a run. */
-#define WG_STORY_FILE "story.json"
-#define WG_MOMENTS_FILE "last-moments.txt"
-#define WG_STORY_SCHEMA "waggle.story/1"
-
 /* Borrows from the run. */
 struct wg_finding {
     const struct wg_result_violation *violation; /* NULL = none counts */

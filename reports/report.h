@@ -8,6 +8,8 @@
 
 /* In a line to paste: the path behind it is below the run directory. */
 #define WG_ANSWERS_OPTION " --answers "
+/* In the run directory, if a run is red. */
+#define WG_PAGE_FILE "report.html"
 
 struct wg_report {
     const char *version;  /* of waggle */

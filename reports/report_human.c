@@ -199,12 +199,16 @@ static void print_summaries(const struct wg_report *report, FILE *out) {
 }
 
 void wg_report_human(const struct wg_report *report, FILE *out) {
+    struct wg_report_totals totals = wg_report_count(report);
     if (report->run_count > 0) {
         print_table(report, out);
         print_summaries(report, out);
     }
     if (report->run_dir != NULL) {
         fprintf(out, "\nrun directory: %s\n", report->run_dir);
+    }
+    if (report->run_dir != NULL && totals.failed + totals.errors > 0) {
+        fprintf(out, "report: %s/" WG_PAGE_FILE "\n", report->run_dir);
     }
     if (report->reached != NULL) {
         wg_reached_line(report->reached, out);
@@ -218,7 +222,6 @@ void wg_report_human(const struct wg_report *report, FILE *out) {
             print_failure(report, &report->runs[i], out);
         }
     }
-    struct wg_report_totals totals = wg_report_count(report);
     fprintf(out, "%u passed, %u failed, %u skipped\n", totals.passed,
             totals.failed + totals.errors, totals.skipped);
 }

@@ -67,6 +67,9 @@ static void fill_row(const struct wg_report *part, struct wg_table_row *row) {
     wg_format_time(sum.sim_ns, row->cells[3], WG_TABLE_CELL);
     uint64_t ratio = sum.wall_ns > 0 ? (uint64_t)(sum.sim_ns / sum.wall_ns) : 0;
     wg_format_count(ratio, row->cells[4], WG_TABLE_CELL);
+    if (sum.wall_ns == 0) { /* merged, or skipped */
+        snprintf(row->cells[4], WG_TABLE_CELL, "-");
+    }
     wg_format_count(sum.committed, row->cells[5], WG_TABLE_CELL);
     wg_format_count(sum.exported, row->cells[6], WG_TABLE_CELL);
     wg_format_count(sum.duplicates, row->cells[7], WG_TABLE_CELL);

@@ -3,6 +3,7 @@
 #include "sim/cli/outcome.h"
 #include "sim/cli/progress.h"
 #include "sim/cli/reached_names.h"
+#include "sim/cli/report_page.h"
 #include "sim/cli/run_dir.h"
 #include "sim/cli/sweep_ledger.h"
 #include "sim/cli/sweep_report.h"
@@ -123,6 +124,9 @@ static int run_sweep(const struct cli *cli, const struct cli_run_arguments *argu
     report.started = started;
     report.wall_ns = wall_ns;
     report.run_dir = sweep->worker.run_dir;
+    if (arguments->out == NULL) {
+        cli_page_note_earlier(&report);
+    }
     int status = cli_sweep_report(arguments, sweep, &report);
     wg_reached_done(&sweep->reached);
     free((void *)(uintptr_t)report.runs);

@@ -1,6 +1,7 @@
 /* Sends reports to where they were asked for. */
 #include "sim/cli/reporters.h"
 #include "sim/cli/files.h"
+#include "sim/cli/report_page.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -109,6 +110,10 @@ static char *path_in_repository(const char *path) {
 }
 
 bool cli_write_reporter(const struct cli_reporter *reporter, const struct wg_report *report) {
+    if (reporter->kind == CLI_HTML) {
+        struct cli_page_request request = {.run = report->run_dir, .out = reporter->path};
+        return cli_page_write(&request) == CLI_OK;
+    }
     if (reporter->kind != CLI_GITHUB) {
         return write_file(reporter, report);
     }

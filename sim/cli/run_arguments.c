@@ -152,15 +152,16 @@ static bool take_reporter(struct cli_run_arguments *arguments, const struct cli_
     } kinds[] = {[CLI_JUNIT] = {"junit", true},
                  [CLI_JSON_FILE] = {"json", true},
                  [CLI_MARKDOWN] = {"md", true},
+                 [CLI_HTML] = {"html", true},
                  [CLI_GITHUB] = {"github", false}};
     size_t length = strcspn(value, "=");
     const char *path = value[length] == '=' ? value + length + 1 : NULL;
     uint32_t kind = 0;
-    while (kind < 4 && (strlen(kinds[kind].name) != length ||
-                        memcmp(kinds[kind].name, value, length) != 0)) {
+    while (kind <= CLI_GITHUB &&
+           (strlen(kinds[kind].name) != length || memcmp(kinds[kind].name, value, length) != 0)) {
         kind++;
     }
-    if (kind == 4 || kinds[kind].to_file != (path != NULL && *path != '\0') ||
+    if (kind > CLI_GITHUB || kinds[kind].to_file != (path != NULL && *path != '\0') ||
         (!kinds[kind].to_file && path != NULL)) {
         return complain(option, value);
     }

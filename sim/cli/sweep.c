@@ -12,6 +12,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/progress.h"
 #include "sim/cli/run_dir.h"
+#include "sim/cli/run_files.h"
 #include "sim/run/run.h"
 #include "sim/run/run_folder.h"
 #include "sim/scenario/verdict_rules.h"
@@ -315,6 +316,11 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
         snprintf(where, sizeof where,
                  "at %" PRId64 " ns of virtual time, outside of any exporter call", box->sim_ns);
         set_error(job, SIM_RUN_INTERNAL, what, where);
+    }
+    const char *run_dir = state->sweep->worker.run_dir;
+    if (run_dir != NULL && slot->retried == NULL && job->result.verdict == WG_FAILED) {
+        complete_result(state->sweep, job);
+        cli_run_files_from_box(run_dir, &job->result, box);
     }
     finish(state, slot);
 }

@@ -1,6 +1,7 @@
 /* Writes the reports of a sweep and works out its exit code. */
 #include "sim/cli/sweep_report.h"
 
+#include "sim/cli/report_page.h"
 #include "sim/cli/reporters.h"
 #include "sim/cli/run_dir.h"
 
@@ -15,7 +16,8 @@ bool cli_can_report(const struct cli_run_arguments *arguments) {
 
 static int write_reports(const struct cli_run_arguments *arguments,
                          const struct wg_report *report) {
-    int status = cli_run_dir_write(report->run_dir, report) ? CLI_OK : CLI_INTERNAL;
+    bool kept = cli_run_dir_write(report->run_dir, report) && cli_page_of_sweep(report);
+    int status = kept ? CLI_OK : CLI_INTERNAL;
     for (uint32_t i = 0; i < arguments->reporter_count; i++) {
         if (!cli_write_reporter(&arguments->reporters[i], report)) {
             status = CLI_INTERNAL;

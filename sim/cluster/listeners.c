@@ -9,6 +9,7 @@
 #include "sim/cluster/triggers.h"
 #include "sim/run/trace_text.h"
 #include "sim/story/delays.h"
+#include "sim/story/sentences.h"
 #include "sim/story/story.h"
 #include "sim/world/fact_hash.h"
 
@@ -19,14 +20,22 @@ static bool is_of_new_disk(const struct sim_fact *fact) {
            fact->kind == SIM_FACT_DISK_WIPED;
 }
 
+static void keep_for_reports(struct sim_cluster *c, const struct sim_fact *fact) {
+    if ((SIM_BOXED_FACTS >> fact->kind & 1) != 0) {
+        sim_box_fact(c, fact);
+    } else {
+        sim_delays_fact(c->delays, fact);
+    }
+}
+
 static void take_fact(struct sim_cluster *c, const struct sim_fact *fact) {
     sim_run_hash_fact(&c->hash, fact);
     if (c->run->trace != NULL) {
         sim_trace_fact(c->run->trace, fact);
     }
     if (!sim_duplicate_hides_fact(c, fact) && !(c->restoring && is_of_new_disk(fact))) {
-        if ((SIM_DELAYS_FACTS >> fact->kind & 1) != 0) {
-            sim_delays_fact(c->delays, fact);
+        if (((SIM_DELAYS_FACTS | SIM_BOXED_FACTS) >> fact->kind & 1) != 0) {
+            keep_for_reports(c, fact);
         }
         sim_judges_fact(c->judges, fact);
     }
@@ -83,6 +92,8 @@ void sim_cluster_claim(struct sim_cluster *c, const struct sim_broker *from,
     }
     if (claim->kind == WG_CLAIM_COMMIT) {
         note_commit(c, claim);
+    } else if ((SIM_BOXED_CLAIMS >> claim->kind & 1) != 0) {
+        sim_box_claim(c, node, claim);
     }
     if (c->timeline != NULL) {
         sim_timeline_claim(c->timeline, c->now, node, claim);

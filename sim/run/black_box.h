@@ -9,6 +9,13 @@
 
 #define SIM_BLACK_BOX_EXPORTER 96
 #define SIM_BLACK_BOX_ASSERTION 320
+#define SIM_BLACK_BOX_MOMENTS 24u
+
+struct sim_boxed_moment {
+    int64_t at;
+    uint32_t broker, partition; /* the subject of the text, and where; either may be none */
+    char text[112];             /* without a NUL if it is that long */
+};
 
 struct sim_black_box {
     uint64_t seed;
@@ -29,6 +36,8 @@ struct sim_black_box {
     uint32_t assertion_partition; /* 0 = outside of any job */
     char own_assertion[SIM_BLACK_BOX_ASSERTION]; /* the same for one of the simulator itself */
     struct sim_exporter_log log;
+    struct sim_boxed_moment moments[SIM_BLACK_BOX_MOMENTS]; /* a ring */
+    uint32_t moment_count;
 };
 
 #endif

@@ -1,10 +1,9 @@
 /* Keeps notes, and chooses at the end those that fit on a page. */
 #include "sim/story/moments.h"
 
-#include "reports/result_json.h"
+#include "reports/story_file.h"
 #include "sim/cluster/cluster.h"
 
-#include <jansson.h>
 #include <string.h>
 
 #define BROKERS_NAMED 5u
@@ -14,7 +13,6 @@
 #define BEFORE_RECORD 3u  /* other notes that are told before one of the record, ... */
 #define BEFORE_VERDICT 6u /* ... before the violation, ... */
 #define WITHOUT_RECORD 20u
-#define LOGS_TOLD 4u
 #define NEAR (30 * WG_SECOND)
 
 struct note {
@@ -154,37 +152,8 @@ static struct wg_phrase sentence_of(const struct note *note, wg_time t0) {
     return text;
 }
 
-/* Behind all that is not later. */
-static void insert(json_t *list, int64_t at_ns, const char *about, const char *text) {
-    size_t i = json_array_size(list);
-    while (i > 0 &&
-           json_integer_value(json_object_get(json_array_get(list, i - 1), "at_ns")) > at_ns) {
-        i--;
-    }
-    json_array_insert_new(list, i,
-                          json_pack("{s:I, s:s, s:o}", "at_ns", (json_int_t)at_ns, "about", about,
-                                    "text", wg_json_text(text)));
-}
-
-static void insert_logs(json_t *list, const struct wg_run_result *result,
-                        const struct wg_result_violation *violation) {
-    uint32_t told = 0;
-    for (uint32_t i = result->log_count; i > 0 && told < LOGS_TOLD; i--) {
-        const struct wg_result_log *log = &result->logs[i - 1];
-        int64_t at = log->at_ns <= violation->at_ns ? log->at_ns : log->first_ns;
-        if (at <= violation->at_ns && violation->exporter != NULL &&
-            strcmp(violation->exporter, log->exporter) == 0 &&
-            (violation->partition == 0 || violation->partition == log->partition)) {
-            struct wg_phrase text = wg_phrase("Exporter %s on broker %u logged: %s: %s",
-                                              log->exporter, log->broker, log->level, log->text);
-            insert(list, at, "log", text.text);
-            told++;
-        }
-    }
-}
-
-json_t *sim_moments_tell(struct sim_moments *moments, const struct wg_run_result *result,
-                         const struct wg_result_violation *violation) {
+void sim_moments_tell(struct sim_moments *moments, const struct wg_result_violation *violation,
+                      struct json_t *story) {
     wg_time t0 = moments->c->t0;
     uint32_t count = 0;
     while (count < moments->notes.count && note_at(moments, count)->at <= t0 + violation->at_ns) {
@@ -192,16 +161,11 @@ json_t *sim_moments_tell(struct sim_moments *moments, const struct wg_run_result
     }
     choose_before(moments, count, t0 + violation->at_ns,
                   moments->of_record == 0 ? WITHOUT_RECORD : BEFORE_VERDICT);
-    json_t *list = json_array();
     for (uint32_t i = 0; i < count; i++) {
         const struct note *note = note_at(moments, i);
         if (note->chosen) {
-            insert(list, note->at - t0, note->moment.of_record ? "record" : "cluster",
-                   sentence_of(note, t0).text);
+            wg_story_add_moment(story, note->at - t0, note->moment.of_record ? "record" : "cluster",
+                                sentence_of(note, t0).text);
         }
     }
-    insert_logs(list, result, violation);
-    insert(list, violation->at_ns, "violation",
-           wg_phrase("%s: %s", violation->invariant, violation->message).text);
-    return list;
 }

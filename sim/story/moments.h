@@ -33,8 +33,7 @@ void sim_moments_done(struct sim_moments *moments);
 bool sim_moments_are_over(const struct sim_moments *moments);
 /* What happens again and again, or on several brokers at once, becomes one sentence. */
 void sim_moments_add(struct sim_moments *moments, const struct sim_moment *moment);
-/* A list of `at_ns`, `about` and `text`, with what exporters logged and the violation. */
-struct json_t *sim_moments_tell(struct sim_moments *moments, const struct wg_run_result *result,
-                                const struct wg_result_violation *violation);
+void sim_moments_tell(struct sim_moments *moments, const struct wg_result_violation *violation,
+                      struct json_t *story);
 
 #endif

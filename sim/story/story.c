@@ -2,8 +2,7 @@
 #include "sim/story/story.h"
 
 #include "reports/finding.h"
-#include "reports/moments_text.h"
-#include "reports/result_json.h"
+#include "reports/story_file.h"
 #include "sim/cluster/cluster.h"
 #include "sim/story/bursts.h"
 #include "sim/story/close_up.h"
@@ -12,7 +11,6 @@
 #include "sim/story/trail.h"
 
 #include <jansson.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -78,14 +76,14 @@ void sim_story_fact(struct sim_story *story, const struct sim_fact *fact) {
             return;
         }
     }
-    if ((SIM_SURROUNDINGS_FACTS >> fact->kind & 1) != 0) {
+    if ((SIM_WORDED_FACTS >> fact->kind & 1) != 0) {
         sim_surroundings_fact(&story->surroundings, fact);
     }
 }
 
 void sim_story_claim(struct sim_story *story, wg_node_id node, const struct wg_claim *claim) {
     bool told = story->focus.known && sim_trail_claim(&story->trail, node, claim);
-    if (!told && (SIM_SURROUNDINGS_CLAIMS >> claim->kind & 1) != 0) {
+    if (!told && (SIM_WORDED_CLAIMS >> claim->kind & 1) != 0) {
         sim_surroundings_claim(&story->surroundings, node, claim);
     }
 }
@@ -94,54 +92,22 @@ void sim_story_tick(struct sim_story *story) {
     sim_curves_tick(story->curves);
 }
 
-static json_t *story_json(struct sim_story *story, const struct wg_run_result *result) {
+void sim_story_write(struct sim_story *story, const struct wg_run_result *result,
+                     const char *folder) {
     const struct sim_cluster *c = story->c;
-    json_t *object = json_pack("{s:s, s:I, s:I, s:i}", "schema", WG_STORY_SCHEMA, "end_ns",
-                               (json_int_t)(c->now - c->t0), "disk_bytes",
-                               (json_int_t)c->scenario->cluster.disk_bytes, "partition_count",
-                               (int)c->partition_count);
+    json_t *object = wg_story_new(result);
+    json_object_set_new(object, "end_ns", json_integer(c->now - c->t0));
+    json_object_set_new(object, "disk_bytes",
+                        json_integer((json_int_t)c->scenario->cluster.disk_bytes));
+    json_object_set_new(object, "partition_count", json_integer(c->partition_count));
     sim_curves_tell(story->curves, object);
     sim_bursts_tell(story->bursts, object);
     const struct wg_result_violation *violation = wg_finding_of(result).violation;
     if (violation != NULL) {
-        json_object_set_new(object, "moments",
-                            sim_moments_tell(&story->moments, result, violation));
+        sim_moments_tell(&story->moments, violation, object);
         json_object_set_new(object, "messages", sim_surroundings_messages(&story->surroundings));
         sim_close_up_tell(&story->close_up, c, &story->focus, object);
     }
-    return object;
-}
-
-static void put_json(const json_t *story, const struct wg_run_result *result, FILE *out) {
-    (void)result;
-    json_dumpf(story, out, JSON_COMPACT);
-    fputc('\n', out);
-}
-
-static void write_file(const char *folder, const char *name, const json_t *story,
-                       const struct wg_run_result *result,
-                       void (*put)(const json_t *, const struct wg_run_result *, FILE *)) {
-    char path[PATH_MAX];
-    snprintf(path, sizeof path, "%s/%s", folder, name);
-    FILE *out = fopen(path, "w");
-    bool good = out != NULL;
-    if (good) {
-        put(story, result, out);
-        good = !ferror(out);
-        good = fclose(out) == 0 && good;
-    }
-    if (!good) {
-        fprintf(stderr, "waggle: cannot write %s\n", path);
-        remove(path);
-    }
-}
-
-void sim_story_write(struct sim_story *story, const struct wg_run_result *result,
-                     const char *folder) {
-    json_t *object = story_json(story, result);
-    write_file(folder, WG_STORY_FILE, object, result, put_json);
-    if (json_object_get(object, "moments") != NULL) {
-        write_file(folder, WG_MOMENTS_FILE, object, result, wg_moments_text);
-    }
+    wg_story_write(object, result, folder);
     json_decref(object);
 }

@@ -5,7 +5,7 @@
 #include "codec/values.h"
 #include "sim/cluster/cluster.h"
 #include "sim/judges/gauges.h"
-#include "sim/story/surroundings.h"
+#include "sim/story/sentences.h"
 
 #include <inttypes.h>
 

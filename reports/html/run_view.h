@@ -1,0 +1,49 @@
+/* One run as its page sees it, and the time axis that all its charts share. */
+#ifndef WG_REPORTS_HTML_RUN_VIEW_H
+#define WG_REPORTS_HTML_RUN_VIEW_H
+
+#include "reports/fields.h"
+#include "reports/finding.h"
+#include "reports/html/chart.h"
+#include "reports/html/page.h"
+#include "reports/summary.h"
+
+#define WG_SECOND_NS INT64_C(1000000000)
+#define WG_FEW_FAULTS 8u /* each has its label, and a band through all rows */
+
+struct wg_view_fault {
+    const char *name;
+    struct wg_phrase label;
+    int64_t number, begin, end;
+};
+
+struct wg_run_view {
+    FILE *out;
+    const struct wg_run_result *run;
+    struct wg_run_files files;
+    struct wg_summary summary;
+    struct wg_finding finding;
+    struct wg_view_fault *faults;
+    uint32_t fault_count;
+    int64_t end, step;        /* of the run; between the points of curves */
+    int64_t shown, tick;      /* the axis goes from 0 to `shown` */
+    int64_t gap_from, gap_to; /* what the timeline of a long run has dropped; equal = nothing */
+};
+
+struct wg_run_view wg_run_view_of(const struct wg_page *page, const struct wg_run_result *run,
+                                  FILE *out);
+void wg_run_view_done(struct wg_run_view *view);
+
+/* Where a time lies on the axis, in percent. */
+double wg_view_x(const struct wg_run_view *view, int64_t ns);
+/* That list of a row of the story, as far as the axis goes; no value is negative. */
+struct wg_curve wg_view_curve(const struct wg_run_view *view, const json_t *row, const char *key);
+/* The row with the highest value in that list; NULL if all are 0. */
+const json_t *wg_view_highest(const struct wg_run_view *view, const json_t *rows, const char *key);
+void wg_view_axis(const struct wg_run_view *view);
+/* As wg_chart_row, with the faults behind it and the violation in front. */
+void wg_view_row(const struct wg_run_view *view, const char *label, const char *detail, int height,
+                 const char *meaning);
+void wg_view_row_end(const struct wg_run_view *view);
+
+#endif

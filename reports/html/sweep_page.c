@@ -1,0 +1,223 @@
+/* The head of a sweep's page, its lists of failures and scenarios, and the choice of runs to show.
+ */
+#include "reports/html/sweep_page.h"
+
+#include "reports/html/kinds.h"
+#include "reports/html/run_page.h"
+#include "reports/html/tables.h"
+#include "reports/wording.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define KINDS_SHOWN 40u
+#define SEEDS_SHOWN 100u
+#define SCENARIOS_SHOWN 200u
+#define RUNS_IN_FULL 3u
+
+struct sweep {
+    const struct wg_page *page;
+    FILE *out;
+    struct wg_kinds kinds;
+    uint32_t scenarios, made, red, losing, excused;
+    uint64_t sim_ns;
+    const struct wg_run_result *in_full[RUNS_IN_FULL];
+    uint32_t in_full_count;
+};
+
+static void show_in_full(struct sweep *sweep, const struct wg_run_result *run) {
+    for (uint32_t i = 0; i < sweep->in_full_count; i++) {
+        if (sweep->in_full[i] == run) {
+            return;
+        }
+    }
+    if (sweep->in_full_count < RUNS_IN_FULL) {
+        sweep->in_full[sweep->in_full_count++] = run;
+    }
+}
+
+/* In full: a loss, then the first run of each kind of failure; if all passed, the one with the
+ * most duplicates. */
+static void survey(struct sweep *sweep) {
+    struct wg_runs runs = sweep->page->runs;
+    const struct wg_run_result *most = NULL;
+    for (uint32_t i = 0; i < runs.count; i++) {
+        const struct wg_run_result *run = &runs.all[i];
+        sweep->scenarios += i == 0 || strcmp(run->scenario, run[-1].scenario) != 0;
+        sweep->red += wg_run_is_red(run);
+        sweep->excused += run->verdict == WG_PASSED && run->violation_count > 0;
+        sweep->sim_ns += (uint64_t)run->sim_ns;
+        if (wg_finding_of(run).loss != NULL && (sweep->losing++ == 0 || run->shrunk)) {
+            sweep->in_full[0] = run;
+            sweep->in_full_count = 1;
+        }
+        if (run->verdict == WG_PASSED && (most == NULL || run->duplicates > most->duplicates)) {
+            most = run;
+        }
+    }
+    sweep->made = wg_runs_made(runs);
+    for (uint32_t i = 0; i < sweep->kinds.count && sweep->kinds.all[i].seeds > 0; i++) {
+        show_in_full(sweep, sweep->kinds.all[i].run);
+    }
+    if (sweep->in_full_count == 0 && most != NULL) {
+        show_in_full(sweep, most);
+    }
+}
+
+static void put_verdict(const struct sweep *sweep) {
+    struct wg_runs runs = sweep->page->runs;
+    struct wg_phrase name = sweep->scenarios == 1 ? wg_phrase("%s", runs.all->scenario)
+                                                  : wg_counted(sweep->scenarios, "scenario");
+    struct wg_phrase seeds = wg_counted(sweep->made, "seed");
+    struct wg_phrase verdict =
+        sweep->red > 0 ? wg_phrase("%s of %s failed", wg_count(sweep->red).text, seeds.text)
+        : sweep->made == 0
+            ? wg_phrase("No seed ran")
+            : wg_phrase("%s%s passed", sweep->made == runs.count ? "All " : "", seeds.text);
+    wg_html_begin(sweep->out, wg_phrase("%s: %s", name.text, verdict.text).text);
+    wg_html(sweep->out,
+            "<p class=\"meta\">%s · %s · %s of cluster time</p>\n"
+            "<h1><span class=\"%s\">%s</span>",
+            name.text, seeds.text, wg_span((int64_t)sweep->sim_ns).text,
+            sweep->red > 0 ? "bad" : "ink", verdict.text);
+    if (sweep->losing > 0) {
+        wg_html(sweep->out, "; in %s of them records were lost", wg_count(sweep->losing).text);
+    } else if (sweep->kinds.count > 0 && sweep->kinds.all->seeds > 0) {
+        wg_html(sweep->out, "; in %s of them %s", wg_count(sweep->kinds.all->seeds).text,
+                wg_kind_phrase(sweep->kinds.all).text);
+    }
+    fputs(".</h1>\n", sweep->out);
+    if (sweep->made < runs.count) {
+        wg_html(sweep->out, "<p class=\"lead\">%s did not run.</p>\n",
+                wg_counted(runs.count - sweep->made, "more seed").text);
+    }
+    if (sweep->excused > 0) {
+        wg_html(sweep->out,
+                "<p class=\"lead\">%s passed with violations that are expected or "
+                "tolerated.</p>\n",
+                wg_counted(sweep->excused, "seed").text);
+    }
+}
+
+static void put_kinds(const struct sweep *sweep) {
+    const struct wg_kind *most = sweep->kinds.all;
+    uint32_t count = 0;
+    for (; count < sweep->kinds.count && sweep->kinds.all[count].seeds > 0; count++) {
+        most = sweep->kinds.all[count].seeds > most->seeds ? &sweep->kinds.all[count] : most;
+    }
+    if (count == 0) {
+        return;
+    }
+    wg_html(sweep->out,
+            "<h2>%s %s</h2>\n<p class=\"soft\">A seed can show several failures, one "
+            "following from another.</p>\n",
+            count == 1 ? "One kind of failure:" : "Most often", wg_kind_phrase(most).text);
+    struct wg_html_table table = wg_html_table(
+        sweep->out, sweep->page->before.count > 0
+                        ? "What went wrong, and a seed that shows it|To blame|>Seeds|>Before"
+                        : "What went wrong, and a seed that shows it|To blame|>Seeds");
+    for (uint32_t i = 0; i < count && i < KINDS_SHOWN; i++) {
+        const struct wg_kind *kind = &sweep->kinds.all[i];
+        struct wg_phrase what =
+            wg_phrase("%s%s", wg_kind_is_new(kind) ? "new: " : "", wg_kind_phrase(kind).text);
+        struct wg_phrase cells[] = {
+            wg_sentence(what.text), wg_blame_phrase(kind->violation), wg_count(kind->seeds),
+            kind->of_before == 0 ? wg_phrase("not run") : wg_count(kind->seeds_before)};
+        wg_html_row(&table, cells, kind->run->replay);
+    }
+    wg_html_table_end(&table, count > KINDS_SHOWN ? count - KINDS_SHOWN : 0);
+}
+
+static void put_red_seeds(const struct sweep *sweep) {
+    struct wg_runs runs = sweep->page->runs;
+    wg_html(sweep->out,
+            "<details><summary>The %s%s that failed, ready to repeat</summary>\n"
+            "<ol class=\"seeds\">\n",
+            sweep->red > SEEDS_SHOWN ? "first " : "",
+            wg_counted(sweep->red > SEEDS_SHOWN ? SEEDS_SHOWN : sweep->red, "seed").text);
+    for (uint32_t i = 0, shown = 0; i < runs.count && shown < SEEDS_SHOWN; i++) {
+        const struct wg_run_result *run = &runs.all[i];
+        if (wg_run_is_red(run)) {
+            struct wg_kind kind = {.violation = wg_finding_of(run).violation};
+            wg_html(sweep->out, "<li>%s%s<code class=\"soft\">%s</code></li>\n",
+                    wg_sentence(wg_kind_phrase(&kind).text).text,
+                    run->retries_alike < run->retries ? " (flaky)" : "", run->replay);
+            shown++;
+        }
+    }
+    fputs("</ol></details>\n", sweep->out);
+}
+
+static void put_scenario(const struct wg_html_table *table, struct wg_runs runs) {
+    struct wg_summary summary = wg_summary_of(runs.all, runs.count);
+    const struct wg_result_retention *log = summary.largest;
+    struct wg_phrase note = {""};
+    uint32_t red = 0;
+    for (uint32_t i = 0; i < runs.count; i++) {
+        red += wg_run_is_red(&runs.all[i]);
+    }
+    if (summary.duplicates > 0) {
+        wg_phrase_add(&note, "Duplicates: %s, %s. ", wg_summary_duplicates(&summary).text,
+                      wg_causes_phrase(summary.causes).text);
+    }
+    if (log != NULL && log->peak.known) {
+        wg_phrase_add(&note, "Log: %s used, %s. ", wg_size(log->peak.used_bytes).text,
+                      wg_holder_phrase(&log->peak).text);
+    }
+    if (summary.refusal != NULL) {
+        wg_phrase_add(&note, "%s", wg_sentence(wg_refusal_phrase(&summary).text).text);
+    }
+    struct wg_phrase cells[] = {
+        wg_phrase("%s", summary.scenario), wg_phrase("%u of %u", red, summary.runs),
+        wg_count(summary.duplicates), wg_size(log == NULL ? 0 : log->log_bytes_peak)};
+    wg_html_row(table, cells, note.text);
+    wg_summary_done(&summary);
+}
+
+static void put_scenarios(const struct sweep *sweep) {
+    struct wg_runs runs = sweep->page->runs;
+    uint32_t shown = 0;
+    fputs("<h2>Scenario by scenario</h2>\n", sweep->out);
+    struct wg_html_table table =
+        wg_html_table(sweep->out, "Scenario|>Failed|>Sent again|>Largest log");
+    for (uint32_t i = 0; i < runs.count && shown < SCENARIOS_SHOWN; shown++) {
+        struct wg_runs own = wg_runs_of(runs, runs.all[i].scenario);
+        put_scenario(&table, own);
+        i += own.count;
+    }
+    wg_html_table_end(&table, sweep->scenarios - shown);
+}
+
+void wg_sweep_page(const struct wg_page *page, FILE *out) {
+    struct sweep sweep = {.page = page, .out = out, .kinds = wg_kinds_of(page)};
+    survey(&sweep);
+    /* Exporters of different scenarios have nothing in common but their names. */
+    struct wg_summary summary =
+        wg_summary_of(page->runs.all, sweep.scenarios == 1 ? page->runs.count : 0);
+    put_verdict(&sweep);
+    wg_kinds_news(page, &sweep.kinds, out);
+    if (sweep.in_full_count > 0) {
+        wg_html(out, "<p class=\"apart\"><a href=\"#run-%u\">%s</a> is shown in full below.</p>\n",
+                (uint32_t)(sweep.in_full[0] - page->runs.all),
+                sweep.red > 0 ? "A seed that failed" : "The seed with the most duplicates");
+    }
+    wg_put_figures(&summary, 0, out);
+    if (sweep.red > 0) {
+        put_kinds(&sweep);
+        put_red_seeds(&sweep);
+    }
+    wg_sweep_spread(page->runs, out);
+    wg_put_repeats(&summary, NULL, out);
+    wg_put_latencies(&summary, out);
+    if (sweep.scenarios > 1) {
+        put_scenarios(&sweep);
+    } else {
+        wg_put_services(page->runs.all, page->runs.count, out);
+    }
+    wg_sweep_reached(page, out);
+    for (uint32_t i = 0; i < sweep.in_full_count && ftell(out) < WG_PAGE_ROOM; i++) {
+        wg_run_article(page, sweep.in_full[i], out);
+    }
+    wg_summary_done(&summary);
+    free(sweep.kinds.all);
+}

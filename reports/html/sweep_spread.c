@@ -1,0 +1,126 @@
+/* Histograms over seeds, with those that failed at the foot of each bar. */
+#include "reports/html/sweep_page.h"
+
+#include "reports/finding.h"
+#include "reports/html/chart.h"
+#include "reports/sort.h"
+
+#include <stdlib.h>
+
+#define BINS 30u
+#define HEIGHT 90
+#define FEWEST_SEEDS 3u
+
+struct measure {
+    const char *label, *unit;
+    const char *claim; /* of half of the seeds, before the value */
+    double (*of)(const struct wg_run_result *run);
+};
+
+struct sample {
+    double value;
+    bool red;
+};
+
+static double share_sent_again(const struct wg_run_result *run) {
+    return run->exported == 0 ? 0 : 100 * (double)run->duplicates / (double)run->exported;
+}
+
+static double largest_log(const struct wg_run_result *run) {
+    uint64_t most = 0;
+    for (uint32_t i = 0; i < run->retention_count; i++) {
+        const struct wg_result_retention *log = &run->retention[i];
+        uint64_t bytes = log->peak.known ? log->peak.used_bytes : log->log_bytes_peak;
+        most = bytes > most ? bytes : most;
+    }
+    return (double)most / (1 << 20);
+}
+
+static double longest_delay(const struct wg_run_result *run) {
+    int64_t most = 0;
+    for (uint32_t i = 0; i < run->latency_count; i++) {
+        most = run->latencies[i].max_ns > most ? run->latencies[i].max_ns : most;
+    }
+    return (double)most / 1e9;
+}
+
+static const struct measure measures[] = {
+    {"Sent again", "%", "the share of duplicates was at most", share_sent_again},
+    {"Largest log", "MiB", "no log used more than", largest_log},
+    {"Longest delay", "s", "no record that arrived took longer than", longest_delay}};
+
+static bool is_less(const void *a, const void *b) {
+    return ((const struct sample *)a)->value < ((const struct sample *)b)->value;
+}
+
+static struct wg_phrase rounded(double value) {
+    return wg_phrase(value >= 100 ? "%.0f" : "%.3g", value);
+}
+
+static void put_bin(const uint32_t seeds[2], double from, double to, uint32_t tallest, FILE *out) {
+    struct wg_phrase tip = wg_phrase("%u passed, %u failed", seeds[0], seeds[1]);
+    double y = HEIGHT;
+    for (int red = 1; red >= 0; red--) {
+        double height = (HEIGHT - 6.0) * seeds[red] / tallest;
+        if (seeds[red] > 0) {
+            height = height > 3 ? height : 3;
+            wg_chart_bar(out, red ? "bad" : "idle", from, to - 0.5, y - height, height, tip.text);
+            y -= height + 1;
+        }
+    }
+}
+
+static void put_histogram(const struct measure *measure, const struct sample *sorted,
+                          uint32_t count, FILE *out) {
+    double most = sorted[count - 1].value, step = wg_chart_step(most, BINS);
+    uint32_t seeds[BINS + 1][2] = {{0}}, bins = (uint32_t)(most / step) + 1, tallest = 1;
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t *bin = seeds[(uint32_t)(sorted[i].value / step)];
+        bin[sorted[i].red]++;
+        tallest = bin[0] + bin[1] > tallest ? bin[0] + bin[1] : tallest;
+    }
+    wg_html(out, "<h3>In half of the seeds %s %s %s; in the worst, %s %s.</h3>\n", measure->claim,
+            rounded(sorted[(count - 1) / 2].value).text, measure->unit, rounded(most).text,
+            measure->unit);
+    wg_chart_row(out, measure->label,
+                 wg_phrase("tallest: %s", wg_counted(tallest, "seed").text).text, HEIGHT,
+                 "how many seeds had how much");
+    for (uint32_t i = 0; i < bins; i++) {
+        put_bin(seeds[i], 100.0 * i / bins, 100.0 * (i + 1) / bins, tallest, out);
+    }
+    wg_chart_base(out, HEIGHT + 1);
+    wg_chart_row_end(out);
+    wg_chart_axis(out, measure->unit);
+    for (uint32_t i = 0; i <= bins; i += 5) {
+        wg_chart_tick(out, 100.0 * i / bins, true, rounded(i * step).text);
+    }
+    wg_chart_row_end(out);
+}
+
+void wg_sweep_spread(struct wg_runs runs, FILE *out) {
+    struct sample *samples = calloc(runs.count + 1, sizeof *samples);
+    if (samples == NULL) {
+        abort();
+    }
+    for (size_t m = 0, shown = 0; m < sizeof measures / sizeof *measures; m++) {
+        uint32_t count = 0;
+        for (uint32_t i = 0; i < runs.count; i++) {
+            const struct wg_run_result *run = &runs.all[i];
+            if (run->retention_count > 0) { /* it came to its end */
+                samples[count++] = (struct sample){measures[m].of(run), wg_run_is_red(run)};
+            }
+        }
+        wg_sort(samples, count, sizeof *samples, is_less);
+        if (count < FEWEST_SEEDS || samples[count - 1].value == 0) {
+            continue;
+        }
+        if (shown++ == 0) {
+            fputs("<h2>How the seeds differ</h2>\n<ul class=\"key\">", out);
+            wg_chart_key(out, "idle", "seeds that passed");
+            wg_chart_key(out, "bad", "seeds that failed, at the foot of each bar");
+            fputs("</ul>\n", out);
+        }
+        put_histogram(&measures[m], samples, count, out);
+    }
+    free(samples);
+}

@@ -1,0 +1,291 @@
+/* For looking up. Long texts go below their row: in a column they would be squeezed on a phone. */
+#include "reports/html/tables.h"
+
+#include "reports/fields.h"
+#include "reports/finding.h"
+#include "reports/html/html.h"
+#include "reports/html/kinds.h"
+#include "reports/sort.h"
+#include "reports/wording.h"
+
+#include <stdlib.h>
+
+#define ROWS_SHOWN 24u
+
+static uint32_t beyond_shown(uint32_t rows) {
+    return rows > ROWS_SHOWN ? rows - ROWS_SHOWN : 0;
+}
+
+/* The exporter whose slowest records took longest, or NULL. */
+static const struct wg_exporter_sum *slowest_of(const struct wg_summary *summary) {
+    const struct wg_exporter_sum *slowest = NULL;
+    for (uint32_t i = 0; i < summary->exporter_count; i++) {
+        const struct wg_exporter_sum *sum = &summary->exporters[i];
+        if (sum->latency.count > 0 &&
+            (slowest == NULL ||
+             wg_latency_quantile(&sum->latency, 99) > wg_latency_quantile(&slowest->latency, 99))) {
+            slowest = sum;
+        }
+    }
+    return slowest;
+}
+
+static void put_loss_figure(const struct wg_summary *summary, FILE *out) {
+    uint64_t owed = 0;
+    bool known = summary->largest->peak.known;
+    for (uint32_t i = 0; i < summary->exporter_count; i++) {
+        const struct wg_exporter_sum *sum = &summary->exporters[i];
+        owed += summary->lost == 0 || sum->lost > 0 ? sum->accepted : 0;
+        known = known && !sum->unseen;
+    }
+    if (summary->lost > 0) {
+        wg_html_figure(out, "Lost", wg_count(summary->lost).text,
+                       wg_phrase("of %s", wg_counted(owed, "record").text).text);
+    } else {
+        wg_html_figure(out, "To be exported", wg_count(owed).text,
+                       wg_phrase("records, for %s%s",
+                                 wg_counted(summary->exporter_count, "exporter").text,
+                                 known ? "" : "; losses are not counted")
+                           .text);
+    }
+}
+
+void wg_put_figures(const struct wg_summary *summary, int64_t disk_bytes, FILE *out) {
+    const struct wg_result_retention *log = summary->largest;
+    const struct wg_exporter_sum *slowest = slowest_of(summary);
+    if (summary->refusal != NULL) {
+        wg_html(out, "<p class=\"lead\">%s</p>\n",
+                wg_sentence(wg_refusal_phrase(summary).text).text);
+    }
+    if (log == NULL) {
+        return;
+    }
+    fputs("<dl class=\"figures\">\n", out);
+    if (summary->exporter_count > 0) {
+        put_loss_figure(summary, out);
+        wg_html_figure(out, "Sent again", wg_count(summary->duplicates).text,
+                       summary->duplicates == 0 ? "" : wg_summary_duplicates(summary).text);
+    }
+    struct wg_phrase detail = wg_phrase("on broker %u", log->broker);
+    if (log->peak.known) {
+        detail = wg_phrase("%s used, %s", wg_size(log->peak.used_bytes).text,
+                           wg_holder_phrase(&log->peak).text);
+    }
+    if (disk_bytes > 0) {
+        wg_phrase_add(&detail, "; a disk has %s", wg_size((uint64_t)disk_bytes).text);
+    }
+    wg_html_figure(out, "Largest log", wg_size(log->log_bytes_peak).text, detail.text);
+    if (slowest != NULL) {
+        detail = wg_phrase("p99 of %s; median %s", slowest->id,
+                           wg_span(wg_latency_quantile(&slowest->latency, 50)).text);
+        wg_html_figure(out, slowest->unseen ? "Until acknowledged" : "Commit to sink",
+                       wg_span(wg_latency_quantile(&slowest->latency, 99)).text, detail.text);
+    }
+    fputs("</dl>\n", out);
+}
+
+/* --- duplicates, delays, logs ----------------------------------------------------------------- */
+
+struct bursts {
+    uint64_t count, records, bound, beyond;
+};
+
+/* `exporter` NULL: of all exporters and causes. */
+static struct bursts sum_bursts(const json_t *list, const char *exporter, const char *cause) {
+    struct bursts sum = {0};
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *burst = json_array_get(list, i);
+        if (exporter == NULL ||
+            (wg_field_is(burst, "exporter", exporter) && wg_field_is(burst, "cause", cause))) {
+            sum.count++;
+            sum.records += (uint64_t)wg_int_field(burst, "count");
+            sum.bound += (uint64_t)wg_int_field(burst, "bound");
+            sum.beyond += wg_int_field(burst, "count") > wg_int_field(burst, "bound");
+        }
+    }
+    return sum;
+}
+
+void wg_put_repeats(const struct wg_summary *summary, const json_t *bursts, FILE *out) {
+    struct bursts all = sum_bursts(bursts, NULL, NULL);
+    bool complete = all.records == summary->duplicates;
+    if (summary->duplicates == 0) {
+        return;
+    }
+    if (complete) {
+        wg_html(out,
+                "<h2>%s</h2>\n<p class=\"soft\">After a new start an exporter may get again "
+                "what lies between its stored position and the last record it was given.</p>\n",
+                all.beyond == 0 ? "Every burst of duplicates lies within its bound"
+                                : "Not every burst of duplicates lies within its bound");
+    } else {
+        wg_html(out, "<h2>Duplicates: %s</h2>\n", wg_causes_phrase(summary->causes).text);
+    }
+    struct wg_html_table table =
+        wg_html_table(out, complete ? "Exporter|Cause|>Sent again|~>Of all it got|>Bursts|>At most"
+                                    : "Exporter|Cause|>Sent again|>Of all it got");
+    uint32_t rows = 0;
+    for (uint32_t i = 0; i < summary->exporter_count * WG_CAUSE_COUNT; i++) {
+        const struct wg_exporter_sum *sum = &summary->exporters[i / WG_CAUSE_COUNT];
+        uint32_t cause = i % WG_CAUSE_COUNT;
+        if (sum->causes[cause] == 0 || rows++ >= ROWS_SHOWN) {
+            continue;
+        }
+        struct bursts own = sum_bursts(bursts, sum->id, wg_cause_name(cause));
+        double share = (double)wg_per_million(sum->causes[cause], sum->delivered) / 1e4;
+        struct wg_phrase cells[] = {wg_phrase("%s", sum->id),     wg_cause_phrase(cause),
+                                    wg_count(sum->causes[cause]), wg_phrase("%.2f %%", share),
+                                    wg_count(own.count),          wg_count(own.bound)};
+        wg_html_row(&table, cells, NULL);
+    }
+    wg_html_table_end(&table, beyond_shown(rows));
+}
+
+void wg_put_latencies(const struct wg_summary *summary, FILE *out) {
+    const struct wg_exporter_sum *slowest = slowest_of(summary);
+    if (slowest == NULL) {
+        return;
+    }
+    wg_html(out, "<h2>Of the records that arrived, 99 %% did within %s of their commit</h2>\n",
+            wg_span(wg_latency_quantile(&slowest->latency, 99)).text);
+    struct wg_html_table table = wg_html_table(out, "Exporter|>Records|>Median|>p99|>Longest");
+    for (uint32_t i = 0; i < summary->exporter_count && i < ROWS_SHOWN; i++) {
+        const struct wg_exporter_sum *sum = &summary->exporters[i];
+        struct wg_phrase cells[5] = {wg_phrase("%s", sum->id), wg_count(sum->latency.count)};
+        if (sum->latency.count > 0) {
+            cells[2] = wg_span(wg_latency_quantile(&sum->latency, 50));
+            cells[3] = wg_span(wg_latency_quantile(&sum->latency, 99));
+            cells[4] = wg_span(sum->latency.max_ns);
+        }
+        wg_html_row(&table, cells,
+                    sum->unseen ? "Until it acknowledged them: its storage is its own." : NULL);
+    }
+    wg_html_table_end(&table, beyond_shown(summary->exporter_count));
+}
+
+static bool is_larger(const void *a, const void *b) {
+    return ((const struct wg_result_retention *)a)->log_bytes_peak >
+           ((const struct wg_result_retention *)b)->log_bytes_peak;
+}
+
+void wg_put_replicas(const struct wg_run_result *run, FILE *out) {
+    if (run->retention_count == 0) {
+        return;
+    }
+    struct wg_result_retention *logs = malloc(run->retention_count * sizeof *logs);
+    if (logs == NULL) {
+        abort();
+    }
+    memcpy(logs, run->retention, run->retention_count * sizeof *logs);
+    wg_sort(logs, run->retention_count, sizeof *logs, is_larger);
+    wg_html(out, "<h2>In the end no log was larger than %s</h2>\n",
+            wg_size(run->log_bytes_final).text);
+    struct wg_html_table table =
+        wg_html_table(out, logs->peak.known ? "Replica|~>In the end|>Peak|>Used then|~>At|Why"
+                                            : "Replica|>In the end|>Peak");
+    for (uint32_t i = 0; i < run->retention_count && i < ROWS_SHOWN; i++) {
+        const struct wg_result_retention *log = &logs[i];
+        struct wg_phrase cells[] = {
+            wg_phrase("Broker %u, partition %u", log->broker, log->partition),
+            wg_size(log->log_bytes_final),
+            wg_size(log->log_bytes_peak),
+            wg_size(log->peak.used_bytes),
+            wg_clock(log->peak.at_ns),
+            wg_holder_phrase(&log->peak)};
+        wg_html_row(&table, cells, NULL);
+    }
+    wg_html_table_end(&table, beyond_shown(run->retention_count));
+    free(logs);
+}
+
+void wg_put_services(const struct wg_run_result *runs, uint32_t count, FILE *out) {
+    static const char prefix[] = "service.";
+    json_t *most = json_object();
+    for (uint32_t r = 0; r < count; r++) {
+        for (uint32_t i = 0; i < runs[r].counter_count; i++) {
+            const struct wg_result_counter *counter = &runs[r].counters[i];
+            if (strncmp(counter->name, prefix, sizeof prefix - 1) == 0 &&
+                (int64_t)counter->value > wg_int_field(most, counter->name)) {
+                json_object_set_new(most, counter->name, json_integer((json_int_t)counter->value));
+            }
+        }
+    }
+    if (json_object_size(most) > 0) {
+        fputs("<h2>What the services counted</h2>\n", out);
+        struct wg_html_table table = wg_html_table(
+            out, count == 1 ? "Service and figure|>Value" : "Service and figure|>Most in a seed");
+        for (void *at = json_object_iter(most); at != NULL; at = json_object_iter_next(most, at)) {
+            struct wg_phrase cells[] = {
+                wg_phrase("%s", json_object_iter_key(at) + sizeof prefix - 1),
+                wg_number(wg_int_of(json_object_iter_value(at)))};
+            wg_html_row(&table, cells, NULL);
+        }
+        wg_html_table_end(&table, 0);
+    }
+    json_decref(most);
+}
+
+/* --- what judges and exporters said ----------------------------------------------------------- */
+
+/* How often the rule of this violation was broken with the same blame and weight; 0 unless it is
+ * the first time. */
+static uint64_t times_of(const struct wg_run_result *run, uint32_t first) {
+    const struct wg_result_violation *own = &run->violations[first];
+    uint64_t times = 0;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        const struct wg_result_violation *other = &run->violations[i];
+        bool same = strcmp(own->invariant, other->invariant) == 0 &&
+                    wg_violation_counts(own) == wg_violation_counts(other) &&
+                    strcmp(wg_blame_phrase(own).text, wg_blame_phrase(other).text) == 0;
+        if (same && i < first) {
+            return 0;
+        }
+        times += same ? wg_violation_times(other) : 0;
+    }
+    return times;
+}
+
+void wg_put_violations(const struct wg_run_result *run, FILE *out) {
+    if (run->violation_count == 0) {
+        return;
+    }
+    fputs("<h2>What did not hold</h2>\n", out);
+    struct wg_html_table table = wg_html_table(out, "Rule|To blame|>Times|>First at");
+    uint32_t rows = 0;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        const struct wg_result_violation *v = &run->violations[i];
+        uint64_t times = times_of(run, i);
+        if (times == 0 || rows++ >= ROWS_SHOWN) {
+            continue;
+        }
+        struct wg_phrase cells[] = {wg_sentence(wg_rule_phrase(v->invariant).text),
+                                    wg_blame_phrase(v), wg_count(times), wg_clock(v->at_ns)};
+        if (v->expected) {
+            wg_phrase_add(&cells[0], " (expected)");
+        } else if (v->tolerated != NULL) {
+            wg_phrase_add(&cells[0], " (tolerated: %s)", v->tolerated);
+        }
+        wg_html_row(&table, cells,
+                    wg_phrase("%s: %s", v->invariant, v->message == NULL ? "" : v->message).text);
+    }
+    wg_html_table_end(&table, beyond_shown(rows));
+}
+
+void wg_put_logs(const struct wg_run_result *run, FILE *out) {
+    if (run->log_count == 0) {
+        return;
+    }
+    fputs("<h2>What exporters logged</h2>\n", out);
+    struct wg_html_table table = wg_html_table(out, "Exporter|Level|>Times|>First at|>Last at");
+    for (uint32_t i = beyond_shown(run->log_count); i < run->log_count; i++) {
+        const struct wg_result_log *log = &run->logs[i];
+        struct wg_phrase cells[] = {wg_phrase("%s on broker %u", log->exporter, log->broker),
+                                    wg_phrase("%s", log->level), wg_count(log->times),
+                                    wg_clock(log->first_ns), wg_clock(log->at_ns)};
+        if (log->partition != 0) {
+            wg_phrase_add(&cells[0], ", partition %u", log->partition);
+        }
+        wg_html_row(&table, cells, log->text);
+    }
+    wg_html_table_end(&table, beyond_shown(run->log_count) + run->logs_dropped);
+}

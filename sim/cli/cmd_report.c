@@ -1,0 +1,69 @@
+/* `waggle report`: one HTML file from run directories. */
+#include "sim/cli/cli.h"
+#include "sim/cli/report_page.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct arguments {
+    struct cli_page_request request;
+    const char **paths;
+    uint32_t count;
+    uint64_t seed;
+};
+
+static const struct cli_option options[] = {
+    {"out", 'o', "FILE", "where the page goes; - is stdout (" WG_PAGE_FILE " in the last RUN)"},
+    {"scenario", 0, "NAME", "only the runs of that scenario"},
+    {"seed", 0, "S", "only the run with that seed"},
+};
+
+static bool take(void *ctx, const struct cli_option *option, const char *value) {
+    struct arguments *arguments = ctx;
+    if (option == NULL) {
+        arguments->paths[arguments->count++] = value;
+    } else if (strcmp(option->name, "out") == 0) {
+        arguments->request.out = value;
+    } else if (strcmp(option->name, "scenario") == 0) {
+        arguments->request.scenario = value;
+    } else if (cli_parse_u64(value, INT64_MAX, &arguments->seed)) {
+        arguments->request.seed = &arguments->seed;
+    } else {
+        cli_usage_error("--seed takes a whole number, not %s", value);
+        return false;
+    }
+    return true;
+}
+
+static int report(struct arguments *arguments) {
+    if (arguments->count == 0) {
+        return cli_usage_error("report needs a run directory or a file of results");
+    }
+    arguments->request.run = arguments->paths[arguments->count - 1];
+    arguments->request.earlier = arguments->paths;
+    arguments->request.earlier_count = arguments->count - 1;
+    arguments->request.says_where = true;
+    return cli_page_write(&arguments->request);
+}
+
+static int run(const struct cli *cli, int argc, char **argv) {
+    struct arguments arguments = {.paths = calloc((size_t)argc, sizeof *arguments.paths)};
+    int status;
+    (void)cli;
+    if (arguments.paths == NULL) {
+        abort();
+    }
+    if (cli_parse(&cli_command_report, argc, argv, take, &arguments, &status)) {
+        status = report(&arguments);
+    }
+    free(arguments.paths);
+    return status;
+}
+
+const struct cli_command cli_command_report = {
+    "report",
+    "RUN...",
+    "writes one HTML page about the last run directory, compared with those before it",
+    options,
+    sizeof options / sizeof options[0],
+    run};

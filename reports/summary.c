@@ -140,11 +140,17 @@ static bool is_held(const struct wg_result_peak *peak) {
     return peak->held_by != NULL && peak->held_bytes >= peak->used_bytes / 10;
 }
 
-struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak) {
+static struct wg_phrase holder_of(const struct wg_result_peak *peak) {
     if (is_held(peak)) {
         return wg_phrase("held by %s", peak->paused ? "a pause of exporting" : peak->held_by);
     }
     return wg_phrase("%s", peak->backup ? "kept for a backup" : "waiting for a snapshot");
+}
+
+struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak) {
+    return is_held(peak)
+               ? wg_phrase("up to %s %s", wg_size(peak->held_bytes).text, holder_of(peak).text)
+               : holder_of(peak);
 }
 
 struct wg_phrase wg_refusal_phrase(const struct wg_summary *summary) {
@@ -161,10 +167,12 @@ struct wg_phrase wg_refusal_phrase(const struct wg_summary *summary) {
 static struct wg_phrase log_line(const struct wg_result_retention *log) {
     struct wg_phrase line =
         wg_phrase("log peak %s, %s (%s used", wg_size(log->log_bytes_peak).text,
-                  wg_holder_phrase(&log->peak).text, wg_size(log->peak.used_bytes).text);
+                  holder_of(&log->peak).text, wg_size(log->peak.used_bytes).text);
     if (is_held(&log->peak)) {
-        wg_phrase_add(&line, ", up to %s of it for that reason",
-                      wg_size(log->peak.held_bytes).text);
+        wg_phrase_add(&line, ", up to %s held%s", wg_size(log->peak.held_bytes).text,
+                      log->peak.held_bytes < log->peak.used_bytes / 2
+                          ? ", the rest waiting for a snapshot"
+                          : "");
     }
     wg_phrase_add(&line, "; broker %u, partition %u, at %s)", log->broker, log->partition,
                   wg_clock(log->peak.at_ns).text);

@@ -143,7 +143,7 @@ static void put_holds(const struct wg_run_view *view, const json_t *replica, uin
                       struct wg_scale scale) {
     uint32_t holders = 0;
     const char *name = NULL;
-    double x = 0;
+    double x = 0, y = 0;
     for (uint32_t e = 0; e < view->summary.exporter_count; e++) {
         struct wg_curve held = held_by(view, replica, e);
         if (wg_curve_most(&held) > 0) {
@@ -152,10 +152,13 @@ static void put_holds(const struct wg_run_view *view, const json_t *replica, uin
         if (wg_curve_most(&held) > scale.high / 20 && holders++ == row) {
             name = view->summary.exporters[e].id;
             x = wg_curve_peak(&held) * held.step;
+            y = wg_scale_y(scale, wg_curve_most(&held)) - 4;
         }
     }
     if (name != NULL) {
-        wg_chart_text(view->out, "ink halo", x, x, scale.height - 14, name);
+        wg_html(view->out,
+                "<text class=\"ink halo\" x=\"%f%%\" y=\"%f\" text-anchor=\"%s\">%s</text>", x,
+                y > 14 ? y : 14, x > 50 ? "end" : "middle", wg_phrase("%.24s", name).text);
     }
 }
 

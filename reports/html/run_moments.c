@@ -86,15 +86,17 @@ static void put_close_up(const struct wg_run_view *view, const json_t *close_up)
     struct wg_scale scale = {stored.values[0] < position.values[0] ? stored.values[0]
                                                                    : position.values[0],
                              wg_curve_most(&position), CLOSE_UP_HEIGHT};
+    int64_t highest = (int64_t)scale.high;
+    scale.high += (scale.high - scale.low) / 12; /* room for the numbers */
     fputs("<h3>The same seconds, drawn large.</h3>\n<ul class=\"key\">", out);
     wg_chart_key(out, "ink thick stroke", "the exporter's position");
     wg_chart_key(out, "spare", "how far its sink had got");
     fputs("<li>numbers: the steps above</li></ul>\n", out);
-    wg_chart_row(out, view->finding.loss->exporter,
-                 wg_phrase("records %s to %s", wg_number((int64_t)scale.low).text,
-                           wg_number((int64_t)scale.high).text)
-                     .text,
-                 scale.height, "its position passes records that its sink never gets");
+    wg_chart_row(
+        out, view->finding.loss->exporter,
+        wg_phrase("records %s to %s", wg_number((int64_t)scale.low).text, wg_number(highest).text)
+            .text,
+        scale.height, "its position passes records that its sink never gets");
     wg_chart_area(out, "spare", &stored, scale);
     put_step_marks(json_object_get(view->files.story, "moments"), from, to, out);
     put_lost_band(close_up, scale, out);

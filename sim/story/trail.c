@@ -52,6 +52,23 @@ static bool tell_call(struct sim_trail *trail, const struct sim_fact *fact) {
     return tell(trail, WG_NODE_NONE, text);
 }
 
+static bool tell_open(struct sim_trail *trail, const struct sim_fact *fact) {
+    const struct sim_focus *focus = trail->moments->focus;
+    if (!trail->committed || fact->b != (uint64_t)focus->exporter) {
+        return false;
+    }
+    struct sim_trail_broker *broker = &trail->brokers[fact->node];
+    wg_position start =
+        sim_gauge_start(trail->moments->c->judges, fact->node, fact->partition, (uint32_t)fact->b);
+    bool behind = start >= focus->position, told = behind && trail->started_behind;
+    broker->acknowledged = broker->passed = trail->started_behind = behind;
+    broker->in_memory = false;
+    return !told && tell(trail, WG_NODE_NONE,
+                         wg_phrase("Broker %u opened %s behind position %s, so the record was %s",
+                                   fact->node, id_of(trail, fact->b), wg_number(start).text,
+                                   behind ? "not handed out there" : "still to come"));
+}
+
 static bool tell_return(struct sim_trail *trail, const struct sim_fact *fact) {
     bool failed = (fact->c & 0xff) == WG_PLUGIN_FAILED;
     trail->brokers[fact->node].in_memory = !failed && trail->moments->focus->exporter >= 0;
@@ -111,6 +128,9 @@ bool sim_trail_fact(struct sim_trail *trail, const struct sim_fact *fact) {
     }
     switch (fact->kind) {
     case SIM_FACT_PLUGIN_CALL:
+        if (fact->c == WG_PLUGIN_OPEN) {
+            return tell_open(trail, fact);
+        }
         return fact->c == WG_PLUGIN_EXPORT && is_record(focus, fact->b, fact->d) &&
                tell_call(trail, fact);
     case SIM_FACT_PLUGIN_RETURN:
@@ -144,18 +164,6 @@ static bool tell_position(struct sim_trail *trail, wg_node_id node, const struct
                 wg_phrase(claim->c == BY_SKIP ? "skipped records for %s, up to %s"
                                               : "heard from the leader that %s is done up to %s",
                           id_of(trail, claim->a), wg_count(claim->b).text));
-}
-
-static bool tell_start(struct sim_trail *trail, wg_node_id node, const struct wg_claim *claim) {
-    struct sim_trail_broker *broker = &trail->brokers[node];
-    bool behind = is_past(trail->moments->focus, claim->a, claim->b);
-    bool told = behind && trail->started_behind;
-    broker->acknowledged = broker->passed = trail->started_behind = behind;
-    broker->in_memory = false;
-    return !told && tell(trail, node,
-                         wg_phrase("started %s behind position %s, so the record was %s",
-                                   id_of(trail, claim->a), wg_number((int64_t)claim->b).text,
-                                   behind ? "not handed out there" : "still to come"));
 }
 
 /* --- replicas --------------------------------------------------------------------------------- */
@@ -211,9 +219,6 @@ bool sim_trail_claim(struct sim_trail *trail, wg_node_id node, const struct wg_c
         return tell_gone(trail, node, "dropped the whole log for a snapshot");
     case WG_CLAIM_EXPORTER_POSITION:
         return is_past(focus, claim->a, claim->b) && tell_position(trail, node, claim);
-    case WG_CLAIM_EXPORTER_START:
-        return trail->committed && focus->position > 0 && claim->a == (uint64_t)focus->exporter &&
-               tell_start(trail, node, claim);
     default:
         return false;
     }

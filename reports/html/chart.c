@@ -28,7 +28,7 @@ void wg_chart_row(FILE *out, const char *label, const char *detail, int height,
                   const char *meaning) {
     wg_html(out, "<div class=\"row\"><div class=\"label\">%s", label);
     if (detail[0] != '\0') {
-        wg_html(out, "<small>%s</small>", detail);
+        wg_html(out, "<small>%s</small>", wg_html_glued(detail).text);
     }
     wg_html(out, "</div><svg width=\"100%%\" height=\"%d\" role=\"img\" aria-label=\"%s: %s\">",
             height, label, meaning);
@@ -125,8 +125,14 @@ void wg_chart_text(FILE *out, const char *style, double from, double to, double 
         wg_html(out, "x=\"%f%%\" dx=\"7\"", to);
     } else if (width_of(text) <= from) {
         wg_html(out, "x=\"%f%%\" dx=\"-6\" text-anchor=\"end\"", from);
+    } else if (from + width_of(text) <= 100) {
+        wg_html(out, "x=\"%f%%\"", from);
     } else {
-        fputs("x=\"50%\" text-anchor=\"middle\"", out);
+        double half = width_of(text) < 100 ? width_of(text) / 2 : 50, x = (from + to) / 2;
+        wg_html(out, "x=\"%f%%\" text-anchor=\"middle\"",
+                x < half         ? half
+                : x > 100 - half ? 100 - half
+                                 : x);
     }
     wg_html(out, ">%s%s</text>", wg_phrase("%.*s", LETTERS_SHOWN, text).text,
             strlen(text) > LETTERS_SHOWN ? "…" : "");

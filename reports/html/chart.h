@@ -50,7 +50,7 @@ void wg_chart_bar(FILE *out, const char *style, double from, double to, double y
                   const char *tip);
 /* Whether the text has room to the right or to the left of that stretch. */
 bool wg_chart_fits_beside(double from, double to, const char *text);
-/* There, or else in the middle of the row. */
+/* There, or else over it. */
 void wg_chart_text(FILE *out, const char *style, double from, double to, double y,
                    const char *text);
 /* An item of <ul class="key">. */

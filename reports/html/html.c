@@ -72,6 +72,16 @@ void wg_html(FILE *out, const char *format, ...) {
     va_end(args);
 }
 
+struct wg_phrase wg_html_glued(const char *text) {
+    struct wg_phrase glued = {""};
+    for (const char *at = text; *at != '\0'; at++) {
+        bool behind_number = *at == ' ' && at > text && at[-1] >= '0' && at[-1] <= '9';
+        bool unit = behind_number && strspn(at + 1, "KMGTBimnush%") == strcspn(at + 1, " ,;");
+        wg_phrase_add(&glued, unit ? "\u00a0" : "%c", *at);
+    }
+    return glued;
+}
+
 void wg_html_begin(FILE *out, const char *title) {
     wg_html(out,
             "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n"
@@ -101,7 +111,8 @@ void wg_html_copy(FILE *out, const char *text) {
 }
 
 void wg_html_figure(FILE *out, const char *name, const char *value, const char *detail) {
-    wg_html(out, "<div><dt>%s</dt><dd><b>%s</b>%s</dd></div>\n", name, value, detail);
+    wg_html(out, "<div><dt>%s</dt><dd><b>%s</b>%s</dd></div>\n", name, value,
+            wg_html_glued(detail).text);
 }
 
 /* Writes the cell of the first of the headings, with the heading itself if `text` is NULL. Returns

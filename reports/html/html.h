@@ -10,6 +10,9 @@
  * are text: each %s is escaped. %f has two decimals at most. */
 void wg_html(FILE *out, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
+/* With spaces behind numbers at which no line breaks, where a unit follows. */
+struct wg_phrase wg_html_glued(const char *text);
+
 void wg_html_begin(FILE *out, const char *title);
 void wg_html_end(FILE *out, const char *footer);
 /* A command or a file, ready to be copied. */

@@ -70,37 +70,36 @@ static struct wg_phrase tip_of(const struct wg_view_fault *fault) {
                      wg_clock(fault->end).text);
 }
 
-static void put_fault(const struct wg_run_view *view, const struct wg_view_fault *fault) {
-    double from = wg_view_x(view, fault->begin), to = wg_view_x(view, fault->end);
-    int height = wg_chart_fits_beside(from, to, fault->label.text) ? LINE : LINE + 14;
-    wg_view_row(view, fault == view->faults ? "Causes" : "", "", height, tip_of(fault).text);
-    wg_chart_bar(view->out, "soft", from, to, height - 14, 9, tip_of(fault).text);
-    wg_chart_text(view->out, "ink", from, to, 13, fault->label.text);
-    wg_chart_row_end(view->out);
-}
-
-static void put_kind(const struct wg_run_view *view, uint32_t first) {
-    const char *name = view->faults[first].name;
-    int dot = (int)strcspn(name, ".");
-    struct wg_phrase label = wg_phrase("%.*s\u200b%s", dot, name, name + dot); /* may break there */
-    wg_view_row(view, label.text, "", LINE, wg_counted(size_of_kind(view, first), "time").text);
-    wg_chart_bar(view->out, "band", 0, 100, 4, 9, NULL);
-    for (uint32_t i = first; i < view->fault_count; i++) {
-        const struct wg_view_fault *fault = &view->faults[i];
-        if (strcmp(fault->name, name) == 0) {
-            wg_chart_bar(view->out, "soft", wg_view_x(view, fault->begin),
-                         wg_view_x(view, fault->end), 4, 9, tip_of(fault).text);
+/* A row for those of the faults from `first` to before `end` that are of the first one's kind. */
+static void put_faults(const struct wg_run_view *view, uint32_t first, uint32_t end,
+                       const char *label) {
+    const struct wg_view_fault *faults = view->faults;
+    int64_t last = 0;
+    for (uint32_t i = first; i < end; i++) {
+        bool own = strcmp(faults[i].name, faults[first].name) == 0;
+        last = own && faults[i].end > last ? faults[i].end : last;
+    }
+    double from = wg_view_x(view, faults[first].begin), to = wg_view_x(view, last);
+    int height = wg_chart_fits_beside(from, to, label) ? LINE : LINE + 18;
+    wg_view_row(view, first == 0 ? "Causes" : "", "", height, label);
+    for (uint32_t i = first; i < end; i++) {
+        if (strcmp(faults[i].name, faults[first].name) == 0) {
+            wg_chart_bar(view->out, "soft", wg_view_x(view, faults[i].begin),
+                         wg_view_x(view, faults[i].end), height - 14, 9, tip_of(&faults[i]).text);
         }
     }
-    wg_view_row_end(view);
+    wg_chart_text(view->out, "ink", from, to, height == LINE ? 13 : 17, label);
+    wg_chart_row_end(view->out);
 }
 
 void wg_run_faults(const struct wg_run_view *view) {
     for (uint32_t i = 0; i < view->fault_count; i++) {
-        if (view->fault_count <= WG_FEW_FAULTS) {
-            put_fault(view, &view->faults[i]);
-        } else if (size_of_kind(view, i) > 0) {
-            put_kind(view, i);
+        uint32_t count = view->fault_count <= WG_FEW_FAULTS ? 1 : size_of_kind(view, i);
+        if (count == 1) {
+            put_faults(view, i, i + 1, view->faults[i].label.text);
+        } else if (count > 1) {
+            put_faults(view, i, view->fault_count,
+                       wg_phrase("%s (%u)", view->faults[i].name, count).text);
         }
     }
     const struct wg_result_violation *violation = view->finding.violation;

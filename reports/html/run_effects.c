@@ -90,6 +90,16 @@ static void put_unstored(const struct wg_run_view *view, const json_t *row) {
 
 /* --- logs ------------------------------------------------------------------------------------- */
 
+/* Holders are the exporters and, behind the last, a pause. */
+static const char *holder_name(const struct wg_run_view *view, uint32_t holder) {
+    return holder < view->summary.exporter_count ? view->summary.exporters[holder].id
+                                                 : "a pause of exporting";
+}
+
+static const char *holder_style(const struct wg_run_view *view, uint32_t holder) {
+    return holder < view->summary.exporter_count ? wg_chart_colour(holder) : "ink";
+}
+
 static struct wg_curve held_by(const struct wg_run_view *view, const json_t *replica, uint32_t e) {
     struct wg_curve held = wg_view_curve(view, replica, "held_kib");
     struct wg_curve holder = wg_view_curve(view, replica, "holder");
@@ -107,27 +117,26 @@ static void put_logs_heading(const struct wg_run_view *view, const json_t *repli
     double used = scale_of(view, replicas, "used_kib").high;
     wg_html(view->out, "<h3>The log grew to %s, of which entries used %s. ",
             size(scale_of(view, replicas, "allocated_kib").high).text, size(used).text);
-    if (replica == NULL || holder >= view->summary.exporter_count) {
+    if (replica == NULL || holder > view->summary.exporter_count) {
         fputs("No exporter held it.</h3>\n", view->out);
         return;
     }
-    wg_html(view->out, "Exporter %s held up to %s, at %s%s.</h3>\n",
-            view->summary.exporters[(size_t)holder].id, size(wg_curve_most(&held)).text,
-            peak_time(view, &held).text,
+    wg_html(view->out, "Up to %s were held by %s, at %s%s.</h3>\n", size(wg_curve_most(&held)).text,
+            holder_name(view, (uint32_t)holder), peak_time(view, &held).text,
             wg_curve_most(&held) < used / 2 ? "; most of the log only waited for a snapshot" : "");
 }
 
 static void put_logs_key(const struct wg_run_view *view, const json_t *replicas, bool segments) {
     fputs("<ul class=\"key\">", view->out);
-    for (uint32_t e = 0; e < view->summary.exporter_count; e++) {
+    for (uint32_t e = 0; e <= view->summary.exporter_count; e++) {
         bool holds = false;
         for (size_t r = 0; r < json_array_size(replicas); r++) {
             struct wg_curve held = held_by(view, json_array_get(replicas, r), e);
             holds = holds || wg_curve_most(&held) > 0;
         }
         if (holds) {
-            wg_chart_key(view->out, wg_chart_colour(e),
-                         wg_phrase("held by %s", view->summary.exporters[e].id).text);
+            wg_chart_key(view->out, holder_style(view, e),
+                         wg_phrase("held by %s", holder_name(view, e)).text);
         }
     }
     wg_chart_key(view->out, "idle", "no exporter is late for it");
@@ -137,20 +146,20 @@ static void put_logs_key(const struct wg_run_view *view, const json_t *replicas,
     fputs("</ul>\n", view->out);
 }
 
-/* Each row names another holder beside his largest hold: colours do not stand alone, and names do
+/* Each row names another holder beside its largest hold: colours do not stand alone, and names do
  * not lie on each other. */
 static void put_holds(const struct wg_run_view *view, const json_t *replica, uint32_t row,
                       struct wg_scale scale) {
     uint32_t holders = 0;
     const char *name = NULL;
     double x = 0, y = 0;
-    for (uint32_t e = 0; e < view->summary.exporter_count; e++) {
+    for (uint32_t e = 0; e <= view->summary.exporter_count; e++) {
         struct wg_curve held = held_by(view, replica, e);
         if (wg_curve_most(&held) > 0) {
-            wg_chart_area(view->out, wg_chart_colour(e), &held, scale);
+            wg_chart_area(view->out, holder_style(view, e), &held, scale);
         }
         if (wg_curve_most(&held) > scale.high / 20 && holders++ == row) {
-            name = view->summary.exporters[e].id;
+            name = holder_name(view, e);
             x = wg_curve_peak(&held) * held.step;
             y = wg_scale_y(scale, wg_curve_most(&held)) - 4;
         }

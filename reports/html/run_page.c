@@ -40,13 +40,11 @@ static struct wg_phrase success_phrase(const struct wg_run_view *view) {
     for (uint32_t i = 0; i < run->export_count; i++) {
         complete = complete && run->exports[i].sink != WG_SINK_UNSEEN;
     }
-    const char *held = complete ? "no sink lacks a record" : "every rule held";
+    const char *held = complete ? "nothing was lost" : "every rule held";
     if (run->duplicates == 0) {
         return wg_phrase("%s, and nothing was sent again", held);
     }
-    return wg_phrase("%s, and %s %s sent again", held,
-                     complete ? wg_count(run->duplicates).text
-                              : wg_counted(run->duplicates, "record").text,
+    return wg_phrase("%s, and %s %s sent again", held, wg_counted(run->duplicates, "record").text,
                      run->duplicates == 1 ? "was" : "were");
 }
 

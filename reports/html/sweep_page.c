@@ -64,6 +64,11 @@ static void survey(struct sweep *sweep) {
     }
 }
 
+static struct wg_phrase share_of_red(const struct sweep *sweep, uint32_t seeds) {
+    return seeds == sweep->red ? wg_phrase(":")
+                               : wg_phrase("; in %s of them", wg_count(seeds).text);
+}
+
 static void put_verdict(const struct sweep *sweep) {
     struct wg_runs runs = sweep->page->runs;
     struct wg_phrase name = sweep->scenarios == 1 ? wg_phrase("%s", runs.all->scenario)
@@ -81,9 +86,9 @@ static void put_verdict(const struct sweep *sweep) {
             name.text, seeds.text, wg_span((int64_t)sweep->sim_ns).text,
             sweep->red > 0 ? "bad" : "ink", verdict.text);
     if (sweep->losing > 0) {
-        wg_html(sweep->out, "; in %s of them records were lost", wg_count(sweep->losing).text);
+        wg_html(sweep->out, "%s records were lost", share_of_red(sweep, sweep->losing).text);
     } else if (sweep->kinds.count > 0 && sweep->kinds.all->seeds > 0) {
-        wg_html(sweep->out, "; in %s of them %s", wg_count(sweep->kinds.all->seeds).text,
+        wg_html(sweep->out, "%s %s", share_of_red(sweep, sweep->kinds.all->seeds).text,
                 wg_kind_phrase(sweep->kinds.all).text);
     }
     fputs(".</h1>\n", sweep->out);

@@ -94,6 +94,13 @@ static wg_position held_behind(const struct sim_log_sizes *sizes, wg_partition_i
     return late ? lowest : WG_POSITION_MAX;
 }
 
+static bool is_paused(const struct sim_cluster *c, wg_partition_id p, uint32_t exporter) {
+    const struct wg_node *leader = c->brokers[sim_gauge_export(c->judges, p, exporter).node]->node;
+    const struct wg_exporter_metrics *metrics =
+        leader == NULL ? NULL : wg_node_exporter_metrics(leader, p);
+    return metrics != NULL && metrics->state != WG_EXPORTING;
+}
+
 struct sim_log_size sim_log_size(const struct sim_log_sizes *sizes, wg_node_id node,
                                  wg_partition_id p) {
     const struct sim_cluster *c = sizes->c;
@@ -104,15 +111,11 @@ struct sim_log_size sim_log_size(const struct sim_log_sizes *sizes, wg_node_id n
     if (lowest != WG_POSITION_MAX) {
         size.held = sim_gauge_log_behind(c->judges, node, p, lowest);
         size.holder = holder_of(c, p, lowest);
+        if (is_paused(c, p, (uint32_t)size.holder)) {
+            size.holder = (int32_t)c->scenario->exporter_count;
+        }
     }
     return size;
-}
-
-static bool is_paused(const struct sim_cluster *c, wg_partition_id p, uint32_t exporter) {
-    const struct wg_node *leader = c->brokers[sim_gauge_export(c->judges, p, exporter).node]->node;
-    const struct wg_exporter_metrics *metrics =
-        leader == NULL ? NULL : wg_node_exporter_metrics(leader, p);
-    return metrics != NULL && metrics->state != WG_EXPORTING;
 }
 
 static void note_hold(struct sim_log_sizes *sizes, wg_node_id node, wg_partition_id p,

@@ -15,7 +15,7 @@ struct sim_log_size {
     uint64_t allocated; /* whole segments */
     uint64_t used;      /* by entries */
     uint64_t held;      /* of these, for `holder` */
-    int32_t holder;     /* exporter, -1 = none */
+    int32_t holder;     /* exporter; -1 = none, one more than the last = a pause of exporting */
 };
 
 struct sim_log_sizes *sim_log_sizes_new(const struct sim_cluster *c);

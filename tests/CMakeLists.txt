@@ -22,6 +22,7 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/sweeps/no_extra_runs.cmake)
 add_subdirectory(sweeps)
 add_subdirectory(own-storage)
+add_subdirectory(kit)
 add_subdirectory(search)
 add_test(NAME golden_traces COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/golden/golden_traces.py
                                     $<TARGET_FILE:waggle>)

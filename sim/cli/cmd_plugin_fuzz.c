@@ -265,7 +265,8 @@ static void print_human(const struct fuzz *fuzz, const json_t *finding, bool ran
                text_in(finding, "repeat"));
     }
     fputs(fuzz->sink_unseen ? KIT_SINK_NOT_SEEN "\n" : "", stdout);
-    fputs(fuzz->found ? "found after " : "nothing found in ", stdout);
+    const char *without = fuzz->bench->stopped != 0 ? "stopped after " : "nothing found in ";
+    fputs(fuzz->found ? "found after " : without, stdout);
     if (fuzz->bench->has_libfuzzer) {
         printf("%" PRIu64 " runs by libFuzzer and ", fuzz->guided_runs);
     }

@@ -12,17 +12,17 @@
 #define LOGS_SHOWN 3u
 #define INDENT 9
 
-static bool came_about(const struct kit_mark *mark, const struct kit_target *target) {
+static uint64_t times_met(const struct kit_mark *mark, const struct kit_target *target) {
     struct kit_text text;
     kit_put_for_target(mark->situation->proof.counter, target, kit_text_open(&text));
     char *name = kit_text_close(&text);
-    bool counted = false;
+    uint64_t times = 0;
     for (uint32_t i = 0; i < mark->run->counter_count; i++) {
         const struct wg_result_counter *counter = &mark->run->counters[i];
-        counted = counted || (strcmp(counter->name, name) == 0 && counter->value > 0);
+        times += strcmp(counter->name, name) == 0 ? counter->value : 0;
     }
     free(name);
-    return counted;
+    return times;
 }
 
 static enum wg_verdict weigh_clean_run(const struct kit_mark *mark, const struct kit_target *target,
@@ -38,8 +38,11 @@ static enum wg_verdict weigh_clean_run(const struct kit_mark *mark, const struct
         fputs("its filter takes no record of this load", out);
     } else if (mark->situation->checks_leaks && !target->checks_leaks) {
         fputs("needs LeakSanitizer, and a shared object that is not isolated", out);
-    } else if (!came_about(mark, target)) {
+    } else if (times_met(mark, target) == 0) {
         fputs(mark->situation->proof.otherwise, out);
+    } else if (mark->situation->records != NULL) {
+        fprintf(out, "%" PRIu64 " of %" PRIu64 " records", times_met(mark, target), delivered);
+        return WG_PASSED;
     } else {
         fprintf(out, "%" PRIu64 " records, %" PRIu64 " again", delivered - duplicates, duplicates);
         return WG_PASSED;

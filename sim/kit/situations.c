@@ -28,7 +28,7 @@ const struct kit_situation kit_situations[] = {
     {.name = "burst",
      .expected = "takes thousands of records at once",
      .advice = "Flush by count and by bytes, not by time alone.",
-     .workload = "burst: { size: 100, every: 5s }, until: 6s",
+     .workload = "burst: { size: 100, every: 5s }, until: 9s",
      .proof = {GOT_RECORDS}},
     {.name = "two-partitions",
      .expected = "keeps two partitions of one broker apart",
@@ -283,10 +283,11 @@ struct kit_plan kit_situation_plan(const struct kit_situation *situation,
     struct kit_text text;
     fprintf(kit_text_open(&text),
             "cluster: { %s, distributionInterval: 2s }\n"
-            "workload: [{ process: one-task, %s, failures: 20%%, variables: 16B, trickle: 4s }]\n"
+            "workload: [{ process: one-task, %s, failures: %d%%, variables: 16B, trickle: 4s }]\n"
             "%s",
             situation->cluster == NULL ? ONE : situation->cluster,
             situation->workload == NULL ? "rate: 2/s, until: 20s" : situation->workload,
+            situation->records == NULL ? 20 : 50, /* enough incidents for who takes only those */
             situation->yaml == NULL ? "" : situation->yaml);
     return (struct kit_plan){
         .yaml = kit_text_close(&text),

@@ -9,8 +9,10 @@
 #include "sim/scenario/scenario_load.h"
 
 #include <jansson.h>
+#include <limits.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 static bool ends_with(const char *text, const char *end) {
     size_t len = strlen(text), end_len = strlen(end);
@@ -29,6 +31,19 @@ static void put_quoted(const char *before, const char *text, FILE *out) {
     json_decref(string);
 }
 
+/* One word that names a file here means that file, as for a shared object; not one on the PATH. */
+static void put_command(const struct kit_target_words *given, FILE *out) {
+    char program[PATH_MAX];
+    const char *first = given->words[0];
+    bool here = given->count == 1 && strchr(first, '/') == NULL && access(first, F_OK) == 0;
+    snprintf(program, sizeof program, "%s%s", here ? "./" : "", first);
+    put_quoted("type: stdio\n    command: [", program, out);
+    for (uint32_t i = 1; i < given->count; i++) {
+        put_quoted(", ", given->words[i], out);
+    }
+    fputc(']', out);
+}
+
 static void put_code(const struct kit_target_words *given, FILE *out) {
     const char *first = given->words[0];
     if (given->class_name != NULL) {
@@ -39,10 +54,7 @@ static void put_code(const struct kit_target_words *given, FILE *out) {
     } else if (given->count == 1 && sim_exporter_type(first) != NULL) {
         put_quoted("type: ", first, out);
     } else {
-        for (uint32_t i = 0; i < given->count; i++) {
-            put_quoted(i == 0 ? "type: stdio\n    command: [" : ", ", given->words[i], out);
-        }
-        fputc(']', out);
+        put_command(given, out);
     }
 }
 

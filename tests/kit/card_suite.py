@@ -57,6 +57,13 @@ class Card(Bench):
         marks = self.marks(0, "--only", "restart", "--", "python3", program)
         self.assertEqual(marks["restart"]["verdict"], "passed")
 
+    def test_a_service_fails_in_place_of_the_sink(self):
+        exporter = f"path: {buggy('none')[0]}, sink: {{ service: rows }}"
+        scenario = self.scenario(exporter, "services: [{ id: rows, type: table }]")
+        marks = self.marks(1, scenario, "--only", "sink-down,answer-lost", "--leaks", "ignore")
+        self.assertEqual(marks["sink-down"]["verdict"], "passed")
+        self.assertIn("in the sink already", marks["answer-lost"]["happened"])
+
     @full_tier
     def test_an_exporter_that_blocks_is_given_up(self):
         marks = self.marks(1, "faulty", "--args", "mode: blocks", "--run-timeout", "2s", "-j1")

@@ -2,6 +2,7 @@
  * by scenario and invariant, and the last annotation says how many are left. */
 #include "reports/failure.h"
 #include "reports/report.h"
+#include "reports/sinks.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
@@ -94,8 +95,17 @@ static void annotate(const struct wg_report *report, uint32_t i, const char *pat
     fputc('\n', out);
 }
 
+static void note_unseen(const char *scenario, const char *exporter, FILE *out) {
+    fputs("::notice title=", out);
+    put_escaped(scenario, true, out);
+    fputs("::exporter ", out);
+    put_escaped(exporter, false, out);
+    fputs(": " WG_SINK_NOT_SEEN "\n", out);
+}
+
 void wg_report_github(const struct wg_report *report, FILE *out) {
     uint32_t kinds = 0;
+    wg_unseen_sinks(report, note_unseen, out);
     for (uint32_t i = 0; i < report->run_count; i++) {
         if (is_bad(&report->runs[i]) && is_first(report, i)) {
             kinds++;

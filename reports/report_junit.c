@@ -3,6 +3,7 @@
 #include "reports/failure.h"
 #include "reports/logs.h"
 #include "reports/report.h"
+#include "reports/sinks.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
@@ -126,6 +127,13 @@ static void print_counts(struct wg_report_totals totals, FILE *out) {
             totals.errors);
 }
 
+static void print_unseen(const char *scenario, const char *exporter, FILE *out) {
+    (void)scenario;
+    fputs("    <system-out>exporter ", out);
+    print_escaped(exporter, out);
+    fputs(": " WG_SINK_NOT_SEEN "</system-out>\n", out);
+}
+
 /* Runs of one scenario follow each other; prints those from `first` and returns the next first. */
 static uint32_t print_suite(const struct wg_report *report, uint32_t first, FILE *out) {
     struct wg_report part = *report;
@@ -147,6 +155,7 @@ static uint32_t print_suite(const struct wg_report *report, uint32_t first, FILE
     for (uint32_t i = 0; i < part.run_count; i++) {
         print_case(&part.runs[i], out);
     }
+    wg_unseen_sinks(&part, print_unseen, out);
     fputs("  </testsuite>\n", out);
     return first + part.run_count;
 }

@@ -43,8 +43,10 @@ class Storage(Bench):
     def test_every_report_says_that_the_sink_is_not_seen(self):
         names = ("junit", "md", "json")
         reporters = [word for name in names for word in ("--reporter", f"{name}={name}.out")]
+        reporters += ["--reporter", "github"]
         said = self.waggle(0, "run", self.failover("isolate: none"), "--seed", "1", *reporters)
-        self.assertIn("sink not seen", said.stdout)
+        self.assertIn("s, exporter mine: sink not seen", said.stdout)
+        self.assertIn("::notice title=s::exporter mine: sink not seen", said.stdout + said.stderr)
         for name in names:
             self.assertIn("not seen", (self.folder / f"{name}.out").read_text(), name)
 

@@ -45,6 +45,7 @@ struct wg_feel_scope {
     void *owner;
     struct wg_bytes document; /* a map of variables that go before those of `find`, or empty */
     int64_t now_ms;           /* since 1970 */
+    uint64_t salt; /* makes uuid() and random number() differ: the key of the element, say */
 };
 
 /* What a place in a model needs of its expression. */
@@ -93,7 +94,7 @@ bool wg_feel_evaluate(struct wg_feel *feel, struct wg_bytes text, enum wg_feel_w
 bool wg_feel_attribute(struct wg_feel *feel, struct wg_bytes attribute, enum wg_feel_want want,
                        const struct wg_feel_scope *scope, struct wg_feel_result *ret_result);
 
-/* When a cycle is due again that was due at `last_ms`. */
+/* When a cycle is due again that was due at `last_ms`; INT64_MAX if never. */
 int64_t wg_feel_timer_next(const struct wg_feel_timer *timer, int64_t last_ms);
 
 struct wg_feel_mapping {

@@ -24,6 +24,7 @@ MAY_INCLUDE = {
     "engine/base": ["waggle/", "base/"],
     "engine/seams": ["waggle/", "base/", "seams/"],
     "engine/codec": ["waggle/", "base/", "codec/"],
+    "engine/feel": ["waggle/", "base/", "codec/", "feel/"],
     **{f"engine/{s}": ["waggle/", "base/", "seams/", "codec/", f"{s}/"] for s in STAGES},
     # the stream processor drives processing: the one pair of stages that meet directly
     "engine/stream": ["waggle/", "base/", "seams/", "codec/", "stream/", "processing/"],

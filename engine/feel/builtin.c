@@ -1,0 +1,151 @@
+/* Finding and calling built-in functions. */
+#include "feel/builtin.h"
+
+#include "base/hash.h"
+#include "feel/calendar.h"
+#include "feel/regex.h"
+
+enum { MAX_PARAMETERS = 4 };
+
+/* The first of the rows with that name, which stand together. */
+static const struct feel_builtin *find(struct wg_bytes name) {
+    const struct feel_builtin *const tables[] = {FEEL_CONTEXT_BUILTINS, FEEL_TEXT_BUILTINS,
+                                                 FEEL_TIME_BUILTINS, FEEL_LIST_BUILTINS,
+                                                 FEEL_NUMBER_BUILTINS};
+    for (size_t i = 0; i < FEEL_COUNT(tables); i++) {
+        for (const struct feel_builtin *row = tables[i]; row->name != NULL; row++) {
+            if ((uint8_t)row->name[0] == name.ptr[0] && feel_spells(name, row->name)) {
+                return row;
+            }
+        }
+    }
+    return NULL;
+}
+
+bool feel_is_builtin(struct wg_bytes name) {
+    return find(name) != NULL;
+}
+
+char feel_parameter_type(const struct feel_builtin *builtin, uint32_t index) {
+    for (const char *type = builtin->types; *type != '\0'; type++) {
+        if (*type != '|' && (index-- == 0 || *type == '*' || type[1] == '+')) {
+            return *type;
+        }
+    }
+    return 0;
+}
+
+static bool takes(const struct feel_builtin *row, uint32_t count) {
+    uint32_t least = 0;
+    while (row->types[least] != '\0' && row->types[least] != '|' && row->types[least] != '+') {
+        least++;
+    }
+    return count >= least && (count == 0 || feel_parameter_type(row, count - 1) != 0);
+}
+
+static bool order_by_name(const struct feel_builtin *row, struct feel_node *call, uint32_t count) {
+    struct feel_node *ordered[MAX_PARAMETERS + 1] = {0};
+    struct wg_bytes parameters = wg_bytes_str(row->parameters);
+    for (uint32_t i = 0; i < count; i++) {
+        struct wg_bytes name = feel_cut(&parameters, ',');
+        for (struct feel_node *a = call->first; a != NULL && name.len > 0; a = a->next) {
+            if (wg_bytes_equal(a->label, name)) {
+                ordered[i] = a;
+            }
+        }
+        if (ordered[i] == NULL) {
+            return false;
+        }
+    }
+    call->first = ordered[0];
+    for (uint32_t i = 0; i < count; i++) {
+        ordered[i]->next = ordered[i + 1];
+        call->last = ordered[i];
+    }
+    return true;
+}
+
+/* So that what is not supported in a pattern or a zone is told when the model is read. */
+static void try_literals(struct wg_feel *feel, const struct feel_node *call) {
+    uint32_t i = 0;
+    for (const struct feel_node *a = call->first; a != NULL; a = a->next, i++) {
+        if (a->form != FORM_LITERAL || a->literal->kind != FEEL_TEXT) {
+            continue;
+        }
+        if (feel_parameter_type(call->builtin, i) == 'r') {
+            feel_regex_compile(feel, a->literal->text, wg_bytes_str(""));
+        } else if (call->builtin->result == 'm' && i == 0) {
+            feel_parse_temporal(feel, FEEL_DATE_TIME, a->literal->text);
+        } else if (call->builtin->result == 'm') {
+            feel_parse_place(feel, a->literal->text);
+        }
+    }
+}
+
+bool feel_bind_builtin(struct wg_feel *feel, struct feel_node *call, struct wg_bytes name) {
+    uint32_t count = 0;
+    bool by_name = false;
+    for (const struct feel_node *a = call->first; a != NULL; a = a->next, count++) {
+        by_name |= a->label.len > 0;
+    }
+    const struct feel_builtin *first = find(name), *row = first;
+    for (; row->name != NULL && feel_spells(name, row->name); row++) {
+        if (takes(row, count) && (!by_name || order_by_name(row, call, count))) {
+            call->builtin = row;
+            try_literals(feel, call);
+            return !feel->failed;
+        }
+    }
+    feel_fail(feel, "the function `%` takes other arguments:", name);
+    for (const struct feel_builtin *way = first; way < row; way++) {
+        feel_explain(feel, way == first ? " (%)" : " or (%)", wg_bytes_str(way->parameters));
+    }
+    return false;
+}
+
+static bool is_of_type(struct feel_value value, char type) {
+    static const char LETTERS[] = {
+        [FEEL_BOOLEAN] = 'b', [FEEL_NUMBER] = 'n',    [FEEL_TEXT] = 's',     [FEEL_DATE] = 'd',
+        [FEEL_TIME] = 't',    [FEEL_DATE_TIME] = 'd', [FEEL_DURATION] = 'u', [FEEL_PERIOD] = 'u',
+        [FEEL_LIST] = 'l',    [FEEL_CONTEXT] = 'c',   [FEEL_FUNCTION] = 'f'};
+    return type == '?' || type == '*' || LETTERS[value.kind] == (type == 'r' ? 's' : type);
+}
+
+struct feel_value feel_call_builtin(struct feel_run *run, const struct feel_builtin *builtin,
+                                    struct feel_value arguments) {
+    if (builtin->types[0] == '*' && arguments.count == 1 && arguments.items[0].kind == FEEL_LIST) {
+        arguments = arguments.items[0];
+    }
+    for (uint32_t i = 0; i < arguments.count; i++) {
+        struct feel_value argument = arguments.items[i];
+        /* Pays for one pass over a text. */
+        feel_spend(run->feel,
+                   1 + (argument.kind == FEEL_TEXT ? argument.text.len / FEEL_BYTES_PER_STEP : 0));
+        if (!is_of_type(argument, feel_parameter_type(builtin, i))) {
+            return feel_null();
+        }
+    }
+    struct feel_call call = {run, run->feel, arguments.items, arguments.count, builtin->variant};
+    return run->feel->failed ? feel_null() : builtin->function(&call);
+}
+
+int64_t feel_index(struct feel_value position, uint32_t count) {
+    int64_t number = feel_small(position);
+    return number > 0 ? number - 1 : count + number;
+}
+
+static uint32_t within(int64_t index, uint32_t count) {
+    return index < 0 ? 0 : index > count ? count : (uint32_t)index;
+}
+
+void feel_section(const struct feel_call *call, uint32_t count, uint32_t *ret_from,
+                  uint32_t *ret_to) {
+    int64_t from = feel_index(call->arguments[1], count);
+    *ret_from = within(from, count);
+    *ret_to = call->count > 2 ? within(from + feel_small(call->arguments[2]), count) : count;
+}
+
+uint64_t feel_draw(struct feel_run *run) {
+    uint64_t source[] = {run->scope->salt, (uint64_t)run->scope->now_ms, ++run->draws};
+    return wg_hash_bytes(source, sizeof source, 0);
+}

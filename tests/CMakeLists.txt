@@ -22,6 +22,7 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/sweeps/no_extra_runs.cmake)
 add_subdirectory(sweeps)
 add_subdirectory(own-storage)
+add_subdirectory(unit/feel)
 add_subdirectory(kit)
 add_subdirectory(search)
 add_test(NAME golden_traces COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/golden/golden_traces.py
@@ -94,7 +95,7 @@ add_test(NAME tidy COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tidy
          --engine-lib $<TARGET_FILE:wg_engine> $<TARGET_FILE:wg_stream> $<TARGET_FILE:wg_processing>
          $<TARGET_FILE:wg_logstream> $<TARGET_FILE:wg_exporting> $<TARGET_FILE:wg_snapshot> $<TARGET_FILE:wg_backup>
          $<TARGET_FILE:wg_raft> $<TARGET_FILE:wg_journal> $<TARGET_FILE:wg_state> $<TARGET_FILE:wg_codec>
-         $<TARGET_FILE:wg_base>)
+         $<TARGET_FILE:wg_feel> $<TARGET_FILE:wg_base>)
 set_tests_properties(golden_traces faults_fire PROPERTIES TIMEOUT 600 LABELS integration)
 # Planted bugs go stale when their lines change: every patch has to apply.
 add_test(NAME planted_bugs COMMAND Python3::Interpreter ${PROJECT_SOURCE_DIR}/script/mutants --patches)

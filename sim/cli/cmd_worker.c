@@ -328,7 +328,7 @@ static int validate_built_in(const struct sim_scenario *scenario, char *message,
             only.exporters[only.exporter_count++] = scenario->exporters[i];
         }
     }
-    int status = sim_run_validate(&only, message, size);
+    int status = sim_run_validate(&only, &(struct sim_black_box){0}, message, size);
     free(only.exporters);
     return status;
 }
@@ -341,8 +341,9 @@ static void validate_job(struct worker *worker, const char *path, bool only_buil
     int status = SIM_RUN_INTERNAL;
     if (load(worker, path)) {
         message[0] = '\0';
-        status = only_built_in ? validate_built_in(worker->scenario, message, sizeof message)
-                               : sim_run_validate(worker->scenario, message, sizeof message);
+        status = only_built_in
+                     ? validate_built_in(worker->scenario, message, sizeof message)
+                     : sim_run_validate(worker->scenario, worker->box, message, sizeof message);
     }
     if (status != SIM_RUN_OK) {
         set_error(&result, message);

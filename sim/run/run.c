@@ -9,10 +9,10 @@
 
 #include <string.h>
 
-int sim_run_validate(const struct sim_scenario *scenario, char *message, size_t size) {
-    struct sim_black_box box = {0};
+int sim_run_validate(const struct sim_scenario *scenario, struct sim_black_box *box, char *message,
+                     size_t size) {
     struct sim_run_folder folder;
-    struct sim_run_options options = {.scenario = scenario, .black_box = &box, .folder = &folder};
+    struct sim_run_options options = {.scenario = scenario, .black_box = box, .folder = &folder};
     int status = SIM_RUN_INTERNAL;
     if (sim_run_folder_open(&folder, &options, message, size)) {
         struct sim_cluster *c = sim_cluster_new(&options);

@@ -56,6 +56,7 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
 
 /* Does what broker start does with the exporters (load, check the ABI, configure, throw away)
  * without running anything. OK, or FOREIGN_CODE or BAD_INPUT with a sentence in `message`. */
-int sim_run_validate(const struct sim_scenario *scenario, char *message, size_t size);
+int sim_run_validate(const struct sim_scenario *scenario, struct sim_black_box *box, char *message,
+                     size_t size);
 
 #endif

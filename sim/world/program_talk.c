@@ -144,6 +144,13 @@ static void understand(struct sim_program_talk *talk, struct wg_exporter_str lin
     }
 }
 
+/* Told if the run hangs before they are taken back. */
+static void leave_words(const struct sim_program_talk *talk, const char *words) {
+    if (talk->calls == 1 && talk->port->last_words != NULL) {
+        talk->port->last_words(talk->port->ctx, words, false);
+    }
+}
+
 static bool stop(const struct sim_program_talk *talk, const char *message) {
     talk->port->fail(talk->port->ctx, message);
     return false;
@@ -164,7 +171,9 @@ bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call
     if (line == NULL) {
         return stop(talk, error.what);
     }
+    leave_words(talk, "it has never answered; does it flush its standard output after each line?");
     struct wg_exporter_str answer = ask_live(talk, (struct wg_exporter_str){line, len});
+    leave_words(talk, "");
     free(line);
     if (answer.ptr == NULL) {
         return false;

@@ -137,7 +137,9 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
     return SIM_RUN_OK;
 }
 
-int sim_run_validate(const struct sim_scenario *scenario, char *message, size_t size) {
+int sim_run_validate(const struct sim_scenario *scenario, struct sim_black_box *box, char *message,
+                     size_t size) {
+    (void)box;
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         if (scenario->exporters[i].path != NULL && access(scenario->exporters[i].path, R_OK) != 0) {
             snprintf(message, size, "exporter %s: cannot load", scenario->exporters[i].id);

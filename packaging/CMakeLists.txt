@@ -36,7 +36,14 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/waggle-exporter.pc ${CMAKE_CURRENT_BIN
 
 set(top ${PROJECT_SOURCE_DIR})
 install(FILES ${top}/engine/include/waggle/exporter.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/waggle)
-install(DIRECTORY ${top}/exporters/template DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle)
+# Each language beside the template in C, so that `cp FOLDER/* .` copies one.
+install(DIRECTORY ${top}/exporters/template DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle
+        REGEX "/template/(python|javascript|go)$" EXCLUDE)
+foreach(language python javascript go)
+  install(DIRECTORY ${top}/exporters/template/${language} DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle)
+endforeach()
+install(DIRECTORY ${top}/exporters/java-host DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle
+        USE_SOURCE_PERMISSIONS PATTERN target EXCLUDE)
 install(FILES ${top}/exporters/sqlite/exporter.c ${top}/exporters/sqlite/scenario.yaml
         DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle/sqlite)
 install(DIRECTORY ${top}/scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle)

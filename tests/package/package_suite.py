@@ -11,7 +11,9 @@ import sys
 import tempfile
 
 FILES = ["bin/waggle", "include/waggle/exporter.h", "share/waggle/template/exporter.c",
-         "share/waggle/template/exporter.cpp", "share/waggle/template/scenario.yaml"]
+         "share/waggle/template/exporter.cpp", "share/waggle/template/scenario.yaml",
+         "share/waggle/python/exporter.py", "share/waggle/javascript/exporter.mjs",
+         "share/waggle/go/exporter.go", "share/waggle/java-host/build"]
 STRICT = ["-Wall", "-Wextra", "-Werror", "-pedantic"]
 # compiler, its standards, a file that is nothing but the header
 COMPILERS = [("cc", ["-std=c99", "-std=c11"], "alone.c"), ("clang-14", ["-std=c11"], "alone.c"),

@@ -165,7 +165,10 @@ final class Alarms {
       long began = callBegan;
       boolean blocked = began != NEVER && System.nanoTime() - began > BLOCKED_AFTER;
       if (blocked) {
-        pass(TICK);
+        synchronized (Alarms.class) {
+          pass(TICK);
+          ahead += TICK;
+        }
         ring();
       }
       LockSupport.parkNanos(blocked ? TICK : BLOCKED_AFTER / 4);

@@ -67,7 +67,10 @@ public final class Logs implements SLF4JServiceProvider {
         failure.printStackTrace();
       }
     }
-    return cut(root.getMessage() == null ? kind : kind + ": " + root.getMessage()) + place;
+    String cause = root.getMessage() == null ? kind : kind + ": " + root.getMessage();
+    String outer = failure.getMessage();
+    boolean addsNothing = outer == null || outer.contains(String.valueOf(root.getMessage()));
+    return cut(cause) + place + (addsNothing ? "" : "; " + cut(outer));
   }
 
   private static String placeOf(Throwable failure) {

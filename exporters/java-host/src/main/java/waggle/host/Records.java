@@ -6,6 +6,7 @@ import io.camunda.zeebe.protocol.record.Record;
 import io.camunda.zeebe.protocol.record.ValueType;
 import io.camunda.zeebe.protocol.record.ValueTypeMapping;
 import io.camunda.zeebe.protocol.record.intent.Intent;
+import io.camunda.zeebe.protocol.record.value.TenantOwned;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -63,11 +64,15 @@ final class Records implements InvocationHandler {
       return view(mapping().getValueClass(), value, null);
     }
     if (property.type().hasRawClass(Intent.class)) {
-      Object intent = mapping() == null ? null : constant(mapping().getIntentClass(), value.asText());
+      Object intent =
+          mapping() == null ? null : constant(mapping().getIntentClass(), value.asText());
       return intent != null ? intent : Intent.UNKNOWN;
     }
     if (property.name().equals("commandValue") && value.isObject() && mapping() != null) {
       return view(mapping().getValueClass(), value, null);
+    }
+    if (value.isMissingNode() && property.name().equals("tenantId")) {
+      return TenantOwned.DEFAULT_TENANT_IDENTIFIER;
     }
     if (value.isMissingNode() && method.isDefault()) {
       return InvocationHandler.invokeDefault(proxy, method, arguments);

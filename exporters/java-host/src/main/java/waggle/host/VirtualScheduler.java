@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** Delays are virtual. Tasks still run on the threads of the pool, as their author expects. */
+@SuppressWarnings("checkstyle:MissingJavadocMethod") // that of the JDK holds
 public final class VirtualScheduler extends ScheduledThreadPoolExecutor {
   private final Set<Task<?>> tasks = ConcurrentHashMap.newKeySet();
   private final Set<Thread> working = ConcurrentHashMap.newKeySet();

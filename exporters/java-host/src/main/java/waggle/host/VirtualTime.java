@@ -11,6 +11,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /** Twins of methods of the JDK: TimeRewriter finds them by name and type. */
+@SuppressWarnings("checkstyle:MissingJavadocMethod") // that of the JDK holds
 public final class VirtualTime {
   private VirtualTime() {}
 

@@ -7,6 +7,7 @@ import java.util.TimerTask;
 import java.util.concurrent.TimeUnit;
 
 /** A java.util.Timer in virtual time, in which fixed rate and fixed delay are the same. */
+@SuppressWarnings("checkstyle:MissingJavadocMethod") // that of the JDK holds
 public final class VirtualTimer extends Timer {
   private static final int CANCELLED = 3; // TimerTask.state
 

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 
+#include "exporters/stdio/base64.h"
 #include "exporters/stdio/line_reader.h"
 #include "exporters/stdio/protocol.h"
 
@@ -21,7 +22,9 @@ static void calls_there_and_back(void **state) {
         "\"metadata\":\"a\\u0000\xc3\xa9\\n\"}\n",
         "{\"call\":4,\"do\":\"export\",\"now\":1,\"record\":{\"key\":2251799813685249,\"value\":{}}}\n",
         "{\"call\":5,\"do\":\"timer\",\"now\":1,\"timer\":4294967295}\n",
-        "{\"call\":6,\"do\":\"close\",\"now\":1}\n"};
+        "{\"call\":6,\"do\":\"close\",\"now\":1}\n",
+        "{\"call\":7,\"do\":\"idle\",\"now\":1,\"instance\":2}\n",
+        "{\"call\":8,\"do\":\"results\",\"now\":1,\"instance\":2,\"results\":[\"ok\",3]}\n"};
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {
         struct stdio_call call;
         struct stdio_error error;
@@ -43,6 +46,9 @@ static void answers_there_and_back(void **state) {
     (void)state;
     static const char *const lines[] = {
         "{\"call\":1,\"result\":\"ok\"}\n",
+        "{\"call\":1,\"result\":\"ok\",\"features\":[\"instances\",\"idle\"]}\n",
+        "{\"call\":1,\"actions\":[{\"do\":\"skip\",\"position\":1},{\"do\":\"choose\",\"site\":"
+        "\"a\",\"bound\":2},{\"do\":\"ack\",\"position\":1,\"metadataBase64\":\"/w==\"}]}\n",
         "{\"call\":2,\"result\":\"retry\",\"reason\":\"sink away\"}\n",
         "{\"call\":3,\"result\":\"fatal\",\"actions\":[{\"do\":\"log\",\"level\":\"error\",\"text\":"
         "\"no\"}]}\n",
@@ -134,6 +140,13 @@ static void every_answer_refusal(void **state) {
         enum stdio_error_code code;
     } cases[] = {
         {"\"result\":\"pending\"}", STDIO_ERROR_KIND},
+        {"\"actions\":[]}", STDIO_ERROR_KIND},
+        {"\"result\":\"ok\",\"features\":[\"all\"]}", STDIO_ERROR_KIND},
+        {"\"actions\":[{\"do\":\"ack\",\"position\":1,\"metadataBase64\":\"a=b=\"}]}",
+         STDIO_ERROR_FIELD},
+        {"\"actions\":[{\"do\":\"choose\",\"site\":\"\",\"bound\":0}]}", STDIO_ERROR_RANGE},
+        {"\"actions\":[{\"do\":\"filter\",\"recordTypes\":[\"JOB\"],\"valueTypes\":null}]}",
+         STDIO_ERROR_KIND},
         {"\"result\":0}", STDIO_ERROR_KIND},
         {"\"result\":\"ok\",\"reason\":1}", STDIO_ERROR_FIELD},
         {"\"result\":\"ok\",\"x\":1}", STDIO_ERROR_FIELD},
@@ -263,12 +276,29 @@ static void long_lines_are_refused(void **state) {
     }
 }
 
+static void base64_of_rfc_4648(void **state) {
+    (void)state;
+    static const char *const texts[] = {"", "Zg==", "Zm8=", "Zm9v", "Zm9vYg==", "Zm9vYmE="};
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        struct wg_exporter_str text = {texts[i], strlen(texts[i])};
+        uint64_t len;
+        char *encoded = stdio_base64_encode((struct wg_exporter_str){"foobar", i});
+        assert_string_equal(encoded, texts[i]);
+        assert_true(stdio_is_base64(text));
+        char *decoded = stdio_base64_decode(text, &len);
+        assert_int_equal(len, i);
+        assert_memory_equal(decoded, "foobar", i);
+        free(encoded);
+        free(decoded);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(calls_there_and_back), cmocka_unit_test(answers_there_and_back),
         cmocka_unit_test(actions_are_read),     cmocka_unit_test(every_call_refusal),
         cmocka_unit_test(every_answer_refusal), cmocka_unit_test(too_many_and_too_long),
         cmocka_unit_test(writer_refuses),       cmocka_unit_test(lines_out_of_a_pipe),
-        cmocka_unit_test(long_lines_are_refused)};
+        cmocka_unit_test(long_lines_are_refused), cmocka_unit_test(base64_of_rfc_4648)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

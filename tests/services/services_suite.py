@@ -1,0 +1,482 @@
+"""HTTP exchanges, simulated services, real sinks and the webhook, through the command.
+
+usage: services_suite.py WAGGLE POSTER_LIBRARY [GROUP...]"""
+
+import base64
+import http.server
+import json
+import os
+import shutil
+import ssl
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+from pathlib import Path
+
+WAGGLE, POSTER = (str(Path(path).resolve()) for path in sys.argv[1:3])
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parent.parent
+REPORTS = Path(os.environ.get("WAGGLE_REAL_DATA", ROOT / "../shared/data")) / "reports"
+TOKEN = "made-up-for-this-test"
+SMALL = {"brokers": 1, "partitions": 1, "replicationFactor": 1}
+THREE = {"brokers": 3, "partitions": 1, "replicationFactor": 3}
+KILL = {"at": "5s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "2s"}
+
+
+def poster(**args):
+    return {"id": "e", "path": POSTER, "sink": {"service": "s"}, "args": args}
+
+
+def built_in(kind, **args):
+    return {"id": "e", "type": kind, "sink": {"service": "s"}, "args": args}
+
+
+def after(event, fault, nth=1, **more):
+    return {"after": {"event": event, "nth": nth}, "fault": fault, "for": "500ms", **more}
+
+
+def figure(run, name):
+    return run["counters"]["service.s." + name]
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.env = {k: v for k, v in os.environ.items() if not k.lower().endswith("_proxy")}
+        self.env["HOOK_TOKEN"] = TOKEN
+
+    def waggle(self, *words):
+        return subprocess.run(
+            [WAGGLE, *words],
+            cwd=self.folder,
+            env=self.env,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+
+    def write(self, exporter, *faults, service=None, **more):
+        scenario = {
+            "apiVersion": "waggle/v1alpha1",
+            "name": "case",
+            "cluster": SMALL,
+            "workload": [
+                {
+                    "process": "one-task",
+                    "rate": "2/s",
+                    "until": "10s",
+                    "failures": "50%",
+                    "trickle": "4s",
+                }
+            ],
+            "services": [{"id": "s", "type": "topic", **(service or {})}],
+            "exporters": [exporter],
+            "faults": faults,
+            **more,
+        }
+        (self.folder / "case.yaml").write_text(json.dumps(scenario, indent=1))
+
+    def runs(self, path, *words):
+        shutil.rmtree(self.folder / "out", ignore_errors=True)
+        done = self.waggle(
+            "run", path, "--seed", "1", "-j", "1", "--format", "json", "--out", "out", *words
+        )
+        self.assertTrue(done.stdout, done.stderr)
+        return json.loads(done.stdout)["runs"]
+
+    def play(self, *given, **more):
+        self.write(*given, **more)
+        return self.runs("case.yaml")[0]
+
+    def passes(self, *given, **more):
+        run = self.play(*given, **more)
+        self.assertEqual(run["verdict"], "passed", run.get("error") or run["violations"])
+        return run
+
+    def violates(self, run, invariant, blame, pattern):
+        found = [v for v in run["violations"] if v["invariant"] == invariant]
+        self.assertTrue(found, run.get("error") or run["violations"])
+        self.assertEqual(found[0]["blame"], blame)
+        self.assertRegex(found[0]["message"], pattern)
+
+    def recorded(self, *given, **more):
+        """A run that fails by an expectation only, so that all of it is kept."""
+        run = self.play(
+            *given, expect=[{"that": "reached", "event": "http.sent", "max": 0}], **more
+        )
+        self.assertEqual([v["invariant"] for v in run["violations"]], ["expectation"], run)
+        return run
+
+    def replays(self, run):
+        done = self.waggle(
+            "replay",
+            "case.yaml",
+            "--seed",
+            "1",
+            "--answers",
+            "out/runs/case/1/answers.bin",
+            "--format",
+            "json",
+        )
+        self.assertEqual(json.loads(done.stdout)["runs"][0]["hash"], run["hash"])
+
+    def keeps_secret(self, *secrets):
+        for path in (self.folder / "out").rglob("*"):
+            for secret in secrets:
+                self.assertFalse(path.is_file() and secret.encode() in path.read_bytes(), path)
+
+    def server(self, **how):
+        server = Receiver(**how)
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return server
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        record = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        self.server.asked.append((self.path, self.headers["Authorization"]))
+        status = self.server.status(len(self.server.asked), self.path)
+        if status == 200:
+            self.server.records.append(record)
+        if status != 0:  # as debugging servers do, it repeats what it was told
+            body = json.dumps({"stored": 1, "you": self.server.asked[-1]}).encode()
+            self.send_response(status)
+            self.send_header("Location", "/moved")
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+    def log_message(self, *_):
+        pass
+
+
+class Receiver(http.server.HTTPServer):
+    def __init__(self, status=lambda *_: 200, tls=None):
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.status, self.asked, self.records = status, [], []
+        self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.server_port}"
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
+
+
+class Exchanges(Case):
+    def test_a_request_outlives_the_broker_that_sent_it(self):
+        for event, exporter in (
+            ("http.sent", poster()),
+            ("http.arrived", poster(habit="later")),
+            ("http.served", poster(habit="stubborn")),
+            ("http.served", {**poster(habit="binary"), "isolate": "process"}),
+            ("http.sent", {**poster(habit="later"), "isolate": "process"}),
+        ):
+            with self.subTest(event=event, exporter=exporter):
+                run = self.passes(exporter, after(event, "broker.kill"))
+                self.assertEqual(figure(run, "storedTwice"), 1)
+                self.assertEqual(
+                    run["counters"]["reached.http.answered"], figure(run, "requests") - 1
+                )
+
+    def test_the_moment_of_a_fault_decides_about_the_duplicate(self):
+        cut = {"between": [[0], ["clients"]]}
+        for fault, twice in (
+            (after("http.sent", "network.partition", **cut), 0),
+            (after("http.served", "network.partition", **cut), 1),
+            (after("http.sent", "service.refused"), 0),
+            (after("http.arrived", "service.restart"), 0),
+            (after("http.served", "service.blackHole"), 1),
+            (after("http.sent", "service.slow", latency="5s"), 1),
+        ):
+            with self.subTest(fault=fault):
+                run = self.passes(poster(), fault)
+                self.assertEqual(figure(run, "failedRequests"), 1)
+                self.assertEqual(figure(run, "storedTwice"), twice)
+
+    def test_calls_of_several_partitions_wait_side_by_side(self):
+        for isolate in ("none", "process"):
+            run = self.passes(
+                {**poster(habit="stubborn"), "isolate": isolate},
+                {"at": "1s", "fault": "service.answerLoss", "for": "9s"},
+                {**KILL, "fault": "broker.stop", "target": {"broker": 0}, "at": "2s", "for": "5s"},
+                after("http.sent", "broker.kill", nth=50),
+                service={"latency": "300ms"},
+                cluster={**SMALL, "partitions": 3},
+            )
+            self.assertGreater(figure(run, "storedTwice"), 0)
+
+
+class Services(Case):
+    def test_who_does_not_look_at_the_status_is_caught(self):
+        run = self.play(poster(habit="careless"), after("http.sent", "service.error", nth=3))
+        self.violates(run, "ack-soundness", "plugin", "not durable in its sink")
+
+    def test_a_bad_request_is_a_breach(self):
+        self.violates(self.play(poster(url="/a b")), "plugin-contract", "plugin", "URL with spaces")
+
+    def test_requests_need_a_sink(self):
+        self.assertIn("give it `sink:", self.play({**poster(), "sink": {}})["error"])
+
+    def test_a_restart_takes_only_what_was_not_synced(self):
+        restart = {"at": "5s", "fault": "service.restart", "for": "1s"}
+        self.passes(poster(), restart, service={"type": "table"})
+        run = self.play(poster(), restart, service={"type": "table", "syncEvery": "1m"})
+        self.violates(run, "sink-loss", "sink", f"lost {figure(run, 'lost')} record.*forgotten")
+
+    def test_what_is_exported_again_is_not_lost(self):
+        restore = {"at": "1s", "fault": "service.restore", "for": "3s"}
+        self.violates(self.play(poster(), restore), "sink-loss", "sink", "forgotten")
+        self.passes(poster(url="?onConflict=ignore"), restore, KILL, service={"type": "table"})
+
+    def test_stored_twice(self):
+        once = {"duplicates": "forbidden"}
+        self.passes(built_in("recorder"), after("http.sent", "service.refused"), service=once)
+        run = self.play(built_in("faulty", mode="doubles"), service=once)
+        self.violates(run, "sink-duplicates", "plugin", "more than once")
+
+    def test_other_content(self):
+        self.assertEqual(figure(self.passes(built_in("recorder"), KILL), "reordered"), 0)
+        run = self.play(built_in("faulty", mode="changes-content"), KILL)
+        self.violates(run, "sink-content", "plugin", "with other content")
+
+    def test_a_topic_knows_its_order_and_its_limit(self):
+        run = self.play(built_in("faulty", mode="reorders", bulk={"size": 10}))
+        self.assertGreater(figure(run, "reordered"), 0)
+        run = self.play(poster(), service={"maxMessageSize": "100B"})
+        self.violates(run, "liveness", "plugin", r"413, record \d+ has \d+ bytes")
+
+    def test_a_writer_can_wait_for_the_reader_of_a_ring(self):
+        ring = {"type": "ring", "capacity": 3, "readEvery": "1s"}
+        self.violates(
+            self.play(poster(), service=ring), "sink-loss", "sink", "before they were read"
+        )
+        self.passes(poster(url="${sink.url}/ring?overflow=fail"), service=ring)
+
+
+class Reports(Case):
+    def report(self, name):
+        (run,) = self.runs(ROOT / "scenarios" / "services" / f"{name}.yaml")
+        self.assertEqual(run["verdict"], "passed")
+        return run
+
+    def test_insert_only(self):
+        self.violates(
+            self.report("insert-only"), "liveness", "plugin", r"record \d+ was in the sink already"
+        )
+
+    def test_big_bulk(self):
+        self.violates(
+            self.report("big-bulk"), "liveness", "plugin", r"413.*record \d+.*tried \d+ times"
+        )
+
+    def test_ring_buffer(self):
+        self.violates(
+            self.report("ring-buffer"), "sink-loss", "sink", r"lost \d+ record.*: \d+-\d+"
+        )
+        ring = {"type": "ring", "capacity": 100, "readBatch": 20, "latency": "300us"}
+        self.passes(
+            built_in("recorder"),
+            service=ring,
+            workload=[{"process": "one-task", "rate": "1/s", "until": "1m"}],
+        )
+
+    @unittest.skipUnless(REPORTS.is_dir(), "WAGGLE_REAL_DATA has no folder reports")
+    def test_the_exporter_of_the_report_on_a_table(self):
+        library = self.folder / "libmine.so"
+        source = REPORTS / "insert-only" / "exporter.c"
+        subprocess.run(
+            ["cc", "-fPIC", "-shared", f"-I{ROOT}/engine/include", source, "-o", library],
+            check=True,
+        )
+        run = self.play(
+            {**poster(), "path": str(library)}, KILL, service={"type": "table"}, cluster=THREE
+        )
+        self.violates(run, "liveness", "plugin", r"record \d+ was in the sink already")
+
+
+class Webhook(Case):
+    def test_the_scenarios_hold(self):
+        for path in sorted((ROOT / "scenarios" / "services").glob("[dnw]*.yaml")):
+            (run,) = self.runs(path)
+            self.assertEqual(run["verdict"], "passed", (path, run["violations"]))
+
+    def test_no_strategy_holds_up_another_exporter(self):
+        services = [{"id": "s", "type": "receiver"}, {"id": "dead", "type": "receiver"}]
+        dead = [
+            {**built_in("webhook", strategy=name), "id": name, "sink": {"service": "dead"}}
+            for name in ("once", "retry", "until-delivered")
+        ]
+        hole = {"at": "0s", "fault": "service.blackHole", "service": "dead", "for": "1m"}
+        run = self.passes(None, hole, services=services, exporters=[*dead, built_in("webhook")])
+        self.assertGreater(figure(run, "incidents"), 5)
+        self.assertEqual(figure(run, "requests"), figure(run, "incidents"))
+        self.assertLess(figure(run, "longestDelayMs"), 100)
+
+    def test_tries_and_memory_are_bounded(self):
+        receiver = {"type": "receiver", "token": "right"}
+        run = self.passes(
+            built_in("webhook", strategy="retry", attempts=3, token="wrong"), service=receiver
+        )
+        self.assertEqual(figure(run, "requests"), 3 * figure(run, "incidents"))
+        self.assertEqual(figure(run, "alertsLost"), figure(run, "incidents"))
+        away = {"at": "0s", "fault": "service.refused", "for": "14s"}
+        run = self.passes(
+            built_in("webhook", strategy="retry", maxPending=2, token="right"),
+            away,
+            service=receiver,
+        )
+        self.assertEqual(figure(run, "records"), 2)
+
+
+def hook(address, **args):
+    return {**built_in("webhook", **args), "sink": {"url": address}}
+
+
+class RealSinks(Case):
+    def test_each_incident_arrives_with_the_content_of_the_log(self):
+        server = self.server(status=lambda n, _: {2: 503, 4: 0}.get(n, 200))
+        self.env["HOOK_URL"] = server.url + "/hooks/a/../secret-path?x=1"
+        exporters = [
+            hook("${env.HOOK_URL}", strategy="until-delivered", token="${env.HOOK_TOKEN}"),
+            {"id": "log", "type": "ndjson"},
+        ]
+        loss = {"at": "1s", "fault": "service.answerLoss", "for": "20s"}
+        run = self.recorded(None, KILL, loss, exporters=exporters, cluster=THREE)
+        log = [
+            json.loads(line)
+            for path in (self.folder / "out").rglob("*.ndjson")
+            for line in path.read_text().splitlines()
+        ]
+        raised = {
+            r["position"]: r
+            for r in log
+            if (r.get("valueType"), r.get("intent")) == ("INCIDENT", "CREATED")
+        }
+        self.assertGreater(len(raised), 3)
+        self.assertEqual({r["position"]: r for r in server.records}, raised)
+        self.assertEqual(set(server.asked), {("/hooks/a/../secret-path?x=1", "Bearer " + TOKEN)})
+        self.keeps_secret(TOKEN, "secret-path")
+        del self.env["HOOK_TOKEN"]
+        self.replays(run)
+        self.assertEqual(len(server.asked), run["counters"]["reached.http.served"])
+
+    def test_a_password_comes_from_the_environment(self):
+        server = self.server(status=lambda n, _: 401 if n == 1 else 200)
+        exporter = {
+            **poster(habit="login", url="${sink.url}/jobs"),
+            "sink": {"url": server.url + "/base/"},
+        }
+        self.recorded(exporter)
+        login = base64.b64encode(f"me:{TOKEN}".encode()).decode()
+        self.assertEqual(set(server.asked), {("/base/jobs", "Basic " + login)})
+        self.keeps_secret(TOKEN, login)
+        del self.env["HOOK_TOKEN"]
+        self.assertIn("HOOK_TOKEN is not set", self.play(exporter)["error"])
+
+    def test_a_redirect_is_followed_on_request_only(self):
+        server = self.server(status=lambda _, path: 200 if path == "/moved" else 307)
+        self.passes(hook(server.url))
+        self.assertEqual({path for path, _ in server.asked}, {"/"})
+        self.passes(hook(server.url, followRedirects=True))
+        self.assertTrue(server.records)
+
+    def test_only_the_sink_is_asked(self):
+        sink, other = self.server(), self.server()
+        self.assertIn("another host", self.play(hook(sink.url, url=other.url))["error"])
+        self.passes(built_in("webhook", url=other.url))
+        self.assertEqual(sink.asked + other.asked, [])
+
+    def test_a_proxy_comes_from_the_environment(self):
+        sink, proxy = self.server(), self.server()
+        self.env["http_proxy"] = proxy.url
+        self.passes(hook(sink.url + "/hook"))
+        self.assertEqual((sink.asked, proxy.asked[0][0]), ([], sink.url + "/hook"))
+
+    @unittest.skipUnless(shutil.which("openssl"), "openssl is missing")
+    def test_a_certificate_must_be_trusted(self):
+        make = "req -x509 -newkey ed25519 -nodes -keyout key -out cert -subj /CN=test -addext"
+        subprocess.run(
+            ["openssl", *make.split(), "subjectAltName=IP:127.0.0.1"],
+            cwd=self.folder,
+            check=True,
+            capture_output=True,
+        )
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(self.folder / "cert", self.folder / "key")
+        server = self.server(tls=tls)
+        self.assertIn("certificate", self.play(hook(server.url))["error"])
+        self.env["CURL_CA_BUNDLE"] = str(self.folder / "cert")
+        self.passes(hook(server.url))
+        self.assertTrue(server.records)
+
+
+class Loopback(Case):
+    def program(self, **sink):
+        return {
+            "id": "e",
+            "type": "stdio",
+            "command": [sys.executable, str(HERE / "own_client.py")],
+            "environment": {"SINK": "${sink.url}"},
+            "sink": sink,
+        }
+
+    def test_a_program_with_its_own_client_is_part_of_the_world(self):
+        faults = (
+            after("http.served", "broker.kill"),
+            after("http.served", "service.blackHole", nth=9),
+        )
+        given = {
+            "service": {"token": TOKEN, "latency": "200ms"},
+            "cluster": {**SMALL, "partitions": 2},
+        }
+        run = self.recorded(self.program(service="s"), *faults, **given)
+        self.assertEqual(figure(run, "storedTwice"), 2)
+        self.replays(run)
+        self.assertEqual(
+            self.passes(self.program(service="s"), *faults, **given)["hash"], run["hash"]
+        )
+
+    def test_the_port_leads_on_to_a_real_sink(self):
+        server = self.server()
+        run = self.recorded(self.program(url=server.url + "/hook"))
+        self.replays(run)
+        self.assertEqual(
+            server.asked, [("/hook", "Bearer " + TOKEN)] * run["counters"]["reached.http.served"]
+        )
+        self.keeps_secret(TOKEN)
+
+
+class Scenarios(Case):
+    def refused(self, words, *given, **more):
+        self.write(*given, **more)
+        done = self.waggle("check", "case.yaml")
+        self.assertEqual(done.returncode, 2, words)
+        self.assertRegex(done.stderr, r"case.yaml:\d+")
+        self.assertIn(words, done.stderr)
+
+    def test_mistakes_are_named_with_their_place(self):
+        plain, url = built_in("recorder"), self.server().url
+        self.refused("no service is called `t`", {**plain, "sink": {"service": "t"}})
+        self.refused("has no `capacity`", plain, service={"capacity": 3})
+        self.refused("two services", plain, services=[{"id": "s", "type": "ring"}] * 2)
+        self.refused("no process is called", plain, service={"type": "receiver", "canary": "x"})
+        self.refused("service of type search", plain, after("http.sent", "service.itemBusy"))
+        self.refused("nothing to do with services", plain, {**KILL, "service": "s"})
+        self.refused("exclude each other", {**plain, "sink": {"service": "s", "url": url}})
+        self.refused("cannot write to a `url`", {**plain, "sink": {"url": url}})
+        self.refused("needs `service` or `url`", {**poster(url="${sink.url}"), "sink": {}})
+        self.refused("no address of HTTP", hook(url.removeprefix("http://")))
+        self.refused("${env.NAME}", hook(url, token="literal"))
+        self.refused("${env.NAME}", hook(url.replace("//", "//me:word@")))
+        self.refused("strategy", built_in("webhook", strategy="twice"))
+
+    def test_an_unknown_figure_fails_the_run(self):
+        run = self.play(
+            poster(), expect=[{"that": "service", "service": "s", "figure": "x", "max": 0}]
+        )
+        self.violates(run, "expectation", "configuration", "no figure x, only .*storedTwice")
+
+
+if __name__ == "__main__":
+    unittest.main(argv=[sys.argv[0], *sys.argv[3:]])

@@ -138,8 +138,9 @@ void exporter_args_end(struct exporter_args *args, json_t *object, const char *p
 void exporter_args_bool(struct exporter_args *args, json_t *object, const char *key,
                         const char *path, bool *value) {
     json_t *found = take(args, object, key);
-    if (json_is_boolean(found)) {
-        *value = json_is_true(found);
+    const char *word = json_is_string(found) ? json_string_value(found) : "";
+    if (json_is_boolean(found) || strcmp(word, "true") == 0 || strcmp(word, "false") == 0) {
+        *value = json_is_true(found) || word[0] == 't';
     } else if (found != NULL) {
         exporter_args_fail(args, "%s: true or false is needed", path);
     }

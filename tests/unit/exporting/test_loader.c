@@ -235,7 +235,10 @@ static void lists_built_in_types(void **state) {
     assert_string_equal(wg_loader_builtin_type(0), "recorder");
     assert_string_equal(wg_loader_builtin_type(1), "ndjson");
     assert_string_equal(wg_loader_builtin_type(2), "faulty");
-    assert_null(wg_loader_builtin_type(3));
+    assert_string_equal(wg_loader_builtin_type(3), "webhook");
+    assert_string_equal(wg_loader_builtin_type(4), "elasticsearch");
+    assert_string_equal(wg_loader_builtin_type(5), "camunda");
+    assert_null(wg_loader_builtin_type(6));
 }
 
 int main(void) {

@@ -170,6 +170,12 @@ static struct sim_scenario scenario_of(struct sim_fault_options *faults, uint32_
     struct sim_scenario scenario = {.faults = faults, .fault_count = count};
     scenario.cluster.brokers = BROKERS;
     scenario.cluster.partitions = 3;
+    static struct sim_exporter_options exporters[2];
+    static struct sim_service_options services[] = {{.kind = SIM_SERVICE_SEARCH},
+                                                    {.kind = SIM_SERVICE_RECEIVER}};
+    scenario.exporters = exporters;
+    scenario.services = services;
+    scenario.service_count = 2;
     scenario.cluster.store.on = 1;
     scenario.exporter_count = 2;
     return scenario;
@@ -462,6 +468,9 @@ static void check_action(const struct sim_fault_action *action) {
     }
     if (row->targets == SIM_TARGETS_EXPORTER) {
         assert_in_range(action->exporter, 0, 1);
+    }
+    if (row->targets == SIM_TARGETS_SERVICE) {
+        assert_in_range(action->service, 1, 1 + (row->service.kinds >> SIM_SERVICE_RECEIVER & 1));
     }
     if (row->targets == SIM_TARGETS_LINKS) {
         assert_in_range(action->link_count, 1, 2);

@@ -1,0 +1,109 @@
+#!/usr/bin/env python3
+"""The community's Kafka and Hazelcast exporters as published, with real servers. Once they are
+fetched, all of it runs in a network namespace that has loopback and nothing else."""
+
+import functools
+import os
+import socket
+import subprocess
+import sys
+
+from harness import (
+    HERE,
+    KILL,
+    WAGGLE,
+    MissingError,
+    Run,
+    case,
+    execute,
+    main,
+    must,
+    new_folder,
+    scenario,
+)
+from java_tools import fetch, host, java
+
+INSIDE = "WAGGLE_TEST_IN_NAMESPACE"
+UNSHARE = ["unshare", "--map-root-user", "--net"]
+KAFKA = "io.zeebe.exporters.kafka.KafkaExporter"
+HAZELCAST = "io.zeebe.hazelcast.exporter.HazelcastExporter"
+
+
+def jar(name):
+    return str(next(fetch("exporters").glob(f"zeebe-{name}-*.jar")))
+
+
+@functools.cache
+def server(name, class_path):
+    """It ends with its input, and so with us."""
+    folder = new_folder()
+    command = [*java(class_path), "-Xmx512m", HERE / "java" / "servers" / f"{name}.java"]
+    with (folder / "log").open("w") as log:
+        process = subprocess.Popen(
+            command, cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log
+        )
+    assert b"ready\n" in process.stdout, (folder / "log").read_text()
+    return process
+
+
+def contents(port, name):
+    return {"contents": f"curl -sSf --noproxy '*' http://127.0.0.1:{port}/{name}"}
+
+
+def kafka(**keys):
+    server("KafkaServer", fetch("kafka") / "*")
+    return {"id": "kafka", "jarPath": jar("kafka"), "className": KAFKA, **keys}
+
+
+def survives_a_failover(exporter):
+    run = Run(scenario(exporter, faults=[KILL]), "--run-timeout", "5m").passes()
+    row = run.result["duplicates"][0]
+    assert row["sink"] == "contents" and row["stored"] >= row["accepted"] > 5000, row
+
+
+@case
+def kafka_has_every_record_after_a_failover():
+    args = {"producer": {"servers": "127.0.0.1:9092", "config": "batch.size=32768"}}
+    survives_a_failover(kafka(args=args, sink=contents(8092, "zeebe")))
+
+
+@case
+def plugin_test_says_that_kafka_with_its_defaults_never_acknowledges():
+    test = [WAGGLE, "plugin", "test", kafka()["jarPath"], "--class", KAFKA, "--only", "steady"]
+    test += ["--run-timeout", "5m"]
+    done = execute(*test, "--out", new_folder() / "out")
+    card = " ".join(done.stdout.split())
+    assert done.returncode == 1, done
+    assert "never acknowledges" in card and "for configuration batch.size" in card, card
+    must(*test, "--out", new_folder() / "out", "--args", "{ producer.config: batch.size=32768 }")
+
+
+@case
+def hazelcast_has_every_record_after_a_failover():
+    server("HazelcastServer", jar("hazelcast"))
+    # Without remoteAddress it would start a member of its own, which looks for others.
+    args = {"remoteAddress": "127.0.0.1:5701", "name": "ring"}
+    exporter = {"id": "hazelcast", "jarPath": jar("hazelcast"), "className": HAZELCAST}
+    exporter |= {"args": args, "environment": {"HZ_PHONE_HOME_ENABLED": "false"}}
+    survives_a_failover({**exporter, "sink": contents(8701, "ring")})
+
+
+def enter_namespace():
+    host()
+    fetch("exporters")
+    fetch("kafka")
+    if INSIDE not in os.environ:
+        if execute(*UNSHARE, "ip", "link").returncode != 0:
+            raise MissingError("a network namespace cannot be made, or `ip` is missing")
+        command = [*UNSHARE, sys.executable, *sys.argv]
+        sys.exit(subprocess.call(command, env={**os.environ, INSIDE: "1"}))
+    assert [name for _, name in socket.if_nameindex()] == ["lo"]
+    must("ip", "link", "set", "lo", "up")
+
+
+try:
+    enter_namespace()
+except MissingError as missing:
+    print(f"skipped the community's exporters: {missing}")
+else:
+    main()

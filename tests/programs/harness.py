@@ -1,0 +1,109 @@
+"""What the suites of this folder share. Their arguments: WAGGLE [PART OF A CASE'S NAME...]."""
+
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import traceback
+from collections.abc import Callable
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parent.parent
+WAGGLE = str(Path(sys.argv[1]).resolve())
+SCRATCH = tempfile.TemporaryDirectory()
+KILL = {"at": "10s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
+ONE_BROKER = {"brokers": 1, "replicationFactor": 1}
+CASES: list[Callable[[], None]] = []
+
+
+class MissingError(Exception):
+    """This machine lacks what a case needs."""
+
+
+def case(function):
+    CASES.append(function)
+    return function
+
+
+def new_folder():
+    return Path(tempfile.mkdtemp(prefix="a folder é", dir=SCRATCH.name))
+
+
+def execute(*command, variables=None, **options):
+    return subprocess.run(
+        [str(word) for word in command],
+        env={**os.environ, **(variables or {})},
+        capture_output=True,
+        text=True,
+        errors="replace",
+        timeout=1500,
+        check=False,
+        **options,
+    )
+
+
+def must(*command, **options):
+    done = execute(*command, **options)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+def scenario(*exporters, folder=None, **keys):
+    path = (folder or new_folder()) / "scenario.yaml"
+    workload = [{"process": "one-task", "rate": "2/s", "until": "20s"}]
+    head = {"apiVersion": "waggle/v1alpha1", "name": "test", "workload": workload}
+    path.write_text(json.dumps({**head, "exporters": exporters, **keys}, indent=1))
+    return path
+
+
+class Run:
+    """One seed of a scenario, and what is left of it."""
+
+    def __init__(self, path, *options, variables=None):
+        self.out = new_folder() / "out"
+        usual = ["--seed", 7, "--out", self.out, "--quiet", "--format", "json", "--keep-storage"]
+        done = execute(WAGGLE, "run", path, *usual, *options, variables=variables)
+        self.code, self.errors = done.returncode, done.stderr
+        self.result = json.loads(done.stdout)["runs"][0] if done.stdout else {}
+        self.violations = self.result.get("violations", [])
+        self.left = self.out / "runs" / self.result.get("scenario", "") / "7"
+
+    def __repr__(self):
+        told = [self.result.get("error"), self.violations[:3], self.result.get("logs", [])[-3:]]
+        return f"exit {self.code}: {told} {self.errors}"
+
+    def passes(self):
+        assert self.code == 0, self
+        assert all(row["accepted"] > 0 for row in self.result["duplicates"]), self.result
+        return self
+
+    def finds(self, invariant, *words):
+        found = [one for one in self.violations if one["invariant"] == invariant]
+        assert self.code == 1 and found and found[0]["blame"] == "plugin", self
+        assert all(word in found[0]["message"] for word in words), self
+        return self
+
+    def refuses(self, code, *words):
+        assert self.code == code and all(word in self.errors for word in words), self
+
+    def stored(self, name):
+        return (self.left / "storage" / name).read_text().split("\n")[:-1]
+
+
+def main():
+    failed = 0
+    for function in CASES:
+        name = function.__name__
+        if sys.argv[2:] and not any(part in name for part in sys.argv[2:]):
+            continue
+        try:
+            function()
+            print(f"passed  {name}", flush=True)
+        except MissingError as missing:
+            print(f"skipped {name}: {missing}", flush=True)
+        except Exception:
+            print(f"FAILED  {name}\n{traceback.format_exc()}", flush=True)
+            failed += 1
+    sys.exit(1 if failed else 0)

@@ -1,0 +1,67 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Only fetches, a profile at a time. All of it is Apache-2.0, but for Checkstyle (LGPL). -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>waggle</groupId>
+  <artifactId>waggle-java-tests</artifactId>
+  <version>0.1.0</version>
+  <packaging>pom</packaging>
+
+  <profiles>
+    <profile>
+      <!-- Without their dependencies: one of the Kafka exporter's is not open source. -->
+      <id>exporters</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.zeebe</groupId>
+          <artifactId>zeebe-kafka-exporter</artifactId>
+          <version>3.1.1</version>
+          <classifier>jar-with-dependencies</classifier>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.zeebe.hazelcast</groupId>
+          <artifactId>zeebe-hazelcast-exporter</artifactId>
+          <version>1.4.0</version>
+          <classifier>jar-with-dependencies</classifier>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>kafka</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka_2.13</artifactId>
+          <version>3.9.1</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>spring</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot</artifactId>
+          <version>3.3.4</version>
+        </dependency>
+        <dependency>
+          <groupId>org.yaml</groupId>
+          <artifactId>snakeyaml</artifactId>
+          <version>2.2</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>checkstyle</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.puppycrawl.tools</groupId>
+          <artifactId>checkstyle</artifactId>
+          <version>10.21.4</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,193 @@
+#!/usr/bin/env python3
+"""The Java host, with the exporters of java/probe; and Spring itself on the files of spring/."""
+
+import functools
+import gzip
+import itertools
+import json
+import os
+import shutil
+import zipfile
+from pathlib import Path
+
+from harness import (
+    HERE,
+    KILL,
+    ONE_BROKER,
+    ROOT,
+    WAGGLE,
+    MissingError,
+    Run,
+    case,
+    main,
+    must,
+    new_folder,
+    scenario,
+)
+from java_tools import fetch, host, java, jdk
+
+
+def add_class(jar, library, name):
+    with zipfile.ZipFile(next(host().parent.glob(library))) as source:
+        jar.writestr(name, source.read(name))
+
+
+@functools.cache
+def probe_jar():
+    folder = new_folder()
+    sources = (HERE / "java" / "probe").glob("*.java")
+    must(jdk() / "bin" / "javac", "-cp", host(), "-d", folder, *sources)
+    with zipfile.ZipFile(folder / "probe.jar", "w") as jar:
+        for path in folder.rglob("*.class"):
+            jar.write(path, path.relative_to(folder))
+        add_class(jar, "agrona*", "org/agrona/Strings.class")  # the host has it too
+    return str(folder / "probe.jar")
+
+
+def batching(means):
+    sink = {"contents": f'cd "${{run.folder}}" && touch {means} && cat {means}'}
+    return {"id": means, "jarPath": probe_jar(), "className": "probe.Batching", "sink": sink}
+
+
+def looking(**keys):
+    return {"id": "looking", "jarPath": probe_jar(), "className": "probe.Looking", **keys}
+
+
+@case
+def timers_of_every_kind_run_in_virtual_time():
+    means = ["controller", "executor", "pool", "timer", "thread", "narrowing"]
+    faults = [{**KILL, "at": "50s"}, {**KILL, "at": "100s", "fault": "broker.stop"}]
+    run = Run(scenario(*map(batching, means), faults=faults)).passes()
+    for name in means:
+        times = [int(line) for line in run.stored(f"{name}.times")][-4:]
+        assert [round(b - a, -3) for a, b in itertools.pairwise(times)] == [30000] * 3, name
+        assert f"1 {run.stored(f'{name}.metadata')[0]}" in run.stored(name)
+
+
+@case
+def executors_give_the_same_run_twice():
+    path = scenario(batching("executor"), batching("timer"), cluster=ONE_BROKER)
+    assert Run(path).passes().result["hash"] == Run(path).passes().result["hash"]
+
+
+@case
+def threads_in_real_time_are_waited_for():
+    Run(scenario(batching("library"), cluster=ONE_BROKER)).passes()
+
+
+@case
+def a_kill_kills():
+    Run(scenario(batching("hasty"), cluster=ONE_BROKER, faults=[KILL])).finds("ack-soundness")
+
+
+def differences(given, seen, path):
+    """Of what the JSON has and getters tell."""
+    if isinstance(given, dict) and isinstance(seen, dict):
+        pairs = [(given[key], seen[key], f"{path}.{key}") for key in given.keys() & seen.keys()]
+    elif isinstance(given, list) and isinstance(seen, list) and len(given) == len(seen):
+        pairs = [(a, b, path) for a, b in zip(given, seen, strict=True)]
+    else:
+        return set() if given == seen else {f"{path}: {given!r} is {seen!r}"}
+    return set().union(*(differences(*pair) for pair in pairs))
+
+
+def check_getters(lines):
+    wrong, kinds = set(), set()
+    for text, seen in map(json.loads, lines):
+        given = json.loads(text)
+        kinds.add(given["valueType"])
+        if given["brokerVersion"] == "8.6.0":  # no getter has to make its answer up
+            lacking = seen["value"].keys() - given["value"].keys()
+            wrong |= {f"{given['valueType']} lacks {key}" for key in lacking}
+        wrong |= differences(given, seen, given["valueType"])
+    assert not wrong and len(kinds) >= 7, (sorted(wrong)[:30], kinds)
+
+
+@case
+def an_exporter_of_a_brokers_file_sees_what_a_broker_shows():
+    folder = new_folder()
+    (folder / "config").mkdir()
+    shutil.copy(probe_jar(), folder)
+    (folder / "config" / "application.yaml").write_text(
+        "zeebe.broker.exporters.looking: { className: probe.Looking, jarPath: probe.jar, args:\n"
+        "  { maxSize: 1, unit: days, names: [a, b], lone: c, inner: [{ MAXSIZE: 2 }], x: 3 } }\n"
+    )
+    more = {"id": "looking", "environment": {"DECLARED": 1}}
+    cluster = {**ONE_BROKER, "partitions": 2, "deployments": "distributed"}
+    path = scenario(more, folder=folder, cluster=cluster, exportersFrom="config/application.yaml")
+    variable = "ZEEBE_BROKER_EXPORTERS_LOOKING_ARGS_MAXSIZE"
+    run = Run(path, variables={variable: "9"}).passes()
+    seen = json.loads(run.stored("configured")[-1])
+    settings = seen["settings"]
+    assert (settings["maxSize"], settings["unit"], settings["lone"]) == (9, "DAYS", ["c"])
+    assert settings["names"] == ["a", "b"] and seen["args"]["names"] == {"0": "a", "1": "b"}
+    assert settings["inner"][0]["maxSize"] == 2
+    assert "DECLARED" in seen["variables"] and variable not in seen["variables"]
+    assert seen["ownLoader"] and seen["library"] and seen["instances"] >= 3, seen
+    first = json.loads(run.stored("records")[0])[1]
+    assert len(set(seen["clocks"])) == 1 and abs(seen["clocks"][0] - first["timestamp"]) < 60000
+    assert seen["slept"] == 10**9
+    check_getters(run.stored("records"))
+
+
+@case
+def the_odd_records_of_the_kit_reach_every_getter():
+    out = new_folder() / "out"
+    options = ["--only", "every-type,unknown-type,odd-texts,odd-numbers,huge-record", "--out", out]
+    must(WAGGLE, "plugin", "test", probe_jar(), "--class", "probe.Looking", *options)
+
+
+def converse(args, records):
+    """With the host alone; the folder in which the exporter has written."""
+    folder = new_folder()
+    calls = [{"do": "configure", **looking(args=args)}, {"do": "open", "position": -1}]
+    calls += [{"do": "export", "record": record} for record in records]
+    lines = "".join(json.dumps(call) + "\n" for call in calls)
+    command = [*java(os.environ["WAGGLE_JAVA_HOST"]), "waggle.host.Host"]
+    answers = must(*command, input=lines, variables={"WAGGLE_RUN_FOLDER": str(folder)})
+    assert [json.loads(line).get("reason") for line in answers.splitlines()] == [None] * len(calls)
+    return folder
+
+
+@case
+def records_of_real_brokers_are_read():
+    data = Path(os.environ.get("WAGGLE_REAL_DATA", ROOT.parent / "shared" / "data"))
+    records = []
+    for path in sorted(data.glob("zeebe-real/v8.[1-7]/*.log.gz")):
+        journal = new_folder()
+        (journal / path.stem).write_bytes(gzip.decompress(path.read_bytes()))
+        records += map(json.loads, must(WAGGLE, "journal", "dump", journal).splitlines())
+    if not records:
+        raise MissingError(f"the journals of {data} are missing")
+    folder = converse({}, records)
+    check_getters((folder / "records").read_text().splitlines())
+
+
+@case
+def a_call_that_waits_for_a_virtual_timer_returns():
+    assert (converse({"blocks": True}, []) / "configured").exists()
+
+
+@case
+def what_a_broker_would_not_load_is_named():
+    Run(scenario(looking(className="probe.Nobody"))).refuses(2, "ClassNotFound", "probe.Nobody")
+    Run(scenario(looking(className="java.lang.String"))).refuses(2, "does not implement")
+    Run(scenario(looking(args={"unit": "weeks"}))).refuses(2, "weeks", "Looking.java")
+    other = shutil.copy(probe_jar(), new_folder())
+    with zipfile.ZipFile(other, "a") as jar:
+        add_class(jar, "zeebe-exporter-api*", "io/camunda/zeebe/exporter/api/Exporter.class")
+    Run(scenario(looking(jarPath=other))).refuses(2, "`provided`")
+    Path(other).write_text("<html>")
+    Run(scenario(looking(jarPath=other))).refuses(2, "ZipException")
+
+
+@case
+def spring_binds_what_the_unit_test_expects():
+    bind = [*java(host(), fetch("spring") / "*"), HERE / "java" / "spring" / "Bind.java"]
+    for folder in (HERE / "spring").iterdir():
+        lines = (folder / "variables").read_text().splitlines()
+        bound = must(*bind, cwd=folder, variables=dict(line.split("=", 1) for line in lines))
+        assert json.loads(bound) == json.loads((folder / "bound.json").read_text()), folder
+
+
+main()

@@ -1,0 +1,90 @@
+#!/usr/bin/env python3
+"""What a scenario may say of programs and JARs, and what `exportersFrom` makes of a broker's file.
+A program stands in for Java here."""
+
+import json
+import shlex
+import sys
+
+from harness import HERE, ONE_BROKER, WAGGLE, Run, case, execute, main, new_folder, scenario
+
+BROKER = """zeebe.broker.exporters:
+  mine: { className: A, jarPath: a.jar, args: { password: "${SECRET}", maxSize: 1 } }
+  second: { className: B, jarPath: a.jar }
+  search: { className: ComesWithTheBroker }
+"""
+SEARCH = {"id": "search", "type": "recorder"}
+
+
+def refused(path, *words):
+    done = execute(WAGGLE, "check", path)
+    told = done.stdout + done.stderr
+    assert done.returncode == 2 and all(word in told for word in words), told
+
+
+def with_broker(text, *exporters, encoding="utf-8"):
+    folder = new_folder()
+    (folder / "config").mkdir()
+    (folder / "config" / "broker.yaml").write_text(text, encoding=encoding)
+    keys = {"cluster": ONE_BROKER, "exportersFrom": "config/broker.yaml"}
+    return scenario(*exporters, folder=folder, **keys)
+
+
+@case
+def mistakes_in_an_entry_are_named():
+    program = {"type": "stdio", "command": ["x"]}
+    mistakes = {
+        "`command` is missing": {"type": "stdio"},
+        "needs `type: stdio`": {"command": ["x"]},
+        "a list of the program and its arguments": {**program, "command": "python3 x.py"},
+        "`path` is not for a program": {**program, "path": "x.so"},
+        "always isolated": {**program, "isolate": "none"},
+        "`${run.dir}` is not known": {**program, "command": ["${run.dir}"]},
+        "`A=B` cannot name a variable": {**program, "environment": {"A=B": ""}},
+        "`environment` is not for built-in": {"type": "recorder", "environment": {}},
+        "`className` is missing": {"jarPath": "x.jar"},
+        "to end in .jar": {"jarPath": "x.zip", "className": "X"},
+    }
+    refused(scenario(*({"id": "mine", **keys} for keys in mistakes.values())), *mistakes)
+
+
+@case
+def mistakes_in_a_brokers_file_are_named():
+    refused(scenario(exportersFrom="nowhere.yaml"), "No such file")
+    refused(with_broker(""), "nothing below zeebe.broker.exporters")
+    refused(with_broker("a: 1\n\tb: 2"), "broker.yaml, line 2")
+    refused(with_broker(BROKER, {"id": "mien"}), "`search` has no jarPath", "no exporter `mien`")
+    refused(with_broker(BROKER + "  a/b: {}", SEARCH), "`a/b` cannot be a name")
+    many = "".join(f"  n{i}: {{ className: A, jarPath: a.jar }}\n" for i in range(14))
+    refused(with_broker(BROKER + many, SEARCH), "more than 16 exporters")
+
+
+def stand_in_for_java():
+    home = new_folder()
+    (home / "release").write_text('JAVA_VERSION="24.0.1"\n')
+    (home / "bin").mkdir()
+    probe = shlex.join([sys.executable, "-IS", str(HERE / "probe.py"), "skips"])
+    (home / "bin" / "java").write_text(f"#!/bin/sh\nexec {probe}\n")
+    (home / "bin" / "java").chmod(0o755)
+    return {"WAGGLE_JAVA_HOME": str(home), "WAGGLE_JAVA_HOST": str(home / "release")}
+
+
+@case
+def a_scenario_adds_to_a_brokers_file_whose_secrets_stay_out_of_the_run_directory():
+    mine = {"id": "mine", "args": {"maxSize": 2, "a.b": [3]}}
+    path = with_broker(BROKER, mine, SEARCH, encoding="utf-16")
+    jar = path.parent / "a.jar"
+    jar.touch()
+    variables = {**stand_in_for_java(), "SECRET": "sesame", "PROBE": "not declared"}
+    for _ in ("as written", "as the run directory has it"):
+        run = Run(path, variables=variables).passes()
+        first, second = map(json.loads, run.stored("configure")[:2])
+        assert first["args"] == {"password": "sesame", "maxSize": 2, "a": {"b": {"0": 3}}}
+        assert (second["className"], second["jarPath"]) == ("B", str(jar))
+        assert first["pid"] == second["pid"] and first["variable"] is None
+        ours = [one for one in run.out.rglob("*") if one.is_file() and one.parent.name != "storage"]
+        assert not [one for one in ours if b"sesame" in one.read_bytes()]
+        path = next(run.out.rglob("*.yaml"))
+
+
+main()

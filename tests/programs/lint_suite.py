@@ -1,0 +1,34 @@
+#!/usr/bin/env python3
+"""The usual linters of Java, JavaScript and Go."""
+
+import shutil
+
+from harness import HERE, ROOT, MissingError, case, main, must
+from java_tools import SOURCE, fetch, java
+
+TEMPLATES = ROOT / "exporters" / "template"
+
+
+@case
+def checkstyle():
+    program = [*java(fetch("checkstyle") / "*"), "com.puppycrawl.tools.checkstyle.Main"]
+    told = must(*program, "-c", "/google_checks.xml", SOURCE / "src", HERE / "java")
+    assert "[WARN]" not in told, told
+
+
+@case
+def oxlint():
+    if shutil.which("npx") is None:
+        raise MissingError("npx is missing")
+    must("npx", "--yes", "oxlint@1.16.0", "--deny-warnings", TEMPLATES / "javascript")
+
+
+@case
+def go_vet_and_gofmt():
+    if shutil.which("go") is None:
+        raise MissingError("go is missing")
+    must("go", "vet", cwd=TEMPLATES / "go")
+    assert must("gofmt", "-l", TEMPLATES / "go") == ""
+
+
+main()

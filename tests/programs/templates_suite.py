@@ -1,0 +1,45 @@
+#!/usr/bin/env python3
+"""Each template passes its own scenario, refuses wrong args, and is caught without its flush."""
+
+import shutil
+
+from harness import ONE_BROKER, ROOT, MissingError, Run, case, main, must, new_folder, scenario
+
+
+def check(language, tool, source, command, no_flush):
+    if shutil.which(tool) is None:
+        raise MissingError(f"{tool} is missing")
+    folder = shutil.copytree(ROOT / "exporters" / "template" / language, new_folder() / language)
+    build = ["go", "build"] if tool == "go" else ["true"]
+    must(*build, cwd=folder)
+    run = Run(folder / "scenario.yaml").passes()
+    assert all(row["sink"] == "simulated" for row in run.result["duplicates"]), run.result
+
+    def with_batch(batch):
+        exporter = {"id": "mine", "type": "stdio", "command": command, "args": {"batch": batch}}
+        return Run(scenario(exporter, folder=folder, cluster=ONE_BROKER))
+
+    with_batch(0).refuses(2, "batch: a number from 1 to 1000")
+    (folder / source).write_text((folder / source).read_text().replace('"flush"', no_flush))
+    must(*build, cwd=folder)
+    with_batch(100).finds("ack-soundness")
+
+
+@case
+def python():
+    command = ["python3", "exporter.py"]
+    check("python", "python3", "exporter.py", command, '"spend", ns=1')
+
+
+@case
+def javascript():
+    command = ["node", "exporter.mjs"]
+    check("javascript", "node", "exporter.mjs", command, '"spend", { ns: 1 }')
+
+
+@case
+def go():
+    check("go", "go", "exporter.go", ["./exporter"], '"spend", "ns": 1')
+
+
+main()

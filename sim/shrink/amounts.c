@@ -7,6 +7,9 @@
  * keeps to the same. */
 #define DAMAGE_LASTS (10 * WG_SECOND)
 #define RUNGS 12
+/* Per hour. */
+#define HEAVY_RATE 10000
+#define LIGHT_RATE 1800
 
 /* What is tried in place of a number, in the units below. */
 static const int64_t ladders[][RUNGS] = {
@@ -57,6 +60,15 @@ static void round_down(struct shrink_search *search, struct shrink_node *node) {
             shrink_decide(search);
         }
     }
+}
+
+void shrink_heavy_load(struct shrink_search *search) {
+    SHRINK_EACH(workload, shrink_part(search, "workload")) {
+        if (shrink_value(workload, "rate") >= HEAVY_RATE) {
+            shrink_set(search, shrink_child(workload, "rate"), LIGHT_RATE);
+        }
+    }
+    shrink_decide(search);
 }
 
 void shrink_load(struct shrink_search *search) {

@@ -54,6 +54,8 @@ void shrink_brokers(struct shrink_search *search);
 
 /* --- amounts.c --- */
 void shrink_aftermath(struct shrink_search *search);
+/* All workloads at once, to a small part. */
+void shrink_heavy_load(struct shrink_search *search);
 void shrink_load(struct shrink_search *search);
 void shrink_waits(struct shrink_search *search);
 void shrink_ends(struct shrink_search *search);

@@ -99,6 +99,9 @@ static void fewer_faults(struct shrink_search *search) {
 /* What makes runs cheap comes early, and so does what helps the reader most. */
 static void all_passes(struct shrink_search *search) {
     shrink_aftermath(search);
+    search->other_seeds = FEW_SEEDS; /* together they cost less than one run under full load */
+    shrink_heavy_load(search);
+    search->other_seeds = 0;
     shrink_partitions(search);
     fewer_faults(search);
     shrink_entries(search, shrink_part(search, "workload"));

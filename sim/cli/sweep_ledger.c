@@ -51,6 +51,9 @@ bool cli_ledger_begin(struct cli_ledger *ledger, const struct cli_sweep *sweep, 
     if (ftruncate(fileno(ledger->file), bytes) != 0) {
         return cli_run_dir_complain(ledger->run_dir);
     }
+    /* If this sweep is killed, those of the one before must not pass for its results. */
+    cli_remove_files(ledger->run_dir, "results.json");
+    cli_remove_files(ledger->run_dir, "timing.json");
     ledger->results = cli_run_dir_stream(ledger->run_dir);
     for (uint32_t i = 0; ledger->results != NULL && i < sweep->job_count; i++) {
         if (sweep->jobs[i].earlier) {
@@ -65,6 +68,11 @@ void cli_ledger_add(void *ctx, const struct cli_job *job) {
     json_t *object = wg_run_result_to_json(&job->result);
     json_object_set_new(object, "status", json_integer(job->status));
     json_object_set_new(object, "wall_ns", json_integer(job->result.wall_ns));
+    if (job->result.verdict == WG_FAILED) { /* a sweep before may have shrunk another failure */
+        char *folder = cli_run_dir_of_run(ledger->run_dir, &job->result);
+        cli_remove_files(folder, WG_SHRUNK_FILE);
+        free(folder);
+    }
     if (!ferror(ledger->file)) { /* half a line must stay the last */
         put_line(object, ledger->file);
     }

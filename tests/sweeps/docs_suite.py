@@ -21,6 +21,7 @@ RED_ON_PURPOSE = r"^waggle (run|replay) my-exporter"
 # A pattern for "PAGE: COMMAND", and the test that does the same with all that it needs.
 ELSEWHERE = {
     r"waggle live-api": "tests/integration/live_api.py",
+    r"^TUTORIAL.md: ": "tests/kit/tutorial_suite.py",
     r"^EXPORTERS.md: ": "tests/package/installed_suite.py",
 }
 

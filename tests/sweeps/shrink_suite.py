@@ -67,7 +67,8 @@ expect:
         self.assertEqual(re.findall("shrunk: (.*)", said), [file])
         self.assertEqual(self.read("on/results.json"), self.read("off/results.json"))
         self.assertEqual(json.loads(self.waggle("shrink on --format json"))["file"], file)
-        self.waggle("run scenarios --seeds 1 --shrink 1ms", 1, "no time to shrink")
+        self.waggle("run scenarios --seeds 1 --shrink 1ms --out on", 1, "no time to shrink")
+        self.assertEqual(list(self.folder.rglob("shrunk.yaml")), [])
 
     def test_refusals_write_nothing(self):
         green = self.scenario("green")

@@ -382,7 +382,8 @@ static struct feel_node *parse_test(struct parser *p) {
         test = pair(p, FORM_OR, test, nested(p, parse_test));
     }
     feel_expect(&p->in, ")");
-    return test;
+    bool one_value = test != NULL && test->form == FORM_MATCH;
+    return one_value ? on_input(p, FORM_MATCH, parse_suffixes(p, test->last)) : test;
 }
 
 static struct feel_node *parse_between(struct parser *p) {

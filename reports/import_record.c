@@ -22,7 +22,7 @@ static bool take_integer(const json_t *object, const char *name, int64_t *number
         return true;
     }
     if (!json_is_integer(value)) {
-        return fail(why, name, "must be an integer");
+        return fail(why, name, wg_import_no_integer(value));
     }
     *number = json_integer_value(value);
     return true;

@@ -273,7 +273,7 @@ static bool put_property(struct wg_import_value *import, const struct wg_propert
     case WG_P_INT64:
     case WG_P_INT32:
         if (!json_is_integer(value)) {
-            return fail(import, p->name, "must be an integer");
+            return fail(import, p->name, wg_import_no_integer(value));
         }
         if (p->kind == WG_P_INT32 && !fits_int32(value)) {
             return fail(import, p->name, "is out of range");
@@ -451,4 +451,14 @@ static bool put_map(struct wg_import_value *import, const struct wg_schema *sche
 
 bool wg_import_value(struct wg_import_value *import, uint8_t value_type, const json_t *object) {
     return put_map(import, &wg_value_schemas[value_type], value_type, object);
+}
+
+const char *wg_import_no_integer(const json_t *value) {
+    if (json_is_real(value)) {
+        return "must be an integer, without a point or an exponent: digits may have been lost";
+    }
+    if (json_is_string(value)) {
+        return "must be an integer, not a text in quotes";
+    }
+    return json_is_null(value) ? "must be an integer, not null" : "must be an integer";
 }

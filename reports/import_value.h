@@ -16,6 +16,8 @@ struct wg_import_value {
 };
 
 bool wg_import_value(struct wg_import_value *import, uint8_t value_type, const json_t *object);
+/* "must be an integer", with what the value is instead. */
+const char *wg_import_no_integer(const json_t *value);
 /* Numbers by the names that Zeebe prints; 255 for "NULL_VAL", -1 if there is no such name. */
 int wg_import_value_type(const char *name);
 int wg_import_intent(uint8_t value_type, const char *name);

@@ -2,6 +2,8 @@
  * order of positions is not judged here. */
 #include "reports/import_zdb.h"
 
+#include "reports/import_value.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -13,10 +15,18 @@ const json_t *wg_zdb_entries(const json_t *dump) {
     return json_is_array(entries) ? entries : NULL;
 }
 
-static bool take_number(const json_t *entry, const char *name, uint64_t *ret_number) {
+static bool take_number(const json_t *entry, const char *name, uint64_t *ret_number, char *why) {
     const json_t *value = json_object_get(entry, name);
-    *ret_number = json_is_integer(value) ? (uint64_t)json_integer_value(value) : 0;
-    return json_is_integer(value) && json_integer_value(value) > 0;
+    if (value != NULL && !json_is_integer(value)) {
+        snprintf(why, WG_IMPORT_WHY_BYTES, "%s %s", name, wg_import_no_integer(value));
+        return false;
+    }
+    if (json_integer_value(value) <= 0) {
+        snprintf(why, WG_IMPORT_WHY_BYTES, "an entry needs an index and a term above 0");
+        return false;
+    }
+    *ret_number = (uint64_t)json_integer_value(value);
+    return true;
 }
 
 static bool take_records(const json_t *list, struct wg_zdb_entry *entry, char *why) {
@@ -41,8 +51,14 @@ static bool take_records(const json_t *list, struct wg_zdb_entry *entry, char *w
 
 bool wg_zdb_entry_import(const json_t *entry, struct wg_zdb_entry *ret_entry, char *why) {
     struct wg_zdb_entry taken = {.index = 0};
-    if (!take_number(entry, "index", &taken.index) || !take_number(entry, "term", &taken.term)) {
-        snprintf(why, WG_IMPORT_WHY_BYTES, "an entry needs an index and a term above 0");
+    if (json_object_get(entry, "valueType") != NULL) {
+        /* With an index and a term it would pass for an entry without records. */
+        snprintf(why, WG_IMPORT_WHY_BYTES,
+                 "this is a single record; `zdb log print` has them in `entries`");
+        return false;
+    }
+    if (!take_number(entry, "index", &taken.index, why) ||
+        !take_number(entry, "term", &taken.term, why)) {
         return false;
     }
     const json_t *list = json_object_get(entry, "entries");

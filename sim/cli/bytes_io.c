@@ -5,6 +5,7 @@
 
 #include "sim/cli/cli.h"
 #include "sim/cli/hex_dump.h"
+#include "sim/cli/utf16.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -134,10 +135,46 @@ static bool is_text(const struct cli_bytes *bytes) {
     return bytes->len > 0 && i == bytes->len;
 }
 
+const char *cli_packing_of(const void *bytes, size_t len) {
+    static const char *const packings[][2] = {
+        {"\x1f\x8b\x08", "this is compressed with gzip; pipe it through zcat"},
+        {"\x28\xb5\x2f\xfd", "this is compressed with zstd; pipe it through zstdcat"},
+        {"PK\x03\x04", "this is a ZIP archive; unpack it first"}};
+    for (size_t i = 0; i < sizeof packings / sizeof packings[0]; i++) {
+        size_t magic = strlen(packings[i][0]);
+        if (len >= magic && memcmp(bytes, packings[i][0], magic) == 0) {
+            return packings[i][1];
+        }
+    }
+    return NULL;
+}
+
+/* Text as Windows saves it: with a byte-order mark, or ASCII in UTF-16. All of it is looked at,
+ * since the length of a log entry may begin like either. */
+static void make_plain_text(struct cli_bytes *bytes) {
+    struct cli_utf16 utf16 = {0};
+    size_t mark = cli_utf16_detect(&utf16, (const char *)bytes->ptr, bytes->len);
+    size_t width = utf16.on ? 2 : 1, low = utf16.on && utf16.big;
+    size_t count = (bytes->len - mark) / width;
+    for (size_t i = 0; i < count; i++) {
+        const uint8_t *unit = bytes->ptr + mark + i * width;
+        if ((unit[low] < ' ' && !is_space(unit[low])) || (utf16.on && unit[1 - low] != 0)) {
+            return;
+        }
+    }
+    for (size_t i = 0; i < count; i++) {
+        bytes->ptr[i] = bytes->ptr[mark + i * width + low];
+    }
+    bytes->len = count;
+}
+
 bool cli_decode_form(struct cli_bytes *bytes, enum cli_form form) {
     size_t len;
     bool hex = form == CLI_FORM_HEX || form == CLI_FORM_AUTO;
     bool base64 = form == CLI_FORM_BASE64 || form == CLI_FORM_AUTO;
+    if (hex || base64) {
+        make_plain_text(bytes);
+    }
     if (hex) {
         cli_strip_hex_dump(bytes);
     }

@@ -24,5 +24,7 @@ bool cli_read_input(const char *path, struct cli_bytes *ret_bytes);
 bool cli_decode_form(struct cli_bytes *bytes, enum cli_form form);
 /* Text forms end with a line feed. */
 void cli_print_form(const uint8_t *bytes, size_t len, enum cli_form form, FILE *out);
+/* What to tell of a file that begins so, if it is compressed; else NULL. */
+const char *cli_packing_of(const void *bytes, size_t len);
 
 #endif

@@ -16,11 +16,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { PATHS_MAX = 256, KEY_BITS = 51, RECORDS_MAX = 1 << 20 };
+enum { KEY_BITS = 51, RECORDS_MAX = 1 << 20 };
 
 struct arguments {
     const char *action;
-    const char *paths[PATHS_MAX];
+    const char **paths; /* room for all arguments */
     uint32_t path_count;
     enum cli_form from, to;
     bool frame, complete, exact, raft_message;
@@ -93,7 +93,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     }
     if (arguments->action == NULL) {
         arguments->action = value;
-    } else if (arguments->path_count < PATHS_MAX) {
+    } else {
         arguments->paths[arguments->path_count++] = value;
     }
     return true;
@@ -188,22 +188,34 @@ static int decode_input(const struct arguments *arguments, const char *path,
     return CLI_OK;
 }
 
+static const char *what_text_is(const struct cli_bytes *text, enum cli_form wanted) {
+    if (text->len > 0 && (text->ptr[0] == '{' || text->ptr[0] == '[')) {
+        return "JSON already; `record encode` turns it into bytes";
+    }
+    if (wanted != CLI_FORM_AUTO) {
+        return wanted == CLI_FORM_HEX ? "not hexadecimal" : "not base64";
+    }
+    return "text, but neither hexadecimal (as of xxd, xxd -p or hexdump -Cv) nor base64";
+}
+
 static int decode_file(const struct arguments *arguments, const char *path, struct wg_text *text) {
     struct cli_bytes bytes;
     if (!cli_read_input(path, &bytes)) {
         return CLI_USAGE;
     }
     int status = CLI_USAGE;
-    if (!cli_decode_form(&bytes, arguments->from)) {
-        cli_usage_error("%s: this is %s", path,
-                        arguments->from == CLI_FORM_HEX      ? "not hexadecimal"
-                        : arguments->from == CLI_FORM_BASE64 ? "not base64"
-                                                             : "text, but neither hexadecimal "
-                                                               "(as of xxd or xxd -p) nor base64");
+    if (bytes.len == 0) {
+        cli_usage_error("%s: offset 0: it is empty", path);
+    } else if (!cli_decode_form(&bytes, arguments->from)) {
+        cli_usage_error("%s: this is %s", path, what_text_is(&bytes, arguments->from));
     } else {
         struct wg_bytes all = wg_bytes_of(bytes.ptr, bytes.len);
         status = arguments->raft_message ? decode_message(path, all, text)
                                          : decode_input(arguments, path, all, text);
+        const char *packing = cli_packing_of(bytes.ptr, bytes.len);
+        if (status != CLI_OK && packing != NULL) {
+            cli_usage_error("%s: %s", path, packing);
+        }
     }
     free(bytes.ptr);
     return status;
@@ -303,9 +315,9 @@ static int encode_object(struct encoding *encoding, const json_t *object) {
 static int encode_value(struct encoding *encoding, const json_t *value) {
     const json_t *hits = json_object_get(json_object_get(value, "hits"), "hits");
     const json_t *source = json_object_get(value, "_source");
-    bool action = json_object_size(value) == 1 && json_object_get(value, "value") == NULL &&
-                  (json_object_get(json_object_get(value, "index"), "_index") != NULL ||
-                   json_object_get(json_object_get(value, "create"), "_index") != NULL);
+    bool action =
+        json_object_size(value) == 1 && (json_is_object(json_object_get(value, "index")) ||
+                                         json_is_object(json_object_get(value, "create")));
     int status = CLI_OK;
     size_t i;
     const json_t *each;
@@ -391,23 +403,30 @@ static int encode(const struct arguments *arguments) {
     return status;
 }
 
-static int run(const struct cli *cli, int argc, char **argv) {
-    struct arguments arguments = {.to = CLI_FORM_HEX, .index = 1, .term = 1};
-    int status;
-    (void)cli;
-    if (!cli_parse(&cli_command_record, argc, argv, take, &arguments, &status)) {
-        return status;
+static int act(struct arguments *arguments) {
+    if (arguments->path_count == 0) {
+        arguments->paths[arguments->path_count++] = "-";
     }
-    if (arguments.path_count == 0) {
-        arguments.paths[arguments.path_count++] = "-";
+    if (arguments->action != NULL && strcmp(arguments->action, "decode") == 0) {
+        return decode(arguments);
     }
-    if (arguments.action != NULL && strcmp(arguments.action, "decode") == 0) {
-        return decode(&arguments);
-    }
-    if (arguments.action != NULL && strcmp(arguments.action, "encode") == 0) {
-        return encode(&arguments);
+    if (arguments->action != NULL && strcmp(arguments->action, "encode") == 0) {
+        return encode(arguments);
     }
     return cli_usage_error("record needs `decode` or `encode`");
+}
+
+static int run(const struct cli *cli, int argc, char **argv) {
+    struct arguments arguments = {.to = CLI_FORM_HEX, .index = 1, .term = 1};
+    int status = CLI_INTERNAL;
+    (void)cli;
+    arguments.paths = calloc((size_t)argc + 1, sizeof *arguments.paths);
+    if (arguments.paths != NULL &&
+        cli_parse(&cli_command_record, argc, argv, take, &arguments, &status)) {
+        status = act(&arguments);
+    }
+    free(arguments.paths);
+    return status;
 }
 
 const struct cli_command cli_command_record = {

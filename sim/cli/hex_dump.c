@@ -39,9 +39,11 @@ static bool each_line(const struct cli_bytes *text, uint8_t *out, size_t *ret_le
         const uint8_t *line = text->ptr + at;
         const uint8_t *end = memchr(line, '\n', text->len - at);
         size_t bytes = end == NULL ? text->len - at : (size_t)(end - line);
-        size_t from;
-        size_t to;
-        if (!find_digits(line, bytes, &from, &to)) {
+        size_t from = 0, to = 0, filled = bytes;
+        while (filled > 0 && (line[filled - 1] == ' ' || line[filled - 1] == '\r')) {
+            filled--;
+        }
+        if (filled > 0 && !find_digits(line, filled, &from, &to)) {
             return false;
         }
         if (out != NULL) {

@@ -5,6 +5,7 @@
  * into the buffer, which grows for it up to VALUE_MAX. */
 #include "sim/cli/json_stream.h"
 
+#include "sim/cli/bytes_io.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/json_value.h"
 #include "sim/cli/utf16.h"
@@ -226,6 +227,24 @@ static bool leave_object(struct cli_json_stream *s) {
     return true;
 }
 
+static enum cli_json_result complain_of_beginning(const struct cli_json_stream *s) {
+    const char *text = s->text + s->at;
+    size_t left = s->end - s->at;
+    const char *packing = cli_packing_of(text, left);
+    int shown = 0;
+    while (shown < 24 && (size_t)shown < left && text[shown] >= ' ' && text[shown] <= '~') {
+        shown++;
+    }
+    char what[80];
+    if (shown > 0) {
+        snprintf(what, sizeof what, "an object must begin here, not \"%.*s\"", shown, text);
+    } else {
+        snprintf(what, sizeof what, "an object must begin here, not the byte 0x%02x",
+                 (unsigned char)text[0]);
+    }
+    return complain(s, s->line, packing != NULL ? packing : what);
+}
+
 enum cli_json_result cli_json_next(struct cli_json_stream *s, json_t **ret_value) {
     if (!s->begun) {
         begin(s);
@@ -250,7 +269,7 @@ enum cli_json_result cli_json_next(struct cli_json_stream *s, json_t **ret_value
                : s->in_list   ? complain(s, s->line, "the text ends inside a list")
                               : CLI_JSON_END;
     }
-    return c == '{' ? take_value(s, ret_value) : complain(s, s->line, "an object must begin here");
+    return c == '{' ? take_value(s, ret_value) : complain_of_beginning(s);
 }
 
 uint64_t cli_json_line(const struct cli_json_stream *stream) { return stream->value_line; }
@@ -275,6 +294,7 @@ void cli_json_close(struct cli_json_stream *s) {
         if (s->in != stdin) {
             fclose(s->in);
         }
+        free(s->utf16.kept);
         free(s->text);
         free(s);
     }

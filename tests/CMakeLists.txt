@@ -25,6 +25,7 @@ add_subdirectory(own-storage)
 add_subdirectory(programs)
 add_subdirectory(services)
 add_subdirectory(unit/feel)
+add_subdirectory(inputs)
 add_subdirectory(kit)
 add_subdirectory(search)
 add_test(NAME golden_traces COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/golden/golden_traces.py

@@ -2,6 +2,7 @@
 #include "sim/cli/cli.h"
 
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 
 int cli_usage_error(const char *format, ...) {
@@ -132,7 +133,8 @@ bool cli_parse_u64(const char *text, uint64_t max, uint64_t *ret_value) {
     return true;
 }
 
-bool cli_parse_duration(const char *text, int64_t *ret_ns) {
+/* One number with its unit; -1 if there is none. */
+static int64_t take_duration_part(const char **text) {
     static const struct {
         const char *name;
         int64_t ns;
@@ -140,20 +142,29 @@ bool cli_parse_duration(const char *text, int64_t *ret_ns) {
                  {"s", 1000000000},
                  {"m", INT64_C(60000000000)},
                  {"h", INT64_C(3600000000000)}};
-    char digits[12];
-    size_t length = strspn(text, "0123456789");
-    if (length == 0 || length >= 7) {
-        return false;
-    }
-    memcpy(digits, text, length);
-    digits[length] = '\0';
-    uint64_t value = 0;
-    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
-        if (strcmp(text + length, units[i].name) == 0 &&
-            cli_parse_u64(digits, INT64_MAX, &value) && value > 0) {
-            *ret_ns = (int64_t)value * units[i].ns;
-            return true;
+    size_t digits = strspn(*text, "0123456789");
+    for (size_t i = 0; i < sizeof units / sizeof units[0] && digits > 0 && digits < 7; i++) {
+        size_t letters = strlen(units[i].name);
+        if (strncmp(*text + digits, units[i].name, letters) == 0) {
+            int64_t count = strtoll(*text, NULL, 10);
+            *text += digits + letters;
+            return count * units[i].ns;
         }
     }
-    return false;
+    return -1;
+}
+
+bool cli_parse_duration(const char *text, int64_t *ret_ns) {
+    int64_t sum = 0;
+    while (*text != '\0') {
+        int64_t part = take_duration_part(&text);
+        if (part < 0 || part > INT64_MAX / 2 - sum) {
+            return false;
+        }
+        sum += part;
+    }
+    if (sum > 0) {
+        *ret_ns = sum;
+    }
+    return sum > 0;
 }

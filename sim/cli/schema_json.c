@@ -80,7 +80,9 @@ static json_t *words(const struct sim_words *list) {
 
 static json_t *quantity(const struct sim_quantity_text *text) {
     char pattern[160];
-    snprintf(pattern, sizeof pattern, "^[0-9]+(\\.[0-9]+)?(%s)$", text->units);
+    bool in_parts = strcmp(text->what, "a duration") == 0; /* 1m30s */
+    snprintf(pattern, sizeof pattern, "^([0-9]+(\\.[0-9]+)?(%s))%s$", text->units,
+             in_parts ? "+" : "");
     json_t *schema = text_like(pattern);
     set(schema, "examples", json_pack("[s]", text->example));
     return schema;
@@ -165,7 +167,7 @@ static json_t *param_value(const struct sim_fault_param *param) {
     case SIM_UNIT_WORD:
         return param_words(param);
     case SIM_UNIT_SIGNED_DURATION:
-        return text_like("^[-+]?[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h|d)$");
+        return text_like("^[-+]?([0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h|d))+$");
     case SIM_UNIT_PPM: {
         json_t *schema = of_type("integer");
         set(schema, "minimum", json_integer(-(json_int_t)param->max));

@@ -1,6 +1,8 @@
 /* Collects and prints the errors of a scenario file. */
 #include "sim/scenario/diagnostics.h"
 
+#include "sim/scenario/yaml_characters.h"
+
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdlib.h>
@@ -130,6 +132,7 @@ static void print_source(const struct sim_diagnostics *diagnostics,
 }
 
 void sim_diagnostics_print(struct sim_diagnostics *diagnostics, FILE *out) {
+    sim_yaml_explain_characters(diagnostics);
     sort_by_place(diagnostics);
     for (uint32_t i = 0; i < diagnostics->count; i++) {
         const struct sim_diagnostic *entry = &diagnostics->entries[i];

@@ -207,6 +207,28 @@ static void complain_range(struct sim_loader *loader, const struct sim_yaml_node
                    high);
 }
 
+/* Steps over all parts but the last of a duration such as 1h2m30s, and returns their sum. */
+static uint64_t take_leading_parts(const char **text) {
+    uint64_t sum = 0;
+    for (;;) {
+        uint64_t mantissa, part;
+        uint32_t decimals;
+        const char *rest = parse_number(*text, &mantissa, &decimals);
+        size_t letters = rest == NULL ? 0 : strcspn(rest, "0123456789");
+        char name[4] = "";
+        if (letters == 0 || letters >= sizeof name || rest[letters] == '\0') {
+            return sum;
+        }
+        const struct unit *unit = find_unit(&durations, memcpy(name, rest, letters));
+        if (unit == NULL || !scale(mantissa, decimals, unit->factor, &part) ||
+            part > INT64_MAX - sum) {
+            return sum;
+        }
+        sum += part;
+        *text = rest + letters;
+    }
+}
+
 static bool read_quantity(struct sim_loader *loader, const struct sim_yaml_node *node,
                           const struct quantity *quantity, const struct sim_field *field,
                           uint64_t *ret_value) {
@@ -216,6 +238,7 @@ static bool read_quantity(struct sim_loader *loader, const struct sim_yaml_node 
     }
     uint64_t mantissa = 0;
     uint32_t decimals = 0;
+    uint64_t leading = quantity == &durations ? take_leading_parts(&text) : 0;
     const char *unit_name = parse_number(text, &mantissa, &decimals);
     if (unit_name == NULL) {
         help_units(sim_load_error(loader, node, SIM_WG_NUMBER, "`%.60s` is not %s", text,
@@ -233,12 +256,12 @@ static bool read_quantity(struct sim_loader *loader, const struct sim_yaml_node 
         return false;
     }
     uint64_t value = 0;
-    if (!scale(mantissa, decimals, unit->factor, &value) || value < field->min ||
-        value > field->max) {
+    if (!scale(mantissa, decimals, unit->factor, &value) || leading + value < field->min ||
+        leading + value > field->max) {
         complain_range(loader, node, quantity, field);
         return false;
     }
-    *ret_value = value;
+    *ret_value = leading + value;
     return true;
 }
 

@@ -1,6 +1,8 @@
 /* Builds the tree from libyaml's events; its document interface would hide aliases and styles. */
 #include "sim/scenario/yaml_tree.h"
 
+#include "sim/scenario/yaml_characters.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <yaml.h>
@@ -216,7 +218,12 @@ static void complain_syntax(struct builder *builder, const yaml_parser_t *parser
             mark.line += source[i] == '\n' ? 1 : 0;
         }
     }
-    complain(builder, SIM_WG_SYNTAX, mark, message);
+    struct sim_diagnostic *entry = complain(builder, SIM_WG_SYNTAX, mark, message);
+    if (parser->error == YAML_READER_ERROR) {
+        sim_diagnostic_help(entry, "save the file as plain text in UTF-8");
+    } else {
+        sim_yaml_blame_character(builder->diagnostics, entry);
+    }
     builder->stop = true;
 }
 
@@ -234,29 +241,20 @@ static void parse_events(struct builder *builder, yaml_parser_t *parser) {
     }
 }
 
-/* Some editors put a byte order mark in front; it is no part of the text. */
-static void drop_byte_order_mark(struct sim_diagnostics *diagnostics) {
-    if (diagnostics->source_len >= 3 && memcmp(diagnostics->source, "\xef\xbb\xbf", 3) == 0) {
-        diagnostics->source_len -= 3;
-        memmove(diagnostics->source, diagnostics->source + 3, diagnostics->source_len + 1);
-    }
-}
-
 bool sim_yaml_parse(struct sim_diagnostics *diagnostics, struct sim_yaml_tree *ret_tree) {
     *ret_tree = (struct sim_yaml_tree){0};
     struct builder builder = {.diagnostics = diagnostics, .tree = ret_tree};
     if (diagnostics->source_len > SIM_YAML_MAX_BYTES) {
-        refuse_limit(&builder, (yaml_mark_t){0}, "larger than 1 MiB");
+        refuse_limit(&builder, (yaml_mark_t){0}, "larger than 4 MiB");
         return false;
     }
-    drop_byte_order_mark(diagnostics);
+    sim_yaml_make_utf8(diagnostics);
     yaml_parser_t parser;
     if (!yaml_parser_initialize(&parser)) {
         abort();
     }
     yaml_parser_set_input_string(&parser, (const unsigned char *)diagnostics->source,
                                  diagnostics->source_len);
-    /* Nothing says "UTF-16" in a scenario; guessing would accept bytes that are not text. */
     yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
     parse_events(&builder, &parser);
     yaml_parser_delete(&parser);

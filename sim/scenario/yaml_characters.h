@@ -1,0 +1,18 @@
+/* What editors, word processors and web pages do to the characters of a scenario. */
+#ifndef SIM_SCENARIO_YAML_CHARACTERS_H
+#define SIM_SCENARIO_YAML_CHARACTERS_H
+
+#include "sim/scenario/diagnostics.h"
+
+/* Drops the source's byte-order mark, and converts it if that says UTF-16. */
+void sim_yaml_make_utf8(struct sim_diagnostics *diagnostics);
+
+/* If a character that only looks like YAML stands in the line of a syntax error, or in the one
+ * before, the error is made to name it and its place. */
+void sim_yaml_blame_character(const struct sim_diagnostics *diagnostics,
+                              struct sim_diagnostic *error);
+
+/* Errors about a key or value with such a character in it get a help that names it. */
+void sim_yaml_explain_characters(struct sim_diagnostics *diagnostics);
+
+#endif

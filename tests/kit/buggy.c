@@ -11,14 +11,13 @@
 enum { BULK = 25, JOB = 0, FORM = 36, KNOWN_TYPES = 64, REJECTION = 2, WORKER_ROOM = 100 };
 #define SECOND INT64_C(1000000000)
 
-#define BUGS(X)                                                                                    \
-    X(none)                                                                                        \
-    X(global)                                                                                      \
-    X(put_unchecked)                                                                               \
-    X(flush_unchecked)                                                                             \
-    X(close_unchecked) X(dated) X(metadata) X(unopened) X(opened_twice) X(empty_close) X(gap)      \
-        X(clock) X(rejection) X(form) X(unknown) X(huge) X(nul) X(number) X(leak) X(overflow)      \
-            X(magic) X(long_worker) X(last_words) X(chatty)
+/* clang-format off */
+#define BUGS(X) \
+    X(none) X(global) X(put_unchecked) X(flush_unchecked) X(close_unchecked) X(dated) \
+    X(metadata) X(unopened) X(opened_twice) X(empty_close) X(gap) X(clock) X(rejection) X(form) \
+    X(unknown) X(huge) X(nul) X(number) X(leak) X(overflow) X(long_worker) X(last_words) \
+    X(chatty)
+/* clang-format on */
 #define AS_CONSTANT(name) BUG_##name,
 #define AS_TEXT(name) "\"" #name "\"",
 enum bug { BUGS(AS_CONSTANT) BUG_COUNT };
@@ -56,8 +55,7 @@ static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx 
 static int32_t configure(void *instance) {
     struct buggy *b = instance;
     struct wg_exporter_filter jobs = {sizeof jobs, 0, 1, {1 << JOB}};
-    bool filters = b->bug == BUG_magic || b->bug == BUG_long_worker;
-    return filters ? b->host->set_filter(b->ctx, &jobs) : WG_EXPORTER_OK;
+    return b->bug == BUG_long_worker ? b->host->set_filter(b->ctx, &jobs) : WG_EXPORTER_OK;
 }
 
 static int32_t open_it(void *instance) {
@@ -114,8 +112,6 @@ static bool refuses(const struct buggy *b, const struct wg_exporter_record *r,
         return behind(json, "-9223372036854775808") != NULL;
     case BUG_long_worker:
         return copy_worker(json, worker, WORKER_ROOM) == WORKER_ROOM;
-    case BUG_magic:
-        return r->operation_reference == 31415926535897;
     default:
         return false;
     }

@@ -38,7 +38,7 @@ class Card(Bench):
             self.assertRegex(marks[name]["happened"], r", [1-9]\d* again")
 
     def test_each_mistake_fails_its_situation_and_not_the_steady_one(self):
-        for bug, (name, invariant) in MISTAKES.items():
+        for bug, (name, invariant) in list(MISTAKES.items())[:: 1 if FULL else 3]:
             with self.subTest(bug):
                 if FULL:
                     self.marks(0, *buggy(bug), "--only", "steady")
@@ -73,7 +73,7 @@ class Card(Bench):
 
 class Usage(Bench):
     def test_info_tells_name_and_filter_and_leaves_nothing(self):
-        info = self.json(0, "plugin", "info", *buggy("magic"))
+        info = self.json(0, "plugin", "info", *buggy("long_worker"))
         told = [info[key] for key in ("name", "version", "record_types", "value_types", "fuzzer")]
         self.assertEqual(told, ["buggy", "1.2", ["EVENT"], ["JOB"], "seeds"])
         self.assertEqual(list(self.folder.iterdir()), [])

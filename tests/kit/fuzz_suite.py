@@ -45,6 +45,7 @@ class Fuzz(Bench):
         words = [*buggy("put_unchecked"), "--shrink", "off", "--out", "o", "--leaks", "ignore"]
         self.assertEqual(self.fuzz(1, *words, "-j1"), self.fuzz(1, *words, "-j3"))
 
+    @full_tier
     def test_a_small_leak_is_found(self):
         self.need_leak_sanitizer()
         found = self.fuzz(1, *buggy("leak"), "--shrink", "off")

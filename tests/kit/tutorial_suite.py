@@ -55,9 +55,11 @@ class Installed(Bench):
         self.assertIn("ack-soundness", self.finding(self.by_pkg_config(), "put_unchecked"))
 
     @full_tier
-    def test_libfuzzer_finds_a_number_that_no_seed_has(self):
-        self.finding(self.by_pkg_config(), "magic")
-        self.assertIn("31415926535897", next(self.folder.rglob("finding.yaml")).read_text())
+    def test_inputs_that_reach_more_of_the_plugin_join_the_corpus(self):
+        words = ["--runs", "120", "--time", "25m", "--corpus", "kept"]
+        result = self.json(0, "plugin", "fuzz", self.by_pkg_config(), *words)
+        self.assertGreaterEqual(result["libfuzzer_runs"], 90)
+        self.assertTrue([path for path in self.folder.glob("kept/*") if "first" not in path.name])
 
     @full_tier
     def test_the_cmake_function_builds_one_in_which_overflow_and_leak_are_found(self):

@@ -7,3 +7,4 @@ wg_library(wg_reports
 wg_library(wg_import SOURCES import_exact.c import_record.c import_value.c import_zdb.c
            DEPS wg_codec PkgConfig::JANSSON)
 add_subdirectory(html)
+add_subdirectory(audit)

@@ -11,8 +11,8 @@ wg_library(sim_cli
           preload.c cmd_plugin.c cmd_plugin_bench.c cmd_plugin_info.c cmd_plugin_test.c cmd_plugin_fuzz.c
           cmd_plugin_libfuzzer.c
           utf16.c hex_dump.c bytes_io.c host_env.c file_disk.c
-          cmd_report.c report_page.c run_files.c
-  DEPS sim_kit sim_shrink sim_scenario sim_live wg_reports wg_html wg_import wg_journal sim_store wg_exporter_process)
+          cmd_report.c report_page.c run_files.c cmd_audit.c audit_files.c journal_audit.c gunzip.c
+  DEPS sim_kit sim_shrink sim_scenario sim_live wg_reports wg_html wg_audit wg_import wg_journal sim_store wg_exporter_process)
 target_compile_definitions(sim_cli PRIVATE WG_VERSION="${PROJECT_VERSION}" _GNU_SOURCE)
 
 # The runner is linked by name last: sim_cli calls sim_run() and nothing calls back.

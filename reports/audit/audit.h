@@ -1,0 +1,158 @@
+/* An audit of real records: those of one sink and, if it is at hand, the log that they came from.
+ * A record is known by its partition and position, never by its key. Readers add copies in any
+ * order; wg_audit_conclude sorts them and counts what is wrong. Memory does not grow with them. */
+#ifndef WG_REPORTS_AUDIT_AUDIT_H
+#define WG_REPORTS_AUDIT_AUDIT_H
+
+#include "reports/phrase.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#define WG_AUDIT_PARTITIONS 8192u /* as many as keys have bits for */
+#define WG_AUDIT_NAMES 65535u     /* of indices, topics, value types and intents together */
+#define WG_AUDIT_EXAMPLES 10u
+#define WG_AUDIT_BINS 100u
+#define WG_AUDIT_UNKNOWN INT64_MIN
+
+/* In what a record came. The first three tell the order of arrival, the last two are the log. */
+enum wg_shape {
+    WG_SHAPE_LINES,
+    WG_SHAPE_KAFKA,
+    WG_SHAPE_BULK,
+    WG_SHAPE_HITS,
+    WG_SHAPE_ZDB,
+    WG_SHAPE_JOURNAL,
+    WG_SHAPES
+};
+enum wg_copy_type { WG_COPY_OTHER, WG_COPY_EVENT, WG_COPY_COMMAND, WG_COPY_REJECTION };
+/* Whether a higher position came before it; BEFORE_FIRST: even the first of its file is higher. */
+enum wg_arrival { WG_IN_ORDER, WG_LATE, WG_BEFORE_FIRST };
+
+struct wg_place {
+    uint64_t file : 24, line : 40; /* in a journal: the offset */
+};
+
+/* One copy of a record. */
+struct wg_copy {
+    int64_t position;
+    int64_t key, timestamp, sequence; /* or WG_AUDIT_UNKNOWN */
+    uint64_t document; /* what tells it from others in its store: an ID, an offset; 0 = nothing */
+    struct wg_place place;
+    uint32_t version;                   /* of the document; 0 = not told */
+    uint16_t partition;                 /* 0 = a log's record that does not say */
+    uint16_t value_type, intent, store; /* names; the store is an index or a topic, 0 = none */
+    uint8_t record_type, shape, arrival;
+};
+
+enum wg_audit_kind {
+    WG_MISSING,
+    WG_LOG_HOLES,
+    WG_KEYS_REUSED,
+    WG_POSITIONS_REUSED,
+    WG_SEQUENCES_REUSED,
+    WG_STORED_TWICE,
+    WG_SPLIT_BY_DATE,
+    WG_SPLIT_BY_VERSION,
+    WG_OUT_OF_ORDER,
+    WG_DEFECTS, /* those from here on may happen where nothing is wrong */
+    WG_DELIVERED_AGAIN = WG_DEFECTS,
+    WG_SEQUENCES_CHANGED,
+    WG_SEQUENCES_SKIPPED,
+    WG_GAPS,
+    WG_READ_TWICE,
+    WG_AUDIT_KINDS
+};
+
+/* Neighbouring records of which the same is found. */
+struct wg_stretch {
+    uint32_t partition;
+    int64_t from, to;
+    uint64_t count;
+    struct wg_place place;
+    struct wg_phrase detail;
+};
+
+struct wg_audit_finding {
+    uint64_t count, stretches;
+    struct wg_stretch examples[WG_AUDIT_EXAMPLES]; /* the first */
+    uint64_t bins[WG_AUDIT_BINS];
+};
+
+struct wg_range { /* there is none while `count` is 0 */
+    uint64_t count;
+    int64_t low, high;
+};
+
+struct wg_audit_partition {
+    struct wg_range sink, log; /* positions of their copies */
+    uint64_t records;
+};
+
+struct wg_audit_file {
+    char *path;
+    uint32_t shapes; /* bits */
+    uint64_t copies, broken;
+};
+
+struct wg_audit_options {
+    const char *scratch_folder;
+    size_t sort_bytes;  /* of memory, for each of two sorters */
+    uint16_t partition; /* of logs that do not say; 0 = by their keys */
+    bool unfiltered;    /* the exporter takes all records, so that a gap is a loss */
+};
+
+struct wg_audit {
+    struct wg_audit_options options;
+    struct wg_phrase error; /* not empty: nothing else counts */
+
+    /* what was read */
+    struct wg_audit_file *files;
+    uint32_t file_count;
+    uint64_t copies[WG_SHAPES], hits_without_version;
+    int64_t hits_found; /* by the searches, as they say themselves */
+    uint64_t broken;
+    struct {
+        struct wg_place place;
+        const char *why;
+    } first_broken[WG_AUDIT_EXAMPLES];
+    struct wg_range positions, timestamps;
+    struct wg_audit_partition partitions[WG_AUDIT_PARTITIONS];
+    uint8_t
+        exported[WG_AUDIT_NAMES + 1]; /* by value type: record types that the sink has, as bits */
+
+    /* what was found */
+    uint64_t records, bins[WG_AUDIT_BINS];
+    uint64_t compared, filtered, outside; /* records of the log: expected in the sink, or why not */
+    struct wg_audit_finding findings[WG_AUDIT_KINDS];
+
+    /* on the way */
+    struct wg_sorter *sorter;
+    struct json_t *numbers, *names, *streams;
+    struct wg_copy *unplaced; /* of a log whose partition is not known yet */
+    uint32_t unplaced_count;
+    uint16_t log_partition;
+};
+
+struct wg_audit *wg_audit_new(const struct wg_audit_options *options);
+void wg_audit_free(struct wg_audit *audit);
+
+void wg_audit_begin_file(struct wg_audit *audit, const char *path);
+/* `lane`: the partition of its topic, within which order is kept. */
+void wg_audit_add(struct wg_audit *audit, struct wg_copy copy, uint64_t line, int64_t lane);
+void wg_audit_broken(struct wg_audit *audit, uint64_t line, const char *why);
+void wg_audit_end_file(struct wg_audit *audit);
+/* After the last file. False: see `error`. */
+bool wg_audit_conclude(struct wg_audit *audit);
+
+/* The same number for the same name; 0 for the empty one. */
+uint16_t wg_audit_number(struct wg_audit *audit, const char *name, size_t len);
+const char *wg_audit_name(const struct wg_audit *audit, uint16_t number);
+/* Whether it is the event with which its own partition gives out its key. */
+bool wg_audit_makes_key(const struct wg_audit *audit, const struct wg_copy *copy);
+/* Bins divide the records' timestamps if they all have one, else their positions. */
+bool wg_audit_is_by_time(const struct wg_audit *audit);
+/* Takes the sorter's error for its own. */
+void wg_audit_check_sorter(struct wg_audit *audit, const struct wg_sorter *sorter);
+
+#endif

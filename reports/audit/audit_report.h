@@ -1,0 +1,38 @@
+/* A concluded audit for people and for machines. */
+#ifndef WG_REPORTS_AUDIT_AUDIT_REPORT_H
+#define WG_REPORTS_AUDIT_AUDIT_REPORT_H
+
+#include "reports/audit/audit.h"
+
+#include <stdio.h>
+
+void wg_audit_text(const struct wg_audit *audit, FILE *out);
+void wg_audit_json(const struct wg_audit *audit, const char *version, FILE *out);
+void wg_audit_html(const struct wg_audit *audit, const char *version, FILE *out);
+/* How many kinds of defects were found. */
+uint32_t wg_audit_defects(const struct wg_audit *audit);
+
+/* The words that all three use. */
+struct wg_audit_words {
+    const char *id, *noun, *label; /* "stored_twice", "record", "stored twice" */
+    const char *meaning;
+};
+const struct wg_audit_words *wg_audit_words(uint32_t kind);
+/* "8 keys given out twice" */
+struct wg_phrase wg_audit_count_phrase(const struct wg_audit *audit, uint32_t kind);
+/* All defects in one sentence, or that there is none. */
+struct wg_phrase wg_audit_verdict(const struct wg_audit *audit);
+struct wg_phrase wg_audit_shapes_phrase(const struct wg_audit_file *file);
+/* "dump.json:12" */
+struct wg_phrase wg_audit_place_phrase(const struct wg_audit *audit, struct wg_place place);
+/* "5", "5 to 9" */
+struct wg_phrase wg_audit_range_phrase(int64_t from, int64_t to);
+
+/* What cannot be said with these files, and why. */
+struct wg_audit_limits {
+    struct wg_phrase all[10];
+    uint32_t count;
+};
+struct wg_audit_limits wg_audit_limits(const struct wg_audit *audit);
+
+#endif

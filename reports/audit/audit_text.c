@@ -1,0 +1,217 @@
+/* The words of an audit, and its text for the terminal. */
+#include "reports/audit/audit_report.h"
+#include "reports/text.h"
+
+#include <inttypes.h>
+
+#define FILES_SHOWN 20u
+#define HARMLESS_SHOWN 3u
+#define SEARCH_WINDOW 10000u /* of Elasticsearch, unless it is told otherwise */
+
+static const struct wg_audit_words words[WG_AUDIT_KINDS] = {
+    [WG_MISSING] =
+        {"missing", "record", "missing in the sink",
+         "The exporter takes their kind, and the sink has records before and behind them."},
+    [WG_LOG_HOLES] =
+        {"log_holes", "position", "missing in the log",
+         "Positions of a log follow each other: a part of it is damaged or was not given."},
+    [WG_KEYS_REUSED] = {"keys_reused", "key", "given out twice",
+                        "Two events create different things with one key."},
+    [WG_POSITIONS_REUSED] = {"positions_reused", "position", "used by different records",
+                             "The log went on anew from an earlier point, as after a restore, or "
+                             "the files are of different clusters."},
+    [WG_SEQUENCES_REUSED] = {"sequences_reused", "sequence", "given out twice",
+                             "Importers that page by sequence may skip one of the two records."},
+    [WG_STORED_TWICE] =
+        {"stored_twice", "record", "stored twice",
+         "A repeat did not overwrite the first copy: its ID, routing or index is another."},
+    [WG_SPLIT_BY_DATE] =
+        {"split_by_date", "record", "stored in indices of two dates",
+         "A repeat went to the index of another day, so searches find the record twice."},
+    [WG_SPLIT_BY_VERSION] = {"split_by_version", "record", "stored in indices of two versions",
+                             "A repeat after an upgrade went to the new version's index, so "
+                             "searches find the record twice."},
+    [WG_OUT_OF_ORDER] =
+        {"out_of_order", "record", "out of order",
+         "They came for the first time after a higher position of their partition."},
+    [WG_DELIVERED_AGAIN] =
+        {"delivered_again", "record", "delivered again",
+         "Exporting is at least once: this is normal after a failover, a restart or a retry."},
+    [WG_SEQUENCES_CHANGED] = {"sequences_changed", "record", "repeated with another sequence",
+                              "Importers that page by sequence may read them twice."},
+    [WG_SEQUENCES_SKIPPED] = {"sequences_skipped", "sequence", "left out",
+                              "Records were numbered that these files lack, unless the exporter "
+                              "skipped numbers when it retried."},
+    [WG_GAPS] = {"gaps", "position", "in gaps", "Filtered or lost: only the log can tell."},
+    [WG_READ_TWICE] = {
+        "read_twice", "record", "dumped twice",
+        "The same document, offset or log entry: the dumps overlap. These are no duplicates."}};
+
+const struct wg_audit_words *wg_audit_words(uint32_t kind) {
+    return &words[kind];
+}
+
+struct wg_phrase wg_audit_count_phrase(const struct wg_audit *audit, uint32_t kind) {
+    return wg_phrase("%s %s", wg_counted(audit->findings[kind].count, words[kind].noun).text,
+                     words[kind].label);
+}
+
+uint32_t wg_audit_defects(const struct wg_audit *audit) {
+    uint32_t count = 0;
+    for (uint32_t kind = 0; kind < WG_DEFECTS; kind++) {
+        count += audit->findings[kind].count > 0;
+    }
+    return count;
+}
+
+struct wg_phrase wg_audit_verdict(const struct wg_audit *audit) {
+    struct wg_phrase text = {""};
+    uint32_t defects = wg_audit_defects(audit);
+    for (uint32_t kind = 0, told = 0; kind < WG_DEFECTS; kind++) {
+        if (audit->findings[kind].count > 0) {
+            wg_phrase_add(&text, "%s%s", wg_joint(told++, defects),
+                          wg_audit_count_phrase(audit, kind).text);
+        }
+    }
+    return defects > 0 ? text : wg_phrase("no defect found");
+}
+
+struct wg_phrase wg_audit_shapes_phrase(const struct wg_audit_file *file) {
+    static const char *const names[WG_SHAPES] = {"plain records", "Kafka messages",
+                                                 "bulk bodies",   "Elasticsearch hits",
+                                                 "printed log",   "journal"};
+    struct wg_phrase text = {""};
+    for (uint32_t shape = 0; shape < WG_SHAPES; shape++) {
+        if ((file->shapes >> shape & 1) != 0) {
+            wg_phrase_add(&text, "%s%s", text.text[0] == '\0' ? "" : ", ", names[shape]);
+        }
+    }
+    return file->shapes == 0 ? wg_phrase("no known shape") : text;
+}
+
+struct wg_phrase wg_audit_place_phrase(const struct wg_audit *audit, struct wg_place place) {
+    return wg_phrase("%.400s:%" PRIu64, audit->files[place.file].path, (uint64_t)place.line);
+}
+
+struct wg_phrase wg_audit_range_phrase(int64_t from, int64_t to) {
+    return from == to ? wg_phrase("%" PRId64, from)
+                      : wg_phrase("%" PRId64 " to %" PRId64, from, to);
+}
+
+static void limit_if(struct wg_audit_limits *limits, bool holds, struct wg_phrase text) {
+    if (holds) {
+        limits->all[limits->count++] = text;
+    }
+}
+
+struct wg_audit_limits wg_audit_limits(const struct wg_audit *audit) {
+    struct wg_audit_limits limits = {.count = 0};
+    uint64_t log = audit->copies[WG_SHAPE_ZDB] + audit->copies[WG_SHAPE_JOURNAL];
+    uint64_t sink = audit->positions.count - log, hits = audit->copies[WG_SHAPE_HITS];
+    bool at_window = false;
+    for (uint32_t i = 0; i < audit->file_count; i++) {
+        at_window = at_window || (hits == SEARCH_WINDOW && audit->files[i].copies == hits);
+    }
+    limit_if(&limits, sink == 0,
+             wg_phrase("What was exported: this is the log alone. Add a dump of the sink."));
+    limit_if(
+        &limits, log == 0,
+        wg_phrase(
+            "Whether records were lost %sbefore the first or behind the last: that takes the log. "
+            "Add its journal, or what zdb log print writes.",
+            audit->findings[WG_GAPS].count > 0 ? "in the gaps, " : ""));
+    limit_if(&limits, sink > 0 && audit->outside > 0,
+             wg_phrase("What became of %s of the log before the sink's first or behind its last: "
+                       "deleted, still to come, or lost.",
+                       wg_counted(audit->outside, "record").text));
+    limit_if(&limits, audit->filtered > 0,
+             wg_phrase("Whether %s of the log should be in the sink: it has none of their record "
+                       "and value type, so they count as filtered.",
+                       wg_counted(audit->filtered, "record").text));
+    limit_if(&limits, hits > 0,
+             wg_phrase("In which order hits arrived: an index does not keep it."));
+    limit_if(
+        &limits, audit->hits_without_version > 0,
+        wg_phrase(
+            "Whether %s were delivered again: a repeat overwrites. Search with \"version\": true.",
+            audit->hits_without_version == hits ? "the hits" : "hits without _version"));
+    limit_if(&limits, at_window || (uint64_t)audit->hits_found > hits,
+             wg_phrase(
+                 "What else the indices hold: the files have %s, %s. What seems to be missing may "
+                 "be there.",
+                 wg_counted(hits, "hit").text,
+                 at_window
+                     ? "which is where a search stops"
+                     : wg_phrase("but a search found %s", wg_number(audit->hits_found).text).text));
+    limit_if(&limits,
+             audit->findings[WG_OUT_OF_ORDER].count > 0 && audit->copies[WG_SHAPE_LINES] > 0,
+             wg_phrase("Whether the order of the lines is that of arrival: not if they come from a "
+                       "search, or from several topics at once."));
+    limit_if(&limits, audit->broken > 0,
+             wg_phrase("What the broken lines held: their records count as absent."));
+    return limits;
+}
+
+/* --- the terminal ----------------------------------------------------------------------------- */
+
+static void put_line(struct wg_phrase line, FILE *out) {
+    wg_print_safe(line.text, out);
+    fputc('\n', out);
+}
+
+static void put_rest(uint64_t all, uint64_t shown, FILE *out) {
+    if (all > shown) {
+        fprintf(out, "  and %s more\n", wg_count(all - shown).text);
+    }
+}
+
+static void put_finding(const struct wg_audit *audit, uint32_t kind, FILE *out) {
+    const struct wg_audit_finding *finding = &audit->findings[kind];
+    uint32_t shown = kind < WG_DEFECTS ? WG_AUDIT_EXAMPLES : HARMLESS_SHOWN;
+    fprintf(out, "\n%s%s. %s\n", kind < WG_DEFECTS ? "DEFECT " : "",
+            wg_audit_count_phrase(audit, kind).text, words[kind].meaning);
+    for (uint32_t i = 0; i < finding->stretches && i < shown; i++) {
+        const struct wg_stretch *stretch = &finding->examples[i];
+        put_line(wg_phrase("  %s: partition %u, position%s %s%s%s",
+                           wg_audit_place_phrase(audit, stretch->place).text, stretch->partition,
+                           stretch->from == stretch->to ? "" : "s",
+                           wg_audit_range_phrase(stretch->from, stretch->to).text,
+                           stretch->detail.text[0] == '\0' ? "" : ": ", stretch->detail.text),
+                 out);
+    }
+    put_rest(finding->stretches, shown, out);
+}
+
+void wg_audit_text(const struct wg_audit *audit, FILE *out) {
+    for (uint32_t i = 0; i < audit->file_count && i < FILES_SHOWN; i++) {
+        const struct wg_audit_file *file = &audit->files[i];
+        put_line(wg_phrase("%s: %s, %s read", file->path, wg_audit_shapes_phrase(file).text,
+                           wg_count(file->copies).text),
+                 out);
+    }
+    put_rest(audit->file_count, FILES_SHOWN, out);
+    for (uint32_t kind = 0; kind < WG_AUDIT_KINDS; kind++) {
+        if (audit->findings[kind].count > 0) {
+            put_finding(audit, kind, out);
+        }
+    }
+    if (audit->broken > 0) {
+        fprintf(out, "\n%s:\n", wg_counted(audit->broken, "broken line").text);
+    }
+    for (uint32_t i = 0; i < audit->broken && i < WG_AUDIT_EXAMPLES; i++) {
+        put_line(wg_phrase("  %s: %s",
+                           wg_audit_place_phrase(audit, audit->first_broken[i].place).text,
+                           audit->first_broken[i].why),
+                 out);
+    }
+    put_rest(audit->broken, WG_AUDIT_EXAMPLES, out);
+    struct wg_audit_limits limits = wg_audit_limits(audit);
+    for (uint32_t i = 0; i < limits.count; i++) {
+        fprintf(out, "%s  %s\n", i == 0 ? "\nWhat cannot be said:\n" : "", limits.all[i].text);
+    }
+    fprintf(out, "\n%s", wg_counted(audit->records, "record").text);
+    if (audit->compared > 0) {
+        fprintf(out, ", %s compared between log and sink", wg_count(audit->compared).text);
+    }
+    fprintf(out, ": %s\n", wg_audit_verdict(audit).text);
+}

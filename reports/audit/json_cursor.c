@@ -1,0 +1,288 @@
+/* The zeros behind the window stop every loop, so that only then the end has to be asked for. */
+#include "reports/audit/json_cursor.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define WINDOW (128u << 10)
+#define DEEPEST 1000u
+#define LONGEST_TEXT (32u << 20)
+#define EACH_BYTE UINT64_C(0x0101010101010101)
+
+struct wg_cursor wg_cursor_of_source(struct wg_byte_source source) {
+    char *window = malloc(WINDOW + WG_CURSOR_PADDING);
+    if (window == NULL) {
+        abort();
+    }
+    memset(window, 0, WG_CURSOR_PADDING);
+    return (struct wg_cursor){window, window, window, source, 1, false, NULL};
+}
+
+struct wg_cursor wg_cursor_of_text(const struct wg_cursor_text *text, uint64_t line) {
+    memset(text->bytes + text->len, 0, WG_CURSOR_PADDING);
+    return (struct wg_cursor){.at = text->bytes, .end = text->bytes + text->len, .line = line};
+}
+
+void wg_cursor_refill(struct wg_cursor *cursor) {
+    size_t len = (size_t)(cursor->end - cursor->at);
+    memmove(cursor->window, cursor->at, len);
+    while (len < WG_CURSOR_AHEAD && cursor->source.read != NULL) {
+        size_t more = cursor->source.read(cursor->source.ctx, cursor->window + len, WINDOW - len);
+        cursor->source.read = more == 0 ? NULL : cursor->source.read;
+        len += more;
+    }
+    memset(cursor->window + len, 0, WG_CURSOR_PADDING);
+    cursor->at = cursor->window;
+    cursor->end = cursor->window + len;
+}
+
+int wg_cursor_skip_space(struct wg_cursor *cursor) {
+    for (;; cursor->at++) {
+        const char *at = cursor->at;
+        while (*at == ' ') {
+            at++;
+        }
+        cursor->at = at;
+        int c = wg_cursor_look(cursor);
+        bool ends = c == '\n' && cursor->one_line && cursor->at[1] == '{';
+        if (ends || (c != ' ' && c != '\n' && c != '\t' && c != '\r')) {
+            return c;
+        }
+        cursor->line += c == '\n';
+    }
+}
+
+bool wg_cursor_fail(struct wg_cursor *cursor, const char *error) {
+    int c = wg_cursor_look(cursor);
+    cursor->error = c == '\n' || c == '\r' || c == WG_CURSOR_END ? "it is cut off" : error;
+    return false;
+}
+
+/* --- strings ---------------------------------------------------------------------------------- */
+
+/* The first quote, backslash or control character, eight bytes at a time. */
+static inline const char *end_of_plain(const char *at) {
+    _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "the first byte is the lowest");
+    for (;; at += 8) {
+        uint64_t word;
+        memcpy(&word, at, 8);
+        uint64_t below = ((word ^ '"' * EACH_BYTE) - EACH_BYTE) |
+                         ((word ^ '\\' * EACH_BYTE) - EACH_BYTE) | (word - ' ' * EACH_BYTE);
+        uint64_t found = below & ~word & 0x80 * EACH_BYTE;
+        if (found != 0) {
+            return at + __builtin_ctzll(found) / 8;
+        }
+    }
+}
+
+/* Passes the escape at the cursor and gives its character; -1 if it is none. */
+static int take_escape(struct wg_cursor *cursor) {
+    static const char meant[128] = {['"'] = '"',  ['\\'] = '\\', ['/'] = '/',  ['b'] = '\b',
+                                    ['f'] = '\f', ['n'] = '\n',  ['r'] = '\r', ['t'] = '\t'};
+    unsigned char c = (unsigned char)*++cursor->at;
+    if (c < sizeof meant && meant[c] != 0) {
+        cursor->at++;
+        return meant[c];
+    }
+    char digits[5] = "";
+    memcpy(digits, cursor->at + 1, 4);
+    if (c != 'u' || strspn(digits, "0123456789abcdefABCDEF") != 4) {
+        return -1;
+    }
+    cursor->at += 5;
+    long code = strtol(digits, NULL, 16);
+    return code < 0x80 ? (int)code : '?';
+}
+
+static bool make_room(struct wg_cursor *cursor, struct wg_cursor_text *text, size_t more) {
+    if (text->len + more > LONGEST_TEXT) {
+        return wg_cursor_fail(cursor, "a record within a string has more than 32 MiB");
+    }
+    if (text->len + more + WG_CURSOR_PADDING > text->room) {
+        text->room = 2 * (text->len + more + WG_CURSOR_PADDING);
+        char *grown = realloc(text->bytes, text->room);
+        if (grown == NULL) {
+            abort();
+        }
+        text->bytes = grown;
+    }
+    return true;
+}
+
+/* Copies plain bytes and escaped quotes, of which JSON within a string has one every few bytes. */
+static void copy_plain(struct wg_cursor *cursor, struct wg_cursor_text *text) {
+    char *to = text->bytes + text->len;
+    for (const char *at = cursor->at;; at += 2) {
+        size_t len = (size_t)(end_of_plain(at) - at);
+        for (size_t i = 0; i < len; i += 8) {
+            memcpy(to + i, at + i, 8);
+        }
+        at += len;
+        to += len;
+        if (at[0] != '\\' || at[1] != '"') {
+            cursor->at = at;
+            text->len = (size_t)(to - text->bytes);
+            return;
+        }
+        *to++ = '"';
+    }
+}
+
+/* From within a string to behind it. `text` may be NULL. */
+static bool finish_string(struct wg_cursor *cursor, struct wg_cursor_text *text) {
+    for (;;) {
+        if (text == NULL) {
+            cursor->at = end_of_plain(cursor->at);
+        } else if (make_room(cursor, text, (size_t)(cursor->end - cursor->at) + 1)) {
+            copy_plain(cursor, text);
+        } else {
+            return false;
+        }
+        int c = wg_cursor_look(cursor);
+        if (c == '"') {
+            cursor->at++;
+            return true;
+        }
+        int escaped = c == '\\' ? take_escape(cursor) : 0;
+        if (c < ' ' || escaped < 0) {
+            return wg_cursor_fail(cursor, "a string has a control character or an unknown escape");
+        }
+        if (c == '\\' && text != NULL) {
+            text->bytes[text->len++] = (char)escaped;
+        }
+    }
+}
+
+static inline bool skip_string(struct wg_cursor *cursor) {
+    const char *end = end_of_plain(cursor->at + 1);
+    cursor->at = end + (*end == '"');
+    return *end == '"' || finish_string(cursor, NULL);
+}
+
+bool wg_cursor_word(struct wg_cursor *cursor, struct wg_cursor_word *ret_word) {
+    if (wg_cursor_next(cursor) != '"') {
+        return wg_cursor_fail(cursor, "a name in quotes was expected");
+    }
+    wg_cursor_look(cursor);
+    const char *text = cursor->at + 1, *end = end_of_plain(text);
+    while (end[0] == '\\' && end[1] >= ' ') {
+        end = end_of_plain(end + 2);
+    }
+    if (*end != '"' || end - cursor->at >= WG_CURSOR_AHEAD) {
+        *ret_word = (struct wg_cursor_word){"", 0};
+        return skip_string(cursor);
+    }
+    *ret_word = (struct wg_cursor_word){text, (size_t)(end - text)};
+    cursor->at = end + 1;
+    return true;
+}
+
+bool wg_cursor_unquote(struct wg_cursor *cursor, struct wg_cursor_text *text) {
+    text->len = 0;
+    cursor->at++;
+    return finish_string(cursor, text);
+}
+
+bool wg_cursor_straighten(struct wg_cursor *cursor, struct wg_cursor_text *text) {
+    text->len = 0;
+    while (make_room(cursor, text, 1)) {
+        int c = wg_cursor_look(cursor);
+        if (c == '\n' || c == WG_CURSOR_END) {
+            return true;
+        }
+        bool curly = memcmp(cursor->at, "“", 3) == 0 || memcmp(cursor->at, "”", 3) == 0;
+        text->bytes[text->len++] = (char)(curly ? '"' : c);
+        cursor->at += curly ? 3 : 1;
+    }
+    return false;
+}
+
+/* --- other values ----------------------------------------------------------------------------- */
+
+static bool is_digit(int c) {
+    return c >= '0' && c <= '9';
+}
+
+bool wg_cursor_integer(struct wg_cursor *cursor, int64_t *ret_number) {
+    bool quoted = wg_cursor_next(cursor) == '"';
+    wg_cursor_look(cursor);
+    bool negative = cursor->at[quoted] == '-';
+    const char *first = cursor->at + quoted + negative, *at = first;
+    uint64_t number = 0;
+    for (; is_digit(*at); at++) {
+        number = number * 10 + (uint64_t)(*at - '0');
+    }
+    if (at == first || at - first > 19 || number > INT64_MAX ||
+        (quoted ? *at != '"' : *at == '.' || *at == 'e' || *at == 'E')) {
+        return false;
+    }
+    *ret_number = negative ? -(int64_t)number : (int64_t)number;
+    cursor->at = at + quoted;
+    return true;
+}
+
+static bool skip_digits(struct wg_cursor *cursor) {
+    bool any = false;
+    while (is_digit(wg_cursor_look(cursor))) {
+        const char *at = cursor->at;
+        while (is_digit(*at)) {
+            at++;
+        }
+        cursor->at = at;
+        any = true;
+    }
+    return any;
+}
+
+static bool skip_scalar(struct wg_cursor *cursor) {
+    int c = wg_cursor_look(cursor);
+    if (memcmp(cursor->at, "true", 4) == 0 || memcmp(cursor->at, "null", 4) == 0 ||
+        memcmp(cursor->at, "false", 5) == 0) {
+        cursor->at += c == 'f' ? 5 : 4;
+        return true;
+    }
+    cursor->at += c == '-';
+    bool good = skip_digits(cursor);
+    if (good && *cursor->at == '.') {
+        cursor->at++;
+        good = skip_digits(cursor);
+    }
+    if (good && (*cursor->at == 'e' || *cursor->at == 'E')) {
+        cursor->at += cursor->at[1] == '+' || cursor->at[1] == '-' ? 2 : 1;
+        good = skip_digits(cursor);
+    }
+    return good || wg_cursor_fail(cursor, "a value was expected");
+}
+
+static bool skip_name(struct wg_cursor *cursor) {
+    if (wg_cursor_next(cursor) != '"') {
+        return wg_cursor_fail(cursor, "a name in quotes was expected");
+    }
+    return skip_string(cursor) &&
+           (wg_cursor_take(cursor, ':') || wg_cursor_fail(cursor, "a colon was expected"));
+}
+
+static bool skip_nested(struct wg_cursor *cursor, uint32_t depth) {
+    int c = wg_cursor_next(cursor);
+    if (c != '{' && c != '[') {
+        return c == '"' ? skip_string(cursor) : skip_scalar(cursor);
+    }
+    if (depth == DEEPEST) {
+        return wg_cursor_fail(cursor, "values are nested more than 1,000 deep");
+    }
+    char close = c == '{' ? '}' : ']';
+    cursor->at++;
+    if (wg_cursor_take(cursor, close)) {
+        return true;
+    }
+    do {
+        if ((c == '{' && !skip_name(cursor)) || !skip_nested(cursor, depth + 1)) {
+            return false;
+        }
+    } while (wg_cursor_take(cursor, ','));
+    return wg_cursor_take(cursor, close) || wg_cursor_fail(cursor, "a comma was expected");
+}
+
+bool wg_cursor_skip_value(struct wg_cursor *cursor) {
+    return skip_nested(cursor, 0);
+}

@@ -1,0 +1,82 @@
+/* Walks over JSON of any size through a small window, checking its syntax and building nothing.
+ * jansson makes a tree of every value, which is ten times too slow for dumps, and cannot go on
+ * behind an error. Functions that return false have set `error`, and stand where it is. */
+#ifndef WG_REPORTS_AUDIT_JSON_CURSOR_H
+#define WG_REPORTS_AUDIT_JSON_CURSOR_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define WG_CURSOR_AHEAD                                                                            \
+    512 /* bytes that are in sight after wg_cursor_look, unless the text ends                      \
+         */
+#define WG_CURSOR_PADDING 8u
+#define WG_CURSOR_END (-1)
+
+/* Like fread; 0 = the end. */
+struct wg_byte_source {
+    size_t (*read)(void *ctx, char *out, size_t most);
+    void *ctx;
+};
+
+struct wg_cursor {
+    const char *at, *end; /* WG_CURSOR_PADDING zeros lie behind the end */
+    char *window;
+    struct wg_byte_source source; /* `read` is NULL when all is in sight */
+    uint64_t line;
+    /* Within a value that was begun like a line of NDJSON, a line that begins with '{' is not a
+     * part of it but the next one: this one was cut off. */
+    bool one_line;
+    const char *error;
+};
+
+/* Text that grows, for a cursor of its own. Zeroed is empty. */
+struct wg_cursor_text {
+    char *bytes;
+    size_t len, room;
+};
+
+/* A string as it is written, escapes and all; valid until the cursor moves. */
+struct wg_cursor_word {
+    const char *text;
+    size_t len;
+};
+
+/* Its `window` is to be freed. */
+struct wg_cursor wg_cursor_of_source(struct wg_byte_source source);
+struct wg_cursor wg_cursor_of_text(const struct wg_cursor_text *text, uint64_t line);
+
+void wg_cursor_refill(struct wg_cursor *cursor);
+/* The byte at the cursor, or WG_CURSOR_END. */
+static inline int wg_cursor_look(struct wg_cursor *cursor) {
+    if (cursor->end - cursor->at < WG_CURSOR_AHEAD && cursor->source.read != NULL) {
+        wg_cursor_refill(cursor);
+    }
+    return cursor->at == cursor->end ? WG_CURSOR_END : (unsigned char)*cursor->at;
+}
+int wg_cursor_skip_space(struct wg_cursor *cursor);
+/* The same behind white space; '\n' where a value is cut off. */
+static inline int wg_cursor_next(struct wg_cursor *cursor) {
+    return (unsigned char)*cursor->at > ' ' ? (unsigned char)*cursor->at
+                                            : wg_cursor_skip_space(cursor);
+}
+/* Passes that character if it comes next. Sets no error. */
+static inline bool wg_cursor_take(struct wg_cursor *cursor, char c) {
+    bool comes = wg_cursor_next(cursor) == c;
+    cursor->at += comes;
+    return comes;
+}
+bool wg_cursor_fail(struct wg_cursor *cursor, const char *error);
+
+bool wg_cursor_skip_value(struct wg_cursor *cursor);
+/* A string; of one that is longer than what is in sight, nothing. */
+bool wg_cursor_word(struct wg_cursor *cursor, struct wg_cursor_word *ret_word);
+/* A whole number, also one in quotes. Anything else is left where it is, without an error. */
+bool wg_cursor_integer(struct wg_cursor *cursor, int64_t *ret_number);
+/* The string at the cursor without its escapes; of those beyond ASCII a '?' is left. */
+bool wg_cursor_unquote(struct wg_cursor *cursor, struct wg_cursor_text *text);
+/* The rest of the line, with plain quotes for the curly ones that forums put in. */
+bool wg_cursor_straighten(struct wg_cursor *cursor, struct wg_cursor_text *text);
+
+#endif

@@ -7,8 +7,17 @@ import subprocess
 import tempfile
 import time
 
-FLAGS = """--headless --disable-gpu --disable-quic --no-first-run --disable-background-networking
---disable-component-update --disable-sync --hide-scrollbars --remote-debugging-pipe""".split()
+FLAGS = [
+    "--headless",
+    "--disable-gpu",
+    "--disable-quic",
+    "--no-first-run",
+    "--disable-background-networking",
+    "--disable-component-update",
+    "--disable-sync",
+    "--hide-scrollbars",
+    "--remote-debugging-pipe",
+]
 
 
 class Browser:
@@ -18,7 +27,15 @@ class Browser:
         flags += ["--no-sandbox"] if os.geteuid() == 0 else []
         # It reads descriptor 3 and writes descriptor 4.
         self.process = subprocess.Popen(
-            ["sh", "-c", 'exec "$@" 3<&0 4>&1 >/dev/null 2>&1', "sh", program, *flags, "about:blank"],
+            [
+                "sh",
+                "-c",
+                'exec "$@" 3<&0 4>&1 >/dev/null 2>&1',
+                "sh",
+                program,
+                *flags,
+                "about:blank",
+            ],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
         )

@@ -1,0 +1,17 @@
+add_executable(render_results render_results.c)
+target_link_libraries(render_results PRIVATE wg_reports)
+wg_link_as_is(render_results)
+
+function(wg_report_suite name)
+  add_test(NAME reports_${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_suite.py
+                                        $<TARGET_FILE:waggle> $<TARGET_FILE:render_results>)
+  set_tests_properties(reports_${name} PROPERTIES TIMEOUT 900 LABELS suite SKIP_RETURN_CODE 77)
+endfunction()
+
+wg_report_suite(pages)
+wg_report_suite(audit)
+if(NOT WG_SANITIZE)
+  wg_report_suite(figures)
+  wg_report_suite(browser) # where Chromium is installed
+  wg_report_suite(large)   # only with WAGGLE_TEST_FULL=1
+endif()

@@ -1,0 +1,80 @@
+"""Pages in Chromium, at the width of a desktop and of a phone, light and dark."""
+
+import shutil
+
+from browser import Browser
+from dumps import lines, record
+from report_case import FULL, ROOT, STORED, Case, main
+
+CHROMIUM = shutil.which("chromium")
+LOOK = """(() => {
+  const all = selector => [...document.querySelectorAll(selector)];
+  const box = element => element.getBoundingClientRect();
+  all('details').forEach(details => details.open = true);
+  const labels = all('svg text').map(text => [text.textContent, box(text)]).filter(l => l[1].width);
+  const meet = (a, b) => a.left < b.right && b.left < a.right && Math.abs(a.top - b.top) < 10;
+  const colour = (element, key) => getComputedStyle(element)[key].match(/\\d+/g).map(Number);
+  return {
+    charts: all('svg[role=img]').length,
+    empty: all('svg[role=img]').filter(svg => box(svg).width < 200 || !svg.getBBox().width).length,
+    sideways: all('html, .table').filter(e => e.scrollWidth > e.clientWidth).map(e => e.innerText),
+    cut: labels.filter(l => l[1].left < 0 || l[1].right > innerWidth).map(l => l[0]),
+    crowded: labels.filter(a => labels.some(b => a !== b && meet(a[1], b[1]))).map(l => l[0]),
+    paper: colour(document.body, 'backgroundColor'),
+    inks: all('h1, h1 span, .meta').map(e => colour(e, 'color'))
+      .concat(all('svg text').map(e => colour(e, 'fill'))),
+  };
+})()"""
+
+
+def contrast(*colours):
+    """As WCAG defines it."""
+    linear = [[((value / 255 + 0.055) / 1.055) ** 2.4 for value in colour] for colour in colours]
+    dark, light = sorted(0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05 for r, g, b in linear)
+    return light / dark
+
+
+class InChromium(Case):
+    def look_at(self, browser, name, charts):
+        browser.open(self.folder / name)
+        for width, scheme in ((1280, "light"), (375, "dark")):
+            with self.subTest(name, width=width):
+                browser.show(width, scheme)
+                seen = browser.value(LOOK)
+                self.assertGreaterEqual(seen["charts"], charts)
+                flaws = ("empty", "sideways", "cut", "crowded")
+                self.assertEqual({key: seen[key] for key in flaws if seen[key]}, {})
+                self.assertEqual(seen["paper"][0] < 128, scheme == "dark")
+                self.assertGreater(min(contrast(ink, seen["paper"]) for ink in seen["inks"]), 4.5)
+        console = "Log.entryAdded", "Runtime.exceptionThrown", "Runtime.consoleAPICalled"
+        self.assertEqual(browser.heard(*console), [])
+        self.assertEqual(len(browser.heard("Network.requestWillBeSent")), 1)
+
+    def test_pages(self):
+        self.waggle("report", STORED, "--out", "sweep.html")
+        dump = self.write("dump", lines(map(record, [*range(1, 50), *range(40, 90, 2)])))
+        self.waggle("audit", dump, "--reporter", "html=audit.html")
+        with Browser(CHROMIUM) as browser:
+            self.look_at(browser, "sweep.html", 20)
+            self.assertEqual(browser.value("document.querySelectorAll('.ruler').length"), 1)
+            self.look_at(browser, "audit.html", 3)
+            for scenario in sorted(ROOT.glob("scenarios/*.yaml"))[::5] if FULL else []:
+                name = f"{scenario.stem}.html"
+                self.waggle(
+                    "run",
+                    scenario,
+                    "--seeds",
+                    1,
+                    "--timelines",
+                    "all",
+                    "--reporter",
+                    f"html={name}",
+                )
+                self.page((self.folder / name).read_text())
+                self.look_at(browser, name, 2)
+            browser.call("Emulation.setScriptExecutionDisabled", value=True)
+            self.look_at(browser, "sweep.html", 20)
+            self.assertEqual(browser.value("document.querySelectorAll('.ruler').length"), 0)
+
+
+main("" if CHROMIUM or FULL else "Chromium is not installed")

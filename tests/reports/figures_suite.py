@@ -1,0 +1,150 @@
+"""What reports say of real runs, against their traces and against what their scenarios force."""
+
+import re
+
+from report_case import Case, main, words
+
+LOAD = "workload: [{ process: one-task, rate: 2/s, until: 40s }]\n"
+KILL = "faults: [{ at: 20s, fault: broker.kill, target: { leaderOf: 1 }, for: 5s }]\n"
+LINE = r"^\[ *([\d.]+)\] . (?:n\d+ )?(?:p1 )?(PHASE|APPEND|COMMIT|SINK_DURABLE) ([-\d ]+)"
+
+
+def exporter(args, sink="{}"):
+    return f"exporters: [{{ id: mine, type: faulty, args: {{ {args} }}, sink: {sink} }}]\n"
+
+
+class Figures(Case):
+    def trace(self):
+        """When each record was committed, and when a flush of it began first, in seconds."""
+        text = self.waggle("replay", "s.yaml", "--seed", 1, "--trace", codes=(0, 1))
+        entries, committed, stored, done, start = {}, {}, {}, 0, 0
+        for at, kind, numbers in re.findall(LINE, text, re.M):
+            a, b, c, d = map(int, numbers.split())
+            if kind == "PHASE" and a == 1:
+                start = float(at)
+            elif kind == "APPEND":
+                entries[a] = range(max(c, 1), d + 1)
+            elif kind == "SINK_DURABLE":
+                stored.setdefault(b, float(at) - start)
+            while kind == "COMMIT" and done < a:
+                done += 1
+                committed |= dict.fromkeys(entries[done], float(at) - start)
+        return committed, stored
+
+    def test_delays_and_duplicates(self):
+        mine = exporter("bulk: { size: 70, delay: 2 }", "{ latency: { base: 200ms, jitter: 0s } }")
+        said = self.run_scenario(LOAD + KILL + mine)
+        run = self.read_json("out/results.json")["runs"][0]
+        committed, stored = self.trace()
+        delays = sorted(stored[position] + 0.2 - committed[position] for position in stored)
+        latency = run["latency"][0]
+        self.assertEqual(latency["records"], len(delays))
+        for key, share in (("median_ns", 0.5), ("p99_ns", 0.99)):
+            self.assertAlmostEqual(
+                latency[key] / 1e9 / delays[int(share * len(delays))], 1, delta=0.035
+            )
+        self.assertAlmostEqual(latency["max_ns"] / 1e9, delays[-1], delta=0.001)
+        self.assertIn(
+            f"\nduplicates: mine {run['records']['duplicates']:,}, all from failover\n", said
+        )
+
+    def test_sums_over_seeds(self):
+        self.run_scenario(LOAD + KILL + exporter(""), "--seeds", 3, "--out", "out")
+        results = self.read_json("out/results.json")
+        runs, total = results["runs"], results["summary"][0]["exporters"][0]
+        latencies = [run["latency"][0] for run in runs]
+        self.assertEqual(total["duplicates"], sum(run["records"]["duplicates"] for run in runs))
+        self.assertEqual(total["latency"]["records"], sum(one["records"] for one in latencies))
+        self.assertEqual(total["latency"]["max_ns"], max(one["max_ns"] for one in latencies))
+        medians = sorted(one["median_ns"] for one in latencies)
+        self.assertTrue(medians[0] <= total["latency"]["median_ns"] <= medians[-1])
+
+    def test_a_loss_and_its_last_moments(self):
+        said = self.run_scenario(
+            LOAD + KILL + exporter("mode: acks-early, bulk: { size: 5000, delay: 12 }"), code=1
+        )
+        run = self.read_json("out/results.json")["runs"][0]
+        committed, stored = self.trace()
+        lost = sorted(set(committed) - set(stored))
+        wanted = {"count": len(lost), "acknowledged": len(lost), "first": lost[0], "last": lost[-1]}
+        self.assertEqual(run["duplicates"][0]["lost"], wanted)
+        story = self.read_json("out/runs/s/1/story.json")
+        text = (self.folder / "out/runs/s/1/last-moments.txt").read_text()
+        steps = f"wrote record {lost[0]:,}.*committed.*got the record.*acknowledged.*heard from"
+        self.assertRegex(
+            text, rf"(?s){steps}.*0:20.000 \* Broker 0 got killed.*not handed out.* ! "
+        )
+        self.assertLess(text.count("\n"), 60)
+        commit = next(moment for moment in story["moments"] if "committed" in moment["text"])
+        self.assertAlmostEqual(commit["at_ns"] / 1e9, committed[lost[0]], delta=1e-5)
+        violation = next(v for v in run["violations"] if v["invariant"] == "export-at-least-once")
+        self.assertEqual(story["moments"][-1]["at_ns"], violation["at_ns"])
+        self.assertEqual(sum(b["count"] for b in story["bursts"]), run["records"]["duplicates"])
+        self.assertEqual(story["partitions"][0]["exporters"][0]["unstored"][-1], len(lost))
+        self.assertIn("report: out/report.html\n", said)
+        page = (self.folder / "out/report.html").read_text()
+        self.assertEqual(page, self.waggle("report", "out", "--out", "-"))
+        self.assertIn(f"mine lost {len(lost):,} records", words(self.page(page).find("h1")))
+        self.run_scenario(LOAD + exporter(""))
+        self.assertFalse((self.folder / "out/report.html").exists())
+
+    def test_a_crash_has_last_moments_and_is_new(self):
+        self.run_scenario(LOAD + KILL + exporter(""), "--seed", 1)
+        said = self.run_scenario(
+            LOAD + KILL + exporter("mode: crashes, position: 3000"), "--seed", 1, code=1
+        )
+        out = self.folder / re.search("run directory: (.*)", said)[1]
+        text = (out / "runs/s/1/last-moments.txt").read_text()
+        self.assertRegex(
+            text, "(?s)0:20.000 +Broker 0 got killed.*became the leader.*! plugin-crash"
+        )
+        page = words(self.page((out / "report.html").read_text()))
+        self.assertRegex(page, "an exporter crashed.*This is new.*Broker 0 got killed")
+
+    def test_who_holds_the_log(self):
+        two = "exporters: [{ id: a, type: recorder }, { id: b, type: recorder }]\n"
+        for fault, holder in (
+            ("sink.down, exporter: b", "held by b"),
+            ("sink.slow, exporter: a", "held by a"),
+            ("exporting.pause", "held by a pause of exporting"),
+            ("sink.slow, latency: 1us", "waiting for a snapshot"),
+        ):
+            faults = f"faults: [{{ at: 5s, for: 100s, fault: {fault} }}]\n"
+            said = self.run_scenario(LOAD.replace("40s", "100s") + two + faults)
+            self.assertRegex(said, rf"\nlog peak \d.0 MiB, {holder} \(")
+            for log in self.read_json("out/results.json")["runs"][0]["retention"]:
+                unused = log["log_bytes"]["peak"] - log["used_bytes"]["peak"]
+                self.assertTrue(1 << 20 < unused < 2.1 * (1 << 20), log)  # the next is prepared
+
+    def test_used_bytes_show_in_large_segments(self):
+        said = self.run_scenario(f"cluster: {{ preset: zeebe }}\n{LOAD}{exporter('')}")
+        self.assertRegex(said, r"log peak 256.0 MiB, .*\(\d\d?\.\d MiB used")
+
+    def test_a_green_run_is_made_again_for_its_charts(self):
+        scenario = LOAD + KILL + exporter("")
+        self.run_scenario(scenario, "--seed", 1, "--out", "bare", "--reporter", "html=bare.html")
+        self.run_scenario(scenario, "--seed", 1, "--out", "kept", "--timelines", "all")
+        page = (self.folder / "bare.html").read_text()
+        self.assertEqual(page, self.waggle("report", "kept", "--out", "-"))
+        self.assertIn("Every burst of duplicates lies within its bound", page)
+        stored = self.folder / "bare/scenarios/s.yaml"
+        stored.write_text(stored.read_text().replace("broker.kill", "broker.stop"))
+        self.assertIn("There are no charts", self.waggle("report", "bare", "--out", "-"))
+
+    def test_a_refused_restore_is_told(self):
+        store = "cluster: { backup: { store: simulated } }\n"
+        said = self.run_scenario(store + LOAD + "steps: [{ at: 10s, do: restoreBackup }]\n")
+        for text in (said, self.waggle("report", "out", "--out", "-")):
+            self.assertIn("estore refused at 0:10: no backup is complete", text)
+
+    def test_an_audit_of_what_a_run_exported_agrees_with_its_judges(self):
+        self.run_scenario(
+            f"cluster: {{ partitions: 2 }}\n{LOAD}{KILL}exporters: [{{ id: file, type: ndjson }}]\n"
+        )
+        records = self.read_json("out/results.json")["runs"][0]["records"]
+        said = self.waggle("audit", "--unfiltered", *self.folder.glob("out/**/partition-*.ndjson"))
+        self.assertIn(f"\n{records['committed']:,} records: no defect found", said)
+        self.assertIn(f"\n{records['duplicates']:,} records delivered again", said)
+
+
+main()

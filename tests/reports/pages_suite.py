@@ -1,0 +1,146 @@
+"""Reports of stored results: golden files, strict readers, what has changed, damaged input."""
+
+import copy
+import json
+import random
+import shutil
+from xml.etree import ElementTree
+
+from report_case import FIRST_SEED, FULL, RENDER, STORED, Case, main, words
+
+RESULTS = json.loads((STORED / "results.json").read_text())
+RUN = next(run for run in RESULTS["runs"] if run["seed"] == FIRST_SEED)
+FOLDER = f"runs/search-exporter/{FIRST_SEED}"
+HOSTILE = '</title><script>alert(1)</script><img src="x"> [a](b) *c* \x1b[2J\u202e %s'
+
+
+def seed(number, *invariants):
+    violations = [RUN["violations"][0] | {"invariant": name} for name in invariants]
+    verdict = "failed" if invariants else "passed"
+    return RUN | {"seed": number, "verdict": verdict, "violations": violations}
+
+
+def damage(value, rng):
+    if rng.random() < 0.01:
+        return rng.choice([None, -1, 0, 2**63 - 1, -(2**63), "", [], {}, 1.5, HOSTILE])
+    if isinstance(value, dict):
+        return {key: damage(item, rng) for key, item in value.items()}
+    return [damage(item, rng) for item in value] if isinstance(value, list) else value
+
+
+class Pages(Case):
+    def results(self, name, runs):
+        self.write(f"{name}/results.json", json.dumps(RESULTS | {"runs": runs}))
+        return name
+
+    def report(self, *args):
+        return self.waggle("report", *args, "--out", "-")
+
+    def markdown(self, run):
+        text = self.call(RENDER, run, "md")
+        xml = self.call("cmark-gfm", "-e", "table", "--to", "xml", input=text.encode())
+        return ElementTree.fromstring(xml)
+
+    def news(self, *runs):
+        found, sort = {}, None
+        for item in self.page(self.report(*runs)).find("dl[@class='news']"):
+            if item.tag == "dt":
+                sort = found.setdefault(item.text, [])
+            else:
+                sort.append(words(item))
+        return found
+
+    def test_golden_files(self):
+        self.golden("terminal.txt", self.call(RENDER, STORED, "human"))
+        self.golden("report.md", self.call(RENDER, STORED, "md"))
+        again = json.loads(self.call(RENDER, STORED, "json"))
+        self.golden("summary.json", json.dumps(again["summary"], indent=1) + "\n")
+        self.assertEqual({key: again["runs"][0][key] for key in RUN}, RUN)
+        one, sweep = self.report(STORED, "--seed", FIRST_SEED), self.report(STORED)
+        self.golden("run.html", one)
+        self.golden("sweep.html", sweep[: sweep.index("<article")])
+        self.assertIn(words(self.page(one).find("h1")), words(self.page(sweep).find("article")))
+
+    def test_markdown_says_what_the_terminal_says(self):
+        lines = self.call(RENDER, STORED, "human").split("\n\n")[1].splitlines()
+        tree = self.markdown(STORED)
+        self.assertEqual([words(item) for item in tree.findall("{*}list")[-1]], lines)
+        self.assertEqual(len(tree.findall(".//{*}table_cell")), 18)
+
+    def test_new_resolved_and_rare(self):
+        green = [seed(i) for i in range(4, 60)]
+        before = [seed(1, "keys", "timers"), seed(2, "keys"), seed(99, "retention"), *green]
+        now = [seed(1, "keys"), seed(2, "keys", "liveness"), seed(3, "liveness", "once"), *green]
+        news = self.news(self.results("before", before), self.results("now", now))
+        once = "A command took effect twice or out of order (exporter search): 1 of 59 seeds"
+        rest = "The cluster did not come to rest (exporter search): 2 of 59 seeds"
+        self.assertEqual((news["New"], news["Rare"]), ([rest, once], [once]))
+        self.assertRegex("\n".join(news["Resolved"]), "^Something that was due.*none now$")
+        self.assertRegex("\n".join(news["Not tried"]), "^The log was not cut.*not judged now$")
+        self.assertEqual(list(self.news("now")), ["Rare"])
+        self.assertRegex(self.news("before", "now", "now")["New"][0], "^No failure")
+
+    def test_every_rule_has_its_sentence(self):
+        listed = self.waggle("schema", "--format", "invariants").splitlines()
+        names = [line[3:] for line in listed if line.startswith("## ") and line.islower()]
+        self.assertGreater(len(names), 50)
+        page = self.report(self.results("all", [seed(i, name) for i, name in enumerate(names)]))
+        lacking = [name for name in names if f"rule {name} did not hold" in page]
+        self.assertEqual(lacking, [], "add them to reports/wording.c")
+
+    def test_texts_stay_texts(self):
+        run = json.loads(json.dumps(RUN).replace("search", json.dumps(HOSTILE)[1:-1]))
+        run["logs"] = [{"exporter": "x", "level": "error", "text": f"logged {HOSTILE}"}]
+        for runs in ([run], [run, RUN]):
+            text = words(self.page(self.report(self.results("r", runs))))
+            self.assertIn('logged </title><script>alert(1)</script><img src="x">', text)
+            self.assertNotRegex(text, "[\x1b\u202e]")
+        tags = {element.tag.split("}")[1] for element in self.markdown("r").iter()}
+        self.assertEqual(tags & {"html_inline", "html_block", "link", "emph"}, set())
+
+    def test_results_of_an_earlier_version(self):
+        run = copy.deepcopy(RUN)
+        for part in (run, *run["retention"], *run["duplicates"]):
+            for key in ("latency", "used_bytes", "peak", "lost"):
+                part.pop(key, None)
+        self.write(
+            f"old/{FOLDER}/timeline.ndjson", (STORED / FOLDER / "timeline.ndjson").read_text()
+        )
+        text = words(self.page(self.report(self.results("old", [run]))))
+        self.assertIn("Broker 1 took over", text)
+        self.assertNotRegex(text, r"waiting for a snapshot|0 B\b")
+
+    def test_the_story_of_another_run_is_not_told(self):
+        shutil.copytree(STORED, self.folder / "r")
+        self.results("r", [RUN | {"hash": "0123456789abcdef"}])
+        self.assertIn("There are no charts", self.report("r"))
+
+    def test_damaged_files(self):
+        story = json.loads((STORED / FOLDER / "story.json").read_text())
+        lines = (STORED / FOLDER / "timeline.ndjson").read_text().splitlines()
+        for number in range(300 if FULL else 8):
+            rng = random.Random(number)
+            self.write(f"r/{FOLDER}/story.json", json.dumps(damage(story, rng)))
+            events = [json.dumps(damage(json.loads(line), rng) or {}) for line in lines]
+            self.write(f"r/{FOLDER}/timeline.ndjson", "\n".join(events))
+            self.page(self.report(self.results("r", [RUN])))
+            self.results("r", [damage(run, rng) for run in RESULTS["runs"]])
+            self.waggle("report", "r", codes=(0, 2))
+        self.write(f"r/{FOLDER}/timeline.ndjson", f"{lines[0]}\n{lines[1][:20]}")
+        self.page(self.report(self.results("r", [RUN])))
+        self.assertIn("timeline.ndjson:2: ", self.stderr)
+
+    def test_refusals(self):
+        for args, code, said in (
+            ([], 2, "needs a run directory"),
+            (["nowhere", STORED], 2, "nowhere: No such file"),
+            ([STORED, "--seed", "5"], 4, "no such run"),
+            ([STORED, "--scenario", "other"], 4, "no such run"),
+            ([STORED, "--out", "no/page.html"], 2, "cannot write no/page.html"),
+        ):
+            self.waggle("report", *args, codes=(code,))
+            self.assertIn(said, self.stderr)
+        self.assertIn("No seed ran", words(self.page(self.report(self.results("empty", [])))))
+
+
+main()

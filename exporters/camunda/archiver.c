@@ -173,17 +173,17 @@ static enum camunda_progress move_finished(struct camunda *self) {
     return self->archiver.count > 0 ? make_archive(self) : find_youngest_archived(self);
 }
 
-/* Of the list view's documents only instances have an end. */
+/* Of the list view's documents only instances have an end. It is the search engine's clock that
+ * counts: the next leader's may be behind, and would leave a move half done. */
 static enum camunda_progress find_finished(struct camunda *self) {
     struct camunda_archiver *archiver = &self->archiver;
     text_format(
         client_begin(&self->client, "POST", "/%s/_search", self->indices.names[CAMUNDA_LIST_VIEW]),
         "{\"size\":%lld,\"sort\":[\"endDate\"]," KEY_AND_END ",\"query\":{\"bool\":{\"filter\":["
-        "{\"term\":{\"partitionId\":%d}},{\"range\":{\"endDate\":{\"lte\":%lld}}},"
+        "{\"term\":{\"partitionId\":%d}},{\"range\":{\"endDate\":{\"lte\":\"now-%llds\"}}},"
         "{\"range\":{\"position\":{\"lte\":%lld}}}]}}}",
         (long long)archiver->task.batch_size, self->partition,
-        (long long)(self->client.host->now_ms(self->client.ctx) - self->options.wait_ms),
-        (long long)archiver->round_end);
+        (long long)(self->options.wait_ms / 1000), (long long)archiver->round_end);
     return camunda_ask(&archiver->task, move_finished);
 }
 

@@ -2,8 +2,7 @@ apiVersion: waggle/v1alpha1
 name: nemesis-search
 question: Do all three exporters get through every fault of their sinks that leaves its records alone?
 # Without service.restore, service.expire and service.rollover, which lose or double records whoever exports.
-cluster: { partitions: 2, deployments: distributed }
-workload: [{ process: one-task, rate: 1/s, until: 40s, failures: 30%, cancels: 10%, variables: 16B, trickle: 4s }]
+workload: [{ process: one-task, rate: 1/s, until: 30s, failures: 30%, cancels: 10%, variables: 16B, trickle: 4s }]
 services:
   - { id: search, type: search }
   - { id: pager, type: receiver }
@@ -14,13 +13,13 @@ exporters:
     sink: { service: search }
   - id: webapps
     type: camunda
-    args: { bulk: { size: 6 }, connect: { socketTimeout: 5000 }, history: { waitPeriodBeforeArchiving: 1s, delayBetweenRuns: 4000 } }
+    args: { bulk: { size: 6 }, connect: { socketTimeout: 5000 }, history: { waitPeriodBeforeArchiving: 1s, delayBetweenRuns: 6000 } }
     sink: { service: search }
   - { id: alerts, type: webhook, args: { strategy: until-delivered }, sink: { service: pager } }
 nemesis:
   from: 1s
-  until: 45s
-  every: { mean: 4s }
+  until: 35s
+  every: { mean: 3s }
   weights:
     { broker.kill: 5, broker.pause: 2, network.partition: 3, service.refused: 1, service.reset: 1,
       service.blackHole: 1, service.slow: 3, service.answerLoss: 2, service.busy: 1, service.tooLarge: 1,

@@ -5,3 +5,11 @@ wg_test(search_texts SOURCES test_texts.c DEPS wg_exporter_common)
 wg_test(search_engine SOURCES test_engine.c DEPS search_small_world)
 wg_test(search_exporters SOURCES test_exporters.c DEPS search_small_world)
 wg_test(search_value_types SOURCES every_value_type.c ../lib/test_env.c DEPS search_small_world)
+
+# With sanitizers only the runs that go through most of the code.
+if(WG_SANITIZE)
+  set(cases Search.test_retention_is_no_loss)
+endif()
+add_test(NAME search_suite COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/search_suite.py
+                                   $<TARGET_FILE:waggle> ${PROJECT_SOURCE_DIR} ${cases})
+set_tests_properties(search_suite PROPERTIES TIMEOUT 600 LABELS integration)

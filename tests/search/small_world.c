@@ -34,6 +34,11 @@ bool sim_service_is_poison(struct sim_service *service, uint64_t identity) {
     return service->troubles[SIM_TROUBLE_MAPPING];
 }
 
+bool sim_service_was_owed_all(const struct sim_service *service, uint32_t exporter,
+                              wg_partition_id partition) {
+    return exporter < service->engine.exporters && partition <= service->engine.partitions;
+}
+
 void sim_service_holds(struct sim_service *service, const struct sim_held_record *record,
                        enum sim_holding how) {
     (void)record;

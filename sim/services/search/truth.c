@@ -24,8 +24,7 @@ static void release(struct wg_env *env, void *memory, size_t bytes) {
 
 void truth_init(struct truth *truth) {
     static const struct wg_env_ops memory = {.alloc = allocate, .free = release};
-    *truth =
-        (struct truth){.env = {.ops = &memory}, .json = {.env = &truth->env}};
+    *truth = (struct truth){.env = {.ops = &memory}, .json = {.env = &truth->env}};
     for (size_t i = 0; i <= TRUTH_FAMILIES; i++) {
         truth->ids[i] = exporter_zeros(sizeof *truth->ids[i]);
         truth->ids[i]->shards = 1;

@@ -1,0 +1,154 @@
+#!/usr/bin/env python3
+"""Whole runs with the simulated search engine: what judges say of each defect, and that they are
+silent without it.
+
+usage: search_suite.py WAGGLE SOURCE_DIR [TEST...]"""
+
+import json
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+WAGGLE, SOURCE = sys.argv[1], Path(sys.argv[2])
+LOAD = {"process": "one-task", "rate": "2/s", "until": "20s", "trickle": "4s"}
+STALE_MARK = "operator-view plugin: .*incident is true, but false"
+KILL = {"at": "12s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
+
+
+def scenario(kind, args=None, **keys):
+    exporter = {"id": "mine", "type": kind, "args": args or {}, "sink": {"service": "es"}}
+    whole = {"apiVersion": "waggle/v1alpha1", "name": "case", "workload": [LOAD]}
+    whole |= {"services": [{"id": "es", "type": "search"}], "exporters": [exporter]}
+    return json.dumps(whole | keys)
+
+
+def shipped(name):
+    """Without what it expects."""
+    return (SOURCE / "scenarios" / "search" / f"{name}.yaml").read_text().split("expect:")[0]
+
+
+def waggle(command, text, *options):
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "case.yaml").write_text(text)
+        line = [WAGGLE, command, "case.yaml", "--seed", "1", *options]
+        done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=False)
+    assert done.returncode in (0, 1), done.stderr
+    return done.stdout
+
+
+def run(text):
+    return json.loads(waggle("run", text, "--format", "json"))["runs"][0]
+
+
+class Search(unittest.TestCase):
+    def clean(self, text):
+        result = run(text)
+        self.assertEqual(result["violations"], [])
+        return result["counters"]
+
+    def finds(self, text, pattern):
+        said = "\n".join("{invariant} {blame}: {message}".format(**one) for one in run(text)["violations"])
+        self.assertRegex(said, pattern)
+
+    def quirk_shows(self, text, pattern):
+        self.finds(text, pattern)
+        return self.clean(re.sub(r'(quirks"?: )\[.*?\]', r"\1[]", text))
+
+    def test_process_reappears(self):
+        pattern = r"operator-view plugin: .* partition (\d), .* partition (?!\1)"
+        self.quirk_shows(shipped("process-reappears"), pattern)
+
+    def test_sequence_used_twice(self):
+        self.quirk_shows(shipped("sequence-used-twice"), "record-sequence plugin: .* pass over")
+
+    def test_bulk_too_large(self):
+        services = [{"id": "es", "type": "search", "maxRequestSize": "4KiB"}]
+        for kind in "elasticsearch", "camunda":
+            text = scenario(kind, {"quirks": ["bulk-never-split"]}, services=services)
+            counters = self.quirk_shows(text, "liveness .*413")
+            self.assertGreater(counters["metric.mine.splitBulks"], 0)
+
+    def test_reads_that_miss_late_writes(self):
+        self.quirk_shows(with_incidents("reads-without-refresh"), STALE_MARK)
+
+    def test_incident_updates_that_see_ten_hits(self):
+        counters = self.quirk_shows(with_incidents("default-search-size"), STALE_MARK)
+        self.assertGreater(counters["metric.mine.incidentUpdates"], 10)
+
+    def test_index_prefix(self):
+        args = {"index": {"prefix": "ours"}}
+        self.finds(scenario("camunda", args), "^operator-view configuration: .* ours-operate-list.*$")
+        services = [{"id": "es", "type": "search", "indexPrefix": "ours"}]
+        counters = self.clean(scenario("camunda", args, services=services))
+        self.assertEqual(counters["service.es.comparedWithLog"], counters["service.es.instances"] + 1)
+
+    def test_open_is_tried_again(self):
+        counters = self.clean(shipped("search-engine-not-ready"))
+        self.assertGreater(counters["metric.webapps.failedOpens"], 1)
+
+    def test_retention_is_no_loss(self):
+        retention = {"retention": {"enabled": True, "minimumAge": "90s"}}
+        history = {"waitPeriodBeforeArchiving": "5s", "rolloverInterval": "1m", **retention}
+        for kind, args in ("elasticsearch", retention), ("camunda", {"history": history}):
+            self.assertGreater(self.clean(scenario(kind, args))["service.es.expiredIndices"], 0)
+
+    def test_restart_forgets(self):
+        faults = [{"at": "15s", "fault": "service.restart", "for": "2s"}]
+        services = [{"id": "es", "type": "search", "syncEvery": "1m"}]
+        for kind in "elasticsearch", "camunda":
+            self.clean(scenario(kind, faults=faults))
+            self.finds(scenario(kind, faults=faults, services=services), "sink-loss sink")
+
+    def test_index_deleted_while_needed(self):
+        faults = [{"at": "15s", "fault": "service.expire"}]
+        self.finds(scenario("elasticsearch", faults=faults), "sink-loss sink")
+        self.finds(scenario("camunda", faults=faults), "operator-view sink: .* is not found")
+
+    def test_records_that_come_again(self):
+        counters = self.clean(scenario("elasticsearch", faults=[KILL]))
+        self.assertGreater(counters["service.es.overwrittenEqual"], 0)
+        faults = [{"at": "11s", "fault": "service.rollover"}, KILL]
+        self.finds(scenario("elasticsearch", faults=faults), "sink-duplicates")
+
+    def test_export_grows_with_partitions(self):
+        one = exported_per_second(1)
+        for partitions in 3, 6:
+            rate = exported_per_second(partitions)
+            print(f"{partitions} partitions: {rate / one:.2f} times the {one:.0f} records/s of one")
+            self.assertGreaterEqual(rate, 0.9 * partitions * one)
+        # Three leaders on a broker share its two threads for exporting.
+        self.assertLess(exported_per_second(9), 7 * one)
+
+
+def with_incidents(quirk):
+    """The engine bans these instances at their timers, so no end of theirs mends a mark."""
+    branches = [[{"task": "work"}], [{"timer": "late", "after": "1s"}]]
+    processes = [{"id": "doomed", "steps": [{"parallel": "both", "branches": branches}]}]
+    load = LOAD | {"process": "doomed", "rate": "10/s", "poison": "100%", "failures": "100%"}
+    args = {"quirks": [quirk], "bulk": {"size": 1}, "postExport": {"delayBetweenRuns": 700}}
+    return scenario("camunda", args, processes=processes, workload=[load])
+
+
+def exported_per_second(partitions):
+    """Under more load than the exporter gets through, which waits 100 ms for each small bulk."""
+    text = scenario(
+        "camunda",
+        {"bulk": {"size": 4}},
+        cluster={"brokers": 3, "partitions": partitions},
+        services=[{"id": "es", "type": "search", "latency": "100ms"}],
+        workload=[LOAD | {"rate": f"{8 * partitions}/s", "until": "12s"}],
+    )
+    trace = waggle("replay", text, "--trace", "--until", f"event:exporter.ack:{partitions * 90}")
+    acks = re.findall(r"\[ *([\d.]+)\] ! n\d+ p(\d+) PLUGIN_ACK \d+ \d+ (\d+)", trace)
+    start = float(acks[0][0]) + 1
+    assert float(acks[-1][0]) > start + 6
+    before = {partition: int(position) for at, partition, position in acks if float(at) < start}
+    after = {partition: int(position) for at, partition, position in acks if float(at) < start + 6}
+    return (sum(after.values()) - sum(before.values())) / 6
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1] + sys.argv[3:])

@@ -35,7 +35,8 @@ def main():
     store = counters(waggle, os.path.join(source, "tests", "integration", "all-faults-store.yaml"), "1..1")
     path = os.path.join(source, "tests", "integration", "all-faults-services.yaml")
     services = counters(waggle, path, "1..1")
-    for name, value in [*world.items(), *store.items(), *services.items()]:
+    search = counters(waggle, os.path.join(source, "tests", "integration", "all-faults-search.yaml"), "1..1")
+    for name, value in [*world.items(), *store.items(), *services.items(), *search.items()]:
         total[name] = total.get(name, 0) + value
     other = counters(waggle, os.path.join(source, "scenarios", "follower-gets-snapshot.yaml"), "1..1")
     syncs = counters(waggle, os.path.join(source, "scenarios", "fsync-errors.yaml"), "1..1")

@@ -9,9 +9,9 @@ enum { MAX_PARAMETERS = 4 };
 
 /* The first of the rows with that name, which stand together. */
 static const struct feel_builtin *find(struct wg_bytes name) {
-    const struct feel_builtin *const tables[] = {FEEL_CONTEXT_BUILTINS, FEEL_TEXT_BUILTINS,
-                                                 FEEL_TIME_BUILTINS, FEEL_LIST_BUILTINS,
-                                                 FEEL_NUMBER_BUILTINS};
+    const struct feel_builtin *const tables[] = {feel_context_builtins, feel_text_builtins,
+                                                 feel_time_builtins, feel_list_builtins,
+                                                 feel_number_builtins};
     for (size_t i = 0; i < FEEL_COUNT(tables); i++) {
         for (const struct feel_builtin *row = tables[i]; row->name != NULL; row++) {
             if ((uint8_t)row->name[0] == name.ptr[0] && feel_spells(name, row->name)) {
@@ -104,11 +104,11 @@ bool feel_bind_builtin(struct wg_feel *feel, struct feel_node *call, struct wg_b
 }
 
 static bool is_of_type(struct feel_value value, char type) {
-    static const char LETTERS[] = {
+    static const char letters[] = {
         [FEEL_BOOLEAN] = 'b', [FEEL_NUMBER] = 'n',    [FEEL_TEXT] = 's',     [FEEL_DATE] = 'd',
         [FEEL_TIME] = 't',    [FEEL_DATE_TIME] = 'd', [FEEL_DURATION] = 'u', [FEEL_PERIOD] = 'u',
         [FEEL_LIST] = 'l',    [FEEL_CONTEXT] = 'c',   [FEEL_FUNCTION] = 'f'};
-    return type == '?' || type == '*' || LETTERS[value.kind] == (type == 'r' ? 's' : type);
+    return type == '?' || type == '*' || letters[value.kind] == (type == 'r' ? 's' : type);
 }
 
 struct feel_value feel_call_builtin(struct feel_run *run, const struct feel_builtin *builtin,

@@ -25,8 +25,8 @@ struct feel_builtin {
     struct feel_value (*function)(const struct feel_call *call);
 };
 
-extern const struct feel_builtin FEEL_TEXT_BUILTINS[], FEEL_NUMBER_BUILTINS[], FEEL_LIST_BUILTINS[],
-    FEEL_CONTEXT_BUILTINS[], FEEL_TIME_BUILTINS[];
+extern const struct feel_builtin feel_text_builtins[], feel_number_builtins[], feel_list_builtins[],
+    feel_context_builtins[], feel_time_builtins[];
 
 bool feel_is_builtin(struct wg_bytes name);
 /* Finds the row for a call, and brings named arguments into its order. */

@@ -93,7 +93,7 @@ static struct feel_value merge(const struct feel_call *c) {
     return merged;
 }
 
-const struct feel_builtin FEEL_CONTEXT_BUILTINS[] = {
+const struct feel_builtin feel_context_builtins[] = {
     {"not", "negand", "b", 'b', 0, negation},
     {"is defined", "value", "?", 'b', 0, is_defined},
     {"get or else", "value,default", "??", '?', 0, get_or_else},

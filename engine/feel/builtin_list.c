@@ -205,7 +205,7 @@ static struct feel_value partition(const struct feel_call *c) {
     return parts;
 }
 
-const struct feel_builtin FEEL_LIST_BUILTINS[] = {
+const struct feel_builtin feel_list_builtins[] = {
     {"count", "list", "l", 'n', 0, count},
     {"is empty", "list", "l", 'b', 0, is_empty},
     {"list contains", "list,element", "l?", 'b', 0, list_contains},

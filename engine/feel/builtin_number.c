@@ -71,7 +71,7 @@ static struct feel_value random_number(const struct feel_call *c) {
     return fraction;
 }
 
-const struct feel_builtin FEEL_NUMBER_BUILTINS[] = {
+const struct feel_builtin feel_number_builtins[] = {
     {"number", "from,grouping separator,decimal separator", "s|ss", 'n', 0, number},
     {"decimal", "n,scale", "nn", 'n', ROUND_HALF_EVEN, rounded},
     {"floor", "n,scale", "n|n", 'n', ROUND_FLOOR, rounded},

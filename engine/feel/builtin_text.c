@@ -198,7 +198,7 @@ static struct feel_value to_base64(const struct feel_call *c) {
     return feel_text(wg_bytes_of(quoted.ptr + 1, quoted.len - 2));
 }
 
-const struct feel_builtin FEEL_TEXT_BUILTINS[] = {
+const struct feel_builtin feel_text_builtins[] = {
     {"string", "from", "?", 's', 0, string},
     {"string length", "string", "s", 'n', 0, string_length},
     {"substring", "string,start position,length", "sn|n", 's', 0, substring},

@@ -72,16 +72,16 @@ static struct feel_value months_between(const struct feel_call *c) {
 }
 
 static struct feel_value day_of_week(const struct feel_call *c) {
-    static const char *const NAMES[] = {"Monday", "Tuesday",  "Wednesday", "Thursday",
+    static const char *const names[] = {"Monday", "Tuesday",  "Wednesday", "Thursday",
                                         "Friday", "Saturday", "Sunday"};
-    return feel_text(wg_bytes_str(NAMES[feel_civil_of(c->arguments[0].ticks).weekday - 1]));
+    return feel_text(wg_bytes_str(names[feel_civil_of(c->arguments[0].ticks).weekday - 1]));
 }
 
 static struct feel_value month_of_year(const struct feel_call *c) {
-    static const char *const NAMES[] = {"January",   "February", "March",    "April",
+    static const char *const names[] = {"January",   "February", "March",    "April",
                                         "May",       "June",     "July",     "August",
                                         "September", "October",  "November", "December"};
-    return feel_text(wg_bytes_str(NAMES[feel_civil_of(c->arguments[0].ticks).month - 1]));
+    return feel_text(wg_bytes_str(names[feel_civil_of(c->arguments[0].ticks).month - 1]));
 }
 
 static int64_t days_since_new_year(int64_t ticks) {
@@ -116,7 +116,7 @@ static struct feel_value cycle(const struct feel_call *c) {
     return feel_text_of(&text);
 }
 
-const struct feel_builtin FEEL_TIME_BUILTINS[] = {
+const struct feel_builtin feel_time_builtins[] = {
     {"now", "", "", 'm', 0, now},
     {"today", "", "", 'd', 0, today},
     {"date", "from", "?", 'd', FEEL_DATE, convert},

@@ -35,13 +35,13 @@ uint32_t feel_next_character(struct wg_bytes text, uint32_t *at) {
 }
 
 void feel_append_character(struct feel_buffer *buffer, uint32_t character) {
-    static const uint8_t LEADS[] = {0, 0xc0, 0xe0, 0xf0};
+    static const uint8_t leads[] = {0, 0xc0, 0xe0, 0xf0};
     uint8_t bytes[4];
     int last = (character >= 0x80) + (character >= 0x800) + (character >= 0x10000);
     for (int i = last; i > 0; i--, character >>= 6) {
         bytes[i] = (uint8_t)(0x80 | (character & 0x3f));
     }
-    bytes[0] = (uint8_t)(LEADS[last] | character);
+    bytes[0] = (uint8_t)(leads[last] | character);
     feel_append(buffer, wg_bytes_of(bytes, (size_t)last + 1));
 }
 
@@ -50,14 +50,14 @@ uint32_t feel_change_case(uint32_t character, bool upper) {
      */
     static const struct {
         uint32_t first, last, distance;
-    } CAPITALS[] = {{'A', 'Z', 32},     {0xc0, 0xd6, 32},   {0xd8, 0xde, 32},   {0x100, 0x12e, 1},
+    } capitals[] = {{'A', 'Z', 32},     {0xc0, 0xd6, 32},   {0xd8, 0xde, 32},   {0x100, 0x12e, 1},
                     {0x132, 0x136, 1},  {0x139, 0x147, 1},  {0x14a, 0x176, 1},  {0x179, 0x17d, 1},
                     {0x391, 0x3a1, 32}, {0x3a3, 0x3ab, 32}, {0x400, 0x40f, 80}, {0x410, 0x42f, 32}};
-    for (size_t i = 0; i < FEEL_COUNT(CAPITALS) && character >= CAPITALS[i].first; i++) {
-        uint32_t distance = CAPITALS[i].distance;
+    for (size_t i = 0; i < FEEL_COUNT(capitals) && character >= capitals[i].first; i++) {
+        uint32_t distance = capitals[i].distance;
         uint32_t capital = upper ? character - distance : character;
-        if (capital >= CAPITALS[i].first && capital <= CAPITALS[i].last &&
-            (distance > 1 || (capital - CAPITALS[i].first) % 2 == 0)) {
+        if (capital >= capitals[i].first && capital <= capitals[i].last &&
+            (distance > 1 || (capital - capitals[i].first) % 2 == 0)) {
             return upper ? capital : capital + distance;
         }
     }

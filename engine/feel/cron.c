@@ -9,14 +9,14 @@ enum { MOST_DAYS_BETWEEN = 41 * 366 }; /* two 29ths of February on the same week
 static const struct field {
     int64_t least, most;
     const char *names; /* three letters each, from `least` on */
-} FIELDS[FIELD_COUNT] = {{0, 59, ""},
-                         {0, 59, ""},
-                         {0, 23, ""},
-                         {1, 31, ""},
-                         {1, 12, "JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC"},
-                         {0, 7, "SUNMONTUEWEDTHUFRISAT"}};
+} field_table[FIELD_COUNT] = {{0, 59, ""},
+                              {0, 59, ""},
+                              {0, 23, ""},
+                              {1, 31, ""},
+                              {1, 12, "JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC"},
+                              {0, 7, "SUNMONTUEWEDTHUFRISAT"}};
 
-static const char *const MACROS[][2] = {{"@yearly", "0 0 0 1 1 *"},  {"@annually", "0 0 0 1 1 *"},
+static const char *const macros[][2] = {{"@yearly", "0 0 0 1 1 *"},  {"@annually", "0 0 0 1 1 *"},
                                         {"@monthly", "0 0 0 1 * *"}, {"@weekly", "0 0 0 * * 0"},
                                         {"@daily", "0 0 0 * * *"},   {"@midnight", "0 0 0 * * *"},
                                         {"@hourly", "0 0 * * * *"}};
@@ -37,7 +37,7 @@ static int64_t read_value(struct wg_reader *r, const struct field *field) {
 
 /* 0 if it is malformed. */
 static uint64_t read_range(struct wg_reader *r, int index) {
-    const struct field *field = &FIELDS[index];
+    const struct field *field = &field_table[index];
     if (index == DAY && feel_take(r, 'L')) {
         return 1U << LAST_DAY;
     }
@@ -61,9 +61,9 @@ static uint64_t read_range(struct wg_reader *r, int index) {
 }
 
 bool feel_parse_cron(struct wg_bytes text, uint64_t ret_fields[6]) {
-    for (size_t i = 0; i < FEEL_COUNT(MACROS); i++) {
-        if (feel_spells(text, MACROS[i][0])) {
-            text = wg_bytes_str(MACROS[i][1]);
+    for (size_t i = 0; i < FEEL_COUNT(macros); i++) {
+        if (feel_spells(text, macros[i][0])) {
+            text = wg_bytes_str(macros[i][1]);
         }
     }
     for (int i = 0; i < FIELD_COUNT; i++) {

@@ -16,7 +16,7 @@ struct wide {
     uint8_t digits[WIDE_DIGITS]; /* least first; those from `count` on are not set */
 };
 
-static const struct wg_decimal INVALID = {.invalid = true};
+static const struct wg_decimal invalid = {.invalid = true};
 
 static int32_t least(int32_t a, int32_t b) {
     return a < b ? a : b;
@@ -111,7 +111,7 @@ static bool keep_digits(struct wide *w, int32_t digits) {
 
 static struct wg_decimal narrow(struct wide *w) {
     if (!keep_digits(w, DECIMAL_DIGITS)) {
-        return INVALID;
+        return invalid;
     }
     struct wg_decimal a = {.count = (uint8_t)w->count,
                            .negative = w->negative && w->count > 0,
@@ -179,7 +179,7 @@ struct wg_decimal wg_decimal_parse(struct wg_bytes text) {
             continue;
         }
         if (*r.at < '0' || *r.at > '9') {
-            return INVALID;
+            return invalid;
         }
         digits = true;
         w.exponent -= point;
@@ -192,7 +192,7 @@ struct wg_decimal wg_decimal_parse(struct wg_bytes text) {
     }
     int32_t exponent = 0;
     if (!digits || (wg_read_bytes(&r, 1) != NULL && !read_exponent(&r, &exponent))) {
-        return INVALID;
+        return invalid;
     }
     w.exponent += exponent;
     return narrow(&w);
@@ -305,7 +305,7 @@ int wg_decimal_compare(struct wg_decimal a, struct wg_decimal b) {
 
 struct wg_decimal wg_decimal_add(struct wg_decimal a, struct wg_decimal b) {
     if (a.invalid || b.invalid) {
-        return INVALID;
+        return invalid;
     }
     struct wide high, low;
     widen(&high, a.exponent > b.exponent ? a : b);
@@ -342,12 +342,12 @@ struct wg_decimal wg_decimal_multiply(struct wg_decimal a, struct wg_decimal b) 
     widen(&x, a);
     widen(&y, b);
     multiply(&x, &y);
-    return a.invalid || b.invalid ? INVALID : narrow(&x);
+    return a.invalid || b.invalid ? invalid : narrow(&x);
 }
 
 static struct wg_decimal divide(struct wg_decimal a, const struct wide *divisor) {
     if (divisor->count == 0) {
-        return INVALID;
+        return invalid;
     }
     struct wide quotient, rest;
     widen(&quotient, wg_decimal_of(0));
@@ -371,19 +371,19 @@ static struct wg_decimal divide(struct wg_decimal a, const struct wide *divisor)
 struct wg_decimal wg_decimal_divide(struct wg_decimal a, struct wg_decimal b) {
     struct wide divisor;
     widen(&divisor, b);
-    return a.invalid || b.invalid ? INVALID : divide(a, &divisor);
+    return a.invalid || b.invalid ? invalid : divide(a, &divisor);
 }
 
 struct wg_decimal wg_decimal_power(struct wg_decimal a, int64_t power) {
     if (a.invalid || power < -999999999 || power > 999999999) {
-        return INVALID;
+        return invalid;
     }
     struct wide result, base;
     widen(&result, wg_decimal_of(1));
     widen(&base, a);
     for (int64_t left = power < 0 ? -power : power; left > 0; left /= 2) {
         if (!keep_digits(&base, GUARDED_DIGITS)) {
-            return INVALID;
+            return invalid;
         }
         if (left % 2 == 1) {
             multiply(&result, &base);
@@ -396,7 +396,7 @@ struct wg_decimal wg_decimal_power(struct wg_decimal a, int64_t power) {
 
 struct wg_decimal wg_decimal_round(struct wg_decimal a, int64_t scale, enum wg_rounding rounding) {
     if (a.invalid || scale < -DECIMAL_MAX_EXPONENT || scale > DECIMAL_MAX_EXPONENT) {
-        return INVALID;
+        return invalid;
     }
     struct wide w;
     widen(&w, a);

@@ -4,7 +4,7 @@
 #include "feel/tree.h"
 
 /* Zeebe's names of types, as its incidents have them. */
-static const char *const KIND_NAMES[] = {
+static const char *const kind_names[] = {
     [FEEL_NULL] = "NULL",           [FEEL_BOOLEAN] = "BOOLEAN",   [FEEL_NUMBER] = "NUMBER",
     [FEEL_TEXT] = "STRING",         [FEEL_DATE] = "DATE",         [FEEL_TIME] = "UNKNOWN",
     [FEEL_DATE_TIME] = "DATE_TIME", [FEEL_DURATION] = "DURATION", [FEEL_PERIOD] = "PERIOD",
@@ -13,7 +13,7 @@ static const char *const KIND_NAMES[] = {
 static const struct {
     const char *types;
     const char *bad_text;
-} WANTS[] = {
+} wants[] = {
     [WG_FEEL_BOOLEAN] = {"'BOOLEAN'", NULL},
     [WG_FEEL_NUMBER] = {"'NUMBER'", NULL},
     [WG_FEEL_TEXT] = {"'STRING'", NULL},
@@ -96,19 +96,19 @@ static bool explain_missing(struct wg_feel *feel, const struct feel_binding *var
 static void fail_as_unwanted(struct feel_run *run, struct wg_bytes text, struct feel_value value,
                              enum wg_feel_want want) {
     struct wg_feel *feel = run->feel;
-    if (value.kind == FEEL_TEXT && WANTS[want].bad_text != NULL) {
-        feel_fail(feel, WANTS[want].bad_text, value.text);
+    if (value.kind == FEEL_TEXT && wants[want].bad_text != NULL) {
+        feel_fail(feel, wants[want].bad_text, value.text);
         feel_explain(feel, " for expression '%'.", text);
     } else if (want == WG_FEEL_KEY) {
         feel_fail(feel,
                   "Failed to extract the correlation key for '%': The value must be either a "
                   "string or a number",
                   text);
-        feel_explain(feel, ", but was '%'.", wg_bytes_str(KIND_NAMES[value.kind]));
+        feel_explain(feel, ", but was '%'.", wg_bytes_str(kind_names[value.kind]));
     } else {
         feel_fail(feel, "Expected result of the expression '%'", text);
-        feel_explain(feel, " to be %", wg_bytes_str(WANTS[want].types));
-        feel_explain(feel, ", but was '%'.", wg_bytes_str(KIND_NAMES[value.kind]));
+        feel_explain(feel, " to be %", wg_bytes_str(wants[want].types));
+        feel_explain(feel, ", but was '%'.", wg_bytes_str(kind_names[value.kind]));
     }
     explain_missing(feel, run->variables);
 }

@@ -9,7 +9,7 @@ static const struct {
     const char *sign;
     enum feel_form form;
     enum level level;
-} OPERATORS[] = {{"or", FORM_OR, DISJUNCTION},
+} operators[] = {{"or", FORM_OR, DISJUNCTION},
                  {"and", FORM_AND, CONJUNCTION},
                  {"=", FORM_EQUAL, COMPARISON},
                  {"!=", FORM_UNEQUAL, COMPARISON},
@@ -26,7 +26,7 @@ static const struct {
 static const struct {
     const char *name;
     uint32_t kinds;
-} TYPES[] = {{"boolean", 1U << FEEL_BOOLEAN},
+} types[] = {{"boolean", 1U << FEEL_BOOLEAN},
              {"number", 1U << FEEL_NUMBER},
              {"string", 1U << FEEL_TEXT},
              {"date and time", 1U << FEEL_DATE_TIME},
@@ -101,9 +101,9 @@ static struct wg_bytes expect_name(struct parser *p) {
 }
 
 static bool accept_operator(struct parser *p, enum level level, enum feel_form *ret_form) {
-    for (size_t i = 0; i < FEEL_COUNT(OPERATORS); i++) {
-        if (OPERATORS[i].level == level && feel_accept(&p->in, OPERATORS[i].sign)) {
-            *ret_form = OPERATORS[i].form;
+    for (size_t i = 0; i < FEEL_COUNT(operators); i++) {
+        if (operators[i].level == level && feel_accept(&p->in, operators[i].sign)) {
+            *ret_form = operators[i].form;
             return true;
         }
     }
@@ -205,13 +205,13 @@ static struct feel_node *parse_own_call(struct parser *p, struct feel_node *func
 
 /* The name before a `(`, which is passed; empty if this is no call. */
 static struct wg_bytes scan_callee(struct parser *p) {
-    static const char *const WITH_KEYWORDS[] = {"date and time", "years and months duration",
+    static const char *const with_keywords[] = {"date and time", "years and months duration",
                                                 "get or else", "and", "or"};
     struct feel_scanner ahead = p->in;
     struct wg_bytes name = {0};
-    for (size_t i = 0; i < FEEL_COUNT(WITH_KEYWORDS) && name.len == 0; i++) {
-        if (feel_accept(&ahead, WITH_KEYWORDS[i])) {
-            name = wg_bytes_str(WITH_KEYWORDS[i]);
+    for (size_t i = 0; i < FEEL_COUNT(with_keywords) && name.len == 0; i++) {
+        if (feel_accept(&ahead, with_keywords[i])) {
+            name = wg_bytes_str(with_keywords[i]);
         }
     }
     if (name.len == 0) {
@@ -288,10 +288,10 @@ static struct feel_node *parse_primary(struct parser *p) {
 
 /* A `[` with no value behind it closes a range: `[1..5[`. */
 static bool accept_filter(struct parser *p) {
-    static const char BEGINNINGS[] = "0123456789.-\"@([{?`";
+    static const char beginnings[] = "0123456789.-\"@([{?`";
     struct feel_scanner ahead = p->in;
     return feel_accept(&ahead, "[") &&
-           (memchr(BEGINNINGS, feel_ahead(&ahead, 0), sizeof BEGINNINGS - 1) != NULL ||
+           (memchr(beginnings, feel_ahead(&ahead, 0), sizeof beginnings - 1) != NULL ||
             feel_scan_name(&ahead).len > 0) &&
            feel_accept(&p->in, "[");
 }
@@ -393,9 +393,9 @@ static struct feel_node *parse_between(struct parser *p) {
 }
 
 static struct feel_node *parse_type(struct parser *p) {
-    for (size_t i = 0; i < FEEL_COUNT(TYPES); i++) {
-        if (feel_accept(&p->in, TYPES[i].name)) {
-            return make(p, (struct feel_node){.form = FORM_INSTANCE, .kinds = TYPES[i].kinds});
+    for (size_t i = 0; i < FEEL_COUNT(types); i++) {
+        if (feel_accept(&p->in, types[i].name)) {
+            return make(p, (struct feel_node){.form = FORM_INSTANCE, .kinds = types[i].kinds});
         }
     }
     feel_unexpected(&p->in, "a type", FEEL_NO_DETAIL);

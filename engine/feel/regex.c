@@ -169,7 +169,7 @@ static struct term *read_term(struct feel_regex *x) {
         term.kind = LINE_END;
     } else if (take_two(r, "\\b")) {
         term.kind = WORD_EDGE;
-    } else if (memchr("*+?{", feel_peek(r), 4) != NULL) {
+    } else if (*r->at != 0 && strchr("*+?{", *r->at) != NULL) {
         r->failed = true;
     } else if (read_member(x, &term, &character)) {
         add_range(x, &term, character, character);

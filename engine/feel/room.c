@@ -42,7 +42,8 @@ struct feel_mark feel_mark(const struct wg_feel *feel) {
 }
 
 void feel_rewind(struct wg_feel *feel, struct feel_mark mark) {
-    feel_begin(feel);
+    feel->message[0] = '\0';
+    feel->failed = false;
     free_since(feel, mark);
 }
 

@@ -3,7 +3,7 @@
 
 #include "feel/calendar.h"
 
-static const char *const KEYWORDS[] = {"and",    "or",        "then",    "else",       "in",
+static const char *const keywords[] = {"and",    "or",        "then",    "else",       "in",
                                        "return", "satisfies", "between", "instance of"};
 
 uint8_t feel_ahead(const struct feel_scanner *s, uint32_t distance) {
@@ -84,7 +84,7 @@ bool feel_accept(struct feel_scanner *s, const char *token) {
 }
 
 void feel_unexpected(struct feel_scanner *s, const char *expected, struct wg_bytes detail) {
-    static const char *const HINTS[][2] = {{"=", "; FEEL compares with a single `=`"},
+    static const char *const hints[][2] = {{"=", "; FEEL compares with a single `=`"},
                                            {"&", "; FEEL has `and`"},
                                            {"|", "; FEEL has `or`"},
                                            {"!", "; FEEL has `not(...)`"},
@@ -102,9 +102,9 @@ void feel_unexpected(struct feel_scanner *s, const char *expected, struct wg_byt
     feel_fail(s->feel, expected, detail);
     feel_explain(s->feel, end > s->at ? " is expected, not `%`" : " is missing",
                  feel_slice(s->text, s->at, end));
-    for (size_t i = 0; i < FEEL_COUNT(HINTS); i++) {
-        if (stands(s, HINTS[i][0])) {
-            feel_explain(s->feel, HINTS[i][1], FEEL_NO_DETAIL);
+    for (size_t i = 0; i < FEEL_COUNT(hints); i++) {
+        if (stands(s, hints[i][0])) {
+            feel_explain(s->feel, hints[i][1], FEEL_NO_DETAIL);
         }
     }
 }
@@ -117,8 +117,8 @@ void feel_expect(struct feel_scanner *s, const char *token) {
 
 static bool at_word(const struct feel_scanner *s) {
     struct feel_scanner ahead = *s;
-    for (size_t i = 0; i < FEEL_COUNT(KEYWORDS); i++) {
-        if (feel_accept(&ahead, KEYWORDS[i])) {
+    for (size_t i = 0; i < FEEL_COUNT(keywords); i++) {
+        if (feel_accept(&ahead, keywords[i])) {
             return false;
         }
     }
@@ -163,15 +163,15 @@ struct wg_bytes feel_scan_label(struct feel_scanner *s) {
 
 /* Behind the opening quote. Other escapes than these stay as they are, for regular expressions. */
 static struct feel_value scan_text(struct feel_scanner *s) {
-    static const char ESCAPES[] = "\"'\\nrtbf", MEANINGS[] = "\"'\\\n\r\t\b\f";
+    static const char escapes[] = "\"'\\nrtbf", meanings[] = "\"'\\\n\r\t\b\f";
     struct feel_buffer text = {.feel = s->feel};
     uint32_t from = s->at;
     for (; s->at < s->text.len && !stands(s, "\""); s->at++) {
         const char *escape =
-            stands(s, "\\") ? memchr(ESCAPES, feel_ahead(s, 1), sizeof ESCAPES - 1) : NULL;
+            stands(s, "\\") ? memchr(escapes, feel_ahead(s, 1), sizeof escapes - 1) : NULL;
         if (escape != NULL) {
             feel_append(&text, feel_slice(s->text, from, s->at));
-            feel_append(&text, wg_bytes_of(&MEANINGS[escape - ESCAPES], 1));
+            feel_append(&text, wg_bytes_of(&meanings[escape - escapes], 1));
             from = ++s->at + 1;
         }
     }

@@ -5,7 +5,7 @@
 #include "base/hash.h"
 #include "feel/calendar.h"
 
-enum { ATTEMPTS = 32, STEPS_PER_ATTEMPT = 200 * 1000, MOST_ITEMS = 2000 };
+enum { ATTEMPTS = 32, STEPS_PER_GOAL = 300 * 1000, MOST_ITEMS = 2000 };
 
 uint32_t feel_choose(struct feel_solver *s, uint32_t count) {
     s->choices++;
@@ -71,7 +71,7 @@ static bool is_met(struct feel_solver *s, const struct wg_feel_goal *goal, struc
 }
 
 static void pursue(struct feel_solver *s, const struct wg_feel_goal *goal, struct feel_place at) {
-    static const char TYPES[] = {
+    static const char types[] = {
         [WG_FEEL_ANY] = 's',   [WG_FEEL_BOOLEAN] = 'b',  [WG_FEEL_NUMBER] = 'n',
         [WG_FEEL_TEXT] = 's',  [WG_FEEL_KEY] = 's',      [WG_FEEL_LIST] = 'l',
         [WG_FEEL_TEXTS] = 'l', [WG_FEEL_DURATION] = 'u', [WG_FEEL_DATE_TIME] = 'm',
@@ -79,7 +79,7 @@ static void pursue(struct feel_solver *s, const struct wg_feel_goal *goal, struc
     if (is_met(s, goal, at)) {
         return;
     }
-    struct feel_value aim = feel_example(s, TYPES[goal->want]);
+    struct feel_value aim = feel_example(s, types[goal->want]);
     if (goal->want == WG_FEEL_BOOLEAN) {
         aim.truth = goal->truth;
     } else if (goal->want == WG_FEEL_CYCLE) {
@@ -117,11 +117,11 @@ static bool attempt(struct feel_solver *s, const struct feel_place *places, uint
 
 static bool meet(struct feel_solver *s, const struct feel_place *places, uint32_t index) {
     struct wg_feel *feel = s->run.feel;
+    feel->steps = WG_FEEL_MAX_STEPS - STEPS_PER_GOAL;
     for (s->attempt = 0; s->attempt < ATTEMPTS; s->attempt++) {
         const struct feel_binding *variables = s->run.variables;
         struct feel_mark mark = feel_mark(feel);
         uint64_t choices = s->choices;
-        feel->steps = WG_FEEL_MAX_STEPS - STEPS_PER_ATTEMPT;
         if (attempt(s, places, index) && !feel->failed) {
             return true;
         }

@@ -1,7 +1,8 @@
 /* Steering through names, paths, lists, contexts, conditions and loops. */
 #include "feel/solver.h"
 
-static const struct feel_value ONE = {.kind = FEEL_NUMBER, .number = {.digits = {1}, .count = 1}};
+static const struct feel_value number_one = {.kind = FEEL_NUMBER,
+                                             .number = {.digits = {1}, .count = 1}};
 
 static const struct feel_binding *alias(struct feel_solver *s, struct wg_bytes name,
                                         struct feel_place at, bool spread) {
@@ -18,7 +19,7 @@ static struct feel_place above(struct feel_solver *s, struct feel_place at, stru
 }
 
 static struct feel_place first_item(struct feel_solver *s, struct feel_place list) {
-    struct feel_node one = {.form = FORM_LITERAL, .literal = &ONE};
+    struct feel_node one = {.form = FORM_LITERAL, .literal = &number_one};
     return above(
         s, list,
         (struct feel_node){.form = FORM_FILTER, .last = feel_copy(s->run.feel, &one, sizeof one)});
@@ -90,10 +91,11 @@ static struct feel_value guess_by_form(struct feel_solver *s, struct feel_place 
     case FORM_MULTIPLY:
     case FORM_DIVIDE:
     case FORM_POWER:
-        first = feel_guess(s, feel_first(at), ONE);
-        return feel_operate(s->run.feel, at.node->form, first, feel_guess(s, feel_last(at), ONE));
+        first = feel_guess(s, feel_first(at), number_one);
+        return feel_operate(s->run.feel, at.node->form, first,
+                            feel_guess(s, feel_last(at), number_one));
     case FORM_NEGATE:
-        return ONE;
+        return number_one;
     case FORM_FOR:
         return feel_example(s, 'l');
     default:
@@ -185,9 +187,9 @@ static void steer_filter(struct feel_solver *s, struct feel_place at, struct fee
                          enum feel_fit fit) {
     struct feel_place list = feel_first(at), test = feel_last(at);
     bool maybe_index = test.node->form == FORM_NAME && aim.kind != FEEL_LIST;
-    if (feel_guess(s, test, maybe_index ? ONE : feel_null()).kind == FEEL_NUMBER) {
-        struct feel_value position = feel_settle(s, test, ONE);
-        steer_index(s, list, position.kind == FEEL_NUMBER ? position : ONE, aim);
+    if (feel_guess(s, test, maybe_index ? number_one : feel_null()).kind == FEEL_NUMBER) {
+        struct feel_value position = feel_settle(s, test, number_one);
+        steer_index(s, list, position.kind == FEEL_NUMBER ? position : number_one, aim);
         return;
     }
     bool none = aim.kind == FEEL_LIST && aim.count == 0;
@@ -288,7 +290,7 @@ static void steer_form(struct feel_solver *s, struct feel_place at, struct feel_
         steer_loop(s, at, aim, fit);
         break;
     case FORM_SEQUENCE:
-        feel_steer(s, feel_first(at), ONE, FIT_KIND);
+        feel_steer(s, feel_first(at), number_one, FIT_KIND);
         feel_steer(s, feel_last(at), feel_int(FEEL_NEW_ITEMS), FIT_KIND);
         break;
     case FORM_BUILTIN:

@@ -137,7 +137,7 @@ static void folded(const struct steering *t) {
 static const struct {
     const char *names;
     void (*steer)(const struct steering *t);
-} INVERSES[] = {
+} inverses[] = {
     {"not", negated},
     {"is defined", defined},
     {"assert", asserted},
@@ -160,10 +160,10 @@ static const struct {
 };
 
 static void turn_round(const struct steering *t, const char *name) {
-    for (size_t i = 0; i < FEEL_COUNT(INVERSES); i++) {
-        for (struct wg_bytes names = wg_bytes_str(INVERSES[i].names); names.len > 0;) {
+    for (size_t i = 0; i < FEEL_COUNT(inverses); i++) {
+        for (struct wg_bytes names = wg_bytes_str(inverses[i].names); names.len > 0;) {
             if (feel_spells(feel_cut(&names, ','), name)) {
-                INVERSES[i].steer(t);
+                inverses[i].steer(t);
                 return;
             }
         }

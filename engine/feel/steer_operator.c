@@ -5,14 +5,14 @@
 
 static const struct {
     enum feel_form negated, mirrored;
-} COMPARISONS[] = {
+} comparisons[] = {
     [FORM_EQUAL] = {FORM_UNEQUAL, FORM_EQUAL},   [FORM_UNEQUAL] = {FORM_EQUAL, FORM_UNEQUAL},
     [FORM_LESS] = {FORM_AT_LEAST, FORM_GREATER}, [FORM_AT_MOST] = {FORM_GREATER, FORM_AT_LEAST},
     [FORM_GREATER] = {FORM_AT_MOST, FORM_LESS},  [FORM_AT_LEAST] = {FORM_LESS, FORM_AT_MOST}};
 
 /* A value a little above or below; for those without an order, just another one. */
 static struct feel_value beside(struct feel_solver *s, struct feel_value value, bool up) {
-    static const char *const DISTANCES[] = {"1", "1", "2", "10", "0.1", "0.001"};
+    static const char *const distances[] = {"1", "1", "2", "10", "0.1", "0.001"};
     struct feel_value distance;
     switch (value.kind) {
     case FEEL_NULL:
@@ -29,7 +29,7 @@ static struct feel_value beside(struct feel_solver *s, struct feel_value value, 
                   : feel_text(wg_bytes_str(""));
     case FEEL_NUMBER:
         distance = feel_number(
-            wg_decimal_parse(wg_bytes_str(DISTANCES[feel_choose(s, FEEL_COUNT(DISTANCES))])));
+            wg_decimal_parse(wg_bytes_str(distances[feel_choose(s, FEEL_COUNT(distances))])));
         break;
     case FEEL_PERIOD:
         distance = feel_temporal(FEEL_PERIOD, 1);
@@ -75,8 +75,8 @@ static bool moves_right(struct feel_solver *s, struct feel_place left, struct fe
 static void steer_comparison(struct feel_solver *s, struct feel_place at, enum feel_form form,
                              bool truth) {
     struct feel_place sides[] = {feel_first(at), feel_last(at)};
-    form = truth ? form : COMPARISONS[form].negated;
-    enum feel_form forms[] = {form, COMPARISONS[form].mirrored};
+    form = truth ? form : comparisons[form].negated;
+    enum feel_form forms[] = {form, comparisons[form].mirrored};
     int moved = moves_right(s, sides[0], sides[1]);
     if (!relate(s, sides[moved], forms[moved], sides[!moved])) {
         relate(s, sides[!moved], forms[!moved], sides[moved]);

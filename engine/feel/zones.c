@@ -10,7 +10,7 @@ struct feel_zone {
     enum summer summer;
 };
 
-static const struct feel_zone ZONES[] = {
+static const struct feel_zone zones[] = {
     {"UTC", 0, NO_SUMMER},
     {"GMT", 0, NO_SUMMER},
     {"Etc/UTC", 0, NO_SUMMER},
@@ -60,9 +60,9 @@ static const struct feel_zone ZONES[] = {
 };
 
 static const struct feel_zone *find_zone(struct wg_bytes name) {
-    for (size_t i = 0; i < FEEL_COUNT(ZONES); i++) {
-        if (feel_spells(name, ZONES[i].name)) {
-            return &ZONES[i];
+    for (size_t i = 0; i < FEEL_COUNT(zones); i++) {
+        if (feel_spells(name, zones[i].name)) {
+            return &zones[i];
         }
     }
     return NULL;

@@ -100,7 +100,8 @@ def files_that_users_brought(bench):
         encoded, _ = bench.run("record", "encode", folder / name)
         assert bench.records("record", "decode", stdin=encoded) == three, name
     assert len(bench.records("record", "decode", folder / "record.xxd")) == 1
-    assert "ndjson:2:" in refusal(bench, "record", "encode", folder / "records-line-2-broken.ndjson")
+    broken = folder / "records-line-2-broken.ndjson"
+    assert "ndjson:2:" in refusal(bench, "record", "encode", broken)
     for name, first in ("2.4-array", 1), ("powershell-utf-16", 1), ("log-begins-later", 123178900):
         dump = folder / f"zdb-{name}.json"
         bench.run("journal", "import", dump, bench.path(name), "--segment-bytes", "65536")

@@ -34,7 +34,8 @@ FORMS = {
         all([<b>,<b>]); any([<b>,<b>]); <a> instance of number; is empty(<l>); even(<n>)""",
     "l": """[<n>,<n>]; append(<l>,<n>); concatenate(<l>,<l>); reverse(<l>); <l>[item><n>];
         for i in <l> return i*<n>; sublist(<l>,2,2); remove(<l>,1); insert before(<l>,1,<n>);
-        union(<l>,<l>); distinct values(<l>); flatten([<l>,[<l>]]); index of(<l>,<n>); [<c>,<c>].a""",
+        union(<l>,<l>); distinct values(<l>); flatten([<l>,[<l>]]); index of(<l>,<n>);
+        [<c>,<c>].a""",
     "c": """{a:<n>,b:a}; context put(<c>,"b",<n>); context merge(<c>,<c>);
         context(get entries(<c>))""",
     "d": "<d>+<p>; <d>-<u>; date(<m>); last day of month(<d>)",
@@ -71,9 +72,8 @@ def number():
 
 def arithmetic():
     context = decimal.Context(prec=34)
-    sign, operation = rng.choice(
-        [("+", context.add), ("-", context.subtract), ("*", context.multiply), ("/", context.divide)]
-    )
+    operations = context.add, context.subtract, context.multiply, context.divide
+    sign, operation = rng.choice(list(zip("+-*/", operations, strict=True)))
     a, b = number(), number()
     answer = operation(decimal.Decimal(a), decimal.Decimal(b))
     return f'number("{a}") {sign} number("{b}")', str(answer)
@@ -98,8 +98,8 @@ def replacement():
 
 def answers(command, texts):
     lines = "".join(text + "\n" for text in texts)
-    done = subprocess.run(command, input=lines, stdout=subprocess.PIPE, encoding="utf-8", check=True)
-    return [line.split(ARROW) for line in done.stdout.splitlines()]
+    output = subprocess.check_output(command, input=lines, encoding="utf-8")
+    return [line.split(ARROW) for line in output.splitlines()]
 
 
 def differences(command, cases):

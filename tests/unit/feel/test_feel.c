@@ -58,7 +58,7 @@ static void assert_told(const char *part) {
 
 static void refusals_name_cause_and_place(void **state) {
     (void)state;
-    static const char *const ROWS[][2] = {
+    static const char *const rows[][2] = {
         {"1 + overlaps before([1..2], x)",
          "the function `overlaps before` is not supported (at character 5)"},
         {"\"ä\" == b", "single `=` (at character 6)"},
@@ -75,9 +75,9 @@ static void refusals_name_cause_and_place(void **state) {
         {"date and time(a, \"Mars/Olympus\")", "time zone `Mars/Olympus`"},
         {"function(a) external {}", "external functions"},
     };
-    EACH(i, ROWS) {
-        assert_false(wg_feel_check(&feel, wg_bytes_str(ROWS[i][0])));
-        assert_told(ROWS[i][1]);
+    EACH(i, rows) {
+        assert_false(wg_feel_check(&feel, wg_bytes_str(rows[i][0])));
+        assert_told(rows[i][1]);
     }
 }
 
@@ -109,7 +109,7 @@ static void timers_are_due_when_they_say(void **state) {
         enum wg_feel_want want;
         int32_t repetitions;
         int64_t first, second;
-    } ROWS[] = {
+    } rows[] = {
         {"P3DT12H", WG_FEEL_DURATION, 1, 84 * HOUR, 0},
         {" PT0.25S\n", WG_FEEL_DURATION, 1, 250, 0},
         {"P1M1W", WG_FEEL_DURATION, 1, 36 * DAY, 0},
@@ -124,16 +124,16 @@ static void timers_are_due_when_they_say(void **state) {
         {"5/20 * * * * *", WG_FEEL_CYCLE, -1, 5000, 25000},
         {"@daily", WG_FEEL_CYCLE, -1, 14 * HOUR, 38 * HOUR},
     };
-    EACH(i, ROWS) {
-        assert_true(attribute(ROWS[i].text, ROWS[i].want));
-        assert_int_equal(result.timer.repetitions, ROWS[i].repetitions);
-        assert_int_equal(result.timer.due_ms - NOW, ROWS[i].first);
-        if (ROWS[i].want == WG_FEEL_CYCLE) {
+    EACH(i, rows) {
+        assert_true(attribute(rows[i].text, rows[i].want));
+        assert_int_equal(result.timer.repetitions, rows[i].repetitions);
+        assert_int_equal(result.timer.due_ms - NOW, rows[i].first);
+        if (rows[i].want == WG_FEEL_CYCLE) {
             assert_int_equal(wg_feel_timer_next(&result.timer, result.timer.due_ms) - NOW,
-                             ROWS[i].second);
+                             rows[i].second);
         }
     }
-    static const char *const BAD[] = {"",
+    static const char *const bad[] = {"",
                                       "P",
                                       "P1DT",
                                       "P1H",
@@ -146,9 +146,9 @@ static void timers_are_due_when_they_say(void **state) {
                                       "0 0 0 30 2 *",
                                       "* * * * *",
                                       "60 * * * * *"};
-    EACH(i, BAD) {
+    EACH(i, bad) {
         for (enum wg_feel_want want = WG_FEEL_DURATION; want <= WG_FEEL_CYCLE; want++) {
-            assert_false(attribute(BAD[i], want));
+            assert_false(attribute(bad[i], want));
             assert_told("Invalid");
         }
     }
@@ -183,7 +183,7 @@ static void reads_leave_out_bound_names(void **state) {
 
 static void work_is_bounded(void **state) {
     (void)state;
-    static const char *const ROWS[][2] = {
+    static const char *const rows[][2] = {
         {"={l: for i in 1..999 return i, r: some a in l, b in l, c in l satisfies false}", "steps"},
         {"={f: function(n) f(n), r: f(1)}", "recursion"},
         {"=for i in 1..99 return partial", "nested"},
@@ -191,19 +191,19 @@ static void work_is_bounded(void **state) {
         {"=matches(\"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\", \"(a+)+b\")", "steps"},
         {"=10 ** 400", "too large"},
     };
-    EACH(i, ROWS) {
-        assert_false(attribute(ROWS[i][0], WG_FEEL_ANY));
-        assert_told(ROWS[i][1]);
+    EACH(i, rows) {
+        assert_false(attribute(rows[i][0], WG_FEEL_ANY));
+        assert_told(rows[i][1]);
     }
-    static const char *const REPEATED[][2] = {
+    static const char *const repeated[][2] = {
         {"((", "60 deep"}, {"--", "60 deep"}, {"a+", "250"}, {"a.", "250"}};
     static char text[WG_FEEL_MAX_TEXT + 1];
-    EACH(i, REPEATED) {
+    EACH(i, repeated) {
         EACH(k, text) {
-            text[k] = REPEATED[i][0][k % 2];
+            text[k] = repeated[i][0][k % 2];
         }
         assert_false(wg_feel_check(&feel, wg_bytes_of(text, WG_FEEL_MAX_TEXT)));
-        assert_told(REPEATED[i][1]);
+        assert_told(repeated[i][1]);
     }
     assert_false(wg_feel_check(&feel, wg_bytes_of(text, sizeof text)));
     assert_told("64 KiB");
@@ -223,7 +223,7 @@ static bool is_solved(const char *text, enum wg_feel_want want, bool truth) {
 
 static void conditions_are_made_true_and_false(void **state) {
     (void)state;
-    static const char *const ROWS[] = {
+    static const char *const rows[] = {
         "a",
         "not(a.b.c)",
         "a != b",
@@ -270,9 +270,9 @@ static void conditions_are_made_true_and_false(void **state) {
         "-a > 3",
     };
     size_t missed = 0;
-    EACH(i, ROWS) {
-        missed += !is_solved(ROWS[i], WG_FEEL_BOOLEAN, true) ||
-                  !is_solved(ROWS[i], WG_FEEL_BOOLEAN, false);
+    EACH(i, rows) {
+        missed += !is_solved(rows[i], WG_FEEL_BOOLEAN, true) ||
+                  !is_solved(rows[i], WG_FEEL_BOOLEAN, false);
     }
     assert_int_equal(missed, 0);
 }
@@ -282,7 +282,7 @@ static void expressions_are_given_their_types(void **state) {
     static const struct {
         const char *text;
         enum wg_feel_want want;
-    } ROWS[] = {
+    } rows[] = {
         {"\"task-\" + id + \"-done\"", WG_FEEL_TEXT},
         {"a.b", WG_FEEL_KEY},
         {"a.`b-c`.d", WG_FEEL_LIST},
@@ -307,8 +307,8 @@ static void expressions_are_given_their_types(void **state) {
         {"{e: all[1], a: e.method[1], r: a.provider.path}.r", WG_FEEL_TEXT},
     };
     size_t missed = 0;
-    EACH(i, ROWS) {
-        missed += !is_solved(ROWS[i].text, ROWS[i].want, false);
+    EACH(i, rows) {
+        missed += !is_solved(rows[i].text, rows[i].want, false);
     }
     assert_int_equal(missed, 0);
 }

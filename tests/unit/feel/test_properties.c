@@ -37,7 +37,7 @@ static void decimals_become_the_doubles_that_strtod_makes(void **state) {
 
 static void times_are_read_as_they_were_written(void **state) {
     (void)state;
-    static const char *const PLACES[] = {"Z", "-09:30", "+14:00", "Asia/Tokyo"};
+    static const char *const places[] = {"Z", "-09:30", "+14:00", "Asia/Tokyo"};
     for (int i = 0; i < ROUNDS; i++) {
         uint8_t room[1024];
         struct wg_feel feel;
@@ -46,7 +46,7 @@ static void times_are_read_as_they_were_written(void **state) {
         struct feel_value value =
             feel_temporal(kind, (int64_t)(draw() % (1000000 * FEEL_DAY)) - 500000 * FEEL_DAY);
         if (kind == FEEL_TIME || kind == FEEL_DATE_TIME) {
-            value = feel_placed(value, feel_parse_place(&feel, wg_bytes_str(PLACES[draw() % 4])));
+            value = feel_placed(value, feel_parse_place(&feel, wg_bytes_str(places[draw() % 4])));
         }
         assert_int_equal(value.kind, kind);
         assert_true(

@@ -20,6 +20,7 @@ enum option {
     SEED,
     WORKERS,
     LEAKS,
+    RECORDS,
     ONLY,
     JUNIT,
     TIME,
@@ -39,6 +40,7 @@ static const struct cli_option options[] = {
     [SEED] = {"seed", 0, "S", "another seed gives other runs (1)"},
     [WORKERS] = {"j", 'j', "N", "runs at a time (all processors; isolated exporters: 1)"},
     [LEAKS] = {"leaks", 0, "check|ignore", "whether lost memory is a finding (check)"},
+    [RECORDS] = {"records", 0, "hostile|log", "whether records are made up too (hostile)"},
     [ONLY] = {"only", 0, "NAME,...", "test: plays these situations only"},
     [JUNIT] = {"junit", 0, "FILE", "test: writes JUnit XML too"},
     [TIME] = {"time", 0, "D", "fuzz: searches for so long (1m)"},
@@ -84,6 +86,8 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return take_either(value, "human", "json", &bench->json);
     case LEAKS:
         return take_either(value, "check", "ignore", &bench->ignores_leaks);
+    case RECORDS:
+        return take_either(value, "hostile", "log", &bench->given.log_only);
     case SEED:
         return cli_parse_u64(value, SEED_MAX, &bench->seed);
     case WORKERS:

@@ -134,8 +134,8 @@ static int bring_sanitizer(struct cli_bench *bench) {
     int status =
         cli_announce_foreign(&(struct cli_selection){.scenarios = &list, .count = 1}, false);
     target->checks_leaks = leaks && cli_can_find_leaks();
-    bench->has_libfuzzer =
-        kit_target_is_in_process(target) && cli_plugin_names(exporter.path, "LLVMFuzzerRunDriver");
+    bench->has_libfuzzer = !target->log_only && kit_target_is_in_process(target) &&
+                           cli_plugin_names(exporter.path, "LLVMFuzzerRunDriver");
     return status;
 }
 

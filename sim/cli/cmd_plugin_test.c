@@ -43,6 +43,7 @@ static bool make_jobs(struct test *test) {
     }
     for (uint32_t i = 0; good && i < kit_situation_count; i++) {
         bool fits = !kit_situations[i].needs_service || bench->target.exporter->service != 0;
+        fits = fits && (kit_situations[i].records == NULL || !bench->target.log_only);
         if (fits && (bench->only == NULL || chosen[i])) {
             struct kit_plan plan = kit_situation_plan(&kit_situations[i], &bench->target);
             uint32_t n = test->sweep.job_count++;

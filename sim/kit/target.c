@@ -160,9 +160,15 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
         return false;
     }
     struct sim_exporter_options *exporter = pick(ret_target->source, given->exporter);
+    if (exporter == NULL) {
+        return false;
+    }
     ret_target->exporter = exporter;
-    ret_target->yaml = exporter == NULL ? NULL : yaml_of(ret_target->source, exporter);
-    return exporter != NULL;
+    ret_target->yaml = yaml_of(ret_target->source, exporter);
+    /* What `camunda` stores is compared with the log, so it has to get the log. */
+    ret_target->log_only =
+        given->log_only || (exporter->type != NULL && strcmp(exporter->type, "camunda") == 0);
+    return true;
 }
 
 void kit_target_done(struct kit_target *target) {

@@ -10,6 +10,7 @@ struct kit_target_words {
     const char **words; /* a shared object, JAR, scenario or built-in type; else a command */
     uint32_t count;
     const char *args, *contents, *class_name, *exporter;
+    bool log_only;
 };
 
 /* What the exporter says of itself. */
@@ -24,6 +25,7 @@ struct kit_target {
     const struct sim_exporter_options *exporter; /* one of the source's */
     char *yaml; /* `services:`, then `exporters:` with this one, for a scenario in any folder */
     bool checks_leaks;
+    bool log_only;            /* it gets no made-up records */
     struct kit_traits traits; /* after kit_probe */
 };
 

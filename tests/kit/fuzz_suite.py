@@ -29,6 +29,11 @@ class Fuzz(Bench):
         result = self.fuzz(0, *buggy("none"), "--runs", "4")
         self.assertEqual([result[key] for key in ("seeded_runs", "unfit_runs")], [4, 0])
 
+    def test_made_up_records_can_be_left_out(self):
+        words = [*buggy("nul"), "--runs", "2", "--shrink", "off", "--leaks", "ignore"]
+        self.fuzz(1, *words)
+        self.fuzz(0, *words, "--records", "log")
+
     def test_a_finding_is_shrunk_to_the_one_value_that_it_takes(self):
         found = self.fuzz(1, *buggy("long_worker"), "--shrink", "10m", "--leaks", "ignore")
         text = (self.folder / found["finding"]["scenario"]).read_text()

@@ -1,35 +1,71 @@
 /* Reading, checking and building the compact form of a process. Always: what wg_model_read accepts
  * has indexes, texts and flow ranges in bounds, so that the engine needs no further checks. */
 #include "codec/process_model.h"
+#include "codec/process_general.h"
 
 #include <string.h>
 
 #define MAGIC "WGM1"
+#define GENERAL_MAGIC "WGM2"
 #define HEADER 8u
 #define MULTI_TYPE "MULTI_INSTANCE_BODY"
 
 _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "elements are copied as in memory");
 _Static_assert(sizeof(struct wg_model_element) == 24, "no padding");
 
+#define WORD(text) {(const uint8_t *)(text), sizeof(text) - 1}
+
 /* What each kind is called in records (reference: protocol, BpmnElementType, BpmnEventType). */
 static const struct {
-    const char *type, *event_type;
+    struct wg_bytes type;
+    enum wg_model_event event;
 } names[WG_MODEL_KIND_COUNT] = {
-    [WG_MODEL_PROCESS] = {"PROCESS", "UNSPECIFIED"},
-    [WG_MODEL_FLOW] = {"SEQUENCE_FLOW", "UNSPECIFIED"},
-    [WG_MODEL_START] = {"START_EVENT", "NONE"},
-    [WG_MODEL_END] = {"END_EVENT", "NONE"},
-    [WG_MODEL_TASK] = {"SERVICE_TASK", "UNSPECIFIED"},
-    [WG_MODEL_EXCLUSIVE] = {"EXCLUSIVE_GATEWAY", "UNSPECIFIED"},
-    [WG_MODEL_PARALLEL] = {"PARALLEL_GATEWAY", "UNSPECIFIED"},
-    [WG_MODEL_TIMER] = {"INTERMEDIATE_CATCH_EVENT", "TIMER"},
-    [WG_MODEL_SUBPROCESS] = {"SUB_PROCESS", "UNSPECIFIED"},
-    [WG_MODEL_MULTI] = {MULTI_TYPE, "UNSPECIFIED"},
-    [WG_MODEL_USER_TASK] = {"USER_TASK", "UNSPECIFIED"},
-    [WG_MODEL_BOUNDARY_TIMER] = {"BOUNDARY_EVENT", "TIMER"},
-    [WG_MODEL_BOUNDARY_ERROR] = {"BOUNDARY_EVENT", "ERROR"},
-    [WG_MODEL_MESSAGE] = {"INTERMEDIATE_CATCH_EVENT", "MESSAGE"},
-    [WG_MODEL_BOUNDARY_MESSAGE] = {"BOUNDARY_EVENT", "MESSAGE"},
+    [WG_MODEL_PROCESS] = {WORD("PROCESS"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_FLOW] = {WORD("SEQUENCE_FLOW"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_START] = {WORD("START_EVENT"), WG_ON_NONE},
+    [WG_MODEL_END] = {WORD("END_EVENT"), WG_ON_NONE},
+    [WG_MODEL_TASK] = {WORD("SERVICE_TASK"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_EXCLUSIVE] = {WORD("EXCLUSIVE_GATEWAY"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_PARALLEL] = {WORD("PARALLEL_GATEWAY"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_TIMER] = {WORD("INTERMEDIATE_CATCH_EVENT"), WG_ON_TIMER},
+    [WG_MODEL_SUBPROCESS] = {WORD("SUB_PROCESS"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_MULTI] = {WORD("MULTI_INSTANCE_BODY"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_USER_TASK] = {WORD("USER_TASK"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_BOUNDARY_TIMER] = {WORD("BOUNDARY_EVENT"), WG_ON_TIMER},
+    [WG_MODEL_BOUNDARY_ERROR] = {WORD("BOUNDARY_EVENT"), WG_ON_ERROR},
+    [WG_MODEL_MESSAGE] = {WORD("INTERMEDIATE_CATCH_EVENT"), WG_ON_MESSAGE},
+    [WG_MODEL_BOUNDARY_MESSAGE] = {WORD("BOUNDARY_EVENT"), WG_ON_MESSAGE},
+    [WG_MODEL_BOUNDARY] = {WORD("BOUNDARY_EVENT"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_CATCH] = {WORD("INTERMEDIATE_CATCH_EVENT"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_THROW] = {WORD("INTERMEDIATE_THROW_EVENT"), WG_ON_NONE},
+    [WG_MODEL_PASS] = {WORD("TASK"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_SCRIPT] = {WORD("SCRIPT_TASK"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_DECISION] = {WORD("BUSINESS_RULE_TASK"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_CALL] = {WORD("CALL_ACTIVITY"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_INCLUSIVE] = {WORD("INCLUSIVE_GATEWAY"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_EVENT_GATEWAY] = {WORD("EVENT_BASED_GATEWAY"), WG_ON_UNSPECIFIED},
+    [WG_MODEL_EVENT_SUBPROCESS] = {WORD("EVENT_SUB_PROCESS"), WG_ON_UNSPECIFIED},
+};
+static const struct wg_bytes event_names[WG_ON_COUNT] = {
+    [WG_ON_UNSPECIFIED] = WORD("UNSPECIFIED"),
+    [WG_ON_NONE] = WORD("NONE"),
+    [WG_ON_TIMER] = WORD("TIMER"),
+    [WG_ON_MESSAGE] = WORD("MESSAGE"),
+    [WG_ON_ERROR] = WORD("ERROR"),
+    [WG_ON_SIGNAL] = WORD("SIGNAL"),
+    [WG_ON_ESCALATION] = WORD("ESCALATION"),
+    [WG_ON_LINK] = WORD("LINK"),
+    [WG_ON_TERMINATE] = WORD("TERMINATE"),
+};
+static const struct wg_bytes guise_names[WG_AS_COUNT] = {
+    [WG_AS_SEND_TASK] = WORD("SEND_TASK"),
+    [WG_AS_RECEIVE_TASK] = WORD("RECEIVE_TASK"),
+    [WG_AS_USER_TASK] = WORD("USER_TASK"),
+    [WG_AS_MANUAL_TASK] = WORD("MANUAL_TASK"),
+    [WG_AS_SCRIPT_TASK] = WORD("SCRIPT_TASK"),
+    [WG_AS_RULE_TASK] = WORD("BUSINESS_RULE_TASK"),
+    [WG_AS_THROW_EVENT] = WORD("INTERMEDIATE_THROW_EVENT"),
+    [WG_AS_END_EVENT] = WORD("END_EVENT"),
 };
 
 /* --- reading --------------------------------------------------------------------------------- */
@@ -39,13 +75,30 @@ struct wg_model wg_model_on(struct wg_bytes checked) {
     return (struct wg_model){
         .elements = checked.ptr + HEADER,
         .texts = (const char *)checked.ptr + HEADER + count * sizeof(struct wg_model_element),
-        .count = count};
+        .count = count,
+        .properties = checked.ptr[3] == '1' ? 0 : (uint32_t)wg_load_le(checked.ptr + 6, 2)};
 }
 
-struct wg_model_element wg_model_at(const struct wg_model *model, uint32_t element) {
-    struct wg_model_element read;
-    memcpy(&read, model->elements + (size_t)element * sizeof read, sizeof read);
-    return read;
+enum wg_model_event wg_model_event_of(const struct wg_model_element *e) {
+    return e->event != 0 ? (enum wg_model_event)e->event : names[e->kind].event;
+}
+
+static bool is_boundary(const struct wg_model_element *e) {
+    return e->kind == WG_MODEL_BOUNDARY_TIMER || e->kind == WG_MODEL_BOUNDARY_ERROR ||
+           e->kind == WG_MODEL_BOUNDARY_MESSAGE;
+}
+
+uint32_t wg_model_next_attached(const struct wg_model *model, uint32_t holder, uint32_t after) {
+    if (wg_model_at(model, holder).boundaries == 0) {
+        return 0;
+    }
+    for (uint32_t i = after + 1; i < model->count; i++) {
+        struct wg_model_element e = wg_model_at(model, i);
+        if (e.source == holder && (is_boundary(&e) || (e.flags & WG_MODEL_ATTACHED) != 0)) {
+            return i;
+        }
+    }
+    return 0;
 }
 
 struct wg_bytes wg_model_id(const struct wg_model *model, uint32_t element) {
@@ -54,6 +107,9 @@ struct wg_bytes wg_model_id(const struct wg_model *model, uint32_t element) {
 }
 
 struct wg_bytes wg_model_text(const struct wg_model *model, uint32_t element) {
+    if (wg_model_is_general(model)) {
+        return wg_model_nth(model, element, WG_PROP_NAME, 0);
+    }
     struct wg_model_element e = wg_model_at(model, element);
     return wg_bytes_of(model->texts + e.text_at, e.text_len);
 }
@@ -92,16 +148,25 @@ static struct packed unpack(int64_t number) {
 }
 
 struct wg_bytes wg_model_second(const struct wg_model *model, uint32_t element) {
+    if (wg_model_is_general(model)) {
+        return wg_model_nth(model, element, WG_PROP_ITEM, 0);
+    }
     struct packed packed = unpack(wg_model_at(model, element).number);
     return wg_bytes_of(model->texts + packed.second_at, packed.second_len);
 }
 
 struct wg_bytes wg_model_output(const struct wg_model *model, uint32_t body) {
+    if (wg_model_is_general(model)) {
+        return wg_model_nth(model, body, WG_PROP_RESULT_VARIABLE, 0);
+    }
     struct packed packed = unpack(wg_model_at(model, body).number);
     return wg_bytes_of(model->texts + packed.output_at, packed.output_len);
 }
 
 struct wg_bytes wg_model_result(const struct wg_model *model, uint32_t body) {
+    if (wg_model_is_general(model)) {
+        return wg_model_variable_in(wg_model_nth(model, body, WG_PROP_RESULT, 0), true);
+    }
     struct packed packed = unpack(wg_model_at(model, body).number);
     return wg_bytes_of(model->texts + packed.output_at + packed.output_len, packed.result_len);
 }
@@ -110,8 +175,8 @@ void wg_model_describe(const struct wg_model *model, uint32_t element,
                        struct wg_value_process_instance *value) {
     struct wg_model_element e = wg_model_at(model, element);
     value->element_id = wg_bytes_of(model->texts + e.id_at, e.id_len);
-    value->bpmn_element_type = wg_bytes_str(names[e.kind].type);
-    value->bpmn_event_type = wg_bytes_str(names[e.kind].event_type);
+    value->bpmn_element_type = e.guise != 0 ? guise_names[e.guise] : names[e.kind].type;
+    value->bpmn_event_type = event_names[wg_model_event_of(&e)];
     value->bpmn_process_id = wg_model_id(model, 0);
 }
 
@@ -120,11 +185,6 @@ void wg_model_describe(const struct wg_model *model, uint32_t element,
 static bool is_activity(const struct wg_model_element *e) {
     return e->kind == WG_MODEL_TASK || e->kind == WG_MODEL_USER_TASK ||
            e->kind == WG_MODEL_SUBPROCESS;
-}
-
-static bool is_boundary(const struct wg_model_element *e) {
-    return e->kind == WG_MODEL_BOUNDARY_TIMER || e->kind == WG_MODEL_BOUNDARY_ERROR ||
-           e->kind == WG_MODEL_BOUNDARY_MESSAGE;
 }
 
 /* How many flows lead in and out, by kind. */
@@ -268,7 +328,8 @@ static bool flows_out_are_its_own(const struct wg_model *model, uint32_t node) {
 static bool element_is_right(const struct wg_model *model, uint32_t at, uint32_t text_len) {
     struct wg_model_element e = wg_model_at(model, at);
     bool process = e.kind == WG_MODEL_PROCESS;
-    if (e.kind >= WG_MODEL_KIND_COUNT || process != (at == 0) || e.id_len == 0 ||
+    if (e.kind > WG_MODEL_BOUNDARY_MESSAGE || process != (at == 0) || e.id_len == 0 ||
+        e.event != 0 || e.guise != 0 || e.flags > 1 ||
         e.id_len > WG_MODEL_NAME_MAX || e.text_len > WG_MODEL_NAME_MAX ||
         (uint32_t)e.id_at + e.id_len > text_len || (uint32_t)e.text_at + e.text_len > text_len) {
         return false;
@@ -314,16 +375,21 @@ static bool has_circle(const struct wg_model *model) {
 }
 
 wg_status wg_model_read(struct wg_bytes bytes, struct wg_model *ret_model) {
-    if (bytes.len < HEADER || memcmp(bytes.ptr, MAGIC, 4) != 0) {
+    bool general = bytes.len >= HEADER && memcmp(bytes.ptr, GENERAL_MAGIC, 4) == 0;
+    if (bytes.len < HEADER || (!general && memcmp(bytes.ptr, MAGIC, 4) != 0)) {
         return WG_CORRUPT;
     }
     uint32_t count = bytes.ptr[4];
     uint32_t text_len = (uint32_t)wg_load_le(bytes.ptr + 6, 2);
+    uint32_t plain_len = HEADER + count * (uint32_t)sizeof(struct wg_model_element) + text_len;
     if (count == 0 || count > WG_MODEL_ELEMENTS_MAX || bytes.ptr[5] != 0 ||
-        bytes.len != HEADER + count * (uint32_t)sizeof(struct wg_model_element) + text_len) {
+        (general ? bytes.len < plain_len : bytes.len != plain_len)) {
         return WG_CORRUPT;
     }
     *ret_model = wg_model_on(bytes);
+    if (general) {
+        return wg_general_is_right(ret_model, bytes.len - plain_len) ? WG_OK : WG_CORRUPT;
+    }
     for (uint32_t i = 0; i < count; i++) {
         struct wg_bytes id = wg_model_id(ret_model, i);
         if (!element_is_right(ret_model, i, text_len) ||
@@ -391,7 +457,8 @@ uint32_t wg_model_extract(struct wg_bytes resource, uint8_t *out, uint32_t room)
 
 static uint16_t keep_text(struct wg_model_builder *builder, struct wg_bytes text) {
     uint32_t at = builder->text_len;
-    if (text.len > WG_MODEL_NAME_MAX || text.len > WG_MODEL_TEXTS_MAX - at) {
+    uint32_t most = builder->properties.at != NULL ? WG_MODEL_GENERAL_NAME_MAX : WG_MODEL_NAME_MAX;
+    if (text.len > most || text.len > WG_MODEL_TEXTS_MAX - at) {
         builder->failed = true;
         return 0;
     }
@@ -466,11 +533,15 @@ uint32_t wg_model_connect(struct wg_model_builder *builder, struct wg_bytes id, 
 wg_status wg_model_finish(const struct wg_model_builder *builder, struct wg_writer *out) {
     struct wg_model checked;
     uint32_t from = wg_writer_bytes(out).len;
-    wg_write_bytes(out, MAGIC, 4);
+    bool general = builder->properties.at != NULL;
+    wg_write_bytes(out, general ? GENERAL_MAGIC : MAGIC, 4);
     wg_write_le(out, builder->count, 2);
     wg_write_le(out, builder->text_len, 2);
     wg_write_bytes(out, builder->elements, builder->count * (uint32_t)sizeof *builder->elements);
     wg_write_bytes(out, builder->texts, builder->text_len);
+    if (general && !builder->failed) {
+        wg_general_write(builder, out);
+    }
     struct wg_bytes all = wg_writer_bytes(out);
     if (builder->failed || out->failed) {
         return WG_FULL;

@@ -6,7 +6,12 @@
  * a lower number. A body and what it repeats have the same id, as in Zeebe.
  *
  * Bytes: "WGM1", u8 number of elements, u8 0, u16 length of the texts, the elements (struct
- * wg_model_element as it is in memory, little-endian), the texts. */
+ * wg_model_element as it is in memory, little-endian), the texts.
+ *
+ * That is a plain process: no circles, no expressions, the kinds up to BOUNDARY_MESSAGE. A general
+ * one begins with "WGM2", has no text or number in its elements, and properties behind the texts:
+ * u32 for each element where its properties begin, u32 where the last end, then for each property
+ * u8 name, u16 length, bytes. */
 #ifndef WG_CODEC_PROCESS_MODEL_H
 #define WG_CODEC_PROCESS_MODEL_H
 
@@ -17,6 +22,9 @@
 #define WG_MODEL_ELEMENTS_MAX 250u
 #define WG_MODEL_TEXTS_MAX 32768u
 #define WG_MODEL_NAME_MAX 60u /* bytes of an id, job type or variable */
+#define WG_MODEL_GENERAL_NAME_MAX 200u
+#define WG_MODEL_PROPERTIES_MAX (256u << 10) /* bytes */
+#define WG_MODEL_BYTES_MAX (2 * WG_MODEL_TEXTS_MAX + WG_MODEL_PROPERTIES_MAX)
 #define WG_MODEL_TIMER_MAX_MS 3600000
 #define WG_MODEL_RETRIES_MAX 100
 /* Begins the last line of a resource that holds a process, before the compact form in hex. In BPMN
@@ -42,7 +50,77 @@ enum wg_model_kind {
     WG_MODEL_MESSAGE, /* text: the message's name, second text: the variable that holds the correlation
                          key */
     WG_MODEL_BOUNDARY_MESSAGE, /* source: the activity; texts as MESSAGE */
+    WG_MODEL_BOUNDARY,         /* of a signal or an escalation; source: the activity */
+    WG_MODEL_CATCH,            /* of a signal or a link */
+    WG_MODEL_THROW,            /* of nothing, a signal, an escalation, or a link to `target` */
+    WG_MODEL_PASS,             /* a task with nothing to do */
+    WG_MODEL_SCRIPT,
+    WG_MODEL_DECISION,
+    WG_MODEL_CALL,
+    WG_MODEL_INCLUSIVE,
+    WG_MODEL_EVENT_GATEWAY,
+    WG_MODEL_EVENT_SUBPROCESS, /* target: its start event */
     WG_MODEL_KIND_COUNT
+};
+
+/* What an event catches or throws. */
+enum wg_model_event {
+    WG_ON_UNSPECIFIED,
+    WG_ON_NONE,
+    WG_ON_TIMER,
+    WG_ON_MESSAGE,
+    WG_ON_ERROR,
+    WG_ON_SIGNAL,
+    WG_ON_ESCALATION,
+    WG_ON_LINK,
+    WG_ON_TERMINATE,
+    WG_ON_COUNT
+};
+
+/* What an element is in records, where it only behaves like its kind. */
+enum wg_model_guise {
+    WG_AS_ITS_KIND,
+    WG_AS_SEND_TASK,
+    WG_AS_RECEIVE_TASK,
+    WG_AS_USER_TASK,
+    WG_AS_MANUAL_TASK,
+    WG_AS_SCRIPT_TASK,
+    WG_AS_RULE_TASK,
+    WG_AS_THROW_EVENT,
+    WG_AS_END_EVENT,
+    WG_AS_COUNT
+};
+
+/* Texts as in BPMN: an expression if they begin with "=", else meant as they stand. */
+enum wg_model_property {
+    WG_PROP_NAME, /* job type; name of a message, signal or link; code; called process or decision */
+    WG_PROP_RETRIES,
+    WG_PROP_CONDITION, /* of a flow; MULTI: for its completion */
+    WG_PROP_CORRELATION_KEY,
+    WG_PROP_DURATION,
+    WG_PROP_DATE,
+    WG_PROP_CYCLE,
+    WG_PROP_COLLECTION,
+    WG_PROP_ITEM,            /* MULTI: a variable */
+    WG_PROP_RESULT,          /* SCRIPT: the script; MULTI: the output element */
+    WG_PROP_RESULT_VARIABLE, /* SCRIPT, DECISION; MULTI: the output collection */
+    WG_PROP_INPUTS,          /* all input mappings as one expression that gives a context */
+    WG_PROP_OUTPUTS,
+    WG_PROP_INPUT_SOURCE, /* the same one by one, for clients and judges; targets are paths */
+    WG_PROP_INPUT_TARGET,
+    WG_PROP_OUTPUT_SOURCE,
+    WG_PROP_OUTPUT_TARGET,
+    WG_PROP_HEADER_KEY, /* one for each header; never expressions */
+    WG_PROP_HEADER_VALUE,
+    WG_PROP_ASSIGNEE,
+    WG_PROP_CANDIDATE_GROUPS,
+    WG_PROP_CANDIDATE_USERS,
+    WG_PROP_DUE_DATE,
+    WG_PROP_FOLLOW_UP_DATE,
+    WG_PROP_FORM_REFERENCE,
+    WG_PROP_PRIORITY,
+    WG_PROP_ANSWER, /* DECISION, one for each result: u8 weight, a MessagePack value */
+    WG_PROP_COUNT
 };
 
 #define WG_MODEL_DEPTH_MAX 16u /* scopes inside each other, the process among them */
@@ -50,6 +128,13 @@ enum wg_model_kind {
 /* Flags of an element. */
 #define WG_MODEL_SEQUENTIAL 1u       /* MULTI: one instance after the other */
 #define WG_MODEL_NON_INTERRUPTING 1u /* BOUNDARY_TIMER, _MESSAGE: the activity goes on */
+/* An event that `source` waits for: its activity, the event-based gateway before it, or the scope
+ * around the event sub-process that it starts. Plain processes say so by the kind alone. */
+#define WG_MODEL_ATTACHED 2u
+#define WG_MODEL_DEFAULT 4u         /* FLOW */
+#define WG_MODEL_KEEPS_PARENT 4u    /* CALL: the child gets the activity's own variables only */
+#define WG_MODEL_KEEPS_CHILD 8u     /* CALL: the child's variables are for output mappings only */
+#define WG_MODEL_INCLUSIVE_JOINS 4u /* PROCESS: it has some */
 
 struct wg_model_element {
     int64_t number; /* FLOW with a text: the constant that the variable has to equal */
@@ -57,12 +142,14 @@ struct wg_model_element {
     uint8_t id_len, text_len; /* FLOW: the text names the condition's variable, empty = none */
     uint8_t kind;             /* enum wg_model_kind */
     uint8_t in_count;
-    uint8_t first_out, out_count; /* flows that leave: their numbers; PROCESS: the start event */
+    uint8_t first_out, out_count; /* flows that leave: their numbers; PROCESS: the start event
+                                   * that waits for nothing, 0 = none */
     uint8_t source, target;       /* FLOW; see the kinds for others */
     uint8_t scope;      /* the process, sub-process or body around it; PROCESS: 0 */
     uint8_t boundaries; /* events that stand at it */
     uint8_t flags;
-    uint8_t unused; /* 0 */
+    uint8_t event : 4; /* enum wg_model_event; 0 in plain processes, see wg_model_event_of */
+    uint8_t guise : 4; /* enum wg_model_guise */
 };
 
 /* Borrows the bytes. */
@@ -70,14 +157,49 @@ struct wg_model {
     const uint8_t *elements;
     const char *texts;
     uint32_t count;
+    uint32_t properties; /* where they begin, counted from `texts`; 0 = a plain process */
 };
 
 /* Checks everything that readers rely on. CORRUPT. */
 WG_MUST_USE wg_status wg_model_read(struct wg_bytes bytes, struct wg_model *ret_model);
 /* The same for bytes that were checked before: only places are worked out. */
 struct wg_model wg_model_on(struct wg_bytes checked);
-struct wg_model_element wg_model_at(const struct wg_model *model, uint32_t element);
+static inline struct wg_model_element wg_model_at(const struct wg_model *model, uint32_t element) {
+    struct wg_model_element read;
+    memcpy(&read, model->elements + (size_t)element * sizeof read, sizeof read);
+    return read;
+}
+static inline bool wg_model_is_general(const struct wg_model *model) {
+    return model->properties != 0;
+}
+/* The property of that name, counted from 0 among those with it; empty = none. */
+struct wg_bytes wg_model_nth(const struct wg_model *model, uint32_t element,
+                             enum wg_model_property name, uint32_t nth);
+static inline struct wg_bytes wg_model_property(const struct wg_model *model, uint32_t element,
+                                                enum wg_model_property name) {
+    return wg_model_is_general(model) ? wg_model_nth(model, element, name, 0) : wg_bytes_of(NULL, 0);
+}
+static inline bool wg_model_is_expression(struct wg_bytes text) {
+    return text.len > 0 && text.ptr[0] == '=';
+}
+/* The variable that an expression such as "= a" or, with `paths`, "= a.b" reads; else empty. */
+struct wg_bytes wg_model_variable_in(struct wg_bytes text, bool paths);
+enum wg_model_event wg_model_event_of(const struct wg_model_element *e);
+/* The next event after number `after` that `holder` waits for; 0 = none. */
+uint32_t wg_model_next_attached(const struct wg_model *model, uint32_t holder, uint32_t after);
+/* Whether it leads to `target`: a flow or a link. */
+static inline bool wg_model_leads_on(const struct wg_model_element *e) {
+    return e->kind == WG_MODEL_FLOW || (e->kind == WG_MODEL_THROW && e->event == WG_ON_LINK);
+}
+static inline bool wg_model_is_join(const struct wg_model_element *e) {
+    return e->in_count > 1 && (e->kind == WG_MODEL_PARALLEL || e->kind == WG_MODEL_INCLUSIVE);
+}
+static inline bool wg_model_is_container(const struct wg_model_element *e) {
+    return e->kind == WG_MODEL_PROCESS || e->kind == WG_MODEL_SUBPROCESS ||
+           e->kind == WG_MODEL_EVENT_SUBPROCESS;
+}
 struct wg_bytes wg_model_id(const struct wg_model *model, uint32_t element);
+/* Of a general process: WG_PROP_NAME. */
 struct wg_bytes wg_model_text(const struct wg_model *model, uint32_t element);
 /* `model->count` if there is none of that id. Never a multi-instance body, see below. */
 uint32_t wg_model_find(const struct wg_model *model, struct wg_bytes id);
@@ -106,11 +228,17 @@ struct wg_model_builder {
     char texts[WG_MODEL_TEXTS_MAX];
     uint32_t count, text_len;
     bool failed; /* too large, or a name too long */
+    struct wg_writer properties; /* room from the caller, which makes the process a general one */
 };
 
 /* The number of the new element; `id` and `text` are copied. */
 uint32_t wg_model_add(struct wg_model_builder *builder, enum wg_model_kind kind, struct wg_bytes id,
                       struct wg_bytes text, int64_t number);
+/* Nothing if `text` is empty. */
+void wg_model_add_property(struct wg_model_builder *builder, uint32_t element,
+                           enum wg_model_property name, struct wg_bytes text);
+/* Fills a new builder, which has room for properties, with a general process. */
+void wg_model_reopen(struct wg_model_builder *builder, const struct wg_model *model);
 /* Puts a second text into the element's number. */
 void wg_model_add_second(struct wg_model_builder *builder, uint32_t element, struct wg_bytes text);
 /* Gives a MULTI that has its second text an output collection; neither text is empty. */

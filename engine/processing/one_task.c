@@ -27,5 +27,5 @@ static const struct wg_model_element elements[COUNT] = {
 };
 
 struct wg_model wg_one_task_model(void) {
-    return (struct wg_model){(const uint8_t *)elements, (const char *)&texts, COUNT};
+    return (struct wg_model){(const uint8_t *)elements, (const char *)&texts, COUNT, 0};
 }

@@ -37,6 +37,12 @@ enum wg_column_family {
     WG_CF_BOUNDARY_TRIGGER = 23,
     WG_CF_INCIDENT_BY_ELEMENT = 24,
     WG_CF_USER_TASK = 25,
+    WG_CF_DETAILS = 26,
+    WG_CF_SCOPE_TRIGGER = 27,
+    WG_CF_LISTENER = 28,
+    WG_CF_LISTENER_OF = 29,
+    WG_CF_START_LOCK = 30,
+    WG_CF_START_LOCK_OF = 31,
     WG_CF_MESSAGE = 40, /* 40 to 55: processing/message_rows.h, processing/distribution.c */
     WG_CF_MESSAGE_BY_KEY = 41,
     WG_CF_MESSAGE_ID = 42,

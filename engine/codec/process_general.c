@@ -1,0 +1,176 @@
+/* General processes: their properties, and what is checked of them. Always: what is accepted has
+ * numbers and texts in bounds and scopes that nest. It may well get stuck or run in circles. */
+#include "codec/process_general.h"
+
+#define PLACE_BYTES 4u
+
+static uint32_t place_of(const struct wg_model *model, uint32_t element) {
+    const uint8_t *places = (const uint8_t *)model->texts + model->properties;
+    return (uint32_t)wg_load_le(places + (size_t)element * PLACE_BYTES, PLACE_BYTES);
+}
+
+static struct wg_reader properties_of(const struct wg_model *model, uint32_t element) {
+    const char *all = model->texts + model->properties + (size_t)(model->count + 1) * PLACE_BYTES;
+    uint32_t from = place_of(model, element);
+    return wg_reader_on(wg_bytes_of(all + from, place_of(model, element + 1) - from));
+}
+
+static bool next_property(struct wg_reader *in, uint32_t *ret_name, struct wg_bytes *ret_text) {
+    if (wg_reader_left(in) == 0) {
+        return false;
+    }
+    *ret_name = (uint32_t)wg_read_le(in, 1);
+    ret_text->len = (uint32_t)wg_read_le(in, 2);
+    ret_text->ptr = wg_read_bytes(in, ret_text->len);
+    return !in->failed;
+}
+
+struct wg_bytes wg_model_nth(const struct wg_model *model, uint32_t element,
+                             enum wg_model_property name, uint32_t nth) {
+    if (wg_model_is_general(model)) {
+        struct wg_reader in = properties_of(model, element);
+        struct wg_bytes text;
+        for (uint32_t found; next_property(&in, &found, &text);) {
+            if (found == (uint32_t)name && nth-- == 0) {
+                return text;
+            }
+        }
+    }
+    return wg_bytes_of(NULL, 0);
+}
+
+static bool is_digit(uint8_t c) { return c >= '0' && c <= '9'; }
+
+static bool is_of_name(uint8_t c) {
+    return is_digit(c) || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z') || c == '_' || c >= 0x80;
+}
+
+struct wg_bytes wg_model_variable_in(struct wg_bytes text, bool paths) {
+    const struct wg_bytes none = {NULL, 0};
+    uint32_t at = 1;
+    while (at < text.len && text.ptr[at] <= ' ') {
+        at++;
+    }
+    if (!wg_model_is_expression(text) || at == text.len || is_digit(text.ptr[at])) {
+        return none;
+    }
+    struct wg_bytes name = {text.ptr + at, 0};
+    for (; at < text.len && is_of_name(text.ptr[at]); at++) {
+        name.len++;
+    }
+    while (paths && at < text.len && (is_of_name(text.ptr[at]) || text.ptr[at] == '.')) {
+        at++;
+    }
+    while (at < text.len && text.ptr[at] <= ' ') {
+        at++;
+    }
+    bool literal = wg_bytes_equal(name, wg_bytes_str("true")) ||
+                   wg_bytes_equal(name, wg_bytes_str("false")) ||
+                   wg_bytes_equal(name, wg_bytes_str("null"));
+    return at == text.len && !literal ? name : none;
+}
+
+/* --- checking -------------------------------------------------------------------------------- */
+
+static bool is_in_bounds(const struct wg_model *model, uint32_t at) {
+    struct wg_model_element e = wg_model_at(model, at);
+    return e.kind < WG_MODEL_KIND_COUNT && (e.kind == WG_MODEL_PROCESS) == (at == 0) &&
+           e.event < WG_ON_COUNT && e.guise < WG_AS_COUNT && e.id_len > 0 && e.text_len == 0 &&
+           e.id_len <= WG_MODEL_GENERAL_NAME_MAX && e.number == 0 &&
+           (uint32_t)e.id_at + e.id_len <= model->properties && (e.scope < at || e.scope == 0) &&
+           e.source < model->count && e.target < model->count && e.first_out < model->count &&
+           (uint32_t)e.first_out + e.out_count <= model->count &&
+           place_of(model, at) <= place_of(model, at + 1);
+}
+
+static bool has_right_target(const struct wg_model *model, uint32_t at) {
+    struct wg_model_element e = wg_model_at(model, at);
+    struct wg_model_element target = wg_model_at(model, at == 0 ? e.first_out : e.target);
+    if (wg_model_leads_on(&e)) {
+        return e.target != 0 && target.scope == e.scope && target.kind != WG_MODEL_FLOW;
+    }
+    if (e.kind == WG_MODEL_MULTI) {
+        return target.scope == at && target.kind != WG_MODEL_MULTI &&
+               wg_bytes_equal(wg_model_id(model, at), wg_model_id(model, e.target));
+    }
+    return !wg_model_is_container(&e) || (at == 0 && e.first_out == 0) ||
+           (target.kind == WG_MODEL_START && target.scope == at);
+}
+
+static bool fits(const struct wg_model *model, uint32_t at) {
+    struct wg_model_element e = wg_model_at(model, at);
+    struct wg_model_element scope = wg_model_at(model, e.scope);
+    uint32_t depth = 1;
+    for (uint32_t i = at; i != 0; i = wg_model_at(model, i).scope) {
+        depth++;
+    }
+    for (uint32_t i = 0; i < e.out_count; i++) {
+        struct wg_model_element flow = wg_model_at(model, e.first_out + i);
+        if (flow.kind != WG_MODEL_FLOW || flow.source != at || flow.scope != e.scope) {
+            return false;
+        }
+    }
+    return depth <= WG_MODEL_DEPTH_MAX && has_right_target(model, at) &&
+           (scope.kind == WG_MODEL_MULTI ? scope.target == at : wg_model_is_container(&scope)) &&
+           (e.kind == WG_MODEL_MULTI || wg_model_find(model, wg_model_id(model, at)) == at);
+}
+
+bool wg_general_is_right(const struct wg_model *model, uint32_t behind_texts) {
+    uint32_t places = (model->count + 1) * PLACE_BYTES;
+    bool right = behind_texts >= places && place_of(model, model->count) == behind_texts - places;
+    for (uint32_t i = 0; right && i < model->count; i++) {
+        right = is_in_bounds(model, i);
+    }
+    for (uint32_t i = 0; right && i < model->count; i++) {
+        right = fits(model, i);
+    }
+    return right;
+}
+
+/* --- building: properties are kept as they come, each behind the number of its element ------- */
+
+static void write_property(struct wg_writer *out, uint32_t name, struct wg_bytes text) {
+    wg_write_le(out, name, 1);
+    wg_write_le(out, text.len, 2);
+    wg_write_bytes(out, text.ptr, text.len);
+}
+
+void wg_model_add_property(struct wg_model_builder *builder, uint32_t element,
+                           enum wg_model_property name, struct wg_bytes text) {
+    if (text.len > 0) {
+        wg_write_le(&builder->properties, element, 1);
+        write_property(&builder->properties, name, text);
+        builder->failed |= text.len > UINT16_MAX || builder->properties.failed;
+    }
+}
+
+void wg_general_write(const struct wg_model_builder *builder, struct wg_writer *out) {
+    uint8_t *places = wg_write_room(out, (size_t)(builder->count + 1) * PLACE_BYTES);
+    const uint8_t *first = out->at;
+    for (size_t element = 0; places != NULL && element <= builder->count; element++) {
+        wg_store_le(places + element * PLACE_BYTES, (uint64_t)(out->at - first), PLACE_BYTES);
+        struct wg_reader in = wg_reader_on(wg_writer_bytes(&builder->properties));
+        while (wg_reader_left(&in) > 0) {
+            struct wg_bytes text;
+            uint32_t name;
+            uint64_t owner = wg_read_le(&in, 1);
+            if (next_property(&in, &name, &text) && owner == element) {
+                write_property(out, name, text);
+            }
+        }
+    }
+}
+
+void wg_model_reopen(struct wg_model_builder *builder, const struct wg_model *model) {
+    builder->count = model->count;
+    builder->text_len = model->properties;
+    memcpy(builder->texts, model->texts, builder->text_len);
+    for (uint32_t i = 0; i < model->count; i++) {
+        struct wg_reader in = properties_of(model, i);
+        struct wg_bytes text;
+        builder->elements[i] = wg_model_at(model, i);
+        for (uint32_t name; next_property(&in, &name, &text);) {
+            wg_model_add_property(builder, i, (enum wg_model_property)name, text);
+        }
+    }
+}

@@ -2,6 +2,7 @@
  * that were taken between them, and what has reached them. Used when the event is appended and when
  * it is replayed. */
 #include "processing/element.h"
+#include "processing/start_event.h"
 
 #include <string.h>
 
@@ -46,30 +47,76 @@ static void child_changed(struct wg_state *state, wg_key parent, wg_key child, b
     wg_element_put(state, parent, &row);
 }
 
-/* The flows that led to the element are used up: one, or all that a joining gateway waited for. */
+/* Whether it is kept which of its flows were taken into that element. */
+static bool counts_flows(const struct wg_model *model, const struct wg_model_element *e) {
+    return wg_model_is_join(e) || (wg_model_at(model, 0).flags & WG_MODEL_INCLUSIVE_JOINS) != 0;
+}
+
+/* The flows that led to the element are used up: one, or all that a joining gateway waited for. None
+ * is taken from an event-based gateway. */
 static void use_up_flows(struct wg_state *state, const struct wg_model *model, uint32_t element,
                          wg_key scope, struct wg_element_row *scope_row) {
     struct wg_model_element e = wg_model_at(model, element);
-    if (e.kind != WG_MODEL_PARALLEL || e.in_count < 2) {
-        scope_row->flows = (uint8_t)(scope_row->flows - (e.in_count > 0 && scope_row->flows > 0));
+    if (e.in_count == 0 || (e.flags & WG_MODEL_ATTACHED) != 0) {
         return;
     }
-    bool used[WG_MODEL_ELEMENTS_MAX] = {false};
+    if (!counts_flows(model, &e)) {
+        scope_row->flows = (uint8_t)(scope_row->flows - (scope_row->flows > 0));
+        return;
+    }
+    uint8_t into[WG_MODEL_ELEMENTS_MAX]; /* the model is gone with the first change */
+    uint32_t count = 0;
     for (uint32_t i = 0; i < model->count; i++) {
         struct wg_model_element flow = wg_model_at(model, i);
-        used[i] = flow.kind == WG_MODEL_FLOW && flow.target == element;
+        if (flow.target == element && wg_model_leads_on(&flow)) {
+            into[count++] = (uint8_t)i;
+        }
     }
-    uint32_t count = model->count; /* the model is gone with the first change */
     for (uint32_t i = 0; i < count; i++) {
-        uint64_t taken = used[i] ? wg_taken_get(state, scope, i) : 0;
+        uint64_t taken = wg_taken_get(state, scope, into[i]);
         if (taken > 0) {
-            wg_taken_set(state, scope, i, taken - 1);
+            wg_taken_set(state, scope, into[i], taken - 1);
             scope_row->flows = (uint8_t)(scope_row->flows - (scope_row->flows > 0));
+            if (!wg_model_is_join(&e)) {
+                return;
+            }
         }
     }
 }
 
-static wg_status enter_model(struct wg_state *state, const struct wg_value_process_instance *value,
+/* The oldest event for that start event goes from the scope to the new event sub-process. */
+static wg_status pass_trigger(struct wg_env *env, struct wg_state *state, wg_key scope, wg_key to,
+                              uint32_t start) {
+    uint8_t prefix[8], target[8], key[WG_STATE_MAX_KEY];
+    uint32_t key_len = 8;
+    struct wg_bytes row;
+    wg_key event_key;
+    wg_state_key_u64(prefix, (uint64_t)scope);
+    wg_state_key_u64(target, (uint64_t)to);
+    memcpy(key, prefix, 8);
+    while (wg_state_next(state, WG_CF_SCOPE_TRIGGER, wg_bytes_of(prefix, 8),
+                         wg_bytes_of(key, key_len), false, key, &key_len, &row)) {
+        if (wg_row_tagged(row, &event_key, &row) && row.len > 0 && row.ptr[0] == start) {
+            wg_row_put_tagged(env, state, WG_CF_BOUNDARY_TRIGGER, wg_bytes_of(target, 8), event_key,
+                              row);
+            wg_state_remove(state, WG_CF_SCOPE_TRIGGER, wg_bytes_of(key, key_len));
+            return WG_OK;
+        }
+    }
+    return WG_CORRUPT;
+}
+
+/* Nothing moves in the scope any more but the event sub-process `by`, if there is one. */
+static void interrupt(struct wg_state *state, wg_key key, struct wg_element_row *scope, int64_t by) {
+    scope->interrupted = 1;
+    scope->job_key = by;
+    scope->flows = 0;
+    remove_of_scope(state, WG_CF_TAKEN_FLOW, key);
+    remove_of_scope(state, WG_CF_SCOPE_TRIGGER, key);
+}
+
+static wg_status enter_model(struct wg_env *env, struct wg_state *state, wg_key key,
+                             const struct wg_value_process_instance *value,
                              struct wg_element_row *ret_row) {
     struct wg_model model;
     struct wg_element_row scope;
@@ -82,12 +129,17 @@ static wg_status enter_model(struct wg_state *state, const struct wg_value_proce
         return WG_CORRUPT;
     }
     ret_row->element = (uint8_t)element;
-    if (wg_model_at(&model, element).kind == WG_MODEL_MULTI) {
+    struct wg_model_element e = wg_model_at(&model, element);
+    if (e.kind == WG_MODEL_MULTI) {
         ret_row->job_key = 0; /* instances activated so far */
     }
     if (value->flow_scope_key >= 0 && wg_element_get(state, value->flow_scope_key, &scope)) {
         scope.job_key += wg_model_at(&model, scope.element).kind == WG_MODEL_MULTI;
         use_up_flows(state, &model, element, value->flow_scope_key, &scope);
+        if (e.kind == WG_MODEL_EVENT_SUBPROCESS) {
+            WG_TRY(pass_trigger(env, state, value->flow_scope_key, key, e.target));
+            scope.flows--;
+        }
         wg_element_put(state, value->flow_scope_key, &scope);
     }
     return WG_OK;
@@ -109,7 +161,7 @@ static wg_status flow_taken(struct wg_state *state, const struct wg_value_proces
         return WG_CORRUPT;
     }
     struct wg_model_element target = wg_model_at(&model, wg_model_at(&model, flow).target);
-    if (target.kind == WG_MODEL_PARALLEL && target.in_count > 1) {
+    if (counts_flows(&model, &target)) {
         wg_taken_set(state, value->flow_scope_key, flow,
                      wg_taken_get(state, value->flow_scope_key, flow) + 1);
     }
@@ -118,7 +170,11 @@ static wg_status flow_taken(struct wg_state *state, const struct wg_value_proces
     return WG_OK;
 }
 
-static wg_status element_activating(struct wg_state *state, wg_key key,
+static bool is_called_process(const struct wg_value_process_instance *value) {
+    return value->parent_element_instance_key > 0 && value->flow_scope_key < 0;
+}
+
+static wg_status element_activating(struct wg_env *env, struct wg_state *state, wg_key key,
                                     const struct wg_value_process_instance *value) {
     struct wg_element_row row = {
         .process_instance_key = value->process_instance_key,
@@ -127,13 +183,18 @@ static wg_status element_activating(struct wg_state *state, wg_key key,
         .version = value->version,
         .job_key = WG_KEY_NONE,
         .state = WG_PI_ELEMENT_ACTIVATING,
+        .parent_instance_key = value->parent_process_instance_key,
+        .parent_element_key = value->parent_element_instance_key,
     };
+    if (is_called_process(value)) {
+        WG_TRY(wg_apply_called(env, state, WG_PI_ELEMENT_ACTIVATING, value));
+    }
     if (wg_is_one_task(value->bpmn_process_id)) {
         struct wg_model model = wg_one_task_model();
         row.element = (uint8_t)wg_model_find(&model, value->element_id);
     } else {
         row.modelled = 1;
-        wg_status status = enter_model(state, value, &row);
+        wg_status status = enter_model(env, state, key, value, &row);
         if (status != WG_OK) {
             return status;
         }
@@ -154,50 +215,100 @@ static wg_status element_moved(struct wg_state *state, wg_key key, uint8_t inten
     return WG_OK;
 }
 
-static wg_status element_left(struct wg_state *state, uint8_t intent, wg_key key,
+static wg_status element_completed(struct wg_state *state, wg_key key,
+                                   const struct wg_value_process_instance *value) {
+    struct wg_element_row scope;
+    struct wg_bytes type = value->bpmn_element_type;
+    if (wg_bytes_equal(value->bpmn_event_type, wg_bytes_str("TERMINATE")) &&
+        wg_element_get(state, value->flow_scope_key, &scope)) {
+        interrupt(state, value->flow_scope_key, &scope, WG_KEY_NONE);
+        wg_element_put(state, value->flow_scope_key, &scope);
+    } else if (wg_bytes_equal(type, wg_bytes_str("CALL_ACTIVITY"))) {
+        wg_row_remove(state, WG_CF_BOUNDARY_TRIGGER, key); /* it came too late */
+    }
+    bool links = wg_bytes_equal(value->bpmn_event_type, wg_bytes_str("LINK")) &&
+                 wg_bytes_equal(type, wg_bytes_str("INTERMEDIATE_THROW_EVENT"));
+    return links ? flow_taken(state, value) : WG_OK;
+}
+
+static wg_status leave_model(struct wg_state *state, uint8_t intent, wg_key key,
+                             const struct wg_value_process_instance *value) {
+    index_child(state, key, value, false);
+    if (value->flow_scope_key < 0) {
+        wg_apply_process_ended(state, value);
+    }
+    if (intent == WG_PI_ELEMENT_COMPLETED) {
+        return element_completed(state, key, value);
+    }
+    remove_of_scope(state, WG_CF_TAKEN_FLOW, key); /* flows that waited at a gateway */
+    remove_of_scope(state, WG_CF_SCOPE_TRIGGER, key);
+    wg_row_remove(state, WG_CF_BOUNDARY_TRIGGER, key);
+    return WG_OK;
+}
+
+static wg_status element_left(struct wg_env *env, struct wg_state *state, uint8_t intent, wg_key key,
                               const struct wg_value_process_instance *value) {
+    if (is_called_process(value)) {
+        WG_TRY(wg_apply_called(env, state, intent, value));
+    }
     remove_of_scope(state, WG_CF_VARIABLE, key);
     wg_row_remove(state, WG_CF_EVENT_TRIGGER, key);
     if (!wg_is_one_task(value->bpmn_process_id)) {
-        index_child(state, key, value, false);
-    }
-    if (intent == WG_PI_ELEMENT_TERMINATED && !wg_is_one_task(value->bpmn_process_id)) {
-        remove_of_scope(state, WG_CF_TAKEN_FLOW, key); /* flows that waited at a gateway */
-        wg_row_remove(state, WG_CF_BOUNDARY_TRIGGER, key);
+        WG_TRY(leave_model(state, intent, key, value));
     }
     child_changed(state, value->flow_scope_key, key, false);
     return wg_row_remove(state, WG_CF_ELEMENT_INSTANCE, key) ? WG_OK : WG_CORRUPT;
 }
 
-wg_status wg_apply_element(struct wg_state *state, uint8_t intent, wg_key key,
+wg_status wg_apply_element(struct wg_env *env, struct wg_state *state, uint8_t intent, wg_key key,
                            const struct wg_value_process_instance *value) {
     switch (intent) {
     case WG_PI_SEQUENCE_FLOW_TAKEN:
         return flow_taken(state, value);
     case WG_PI_ELEMENT_ACTIVATING:
-        return element_activating(state, key, value);
+        return element_activating(env, state, key, value);
     case WG_PI_ELEMENT_ACTIVATED:
     case WG_PI_ELEMENT_COMPLETING:
     case WG_PI_ELEMENT_TERMINATING:
         return element_moved(state, key, intent);
     case WG_PI_ELEMENT_COMPLETED:
     case WG_PI_ELEMENT_TERMINATED:
-        return element_left(state, intent, key, value);
+        return element_left(env, state, intent, key, value);
     default:
         return WG_UNSUPPORTED;
     }
+}
+
+/* The event that starts a process names the process; it waits under the key of the new instance. */
+static wg_key holder_of(const struct wg_value_process_event *value) {
+    return value->scope_key == value->process_definition_key ? value->process_instance_key
+                                                             : value->scope_key;
+}
+
+/* An event sub-process that is to come keeps its scope from completing, as a flow does. */
+static wg_status expect_sub_process(struct wg_state *state, wg_key key, struct wg_element_row *scope,
+                                    const struct wg_model_element *start) {
+    if ((start->flags & WG_MODEL_NON_INTERRUPTING) == 0) {
+        interrupt(state, key, scope, start->scope);
+    }
+    if (scope->flows++ == UINT8_MAX) {
+        return WG_CORRUPT;
+    }
+    wg_element_put(state, key, scope);
+    return WG_OK;
 }
 
 /* What reached the element itself waits in one row, an event that stands at it in another: its number
  * in the model and its variables. */
 static wg_status triggering(struct wg_env *env, struct wg_state *state, wg_key key,
                             const struct wg_value_process_event *value) {
-    uint8_t bytes[8];
-    struct wg_element_row row;
+    uint8_t bytes[16];
+    struct wg_element_row row = {.process_key = value->process_definition_key, .modelled = 1};
     struct wg_model model;
-    wg_state_key_u64(bytes, (uint64_t)value->scope_key);
+    wg_key holder = holder_of(value);
+    wg_state_key_u64(bytes, (uint64_t)holder);
     struct wg_bytes scope = wg_bytes_of(bytes, 8);
-    if (!wg_element_get(state, value->scope_key, &row) || row.modelled == 0 ||
+    if ((holder == value->scope_key && !wg_element_get(state, holder, &row)) || row.modelled == 0 ||
         wg_model_get(state, row.process_key, true, &model) != WG_OK ||
         wg_bytes_equal(wg_model_id(&model, row.element), value->target_element_id)) {
         wg_row_put_tagged(env, state, WG_CF_EVENT_TRIGGER, scope, key, value->variables);
@@ -207,13 +318,21 @@ static wg_status triggering(struct wg_env *env, struct wg_state *state, wg_key k
     if (event == model.count) {
         return WG_CORRUPT;
     }
+    struct wg_model_element e = wg_model_at(&model, event);
+    uint8_t family = WG_CF_BOUNDARY_TRIGGER;
+    if (e.kind == WG_MODEL_START && e.scope != 0) {
+        WG_TRY(expect_sub_process(state, holder, &row, &e));
+        family = WG_CF_SCOPE_TRIGGER;
+        wg_state_key_u64(bytes + 8, (uint64_t)key);
+        scope.len = 16;
+    }
     size_t len = 1 + (size_t)value->variables.len;
     uint8_t *tail = wg_alloc(env, len);
     tail[0] = (uint8_t)event;
     if (value->variables.len > 0) {
         memcpy(tail + 1, value->variables.ptr, value->variables.len);
     }
-    wg_row_put_tagged(env, state, WG_CF_BOUNDARY_TRIGGER, scope, key, wg_bytes_of(tail, len));
+    wg_row_put_tagged(env, state, family, scope, key, wg_bytes_of(tail, len));
     wg_free(env, tail, len);
     return WG_OK;
 }
@@ -225,7 +344,7 @@ wg_status wg_apply_process_event(struct wg_env *env, struct wg_state *state, uin
         return triggering(env, state, key, value);
     }
     if (!wg_row_remove(state, WG_CF_EVENT_TRIGGER, value->scope_key)) {
-        wg_row_remove(state, WG_CF_BOUNDARY_TRIGGER, value->scope_key);
+        wg_row_remove(state, WG_CF_BOUNDARY_TRIGGER, holder_of(value));
     }
     return WG_OK;
 }

@@ -28,6 +28,10 @@ static wg_status created(struct wg_state *state, wg_key key, const struct wg_val
     if (!wg_bytes_equal(job->type, wg_bytes_str(WG_ONE_TASK_JOB_TYPE))) {
         row.type_len = wg_row_text(texts.type, job->type);
     }
+    if (job->custom_headers.len > 1) {
+        row.has_headers = 1;
+        wg_row_put(state, WG_CF_DETAILS, key, job->custom_headers.ptr, job->custom_headers.len);
+    }
     element.job_key = key;
     wg_element_put(state, job->element_instance_key, &element);
     wg_job_put(state, key, &row, &texts);
@@ -39,6 +43,9 @@ static wg_status completed(struct wg_state *state, wg_key key, const struct wg_v
     if (wg_element_get(state, job->element_instance_key, &element)) {
         element.job_key = WG_KEY_NONE;
         wg_element_put(state, job->element_instance_key, &element);
+    }
+    if (job->custom_headers.len > 1) {
+        wg_row_remove(state, WG_CF_DETAILS, key);
     }
     wg_job_remove(state, key);
     return WG_OK;

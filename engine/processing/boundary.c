@@ -26,19 +26,17 @@ wg_status wg_boundary_subscribe(struct wg_step *step, wg_key key, const struct w
 
 bool wg_boundary_may_trigger(const struct wg_state *state, const struct wg_element *activity) {
     struct wg_bytes row;
-    struct wg_element_row scope;
     return activity->row.state == WG_PI_ELEMENT_ACTIVATED &&
            !wg_row_get(state, WG_CF_BOUNDARY_TRIGGER, activity->key, &row) &&
            !wg_row_get(state, WG_CF_EVENT_TRIGGER, activity->key, &row) &&
-           wg_element_get(state, activity->row.flow_scope_key, &scope) &&
-           scope.state == WG_PI_ELEMENT_ACTIVATED;
+           wg_scope_allows(state, activity->row.flow_scope_key, activity->row.element);
 }
 
-static bool read_trigger(struct wg_step *step, wg_key activity,
-                         struct wg_boundary_trigger *ret_trigger) {
+bool wg_boundary_read_trigger(struct wg_step *step, wg_key holder,
+                              struct wg_boundary_trigger *ret_trigger) {
     struct wg_bytes row;
     struct wg_bytes bytes;
-    if (!wg_row_get(step->state, WG_CF_BOUNDARY_TRIGGER, activity, &row) ||
+    if (!wg_row_get(step->state, WG_CF_BOUNDARY_TRIGGER, holder, &row) ||
         !wg_row_tagged(row, &ret_trigger->event_key, &bytes) || bytes.len < 1) {
         return false;
     }
@@ -50,11 +48,10 @@ static bool read_trigger(struct wg_step *step, wg_key activity,
 
 bool wg_boundary_triggered(struct wg_step *step, const struct wg_element *activity,
                            struct wg_boundary_trigger *ret_trigger) {
-    struct wg_element_row scope;
     return wg_element_of(activity).boundaries > 0 &&
-           read_trigger(step, activity->key, ret_trigger) &&
-           wg_element_get(step->state, activity->row.flow_scope_key, &scope) &&
-           scope.state == WG_PI_ELEMENT_ACTIVATED;
+           wg_boundary_read_trigger(step, activity->key, ret_trigger) &&
+           wg_model_at(&activity->model, ret_trigger->event).kind != WG_MODEL_START &&
+           wg_scope_allows(step->state, activity->row.flow_scope_key, activity->row.element);
 }
 
 wg_status wg_boundary_activate(struct wg_step *step, const struct wg_element *activity,
@@ -66,6 +63,9 @@ wg_status wg_boundary_activate(struct wg_step *step, const struct wg_element *ac
     }
     wg_key key = wg_step_next_key(step);
     wg_element_value(&activity->model, trigger->event, &activity->row, &value);
+    if (wg_model_at(&activity->model, trigger->event).kind == WG_MODEL_START) {
+        value.flow_scope_key = activity->key;
+    }
     status = wg_element_event(step, key, WG_PI_ELEMENT_ACTIVATING, &value);
     if (status == WG_OK) {
         status = wg_element_event(step, key, WG_PI_ELEMENT_ACTIVATED, &value);
@@ -87,45 +87,7 @@ wg_status wg_boundary_reached(struct wg_step *step, const struct wg_element *act
     if ((wg_model_at(&activity->model, event).flags & WG_MODEL_NON_INTERRUPTING) == 0) {
         return wg_element_command(step, activity->key, WG_PI_TERMINATE_ELEMENT, &activity->value);
     }
-    return read_trigger(step, activity->key, &trigger)
+    return wg_boundary_read_trigger(step, activity->key, &trigger)
                ? wg_boundary_activate(step, activity, &trigger)
                : WG_CORRUPT;
-}
-
-/* The event of that activity that catches the code; an exact one goes before one for any error.
- * `model->count` = none. */
-static uint32_t catches(const struct wg_model *model, uint32_t activity, struct wg_bytes code) {
-    uint32_t any = model->count;
-    if (wg_model_at(model, activity).boundaries == 0) {
-        return any;
-    }
-    for (uint32_t i = activity + 1; i < model->count; i++) {
-        struct wg_model_element e = wg_model_at(model, i);
-        if (e.kind != WG_MODEL_BOUNDARY_ERROR || e.source != activity) {
-            continue;
-        }
-        if (e.text_len > 0 && wg_bytes_equal(wg_model_text(model, i), code)) {
-            return i;
-        }
-        any = e.text_len == 0 && any == model->count ? i : any;
-    }
-    return any;
-}
-
-wg_status wg_boundary_find_error(struct wg_step *step, struct wg_bytes code, struct wg_element *at,
-                                 uint32_t *ret_event) {
-    for (;;) {
-        uint32_t event = catches(&at->model, at->row.element, code);
-        if (event < at->model.count) {
-            *ret_event = event;
-            return WG_OK;
-        }
-        if (at->row.flow_scope_key < 0) {
-            return WG_NOT_FOUND;
-        }
-        wg_status status = wg_element_load(step, at->row.flow_scope_key, at);
-        if (status != WG_OK) {
-            return status;
-        }
-    }
 }

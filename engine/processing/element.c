@@ -5,6 +5,7 @@
 #include "processing/element.h"
 #include "processing/message.h"
 #include "processing/timer.h"
+#include "processing/start_event.h"
 
 void wg_element_value(const struct wg_model *model, uint32_t element,
                       const struct wg_element_row *row,
@@ -16,6 +17,10 @@ void wg_element_value(const struct wg_model *model, uint32_t element,
     ret_value->process_definition_key = row->process_key;
     ret_value->process_instance_key = row->process_instance_key;
     ret_value->flow_scope_key = row->flow_scope_key;
+    if (row->parent_element_key > 0) {
+        ret_value->parent_process_instance_key = row->parent_instance_key;
+        ret_value->parent_element_instance_key = row->parent_element_key;
+    }
 }
 
 wg_status wg_element_event(struct wg_step *step, wg_key key, uint8_t intent,
@@ -34,6 +39,8 @@ struct wg_element_row wg_element_row_of(const struct wg_value_process_instance *
         .flow_scope_key = value->flow_scope_key,
         .process_key = value->process_definition_key,
         .version = value->version,
+        .parent_instance_key = value->parent_process_instance_key,
+        .parent_element_key = value->parent_element_instance_key,
     };
 }
 
@@ -81,84 +88,18 @@ bool wg_element_child(const struct wg_state *state, const struct wg_element *sco
     return true;
 }
 
+bool wg_scope_allows(const struct wg_state *state, wg_key scope, uint32_t element) {
+    struct wg_element_row row;
+    return scope < 0 ||
+           (wg_element_get(state, scope, &row) && row.state == WG_PI_ELEMENT_ACTIVATED &&
+            (!row.interrupted || row.job_key == (int64_t)element));
+}
+
 static wg_status create_job(struct wg_step *step, wg_key element_key, const struct wg_model *model,
                             uint32_t element, const struct wg_value_process_instance *value) {
-    struct wg_job_texts no_texts = {0};
     struct wg_value_job job;
-    struct wg_job_row row = {
-        .deadline = -1,
-        .timeout = -1,
-        .retries = wg_model_at(model, element).number,
-        .element_instance_key = element_key,
-        .process_instance_key = value->process_instance_key,
-        .process_key = value->process_definition_key,
-        .version = value->version,
-        .element = (uint8_t)element,
-    };
-    wg_job_value(model, &row, &no_texts, &job);
+    wg_job_new(model, element, element_key, value, &job);
     return wg_step_event(step, wg_step_next_key(step), WG_VT_JOB, WG_JOB_CREATED, &job);
-}
-
-/* E SEQUENCE_FLOW_TAKEN, and C ACTIVATE_ELEMENT of where it leads. */
-static wg_status take_flow(struct wg_step *step, const struct wg_model *model, uint32_t flow,
-                           const struct wg_value_process_instance *value) {
-    struct wg_element_row row = wg_element_row_of(value);
-    struct wg_value_process_instance next;
-    wg_element_value(model, flow, &row, &next);
-    wg_status status = wg_element_event(step, wg_step_next_key(step), WG_PI_SEQUENCE_FLOW_TAKEN, &next);
-    if (status != WG_OK) {
-        return status;
-    }
-    wg_element_value(model, wg_model_at(model, flow).target, &row, &next);
-    return wg_element_command(step, wg_step_next_key(step), WG_PI_ACTIVATE_ELEMENT, &next);
-}
-
-/* The first flow whose condition holds; the last one has none. */
-static uint32_t choose_flow(const struct wg_step *step, const struct wg_model *model,
-                            const struct wg_model_element *gateway,
-                            const struct wg_value_process_instance *value) {
-    struct wg_scope scope = wg_element_scope(value->flow_scope_key, value);
-    uint32_t last = (uint32_t)gateway->first_out + gateway->out_count - 1;
-    uint32_t flow = gateway->first_out;
-    while (flow < last && !wg_variable_equals(step->state, &scope, wg_model_text(model, flow),
-                                              wg_model_at(model, flow).number)) {
-        flow++;
-    }
-    return flow;
-}
-
-/* A path has come to its end in that scope. */
-static wg_status path_ended(struct wg_step *step, wg_key scope_key) {
-    struct wg_element scope;
-    wg_status status = wg_element_load(step, scope_key, &scope);
-    if (status != WG_OK) {
-        return status == WG_NOT_FOUND ? WG_OK : status;
-    }
-    if (wg_element_of(&scope).kind == WG_MODEL_MULTI) {
-        return wg_multi_left(step, &scope);
-    }
-    return scope.row.children > 0 || scope.row.flows > 0
-               ? WG_OK
-               : wg_element_command(step, scope_key, WG_PI_COMPLETE_ELEMENT, &scope.value);
-}
-
-/* Takes the flows out of a completed element, or completes the scope whose last one it was. */
-static wg_status after_completed(struct wg_step *step, const struct wg_model *model,
-                                 uint32_t element, const struct wg_value_process_instance *value) {
-    struct wg_model_element e = wg_model_at(model, element);
-    if (e.kind == WG_MODEL_PROCESS) {
-        return WG_OK;
-    }
-    if (e.kind == WG_MODEL_EXCLUSIVE) {
-        uint32_t flow = choose_flow(step, model, &e, value);
-        return take_flow(step, model, flow, value);
-    }
-    wg_status status = WG_OK;
-    /* Real logs begin with the flow that stands last in the file. */
-    for (uint32_t i = e.out_count; i-- > 0 && status == WG_OK;) {
-        status = take_flow(step, model, e.first_out + i, value);
-    }
-    return e.out_count > 0 || status != WG_OK ? status : path_ended(step, value->flow_scope_key);
 }
 
 static wg_status complete_gateway(struct wg_step *step, const struct wg_model *model,
@@ -168,13 +109,12 @@ static wg_status complete_gateway(struct wg_step *step, const struct wg_model *m
     if (status == WG_OK) {
         status = wg_element_event(step, key, WG_PI_ELEMENT_COMPLETED, value);
     }
-    return status == WG_OK ? after_completed(step, model, element, value) : status;
+    return status == WG_OK ? wg_flows_follow(step, model, element, value) : status;
 }
 
-/* What an activated element asks for next. */
-static wg_status after_activated(struct wg_step *step, const struct wg_model *model,
-                                 uint32_t element, wg_key key,
-                                 const struct wg_value_process_instance *value) {
+wg_status wg_element_activated(struct wg_step *step, const struct wg_model *model, uint32_t element,
+                               wg_key key, const struct wg_value_process_instance *value) {
+    WG_TRY(wg_element_event(step, key, WG_PI_ELEMENT_ACTIVATED, value));
     struct wg_model_element e = wg_model_at(model, element);
     struct wg_value_process_instance start;
     struct wg_element_row row;
@@ -191,25 +131,19 @@ static wg_status after_activated(struct wg_step *step, const struct wg_model *mo
     case WG_MODEL_USER_TASK:
     case WG_MODEL_TIMER:
     case WG_MODEL_MESSAGE:
+    case WG_MODEL_EVENT_GATEWAY:
+    case WG_MODEL_CALL:
         return WG_OK; /* waits */
+    case WG_MODEL_CATCH:
+        return e.event == WG_ON_LINK ? wg_element_command(step, key, WG_PI_COMPLETE_ELEMENT, value)
+                                     : WG_OK;
+    case WG_MODEL_INCLUSIVE:
     case WG_MODEL_EXCLUSIVE:
     case WG_MODEL_PARALLEL:
         return complete_gateway(step, model, element, key, value);
     default:
         return wg_element_command(step, key, WG_PI_COMPLETE_ELEMENT, value);
     }
-}
-
-/* A gateway that joins waits until every flow into it has been taken. */
-static bool all_flows_taken(const struct wg_state *state, const struct wg_model *model,
-                            uint32_t gateway, wg_key scope) {
-    for (uint32_t i = 0; i < model->count; i++) {
-        struct wg_model_element e = wg_model_at(model, i);
-        if (e.kind == WG_MODEL_FLOW && e.target == gateway && wg_taken_get(state, scope, i) == 0) {
-            return false;
-        }
-    }
-    return true;
 }
 
 /* An element may be activated inside a running scope, a process instance once. */
@@ -222,10 +156,11 @@ static bool may_activate(const struct wg_step *step, const struct wg_model *mode
     }
     struct wg_model_element e = wg_model_at(model, element);
     if (e.kind == WG_MODEL_PROCESS) {
-        return key >= 0 && key == value->process_instance_key;
+        return key >= 0 && key == value->process_instance_key &&
+               wg_scope_allows(step->state, value->parent_element_instance_key, element);
     }
-    return e.kind != WG_MODEL_FLOW && wg_element_get(step->state, value->flow_scope_key, &row) &&
-           row.state == WG_PI_ELEMENT_ACTIVATED;
+    return e.kind != WG_MODEL_FLOW && value->flow_scope_key >= 0 &&
+           wg_scope_allows(step->state, value->flow_scope_key, element);
 }
 
 /* What the element waits for while it is activated. */
@@ -253,6 +188,11 @@ wg_status wg_element_go_on(struct wg_step *step, const struct wg_model *model, u
                            wg_key key, const struct wg_value_process_instance *value) {
     struct wg_model_element e = wg_model_at(model, element);
     wg_status status = WG_OK;
+    if (wg_model_is_general(model)) {
+        struct wg_element stored;
+        WG_TRY(wg_element_load(step, key, &stored));
+        return wg_incident_if_troubled(step, wg_element_activate(step, &stored), &stored);
+    }
     if (e.kind == WG_MODEL_MULTI) {
         bool good_items;
         status = wg_multi_check(step, model, element, key, value, &good_items);
@@ -265,16 +205,8 @@ wg_status wg_element_go_on(struct wg_step *step, const struct wg_model *model, u
     if (status != WG_OK || !good) {
         return status;
     }
-    if (wg_model_at(model, e.scope).kind == WG_MODEL_MULTI) {
-        status = wg_multi_enter(step, model, key, value);
-    }
-    if (status == WG_OK) {
-        status = subscribe(step, model, element, key, value);
-    }
-    if (status == WG_OK) {
-        status = wg_element_event(step, key, WG_PI_ELEMENT_ACTIVATED, value);
-    }
-    return status == WG_OK ? after_activated(step, model, element, key, value) : status;
+    WG_TRY(subscribe(step, model, element, key, value));
+    return wg_element_activated(step, model, element, key, value);
 }
 
 wg_status wg_handle_activate_element(struct wg_step *step) {
@@ -296,64 +228,27 @@ wg_status wg_handle_activate_element(struct wg_step *step) {
                               "' does not allow it");
     }
     struct wg_model_element e = wg_model_at(&model, element);
-    if (e.kind == WG_MODEL_PARALLEL && e.in_count > 1 &&
-        !all_flows_taken(step->state, &model, element, value.flow_scope_key)) {
+    if (wg_model_is_join(&e) &&
+        !wg_join_is_ready(step->state, &model, element, value.flow_scope_key)) {
         const struct wg_bytes parts[] = {
-            wg_bytes_str("Expected to be able to activate parallel gateway '"), value.element_id,
+            wg_bytes_str("Expected to be able to activate "),
+            wg_bytes_str(e.kind == WG_MODEL_PARALLEL ? "parallel" : "inclusive"),
+            wg_bytes_str(" gateway '"), value.element_id,
             wg_bytes_str("', but not all sequence flows have been taken."), {NULL, 0}};
         return wg_step_refuse_text(step, WG_REJECT_INVALID_STATE, parts);
     }
     wg_key key = step->command->key >= 0 ? step->command->key : wg_step_next_key(step);
     status = wg_element_event(step, key, WG_PI_ELEMENT_ACTIVATING, &value);
+    if (status == WG_OK && wg_model_at(&model, e.scope).kind == WG_MODEL_MULTI) {
+        status = wg_multi_enter(step, &model, key, &value);
+    }
     return status == WG_OK ? wg_element_go_on(step, &model, element, key, &value) : status;
-}
-
-/* { E PROCESS_EVENT TRIGGERED ; E VARIABLE ... }: the job's result reaches the instance. */
-static wg_status take_trigger(struct wg_step *step, wg_key key,
-                              const struct wg_value_process_instance *value) {
-    struct wg_bytes row;
-    struct wg_bytes variables;
-    wg_key event_key;
-    if (!wg_row_get(step->state, WG_CF_EVENT_TRIGGER, key, &row) ||
-        !wg_row_tagged(row, &event_key, &variables)) {
-        return WG_OK;
-    }
-    variables = wg_step_keep(step, variables); /* the row goes with the next event */
-    struct wg_value_process_event triggered;
-    wg_status status = wg_value_init(WG_VT_PROCESS_EVENT, &triggered);
-    if (status != WG_OK) {
-        return status;
-    }
-    triggered.scope_key = key;
-    triggered.target_element_id = value->element_id;
-    triggered.process_definition_key = value->process_definition_key;
-    triggered.process_instance_key = value->process_instance_key;
-    status = wg_step_event(step, event_key, WG_VT_PROCESS_EVENT, WG_PROCESS_EVENT_TRIGGERED,
-                           &triggered);
-    if (status != WG_OK) {
-        return status;
-    }
-    struct wg_scope scope = {key, value->process_instance_key, value->process_definition_key,
-                             value->bpmn_process_id};
-    return wg_variables_propagate(step, &scope, variables);
-}
-
-/* The variables that a boundary event brought reach the scope around it. */
-static wg_status hand_over(struct wg_step *step, const struct wg_element *event) {
-    struct wg_bytes document;
-    struct wg_scope scope = wg_element_scope(event->key, &event->value);
-    wg_status status = wg_variables_local(step, &scope, &document);
-    scope.scope = event->row.flow_scope_key;
-    return status == WG_OK ? wg_variables_propagate(step, &scope, document) : status;
 }
 
 /* What happens between COMPLETING and COMPLETED. */
 static wg_status wind_up(struct wg_step *step, const struct wg_element *element) {
     struct wg_model_element e = wg_element_of(element);
-    if (e.kind == WG_MODEL_BOUNDARY_ERROR || e.kind == WG_MODEL_BOUNDARY_MESSAGE) {
-        return hand_over(step, element);
-    }
-    wg_status status = take_trigger(step, element->key, &element->value);
+    wg_status status = wg_map_outputs(step, element);
     if (status == WG_OK && e.boundaries > 0) {
         status = wg_element_unsubscribe(step, element);
     }
@@ -364,11 +259,58 @@ static wg_status wind_up(struct wg_step *step, const struct wg_element *element)
     return status == WG_OK && repeated ? wg_multi_collect(step, element) : status;
 }
 
-/* Whether the scope around still runs; the process itself has none. */
-static bool scope_is_active(const struct wg_state *state, const struct wg_element_row *row) {
-    struct wg_element_row scope;
-    return row->flow_scope_key < 0 || (wg_element_get(state, row->flow_scope_key, &scope) &&
-                                       scope.state == WG_PI_ELEMENT_ACTIVATED);
+/* What may end in trouble. Event sub-processes listen from when the start event is through, whose
+ * variables they may need. */
+static wg_status wind_up_general(struct wg_step *step, const struct wg_element *element,
+                                 bool *ret_enough) {
+    struct wg_model_element e = wg_element_of(element);
+    struct wg_model_element around = wg_model_at(&element->model, e.scope);
+    struct wg_element scope;
+    WG_TRY(wind_up(step, element));
+    if (e.kind == WG_MODEL_CATCH) {
+        WG_TRY(wg_element_unsubscribe(step, element));
+    }
+    if (e.kind == WG_MODEL_START && around.boundaries > 0) {
+        WG_TRY(wg_element_load(step, element->row.flow_scope_key, &scope));
+        WG_TRY(wg_events_subscribe(step, &scope, true));
+    }
+    return around.kind == WG_MODEL_MULTI ? wg_multi_is_enough(step, element, ret_enough) : WG_OK;
+}
+
+static wg_status complete_general(struct wg_step *step, const struct wg_element *element) {
+    struct wg_model_element e = wg_element_of(element);
+    struct wg_boundary_trigger trigger;
+    struct wg_element scope;
+    bool enough = e.event == WG_ON_TERMINATE;
+    wg_status status = wind_up_general(step, element, &enough);
+    if (status != WG_OK) {
+        WG_TRY(wg_element_unsubscribe(step, element)); /* no event reaches it any more */
+        return wg_incident_if_troubled(step, status, element);
+    }
+    if (e.kind == WG_MODEL_PROCESS) {
+        return wg_process_end(step, element, WG_PI_ELEMENT_COMPLETED);
+    }
+    bool chosen = e.kind == WG_MODEL_EVENT_GATEWAY && wg_boundary_triggered(step, element, &trigger);
+    WG_TRY(wg_element_event(step, element->key, WG_PI_ELEMENT_COMPLETED, &element->value));
+    if (chosen) {
+        return wg_boundary_activate(step, element, &trigger);
+    }
+    if (enough) {
+        WG_TRY(wg_element_load(step, element->row.flow_scope_key, &scope));
+        return wg_scope_clear(step, &scope);
+    }
+    return wg_flows_follow(step, &element->model, element->row.element, &element->value);
+}
+
+wg_status wg_element_resume(struct wg_step *step, const struct wg_element *element) {
+    if (wg_model_is_general(&element->model) &&
+        !wg_scope_allows(step->state, element->row.flow_scope_key, element->row.element)) {
+        return WG_OK; /* the command that terminates it is on its way */
+    }
+    return element->row.state == WG_PI_ELEMENT_COMPLETING
+               ? complete_general(step, element)
+               : wg_element_go_on(step, &element->model, element->row.element, element->key,
+                                  &element->value);
 }
 
 wg_status wg_handle_complete_element(struct wg_step *step) {
@@ -383,21 +325,22 @@ wg_status wg_handle_complete_element(struct wg_step *step) {
         return status;
     }
     if (element.row.state != WG_PI_ELEMENT_ACTIVATED || element.row.children > 0 ||
-        element.row.flows > 0 || !scope_is_active(step->state, &element.row)) {
+        element.row.flows > 0 ||
+        !wg_scope_allows(step->state, element.row.flow_scope_key, element.row.element)) {
         return wg_step_refuse(step, WG_REJECT_INVALID_STATE,
                               "Expected to complete element instance with key '",
                               "', but it is not in state 'ELEMENT_ACTIVATED'");
     }
-    status = wg_element_event(step, element.key, WG_PI_ELEMENT_COMPLETING, &element.value);
-    if (status == WG_OK) {
-        status = wind_up(step, &element);
+    WG_TRY(wg_element_event(step, element.key, WG_PI_ELEMENT_COMPLETING, &element.value));
+    if (wg_model_is_general(&element.model)) {
+        return complete_general(step, &element);
     }
-    if (status == WG_OK) {
-        status = wg_element_event(step, element.key, WG_PI_ELEMENT_COMPLETED, &element.value);
+    WG_TRY(wind_up(step, &element));
+    if (element.row.element == 0) {
+        return wg_process_end(step, &element, WG_PI_ELEMENT_COMPLETED);
     }
-    return status == WG_OK
-               ? after_completed(step, &element.model, element.row.element, &element.value)
-               : status;
+    WG_TRY(wg_element_event(step, element.key, WG_PI_ELEMENT_COMPLETED, &element.value));
+    return wg_flows_follow(step, &element.model, element.row.element, &element.value);
 }
 
 static wg_status process_event(struct wg_step *step, uint8_t intent, wg_key event_key,
@@ -408,7 +351,9 @@ static wg_status process_event(struct wg_step *step, uint8_t intent, wg_key even
     if (status != WG_OK) {
         return status;
     }
-    value.scope_key = element->key;
+    struct wg_model_element e = wg_model_at(&element->model, target);
+    bool starts_process = e.kind == WG_MODEL_START && e.scope == 0;
+    value.scope_key = starts_process ? element->row.process_key : element->key;
     value.target_element_id = wg_model_id(&element->model, target);
     value.variables = variables;
     value.process_definition_key = element->row.process_key;

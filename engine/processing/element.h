@@ -3,7 +3,7 @@
 #ifndef WG_PROCESSING_ELEMENT_H
 #define WG_PROCESSING_ELEMENT_H
 
-#include "processing/step.h"
+#include "processing/expression.h"
 
 /* A stored element instance with its model and value. Borrows the model, which lives as long as the
  * results. */
@@ -21,6 +21,14 @@ struct wg_model_element wg_element_of(const struct wg_element *element);
 /* Whose variables the element sees and sets. */
 struct wg_scope wg_element_scope(wg_key key, const struct wg_value_process_instance *value);
 
+static inline struct wg_site wg_element_site(const struct wg_element *element) {
+    return (struct wg_site){.model = &element->model,
+                            .element = element->row.element,
+                            .scope = wg_element_scope(element->key, &element->value)};
+}
+/* Whether that element may move in the scope: it runs, and nothing else has interrupted it. */
+bool wg_scope_allows(const struct wg_state *state, wg_key scope, uint32_t element);
+
 /* E PROCESS_INSTANCE. */
 WG_MUST_USE wg_status wg_element_event(struct wg_step *step, wg_key key, uint8_t intent,
                                        const struct wg_value_process_instance *value);
@@ -34,6 +42,8 @@ struct wg_element_row wg_element_row_of(const struct wg_value_process_instance *
 WG_MUST_USE wg_status wg_element_go_on(struct wg_step *step, const struct wg_model *model,
                                        uint32_t element, wg_key key,
                                        const struct wg_value_process_instance *value);
+/* Goes on from where an incident stopped it. */
+WG_MUST_USE wg_status wg_element_resume(struct wg_step *step, const struct wg_element *element);
 /* { E PROCESS_EVENT TRIGGERING }: `target`, the element itself or an event that stands at it, was
  * reached. */
 WG_MUST_USE wg_status wg_element_triggering(struct wg_step *step, const struct wg_element *element,
@@ -48,6 +58,73 @@ bool wg_element_child(const struct wg_state *state, const struct wg_element *sco
 /* terminate.c: gives up the timers that the element and its boundary events wait for. */
 WG_MUST_USE wg_status wg_element_unsubscribe(struct wg_step *step,
                                              const struct wg_element *element);
+
+/* Asks the children of a scope to end; wg_scope_emptied follows. */
+WG_MUST_USE wg_status wg_scope_clear(struct wg_step *step, const struct wg_element *scope);
+/* The last child of a scope or call has ended early: it ends too, or goes on. */
+WG_MUST_USE wg_status wg_scope_emptied(struct wg_step *step, const struct wg_element *scope);
+
+/* sequence_flow.c */
+/* What follows E ELEMENT_COMPLETED: the flows out of the element, or the end of its path. */
+WG_MUST_USE wg_status wg_flows_follow(struct wg_step *step, const struct wg_model *model,
+                                      uint32_t element,
+                                      const struct wg_value_process_instance *value);
+/* Trouble: the conditions of a gateway fail, or leave no way. */
+WG_MUST_USE wg_status wg_flows_check(struct wg_step *step, const struct wg_element *gateway);
+/* Whether a gateway that joins has all that it waits for. */
+bool wg_join_is_ready(const struct wg_state *state, const struct wg_model *model, uint32_t gateway,
+                      wg_key scope);
+
+/* activation.c: wg_element_go_on for a general process. */
+WG_MUST_USE wg_status wg_element_activate(struct wg_step *step, const struct wg_element *element);
+/* element.c: E ELEMENT_ACTIVATED, and what the kind of element asks for next. */
+WG_MUST_USE wg_status wg_element_activated(struct wg_step *step, const struct wg_model *model,
+                                           uint32_t element, wg_key key,
+                                           const struct wg_value_process_instance *value);
+
+/* mapping.c */
+WG_MUST_USE wg_status wg_map_inputs(struct wg_step *step, const struct wg_element *element);
+/* { E PROCESS_EVENT TRIGGERED ; E VARIABLE ... }: what the element got reaches the instance. */
+WG_MUST_USE wg_status wg_map_outputs(struct wg_step *step, const struct wg_element *element);
+
+/* task_details.c: what the properties of a task put into the value of its job or user task. */
+WG_MUST_USE wg_status wg_job_details(struct wg_step *step, const struct wg_site *site,
+                                     struct wg_value_job *job);
+WG_MUST_USE wg_status wg_user_task_details(struct wg_step *step, const struct wg_site *site,
+                                           struct wg_value_user_task *task);
+/* job.c: the value of a new job. */
+void wg_job_new(const struct wg_model *model, uint32_t element, wg_key key,
+                const struct wg_value_process_instance *value, struct wg_value_job *ret_job);
+
+/* call.c */
+WG_MUST_USE wg_status wg_call_activate(struct wg_step *step, const struct wg_element *call);
+/* An instance that was called has completed or is terminated. */
+WG_MUST_USE wg_status wg_call_returned(struct wg_step *step, wg_key call);
+/* Applies E ELEMENT_ACTIVATING, COMPLETED or TERMINATED of such an instance to its call. */
+WG_MUST_USE wg_status wg_apply_called(struct wg_env *env, struct wg_state *state, uint8_t intent,
+                                      const struct wg_value_process_instance *child);
+
+/* throw_event.c: end events and intermediate ones. */
+WG_MUST_USE wg_status wg_throw_activate(struct wg_step *step, const struct wg_element *event);
+/* The event that catches the error or escalation thrown by `*at`: looked for from the inside
+ * outwards, through calls. *at becomes what waits for it. NOT_FOUND. */
+WG_MUST_USE wg_status wg_throw_find_catcher(struct wg_step *step, enum wg_model_event thrown,
+                                            struct wg_bytes code, struct wg_element *at,
+                                            uint32_t *ret_event);
+
+/* catch_event.c: what elements of general processes wait for. With `starts`, that is the start
+ * events of a scope's event sub-processes, else all others, the element itself among them. Trouble
+ * leaves nothing subscribed. */
+WG_MUST_USE wg_status wg_events_subscribe(struct wg_step *step, const struct wg_element *holder,
+                                          bool starts);
+/* Whether `event`, the holder itself or one attached to it, may still be reached. */
+bool wg_event_is_awaited(const struct wg_state *state, const struct wg_element *holder,
+                         uint32_t event);
+WG_MUST_USE wg_status wg_event_reached(struct wg_step *step, const struct wg_element *holder,
+                                       uint32_t event, struct wg_bytes variables);
+/* C ACTIVATE_ELEMENT of an event sub-process. */
+WG_MUST_USE wg_status wg_event_sub_process_start(struct wg_step *step,
+                                                 const struct wg_element *scope, uint32_t element);
 
 /* boundary.c: what stands at an activity. */
 /* E TIMER CREATED for each timer. */
@@ -66,6 +143,8 @@ struct wg_boundary_trigger {
     uint32_t event;
     struct wg_bytes variables;
 };
+bool wg_boundary_read_trigger(struct wg_step *step, wg_key holder,
+                              struct wg_boundary_trigger *ret_trigger);
 /* Kept in the results' memory; false = none, or the scope around is no longer active. */
 bool wg_boundary_triggered(struct wg_step *step, const struct wg_element *activity,
                            struct wg_boundary_trigger *ret_trigger);
@@ -73,10 +152,6 @@ bool wg_boundary_triggered(struct wg_step *step, const struct wg_element *activi
  * of the event. */
 WG_MUST_USE wg_status wg_boundary_activate(struct wg_step *step, const struct wg_element *activity,
                                            const struct wg_boundary_trigger *trigger);
-/* The error event that catches the code thrown by `*at`: looked for from the inside outwards.
- * *at becomes the activity that it stands at. NOT_FOUND. */
-WG_MUST_USE wg_status wg_boundary_find_error(struct wg_step *step, struct wg_bytes code,
-                                             struct wg_element *at, uint32_t *ret_event);
 
 /* multi.c: multi-instance bodies. */
 /* Whether the collection is one; if not, an incident is raised. */
@@ -95,6 +170,9 @@ WG_MUST_USE wg_status wg_multi_enter(struct wg_step *step, const struct wg_model
 WG_MUST_USE wg_status wg_multi_collect(struct wg_step *step, const struct wg_element *instance);
 /* The same of the body: the output collection goes to the scope around it. */
 WG_MUST_USE wg_status wg_multi_hand_over(struct wg_step *step, const struct wg_element *body);
+/* Whether the body's completion condition holds with this instance, which is completing. */
+WG_MUST_USE wg_status wg_multi_is_enough(struct wg_step *step, const struct wg_element *instance,
+                                         bool *ret_enough);
 /* An instance has completed: the next one, or the body's end. */
 WG_MUST_USE wg_status wg_multi_left(struct wg_step *step, struct wg_element *body);
 
@@ -103,22 +181,25 @@ WG_MUST_USE wg_status wg_user_task_create(struct wg_step *step, wg_key element_k
                                           const struct wg_model *model, uint32_t element,
                                           const struct wg_value_process_instance *value);
 WG_MUST_USE wg_status wg_user_task_cancel(struct wg_step *step, const struct wg_element *element);
-WG_MUST_USE wg_status wg_apply_user_task(struct wg_state *state, uint8_t intent, wg_key key,
-                                         const struct wg_value_user_task *value);
+WG_MUST_USE wg_status wg_apply_user_task(struct wg_env *env, struct wg_state *state, uint8_t intent,
+                                         wg_key key, const struct wg_value_user_task *value);
 
 /* incident.c */
 /* An element's own trouble: an incident without a job. */
 WG_MUST_USE wg_status wg_incident_raise(struct wg_step *step, const char *type,
                                         struct wg_bytes message, wg_key job_key, wg_key element_key,
                                         const struct wg_value_process_instance *value);
+/* `status`, unless it stands for trouble (expression.h): that becomes the element's incident. */
+WG_MUST_USE wg_status wg_incident_if_troubled(struct wg_step *step, wg_status status,
+                                              const struct wg_element *element);
 /* E INCIDENT RESOLVED for what is open of the job, or of the element itself if `job_key` is none. */
 WG_MUST_USE wg_status wg_incident_close(struct wg_step *step, wg_key job_key, wg_key element_key);
 WG_MUST_USE wg_status wg_apply_incident(struct wg_state *state, uint8_t intent, wg_key key,
                                         const struct wg_value_incident *value);
 
 /* apply_element.c */
-WG_MUST_USE wg_status wg_apply_element(struct wg_state *state, uint8_t intent, wg_key key,
-                                       const struct wg_value_process_instance *value);
+WG_MUST_USE wg_status wg_apply_element(struct wg_env *env, struct wg_state *state, uint8_t intent,
+                                       wg_key key, const struct wg_value_process_instance *value);
 WG_MUST_USE wg_status wg_apply_process_event(struct wg_env *env, struct wg_state *state,
                                              uint8_t intent, wg_key key,
                                              const struct wg_value_process_event *value);

@@ -8,7 +8,8 @@
 #include <string.h>
 
 static const char *const types[] = {"JOB_NO_RETRIES", "UNHANDLED_ERROR_EVENT",
-                                    "EXTRACT_VALUE_ERROR"};
+                                    "EXTRACT_VALUE_ERROR", "IO_MAPPING_ERROR", "CONDITION_ERROR",
+                                    "CALLED_ELEMENT_ERROR", "CALLED_DECISION_ERROR"};
 #define TYPES (sizeof types / sizeof *types)
 
 static uint32_t type_number(struct wg_bytes type) {
@@ -29,27 +30,63 @@ static wg_key scope_above(const struct wg_state *state, wg_key key, uint32_t up)
     return key;
 }
 
-/* Where the element stands: its scopes from the process instance inwards, and its process. Nothing
- * is called here, so there is one level. */
-static void set_paths(struct wg_step *step, wg_key element_key,
-                      struct wg_value_incident *incident) {
-    enum { MOST_INTEGER_BYTES = 9, HEADS_BYTES = 10 };
+struct paths {
+    struct wg_writer elements, processes, calls;
+};
+
+/* The place of a call activity among those of its process, by their ids. */
+static int64_t call_index(const struct wg_state *state, const struct wg_element_row *call) {
+    struct wg_model model;
+    int64_t index = 0;
+    if (wg_model_get(state, call->process_key, true, &model) != WG_OK) {
+        return 0;
+    }
+    struct wg_bytes own = wg_model_id(&model, call->element);
+    for (uint32_t i = 0; i < model.count; i++) {
+        struct wg_bytes id = wg_model_id(&model, i);
+        int order = memcmp(id.ptr, own.ptr, id.len < own.len ? id.len : own.len);
+        index += wg_model_at(&model, i).kind == WG_MODEL_CALL &&
+                 (order < 0 || (order == 0 && id.len < own.len));
+    }
+    return index;
+}
+
+/* The callers first, then the element's scopes from its process instance inwards. `levels`: this
+ * instance and those that it has called. */
+static void write_level(struct wg_step *step, wg_key key, uint32_t levels, struct paths *paths) {
+    enum { ITEM_BYTES = 9 };
+    struct wg_element_row row = {0};
+    if (wg_element_get(step->state, key, &row) && row.parent_element_key > 0) {
+        write_level(step, row.parent_element_key, levels + 1, paths);
+    } else {
+        paths->elements = wg_step_writer(step, levels * (WG_MODEL_DEPTH_MAX + 2) * ITEM_BYTES);
+        paths->processes = wg_step_writer(step, (levels + 1) * ITEM_BYTES);
+        paths->calls = wg_step_writer(step, levels * ITEM_BYTES);
+        wg_mp_write_array(&paths->elements, levels);
+        wg_mp_write_array(&paths->processes, levels);
+        wg_mp_write_array(&paths->calls, levels - 1);
+    }
     uint32_t depth = 1;
-    while (scope_above(step->state, element_key, depth) >= 0) {
+    while (scope_above(step->state, key, depth) >= 0) {
         depth++;
     }
-    uint32_t bytes = HEADS_BYTES + (depth + 1) * MOST_INTEGER_BYTES;
-    struct wg_writer out = wg_writer_on(wg_results_room(step->results, bytes), bytes);
-    wg_mp_write_array(&out, 1);
-    wg_mp_write_array(&out, depth);
+    wg_mp_write_array(&paths->elements, depth);
     for (uint32_t up = depth; up > 0; up--) {
-        wg_mp_write_int(&out, scope_above(step->state, element_key, up - 1));
+        wg_mp_write_int(&paths->elements, scope_above(step->state, key, up - 1));
     }
-    incident->element_instance_path = wg_writer_bytes(&out);
-    uint8_t *start = out.at;
-    wg_mp_write_array(&out, 1);
-    wg_mp_write_int(&out, incident->process_definition_key);
-    incident->process_definition_path = wg_bytes_of(start, (size_t)(out.at - start));
+    wg_mp_write_int(&paths->processes, row.process_key);
+    if (levels > 1) {
+        wg_mp_write_int(&paths->calls, call_index(step->state, &row));
+    }
+}
+
+static void set_paths(struct wg_step *step, wg_key element_key,
+                      struct wg_value_incident *incident) {
+    struct paths paths;
+    write_level(step, element_key, 1, &paths);
+    incident->element_instance_path = wg_writer_bytes(&paths.elements);
+    incident->process_definition_path = wg_writer_bytes(&paths.processes);
+    incident->calling_element_path = wg_writer_bytes(&paths.calls);
 }
 
 wg_status wg_incident_raise(struct wg_step *step, const char *type, struct wg_bytes message,
@@ -72,6 +109,16 @@ wg_status wg_incident_raise(struct wg_step *step, const char *type, struct wg_by
     set_paths(step, element_key, &incident);
     return wg_step_event(step, wg_step_next_key(step), WG_VT_INCIDENT, WG_INCIDENT_CREATED,
                          &incident);
+}
+
+wg_status wg_incident_if_troubled(struct wg_step *step, wg_status status,
+                                  const struct wg_element *element) {
+    const char *type = step->results->trouble;
+    step->results->trouble = NULL;
+    return status != WG_INVALID || type == NULL
+               ? status
+               : wg_incident_raise(step, type, step->results->trouble_message, WG_KEY_NONE,
+                                   element->key, &element->value);
 }
 
 struct stored {
@@ -166,8 +213,7 @@ wg_status wg_handle_incident_resolve(struct wg_step *step) {
     if (status != WG_OK || stored.row.job_key >= 0) {
         return status;
     }
-    return wg_element_go_on(step, &element.model, element.row.element, element.key,
-                            &element.value);
+    return wg_element_resume(step, &element);
 }
 
 static wg_status created(struct wg_state *state, wg_key key,

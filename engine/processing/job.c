@@ -18,7 +18,8 @@ void wg_job_value(const struct wg_model *model, const struct wg_job_row *row,
     ret_value->timeout = row->timeout;
     ret_value->worker = wg_bytes_of(texts->worker, row->worker_len);
     ret_value->retries = row->retries;
-    ret_value->type = wg_model_text(model, task);
+    ret_value->type = row->type_len > 0 ? wg_bytes_of(texts->type, row->type_len)
+                                        : wg_bytes_str(WG_ONE_TASK_JOB_TYPE);
     ret_value->error_message = wg_bytes_of(texts->error, row->error_len);
     ret_value->bpmn_process_id = wg_model_id(model, 0);
     ret_value->process_definition_version = row->version;
@@ -26,6 +27,23 @@ void wg_job_value(const struct wg_model *model, const struct wg_job_row *row,
     ret_value->process_instance_key = row->process_instance_key;
     ret_value->element_id = wg_model_id(model, task);
     ret_value->element_instance_key = row->element_instance_key;
+}
+
+void wg_job_new(const struct wg_model *model, uint32_t element, wg_key key,
+                const struct wg_value_process_instance *value, struct wg_value_job *ret_job) {
+    static const struct wg_job_texts no_texts = {0};
+    struct wg_job_row row = {
+        .deadline = -1,
+        .timeout = -1,
+        .retries = wg_model_at(model, element).number,
+        .element_instance_key = key,
+        .process_instance_key = value->process_instance_key,
+        .process_key = value->process_definition_key,
+        .version = value->version,
+        .element = (uint8_t)element,
+    };
+    wg_job_value(model, &row, &no_texts, ret_job);
+    ret_job->type = wg_model_text(model, element);
 }
 
 wg_status wg_job_load(struct wg_step *step, wg_key key, struct wg_stored_job *ret_job) {
@@ -37,6 +55,10 @@ wg_status wg_job_load(struct wg_step *step, wg_key key, struct wg_stored_job *re
                                      ret_job->row.element != 0, &model);
     if (status == WG_OK) {
         wg_job_value(&model, &ret_job->row, &ret_job->texts, &ret_job->value);
+    }
+    struct wg_bytes headers;
+    if (ret_job->row.has_headers && wg_row_get(step->state, WG_CF_DETAILS, key, &headers)) {
+        ret_job->value.custom_headers = wg_step_keep(step, headers);
     }
     return status;
 }
@@ -180,7 +202,7 @@ static wg_status throw_error(struct wg_step *step, struct job_call *call) {
     uint32_t event = 0;
     wg_status status = wg_element_load(step, job->element_instance_key, &at);
     if (status == WG_OK) {
-        status = wg_boundary_find_error(step, job->error_code, &at, &event);
+        status = wg_throw_find_catcher(step, WG_ON_ERROR, job->error_code, &at, &event);
     }
     bool caught = status == WG_OK;
     if (caught && !wg_boundary_may_trigger(step->state, &at)) {
@@ -198,7 +220,7 @@ static wg_status throw_error(struct wg_step *step, struct job_call *call) {
     if (status != WG_OK) {
         return status;
     }
-    return caught ? wg_boundary_reached(step, &at, event, job->variables)
+    return caught ? wg_event_reached(step, &at, event, job->variables)
                   : raise_incident(step, "UNHANDLED_ERROR_EVENT", uncaught(step, job), job,
                                    element_id);
 }

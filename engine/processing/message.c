@@ -6,6 +6,7 @@
 #include "processing/message.h"
 
 #include "codec/msgpack.h"
+#include "processing/start_event.h"
 
 #define FRAMING_BYTES 32u  /* that the log counts for each record */
 #define EXPIRED_BYTES 512u /* metadata and value of an EXPIRED event, and the batch's own */
@@ -69,6 +70,9 @@ wg_status wg_handle_message_publish(struct wg_step *step) {
     status = wg_step_answer(step, key, WG_VT_MESSAGE, WG_MESSAGE_PUBLISHED, &value);
     if (status == WG_OK) {
         status = correlate(step, key, &value, false);
+    }
+    if (status == WG_OK) {
+        status = wg_start_by_message(step, key, &value);
     }
     if (status == WG_OK) {
         status = correlate(step, key, &value, true);

@@ -16,14 +16,17 @@
 #define RESERVED_BYTES 8192u
 
 /* Number of items, -1 = no collection; the reader stands at the first one. */
-static int64_t read_collection(const struct wg_step *step, const struct wg_model *model,
+static int64_t read_collection(struct wg_step *step, const struct wg_model *model,
                                uint32_t body, wg_key key,
                                const struct wg_value_process_instance *value,
                                struct wg_reader *ret_items) {
     struct wg_bytes bytes;
     struct wg_mp_token token;
     struct wg_scope scope = wg_element_scope(key, value);
-    if (!wg_variable_find(step->state, &scope, wg_model_text(model, body), &bytes)) {
+    struct wg_site site = {.model = model, .element = body, .scope = scope};
+    if (wg_model_is_general(model)
+            ? wg_evaluate(step, &site, WG_PROP_COLLECTION, WG_WANT_ANY, &bytes) != WG_OK
+            : !wg_variable_find(step->state, &scope, wg_model_text(model, body), &bytes)) {
         return -1;
     }
     *ret_items = wg_reader_on(bytes);
@@ -42,16 +45,6 @@ wg_status wg_multi_check(struct wg_step *step, const struct wg_model *model, uin
                                          WG_KEY_NONE, key, value);
 }
 
-/* A one-entry document in the results' memory. */
-static struct wg_bytes document(struct wg_step *step, struct wg_bytes name, struct wg_bytes value) {
-    uint32_t room = 10 + name.len + value.len;
-    struct wg_writer out = wg_writer_on(wg_results_room(step->results, room), room);
-    wg_mp_write_map(&out, 1);
-    wg_mp_write_str(&out, name);
-    wg_write_bytes(&out, value.ptr, value.len);
-    return wg_writer_bytes(&out);
-}
-
 static struct wg_bytes number(struct wg_step *step, int64_t value) {
     struct wg_writer out = wg_writer_on(wg_results_room(step->results, 9), 9);
     wg_mp_write_int(&out, value);
@@ -63,7 +56,7 @@ static wg_status set_local(struct wg_step *step, wg_key key,
                            const struct wg_value_process_instance *value, struct wg_bytes name,
                            struct wg_bytes bytes) {
     struct wg_scope scope = wg_element_scope(key, value);
-    return wg_variables_set_local(step, &scope, document(step, name, bytes));
+    return wg_variables_set_local(step, &scope, wg_document_of(step, name, bytes));
 }
 
 /* The output collection, with nothing in it yet. */
@@ -213,7 +206,12 @@ wg_status wg_multi_collect(struct wg_step *step, const struct wg_element *instan
         return WG_OK;
     }
     struct wg_scope scope = wg_element_scope(instance->key, &instance->value);
-    (void)wg_variable_find(step->state, &scope, wg_model_result(model, body), &result);
+    if (wg_model_is_general(model)) {
+        struct wg_site site = {.model = model, .element = body, .scope = scope};
+        WG_TRY(wg_evaluate(step, &site, WG_PROP_RESULT, WG_WANT_ANY, &result));
+    } else {
+        (void)wg_variable_find(step->state, &scope, wg_model_result(model, body), &result);
+    }
     if (!wg_variable_find(step->state, &scope, wg_bytes_str(LOOP_COUNTER), &counter)) {
         return WG_CORRUPT;
     }
@@ -235,9 +233,31 @@ wg_status wg_multi_hand_over(struct wg_step *step, const struct wg_element *body
     if (name.len == 0 || !wg_variable_find(step->state, &scope, name, &array)) {
         return WG_OK;
     }
-    array = document(step, name, array);
+    array = wg_document_of(step, name, array);
     scope.scope = body->row.flow_scope_key;
     return wg_variables_propagate(step, &scope, array);
+}
+
+wg_status wg_multi_is_enough(struct wg_step *step, const struct wg_element *instance,
+                             bool *ret_enough) {
+    static const char *const names[] = {"numberOfInstances", "numberOfActiveInstances",
+                                        "numberOfCompletedInstances", "numberOfTerminatedInstances"};
+    struct wg_site site = wg_element_site(instance);
+    struct wg_element_row body;
+    site.element = wg_element_of(instance).scope;
+    if (wg_model_property(site.model, site.element, WG_PROP_CONDITION).len == 0 ||
+        !wg_element_get(step->state, instance->row.flow_scope_key, &body)) {
+        return WG_OK;
+    }
+    const int64_t numbers[] = {body.job_key, body.children - 1, body.job_key - body.children + 1, 0};
+    struct wg_writer out = wg_step_writer(step, 160);
+    wg_mp_write_map(&out, 4);
+    for (uint32_t i = 0; i < 4; i++) {
+        wg_mp_write_str(&out, wg_bytes_str(names[i]));
+        wg_mp_write_int(&out, numbers[i]);
+    }
+    site.extras = wg_writer_bytes(&out);
+    return wg_evaluate_condition(step, &site, ret_enough);
 }
 
 wg_status wg_multi_left(struct wg_step *step, struct wg_element *body) {

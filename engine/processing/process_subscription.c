@@ -109,20 +109,29 @@ wg_status wg_message_check(struct wg_step *step, const struct wg_model *model, u
 
 wg_status wg_message_open(struct wg_step *step, wg_key element_key, const struct wg_model *model,
                           uint32_t event, const struct wg_value_process_instance *instance) {
+    struct wg_site site = {
+        .model = model, .element = event, .scope = wg_element_scope(element_key, instance)};
+    struct wg_bytes key;
+    return correlation_key(step, model, event, element_key, instance, &key)
+               ? wg_message_subscribe(step, &site, wg_model_text(model, event), key)
+               : WG_INVALID;
+}
+
+wg_status wg_message_subscribe(struct wg_step *step, const struct wg_site *site,
+                               struct wg_bytes name, struct wg_bytes key) {
+    struct wg_model_element event = wg_model_at(site->model, site->element);
     struct wg_value_process_message_subscription value;
     struct wg_process_subscription_row row = {
-        .process_instance_key = instance->process_instance_key,
-        .element_instance_key = element_key,
+        .process_instance_key = site->scope.process_instance_key,
+        .element_instance_key = site->scope.scope,
         .message_key = WG_KEY_NONE,
         .state = WG_SUBSCRIPTION_OPENING,
-        .interrupting = (wg_model_at(model, event).flags & WG_MODEL_NON_INTERRUPTING) == 0,
-        .name = wg_model_text(model, event),
-        .process_id = wg_model_id(model, 0),
-        .element_id = wg_model_id(model, event),
+        .interrupting = (event.flags & WG_MODEL_NON_INTERRUPTING) == 0,
+        .name = name,
+        .correlation_key = key,
+        .process_id = site->scope.process_id,
+        .element_id = wg_model_id(site->model, site->element),
     };
-    if (!correlation_key(step, model, event, element_key, instance, &row.correlation_key)) {
-        return WG_INVALID;
-    }
     row.partition = wg_message_partition(row.correlation_key, step->results->cluster.partitions);
     wg_status status = to_value(step, &row, &value);
     if (status == WG_OK) {
@@ -132,13 +141,16 @@ wg_status wg_message_open(struct wg_step *step, wg_key element_key, const struct
     return status == WG_OK ? wg_process_subscription_send(step, &row, false) : status;
 }
 
-wg_status wg_message_close(struct wg_step *step, wg_key element_key) {
+wg_status wg_message_close(struct wg_step *step, const struct wg_element *element,
+                           bool starts_only) {
+    wg_key element_key = element->key;
     struct wg_process_subscription_row row;
     struct wg_value_process_message_subscription value;
     struct wg_bytes after = wg_bytes_of(NULL, 0);
     while (wg_process_subscription_next(step->state, element_key, after, &row)) {
         after = wg_step_keep(step, row.name);
-        if (row.state == WG_SUBSCRIPTION_CLOSING) {
+        if (row.state == WG_SUBSCRIPTION_CLOSING ||
+            (starts_only && !wg_model_is_start(&element->model, row.element_id))) {
             continue;
         }
         wg_key key = row.key;
@@ -274,13 +286,8 @@ static bool had_taken(const struct wg_step *step,
 /* The element waits, and nothing that came before ends its wait; *ret_event is what is reached. */
 static bool is_waiting(const struct wg_state *state, const struct wg_process_subscription_row *row,
                        const struct wg_element *element, uint32_t *ret_event) {
-    struct wg_bytes trigger;
     *ret_event = wg_model_find(&element->model, row->element_id);
-    if (*ret_event != element->row.element) {
-        return *ret_event < element->model.count && wg_boundary_may_trigger(state, element);
-    }
-    return element->row.state == WG_PI_ELEMENT_ACTIVATED &&
-           !wg_row_get(state, WG_CF_EVENT_TRIGGER, element->key, &trigger);
+    return wg_event_is_awaited(state, element, *ret_event);
 }
 
 static wg_status take(struct wg_step *step, const struct wg_process_subscription_row *row,
@@ -291,9 +298,7 @@ static wg_status take(struct wg_step *step, const struct wg_process_subscription
     wg_status status = wg_step_event(step, row->key, WG_VT_PROCESS_MESSAGE_SUBSCRIPTION,
                                      WG_PROCESS_SUBSCRIPTION_CORRELATED, value);
     if (status == WG_OK) {
-        status = event == element->row.element
-                     ? wg_element_trigger(step, element->key, value->variables)
-                     : wg_boundary_reached(step, element, event, value->variables);
+        status = wg_event_reached(step, element, event, value->variables);
     }
     return status == WG_OK ? answer(step, WG_MESSAGE_SUBSCRIPTION_CORRELATE, value) : status;
 }

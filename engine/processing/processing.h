@@ -40,6 +40,8 @@ struct wg_results {
     struct wg_cluster_view cluster; /* set once, by whoever made the results */
     struct wg_outgoing *outgoing;   /* to be sent after the state's transaction (engine 4.3) */
     uint32_t outgoing_count, outgoing_capacity;
+    const char *trouble; /* type of the incident that is to be raised, see expression.h */
+    struct wg_bytes trouble_message;
 };
 
 /* Handles one command in the open transaction of `state`: appends follow-ups to `results`, applies

@@ -42,6 +42,7 @@ void wg_results_done(struct wg_results *results) {
 }
 
 void wg_results_reset(struct wg_results *results) {
+    results->trouble = NULL;
     struct chunk *chunk = results->chunks;
     while (chunk != NULL && chunk->older != NULL) {
         chunk = drop_newest(results);

@@ -3,14 +3,17 @@
 #include "processing/rows.h"
 
 #include "base/bytes.h"
+#include "processing/results.h"
 
 #include <string.h>
 
 _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "rows are copied as they are in memory");
 _Static_assert(sizeof(struct wg_process_row) == 32, "no padding");
-_Static_assert(sizeof(struct wg_element_row) == 48, "no padding");
+_Static_assert(sizeof(struct wg_element_row) == 64, "no padding");
 _Static_assert(sizeof(struct wg_job_row) == 64, "no padding");
 _Static_assert(sizeof(struct wg_incident_row) == 40, "no padding");
+
+#define UNCALLED_BYTES offsetof(struct wg_element_row, parent_instance_key)
 
 bool wg_row_get(const struct wg_state *state, uint8_t cf, wg_key key, struct wg_bytes *ret_value) {
     uint8_t bytes[8];
@@ -32,15 +35,21 @@ bool wg_row_remove(struct wg_state *state, uint8_t cf, wg_key key) {
 
 bool wg_element_get(const struct wg_state *state, wg_key key, struct wg_element_row *ret_row) {
     struct wg_bytes value;
-    if (!wg_row_get(state, WG_CF_ELEMENT_INSTANCE, key, &value) || value.len != sizeof *ret_row) {
+    if (!wg_row_get(state, WG_CF_ELEMENT_INSTANCE, key, &value) || value.len < UNCALLED_BYTES) {
         return false;
     }
-    memcpy(ret_row, value.ptr, sizeof *ret_row);
+    if (value.len == sizeof *ret_row) {
+        memcpy(ret_row, value.ptr, sizeof *ret_row);
+        return true;
+    }
+    memcpy(ret_row, value.ptr, UNCALLED_BYTES);
+    ret_row->parent_instance_key = ret_row->parent_element_key = 0;
     return true;
 }
 
 void wg_element_put(struct wg_state *state, wg_key key, const struct wg_element_row *row) {
-    wg_row_put(state, WG_CF_ELEMENT_INSTANCE, key, row, sizeof *row);
+    wg_row_put(state, WG_CF_ELEMENT_INSTANCE, key, row,
+               row->parent_element_key > 0 ? sizeof *row : UNCALLED_BYTES);
 }
 
 bool wg_job_get(const struct wg_state *state, wg_key key, struct wg_job_row *ret_row,
@@ -166,6 +175,19 @@ void wg_row_put_tagged(struct wg_env *env, struct wg_state *state, uint8_t cf,
     if (row != small) {
         wg_free(env, row, len);
     }
+}
+
+wg_status wg_row_put_value(struct wg_env *env, struct wg_state *state, uint8_t cf,
+                           struct wg_bytes key, uint8_t value_type, const void *value) {
+    struct wg_results memory;
+    struct wg_bytes bytes;
+    wg_results_init(&memory, env, UINT32_MAX);
+    wg_status status = wg_results_value(&memory, value_type, value, &bytes);
+    if (status == WG_OK) {
+        wg_state_put(state, cf, key, bytes);
+    }
+    wg_results_done(&memory);
+    return status;
 }
 
 bool wg_row_tagged(struct wg_bytes row, int64_t *ret_number, struct wg_bytes *ret_bytes) {

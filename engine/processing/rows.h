@@ -25,6 +25,10 @@
  * CHILD             scope key, child's key       empty; not of the built-in process
  * TIMER_OF          element key, timer key       empty
  * USER_TASK         user task key                struct user_task_row (user_task.c)
+ * DETAILS           job or user task key         a job's headers; the value of a user task that has
+ *                                                more than its row holds
+ * SCOPE_TRIGGER     scope key, event key         as BOUNDARY_TRIGGER: starts an event sub-process
+ * LISTENER, LISTENER_OF: listener.c; START_LOCK, START_LOCK_OF: start_event.c
  * BANNED            process instance key         empty */
 #ifndef WG_PROCESSING_ROWS_H
 #define WG_PROCESSING_ROWS_H
@@ -45,12 +49,16 @@ struct wg_process_row {
 struct wg_element_row {
     int64_t process_instance_key, flow_scope_key, process_key, version;
     int64_t job_key; /* or that of its user task; a multi-instance body: instances activated so far;
-                      * the built-in process: its active child */
+                      * the built-in process: its active child; a call: its child; an
+                      * interrupted scope: number of the event sub-process that did it */
     int32_t children;  /* active element instances inside */
     uint8_t state;     /* enum wg_intent_process_instance of the last transition */
     uint8_t element;   /* number in the process's model */
-    uint8_t modelled;  /* 1 = the process has a row of its model, 0 = the built-in one */
+    uint8_t modelled : 1; /* 1 = the process has a row of its model, 0 = the built-in one */
+    uint8_t interrupted : 1; /* by an event sub-process or a terminate end event */
+    uint8_t spare : 6;
     uint8_t flows;     /* flows taken inside that lead to nothing active yet; 0 if not modelled */
+    int64_t parent_instance_key, parent_element_key; /* who called; 0 = nobody, and not stored */
 };
 
 enum wg_job_state {
@@ -70,7 +78,8 @@ struct wg_job_row {
     uint8_t worker_len, error_len;
     uint8_t type_len; /* 0 = "work" */
     uint8_t element;  /* number in the process's model; 0 = the built-in process's task */
-    uint8_t unused[3]; /* 0 */
+    uint8_t has_headers;
+    uint8_t unused[2]; /* 0 */
 };
 
 struct wg_job_texts {
@@ -104,6 +113,9 @@ uint8_t wg_row_text(uint8_t *out, struct wg_bytes text);
 /* `bytes` behind an 8-byte number, the form of several rows. */
 void wg_row_put_tagged(struct wg_env *env, struct wg_state *state, uint8_t cf,
                        struct wg_bytes key, int64_t number, struct wg_bytes bytes);
+/* A typed value in its MessagePack form. */
+WG_MUST_USE wg_status wg_row_put_value(struct wg_env *env, struct wg_state *state, uint8_t cf,
+                                       struct wg_bytes key, uint8_t value_type, const void *value);
 /* Splits such a row; false if it is none. */
 bool wg_row_tagged(struct wg_bytes row, int64_t *ret_number, struct wg_bytes *ret_bytes);
 /* Key of a variable's row; `out` has WG_STATE_MAX_KEY bytes, the name is short enough. */

@@ -36,6 +36,15 @@ union wg_any_value {
 
 typedef wg_status (*wg_handler)(struct wg_step *step);
 
+/* Returns from the calling function unless the call went well. */
+#define WG_TRY(call)                                                                               \
+    do {                                                                                           \
+        wg_status tried = (call);                                                                  \
+        if (tried != WG_OK) {                                                                      \
+            return tried;                                                                          \
+        }                                                                                          \
+    } while (0)
+
 /* The next key of the partition (protocol 1.6). */
 wg_key wg_step_next_key(struct wg_step *step);
 /* Appends an event and applies it to the state. */
@@ -65,6 +74,9 @@ static inline void wg_step_await(struct wg_step *step, uint32_t before, uint64_t
 /* A copy in the results' memory: texts of rows are borrowed until the state changes. */
 static inline struct wg_bytes wg_step_keep(struct wg_step *step, struct wg_bytes bytes) {
     return wg_results_keep(step->results, bytes);
+}
+static inline struct wg_writer wg_step_writer(struct wg_step *step, uint32_t room) {
+    return wg_writer_on(wg_results_room(step->results, room), room);
 }
 /* The number in digits, in the results' memory. */
 struct wg_bytes wg_step_number(struct wg_step *step, int64_t number);
@@ -113,6 +125,7 @@ wg_status wg_handle_job_update_retries(struct wg_step *step);
 wg_status wg_handle_job_time_out(struct wg_step *step);
 wg_status wg_handle_job_recur(struct wg_step *step);
 wg_status wg_handle_incident_resolve(struct wg_step *step);
+wg_status wg_handle_variables_update(struct wg_step *step);
 wg_status wg_handle_checkpoint_create(struct wg_step *step);
 
 /* The typed value of a process instance's element. Borrows the model. */

@@ -7,6 +7,8 @@
 #include "processing/element.h"
 #include "processing/message.h"
 #include "processing/timer.h"
+#include "processing/listener.h"
+#include "processing/start_event.h"
 
 /* Room that is left for the batch's next command and what else its end needs. */
 #define RESERVED_BYTES 8192u
@@ -25,6 +27,12 @@ wg_status wg_handle_cancel(struct wg_step *step) {
                               "Expected to cancel a process instance with key '",
                               "', but no such process was found");
     }
+    if (status == WG_OK && process.row.parent_element_key > 0) {
+        return wg_step_refuse(step, WG_REJECT_INVALID_STATE,
+                              "Expected to cancel a process instance with key '",
+                              "', but it is created by a parent process instance. Cancel the root "
+                              "process instance instead.");
+    }
     if (status == WG_OK) {
         status = wg_element_command(step, process.key, WG_PI_TERMINATE_ELEMENT, &process.value);
     }
@@ -33,29 +41,30 @@ wg_status wg_handle_cancel(struct wg_step *step) {
                            : status;
 }
 
-/* E ELEMENT_TERMINATED, then the event that interrupted it, or the end of the scope whose last child
+/* E ELEMENT_TERMINATED, then the event that interrupted it, or what the scope does whose last child
  * it was. */
-static wg_status terminated(struct wg_step *step, struct wg_element *element) {
-    for (;;) {
-        struct wg_boundary_trigger trigger;
-        bool interrupted = wg_boundary_triggered(step, element, &trigger);
-        wg_status status =
-            wg_element_event(step, element->key, WG_PI_ELEMENT_TERMINATED, &element->value);
-        if (status != WG_OK) {
-            return status;
-        }
-        if (interrupted) {
-            return wg_boundary_activate(step, element, &trigger);
-        }
-        if (element->row.flow_scope_key < 0) {
-            return WG_OK;
-        }
-        status = wg_element_load(step, element->row.flow_scope_key, element);
-        if (status != WG_OK || element->row.state != WG_PI_ELEMENT_TERMINATING ||
-            element->row.children > 0) {
-            return status;
-        }
+static wg_status terminated(struct wg_step *step, const struct wg_element *element) {
+    struct wg_boundary_trigger trigger;
+    struct wg_element scope;
+    if (element->row.flow_scope_key < 0) {
+        return wg_process_end(step, element, WG_PI_ELEMENT_TERMINATED);
     }
+    bool interrupted = wg_boundary_triggered(step, element, &trigger);
+    WG_TRY(wg_element_event(step, element->key, WG_PI_ELEMENT_TERMINATED, &element->value));
+    if (interrupted) {
+        return wg_boundary_activate(step, element, &trigger);
+    }
+    WG_TRY(wg_element_load(step, element->row.flow_scope_key, &scope));
+    return scope.row.children > 0 ? WG_OK : wg_scope_emptied(step, &scope);
+}
+
+wg_status wg_scope_emptied(struct wg_step *step, const struct wg_element *scope) {
+    if (scope->row.state == WG_PI_ELEMENT_TERMINATING) {
+        return terminated(step, scope);
+    }
+    return scope->row.interrupted && scope->row.job_key > 0
+               ? wg_event_sub_process_start(step, scope, (uint32_t)scope->row.job_key)
+               : wg_element_command(step, scope->key, WG_PI_COMPLETE_ELEMENT, &scope->value);
 }
 
 static wg_status terminate_children(struct wg_step *step, wg_key scope, wg_key instance,
@@ -70,6 +79,24 @@ static wg_status terminate_children(struct wg_step *step, wg_key scope, wg_key i
     batch.index = from;
     return wg_step_command(step, wg_step_next_key(step), WG_VT_PROCESS_INSTANCE_BATCH,
                            WG_PI_BATCH_TERMINATE, &batch);
+}
+
+wg_status wg_scope_clear(struct wg_step *step, const struct wg_element *scope) {
+    struct wg_element child;
+    if (scope->row.children > 0) {
+        return terminate_children(step, scope->key, scope->row.process_instance_key, WG_KEY_NONE);
+    }
+    if (wg_element_of(scope).kind != WG_MODEL_CALL || scope->row.job_key < 0) {
+        return wg_scope_emptied(step, scope);
+    }
+    WG_TRY(wg_element_load(step, scope->row.job_key, &child));
+    return wg_element_command(step, child.key, WG_PI_TERMINATE_ELEMENT, &child.value);
+}
+
+/* The event sub-process for which the others end may have begun before the batch has its turn. */
+static bool is_spared(const struct wg_element_row *scope, const struct wg_element_row *child) {
+    return scope->interrupted && scope->state == WG_PI_ELEMENT_ACTIVATED &&
+           scope->job_key == child->element;
 }
 
 wg_status wg_handle_batch_terminate(struct wg_step *step) {
@@ -88,7 +115,7 @@ wg_status wg_handle_batch_terminate(struct wg_step *step) {
             return terminate_children(step, scope.key, batch.process_instance_key, key);
         }
         status = wg_element_load(step, key, &child);
-        if (status == WG_OK && can_terminate(&child.row)) {
+        if (status == WG_OK && can_terminate(&child.row) && !is_spared(&scope.row, &child.row)) {
             status = wg_element_command(step, key, WG_PI_TERMINATE_ELEMENT, &child.value);
         }
         from = key + 1;
@@ -112,10 +139,13 @@ wg_status wg_element_unsubscribe(struct wg_step *step, const struct wg_element *
     struct wg_model_element e = wg_element_of(element);
     wg_status status = WG_OK;
     if (e.kind == WG_MODEL_TIMER || e.boundaries > 0) {
-        status = wg_timers_cancel(step, element);
+        status = wg_timers_cancel(step, element->key, &element->model, false);
+    }
+    if (status == WG_OK && wg_model_is_general(&element->model)) {
+        status = wg_listeners_close(step, element->key, &element->model, false);
     }
     return status == WG_OK && (e.kind == WG_MODEL_MESSAGE || e.boundaries > 0)
-               ? wg_message_close(step, element->key)
+               ? wg_message_close(step, element, false)
                : status;
 }
 
@@ -142,8 +172,6 @@ wg_status wg_handle_terminate_element(struct wg_step *step) {
     if (status != WG_OK) {
         return status;
     }
-    return element.row.children > 0
-               ? terminate_children(step, element.key, element.row.process_instance_key,
-                                    WG_KEY_NONE)
-               : terminated(step, &element);
+    element.row.state = WG_PI_ELEMENT_TERMINATING;
+    return wg_scope_clear(step, &element);
 }

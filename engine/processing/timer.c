@@ -6,6 +6,7 @@
 #include "processing/timer.h"
 
 #include "processing/errors.h"
+#include "processing/start_event.h"
 
 #include <string.h>
 
@@ -36,25 +37,50 @@ static wg_status to_value(const struct wg_timer_row *row, const struct wg_model 
     ret_value->process_instance_key = row->process_instance_key;
     ret_value->due_date = row->due;
     ret_value->target_element_id = wg_model_id(model, row->element);
-    ret_value->repetitions = 1;
+    ret_value->repetitions = (int64_t)row->further + 1;
     ret_value->process_definition_key = row->process_key;
     return WG_OK;
 }
 
-wg_status wg_timer_create(struct wg_step *step, wg_key element_key, const struct wg_model *model,
-                          uint32_t element, const struct wg_value_process_instance *value) {
+wg_status wg_timer_set(struct wg_step *step, const struct wg_site *site, const struct wg_due *due) {
     struct wg_value_timer timer;
     struct wg_timer_row row = {
-        .due = step->now_ms + wg_model_at(model, element).number,
-        .element_instance_key = element_key,
-        .process_instance_key = value->process_instance_key,
-        .process_key = value->process_definition_key,
-        .element = (uint8_t)element,
+        .due = due->at_ms,
+        .element_instance_key = site->scope.scope,
+        .process_instance_key = site->scope.process_instance_key,
+        .process_key = site->scope.process_key,
+        .element = (uint8_t)site->element,
+        .further = due->repetitions - 1,
     };
-    wg_status status = to_value(&row, model, &timer);
-    return status == WG_OK ? wg_step_event(step, wg_step_next_key(step), WG_VT_TIMER,
-                                           WG_TIMER_CREATED, &timer)
-                           : status;
+    WG_TRY(to_value(&row, site->model, &timer));
+    return wg_step_event(step, wg_step_next_key(step), WG_VT_TIMER, WG_TIMER_CREATED, &timer);
+}
+
+wg_status wg_timer_create(struct wg_step *step, wg_key element_key, const struct wg_model *model,
+                          uint32_t element, const struct wg_value_process_instance *value) {
+    struct wg_site site = {
+        .model = model, .element = element, .scope = wg_element_scope(element_key, value)};
+    struct wg_due due = {step->now_ms + wg_model_at(model, element).number, 1};
+    return wg_timer_set(step, &site, &due);
+}
+
+wg_status wg_timer_evaluate(struct wg_step *step, const struct wg_site *site, int64_t from_ms,
+                            struct wg_due *ret_due) {
+    static const char *const words[] = {"duration", "date-time", "cycle"};
+    enum wg_model_property form = WG_PROP_DURATION;
+    while (form < WG_PROP_CYCLE && wg_model_property(site->model, site->element, form).len == 0) {
+        form++;
+    }
+    struct wg_bytes texts[2] = {wg_bytes_str(words[form - WG_PROP_DURATION])};
+    WG_TRY(wg_evaluate_text(step, site, form, 0, &texts[1]));
+    return wg_schedule(form, texts[1], from_ms, ret_due)
+               ? WG_OK
+               : wg_trouble(step, WG_EXTRACT_VALUE_ERROR, "Invalid % format '%'", texts);
+}
+
+static wg_key owner_of(const struct wg_value_timer *value) {
+    return value->element_instance_key >= 0 ? value->element_instance_key
+                                            : value->process_definition_key;
 }
 
 static struct wg_bytes of_key(uint8_t *out, wg_key element, wg_key key) {
@@ -63,27 +89,29 @@ static struct wg_bytes of_key(uint8_t *out, wg_key element, wg_key key) {
     return wg_bytes_of(out, 16);
 }
 
-static wg_status cancel(struct wg_step *step, wg_key key, const struct wg_element *element) {
+static wg_status cancel(struct wg_step *step, wg_key key, const struct wg_model *model,
+                        bool starts_only) {
     struct wg_timer_row row;
     struct wg_value_timer value;
-    wg_status status =
-        get(step->state, key, &row) ? to_value(&row, &element->model, &value) : WG_CORRUPT;
-    return status == WG_OK ? wg_step_event(step, key, WG_VT_TIMER, WG_TIMER_CANCELED, &value)
-                           : status;
+    WG_TRY(get(step->state, key, &row) ? to_value(&row, model, &value) : WG_CORRUPT);
+    return starts_only && wg_model_at(model, row.element).kind != WG_MODEL_START
+               ? WG_OK
+               : wg_step_event(step, key, WG_VT_TIMER, WG_TIMER_CANCELED, &value);
 }
 
-wg_status wg_timers_cancel(struct wg_step *step, const struct wg_element *element) {
+wg_status wg_timers_cancel(struct wg_step *step, wg_key owner, const struct wg_model *model,
+                           bool starts_only) {
     uint8_t prefix[8];
     uint8_t key[WG_STATE_MAX_KEY];
     uint32_t key_len = 8;
     struct wg_bytes value;
     wg_status status = WG_OK;
-    wg_state_key_u64(prefix, (uint64_t)element->key);
+    wg_state_key_u64(prefix, (uint64_t)owner);
     memcpy(key, prefix, 8);
     while (status == WG_OK &&
            wg_state_next(step->state, WG_CF_TIMER_OF, wg_bytes_of(prefix, 8),
                          wg_bytes_of(key, key_len), false, key, &key_len, &value)) {
-        status = cancel(step, (wg_key)wg_state_u64_key(key + 8), element);
+        status = cancel(step, (wg_key)wg_state_u64_key(key + 8), model, starts_only);
     }
     return status;
 }
@@ -101,12 +129,13 @@ static wg_status created(struct wg_state *state, wg_key key, const struct wg_val
         .process_instance_key = value->process_instance_key,
         .process_key = value->process_definition_key,
         .element = (uint8_t)wg_model_find(&model, value->target_element_id),
+        .further = (int32_t)(value->repetitions - 1),
     };
     if (row.element >= model.count) {
         return WG_CORRUPT;
     }
     wg_row_put(state, WG_CF_TIMER, key, &row, sizeof row);
-    wg_state_put(state, WG_CF_TIMER_OF, of_key(bytes, row.element_instance_key, key),
+    wg_state_put(state, WG_CF_TIMER_OF, of_key(bytes, owner_of(value), key),
                  wg_bytes_of(NULL, 0));
     if (!wg_is_banned(state, row.process_instance_key)) {
         wg_state_put(state, WG_CF_TIMER_DUE, due_key(bytes, row.due, key), wg_bytes_of(NULL, 0));
@@ -157,7 +186,7 @@ wg_status wg_apply_timer(struct wg_state *state, uint8_t intent, wg_key key,
         return WG_UNSUPPORTED;
     }
     wg_state_remove(state, WG_CF_TIMER_DUE, due_key(bytes, value->due_date, key));
-    wg_state_remove(state, WG_CF_TIMER_OF, of_key(bytes, value->element_instance_key, key));
+    wg_state_remove(state, WG_CF_TIMER_OF, of_key(bytes, owner_of(value), key));
     return wg_row_remove(state, WG_CF_TIMER, key) ? WG_OK : WG_CORRUPT;
 }
 
@@ -204,15 +233,33 @@ static bool is_poisoned(const struct wg_state *state, const struct wg_element *e
     return wg_variable_find(state, &scope, wg_bytes_str(WG_POISON_VARIABLE), &value);
 }
 
-/* Whether what the timer belongs to still waits for it. */
-static bool is_awaited(const struct wg_state *state, const struct wg_timer_row *row,
-                       const struct wg_element *element) {
-    struct wg_bytes trigger;
-    if (row->element != element->row.element) {
-        return wg_boundary_may_trigger(state, element);
+/* The next round of a cycle counts from when this one was due; rounds that were missed are left
+ * out. A cycle whose expression no longer gives one ends. */
+static wg_status repeat(struct wg_step *step, const struct wg_timer_row *row,
+                        const struct wg_model *model) {
+    struct wg_site site = {.model = model,
+                           .element = row->element,
+                           .scope = {row->element_instance_key, row->process_instance_key,
+                                     row->process_key, wg_model_id(model, 0)}};
+    struct wg_due due;
+    if (row->further == 0 || wg_timer_evaluate(step, &site, row->due, &due) != WG_OK ||
+        (due.at_ms <= step->now_ms && wg_timer_evaluate(step, &site, step->now_ms, &due) != WG_OK)) {
+        return WG_OK;
     }
-    return element->row.state == WG_PI_ELEMENT_ACTIVATED &&
-           !wg_row_get(state, WG_CF_EVENT_TRIGGER, element->key, &trigger);
+    due.repetitions = row->further < 0 ? WG_FOR_EVER : row->further;
+    return wg_timer_set(step, &site, &due);
+}
+
+static wg_status start_process(struct wg_step *step, const struct wg_timer_row *row) {
+    struct wg_value_timer value;
+    struct wg_model model;
+    WG_TRY(wg_model_load(step->results, step->state, row->process_key, true, &model));
+    WG_TRY(to_value(row, &model, &value));
+    value.process_instance_key = wg_step_next_key(step);
+    WG_TRY(wg_step_event(step, step->command->key, WG_VT_TIMER, WG_TIMER_TRIGGERED, &value));
+    WG_TRY(wg_process_start(step, row->process_key, value.process_instance_key,
+                            value.target_element_id, wg_bytes_of(NULL, 0)));
+    return repeat(step, row, &model);
 }
 
 wg_status wg_handle_timer_trigger(struct wg_step *step) {
@@ -224,9 +271,12 @@ wg_status wg_handle_timer_trigger(struct wg_step *step) {
         return wg_step_refuse(step, WG_REJECT_NOT_FOUND, "Expected to trigger timer with key '",
                               "', but no such timer was found");
     }
+    if (row.element_instance_key < 0) {
+        return start_process(step, &row);
+    }
     wg_status status = wg_element_load(step, row.element_instance_key, &element);
     if (status == WG_NOT_FOUND ||
-        (status == WG_OK && !is_awaited(step->state, &row, &element))) {
+        (status == WG_OK && !wg_event_is_awaited(step->state, &element, row.element))) {
         return wg_step_refuse(step, WG_REJECT_INVALID_STATE, "Expected to trigger timer with key '",
                               "', but the timer is not active anymore");
     }
@@ -242,7 +292,7 @@ wg_status wg_handle_timer_trigger(struct wg_step *step) {
     if (status != WG_OK) {
         return status;
     }
-    return row.element == element.row.element
-               ? wg_element_trigger(step, element.key, wg_bytes_of(NULL, 0))
-               : wg_boundary_reached(step, &element, row.element, wg_bytes_of(NULL, 0));
+    WG_TRY(wg_event_reached(step, &element, row.element, wg_bytes_of(NULL, 0)));
+    bool stays = (wg_model_at(&element.model, row.element).flags & WG_MODEL_NON_INTERRUPTING) != 0;
+    return stays ? repeat(step, &row, &element.model) : WG_OK;
 }

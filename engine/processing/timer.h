@@ -2,6 +2,7 @@
 #ifndef WG_PROCESSING_TIMER_H
 #define WG_PROCESSING_TIMER_H
 
+#include "codec/schedule.h"
 #include "processing/element.h"
 
 #define WG_POISON_VARIABLE "waggle:poison"
@@ -9,15 +10,23 @@
 struct wg_timer_row {
     int64_t due, element_instance_key, process_instance_key, process_key;
     uint8_t element; /* number in the model: of the event, while the instance may be an activity's */
-    uint8_t unused[7];
+    uint8_t unused[3];
+    int32_t further; /* repetitions - 1 */
 };
 
 /* E TIMER CREATED, due that many ms after now. */
 WG_MUST_USE wg_status wg_timer_create(struct wg_step *step, wg_key element_key,
                                       const struct wg_model *model, uint32_t element,
                                       const struct wg_value_process_instance *value);
-/* E TIMER CANCELED for each timer of the element instance. */
-WG_MUST_USE wg_status wg_timers_cancel(struct wg_step *step, const struct wg_element *element);
+/* When the timer at `site` of a general process is due, counted from `from_ms`. May be trouble. */
+WG_MUST_USE wg_status wg_timer_evaluate(struct wg_step *step, const struct wg_site *site,
+                                        int64_t from_ms, struct wg_due *ret_due);
+/* E TIMER CREATED; the site's scope is none if it starts a process. */
+WG_MUST_USE wg_status wg_timer_set(struct wg_step *step, const struct wg_site *site,
+                                   const struct wg_due *due);
+/* E TIMER CANCELED for each timer of an element instance or process, or for its start events. */
+WG_MUST_USE wg_status wg_timers_cancel(struct wg_step *step, wg_key owner,
+                                       const struct wg_model *model, bool starts_only);
 /* The timers inside that element instance stay but are due no more: its instance is banned, and nothing is
  * to be done about them. */
 void wg_timers_stop(struct wg_state *state, wg_key element);

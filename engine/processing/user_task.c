@@ -9,7 +9,8 @@
 struct user_task_row {
     int64_t element_instance_key, process_instance_key, process_key, version, created_ms;
     uint8_t element; /* number in the model */
-    uint8_t unused[7];
+    uint8_t has_details;
+    uint8_t unused[6];
 };
 
 _Static_assert(sizeof(struct user_task_row) == 48, "no padding");
@@ -23,8 +24,12 @@ static bool get(const struct wg_state *state, wg_key key, struct user_task_row *
     return true;
 }
 
-static wg_status to_value(wg_key key, const struct user_task_row *row, const struct wg_model *model,
-                          struct wg_value_user_task *ret_value) {
+static wg_status to_value(struct wg_step *step, wg_key key, const struct user_task_row *row,
+                          const struct wg_model *model, struct wg_value_user_task *ret_value) {
+    struct wg_bytes details;
+    if (row->has_details && wg_row_get(step->state, WG_CF_DETAILS, key, &details)) {
+        return wg_value_decode(WG_VT_USER_TASK, wg_step_keep(step, details), ret_value);
+    }
     wg_status status = wg_value_init(WG_VT_USER_TASK, ret_value);
     if (status != WG_OK) {
         return status;
@@ -59,7 +64,12 @@ wg_status wg_user_task_create(struct wg_step *step, wg_key element_key,
         .element = (uint8_t)element,
     };
     wg_key key = wg_step_next_key(step);
-    wg_status status = to_value(key, &row, model, &task);
+    wg_status status = to_value(step, key, &row, model, &task);
+    if (status == WG_OK && wg_model_is_general(model)) {
+        struct wg_site site = {
+            .model = model, .element = element, .scope = wg_element_scope(element_key, value)};
+        status = wg_user_task_details(step, &site, &task);
+    }
     return status == WG_OK
                ? both(step, key, &task, WG_USER_TASK_CREATING, WG_USER_TASK_CREATED)
                : status;
@@ -72,7 +82,7 @@ wg_status wg_user_task_cancel(struct wg_step *step, const struct wg_element *ele
     if (key < 0 || !get(step->state, key, &row)) {
         return WG_OK;
     }
-    wg_status status = to_value(key, &row, &element->model, &task);
+    wg_status status = to_value(step, key, &row, &element->model, &task);
     return status == WG_OK
                ? both(step, key, &task, WG_USER_TASK_CANCELING, WG_USER_TASK_CANCELED)
                : status;
@@ -94,7 +104,7 @@ wg_status wg_handle_user_task_complete(struct wg_step *step) {
                               "Expected to complete user task with key '",
                               "', but no such user task was found");
     }
-    status = to_value(key, &row, &element.model, &task);
+    status = to_value(step, key, &row, &element.model, &task);
     task.variables = asked.variables;
     task.action = wg_bytes_str("complete");
     if (status == WG_OK) {
@@ -106,7 +116,7 @@ wg_status wg_handle_user_task_complete(struct wg_step *step) {
     return status == WG_OK ? wg_element_trigger(step, element.key, task.variables) : status;
 }
 
-static wg_status created(struct wg_state *state, wg_key key,
+static wg_status created(struct wg_env *env, struct wg_state *state, wg_key key,
                          const struct wg_value_user_task *value) {
     struct wg_element_row element;
     if (!wg_element_get(state, value->element_instance_key, &element)) {
@@ -120,18 +130,27 @@ static wg_status created(struct wg_state *state, wg_key key,
         .created_ms = value->creation_timestamp,
         .element = element.element,
     };
+    struct wg_model model;
+    WG_TRY(wg_model_get(state, element.process_key, true, &model));
+    if (wg_model_is_general(&model)) {
+        uint8_t bytes[8];
+        wg_state_key_u64(bytes, (uint64_t)key);
+        row.has_details = 1;
+        WG_TRY(wg_row_put_value(env, state, WG_CF_DETAILS, wg_bytes_of(bytes, sizeof bytes),
+                                WG_VT_USER_TASK, value));
+    }
     wg_row_put(state, WG_CF_USER_TASK, key, &row, sizeof row);
     element.job_key = key;
     wg_element_put(state, value->element_instance_key, &element);
     return WG_OK;
 }
 
-wg_status wg_apply_user_task(struct wg_state *state, uint8_t intent, wg_key key,
+wg_status wg_apply_user_task(struct wg_env *env, struct wg_state *state, uint8_t intent, wg_key key,
                              const struct wg_value_user_task *value) {
     struct wg_element_row element;
     switch (intent) {
     case WG_USER_TASK_CREATING:
-        return created(state, key, value);
+        return created(env, state, key, value);
     case WG_USER_TASK_CREATED:
     case WG_USER_TASK_COMPLETING:
     case WG_USER_TASK_CANCELING:
@@ -142,6 +161,7 @@ wg_status wg_apply_user_task(struct wg_state *state, uint8_t intent, wg_key key,
             element.job_key = WG_KEY_NONE;
             wg_element_put(state, value->element_instance_key, &element);
         }
+        wg_row_remove(state, WG_CF_DETAILS, key);
         return wg_row_remove(state, WG_CF_USER_TASK, key) ? WG_OK : WG_CORRUPT;
     default:
         return WG_UNSUPPORTED;

@@ -1,0 +1,44 @@
+/* Properties of elements, which may be expressions, and the trouble that comes of them. */
+#ifndef WG_PROCESSING_EXPRESSION_H
+#define WG_PROCESSING_EXPRESSION_H
+
+#include "codec/msgpack.h"
+#include "processing/step.h"
+
+#define WG_EXTRACT_VALUE_ERROR "EXTRACT_VALUE_ERROR"
+#define WG_WANT(kind) (1u << (kind)) /* enum wg_mp_kind */
+#define WG_WANT_ANY UINT32_MAX
+
+/* An element of a model, and whose variables its expressions see. */
+struct wg_site {
+    const struct wg_model *model;
+    uint32_t element;
+    struct wg_scope scope;
+    struct wg_bytes extras; /* a document of variables that go before those; may be empty */
+};
+
+/* An element cannot go on: `format` with a text for each "%" says why. Returns INVALID, which
+ * wg_incident_if_troubled turns into an incident. */
+WG_MUST_USE wg_status wg_trouble(struct wg_step *step, const char *type, const char *format,
+                                 const struct wg_bytes *texts);
+/* The value of a property, in the results' memory; a text if it is no expression. Trouble: it is
+ * of none of the kinds that are `wanted`. */
+WG_MUST_USE wg_status wg_evaluate(struct wg_step *step, const struct wg_site *site,
+                                  enum wg_model_property name, uint32_t wanted,
+                                  struct wg_bytes *ret_value);
+/* A text; empty if there is no such property, or if `also` allows null or a number, its digits. */
+WG_MUST_USE wg_status wg_evaluate_text(struct wg_step *step, const struct wg_site *site,
+                                       enum wg_model_property name, uint32_t also,
+                                       struct wg_bytes *ret_text);
+/* WG_PROP_NAME, neither empty nor too long for the key of a row. */
+WG_MUST_USE wg_status wg_evaluate_name(struct wg_step *step, const struct wg_site *site,
+                                       struct wg_bytes *ret_name);
+/* Leaves *number alone if there is no such property. */
+WG_MUST_USE wg_status wg_evaluate_number(struct wg_step *step, const struct wg_site *site,
+                                         enum wg_model_property name, int64_t *number);
+WG_MUST_USE wg_status wg_evaluate_condition(struct wg_step *step, const struct wg_site *site,
+                                            bool *ret_holds);
+/* A document of one variable, in the results' memory. */
+struct wg_bytes wg_document_of(struct wg_step *step, struct wg_bytes name, struct wg_bytes value);
+
+#endif

@@ -1,0 +1,135 @@
+/* Headers, candidates and dates of tasks (step 6). A user task that is a job carries the latter as
+ * headers, lists as JSON. */
+#include "codec/schedule.h"
+#include "processing/element.h"
+
+#define STANDARD_RETRIES 3
+#define TEXT_HEAD 5u /* bytes before a text or in place of it, at most */
+
+struct header {
+    const char *key;
+    struct wg_bytes value; /* empty = left out */
+};
+
+/* Those of the model and `more`. */
+static struct wg_bytes headers_of(struct wg_step *step, const struct wg_site *site,
+                                  const struct header *more, uint32_t more_count) {
+    uint32_t own = 0, added = 0, room = TEXT_HEAD;
+    struct wg_bytes key;
+    while ((key = wg_model_nth(site->model, site->element, WG_PROP_HEADER_KEY, own)).len > 0) {
+        room += 2 * TEXT_HEAD + key.len +
+                wg_model_nth(site->model, site->element, WG_PROP_HEADER_VALUE, own++).len;
+    }
+    for (uint32_t i = 0; i < more_count; i++) {
+        added += more[i].value.len > 0;
+        room += 2 * TEXT_HEAD + (uint32_t)strlen(more[i].key) + more[i].value.len;
+    }
+    struct wg_writer out = wg_step_writer(step, room);
+    wg_mp_write_map(&out, own + added);
+    for (uint32_t i = 0; i < own; i++) {
+        wg_mp_write_str(&out, wg_model_nth(site->model, site->element, WG_PROP_HEADER_KEY, i));
+        wg_mp_write_str(&out, wg_model_nth(site->model, site->element, WG_PROP_HEADER_VALUE, i));
+    }
+    for (uint32_t i = 0; i < more_count; i++) {
+        if (more[i].value.len > 0) {
+            wg_mp_write_str(&out, wg_bytes_str(more[i].key));
+            wg_mp_write_str(&out, more[i].value);
+        }
+    }
+    return wg_writer_bytes(&out);
+}
+
+static wg_status list_of_texts(struct wg_step *step, const struct wg_site *site,
+                               enum wg_model_property name, struct wg_bytes *list) {
+    struct wg_bytes source = wg_model_property(site->model, site->element, name);
+    struct wg_mp_token token;
+    if (source.len == 0) {
+        return WG_OK;
+    }
+    WG_TRY(wg_evaluate(step, site, name, WG_WANT(WG_MP_ARRAY), list));
+    struct wg_reader in = wg_reader_on(*list);
+    for (bool is_head = true; wg_mp_read(&in, &token); is_head = false) {
+        if (!is_head && token.kind != WG_MP_STR) {
+            return wg_trouble(step, WG_EXTRACT_VALUE_ERROR,
+                              "Expected result of the expression '%' to be 'ARRAY' containing "
+                              "'STRING' items",
+                              &(struct wg_bytes){source.ptr + 1, source.len - 1});
+        }
+    }
+    return WG_OK;
+}
+
+static wg_status date(struct wg_step *step, const struct wg_site *site, enum wg_model_property name,
+                      struct wg_bytes *ret_text) {
+    struct wg_due due;
+    WG_TRY(wg_evaluate_text(step, site, name, WG_WANT(WG_MP_NIL), ret_text));
+    return ret_text->len == 0 || wg_schedule(WG_PROP_DATE, *ret_text, step->now_ms, &due)
+               ? WG_OK
+               : wg_trouble(step, WG_EXTRACT_VALUE_ERROR, "Invalid date-time format '%'", ret_text);
+}
+
+wg_status wg_user_task_details(struct wg_step *step, const struct wg_site *site,
+                               struct wg_value_user_task *task) {
+    WG_TRY(wg_evaluate_text(step, site, WG_PROP_ASSIGNEE, 0, &task->assignee));
+    WG_TRY(list_of_texts(step, site, WG_PROP_CANDIDATE_GROUPS, &task->candidate_groups_list));
+    WG_TRY(list_of_texts(step, site, WG_PROP_CANDIDATE_USERS, &task->candidate_users_list));
+    WG_TRY(date(step, site, WG_PROP_DUE_DATE, &task->due_date));
+    WG_TRY(date(step, site, WG_PROP_FOLLOW_UP_DATE, &task->follow_up_date));
+    WG_TRY(wg_evaluate_text(step, site, WG_PROP_FORM_REFERENCE, 0, &task->external_form_reference));
+    task->custom_headers = headers_of(step, site, NULL, 0);
+    return wg_evaluate_number(step, site, WG_PROP_PRIORITY, &task->priority);
+}
+
+static void write_quoted(struct wg_writer *out, struct wg_bytes text) {
+    static const char digits[] = "0123456789abcdef";
+    wg_write_le(out, '"', 1);
+    for (uint32_t i = 0; i < text.len; i++) {
+        uint8_t c = text.ptr[i];
+        if (c < ' ') {
+            const char escape[] = {'\\', 'u', '0', '0', digits[c >> 4], digits[c & 15]};
+            wg_write_bytes(out, escape, sizeof escape);
+        } else {
+            wg_write_bytes(out, "\\", c == '"' || c == '\\');
+            wg_write_le(out, c, 1);
+        }
+    }
+    wg_write_le(out, '"', 1);
+}
+
+static struct wg_bytes as_json(struct wg_step *step, struct wg_bytes texts) {
+    struct wg_mp_token token;
+    if (texts.len == 0) {
+        return texts;
+    }
+    struct wg_reader in = wg_reader_on(texts);
+    struct wg_writer out = wg_step_writer(step, 6 * texts.len);
+    wg_write_le(&out, '[', 1);
+    for (uint32_t i = 0; wg_mp_read(&in, &token); i++) {
+        if (token.kind == WG_MP_STR) {
+            wg_write_bytes(&out, ",", i > 1);
+            write_quoted(&out, token.bytes);
+        }
+    }
+    wg_write_le(&out, ']', 1);
+    return wg_writer_bytes(&out);
+}
+
+wg_status wg_job_details(struct wg_step *step, const struct wg_site *site,
+                         struct wg_value_job *job) {
+    struct wg_value_user_task task = {0};
+    job->retries = STANDARD_RETRIES;
+    WG_TRY(wg_evaluate_name(step, site, &job->type));
+    WG_TRY(wg_evaluate_number(step, site, WG_PROP_RETRIES, &job->retries));
+    if (wg_model_at(site->model, site->element).guise == WG_AS_USER_TASK) {
+        WG_TRY(wg_user_task_details(step, site, &task));
+    }
+    const struct header more[] = {
+        {"io.camunda.zeebe:assignee", task.assignee},
+        {"io.camunda.zeebe:candidateGroups", as_json(step, task.candidate_groups_list)},
+        {"io.camunda.zeebe:candidateUsers", as_json(step, task.candidate_users_list)},
+        {"io.camunda.zeebe:dueDate", task.due_date},
+        {"io.camunda.zeebe:followUpDate", task.follow_up_date},
+    };
+    job->custom_headers = headers_of(step, site, more, sizeof more / sizeof *more);
+    return WG_OK;
+}

@@ -23,6 +23,7 @@
 #define WG_MODEL_TEXTS_MAX 32768u
 #define WG_MODEL_NAME_MAX 60u /* bytes of an id, job type or variable */
 #define WG_MODEL_GENERAL_NAME_MAX 200u
+#define WG_MODEL_MAPPINGS_MAX 200u /* inputs of an element, or outputs, or headers */
 #define WG_MODEL_PROPERTIES_MAX (256u << 10) /* bytes */
 #define WG_MODEL_BYTES_MAX (2 * WG_MODEL_TEXTS_MAX + WG_MODEL_PROPERTIES_MAX)
 #define WG_MODEL_TIMER_MAX_MS 3600000
@@ -104,9 +105,7 @@ enum wg_model_property {
     WG_PROP_ITEM,            /* MULTI: a variable */
     WG_PROP_RESULT,          /* SCRIPT: the script; MULTI: the output element */
     WG_PROP_RESULT_VARIABLE, /* SCRIPT, DECISION; MULTI: the output collection */
-    WG_PROP_INPUTS,          /* all input mappings as one expression that gives a context */
-    WG_PROP_OUTPUTS,
-    WG_PROP_INPUT_SOURCE, /* the same one by one, for clients and judges; targets are paths */
+    WG_PROP_INPUT_SOURCE, /* one for each mapping; targets are paths */
     WG_PROP_INPUT_TARGET,
     WG_PROP_OUTPUT_SOURCE,
     WG_PROP_OUTPUT_TARGET,

@@ -4,4 +4,6 @@ wg_library(wg_processing
                    apply_element.c boundary.c multi.c terminate.c user_task.c
                    message.c message_rows.c message_subscription.c process_subscription.c
                    command_distribution.c pending.c checkpoint.c deletion.c
-           DEPS wg_codec wg_state)
+                   activation.c call.c catch_event.c expression.c listener.c mapping.c sequence_flow.c
+                   signal.c start_event.c task_details.c throw_event.c
+           DEPS wg_feel wg_codec wg_state)

@@ -99,14 +99,14 @@ static wg_status decide(struct wg_step *step, const struct wg_element *task) {
 
 static wg_status prepare(struct wg_step *step, const struct wg_element *element) {
     struct wg_site site = wg_element_site(element);
-    struct wg_bytes value;
+    struct wg_bytes value = wg_bytes_of("\xc0", 1);
     switch ((enum wg_model_kind)wg_element_of(element).kind) {
     case WG_MODEL_TASK:
         return create_job(step, element);
     case WG_MODEL_USER_TASK:
         return create_user_task(step, element);
     case WG_MODEL_SCRIPT:
-        WG_TRY(wg_evaluate(step, &site, WG_PROP_RESULT, WG_WANT_ANY, &value));
+        WG_TRY(wg_evaluate_bytes(step, &site, WG_PROP_RESULT, WG_FEEL_ANY, &value));
         return give_result(step, element, value);
     case WG_MODEL_DECISION:
         return decide(step, element);
@@ -114,7 +114,7 @@ static wg_status prepare(struct wg_step *step, const struct wg_element *element)
     case WG_MODEL_INCLUSIVE:
         return wg_flows_check(step, element);
     case WG_MODEL_MULTI:
-        WG_TRY(wg_evaluate(step, &site, WG_PROP_COLLECTION, WG_WANT(WG_MP_ARRAY), &value));
+        WG_TRY(wg_evaluate_bytes(step, &site, WG_PROP_COLLECTION, WG_FEEL_LIST, &value));
         return wg_events_subscribe(step, element, false);
     case WG_MODEL_PASS:
         return WG_OK;

@@ -8,6 +8,8 @@
 #include "processing/message.h"
 #include "processing/element.h"
 #include "processing/timer.h"
+#include "processing/listener.h"
+#include "processing/start_event.h"
 
 #include <string.h>
 
@@ -82,10 +84,34 @@ static wg_status error_created(struct wg_state *state, const struct wg_value_err
 
 #define EVENT(value_type, intent) ((uint32_t)(value_type) << 8 | (uint32_t)(intent))
 
+/* Events that only general processes have. */
+static wg_status apply_general(struct wg_env *env, struct wg_state *state, uint8_t value_type,
+                               uint8_t intent, wg_key key, const void *value) {
+    switch (EVENT(value_type, intent)) {
+    case EVENT(WG_VT_SIGNAL_SUBSCRIPTION, WG_SIGNAL_SUBSCRIPTION_CREATED):
+    case EVENT(WG_VT_MESSAGE_START_EVENT_SUBSCRIPTION, WG_MESSAGE_START_CREATED):
+        return wg_apply_listener(env, state, value_type, true, key, value);
+    case EVENT(WG_VT_SIGNAL_SUBSCRIPTION, WG_SIGNAL_SUBSCRIPTION_DELETED):
+    case EVENT(WG_VT_MESSAGE_START_EVENT_SUBSCRIPTION, WG_MESSAGE_START_DELETED):
+        return wg_apply_listener(env, state, value_type, false, key, value);
+    case EVENT(WG_VT_MESSAGE_START_EVENT_SUBSCRIPTION, WG_MESSAGE_START_CORRELATED):
+        wg_apply_started_by_message(state, value);
+        return WG_OK;
+    case EVENT(WG_VT_SIGNAL, WG_SIGNAL_BROADCASTED):
+    case EVENT(WG_VT_ESCALATION, WG_ESCALATED):
+    case EVENT(WG_VT_ESCALATION, WG_NOT_ESCALATED):
+    case EVENT(WG_VT_DECISION_EVALUATION, WG_DECISION_EVALUATED):
+    case EVENT(WG_VT_VARIABLE_DOCUMENT, WG_VARIABLE_DOCUMENT_UPDATED):
+        return WG_OK;
+    default:
+        return WG_UNSUPPORTED;
+    }
+}
+
 wg_status wg_apply(struct wg_env *env, struct wg_state *state, uint8_t value_type, uint8_t intent,
                    wg_key key, const void *value) {
     if (value_type == WG_VT_PROCESS_INSTANCE) {
-        return wg_apply_element(state, intent, key, value);
+        return wg_apply_element(env, state, intent, key, value);
     }
     if (value_type == WG_VT_JOB) {
         return wg_apply_job(state, intent, key, value);
@@ -103,7 +129,7 @@ wg_status wg_apply(struct wg_env *env, struct wg_state *state, uint8_t value_typ
         return wg_apply_distribution(env, state, intent, key, value);
     }
     if (value_type == WG_VT_USER_TASK) {
-        return wg_apply_user_task(state, intent, key, value);
+        return wg_apply_user_task(env, state, intent, key, value);
     }
     if (value_type == WG_VT_CHECKPOINT) {
         return wg_apply_checkpoint(state, intent, value);
@@ -138,7 +164,7 @@ wg_status wg_apply(struct wg_env *env, struct wg_state *state, uint8_t value_typ
     case EVENT(WG_VT_PROCESS_INSTANCE_CREATION, WG_PIC_CREATED):
         return WG_OK; /* it tells the client and changes nothing */
     default:
-        return WG_UNSUPPORTED;
+        return apply_general(env, state, value_type, intent, key, value);
     }
 }
 

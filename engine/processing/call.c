@@ -100,6 +100,6 @@ wg_status wg_apply_called(struct wg_env *env, struct wg_state *state, uint8_t in
     wg_element_put(state, child->parent_element_instance_key, &call);
     WG_TRY(wg_model_get(state, call.process_key, true, &model));
     bool wanted = (wg_model_at(&model, call.element).flags & WG_MODEL_KEEPS_CHILD) == 0 ||
-                  wg_model_property(&model, call.element, WG_PROP_OUTPUTS).len > 0;
+                  wg_model_property(&model, call.element, WG_PROP_OUTPUT_TARGET).len > 0;
     return intent == WG_PI_ELEMENT_COMPLETED && wanted ? keep_result(env, state, child) : WG_OK;
 }

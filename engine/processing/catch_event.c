@@ -10,7 +10,7 @@ struct wait {
     uint32_t event;
     enum wg_model_event on;
     struct wg_bytes name, correlation_key;
-    struct wg_due due;
+    struct wg_feel_timer due;
 };
 
 struct waits {
@@ -37,7 +37,7 @@ static wg_status add_wait(struct wg_step *step, const struct wg_element *holder,
     struct wg_site site = wg_element_site(holder);
     site.element = event;
     if (wait.on == WG_ON_TIMER) {
-        WG_TRY(wg_timer_evaluate(step, &site, step->now_ms, &wait.due));
+        WG_TRY(wg_timer_evaluate(step, &site, &wait.due));
     } else if (wait.on == WG_ON_SIGNAL || wait.on == WG_ON_MESSAGE) {
         WG_TRY(wg_evaluate_name(step, &site, &wait.name));
     } else {
@@ -52,7 +52,7 @@ static wg_status add_wait(struct wg_step *step, const struct wg_element *holder,
         if (e.kind == WG_MODEL_BOUNDARY_MESSAGE) {
             site.scope.scope = holder->row.flow_scope_key;
         }
-        WG_TRY(wg_evaluate_text(step, &site, WG_PROP_CORRELATION_KEY, WG_WANT(WG_MP_INT),
+        WG_TRY(wg_evaluate_bytes(step, &site, WG_PROP_CORRELATION_KEY, WG_FEEL_KEY,
                                 &wait.correlation_key));
     }
     waits->each[waits->count++] = wait;

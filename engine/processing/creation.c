@@ -75,6 +75,12 @@ wg_status wg_handle_creation_create(struct wg_step *step) {
     if (status != WG_OK) {
         return status;
     }
+    if (wg_model_at(&model, 0).first_out == 0) {
+        return wg_step_refuse(step, WG_REJECT_INVALID_STATE,
+                              "Expected to create instance of process with none start event, but "
+                              "there is no such event",
+                              "");
+    }
     wg_key key = wg_step_next_key(step);
     struct wg_scope scope = {key, key, process.key, wg_model_id(&model, 0)};
     status = wg_variables_set_local(step, &scope, value.variables);

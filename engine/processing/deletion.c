@@ -6,6 +6,7 @@
 #include "processing/deletion.h"
 
 #include "processing/command_distribution.h"
+#include "processing/start_event.h"
 
 #define BEHIND_ID 9u /* bytes of a row's key: a zero and the version */
 
@@ -37,6 +38,7 @@ static bool find_process(struct wg_step *step, wg_key key, struct wg_value_proce
 static wg_status delete_process(struct wg_step *step,
                                 const struct wg_value_resource_deletion *value,
                                 const struct wg_value_process *process) {
+    wg_key latest = wg_process_latest(step->state, process->bpmn_process_id);
     bool handed_on = wg_is_distributed(step);
     wg_key key = handed_on ? step->command->key : wg_step_next_key(step);
     wg_status status =

@@ -7,6 +7,7 @@
 #include "codec/msgpack.h"
 #include "processing/command_distribution.h"
 #include "processing/step.h"
+#include "processing/start_event.h"
 
 #define META_BYTES 320u
 #define DEPLOYMENT_PARTITION 1u
@@ -133,7 +134,9 @@ static wg_status create_process(struct wg_step *step, const struct resource *res
     value.checksum = wg_bytes_of(resource->checksum, WG_CHECKSUM_BYTES);
     value.resource = resource->content;
     value.deployment_key = deployment_key;
-    return wg_step_event(step, row->key, WG_VT_PROCESS, WG_PROCESS_CREATED, &value);
+    wg_key before = wg_process_latest(step->state, resource->process_id);
+    WG_TRY(wg_step_event(step, row->key, WG_VT_PROCESS, WG_PROCESS_CREATED, &value));
+    return wg_start_events_renew(step, resource->process_id, before);
 }
 
 /* --- handed on by partition 1 ----------------------------------------------------------------- */

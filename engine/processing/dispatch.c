@@ -5,6 +5,7 @@
 #include "processing/message.h"
 #include "processing/errors.h"
 #include "processing/timer.h"
+#include "processing/listener.h"
 
 struct entry {
     uint8_t value_type, intent;
@@ -52,6 +53,8 @@ static const struct entry entries[] = {
      wg_handle_distribution_acknowledge},
     {WG_VT_RESOURCE_DELETION, WG_RESOURCE_DELETE, true, wg_handle_resource_delete},
     {WG_VT_CHECKPOINT, WG_CHECKPOINT_CREATE, false, wg_handle_checkpoint_create},
+    {WG_VT_SIGNAL, WG_SIGNAL_BROADCAST, true, wg_handle_signal_broadcast},
+    {WG_VT_VARIABLE_DOCUMENT, WG_VARIABLE_DOCUMENT_UPDATE, true, wg_handle_variables_update},
 };
 
 static const struct entry *find(uint8_t value_type, uint8_t intent) {

@@ -3,11 +3,11 @@
 #define WG_PROCESSING_EXPRESSION_H
 
 #include "codec/msgpack.h"
+#include "feel/feel.h"
 #include "processing/step.h"
+#include "waggle/intents.h"
 
 #define WG_EXTRACT_VALUE_ERROR "EXTRACT_VALUE_ERROR"
-#define WG_WANT(kind) (1u << (kind)) /* enum wg_mp_kind */
-#define WG_WANT_ANY UINT32_MAX
 
 /* An element of a model, and whose variables its expressions see. */
 struct wg_site {
@@ -21,15 +21,18 @@ struct wg_site {
  * wg_incident_if_troubled turns into an incident. */
 WG_MUST_USE wg_status wg_trouble(struct wg_step *step, const char *type, const char *format,
                                  const struct wg_bytes *texts);
-/* The value of a property, in the results' memory; a text if it is no expression. Trouble: it is
- * of none of the kinds that are `wanted`. */
+/* The value of a property, in the results' memory. May be trouble. */
 WG_MUST_USE wg_status wg_evaluate(struct wg_step *step, const struct wg_site *site,
-                                  enum wg_model_property name, uint32_t wanted,
-                                  struct wg_bytes *ret_value);
-/* A text; empty if there is no such property, or if `also` allows null or a number, its digits. */
-WG_MUST_USE wg_status wg_evaluate_text(struct wg_step *step, const struct wg_site *site,
-                                       enum wg_model_property name, uint32_t also,
-                                       struct wg_bytes *ret_text);
+                                  enum wg_model_property name, enum wg_feel_want want,
+                                  struct wg_feel_result *ret_result);
+/* Of that the text, or the MessagePack value of a list or of anything. Leaves *bytes alone if there
+ * is no such property. */
+WG_MUST_USE wg_status wg_evaluate_bytes(struct wg_step *step, const struct wg_site *site,
+                                        enum wg_model_property name, enum wg_feel_want want,
+                                        struct wg_bytes *bytes);
+/* The variables that the element's input or output mappings make. */
+WG_MUST_USE wg_status wg_evaluate_mappings(struct wg_step *step, const struct wg_site *site,
+                                           bool output, struct wg_bytes *ret_document);
 /* WG_PROP_NAME, neither empty nor too long for the key of a row. */
 WG_MUST_USE wg_status wg_evaluate_name(struct wg_step *step, const struct wg_site *site,
                                        struct wg_bytes *ret_name);

@@ -3,22 +3,13 @@
  * those variables; with output mappings it stays with the element, and only their targets leave. */
 #include "processing/element.h"
 
-static wg_status evaluate(struct wg_step *step, const struct wg_site *site,
-                          enum wg_model_property which, struct wg_bytes *ret_document) {
-    wg_status status = wg_evaluate(step, site, which, WG_WANT(WG_MP_MAP), ret_document);
-    if (status == WG_INVALID) {
-        step->results->trouble = "IO_MAPPING_ERROR";
-    }
-    return status;
-}
-
 wg_status wg_map_inputs(struct wg_step *step, const struct wg_element *element) {
     struct wg_site site = wg_element_site(element);
     struct wg_bytes document;
-    if (wg_model_property(site.model, site.element, WG_PROP_INPUTS).len == 0) {
+    if (wg_model_property(site.model, site.element, WG_PROP_INPUT_TARGET).len == 0) {
         return WG_OK;
     }
-    WG_TRY(evaluate(step, &site, WG_PROP_INPUTS, &document));
+    WG_TRY(wg_evaluate_mappings(step, &site, false, &document));
     return wg_variables_set_local(step, &site.scope, document);
 }
 
@@ -47,7 +38,7 @@ static bool brings_variables(const struct wg_model_element *e) {
 wg_status wg_map_outputs(struct wg_step *step, const struct wg_element *element) {
     struct wg_model_element e = wg_element_of(element);
     struct wg_bytes document;
-    bool mapped = wg_model_property(&element->model, element->row.element, WG_PROP_OUTPUTS).len > 0;
+    bool mapped = wg_model_property(&element->model, element->row.element, WG_PROP_OUTPUT_TARGET).len > 0;
     if (!brings_variables(&e)) {
         WG_TRY(take_trigger(step, element, mapped));
         if (!mapped) {
@@ -55,7 +46,7 @@ wg_status wg_map_outputs(struct wg_step *step, const struct wg_element *element)
         }
     }
     struct wg_site site = wg_element_site(element);
-    WG_TRY(mapped ? evaluate(step, &site, WG_PROP_OUTPUTS, &document)
+    WG_TRY(mapped ? wg_evaluate_mappings(step, &site, true, &document)
                   : wg_variables_local(step, &site.scope, &document));
     /* What is repeated keeps the variable that its result is collected from. */
     if (wg_model_at(&element->model, e.scope).kind != WG_MODEL_MULTI) {

@@ -20,12 +20,12 @@ static int64_t read_collection(struct wg_step *step, const struct wg_model *mode
                                uint32_t body, wg_key key,
                                const struct wg_value_process_instance *value,
                                struct wg_reader *ret_items) {
-    struct wg_bytes bytes;
+    struct wg_bytes bytes = wg_bytes_of("\xc0", 1);
     struct wg_mp_token token;
     struct wg_scope scope = wg_element_scope(key, value);
     struct wg_site site = {.model = model, .element = body, .scope = scope};
     if (wg_model_is_general(model)
-            ? wg_evaluate(step, &site, WG_PROP_COLLECTION, WG_WANT_ANY, &bytes) != WG_OK
+            ? wg_evaluate_bytes(step, &site, WG_PROP_COLLECTION, WG_FEEL_ANY, &bytes) != WG_OK
             : !wg_variable_find(step->state, &scope, wg_model_text(model, body), &bytes)) {
         return -1;
     }
@@ -208,7 +208,7 @@ wg_status wg_multi_collect(struct wg_step *step, const struct wg_element *instan
     struct wg_scope scope = wg_element_scope(instance->key, &instance->value);
     if (wg_model_is_general(model)) {
         struct wg_site site = {.model = model, .element = body, .scope = scope};
-        WG_TRY(wg_evaluate(step, &site, WG_PROP_RESULT, WG_WANT_ANY, &result));
+        WG_TRY(wg_evaluate_bytes(step, &site, WG_PROP_RESULT, WG_FEEL_ANY, &result));
     } else {
         (void)wg_variable_find(step->state, &scope, wg_model_result(model, body), &result);
     }

@@ -18,9 +18,9 @@ wg_key wg_process_latest(const struct wg_state *state, struct wg_bytes id) {
 
 static wg_status subscribe(struct wg_step *step, const struct wg_site *site, uint32_t on) {
     struct wg_bytes name;
-    struct wg_due due;
+    struct wg_feel_timer due;
     if (on == WG_ON_TIMER) {
-        WG_TRY(wg_timer_evaluate(step, site, step->now_ms, &due));
+        WG_TRY(wg_timer_evaluate(step, site, &due));
         return step->partition == TIMER_PARTITION ? wg_timer_set(step, site, &due) : WG_OK;
     }
     WG_TRY(wg_evaluate_name(step, site, &name));

@@ -1,6 +1,5 @@
 /* Headers, candidates and dates of tasks (step 6). A user task that is a job carries the latter as
  * headers, lists as JSON. */
-#include "codec/schedule.h"
 #include "processing/element.h"
 
 #define STANDARD_RETRIES 3
@@ -39,43 +38,26 @@ static struct wg_bytes headers_of(struct wg_step *step, const struct wg_site *si
     return wg_writer_bytes(&out);
 }
 
-static wg_status list_of_texts(struct wg_step *step, const struct wg_site *site,
-                               enum wg_model_property name, struct wg_bytes *list) {
-    struct wg_bytes source = wg_model_property(site->model, site->element, name);
-    struct wg_mp_token token;
-    if (source.len == 0) {
-        return WG_OK;
-    }
-    WG_TRY(wg_evaluate(step, site, name, WG_WANT(WG_MP_ARRAY), list));
-    struct wg_reader in = wg_reader_on(*list);
-    for (bool is_head = true; wg_mp_read(&in, &token); is_head = false) {
-        if (!is_head && token.kind != WG_MP_STR) {
-            return wg_trouble(step, WG_EXTRACT_VALUE_ERROR,
-                              "Expected result of the expression '%' to be 'ARRAY' containing "
-                              "'STRING' items",
-                              &(struct wg_bytes){source.ptr + 1, source.len - 1});
-        }
-    }
-    return WG_OK;
-}
-
+/* Null or an empty text stand for none. */
 static wg_status date(struct wg_step *step, const struct wg_site *site, enum wg_model_property name,
-                      struct wg_bytes *ret_text) {
-    struct wg_due due;
-    WG_TRY(wg_evaluate_text(step, site, name, WG_WANT(WG_MP_NIL), ret_text));
-    return ret_text->len == 0 || wg_schedule(WG_PROP_DATE, *ret_text, step->now_ms, &due)
+                      struct wg_bytes *text) {
+    struct wg_bytes value = wg_bytes_str("\xc0");
+    WG_TRY(wg_evaluate_bytes(step, site, name, WG_FEEL_ANY, &value));
+    return wg_bytes_equal(value, wg_bytes_str("\xc0")) || wg_bytes_equal(value, wg_bytes_str("\xa0"))
                ? WG_OK
-               : wg_trouble(step, WG_EXTRACT_VALUE_ERROR, "Invalid date-time format '%'", ret_text);
+               : wg_evaluate_bytes(step, site, name, WG_FEEL_DATE_TIME, text);
 }
 
 wg_status wg_user_task_details(struct wg_step *step, const struct wg_site *site,
                                struct wg_value_user_task *task) {
-    WG_TRY(wg_evaluate_text(step, site, WG_PROP_ASSIGNEE, 0, &task->assignee));
-    WG_TRY(list_of_texts(step, site, WG_PROP_CANDIDATE_GROUPS, &task->candidate_groups_list));
-    WG_TRY(list_of_texts(step, site, WG_PROP_CANDIDATE_USERS, &task->candidate_users_list));
+    WG_TRY(wg_evaluate_bytes(step, site, WG_PROP_ASSIGNEE, WG_FEEL_TEXT, &task->assignee));
+    WG_TRY(wg_evaluate_bytes(step, site, WG_PROP_CANDIDATE_GROUPS, WG_FEEL_TEXTS,
+                             &task->candidate_groups_list));
+    WG_TRY(wg_evaluate_bytes(step, site, WG_PROP_CANDIDATE_USERS, WG_FEEL_TEXTS,
+                             &task->candidate_users_list));
     WG_TRY(date(step, site, WG_PROP_DUE_DATE, &task->due_date));
     WG_TRY(date(step, site, WG_PROP_FOLLOW_UP_DATE, &task->follow_up_date));
-    WG_TRY(wg_evaluate_text(step, site, WG_PROP_FORM_REFERENCE, 0, &task->external_form_reference));
+    WG_TRY(wg_evaluate_bytes(step, site, WG_PROP_FORM_REFERENCE, WG_FEEL_TEXT, &task->external_form_reference));
     task->custom_headers = headers_of(step, site, NULL, 0);
     return wg_evaluate_number(step, site, WG_PROP_PRIORITY, &task->priority);
 }

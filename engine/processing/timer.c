@@ -42,15 +42,15 @@ static wg_status to_value(const struct wg_timer_row *row, const struct wg_model 
     return WG_OK;
 }
 
-wg_status wg_timer_set(struct wg_step *step, const struct wg_site *site, const struct wg_due *due) {
+wg_status wg_timer_set(struct wg_step *step, const struct wg_site *site, const struct wg_feel_timer *due) {
     struct wg_value_timer timer;
     struct wg_timer_row row = {
-        .due = due->at_ms,
+        .due = due->due_ms < 0 ? 0 : due->due_ms,
         .element_instance_key = site->scope.scope,
         .process_instance_key = site->scope.process_instance_key,
         .process_key = site->scope.process_key,
         .element = (uint8_t)site->element,
-        .further = due->repetitions - 1,
+        .further = due->repetitions == 0 ? 0 : due->repetitions - 1,
     };
     WG_TRY(to_value(&row, site->model, &timer));
     return wg_step_event(step, wg_step_next_key(step), WG_VT_TIMER, WG_TIMER_CREATED, &timer);
@@ -60,22 +60,22 @@ wg_status wg_timer_create(struct wg_step *step, wg_key element_key, const struct
                           uint32_t element, const struct wg_value_process_instance *value) {
     struct wg_site site = {
         .model = model, .element = element, .scope = wg_element_scope(element_key, value)};
-    struct wg_due due = {step->now_ms + wg_model_at(model, element).number, 1};
+    struct wg_feel_timer due = {.due_ms = step->now_ms + wg_model_at(model, element).number,
+                                .repetitions = 1};
     return wg_timer_set(step, &site, &due);
 }
 
-wg_status wg_timer_evaluate(struct wg_step *step, const struct wg_site *site, int64_t from_ms,
-                            struct wg_due *ret_due) {
-    static const char *const words[] = {"duration", "date-time", "cycle"};
+wg_status wg_timer_evaluate(struct wg_step *step, const struct wg_site *site,
+                            struct wg_feel_timer *ret_due) {
+    static const enum wg_feel_want wants[] = {WG_FEEL_DURATION, WG_FEEL_DATE_TIME, WG_FEEL_CYCLE};
     enum wg_model_property form = WG_PROP_DURATION;
+    struct wg_feel_result result;
     while (form < WG_PROP_CYCLE && wg_model_property(site->model, site->element, form).len == 0) {
         form++;
     }
-    struct wg_bytes texts[2] = {wg_bytes_str(words[form - WG_PROP_DURATION])};
-    WG_TRY(wg_evaluate_text(step, site, form, 0, &texts[1]));
-    return wg_schedule(form, texts[1], from_ms, ret_due)
-               ? WG_OK
-               : wg_trouble(step, WG_EXTRACT_VALUE_ERROR, "Invalid % format '%'", texts);
+    WG_TRY(wg_evaluate(step, site, form, wants[form - WG_PROP_DURATION], &result));
+    *ret_due = result.timer;
+    return WG_OK;
 }
 
 static wg_key owner_of(const struct wg_value_timer *value) {
@@ -241,12 +241,13 @@ static wg_status repeat(struct wg_step *step, const struct wg_timer_row *row,
                            .element = row->element,
                            .scope = {row->element_instance_key, row->process_instance_key,
                                      row->process_key, wg_model_id(model, 0)}};
-    struct wg_due due;
-    if (row->further == 0 || wg_timer_evaluate(step, &site, row->due, &due) != WG_OK ||
-        (due.at_ms <= step->now_ms && wg_timer_evaluate(step, &site, step->now_ms, &due) != WG_OK)) {
+    struct wg_feel_timer due;
+    if (row->further == 0 || wg_timer_evaluate(step, &site, &due) != WG_OK) {
         return WG_OK;
     }
-    due.repetitions = row->further < 0 ? WG_FOR_EVER : row->further;
+    due.due_ms = wg_feel_timer_next(&due, row->due);
+    due.due_ms = due.due_ms > step->now_ms ? due.due_ms : wg_feel_timer_next(&due, step->now_ms);
+    due.repetitions = row->further < 0 ? -1 : row->further;
     return wg_timer_set(step, &site, &due);
 }
 

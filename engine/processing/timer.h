@@ -2,7 +2,6 @@
 #ifndef WG_PROCESSING_TIMER_H
 #define WG_PROCESSING_TIMER_H
 
-#include "codec/schedule.h"
 #include "processing/element.h"
 
 #define WG_POISON_VARIABLE "waggle:poison"
@@ -18,12 +17,12 @@ struct wg_timer_row {
 WG_MUST_USE wg_status wg_timer_create(struct wg_step *step, wg_key element_key,
                                       const struct wg_model *model, uint32_t element,
                                       const struct wg_value_process_instance *value);
-/* When the timer at `site` of a general process is due, counted from `from_ms`. May be trouble. */
+/* When the timer at `site` of a general process is due. May be trouble. */
 WG_MUST_USE wg_status wg_timer_evaluate(struct wg_step *step, const struct wg_site *site,
-                                        int64_t from_ms, struct wg_due *ret_due);
+                                        struct wg_feel_timer *ret_due);
 /* E TIMER CREATED; the site's scope is none if it starts a process. */
 WG_MUST_USE wg_status wg_timer_set(struct wg_step *step, const struct wg_site *site,
-                                   const struct wg_due *due);
+                                   const struct wg_feel_timer *due);
 /* E TIMER CANCELED for each timer of an element instance or process, or for its start events. */
 WG_MUST_USE wg_status wg_timers_cancel(struct wg_step *step, wg_key owner,
                                        const struct wg_model *model, bool starts_only);

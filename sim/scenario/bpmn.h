@@ -8,26 +8,36 @@
 #include <stddef.h>
 
 #define SIM_BPMN_SIZE_MAX (512u << 10) /* bytes of a file */
+#define SIM_BPMN_PROBLEMS_MAX 100u
+#define SIM_BPMN_PROCESSES_MAX 16u
 
 enum sim_bpmn_fault { SIM_BPMN_FINE, SIM_BPMN_NO_XML, SIM_BPMN_NOT_SUPPORTED };
 
-struct sim_bpmn {
-    struct wg_model_builder model;
-    uint32_t lines[WG_MODEL_ELEMENTS_MAX]; /* of the elements */
-    enum sim_bpmn_fault fault;
-    uint32_t line;      /* of the fault, 0 = none */
-    char message[300];
+struct sim_bpmn_problem {
+    uint32_t line; /* 0 = none */
+    char message[600];
 };
 
-/* Fills *ret_bpmn; false: `fault`, `line` and `message` say why. No network, no entities, no files
- * but these bytes. */
-bool sim_bpmn_compile(const char *bytes, size_t len, struct sim_bpmn *ret_bpmn);
+struct sim_bpmn {
+    struct wg_model_builder model; /* a general process */
+    uint8_t properties[WG_MODEL_PROPERTIES_MAX];
+    char processes[SIM_BPMN_PROCESSES_MAX][WG_MODEL_GENERAL_NAME_MAX + 1]; /* all executable ones */
+    uint32_t process_count;
+    enum sim_bpmn_fault fault;
+    struct sim_bpmn_problem problems[SIM_BPMN_PROBLEMS_MAX]; /* by line */
+    uint32_t problem_count;
+};
 
-/* bpmn_paths.c: whether every path leads to an end and every gateway gets what it waits for: splits
- * and joins have to be nested. Says what is wrong as above. */
-bool sim_bpmn_check_paths(struct sim_bpmn *bpmn);
-/* Notes the first fault. Always false. */
-bool sim_bpmn_fail(struct sim_bpmn *bpmn, enum sim_bpmn_fault fault, uint32_t line,
-                   const char *format, ...) __attribute__((format(printf, 4, 5)));
+/* Fills *ret_bpmn with the executable process of that id, NULL = the first; false: `fault` and
+ * `problems` say why not. No network, no entities, no files but these bytes. */
+bool sim_bpmn_compile(const char *bytes, size_t len, const char *process, struct sim_bpmn *ret_bpmn);
+/* The same document in UTF-8, malloced; NULL: it is no XML. */
+char *sim_bpmn_as_utf8(const char *bytes, size_t len);
+
+/* bpmn_plain.c: fills a new builder with the same process as a plain one; false: it is none. */
+bool sim_bpmn_make_plain(const struct wg_model *general, struct wg_model_builder *plain);
+/* bpmn_paths.c: whether every path leads to an end and every gateway gets what it waits for, as
+ * splits and joins are nested. */
+bool sim_bpmn_always_ends(const struct wg_model_builder *plain);
 
 #endif

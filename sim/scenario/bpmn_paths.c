@@ -1,17 +1,15 @@
-/* Whether a process can get stuck: judges rely on that it cannot. Followed from each start event:
+/* Whether a process can get stuck: a plain one cannot. Followed from each start event:
  * the ways out of a split meet in one node that has no further way in, or end. Ways that all run
  * (parallel gateway) meet in a parallel gateway; ways of which one runs (exclusive gateway, an
  * activity and the events that interrupt it) meet in anything else. A way that is not certain to come
- * leads to no parallel gateway. Circles are never left this way, so they are refused too. */
+ * leads to no parallel gateway. Circles are never left this way, so they count as stuck. */
 #include "sim/scenario/bpmn.h"
-
-#include <string.h>
 
 #define NOWHERE 0u /* element 0 is the process */
 
 struct paths {
-    struct sim_bpmn *bpmn;
-    struct wg_model_element *elements;
+    uint32_t count;
+    const struct wg_model_element *elements;
     bool seen[WG_MODEL_ELEMENTS_MAX];
 };
 
@@ -20,12 +18,6 @@ struct meeting {
     uint32_t node, count;
     bool certain;
 };
-
-static bool fail(struct paths *p, uint32_t node, const char *what) {
-    const struct wg_model_element *e = &p->elements[node];
-    return sim_bpmn_fail(p->bpmn, SIM_BPMN_NOT_SUPPORTED, p->bpmn->lines[node], "`%.*s` %s",
-                         (int)e->id_len, p->bpmn->model.texts + e->id_at, what);
-}
 
 static bool pass(struct paths *p, uint32_t node, struct meeting *ret_meeting);
 
@@ -63,19 +55,13 @@ static bool add_way(struct paths *p, const struct meeting *way, bool all,
         return true;
     }
     if (*came > 0 && way->node != meeting->node) {
-        return fail(p, way->node, "does not have all ways that it needs: ways of one split meet in "
-                                  "several nodes");
+        return false;
     }
     meeting->node = way->node;
     meeting->count += way->count;
     meeting->certain = meeting->certain && way->certain;
     *came += 1;
-    if (*came > 1 && all != is_join(p, way->node)) {
-        return fail(p, way->node,
-                    all ? "gets flows that run side by side: they have to meet in a parallel gateway"
-                        : "waits for flows of which only one comes");
-    }
-    return true;
+    return *came == 1 || all == is_join(p, way->node);
 }
 
 static bool follow_ways(struct paths *p, const uint32_t *targets, uint32_t count, bool all,
@@ -89,7 +75,7 @@ static bool follow_ways(struct paths *p, const uint32_t *targets, uint32_t count
         }
     }
     if (meeting.node != NOWHERE && is_join(p, meeting.node) && !meeting.certain) {
-        return fail(p, meeting.node, "waits for a flow that may not come");
+        return false;
     }
     *ret_meeting = meeting;
     return go_on(p, ret_meeting);
@@ -100,8 +86,7 @@ static bool ends_alone(struct paths *p, uint32_t event) {
     struct meeting meeting;
     uint32_t target = p->elements[p->elements[event].first_out].target;
     return follow_ways(p, &target, 1, true, &meeting) &&
-           (meeting.node == NOWHERE ||
-            fail(p, event, "does not interrupt, so what follows it needs an end of its own"));
+           meeting.node == NOWHERE;
 }
 
 static bool is_boundary(const struct wg_model_element *e) {
@@ -114,13 +99,13 @@ static bool pass(struct paths *p, uint32_t node, struct meeting *ret_meeting) {
     uint32_t targets[WG_MODEL_ELEMENTS_MAX];
     uint32_t count = 0;
     if (p->seen[node]) {
-        return fail(p, node, "is come to twice, perhaps in a circle");
+        return false;
     }
     p->seen[node] = true;
     for (uint32_t i = 0; i < e->out_count; i++) {
         targets[count++] = p->elements[e->first_out + i].target;
     }
-    for (uint32_t i = node + 1; i < p->bpmn->model.count && e->boundaries > 0; i++) {
+    for (uint32_t i = node + 1; i < p->count && e->boundaries > 0; i++) {
         if (!is_boundary(&p->elements[i]) || p->elements[i].source != node) {
             continue;
         }
@@ -134,12 +119,9 @@ static bool pass(struct paths *p, uint32_t node, struct meeting *ret_meeting) {
     return follow_ways(p, targets, count, is_join(p, node), ret_meeting);
 }
 
-bool sim_bpmn_check_paths(struct sim_bpmn *bpmn) {
-    static struct paths paths;
-    memset(&paths, 0, sizeof paths);
-    paths.bpmn = bpmn;
-    paths.elements = bpmn->model.elements;
-    for (uint32_t i = 0; i < bpmn->model.count; i++) {
+bool sim_bpmn_always_ends(const struct wg_model_builder *plain) {
+    struct paths paths = {.count = plain->count, .elements = plain->elements};
+    for (uint32_t i = 0; i < plain->count; i++) {
         struct meeting meeting;
         if (paths.elements[i].kind != WG_MODEL_START) {
             continue;
@@ -148,15 +130,14 @@ bool sim_bpmn_check_paths(struct sim_bpmn *bpmn) {
             return false;
         }
         if (meeting.node != NOWHERE) {
-            return fail(&paths, meeting.node, "does not get all its flows from one split, or is part "
-                                              "of a circle");
+            return false;
         }
     }
-    for (uint32_t i = 1; i < bpmn->model.count; i++) {
+    for (uint32_t i = 1; i < plain->count; i++) {
         const struct wg_model_element *e = &paths.elements[i];
         bool repeated = paths.elements[e->scope].kind == WG_MODEL_MULTI;
         if (e->kind != WG_MODEL_FLOW && !repeated && !paths.seen[i]) {
-            return fail(&paths, i, "is never come to");
+            return false;
         }
     }
     return true;

@@ -108,6 +108,7 @@ bool wg_join_is_ready(const struct wg_state *state, const struct wg_model *model
                       wg_key scope) {
     bool needs_all = wg_model_at(model, gateway).kind == WG_MODEL_PARALLEL;
     bool missing[WG_MODEL_ELEMENTS_MAX] = {false};
+    bool come[WG_MODEL_ELEMENTS_MAX] = {false};
     bool some = false;
     for (uint32_t i = 0; i < model->count; i++) {
         struct wg_model_element e = wg_model_at(model, i);
@@ -116,13 +117,19 @@ bool wg_join_is_ready(const struct wg_state *state, const struct wg_model *model
             if (missing[i] && needs_all) {
                 return false;
             }
-            some |= !missing[i];
+            come[i] = !missing[i];
+            some |= come[i];
         }
     }
     if (needs_all || !some) {
         return some;
     }
     mark_upstream(model, gateway, missing);
+    /* As BPMN has it: a path that may also come where one has come belongs to the next round. */
+    mark_upstream(model, gateway, come);
+    for (uint32_t i = 0; i < model->count; i++) {
+        missing[i] = missing[i] && !come[i];
+    }
     return !has_token_on(state, model, scope, missing);
 }
 

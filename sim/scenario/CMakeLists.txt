@@ -4,9 +4,11 @@ wg_library(sim_scenario_data SOURCES process.c step_table.c trigger_table.c verd
 wg_library(sim_scenario
   SOURCES diagnostics.c yaml_tree.c yaml_ambiguous.c loader.c load_values.c load_args.c load_cluster.c
           load_workload.c load_processes.c load_bpmn.c bpmn.c bpmn_paths.c bpmn_values.c
+          bpmn_activities.c bpmn_alone.c bpmn_answers.c bpmn_events.c bpmn_flows.c bpmn_plain.c
+          bpmn_properties.c
           load_program.c load_exporters_from.c spring.c spring_yaml.c
           load_faults.c load_services.c load_expect.c load_tolerate.c load_steps.c scenario_check.c scenario_load.c
           scenario_dump.c scenario_locate.c load_records.c exporter_table.c search_args.c
-  DEPS sim_scenario_data sim_run sim_judges wg_codec wg_import PkgConfig::YAML PkgConfig::XML PkgConfig::JANSSON)
+  DEPS sim_scenario_data sim_run sim_judges wg_feel wg_codec wg_import PkgConfig::YAML PkgConfig::XML PkgConfig::JANSSON)
 # Rows of fields may leave out what a default is right for.
 target_compile_options(sim_scenario PRIVATE -Wno-missing-field-initializers)

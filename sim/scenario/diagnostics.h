@@ -16,7 +16,7 @@ struct sim_diagnostic {
     uint32_t code;         /* enum sim_scenario_error */
     bool warning;          /* the scenario can run all the same */
     char path[120];        /* "faults[0].for", empty = the file as a whole */
-    char message[200];
+    char message[960];
     char help[200];        /* empty = none */
 };
 

@@ -1,7 +1,6 @@
-/* A process that comes as a BPMN 2.0 file: read, compiled, and held to the same limits as one of
- * steps. Errors stand where the scenario names the file and say file and line within. */
-#include "sim/scenario/bpmn.h"
-#include "sim/scenario/loader.h"
+/* A process that comes as a BPMN 2.0 file: read and compiled, as a plain one if it keeps to the limits
+ * of steps. Errors stand where the scenario names the file and say file and line within. */
+#include "sim/scenario/bpmn_loading.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -10,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FORM_ROOM (2u * WG_MODEL_TEXTS_MAX)
+#define PATH_SHOWN 300u
 
 static void *must_alloc(size_t size) {
     void *memory = calloc(1, size);
@@ -32,7 +31,7 @@ static char *path_of(const char *scenario, const char *file) {
 
 /* One byte more than is allowed tells that there is more. Nobody is waited for: a named pipe is empty, or an
  * error. NULL: errno says why. */
-static char *read_file(const char *path, size_t *ret_len) {
+char *sim_bpmn_read_file(const char *path, size_t *ret_len) {
     int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
     FILE *in = fd < 0 ? NULL : fdopen(fd, "rb");
     if (in == NULL) {
@@ -68,46 +67,70 @@ static wg_time wait_of(const struct wg_model_builder *model) {
     return wait;
 }
 
-static bool take_form(struct sim_process *process, const struct sim_bpmn *bpmn) {
-    process->form = must_alloc(FORM_ROOM);
-    struct wg_writer out = wg_writer_on(process->form, FORM_ROOM);
-    if (wg_model_finish(&bpmn->model, &out) != WG_OK) {
+static bool take_form(struct sim_process *process, const struct wg_model_builder *builder) {
+    uint8_t *form = must_alloc(WG_MODEL_BYTES_MAX);
+    struct wg_writer out = wg_writer_on(form, WG_MODEL_BYTES_MAX);
+    if (wg_model_finish(builder, &out) != WG_OK) {
+        free(form);
         return false;
     }
+    free(process->form);
+    process->form = form;
     process->form_len = wg_writer_bytes(&out).len;
-    const struct wg_model_element *self = &bpmn->model.elements[0];
-    process->id = must_alloc(self->id_len + (size_t)1);
-    memcpy(process->id, bpmn->model.texts + self->id_at, self->id_len);
-    process->wait = wait_of(&bpmn->model);
-    for (uint32_t i = 0; i < bpmn->model.count; i++) {
-        uint8_t kind = bpmn->model.elements[i].kind;
-        process->messages |= kind == WG_MODEL_MESSAGE || kind == WG_MODEL_BOUNDARY_MESSAGE;
-    }
+    process->general = builder->properties.at != NULL;
     return true;
+}
+
+static char *copy_of(struct wg_bytes text) {
+    return memcpy(must_alloc(text.len + (size_t)1), text.ptr, text.len);
+}
+
+static void take_process(struct sim_process *process) {
+    struct wg_model model = sim_process_model(process);
+    struct wg_model_builder *plain = must_alloc(sizeof *plain);
+    process->id = copy_of(wg_model_id(&model, 0));
+    for (uint32_t i = 0; i < model.count; i++) {
+        struct wg_model_element e = wg_model_at(&model, i);
+        process->messages |= e.event == WG_ON_MESSAGE || e.event == WG_ON_SIGNAL;
+    }
+    if (process->answer_count == 0 && sim_bpmn_make_plain(&model, plain) &&
+        wait_of(plain) <= SIM_PROCESS_WAIT_MAX && take_form(process, plain)) {
+        process->wait = wait_of(plain);
+    }
+    free(plain);
+}
+
+/* The end of a very long path, so that there is room for the reason. */
+static const char *shown(const char *file) {
+    return strlen(file) > PATH_SHOWN ? file + strlen(file) - PATH_SHOWN : file;
 }
 
 static void check(struct sim_loader *loader, const struct sim_yaml_node *node,
                   struct sim_process *process, const struct sim_bpmn *bpmn) {
-    if (bpmn->fault != SIM_BPMN_FINE) {
+    const char *file = shown(process->file);
+    for (uint32_t i = 0; i < bpmn->problem_count; i++) {
         uint32_t code = bpmn->fault == SIM_BPMN_NO_XML ? SIM_WG_XML : SIM_WG_BPMN;
         char line[16] = "";
-        if (bpmn->line > 0) {
-            snprintf(line, sizeof line, ":%" PRIu32, bpmn->line);
+        if (bpmn->problems[i].line > 0) {
+            snprintf(line, sizeof line, ":%" PRIu32, bpmn->problems[i].line);
         }
-        sim_load_error(loader, node, code, "%s%s: %s", process->file, line, bpmn->message);
-    } else if (!take_form(process, bpmn)) {
-        sim_load_error(loader, node, SIM_WG_BPMN, "%s: an id occurs twice, or a text is too long",
-                       process->file);
-    } else if (strlen(process->id) > SIM_PROCESS_NAME_MAX) {
-        sim_load_error(loader, node, SIM_WG_BPMN,
-                       "%s: the process's id is longer than %d characters", process->file,
-                       SIM_PROCESS_NAME_MAX);
-    } else if (strcmp(process->id, "one-task") == 0) {
+        sim_load_error(loader, node, code, "%s%s: %s", file, line, bpmn->problems[i].message);
+    }
+    if (bpmn->fault != SIM_BPMN_FINE) {
+        return;
+    }
+    if (!take_form(process, &bpmn->model)) {
+        sim_load_error(loader, node, SIM_WG_BPMN, "%s: the process cannot be compiled", file);
+        return;
+    }
+    take_process(process);
+    sim_check_answers(loader, sim_find_key(node, "answers"), process);
+    if (process->pick == NULL && bpmn->process_count > 1) {
+        process->pick = sim_copy_text(process->id);
+    }
+    if (strcmp(process->id, "one-task") == 0) {
         sim_load_error(loader, node, SIM_WG_DUPLICATE_ID, "%s: the process `one-task` is built in",
-                       process->file);
-    } else if (process->wait > SIM_PROCESS_WAIT_MAX) {
-        sim_load_error(loader, node, SIM_WG_BPMN, "%s: all timers together wait longer than 60s",
-                       process->file);
+                       file);
     }
 }
 
@@ -117,15 +140,129 @@ void sim_load_bpmn(struct sim_loader *loader, const struct sim_yaml_node *node,
     size_t len = 0;
     char *path = path_of(loader->scenario->path, process->file);
     errno = 0;
-    process->text = read_file(path, &len);
-    if (process->text == NULL) {
-        sim_load_error(loader, node, SIM_WG_XML, "%s: %s", process->file, strerror(errno));
-    } else if (memchr(process->text, '\0', len) != NULL) {
-        sim_load_error(loader, node, SIM_WG_XML, "%s: the file holds a zero byte", process->file);
+    char *bytes = sim_bpmn_read_file(path, &len);
+    if (bytes == NULL) {
+        sim_load_error(loader, node, SIM_WG_XML, "%s: %s", shown(process->file), strerror(errno));
     } else {
-        sim_bpmn_compile(process->text, len, bpmn);
+        sim_bpmn_compile(bytes, len, process->pick, bpmn);
         check(loader, node, process, bpmn);
+        process->text = strlen(bytes) < len ? sim_bpmn_as_utf8(bytes, len) : sim_copy_text(bytes);
     }
+    free(bytes);
     free(path);
     free(bpmn);
+}
+
+bool sim_process_needs_clients(const struct sim_process *process) {
+    if (!process->general) {
+        return true;
+    }
+    struct wg_model model = sim_process_model(process);
+    for (uint32_t i = 1; i < model.count; i++) {
+        struct wg_model_element e = wg_model_at(&model, i);
+        if (e.kind == WG_MODEL_START && e.scope == 0 && e.event != WG_ON_TIMER) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* --- processes that the scenario does not list ------------------------------------------------- */
+
+/* Room for one of that id; NULL: it is there already, or there are too many. */
+static struct sim_process *add_process(struct sim_loader *loader, const struct sim_yaml_node *node,
+                                       struct wg_bytes id) {
+    struct sim_scenario *scenario = loader->scenario;
+    for (uint32_t i = 0; i < scenario->process_count; i++) {
+        const char *known = scenario->processes[i].id;
+        if (known == NULL || wg_bytes_equal(wg_bytes_str(known), id)) {
+            return NULL; /* one that could not be read may be it */
+        }
+    }
+    if (scenario->process_count == SIM_PROCESSES_MAX) {
+        sim_load_error(loader, node, SIM_WG_RANGE, "more than %d processes with those that are called",
+                       SIM_PROCESSES_MAX);
+        return NULL;
+    }
+    return &scenario->processes[scenario->process_count++];
+}
+
+static void add_siblings(struct sim_loader *loader, const struct sim_yaml_node *node,
+                         const struct sim_process *first) {
+    struct sim_bpmn *bpmn = must_alloc(sizeof *bpmn);
+    sim_bpmn_compile(first->text, strlen(first->text), NULL, bpmn);
+    for (uint32_t i = 1; i < bpmn->process_count; i++) {
+        struct sim_process *sibling = add_process(loader, node, wg_bytes_str(bpmn->processes[i]));
+        if (sibling != NULL) {
+            sibling->file = sim_copy_text(first->file);
+            sibling->pick = sim_copy_text(bpmn->processes[i]);
+            sim_load_bpmn(loader, node, sibling);
+        }
+    }
+    free(bpmn);
+}
+
+static void make_stand_in(struct sim_process *process, struct wg_bytes id) {
+    struct wg_model_builder *b = must_alloc(sizeof *b);
+    struct wg_bytes none = wg_bytes_str("");
+    uint8_t properties[64];
+    b->properties = wg_writer_on(properties, sizeof properties);
+    wg_model_add(b, WG_MODEL_PROCESS, id, none, 0);
+    uint32_t start = wg_model_add(b, WG_MODEL_START, wg_bytes_str("stand-in:start"), none, 0);
+    uint32_t task = wg_model_add(b, WG_MODEL_TASK, wg_bytes_str("stand-in:task"), none, 0);
+    uint32_t end = wg_model_add(b, WG_MODEL_END, wg_bytes_str("stand-in:end"), none, 0);
+    wg_model_add_property(b, task, WG_PROP_NAME, wg_bytes_str(SIM_STAND_IN));
+    wg_model_connect(b, wg_bytes_str("stand-in:to-task"), start, task, none, 0);
+    wg_model_connect(b, wg_bytes_str("stand-in:to-end"), task, end, none, 0);
+    process->id = copy_of(id);
+    process->text = sim_copy_text("# A stand-in: start, one task, end.");
+    process->stand_in = true;
+    take_form(process, b);
+    free(b);
+}
+
+static void add_stand_ins(struct sim_loader *loader, const struct sim_yaml_node *node,
+                          const struct sim_process *caller) {
+    struct wg_model model = sim_process_model(caller);
+    for (uint32_t i = 1; i < model.count; i++) {
+        struct wg_bytes id = wg_model_text(&model, i);
+        if (wg_model_at(&model, i).kind != WG_MODEL_CALL ||
+            wg_bytes_equal(id, wg_bytes_str("one-task"))) {
+            continue;
+        }
+        struct wg_bytes own = wg_model_is_expression(id) ? wg_bytes_str(SIM_STAND_IN) : id;
+        struct sim_process *process = add_process(loader, node, own);
+        if (process != NULL) {
+            make_stand_in(process, own);
+        }
+        if (process != NULL && !wg_model_is_expression(id)) {
+            struct sim_diagnostic *entry = sim_load_error(
+                loader, node, SIM_WG_BPMN,
+                "`%s` calls `%s`, which is not given: a process of one task stands in for it",
+                caller->id, process->id);
+            sim_diagnostics_only_warn(loader->diagnostics, entry);
+        }
+    }
+}
+
+void sim_load_bpmn_others(struct sim_loader *loader, const struct sim_yaml_node *list) {
+    struct sim_scenario *scenario = loader->scenario;
+    uint32_t listed = scenario->process_count;
+    if (listed == 0) {
+        return;
+    }
+    struct sim_process *all = must_alloc(SIM_PROCESSES_MAX * sizeof *all);
+    memcpy(all, scenario->processes, listed * sizeof *all);
+    free(scenario->processes);
+    scenario->processes = all;
+    for (uint32_t i = 0; i < listed; i++) {
+        if (all[i].pick != NULL && sim_find_key(list->items[i], "process") == NULL) {
+            add_siblings(loader, list->items[i], &all[i]);
+        }
+    }
+    for (uint32_t i = 0; i < scenario->process_count; i++) {
+        if (all[i].general) {
+            add_stand_ins(loader, i < listed ? list->items[i] : list, &all[i]);
+        }
+    }
 }

@@ -1,5 +1,5 @@
 /* `processes:` models of what clients start (docs/PROCESSES.md). */
-#include "sim/scenario/loader.h"
+#include "sim/scenario/bpmn_loading.h"
 
 #include <string.h>
 
@@ -370,6 +370,12 @@ static const struct sim_field process_rows[] = {
     {"bpmn", sim_read_text, offsetof(struct sim_process, file), 0, 0, false, NULL,
      "Instead of `id` and `steps`: a BPMN 2.0 file, its path relative to the scenario's folder.", NULL,
      NULL, SIM_SHAPE_TEXT},
+    {"process", sim_read_text, offsetof(struct sim_process, pick), 0, 0, false, NULL,
+     "With `bpmn`: only the process of this id. Else all executable ones; `answers` are the first one's.",
+     NULL, NULL, SIM_SHAPE_TEXT},
+    {"answers", sim_read_answers, 0, 0, 0, false, NULL,
+     "With `bpmn`: what clients, workers, users and decisions say. What is not said is made up.", NULL,
+     &sim_answer_keys, SIM_SHAPE_LIST},
 };
 SIM_TABLE(sim_process_keys, process_rows);
 
@@ -419,6 +425,9 @@ static void read_process(struct sim_loader *loader, const struct sim_yaml_node *
                        process->id == NULL ? "id" : "steps");
         return;
     }
+    if (process->pick != NULL || process->answer_count > 0) {
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`process` and `answers` are for `bpmn`");
+    }
     check_process(loader, node, process);
     process->text = sim_process_text(process);
 }
@@ -439,4 +448,5 @@ void sim_read_processes(struct sim_loader *loader, const struct sim_yaml_node *n
             }
         }
     }
+    sim_load_bpmn_others(loader, node);
 }

@@ -1,5 +1,5 @@
 /* `workload:` what clients ask for, and how job workers behave. */
-#include "sim/scenario/loader.h"
+#include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/scenario_load.h"
 
 #include <string.h>
@@ -175,7 +175,9 @@ static void check_workload(struct sim_loader *loader, const struct sim_yaml_node
     if (workload->until != 0 && workload->from >= workload->until) {
         sim_load_error(loader, node, SIM_WG_RANGE, "`from` must be before `until`");
     }
-    if (sim_find_key(node, "rate") == NULL && sim_find_key(node, "burst") == NULL &&
+    bool by_timer = workload->process != SIM_PROCESS_ONE_TASK &&
+                    !sim_process_needs_clients(&loader->scenario->processes[workload->process - 1]);
+    if (!by_timer && sim_find_key(node, "rate") == NULL && sim_find_key(node, "burst") == NULL &&
         sim_find_key(node, "clients") == NULL) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_MISSING,

@@ -124,6 +124,14 @@ void sim_process_done(struct sim_process *process) {
     free(process->text);
     free(process->file);
     free(process->form);
+    free(process->pick);
+    for (uint32_t i = 0; i < process->answer_count; i++) {
+        free(process->answers[i].subject);
+        free(process->answers[i].json);
+        free(process->answers[i].variables);
+        free(process->answers[i].error);
+    }
+    free(process->answers);
 }
 
 /* --- text ------------------------------------------------------------------------------------ */

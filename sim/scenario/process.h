@@ -5,7 +5,8 @@
 
 #include "waggle/node.h"
 
-#define SIM_PROCESSES_MAX 16
+#define SIM_PROCESSES_MAX 64 /* with further ones of the same files, and stand-ins */
+#define SIM_STAND_IN "stand-in"  /* type of their jobs; id of the one for calls by expression */
 #define SIM_PROCESS_BRANCHES_MAX 8
 #define SIM_PROCESS_BOUNDARIES_MAX 4
 #define SIM_PROCESS_DEPTH_MAX 12 /* scopes; less than the engine takes */
@@ -67,6 +68,18 @@ struct sim_process_step {
     struct sim_process_list otherwise; /* CHOOSE */
 };
 
+/* What a client, worker, user or decision says. */
+struct sim_answer {
+    char *subject; /* id of the process or of an element, or what the element names */
+    char *json;    /* its variables; NULL = none */
+    uint8_t *variables; /* the same in MessagePack */
+    uint32_t variables_len;
+    char *error;
+    uint32_t incident, never; /* 0 or 1 */
+    uint32_t weight;
+    wg_time after;
+};
+
 struct sim_process {
     char *id;
     struct sim_process_list steps;
@@ -76,7 +89,12 @@ struct sim_process {
     uint8_t *form; /* compiled already (codec/process_model.h) */
     uint32_t form_len;
     wg_time wait;
-    bool messages; /* it waits for some */
+    bool messages; /* it waits for some, or knows signals */
+    bool general;  /* see codec/process_model.h */
+    bool stand_in; /* for one that is called and not given; it has a form and no file */
+    char *pick;    /* its id, if the file has several processes or the scenario says it */
+    struct sim_answer *answers;
+    uint32_t answer_count;
 };
 
 /* The process as one line of YAML, malloced. The same for the same process, however it is laid out

@@ -72,15 +72,18 @@ static void add_form(struct list *list, struct wg_bytes form) {
 uint32_t sim_bodies(const struct sim_process *processes, uint32_t count,
                     struct sim_body **ret_bodies) {
     struct list list = {0};
+    bool general = false;
     for (uint32_t i = 0; i < count; i++) {
         list.process = processes[i].id;
-        if (processes[i].form != NULL) {
+        if (processes[i].general) {
+            general = true; /* its mappings and calls may write over any collection */
+        } else if (processes[i].form != NULL) {
             add_form(&list, wg_bytes_of(processes[i].form, processes[i].form_len));
         } else {
             sim_process_walk(&processes[i].steps, add_step, &list);
         }
     }
-    if (!list.collects) {
+    if (!list.collects || general) {
         free(list.bodies);
         list.bodies = NULL;
         list.count = 0;

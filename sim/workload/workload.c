@@ -9,6 +9,7 @@
 #include <string.h>
 
 #define DEPLOY_AGAIN (500 * WG_MS)
+#define OFFERED_POLL_DELAY (50 * WG_MS)
 
 void *workload_alloc(size_t size) {
     void *memory = calloc(1, size > 0 ? size : 1);
@@ -60,7 +61,7 @@ static void make_pollers(struct sim_workload *w) {
 }
 
 struct sim_workload *sim_workload_new(const struct sim_workload_options *options, uint32_t count,
-                                      const struct sim_process *processes,
+                                      const struct sim_process *processes, uint32_t process_count,
                                       const struct sim_cluster_options *cluster,
                                       struct sim_choices *choices,
                                       const struct sim_workload_ports *ports) {
@@ -72,7 +73,8 @@ struct sim_workload *sim_workload_new(const struct sim_workload_options *options
     make_pollers(w);
     w->clients = workload_alloc((cluster->partitions + 1) * sizeof *w->clients);
     w->free_request = w->free_job = NO_SLOT;
-    workload_use_processes(w, processes);
+    workload_use_processes(w, processes, process_count, choices);
+    variable += w->guide != NULL ? GUIDE_DOCUMENT_MAX : 0;
     w->scratch_size = 4096 + (size_t)variable + w->longest_resource;
     /* Behind it: the variable's text and its document, see workload_send_create, or a process. */
     w->scratch = workload_alloc(w->scratch_size + 2 * (size_t)variable + DOCUMENT_ROOM + w->longest_resource);
@@ -91,6 +93,7 @@ void sim_workload_free(struct sim_workload *w) {
     if (w == NULL) {
         return;
     }
+    workload_guide_done(w);
     workload_done_processes(w);
     workload_clients_done(w);
     workload_messages_done(w);
@@ -172,6 +175,15 @@ static void wake_pollers(struct sim_workload *w, wg_partition_id p, wg_time now)
     }
 }
 
+void workload_job_offered(struct sim_workload *w, wg_partition_id partition, wg_time now) {
+    for (uint32_t i = 0; i < w->worker_count && workload_guide_has_job(w, partition); i++) {
+        const struct poller *poller = workload_poller(w, i, partition);
+        if (!poller->polling && !poller->refused && poller->at > now + OFFERED_POLL_DELAY) {
+            poll_at(w, i, partition, now + OFFERED_POLL_DELAY);
+        }
+    }
+}
+
 /* --- answers --------------------------------------------------------------------------------- */
 
 static void free_request(struct sim_workload *w, uint32_t slot) {
@@ -196,6 +208,9 @@ static void poll_answered(struct sim_workload *w, const struct request_slot *r,
         w->last_work = now; /* nobody said that there is none */
     }
     poll_at(w, r->job, r->partition, now + (reply != NULL ? poller->delay : wait));
+    if (w->guide != NULL && reply != NULL) {
+        workload_job_offered(w, r->partition, now);
+    }
 }
 
 /* The engine hands on what partition 1 was told; until it has, instances are refused there. */
@@ -340,6 +355,9 @@ void sim_workload_restored(struct sim_workload *w, wg_time now) {
         }
     }
     workload_jobs_forget(w);
+    if (w->guide != NULL) {
+        workload_guide_restored(w, now);
+    }
     w->kept_count = w->seen_count = 0;
     w->last_work = now;
     for (wg_partition_id p = 1; p <= w->cluster->partitions; p++) {
@@ -396,6 +414,9 @@ void sim_workload_on_timer(struct sim_workload *w, uint32_t id, wg_time now) {
     case TIMER_USER_TASKS:
         workload_user_tasks(w, now);
         break;
+    case TIMER_ENDING:
+        workload_guide_ending(w, now);
+        break;
     case TIMER_BURST:
         workload_burst_timer(w, slot, now);
         break;
@@ -426,6 +447,7 @@ void sim_workload_quiesce(struct sim_workload *w, wg_time now) {
     w->quiesced = true;
     w->last_work = now;
     workload_messages_quiesce(w, now);
+    workload_guide_ending(w, now);
 }
 
 bool sim_workload_idle(const struct sim_workload *w) {

@@ -28,6 +28,8 @@ struct sim_workload_ports {
      * has user tasks. */
     bool (*next_user_task)(void *ctx, wg_partition_id partition, wg_key *ret_key);
     bool (*find_incident)(void *ctx, wg_partition_id partition, wg_key job, wg_key *ret_incident);
+    /* For general processes: all clocks go forward alike, until none is before that time. */
+    void (*advance_clocks)(void *ctx, int64_t wall_ms);
 };
 
 struct sim_workload_counters {
@@ -41,7 +43,7 @@ struct sim_workload;
 /* `options`, `cluster` and `processes` (those that options refer to; NULL = none) are borrowed for
  * the life of the workload. */
 struct sim_workload *sim_workload_new(const struct sim_workload_options *options, uint32_t count,
-                                      const struct sim_process *processes,
+                                      const struct sim_process *processes, uint32_t process_count,
                                       const struct sim_cluster_options *cluster,
                                       struct sim_choices *choices,
                                       const struct sim_workload_ports *ports);
@@ -53,6 +55,9 @@ void sim_workload_on_timer(struct sim_workload *w, uint32_t id, wg_time now);
  * `message` is its key. May be told more than once. */
 void sim_workload_message_taken(struct sim_workload *w, struct wg_bytes name,
                                 struct wg_bytes correlation_key, wg_key message, wg_time now);
+/* Every committed event once, in order, if a process is a general one. */
+void sim_workload_committed(struct sim_workload *w, wg_partition_id partition,
+                            const struct wg_record *event, wg_time now);
 void sim_workload_on_reply(struct sim_workload *w, const struct wg_reply *reply, wg_time now);
 /* The cluster was restored from a backup: nobody answers what is under way, and what clients and
  * workers know of instances and jobs is no longer so. They deploy anew and go on. */

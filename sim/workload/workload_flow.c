@@ -1,7 +1,7 @@
 /* What leaves the straight way: instances that clients cancel, errors that workers throw, and user
  * tasks, which somebody completes who learns of them from exported records, as Tasklist does. Each is
  * a job slot: sent until it is answered. A refusal ends it: what was to be done is done, or gone. */
-#include "sim/workload/workload_internal.h"
+#include "sim/workload/guide.h"
 
 #include "codec/msgpack.h"
 #include "codec/values.h"
@@ -15,11 +15,17 @@ void workload_created(struct sim_workload *w, wg_partition_id partition,
     bool cancels = sim_chance(&w->work, 13, workload_options_now(w, now)->cancel_per_million);
     workload_mistake(w, now);
     if ((!cancels && !w->mistaken) || reply->value == NULL ||
+        reply->value_type != WG_VT_PROCESS_INSTANCE_CREATION ||
         wg_value_decode(WG_VT_PROCESS_INSTANCE_CREATION,
                         wg_bytes_of(reply->value->bytes, reply->value->len), &value) != WG_OK) {
         return;
     }
     workload_keep_key(w, PURPOSE_CANCEL, partition, value.process_instance_key);
+    for (uint32_t i = 0; w->guide != NULL && i < w->process_count; i++) {
+        /* However those are started, they are cancelled by who follows them. */
+        cancels &= !workload_is_general(&w->processes[i]) ||
+                   !wg_bytes_equal(wg_bytes_str(w->processes[i].id), value.bpmn_process_id);
+    }
     if (cancels) {
         w->counters.cancellations++;
         workload_job_add(w, PURPOSE_CANCEL, partition, value.process_instance_key,
@@ -35,6 +41,9 @@ void workload_user_tasks(struct sim_workload *w, wg_time now) {
         wg_key key;
         for (uint32_t i = 0;
              i < TASKS_AT_ONCE && w->ports.next_user_task(w->ports.ctx, p, &key); i++) {
+            if (w->guide != NULL && guide_find(w->guide, key) != NULL) {
+                continue;
+            }
             workload_keep_key(w, PURPOSE_USER_TASK, p, key);
             workload_job_add(w, PURPOSE_USER_TASK, p, key,
                              now + sim_between(&w->work, 15, 10 * WG_MS, 2 * WG_SECOND));
@@ -56,7 +65,10 @@ static bool send_error(struct sim_workload *w, uint32_t slot, wg_time now) {
     if (wg_value_init(WG_VT_JOB, &value) != WG_OK) {
         return false;
     }
-    value.error_code = draw_code(w);
+    value.error_code = j->code != NULL ? wg_bytes_str(j->code) : draw_code(w);
+    if (j->code != NULL) {
+        value.variables = workload_guide_answer(w, j->job, value.variables);
+    }
     value.error_message = wg_bytes_str("thrown on purpose");
     return workload_send(w, now, PURPOSE_THROW, j->partition, slot, WG_VT_JOB, WG_JOB_THROW_ERROR,
                          j->job, workload_encoded(w, WG_VT_JOB, &value));
@@ -79,6 +91,7 @@ static bool send_user_task(struct sim_workload *w, uint32_t slot, wg_time now) {
         return false;
     }
     value.user_task_key = j->job;
+    value.variables = workload_guide_answer(w, j->job, value.variables);
     return workload_send(w, now, PURPOSE_USER_TASK, j->partition, slot, WG_VT_USER_TASK,
                          WG_USER_TASK_COMPLETE, j->job,
                          workload_encoded(w, WG_VT_USER_TASK, &value));
@@ -101,6 +114,8 @@ bool workload_send_flow(struct sim_workload *w, uint32_t slot, wg_time now) {
         return send_error(w, slot, now);
     case PURPOSE_CANCEL:
         return send_cancel(w, slot, now);
+    case PURPOSE_GUIDED:
+        return workload_guide_send(w, slot, now);
     case PURPOSE_TIME_OUT:
         return send_time_out(w, slot, now);
     default:

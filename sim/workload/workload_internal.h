@@ -27,6 +27,7 @@
     (PROCESS_CHOICES_MAX * (2 * SIM_PROCESS_NAME_MAX + 32u + SIM_PROCESS_ITEMS_MAX) +              \
      PROCESS_MESSAGES_MAX * (SIM_PROCESS_NAME_MAX + MESSAGE_TEXT_MAX + 8u) + 32u)
 #define DOCUMENT_ROOM (CHOICES_ROOM + 64u) /* of variables */
+#define GUIDE_DOCUMENT_MAX (256u << 10) /* more of them, in general processes */
 
 /* Timer ids: a sort in the high bits, a slot in the low ones. */
 enum timer_sort {
@@ -40,7 +41,8 @@ enum timer_sort {
     TIMER_ORDER,
     TIMER_MESSAGE,
     TIMER_VERSION,
-    TIMER_USER_TASKS
+    TIMER_USER_TASKS,
+    TIMER_ENDING
 };
 #define TIMER_ID(sort, slot) ((uint32_t)(sort) << 24 | (slot))
 
@@ -57,7 +59,8 @@ enum request_purpose {
     PURPOSE_THROW,
     PURPOSE_USER_TASK,
     PURPOSE_CANCEL,
-    PURPOSE_TIME_OUT /* a mistake: only brokers may ask for that */
+    PURPOSE_TIME_OUT, /* a mistake: only brokers may ask for that */
+    PURPOSE_GUIDED    /* what its key stands for says what is sent, see guide.c */
 };
 
 struct request_slot {
@@ -76,6 +79,8 @@ struct job_slot {
     bool used;
     bool fails;      /* goes the way of the incident, or of the back-off */
     bool mistaken;   /* over with the first answer */
+    bool guided;     /* of a general process; the scenario's answer has been looked at */
+    const char *code; /* of the error to throw; NULL = any */
     wg_time backoff; /* 0 = incident */
     uint8_t purpose; /* what is to be sent next */
     uint32_t attempts; /* to send that */
@@ -105,7 +110,9 @@ struct workload_process {
     uint32_t choice_count;
     const char *collections[PROCESS_CHOICES_MAX]; /* variables */
     uint32_t collection_count;
-    char texts[WG_MODEL_TEXTS_MAX + WG_MODEL_ELEMENTS_MAX]; /* of a compiled process */
+    char *texts; /* of a compiled process, or the form of one of steps */
+    struct wg_bytes form;
+    const struct sim_process *source; /* NULL = built in */
     uint32_t text_used;
     /* Messages that instances wait for, and the variables with their correlation keys. */
     const char *messages[PROCESS_MESSAGES_MAX], *keys[PROCESS_MESSAGES_MAX];
@@ -188,7 +195,8 @@ struct sim_workload {
     struct order *orders;
     struct poller *pollers; /* [worker * (partitions + 1) + partition] */
     uint32_t worker_count;
-    struct workload_process processes[SIM_PROCESSES_MAX + 1];
+    struct guide *guide; /* NULL unless a process is a general one */
+    struct workload_process *processes;
     uint32_t process_count;
     const char *types[JOB_TYPES_MAX]; /* of jobs, one worker for each */
     uint32_t type_count;
@@ -260,7 +268,11 @@ struct wg_bytes workload_compile(const struct sim_process *process, uint8_t *out
 struct wg_bytes workload_encoded(struct sim_workload *w, uint8_t value_type, const void *value);
 
 /* workload_processes.c */
-void workload_use_processes(struct sim_workload *w, const struct sim_process *processes);
+static inline bool workload_is_general(const struct workload_process *p) {
+    return p->source != NULL && p->source->general;
+}
+void workload_use_processes(struct sim_workload *w, const struct sim_process *processes,
+                            uint32_t count, struct sim_choices *choices);
 void workload_done_processes(struct sim_workload *w);
 const struct workload_process *workload_process(const struct sim_workload *w, uint32_t number);
 /* Draws the variables that decide the way of a new instance; returns how many were written. */
@@ -268,6 +280,7 @@ uint32_t workload_write_choices(struct sim_workload *w, const struct workload_pr
                                 struct wg_writer *out);
 
 /* workload_messages.c */
+wg_partition_id workload_partition_of(const struct sim_workload *w, struct wg_bytes correlation_key);
 void workload_messages_init(struct sim_workload *w, struct sim_choices *choices);
 void workload_messages_done(struct sim_workload *w);
 void workload_note_message(struct workload_process *p, const char *message, const char *key);
@@ -290,6 +303,8 @@ void workload_version_answered(struct sim_workload *w, uint32_t generator,
 bool workload_distributes(const struct sim_workload *w, wg_time now);
 
 /* workload.c */
+/* Workers that wait are told of a job of a general process. */
+void workload_job_offered(struct sim_workload *w, wg_partition_id partition, wg_time now);
 static inline struct poller *workload_poller(const struct sim_workload *w, uint32_t worker,
                                              wg_partition_id partition) {
     return &w->pollers[worker * (w->cluster->partitions + 1) + partition];
@@ -325,6 +340,31 @@ enum workload_next { WORKLOAD_DONE, WORKLOAD_RESOLVE };
 /* What comes after the answer to an error, a cancellation or a user task. */
 enum workload_next workload_flow_answered(struct sim_workload *w, const struct job_slot *j,
                                           const struct wg_reply *reply);
+
+/* guide*.c: general processes. `process` is an index into processes. */
+void workload_guide_init(struct sim_workload *w, struct sim_choices *choices);
+void workload_guide_done(struct sim_workload *w);
+void workload_guide_restored(struct sim_workload *w, wg_time now);
+/* From the end of the load on, again and again. */
+void workload_guide_ending(struct sim_workload *w, wg_time now);
+/* The compact form with the results of its decisions; `out` has WG_MODEL_BYTES_MAX. */
+struct wg_bytes workload_guide_form(struct sim_workload *w, uint32_t process, uint8_t *out);
+/* Draws the start event of a new instance, 0 = only timers start it, and its variables. */
+uint32_t workload_guide_start(struct sim_workload *w, uint32_t process, struct wg_bytes *ret_variables);
+/* The message or signal for it. */
+bool workload_guide_send_start(struct sim_workload *w, wg_partition_id partition, uint32_t process,
+                               uint32_t start, struct wg_bytes variables, uint32_t order, wg_time now);
+bool workload_guide_has_job(const struct sim_workload *w, wg_partition_id partition);
+struct wg_bytes workload_guide_job_type(struct sim_workload *w, wg_partition_id partition);
+/* Before anything of a slot is sent, and after the reply to PURPOSE_GUIDED: when to send, NEVER = it
+ * is over. They may change what is sent. */
+wg_time workload_guide_before(struct sim_workload *w, struct job_slot *j, wg_time now);
+wg_time workload_guide_after(struct sim_workload *w, struct job_slot *j, wg_time now);
+bool workload_guide_send(struct sim_workload *w, uint32_t slot, wg_time now);
+/* The variables for a job or user task of a general process, else `otherwise`. */
+struct wg_bytes workload_guide_answer(struct sim_workload *w, wg_key key, struct wg_bytes otherwise);
+/* How many entries a document has, and their bytes. */
+uint32_t workload_entries(struct wg_bytes document, struct wg_bytes *ret_entries);
 
 /* workload_mistakes.c */
 void workload_mistakes_init(struct sim_workload *w, struct sim_choices *choices);

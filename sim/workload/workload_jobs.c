@@ -172,13 +172,26 @@ static void go_on(struct sim_workload *w, uint32_t slot, enum request_purpose ne
     wake_at(w, slot, now + (next == PURPOSE_RESOLVE ? INCIDENT_ASK_EVERY : WG_MS));
 }
 
+static void wake_or_end(struct sim_workload *w, uint32_t slot, wg_time at) {
+    if (at == WG_TIME_NEVER) {
+        job_done(w, slot);
+    } else {
+        wake_at(w, slot, at);
+    }
+}
+
 void workload_job_timer(struct sim_workload *w, uint32_t slot, wg_time now) {
     struct job_slot *j = &w->jobs[slot];
     if (!j->used || j->wake != now) {
         return;
     }
+    wg_time at = w->guide == NULL ? now : workload_guide_before(w, j, now);
+    if (at != now) {
+        wake_or_end(w, slot, at);
+        return;
+    }
     if (j->purpose == PURPOSE_RESOLVE && j->incident == WG_KEY_NONE &&
-        !w->ports.find_incident(w->ports.ctx, j->partition, j->job, &j->incident)) {
+        (j->guided || !w->ports.find_incident(w->ports.ctx, j->partition, j->job, &j->incident))) {
         j->asks += w->quiesced;
         if (j->asks > INCIDENT_ASK_MOST) {
             job_done(w, slot);
@@ -247,6 +260,8 @@ void workload_job_answer(struct sim_workload *w, uint32_t slot, const struct wg_
     }
     if (w->jobs[slot].mistaken) {
         job_done(w, slot);
+    } else if (w->jobs[slot].purpose == PURPOSE_GUIDED) {
+        wake_or_end(w, slot, workload_guide_after(w, &w->jobs[slot], now));
     } else if (w->jobs[slot].purpose < PURPOSE_THROW) {
         job_advance(w, slot, reply->record_type == WG_EVENT, now);
     } else if (workload_flow_answered(w, &w->jobs[slot], reply) == WORKLOAD_RESOLVE) {

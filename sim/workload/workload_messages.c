@@ -60,10 +60,10 @@ static void key_text(char *out, uint64_t key) {
 }
 
 /* As every client of Zeebe works it out: a sum over the signed bytes, each step times 31, in 32 bits. */
-static wg_partition_id partition_of(const struct sim_workload *w, const char *key) {
+wg_partition_id workload_partition_of(const struct sim_workload *w, struct wg_bytes correlation_key) {
     uint32_t sum = 0;
-    for (; *key != '\0'; key++) {
-        sum = sum * 31 + (uint32_t)(unsigned char)*key; /* our keys are ASCII */
+    for (uint32_t i = 0; i < correlation_key.len; i++) {
+        sum = sum * 31 + (uint32_t)(int8_t)correlation_key.ptr[i];
     }
     int64_t value = sum >= 0x80000000u ? (int64_t)sum - 0x100000000 : (int64_t)sum;
     int64_t rest = value % (int64_t)w->cluster->partitions;
@@ -134,8 +134,8 @@ static bool publish(struct sim_workload *w, uint32_t slot, wg_time now) {
     value.correlation_key = wg_bytes_str(key);
     value.message_id = wg_bytes_str(id);
     value.time_to_live = p->options->messages.ttl / WG_MS;
-    return workload_send(w, now, PURPOSE_PUBLISH, partition_of(w, key), slot, WG_VT_MESSAGE,
-                         WG_MESSAGE_PUBLISH, WG_KEY_NONE,
+    return workload_send(w, now, PURPOSE_PUBLISH, workload_partition_of(w, value.correlation_key),
+                         slot, WG_VT_MESSAGE, WG_MESSAGE_PUBLISH, WG_KEY_NONE,
                          workload_encoded(w, WG_VT_MESSAGE, &value));
 }
 

@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define TEXTS_ROOM (2 * WG_MODEL_TEXTS_MAX)
+
 static struct wg_bytes name(const char *text) {
     return wg_bytes_str(text);
 }
@@ -34,16 +36,18 @@ static uint32_t make_resource(struct workload_process *p, const struct sim_proce
     return (uint32_t)len;
 }
 
-static void compile(struct workload_process *p, const struct sim_process *process) {
-    uint8_t *bytes = malloc(WG_MODEL_TEXTS_MAX * 2);
-    if (bytes == NULL) {
-        abort();
+static void make_resources(struct sim_workload *w) {
+    for (uint32_t i = 0; i < w->process_count; i++) {
+        struct workload_process *p = &w->processes[i];
+        uint8_t *room = workload_is_general(p) ? workload_alloc(WG_MODEL_BYTES_MAX) : NULL;
+        if (p->source != NULL) {
+            struct wg_bytes form = room != NULL ? workload_guide_form(w, i, room) : p->form;
+            p->resource_len = make_resource(p, p->source, form);
+        }
+        w->longest_resource = p->resource_len > w->longest_resource ? p->resource_len
+                                                                    : w->longest_resource;
+        free(room);
     }
-    struct wg_bytes form = process->form != NULL
-                               ? wg_bytes_of(process->form, process->form_len)
-                               : workload_compile(process, bytes, WG_MODEL_TEXTS_MAX * 2);
-    p->resource_len = make_resource(p, process, form);
-    free(bytes);
 }
 
 static bool is_known(const char *const *texts, uint32_t count, const char *text) {
@@ -123,7 +127,7 @@ static void note_work(void *ctx, const struct sim_process_step *step) {
 
 /* A text of a compiled process, kept until the end. */
 static const char *keep(struct workload_process *p, struct wg_bytes text) {
-    if (p->text_used + text.len + 1 > sizeof p->texts) {
+    if (p->text_used + text.len + 1 > TEXTS_ROOM) {
         abort(); /* there are no more texts than this in a compiled process */
     }
     char *kept = p->texts + p->text_used;
@@ -156,6 +160,12 @@ static void note_form(struct sim_workload *w, struct workload_process *p,
     for (uint32_t i = 0; i < model.count; i++) {
         struct wg_model_element e = wg_model_at(&model, i);
         struct wg_bytes text = wg_model_text(&model, i);
+        if (process->general) { /* the rest is learned from records */
+            if (e.event == WG_ON_ERROR && (e.flags & WG_MODEL_ATTACHED) != 0 && text.len > 0) {
+                note_code(w, keep(p, text));
+            }
+            continue;
+        }
         if (e.kind == WG_MODEL_FLOW && e.text_len > 0) {
             note_flow(p, &model, i);
         } else if (e.kind == WG_MODEL_TASK) {
@@ -190,6 +200,13 @@ static void use(struct sim_workload *w, const struct sim_process *processes, uin
     const struct sim_process *process = &processes[number - 1];
     p->id = process->id;
     p->file = process->file;
+    p->source = process;
+    p->texts = malloc(TEXTS_ROOM);
+    if (p->texts == NULL) {
+        abort();
+    }
+    p->form = process->form != NULL ? wg_bytes_of(process->form, process->form_len)
+                                    : workload_compile(process, (uint8_t *)p->texts, TEXTS_ROOM);
     sim_process_walk(&process->steps, note_step, p);
     sim_process_walk(&process->steps, note_work, w);
     if (process->form != NULL) {
@@ -197,14 +214,38 @@ static void use(struct sim_workload *w, const struct sim_process *processes, uin
     }
     wg_time wait = sim_process_wait(process);
     w->longest_wait = wait > w->longest_wait ? wait : w->longest_wait;
-    compile(p, process);
-    w->longest_resource = p->resource_len > w->longest_resource ? p->resource_len
-                                                                : w->longest_resource;
+}
+
+static bool calls_built_in(const struct sim_process *process) {
+    struct wg_model model = wg_model_on(wg_bytes_of(process->form, process->form_len));
+    for (uint32_t i = 1; i < model.count; i++) {
+        if (wg_model_at(&model, i).kind == WG_MODEL_CALL &&
+            wg_bytes_equal(wg_model_text(&model, i), name("one-task"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A general process may call any other, or start it by a signal. */
+static void use_all(struct sim_workload *w, const struct sim_process *processes, uint32_t count) {
+    uint32_t started = w->process_count;
+    for (uint32_t i = 0; i < count; i++) {
+        use(w, processes, i + 1);
+        if (processes[i].general && calls_built_in(&processes[i])) {
+            use(w, processes, SIM_PROCESS_ONE_TASK);
+        }
+    }
+    for (uint32_t i = started; i < w->process_count; i++) {
+        w->processes[i].options = w->generators[0].options;
+    }
 }
 
 #define USER_TASK_WAIT (15 * WG_SECOND) /* until one is exported, found and completed */
 
-void workload_use_processes(struct sim_workload *w, const struct sim_process *processes) {
+void workload_use_processes(struct sim_workload *w, const struct sim_process *processes,
+                            uint32_t count, struct sim_choices *choices) {
+    w->processes = workload_alloc((count + 1) * sizeof *w->processes);
     for (uint32_t i = 0; i < w->generator_count; i++) {
         const struct sim_workload_options *options = w->generators[i].options;
         use(w, processes, options->process);
@@ -215,6 +256,13 @@ void workload_use_processes(struct sim_workload *w, const struct sim_process *pr
         w->longest_backoff = options->retry_backoff > w->longest_backoff ? options->retry_backoff
                                                                          : w->longest_backoff;
     }
+    for (uint32_t i = 0; i < count && w->guide == NULL && w->generator_count > 0; i++) {
+        if (processes[i].general) {
+            use_all(w, processes, count);
+            workload_guide_init(w, choices);
+        }
+    }
+    make_resources(w);
     w->longest_wait += w->user_tasks ? USER_TASK_WAIT : 0;
     if (w->type_count == 0) {
         note_type(w, "work"); /* workers ask for something, and find nothing */
@@ -269,5 +317,7 @@ uint32_t workload_write_choices(struct sim_workload *w, const struct workload_pr
 void workload_done_processes(struct sim_workload *w) {
     for (uint32_t i = 0; i < w->process_count; i++) {
         free(w->processes[i].resource);
+        free(w->processes[i].texts);
     }
+    free(w->processes);
 }

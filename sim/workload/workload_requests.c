@@ -126,7 +126,7 @@ bool workload_send_version(struct sim_workload *w, wg_partition_id partition, ui
                            uint32_t version, enum request_purpose purpose, uint32_t slot,
                            wg_time now) {
     const struct workload_process *p = &w->processes[process];
-    char file[SIM_PROCESS_NAME_MAX + 8];
+    char file[WG_MODEL_GENERAL_NAME_MAX + 8];
     bool bpmn = p->resource == NULL || p->file != NULL;
     snprintf(file, sizeof file, "%s.%s", p->id, bpmn ? "bpmn" : "yaml");
     struct wg_writer out = wg_writer_on(w->scratch + w->scratch_size,
@@ -162,6 +162,15 @@ bool workload_send_create(struct sim_workload *w, wg_partition_id partition, uin
     uint8_t choices[CHOICES_ROOM];
     struct wg_writer chosen = wg_writer_on(choices, sizeof choices);
     uint32_t count = workload_write_choices(w, p, &chosen);
+    uint32_t start = 0;
+    struct wg_bytes made = {NULL, 0};
+    if (workload_is_general(p)) {
+        start = workload_guide_start(w, (uint32_t)(p - w->processes), &made);
+        if (start == 0) {
+            return false;
+        }
+        count += workload_entries(made, &made);
+    }
     if (sim_chance(&w->work, 12, workload_options_now(w, now)->poison_per_million)) {
         wg_mp_write_str(&chosen, wg_bytes_str("waggle:poison"));
         wg_mp_write_int(&chosen, 1);
@@ -172,7 +181,8 @@ bool workload_send_create(struct sim_workload *w, wg_partition_id partition, uin
         /* The document lies behind the room that the whole value is encoded into. */
         uint8_t *text = w->scratch + w->scratch_size;
         memset(text, 'v', variable_bytes);
-        struct wg_writer doc = wg_writer_on(text + variable_bytes, variable_bytes + DOCUMENT_ROOM);
+        struct wg_writer doc =
+            wg_writer_on(text + variable_bytes, variable_bytes + DOCUMENT_ROOM + made.len);
         wg_mp_write_map(&doc, count + (variable_bytes > 0));
         if (variable_bytes > 0) {
             wg_mp_write_str(&doc, wg_bytes_str("payload"));
@@ -180,7 +190,13 @@ bool workload_send_create(struct sim_workload *w, wg_partition_id partition, uin
         }
         struct wg_bytes raw = wg_writer_bytes(&chosen);
         wg_write_bytes(&doc, raw.ptr, raw.len);
+        wg_write_bytes(&doc, made.ptr, made.len);
         value.variables = wg_writer_bytes(&doc);
+    }
+    struct wg_model model = start == 0 ? (struct wg_model){0} : wg_model_on(p->form);
+    if (start != 0 && start != wg_model_at(&model, 0).first_out) {
+        return workload_guide_send_start(w, partition, (uint32_t)(p - w->processes), start,
+                                         value.variables, order, now);
     }
     return workload_send(w, now, PURPOSE_CREATE, partition, order,
                          WG_VT_PROCESS_INSTANCE_CREATION, WG_PIC_CREATE, WG_KEY_NONE,
@@ -195,6 +211,9 @@ bool workload_send_poll(struct sim_workload *w, uint32_t worker, wg_partition_id
         return false;
     }
     value.type = wg_bytes_str(w->types[workload_poller(w, worker, partition)->type]);
+    if (workload_guide_has_job(w, partition)) {
+        value.type = workload_guide_job_type(w, partition);
+    }
     value.worker = wg_bytes_str("worker");
     value.timeout = options->timeout / WG_MS;
     value.max_jobs_to_activate = options->jobs_per_request;
@@ -232,6 +251,9 @@ static bool send_job_command(struct sim_workload *w, uint32_t slot, uint8_t inte
     uint8_t results[RESULTS_MAX * (WG_MODEL_NAME_MAX + 8) + 8];
     if (intent == WG_JOB_COMPLETE && w->result_count > 0) {
         value.variables = results_of(w, j->job, results, sizeof results);
+    }
+    if (intent == WG_JOB_COMPLETE && j->guided) {
+        value.variables = workload_guide_answer(w, j->job, value.variables);
     }
     return workload_send(w, now, (enum request_purpose)j->purpose, j->partition, slot, WG_VT_JOB,
                          intent, j->job, workload_encoded(w, WG_VT_JOB, &value));

@@ -174,7 +174,7 @@ static struct rig *rig_new(bool taken, uint32_t repeats) {
                                               .replication_factor = 3, .peers = true};
     r->taken = taken;
     r->choices = sim_choices_new(7);
-    r->workload = sim_workload_new(&options, 1, &process, &r->cluster, r->choices, &ports);
+    r->workload = sim_workload_new(&options, 1, &process, 1, &r->cluster, r->choices, &ports);
     sim_workload_start(r->workload, 0);
     return r;
 }

@@ -1,0 +1,166 @@
+/* The scenario around a BPMN file that is given in the place of one. The processes that it calls are
+ * looked for in the .bpmn files beside it, in the order of their names. */
+#include "sim/scenario/bpmn_loading.h"
+#include "sim/scenario/scenario_load.h"
+
+#include <ctype.h>
+#include <dirent.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#define NAME_MOST 40u
+#define ID_ROOM (WG_MODEL_GENERAL_NAME_MAX + 1)
+
+struct search {
+    struct sim_bpmn bpmn;
+    uint8_t form[WG_MODEL_BYTES_MAX];
+    char ids[SIM_PROCESSES_MAX][ID_ROOM]; /* those of the file, then those that are called */
+    uint32_t count;
+};
+
+static bool is_named_bpmn(const char *name) {
+    const char *dot = strrchr(name, '.');
+    return dot != NULL && strcasecmp(dot, ".bpmn") == 0;
+}
+
+bool sim_is_bpmn(const char *path, const char *text, size_t len) {
+    size_t at = len == 0 ? 0 : strspn(text, "\xEF\xBB\xBF \t\r\n");
+    return is_named_bpmn(path) || (at < len && text[at] == '<' && strstr(text, "/spec/BPMN/") != NULL);
+}
+
+static void want(struct search *s, struct wg_bytes id) {
+    for (uint32_t i = 0; i < s->count; i++) {
+        if (wg_bytes_equal(wg_bytes_str(s->ids[i]), id)) {
+            return;
+        }
+    }
+    if (s->count < SIM_PROCESSES_MAX && !wg_model_is_expression(id)) {
+        snprintf(s->ids[s->count++], ID_ROOM, "%.*s", (int)id.len, (const char *)id.ptr);
+    }
+}
+
+/* Those that the process calls which was compiled last. */
+static void want_called(struct search *s) {
+    struct wg_writer out = wg_writer_on(s->form, sizeof s->form);
+    if (wg_model_finish(&s->bpmn.model, &out) == WG_OK) {
+        struct wg_model model = wg_model_on(wg_writer_bytes(&out));
+        for (uint32_t i = 1; i < model.count; i++) {
+            struct wg_bytes id = wg_model_text(&model, i);
+            if (wg_model_at(&model, i).kind == WG_MODEL_CALL &&
+                !wg_bytes_equal(id, wg_bytes_str("one-task"))) {
+                want(s, id);
+            }
+        }
+    }
+}
+
+static void put_quoted(const char *text, FILE *out) {
+    fputc('\'', out);
+    for (; *text != '\0'; text++) {
+        fprintf(out, *text == '\'' ? "'%c" : "%c", *text);
+    }
+    fputc('\'', out);
+}
+
+static void put_process(const char *file, const char *id, FILE *out) {
+    fputs("  - { bpmn: ", out);
+    put_quoted(file, out);
+    fputs(", process: ", out);
+    put_quoted(id, out);
+    fputs(" }\n", out);
+}
+
+static int by_bytes(const struct dirent **a, const struct dirent **b) {
+    return strcmp((*a)->d_name, (*b)->d_name);
+}
+
+static void put_called(struct search *s, const char *folder, const char *id, FILE *out) {
+    struct dirent **files = NULL;
+    int count = scandir(folder, &files, NULL, by_bytes);
+    bool found = false;
+    for (int i = 0; i < count; i++) {
+        char path[2 * PATH_MAX];
+        size_t len = 0;
+        snprintf(path, sizeof path, "%s/%s", folder, files[i]->d_name);
+        char *bytes = found || !is_named_bpmn(path) ? NULL : sim_bpmn_read_file(path, &len);
+        if (bytes != NULL && sim_bpmn_compile(bytes, len, id, &s->bpmn)) {
+            put_process(files[i]->d_name, id, out);
+            want_called(s);
+            found = true;
+        }
+        free(bytes);
+        free(files[i]);
+    }
+    free((void *)files);
+}
+
+static void put_name(const char *file, FILE *out) {
+    const char *dot = strrchr(file, '.');
+    bool apart = true;
+    fputs("name: bpmn", out);
+    for (uint32_t i = 0; file[i] != '\0' && file + i != dot && i < NAME_MOST; i++) {
+        if (isalnum((unsigned char)file[i])) {
+            fprintf(out, apart ? "-%c" : "%c", tolower((unsigned char)file[i]));
+        }
+        apart = !isalnum((unsigned char)file[i]);
+    }
+}
+
+static void put_scenario(struct search *s, uint32_t own, const char *path, FILE *out) {
+    const char *slash = strrchr(path, '/');
+    const char *file = slash == NULL ? path : slash + 1;
+    char folder[PATH_MAX];
+    snprintf(folder, sizeof folder, "%.*s.", (int)(file - path), path);
+    fputs("apiVersion: " SIM_SCENARIO_API "\n", out);
+    put_name(file, out);
+    fputs("\ncluster: { segmentSize: 8MiB, disk: 1GiB, snapshotPeriod: 10s }\nprocesses:\n", out);
+    for (uint32_t i = 0; i < s->count; i++) {
+        if (i < own) {
+            put_process(file, s->ids[i], out);
+        } else {
+            put_called(s, folder, s->ids[i], out);
+        }
+    }
+    fputs("workload:\n", out);
+    for (uint32_t i = 0; i < own; i++) {
+        fputs("  - { process: ", out);
+        put_quoted(s->ids[i], out);
+        fputs(", rate: 1/s, until: 30s, trickle: 4s }\n", out);
+    }
+    fputs("exporters: [{ id: out, type: ndjson }]\n"
+          "faults: [{ at: 15s, do: broker.kill, target: { leaderOf: 1 }, for: 10s }]\n", out);
+}
+
+char *sim_scenario_around_bpmn(const char *path, struct sim_diagnostics *diagnostics) {
+    struct search *s = calloc(1, sizeof *s);
+    size_t len = 0, text_len = 0;
+    char *bytes = sim_bpmn_read_file(path, &len), *text = NULL;
+    if (s == NULL) {
+        abort();
+    }
+    uint32_t own = 1;
+    for (uint32_t i = 0; i < own; i++) {
+        bool fine = sim_bpmn_compile(bytes == NULL ? "" : bytes, len, i > 0 ? s->ids[i] : NULL, &s->bpmn);
+        for (uint32_t j = 0; i == 0 && j < s->bpmn.process_count; j++) {
+            want(s, wg_bytes_str(s->bpmn.processes[j]));
+            own = s->count;
+        }
+        for (uint32_t j = 0; j < s->bpmn.problem_count; j++) {
+            const struct sim_bpmn_problem *problem = &s->bpmn.problems[j];
+            sim_diagnostics_add(diagnostics,
+                                s->bpmn.fault == SIM_BPMN_NO_XML ? SIM_WG_XML : SIM_WG_BPMN,
+                                problem->line > 0 ? problem->line : 1, 1, "", "%s", problem->message);
+        }
+        if (fine) {
+            want_called(s);
+        }
+    }
+    FILE *out = diagnostics->errors > 0 ? NULL : open_memstream(&text, &text_len);
+    if (out != NULL) {
+        put_scenario(s, own, path, out);
+        fclose(out);
+    }
+    free(bytes);
+    free(s);
+    return text;
+}

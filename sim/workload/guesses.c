@@ -1,0 +1,352 @@
+/* Walks a process ahead of an instance, draws a flow at each gateway, and notes what every expression
+ * on the way has to give; FEEL's solver finds variables for that. The flows that were not drawn are
+ * walked later, so their wishes give way. An expression that reads what a mapping, a script or a
+ * multi-instance body will make is wrapped in contexts that make the same. */
+#include "sim/workload/guesses.h"
+
+#include "sim/workload/workload_internal.h"
+
+#include <stdlib.h>
+
+#define GOALS_MAX 160u
+#define BINDINGS_MAX 96u
+#define WRAPS_MAX 12u
+#define CALLS_DEEP_MAX 3u
+#define CALLS_MAX 32u
+#define FIXED_MAX 512u
+#define TEXTS_ROOM (128u << 10)
+
+enum { SITE_FLOW = 100, SITE_FURTHER_FLOW, SITE_ENOUGH };
+
+/* A variable, or a path into one, will be this FEEL text. */
+struct binding {
+    struct wg_bytes target, text;
+};
+
+struct plan {
+    const struct workload_guess *guess;
+    struct wg_feel_goal goals[GOALS_MAX];
+    struct binding bindings[BINDINGS_MAX]; /* of the way that is being walked */
+    struct wg_bytes fixed[FIXED_MAX];
+    uint32_t goal_count, binding_count, fixed_count, calls;
+    struct wg_writer texts;
+    uint8_t room[TEXTS_ROOM];
+};
+
+struct walk {
+    struct plan *plan;
+    const struct wg_model *model;
+    uint32_t calls_deep;
+    bool entered[WG_MODEL_ELEMENTS_MAX], left[WG_MODEL_ELEMENTS_MAX];
+};
+
+static void put(struct plan *plan, const char *before, struct wg_bytes text, const char *behind) {
+    wg_write_bytes(&plan->texts, before, strlen(before));
+    wg_write_bytes(&plan->texts, text.ptr, text.len);
+    wg_write_bytes(&plan->texts, behind, strlen(behind));
+}
+
+static struct wg_bytes put_since(const struct plan *plan, const uint8_t *start) {
+    return wg_bytes_of(start, plan->texts.failed ? 0 : (size_t)(plan->texts.at - start));
+}
+
+/* Empty stays empty. */
+static struct wg_bytes framed(struct plan *plan, const char *before, struct wg_bytes text,
+                              const char *behind) {
+    const uint8_t *start = plan->texts.at;
+    if (text.len > 0) {
+        put(plan, before, text, behind);
+    }
+    return put_since(plan, start);
+}
+
+static bool mentions(struct wg_bytes text, struct wg_bytes word) {
+    return text.len > 0 && memmem(text.ptr, text.len, word.ptr, word.len) != NULL;
+}
+
+/* Line ends close the comments that a text may end with. */
+static struct wg_bytes wrapped(struct plan *plan, const struct binding *binding, struct wg_bytes text) {
+    const uint8_t *start = plan->texts.at;
+    uint32_t levels = 0;
+    for (uint32_t from = 0, i = 0; i <= binding->target.len; i++) {
+        if (i == binding->target.len || binding->target.ptr[i] == '.') {
+            put(plan, "{`", wg_bytes_of(binding->target.ptr + from, i - from), "`:");
+            from = i + 1;
+            levels++;
+        }
+    }
+    put(plan, "(", binding->text, "\n)");
+    while (levels-- > 1) {
+        wg_write_le(&plan->texts, '}', 1);
+    }
+    put(plan, ",goal_:(", text, "\n)}.goal_");
+    return put_since(plan, start);
+}
+
+static void wish(struct plan *plan, struct wg_bytes text, enum wg_feel_want want, bool truth) {
+    for (uint32_t i = plan->binding_count, wraps = 0; i-- > 0 && wraps < WRAPS_MAX;) {
+        if (mentions(text, plan->bindings[i].target)) {
+            text = wrapped(plan, &plan->bindings[i], text);
+            wraps++;
+        }
+    }
+    for (uint32_t i = 0; i < plan->goal_count; i++) {
+        if (plan->goals[i].want == want && wg_bytes_equal(plan->goals[i].text, text)) {
+            return;
+        }
+    }
+    if (text.len > 0 && plan->goal_count < GOALS_MAX) {
+        plan->goals[plan->goal_count++] = (struct wg_feel_goal){text, want, truth, false};
+    }
+}
+
+static void bind_to(struct plan *plan, struct wg_bytes target, struct wg_bytes text) {
+    if (target.len > 0 && text.len > 0 && plan->binding_count < BINDINGS_MAX) {
+        plan->bindings[plan->binding_count++] = (struct binding){target, text};
+    }
+}
+
+static void fix(struct plan *plan, struct wg_bytes variable) {
+    if (plan->fixed_count < FIXED_MAX) {
+        plan->fixed[plan->fixed_count++] = variable;
+    }
+}
+
+/* Empty if the property is no expression. A plain process that is called has variables instead. */
+static struct wg_bytes expression(const struct walk *walk, uint32_t element,
+                                  enum wg_model_property name) {
+    struct wg_bytes text = wg_model_property(walk->model, element, name);
+    struct wg_model_element e = wg_model_at(walk->model, element);
+    if (wg_model_is_general(walk->model)) {
+        return wg_model_is_expression(text) ? wg_bytes_of(text.ptr + 1, text.len - 1)
+                                            : wg_bytes_of(NULL, 0);
+    }
+    if (name == WG_PROP_COLLECTION && e.kind == WG_MODEL_MULTI) {
+        text = wg_model_text(walk->model, element);
+    } else if (name == WG_PROP_CORRELATION_KEY && wg_model_event_of(&e) == WG_ON_MESSAGE) {
+        text = wg_model_second(walk->model, element);
+    }
+    return framed(walk->plan, "`", text, "`");
+}
+
+static void pass_mappings(struct walk *walk, uint32_t element, enum wg_model_property sources,
+                          enum wg_model_property targets) {
+    struct wg_bytes source;
+    for (uint32_t i = 0; (source = wg_model_nth(walk->model, element, sources, i)).len > 0; i++) {
+        struct wg_bytes text = wg_bytes_str("\"text\"");
+        if (wg_model_is_expression(source)) {
+            text = wg_bytes_of(source.ptr + 1, source.len - 1);
+            wish(walk->plan, text, WG_FEEL_ANY, false);
+        }
+        bind_to(walk->plan, wg_model_nth(walk->model, element, targets, i), text);
+    }
+}
+
+static void wish_properties(struct walk *walk, uint32_t element) {
+    static const struct {
+        enum wg_model_property name;
+        enum wg_feel_want want;
+    } rows[] = {
+        {WG_PROP_NAME, WG_FEEL_TEXT},
+        {WG_PROP_RETRIES, WG_FEEL_NUMBER},
+        {WG_PROP_CORRELATION_KEY, WG_FEEL_KEY},
+        {WG_PROP_DURATION, WG_FEEL_DURATION},
+        {WG_PROP_DATE, WG_FEEL_DATE_TIME},
+        {WG_PROP_CYCLE, WG_FEEL_CYCLE},
+        {WG_PROP_COLLECTION, WG_FEEL_LIST},
+        {WG_PROP_ASSIGNEE, WG_FEEL_TEXT},
+        {WG_PROP_CANDIDATE_GROUPS, WG_FEEL_TEXTS},
+        {WG_PROP_CANDIDATE_USERS, WG_FEEL_TEXTS},
+        {WG_PROP_DUE_DATE, WG_FEEL_DATE_TIME},
+        {WG_PROP_FOLLOW_UP_DATE, WG_FEEL_DATE_TIME},
+        {WG_PROP_FORM_REFERENCE, WG_FEEL_TEXT},
+        {WG_PROP_PRIORITY, WG_FEEL_NUMBER},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct wg_bytes text = expression(walk, element, rows[i].name);
+        if (text.len > 0) {
+            wish(walk->plan, text, rows[i].want, false);
+        }
+    }
+}
+
+static void enter(struct walk *walk, uint32_t element);
+
+/* A new instance is not sent round a loop: that is left to answers, which can end it too. */
+static uint32_t draw_flow(struct walk *walk, const struct wg_model_element *gateway) {
+    const struct workload_guess *guess = walk->plan->guess;
+    uint32_t drawn = sim_choose(guess->stream, SITE_FLOW, gateway->out_count);
+    for (uint32_t i = 0; i < gateway->out_count && !guess->answers; i++) {
+        uint32_t flow = gateway->first_out + (drawn + i) % gateway->out_count;
+        if (!walk->entered[wg_model_at(walk->model, flow).target]) {
+            return flow;
+        }
+    }
+    return gateway->first_out + drawn;
+}
+
+static void decide(struct walk *walk, const struct wg_model_element *gateway) {
+    uint32_t drawn = draw_flow(walk, gateway);
+    struct wg_bytes condition = expression(walk, drawn, WG_PROP_CONDITION);
+    bool several = gateway->kind == WG_MODEL_INCLUSIVE;
+    uint32_t end = several ? (uint32_t)gateway->first_out + gateway->out_count : drawn;
+    wish(walk->plan, condition, WG_FEEL_BOOLEAN, true);
+    for (uint32_t flow = gateway->first_out; flow < end; flow++) {
+        bool also = several && condition.len > 0 &&
+                    sim_choose(walk->plan->guess->stream, SITE_FURTHER_FLOW, 2) == 1;
+        wish(walk->plan, expression(walk, flow, WG_PROP_CONDITION), WG_FEEL_BOOLEAN, also);
+    }
+    enter(walk, wg_model_at(walk->model, drawn).target);
+}
+
+static void leave(struct walk *walk, uint32_t element) {
+    struct wg_model_element e = wg_model_at(walk->model, element);
+    struct plan *plan = walk->plan;
+    if (element == 0 || walk->left[element]) {
+        return;
+    }
+    walk->left[element] = true;
+    if (e.kind == WG_MODEL_SCRIPT || e.kind == WG_MODEL_MULTI) {
+        struct wg_bytes result = expression(walk, element, WG_PROP_RESULT);
+        bool enough = sim_choose(plan->guess->stream, SITE_ENOUGH, 2) == 1;
+        wish(plan, result, WG_FEEL_ANY, false);
+        wish(plan, expression(walk, element, WG_PROP_CONDITION), WG_FEEL_BOOLEAN, enough);
+        bind_to(plan, wg_model_property(walk->model, element, WG_PROP_RESULT_VARIABLE),
+                e.kind == WG_MODEL_MULTI ? framed(plan, "[", result, "\n]") : result);
+    }
+    pass_mappings(walk, element, WG_PROP_OUTPUT_SOURCE, WG_PROP_OUTPUT_TARGET);
+    if ((e.kind == WG_MODEL_EXCLUSIVE || e.kind == WG_MODEL_INCLUSIVE) && e.out_count > 0) {
+        decide(walk, &e);
+    }
+    for (uint32_t i = 0; i < e.out_count; i++) {
+        enter(walk, wg_model_at(walk->model, e.first_out + i).target);
+    }
+    if (wg_model_leads_on(&e)) {
+        enter(walk, e.target);
+    } else if (e.out_count == 0) {
+        leave(walk, e.scope);
+    }
+}
+
+static void call(const struct walk *caller, uint32_t element) {
+    struct plan *plan = caller->plan;
+    struct wg_bytes id = expression(caller, element, WG_PROP_NAME);
+    wish(plan, framed(plan, "(", id, "\n) = \"" SIM_STAND_IN "\""), WG_FEEL_BOOLEAN, true);
+    for (uint32_t i = 0; i < plan->guess->model_count && caller->calls_deep < CALLS_DEEP_MAX; i++) {
+        const struct wg_model *model = &plan->guess->models[i];
+        if (model->count > 0 &&
+            wg_bytes_equal(wg_model_id(model, 0), wg_model_text(caller->model, element)) &&
+            plan->calls++ < CALLS_MAX) {
+            struct walk walk = {.plan = plan, .model = model, .calls_deep = caller->calls_deep + 1};
+            enter(&walk, wg_model_at(model, 0).first_out);
+        }
+    }
+}
+
+/* Its answer will be free to set any variable. */
+static bool is_answered(const struct walk *walk, uint32_t element) {
+    struct wg_model_element e = wg_model_at(walk->model, element);
+    return (e.kind == WG_MODEL_TASK || e.kind == WG_MODEL_USER_TASK || e.event == WG_ON_MESSAGE) &&
+           wg_model_property(walk->model, element, WG_PROP_OUTPUT_TARGET).len == 0;
+}
+
+static void enter(struct walk *walk, uint32_t element) {
+    struct wg_model_element e = wg_model_at(walk->model, element);
+    struct plan *plan = walk->plan;
+    uint32_t bindings = plan->binding_count;
+    if (element == 0 || walk->entered[element]) {
+        return;
+    }
+    walk->entered[element] = true;
+    pass_mappings(walk, element, WG_PROP_INPUT_SOURCE, WG_PROP_INPUT_TARGET);
+    if (e.kind == WG_MODEL_CALL) {
+        call(walk, element);
+    } else if (e.kind == WG_MODEL_DECISION && element != plan->guess->element) {
+        fix(plan, wg_model_property(walk->model, element, WG_PROP_RESULT_VARIABLE));
+    }
+    wish_properties(walk, element);
+    if (e.kind == WG_MODEL_MULTI) {
+        bind_to(plan, wg_model_second(walk->model, element),
+                framed(plan, "(", expression(walk, element, WG_PROP_COLLECTION), "\n)[1]"));
+        bind_to(plan, wg_bytes_str("loopCounter"), wg_bytes_str("1"));
+    }
+    if (e.kind == WG_MODEL_MULTI || wg_model_is_container(&e)) {
+        enter(walk, e.target);
+    } else if (!plan->guess->answers || !is_answered(walk, element)) {
+        leave(walk, element);
+    }
+    uint32_t holder = e.kind == WG_MODEL_START ? e.scope : element;
+    plan->binding_count = e.kind == WG_MODEL_START ? plan->binding_count : bindings;
+    for (uint32_t i = 0; (i = wg_model_next_attached(walk->model, holder, i)) != 0;) {
+        enter(walk, i);
+    }
+    plan->binding_count = bindings;
+}
+
+/* Of an answer to an element with output mappings, only what they read comes through. */
+static void fix_unread(struct wg_feel *feel, struct plan *plan, struct wg_bytes goal) {
+    const struct workload_guess *guess = plan->guess;
+    const struct wg_feel_path *path = NULL;
+    if (wg_model_property(guess->model, guess->element, WG_PROP_OUTPUT_SOURCE).len == 0 ||
+        !wg_feel_reads(feel, goal, &path)) {
+        return;
+    }
+    for (; path != NULL; path = path->next) {
+        struct wg_bytes source;
+        uint32_t i = 0;
+        do {
+            source = wg_model_nth(guess->model, guess->element, WG_PROP_OUTPUT_SOURCE, i++);
+        } while (source.len > 0 && !mentions(source, path->names[0]));
+        if (source.len == 0) {
+            fix(plan, path->names[0]);
+        }
+    }
+}
+
+/* What may be anything comes last, when other goals have said what it should be. */
+static struct wg_bytes solve(struct wg_feel *feel, struct plan *plan) {
+    struct wg_feel_goal goals[GOALS_MAX];
+    struct wg_feel_problem problem = {.goals = goals, .serial = plan->guess->serial};
+    struct wg_bytes document;
+    for (uint32_t round = 0; round < 2; round++) {
+        for (uint32_t i = 0; i < plan->goal_count; i++) {
+            if ((plan->goals[i].want == WG_FEEL_ANY) == (round == 1)) {
+                goals[problem.goal_count++] = plan->goals[i];
+            }
+        }
+    }
+    for (uint32_t i = 0; i < plan->goal_count && plan->guess->answers; i++) {
+        fix_unread(feel, plan, goals[i].text);
+    }
+    problem.fixed = plan->fixed;
+    problem.fixed_count = plan->fixed_count;
+    return plan->goal_count > 0 && wg_feel_solve(feel, &problem, &plan->guess->scope, &document)
+               ? document
+               : wg_bytes_of(NULL, 0);
+}
+
+struct wg_bytes workload_guess(struct wg_feel *feel, const struct workload_guess *guess) {
+    struct plan *plan = malloc(sizeof *plan);
+    if (plan == NULL) {
+        abort();
+    }
+    plan->guess = guess;
+    plan->goal_count = plan->binding_count = plan->fixed_count = plan->calls = 0;
+    plan->texts = wg_writer_on(plan->room, sizeof plan->room);
+    for (uint32_t i = 0; i < guess->fixed_count; i++) {
+        fix(plan, guess->fixed[i]);
+    }
+    fix(plan, wg_bytes_str("numberOfInstances"));
+    fix(plan, wg_bytes_str("numberOfActiveInstances"));
+    fix(plan, wg_bytes_str("numberOfCompletedInstances"));
+    fix(plan, wg_bytes_str("loopCounter"));
+    struct walk walk = {.plan = plan, .model = guess->model};
+    if (guess->answers) {
+        leave(&walk, guess->element);
+    } else {
+        enter(&walk, guess->element);
+    }
+    struct wg_bytes document = solve(feel, plan);
+    free(plan);
+    return document;
+}

@@ -1,0 +1,88 @@
+/* Clients of general processes. They cannot know beforehand what an instance will wait for, so they
+ * follow the committed log, as a task list or a connector does that has an exporter of its own. */
+#ifndef SIM_WORKLOAD_GUIDE_H
+#define SIM_WORKLOAD_GUIDE_H
+
+#include "sim/workload/workload_internal.h"
+#include "waggle/intents.h"
+
+#include <sys/queue.h>
+
+#define GUIDE_BUCKETS 4093u
+#define GUIDE_FIXED_MAX 256u
+#define GUIDE_FEEL_MEMORY (16u << 20)
+
+struct variable {
+    struct variable *next;
+    struct wg_bytes name, value; /* behind the struct */
+};
+
+/* Something that is open: an element instance, or a job, user task, timer, subscription or incident. */
+struct thing {
+    wg_key key;
+    uint8_t value_type;
+    wg_key holder;   /* the element instance that it belongs to, or is inside of; or none */
+    wg_key root;     /* the process instance that nobody has called */
+    wg_key caller;   /* of an element instance's process instance, or none */
+    wg_key definition; /* of a timer that starts a process */
+    wg_key incident;   /* of a job, 0 = none */
+    uint32_t process;  /* index into the workload's processes */
+    uint32_t element;
+    const struct sim_answer *answer; /* of the scenario, or NULL */
+    struct variable *variables; /* of a job: its type as a name; of a subscription: name and key */
+    int64_t due_ms;
+    uint32_t flows, incidents; /* taken inside it, and raised for it */
+    bool ready;                /* a job that can be activated */
+    bool ending;               /* a client has asked for that */
+    bool banned;
+    LIST_ENTRY(thing) in_bucket;
+    TAILQ_ENTRY(thing) in_order, in_ready;
+};
+TAILQ_HEAD(things, thing);
+
+struct guide_partition {
+    struct things ready;
+    wg_key newest_job;
+    wg_position position; /* heard last */
+};
+
+struct guide {
+    LIST_HEAD(, thing) buckets[GUIDE_BUCKETS];
+    struct things all; /* by age */
+    struct guide_partition *partitions; /* [partitions + 1] */
+    struct wg_model models[SIM_PROCESSES_MAX + 1]; /* as the workload's processes; built in: empty */
+    uint32_t timer_starts[SIM_PROCESSES_MAX + 1];
+    struct wg_bytes fixed[GUIDE_FIXED_MAX]; /* variables that the scenario answers */
+    uint32_t fixed_count;
+    struct sim_stream stream;
+    uint64_t serial;
+    int64_t log_ms; /* time of the last record */
+    wg_time moved;  /* when an instance did so last */
+    wg_time quiesced;
+    uint32_t leaps;
+    bool giving_up; /* what still waits is cancelled */
+    uint8_t *feel_memory, *document;
+};
+
+/* guide_things.c */
+struct thing *guide_find(const struct guide *g, wg_key key);
+/* What an element instance sees; a wg_feel_scope's `find`, whose owner is a struct guide_view. */
+struct guide_view {
+    const struct guide *guide;
+    wg_key scope;
+};
+bool guide_variable(void *owner, struct wg_bytes name, struct wg_bytes *ret_value);
+void guide_forget(struct guide *g, wg_partition_id partition);
+
+/* guide_answers.c */
+/* One of the scenario's answers for that element, or NULL. */
+const struct sim_answer *guide_draw_answer(struct sim_workload *w, uint32_t process, uint32_t element);
+/* The variables for a thing, valid until the next call. `answers`: see guesses.h. */
+struct wg_bytes guide_variables(struct sim_workload *w, const struct thing *thing, bool answers);
+void guide_note_fixed(struct guide *g, const struct sim_process *process);
+
+/* guide.c: a thing has come that somebody may have to answer. */
+void guide_attend(struct sim_workload *w, struct thing *thing, wg_time now);
+void guide_cancel(struct sim_workload *w, wg_key root, wg_time at);
+
+#endif

@@ -1,0 +1,149 @@
+/* The variables of an answer: those that the scenario gives, and those that are made up. */
+#include "codec/msgpack.h"
+#include "sim/workload/guesses.h"
+#include "sim/workload/guide.h"
+
+#include <stdlib.h>
+
+#define DECISIONS_DRAWN 8u
+#define DECISION_BYTES_MAX 1024u
+
+enum { SITE_ANSWER = 200 };
+
+static bool is_for(const struct sim_answer *answer, const struct wg_model *model, uint32_t element) {
+    struct wg_bytes subject = wg_bytes_str(answer->subject);
+    return wg_bytes_equal(subject, wg_model_id(model, element)) ||
+           wg_bytes_equal(subject, wg_model_text(model, element));
+}
+
+const struct sim_answer *guide_draw_answer(struct sim_workload *w, uint32_t process,
+                                           uint32_t element) {
+    const struct sim_process *source = w->processes[process].source;
+    const struct sim_answer *drawn = NULL;
+    for (uint32_t i = 0, total = 0; i < source->answer_count; i++) {
+        const struct sim_answer *answer = &source->answers[i];
+        if (is_for(answer, &w->guide->models[process], element)) {
+            uint32_t before = total;
+            total += answer->weight;
+            drawn = sim_choose(&w->guide->stream, SITE_ANSWER, total) >= before ? answer : drawn;
+        }
+    }
+    return drawn;
+}
+
+uint32_t workload_entries(struct wg_bytes document, struct wg_bytes *ret_entries) {
+    struct wg_mp_token map = {0};
+    struct wg_reader in = wg_reader_on(document.len > 0 ? document : wg_bytes_str("\x80"));
+    bool good = wg_mp_read(&in, &map);
+    *ret_entries = wg_bytes_of(in.at, wg_reader_left(&in));
+    return good ? (uint32_t)map.number : 0;
+}
+
+static bool next_entry(struct wg_bytes *entries, struct wg_bytes *ret_name, struct wg_bytes *ret_value) {
+    struct wg_reader in = wg_reader_on(*entries);
+    struct wg_mp_token name;
+    if (!wg_mp_read(&in, &name) || !wg_mp_skip(&in, ret_value)) {
+        return false;
+    }
+    *ret_name = name.bytes;
+    *entries = wg_bytes_of(in.at, wg_reader_left(&in));
+    return true;
+}
+
+static struct wg_bytes given(const struct sim_answer *answer) {
+    return answer == NULL ? wg_bytes_of(NULL, 0) : wg_bytes_of(answer->variables, answer->variables_len);
+}
+
+void guide_note_fixed(struct guide *g, const struct sim_process *process) {
+    struct wg_bytes entries, name, value;
+    for (uint32_t i = 0; i < process->answer_count; i++) {
+        workload_entries(given(&process->answers[i]), &entries);
+        while (next_entry(&entries, &name, &value)) {
+            uint32_t at = 0;
+            while (at < g->fixed_count && !wg_bytes_equal(g->fixed[at], name)) {
+                at++;
+            }
+            if (at == g->fixed_count && at < GUIDE_FIXED_MAX) {
+                g->fixed[g->fixed_count++] = name;
+            }
+        }
+    }
+}
+
+struct wg_bytes guide_variables(struct sim_workload *w, const struct thing *thing, bool answers) {
+    struct guide *g = w->guide;
+    struct guide_view view = {g, thing->holder};
+    struct workload_guess guess = {.models = g->models,
+                                   .model_count = w->process_count,
+                                   .model = &g->models[thing->process],
+                                   .element = thing->element,
+                                   .answers = answers,
+                                   .scope = {guide_variable, &view, given(thing->answer), g->log_ms},
+                                   .fixed = g->fixed,
+                                   .fixed_count = g->fixed_count,
+                                   .serial = ++g->serial,
+                                   .stream = &g->stream};
+    struct wg_bytes said, made;
+    struct wg_feel feel;
+    wg_feel_open(&feel, NULL, g->feel_memory, GUIDE_FEEL_MEMORY);
+    uint32_t count = workload_entries(given(thing->answer), &said);
+    count += workload_entries(workload_guess(&feel, &guess), &made);
+    struct wg_writer out = wg_writer_on(g->document, GUIDE_DOCUMENT_MAX);
+    wg_mp_write_map(&out, count);
+    wg_write_bytes(&out, said.ptr, said.len);
+    wg_write_bytes(&out, made.ptr, made.len);
+    wg_feel_close(&feel);
+    return out.failed ? given(thing->answer) : wg_writer_bytes(&out);
+}
+
+/* --- decisions -------------------------------------------------------------------------------- */
+
+/* The decision's variable out of `document`; true if nothing cares what it is. */
+static void add_result(struct wg_model_builder *builder, const struct wg_model *model,
+                       uint32_t decision, uint32_t weight, struct wg_bytes document) {
+    uint8_t bytes[1 + DECISION_BYTES_MAX] = {(uint8_t)weight};
+    struct wg_bytes entries, name, value, result = wg_bytes_str("\xc3");
+    workload_entries(document, &entries);
+    while (next_entry(&entries, &name, &value)) {
+        if (wg_bytes_equal(name, wg_model_property(model, decision, WG_PROP_RESULT_VARIABLE)) &&
+            value.len <= DECISION_BYTES_MAX) {
+            result = value;
+        }
+    }
+    memcpy(bytes + 1, result.ptr, result.len);
+    wg_model_add_property(builder, decision, WG_PROP_ANSWER, wg_bytes_of(bytes, 1 + (size_t)result.len));
+}
+
+static void add_results(struct sim_workload *w, struct wg_model_builder *builder,
+                        const struct thing *decision) {
+    const struct wg_model *model = &w->guide->models[decision->process];
+    const struct sim_process *source = w->processes[decision->process].source;
+    bool answered = false;
+    for (uint32_t i = 0; i < source->answer_count; i++) {
+        const struct sim_answer *answer = &source->answers[i];
+        if (is_for(answer, model, decision->element)) {
+            add_result(builder, model, decision->element, answer->weight, given(answer));
+            answered = true;
+        }
+    }
+    for (uint32_t i = 0; i < DECISIONS_DRAWN && !answered; i++) {
+        add_result(builder, model, decision->element, 1, guide_variables(w, decision, true));
+    }
+}
+
+struct wg_bytes workload_guide_form(struct sim_workload *w, uint32_t process, uint8_t *out) {
+    const struct wg_model *model = &w->guide->models[process];
+    const struct sim_process *source = w->processes[process].source;
+    struct wg_model_builder *builder = workload_alloc(sizeof *builder + WG_MODEL_PROPERTIES_MAX);
+    struct wg_writer form = wg_writer_on(out, WG_MODEL_BYTES_MAX);
+    builder->properties = wg_writer_on(builder + 1, WG_MODEL_PROPERTIES_MAX);
+    wg_model_reopen(builder, model);
+    for (uint32_t i = 1; i < model->count; i++) {
+        if (wg_model_at(model, i).kind == WG_MODEL_DECISION) {
+            add_results(w, builder, &(struct thing){.process = process, .element = i});
+        }
+    }
+    bool fits = wg_model_finish(builder, &form) == WG_OK; /* else decisions raise incidents */
+    free(builder);
+    return fits ? wg_writer_bytes(&form) : wg_bytes_of(source->form, source->form_len);
+}

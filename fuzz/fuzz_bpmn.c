@@ -1,4 +1,4 @@
-/* A BPMN file: refused with a reason, or a process that the engine takes and that ends, whichever
+/* A BPMN file: refused with a reason, or a process that the engine takes. A plain one ends, whichever
  * ways its gateways and events take: played through a few times with tokens. */
 #include "fuzz/fuzz.h"
 
@@ -85,21 +85,6 @@ static void play_through(const struct wg_model *model, uint64_t seed) {
     }
 }
 
-static bool has_id_twice(const struct wg_model_builder *model) {
-    for (uint32_t i = 0; i < model->count; i++) {
-        const struct wg_model_element *a = &model->elements[i];
-        for (uint32_t j = 0; j < i; j++) {
-            const struct wg_model_element *b = &model->elements[j];
-            bool repeated = b->kind == WG_MODEL_MULTI && b->target == i;
-            if (!repeated && a->id_len == b->id_len &&
-                memcmp(model->texts + a->id_at, model->texts + b->id_at, a->id_len) == 0) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 /* --- documents that are drawn ------------------------------------------------------------------ */
 
 #define NODES_MAX 12u
@@ -159,7 +144,8 @@ static size_t make_document(struct wg_bytes input, char *out, size_t room) {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     static struct sim_bpmn bpmn;
-    static uint8_t form[2 * WG_MODEL_TEXTS_MAX];
+    static uint8_t form[WG_MODEL_BYTES_MAX];
+    static struct wg_model_builder plain;
     char made[8192];
     const char *text = (const char *)data;
     size_t len = size;
@@ -167,15 +153,18 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         len = make_document(wg_bytes_of(data + 1, (uint32_t)size - 1), made, sizeof made);
         text = made;
     }
-    if (!sim_bpmn_compile(text, len, &bpmn)) {
-        FUZZ_CHECK(bpmn.fault != SIM_BPMN_FINE && bpmn.message[0] != '\0' && bpmn.line <= len + 1);
+    if (!sim_bpmn_compile(text, len, NULL, &bpmn)) {
+        FUZZ_CHECK(bpmn.fault != SIM_BPMN_FINE && bpmn.problems[0].message[0] != '\0' &&
+                   bpmn.problems[0].line <= len + 1);
         return 0;
     }
     struct wg_writer out = wg_writer_on(form, sizeof form);
-    wg_status status = wg_model_finish(&bpmn.model, &out);
-    FUZZ_CHECK(bpmn.fault == SIM_BPMN_FINE && (status == WG_OK) != has_id_twice(&bpmn.model));
-    if (status == WG_OK) {
-        struct wg_model model;
+    FUZZ_CHECK(wg_model_finish(&bpmn.model, &out) == WG_OK);
+    struct wg_model model = wg_model_on(wg_writer_bytes(&out));
+    memset(&plain, 0, sizeof plain);
+    if (sim_bpmn_make_plain(&model, &plain)) {
+        out = wg_writer_on(form, sizeof form);
+        FUZZ_CHECK(wg_model_finish(&plain, &out) == WG_OK);
         FUZZ_CHECK(wg_model_read(wg_writer_bytes(&out), &model) == WG_OK);
         for (uint64_t i = 0; i < PLAYS; i++) {
             play_through(&model, size * PLAYS + i);

@@ -49,6 +49,7 @@ static wg_status delete_process(struct wg_step *step,
         status = wg_step_event(step, value->resource_key, WG_VT_PROCESS, intent, process);
     }
     if (status == WG_OK) {
+        WG_TRY(wg_start_events_renew(step, process->bpmn_process_id, latest));
         status = wg_step_event(step, key, WG_VT_RESOURCE_DELETION, WG_RESOURCE_DELETED, value);
     }
     if (status != WG_OK || handed_on || !step->results->cluster.distribute_deployments) {

@@ -36,7 +36,7 @@ static void begin(struct evaluation *e, struct wg_step *step, const struct wg_si
     e->step = step;
     e->site = site;
     e->scope = (struct wg_feel_scope){
-        .find = find, .owner = e, .document = site->extras, .now_ms = step->now_ms};
+        .find = find, .owner = e, .document = site->extras, .now_ms = step->now_ms, .salt = (uint64_t)site->scope.scope};
     wg_feel_open(&e->feel, step->env, e->memory, sizeof e->memory);
 }
 

@@ -54,7 +54,7 @@ struct cli_run_arguments {
     int live_socket;
 };
 
-#define CLI_RUN_OPTIONS 27
+#define CLI_RUN_OPTIONS 28
 extern const struct cli_option cli_run_options[CLI_RUN_OPTIONS];
 
 /* Fills the arguments; a cli_take. Set the defaults first. */

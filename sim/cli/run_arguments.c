@@ -15,6 +15,7 @@
 #define RUN_TIMEOUT_NS INT64_C(30000000000)
 
 const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
+    {"bpmn", 0, "FILE", "runs a BPMN file in a small scenario with one failover; repeatable"},
     {"seed", 0, "S", "one run of each scenario with this seed"},
     {"seeds", 0, "A..B|N", "seeds number A to B, or the first N, of each scenario"},
     {"profile", 0, "demo|ci|nightly", "as many seeds as each scenario says (default: demo)"},
@@ -254,7 +255,7 @@ static bool take_flag(struct cli_run_arguments *arguments, const struct cli_opti
 
 bool cli_run_take(void *ctx, const struct cli_option *option, const char *value) {
     struct cli_run_arguments *arguments = ctx;
-    if (option == NULL) {
+    if (option == NULL || is(option, "bpmn")) {
         if (arguments->path_count == CLI_PATHS_MAX) {
             cli_usage_error("more than %d files or folders", CLI_PATHS_MAX);
             return false;

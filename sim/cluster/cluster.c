@@ -11,6 +11,7 @@
 #include "sim/story/story.h"
 #include "sim/world/epoch.h"
 #include "sim/world/sim_store.h"
+#include "sim/cluster/general_processes.h"
 
 #include <stdlib.h>
 
@@ -100,12 +101,13 @@ static void make_clients(struct sim_cluster *c) {
                                        .send_request = sim_transport_request,
                                        .set_timer = set_workload_timer,
                                        .fact = sim_cluster_fact,
+                                       .advance_clocks = sim_general_advance_clocks,
                                        .find_incident = sim_client_view_find_incident,
                                        .next_user_task = sim_client_view_next_user_task};
     c->client_view = sim_client_view_new(c->partition_count);
     c->workload = sim_workload_new(c->scenario->workloads, c->scenario->workload_count,
-                                   c->scenario->processes, &c->scenario->cluster, c->choices,
-                                   &ports);
+                                   c->scenario->processes, c->scenario->process_count,
+                                   &c->scenario->cluster, c->choices, &ports);
 }
 
 static void make_faults(struct sim_cluster *c) {

@@ -45,8 +45,9 @@ static void add_elements(const struct wg_model *model, struct sim_judge_element 
         row->interrupts = e.event == WG_ON_TERMINATE ||
                           (e.kind == WG_MODEL_EVENT_SUBPROCESS &&
                            (wg_model_at(model, e.target).flags & WG_MODEL_NON_INTERRUPTING) == 0);
-        row->keeps_parent = e.kind == WG_MODEL_CALL && (e.flags & WG_MODEL_KEEPS_PARENT) != 0;
-        row->keeps_child = e.kind == WG_MODEL_CALL && (e.flags & WG_MODEL_KEEPS_CHILD) != 0;
+        row->calls = e.kind == WG_MODEL_CALL;
+        row->keeps_parent = row->calls && (e.flags & WG_MODEL_KEEPS_PARENT) != 0;
+        row->keeps_child = row->calls && (e.flags & WG_MODEL_KEEPS_CHILD) != 0;
         if (wg_model_leads_on(&e)) {
             row->leads_to = &rows[e.target];
             row->next_in = rows[e.target].first_in;
@@ -98,12 +99,12 @@ void sim_general_advance_clocks(void *ctx, int64_t wall_ms) {
     struct sim_cluster *c = ctx;
     int64_t leap = 0;
     for (wg_node_id id = 0; id < c->broker_count; id++) {
-        int64_t behind = wall_ms - sim_broker_wall_ms(&c->brokers[id]);
+        int64_t behind = wall_ms - sim_broker_wall_ms(c->brokers[id]);
         leap = behind > leap ? behind : leap;
     }
     for (wg_node_id id = 0; id < c->broker_count && leap > 0; id++) {
-        c->brokers[id].clock.jumped += leap * WG_MS;
-        c->brokers[id].altered = true;
-        sim_broker_tell_clock(&c->brokers[id]);
+        c->brokers[id]->clock.stuck += leap * WG_MS;
+        c->brokers[id]->altered = true;
+        sim_broker_tell_clock(c->brokers[id]);
     }
 }

@@ -4,6 +4,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/scenario/step_table.h"
 #include "sim/world/sim_store.h"
+#include "sim/cluster/general_processes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -119,6 +120,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .keeps_backups = keeps_backups(c->scenario, c->run->session != NULL),
         .store = {c, c->scenario->cluster.store.on != 0 ? store_look : NULL, store_read},
         .budget_exceeded = c->scenario->budget_exceed};
+    sim_general_setup(c, &inputs->setup);
     struct sim_disk_reader disks = {c, disk_list, disk_read};
     return sim_judges_new(&inputs->setup, &disks);
 }
@@ -129,4 +131,5 @@ void sim_judge_inputs_done(struct sim_judge_inputs *inputs) {
     free(inputs->exporter_lies);
     free(inputs->bodies);
     free(inputs->multis);
+    sim_general_setup_done(&inputs->setup);
 }

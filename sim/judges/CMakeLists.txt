@@ -28,6 +28,7 @@ wg_library(sim_judges
           models/links.c
           models/quiet_time.c
           models/replicas.c
+          models/scopes.c
           models/stored_backups.c
           models/subjects.c
           models/unannounced_snapshots.c

@@ -14,7 +14,7 @@ enum sim_judge_entry { SIM_ENTERED_BY_EVENT, SIM_ENTERED_BY_ONE, SIM_ENTERED_BY_
 
 struct sim_judge_element {
     struct wg_bytes process, id;
-    bool body;
+    bool body, calls;
     enum sim_judge_entry entry;                /* which of its flows it needs */
     const struct sim_judge_element *leads_to;  /* of a flow or link */
     const struct sim_judge_element *first_in, *next_in; /* the flows and links into an element */

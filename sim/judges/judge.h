@@ -60,6 +60,11 @@ struct sim_judge_setup {
     bool only_one_task;          /* of nothing but the built-in process */
     const struct sim_judge_multi *multis; /* of all processes; none unless one of them collects results */
     uint32_t multi_count;
+    struct sim_judge_element *elements; /* of general processes (elements.h) */
+    uint32_t element_count;             /* if there are any, committed records keep their values */
+    /* Told every committed event then, for the clients; may be NULL. */
+    void (*committed)(void *ctx, wg_partition_id partition, const struct wg_record *event);
+    void *committed_ctx;
     bool distributes;            /* partition 1 hands deployments on to the others */
     bool budget_exceeded;        /* durability beyond the fault budget is not promised */
     /* Names for verdicts; NULL, or NULL returned: the number is told. */

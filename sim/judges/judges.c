@@ -177,6 +177,7 @@ static void make_models_of_logs(struct sim_judges *b) {
     for (uint32_t i = 0; i < partitions; i++) {
         judge_canon_init(&b->canons[i]);
         b->canons[i].follows_flow = b->setup->multi_count > 0;
+        b->canons[i].keeps_values = b->setup->element_count > 0;
     }
 }
 

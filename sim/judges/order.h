@@ -48,6 +48,8 @@
     X(PLUGIN_CONTRACT, plugin_contract, __VA_ARGS__)                                               \
     /* what clients and processes see */                                                           \
     X(CLIENT_MODEL, client_model, __VA_ARGS__)                                                     \
+    X(PROCESS_FLOW, process_flow, __VA_ARGS__)                                                     \
+    X(PROCESS_VARIABLES, process_variables, __VA_ARGS__)                                           \
     X(REJECTIONS, rejections, __VA_ARGS__)                                                         \
     X(ANSWERS, answers, __VA_ARGS__)                                                               \
     X(TIMERS, timers, __VA_ARGS__)                                                                 \

@@ -24,6 +24,11 @@ void judge_heard_keep(struct sim_judges *b, wg_partition_id p, const struct judg
     kept->records = copy_of(entry->records, entry->count * sizeof *entry->records);
     kept->jobs = copy_of(entry->jobs, entry->job_count * sizeof *entry->jobs);
     kept->details = copy_of(entry->details, entry->detail_count * sizeof *entry->details);
+    bool has_values = entry->values != NULL && entry->count > 0;
+    kept->values = copy_of(entry->values, has_values ? entry->bytes : 0);
+    for (uint32_t i = 0; has_values && i < kept->count; i++) {
+        kept->records[i].value.ptr = kept->values + (entry->records[i].value.ptr - entry->values);
+    }
     b->heard.elem = sizeof(struct judge_heard);
     *(struct judge_heard *)judge_deque_push(&b->heard) = (struct judge_heard){
         b->now, p, judge_canon_committed_in(judge_canon(b, p), entry->index), kept};
@@ -33,6 +38,7 @@ static void drop(struct judge_heard *heard) {
     free(heard->entry->records);
     free(heard->entry->jobs);
     free(heard->entry->details);
+    free(heard->entry->values);
     free(heard->entry);
 }
 

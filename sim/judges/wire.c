@@ -440,6 +440,20 @@ int64_t judge_array_items(struct wg_bytes array,
     return (int64_t)head.length;
 }
 
+void judge_map_entries(struct wg_bytes map,
+                       void (*each)(void *ctx, struct wg_bytes name, struct wg_bytes value), void *ctx) {
+    struct judge_cursor cursor = {map.ptr, map.len, 0, false};
+    struct mp_head head = read_head(&cursor);
+    for (uint64_t i = 0; head.what == MP_MAP && i < head.length && !cursor.bad; i++) {
+        struct wg_bytes name = judge_take(&cursor, read_head(&cursor).length);
+        uint64_t start = cursor.at;
+        skip_rest(&cursor, read_head(&cursor));
+        if (!cursor.bad) {
+            each(ctx, name, (struct wg_bytes){map.ptr + start, (uint32_t)(cursor.at - start)});
+        }
+    }
+}
+
 bool judge_int(struct wg_bytes value, int64_t *ret_number) {
     struct judge_cursor cursor = {value.ptr, value.len, 0, false};
     struct mp_head head = read_head(&cursor);

@@ -3,7 +3,7 @@ wg_library(sim_run
   SOURCES convergence.c coverage.c history.c overload.c phases.c plugin_guard.c result.c run.c run_folder.c situations.c timeline.c trace_text.c
           exporter_log.c refusals.c sanitizer.c stand_ins.c until.c
           ../cluster/actor.c ../cluster/broker.c ../cluster/client_view.c ../cluster/cluster.c ../cluster/held_items.c
-          ../cluster/judge_inputs.c ../cluster/listeners.c ../cluster/loop.c ../cluster/memory.c ../cluster/plugins.c
+          ../cluster/general_processes.c ../cluster/judge_inputs.c ../cluster/listeners.c ../cluster/loop.c ../cluster/memory.c ../cluster/plugins.c
           ../cluster/second_process.c ../cluster/service_line.c ../cluster/store_line.c ../cluster/transport.c ../cluster/triggers.c
           ../operator/api.c ../operator/backups.c ../operator/exporters.c ../operator/operator.c ../operator/outside.c ../operator/repair.c ../operator/requests.c
           ../operator/dumps.c ../operator/points.c ../operator/restore.c ../operator/schedule.c

@@ -113,7 +113,7 @@ static void put_scenario(struct search *s, uint32_t own, const char *path, FILE 
     snprintf(folder, sizeof folder, "%.*s.", (int)(file - path), path);
     fputs("apiVersion: " SIM_SCENARIO_API "\n", out);
     put_name(file, out);
-    fputs("\ncluster: { segmentSize: 8MiB, disk: 1GiB, snapshotPeriod: 10s }\nprocesses:\n", out);
+    fputs("\ncluster: { logSegmentSize: 8MiB, disk: { size: 1GiB }, distributionInterval: 1s }\nprocesses:\n", out);
     for (uint32_t i = 0; i < s->count; i++) {
         if (i < own) {
             put_process(file, s->ids[i], out);
@@ -128,7 +128,7 @@ static void put_scenario(struct search *s, uint32_t own, const char *path, FILE 
         fputs(", rate: 1/s, until: 30s, trickle: 4s }\n", out);
     }
     fputs("exporters: [{ id: out, type: ndjson }]\n"
-          "faults: [{ at: 15s, do: broker.kill, target: { leaderOf: 1 }, for: 10s }]\n", out);
+          "faults: [{ at: 15s, fault: broker.kill, target: { leaderOf: 1 }, for: 10s }]\n", out);
 }
 
 char *sim_scenario_around_bpmn(const char *path, struct sim_diagnostics *diagnostics) {

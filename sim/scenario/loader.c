@@ -9,7 +9,7 @@
 
 struct sim_diagnostic *sim_load_error(struct sim_loader *loader, const struct sim_yaml_node *node,
                                       uint32_t code, const char *format, ...) {
-    char message[200];
+    char message[sizeof loader->diagnostics->entries->message];
     va_list args;
     va_start(args, format);
     vsnprintf(message, sizeof message, format, args);

@@ -193,14 +193,45 @@ void sim_scenario_bpmn_name(const struct sim_scenario *scenario, uint32_t proces
     snprintf(out, size, "%s.%u.bpmn", scenario->name, process + 1);
 }
 
+static void put_answer(const struct sim_answer *answer, FILE *out) {
+    fputs("{ for: ", out);
+    put_text(answer->subject, out);
+    if (answer->json != NULL) {
+        fprintf(out, ", variables: %s", answer->json);
+    }
+    if (answer->error != NULL) {
+        fputs(", error: ", out);
+        put_text(answer->error, out);
+    }
+    if (answer->after > 0) {
+        fputs(", after: ", out);
+        put_time(answer->after, out);
+    }
+    fprintf(out, "%s%s, weight: %u }", answer->incident ? ", incident: true" : "",
+            answer->never ? ", never: true" : "", answer->weight);
+}
+
+static void put_bpmn_keys(const struct sim_process *process, FILE *out) {
+    if (process->pick != NULL) {
+        fputs(", process: ", out);
+        put_text(process->pick, out);
+    }
+    for (uint32_t i = 0; i < process->answer_count; i++) {
+        fputs(i == 0 ? ", answers: [" : ", ", out);
+        put_answer(&process->answers[i], out);
+    }
+    fputs(process->answer_count > 0 ? "] }\n" : " }\n", out);
+}
+
 static void put_processes(const struct sim_scenario *scenario, FILE *out) {
     fputs(scenario->process_count == 0 ? "" : "processes:\n", out);
     for (uint32_t i = 0; i < scenario->process_count; i++) {
         if (scenario->processes[i].file != NULL) {
             char name[SIM_BPMN_NAME_ROOM];
             sim_scenario_bpmn_name(scenario, i, name, sizeof name);
-            fprintf(out, "  - { bpmn: \"%s\" }\n", name);
-        } else {
+            fprintf(out, "  - { bpmn: \"%s\"", name);
+            put_bpmn_keys(&scenario->processes[i], out);
+        } else if (!scenario->processes[i].stand_in) {
             fprintf(out, "  - %s\n", scenario->processes[i].text);
         }
     }

@@ -4,6 +4,7 @@
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/stand_in.h"
+#include "sim/scenario/bpmn_loading.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -238,7 +239,19 @@ int sim_scenario_read(const char *path, struct sim_diagnostics *diagnostics) {
 
 int sim_scenario_load(const char *path, struct sim_scenario **ret,
                       struct sim_diagnostics *diagnostics) {
-    return sim_scenario_read(path, diagnostics) == 0 ? parse_source(path, ret, diagnostics) : -1;
+    if (sim_scenario_read(path, diagnostics) != 0) {
+        return -1;
+    }
+    if (sim_is_bpmn(path, diagnostics->source, diagnostics->source_len)) {
+        char *around = sim_scenario_around_bpmn(path, diagnostics);
+        if (around == NULL) {
+            return -1;
+        }
+        free(diagnostics->source);
+        diagnostics->source = around;
+        diagnostics->source_len = strlen(around);
+    }
+    return parse_source(path, ret, diagnostics);
 }
 
 /* SplitMix64's finaliser: every bit of the input moves about half of the output. */

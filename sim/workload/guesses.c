@@ -61,7 +61,12 @@ static struct wg_bytes framed(struct plan *plan, const char *before, struct wg_b
 }
 
 static bool mentions(struct wg_bytes text, struct wg_bytes word) {
-    return text.len > 0 && memmem(text.ptr, text.len, word.ptr, word.len) != NULL;
+    for (uint32_t at = 0; word.len > 0 && at + word.len <= text.len; at++) {
+        if (text.ptr[at] == word.ptr[0] && memcmp(text.ptr + at, word.ptr, word.len) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Line ends close the comments that a text may end with. */

@@ -78,7 +78,7 @@ struct wg_bytes guide_variables(struct sim_workload *w, const struct thing *thin
                                    .model = &g->models[thing->process],
                                    .element = thing->element,
                                    .answers = answers,
-                                   .scope = {guide_variable, &view, given(thing->answer), g->log_ms},
+                                   .scope = {.find = guide_variable, .owner = &view, .document = given(thing->answer), .now_ms = g->log_ms},
                                    .fixed = g->fixed,
                                    .fixed_count = g->fixed_count,
                                    .serial = ++g->serial,

@@ -63,7 +63,8 @@ static void key_text(char *out, uint64_t key) {
 wg_partition_id workload_partition_of(const struct sim_workload *w, struct wg_bytes correlation_key) {
     uint32_t sum = 0;
     for (uint32_t i = 0; i < correlation_key.len; i++) {
-        sum = sum * 31 + (uint32_t)(int8_t)correlation_key.ptr[i];
+        uint32_t byte = correlation_key.ptr[i];
+        sum = sum * 31 + (byte < 128 ? byte : byte - 256);
     }
     int64_t value = sum >= 0x80000000u ? (int64_t)sum - 0x100000000 : (int64_t)sum;
     int64_t rest = value % (int64_t)w->cluster->partitions;

@@ -26,6 +26,7 @@ MAY_INCLUDE = {
     "engine/codec": ["waggle/", "base/", "codec/"],
     "engine/feel": ["waggle/", "base/", "codec/", "feel/"],
     **{f"engine/{s}": ["waggle/", "base/", "seams/", "codec/", f"{s}/"] for s in STAGES},
+    "engine/processing": ["waggle/", "base/", "seams/", "codec/", "processing/", "feel/feel.h"],
     # the stream processor drives processing: the one pair of stages that meet directly
     "engine/stream": ["waggle/", "base/", "seams/", "codec/", "stream/", "processing/"],
     "engine/partition": ["waggle/", "base/", "seams/", "partition/", "raft/raft.h",
@@ -52,7 +53,7 @@ MAY_INCLUDE = {
     "sim/store/real_sink*": ["sim/store/", "sim/services/services.h", "sim/judges/grow.h"],
     "sim/live": ["waggle/", "sim/"],
     "sim/faults": ["waggle/", "sim/"],
-    "sim/workload": ["waggle/", "base/", "codec/", "sim/kernel/", "sim/world/", "sim/workload/",
+    "sim/workload": ["feel/feel.h", "waggle/", "base/", "codec/", "sim/kernel/", "sim/world/", "sim/workload/",
                      "sim/scenario/scenario.h"],
     # judges share no code with the engine
     "sim/judges": ["waggle/", "sim/world/facts.h", "sim/world/epoch.h", "sim/judges/"],
@@ -60,7 +61,8 @@ MAY_INCLUDE = {
                      "sim/kernel/node_set.h", "sim/scenario/",
                      "sim/judges/judge.h", "sim/judges/invariants.h"],
     # a BPMN file is compiled where it is read, so that errors can name its lines
-    "sim/scenario/bpmn*": ["sim/scenario/", "codec/process_model.h"],
+    "sim/scenario/bpmn*": ["sim/scenario/", "codec/process_model.h", "feel/feel.h"],
+    "sim/cluster/general_processes*": ["sim/", "codec/process_model.h"],
     "sim/kit": ["waggle/", "base/", "codec/", "sim/", "reports/"],
     "sim/scenario/load_records*": ["sim/scenario/", "codec/", "reports/import_"],
     "sim/run": ["waggle/", "reports/text.h", "base/hash.h", "codec/values.h", "seams/log_writer.h", "sim/",

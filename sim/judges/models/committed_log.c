@@ -28,6 +28,7 @@ static void free_entries(struct judge_entry *entry) {
         free(entry->records);
         free(entry->jobs);
         free(entry->details);
+        free(entry->values);
         free(entry);
         entry = next;
     }
@@ -125,7 +126,12 @@ static struct judge_entry *decode(struct judge_canon *canon, const struct judge_
     entry->bytes = frame->total;
     entry->readable = judge_frame_checksum_ok(frame);
     if (records && entry->readable && frame->kind == JUDGE_APPLICATION) {
-        entry->readable = judge_batch_read(frame->batch, keep_record, entry);
+        struct wg_bytes batch = frame->batch;
+        if (canon->keeps_values) {
+            entry->values = judge_realloc(entry->values, entry->bytes);
+            batch.ptr = memcpy(entry->values, batch.ptr, batch.len);
+        }
+        entry->readable = judge_batch_read(batch, keep_record, entry);
     }
     return entry;
 }
@@ -211,6 +217,22 @@ static void keep_meta(struct judge_canon *canon, const struct judge_record *reco
     canon->last_position = record->position;
 }
 
+static void tell_clients(const struct sim_judge_setup *setup, wg_partition_id p,
+                         const struct judge_entry *entry) {
+    for (uint32_t i = 0; i < entry->count; i++) {
+        const struct judge_record *record = &entry->records[i];
+        if (record->record_type == WG_EVENT) {
+            struct wg_record event = {.position = record->position,
+                                      .key = record->key,
+                                      .timestamp_ms = record->timestamp_ms,
+                                      .value_type = record->value_type,
+                                      .intent = record->intent,
+                                      .value = record->value};
+            setup->committed(setup->committed_ctx, p, &event);
+        }
+    }
+}
+
 static void tell_judges(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     struct judge_canon *canon = judge_canon(b, p);
     if (b->setup->raft_only) {
@@ -247,6 +269,9 @@ static void add(struct sim_judges *b, wg_partition_id p, const struct judge_entr
     kept->highest = entry->highest > canon->last_position ? entry->highest : canon->last_position;
     judge_heard_keep(b, p, entry);
     tell_judges(b, p, entry);
+    if (b->setup->committed != NULL) {
+        tell_clients(b->setup, p, entry);
+    }
     kept->highest = canon->last_position;
 }
 

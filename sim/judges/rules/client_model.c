@@ -426,6 +426,9 @@ static void finish_partition(struct sim_judges *b, wg_partition_id p) {
             complain(b, p, tracked, "but it has no committed outcome and later commands have");
         }
     }
+    if (b->setup->element_count > 0) {
+        return; /* there are more ways to start and to wait, which process-flow knows */
+    }
     if (b->setup->has_process_model && model->stuck > 0) {
         judge_violate(b, RULE_CLIENT_MODEL, SIM_BLAME_ENGINE, p, -1,
                       "at the end %llu process instances are open although no job or timer of them "
@@ -456,7 +459,7 @@ const struct judge_rule judge_client_model_rule = {
     .scope =
         "All requests and replies, and process instances if the scenario has a workload. A request "
         "that got an error or no answer may have been executed or not. Banned instances need not "
-        "wait for anything.",
+        "wait for anything. With general processes, `process-flow` judges starts and waits.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct client_model),
     .release = release,

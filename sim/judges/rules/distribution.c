@@ -167,13 +167,15 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
     }
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
-        if (record->value_type == WG_VT_RESOURCE_DELETION && record->key > 0) {
+        if ((record->value_type == WG_VT_RESOURCE_DELETION || record->value_type == WG_VT_SIGNAL) &&
+            record->key > 0 && wg_key_partition(record->key) == DEPLOYMENT_PARTITION) {
             judge_map_put(&own->received, at(record->key, p), 1); /* handed on likewise */
         }
         if (record->record_type != WG_EVENT) {
             continue;
         }
-        if (record->value_type == WG_VT_COMMAND_DISTRIBUTION && record->detail > 0) {
+        if (record->value_type == WG_VT_COMMAND_DISTRIBUTION && record->detail > 0 &&
+            p == DEPLOYMENT_PARTITION) {
             distribution_event(b, own, entry, record, judge_entry_detail(entry, record));
         } else if ((record->value_type == WG_VT_PROCESS &&
                     record->intent == WG_PROCESS_CREATED) ||

@@ -40,6 +40,7 @@
 #include "sim/judges/detail.h"
 #include "sim/judges/models/subjects.h"
 #include "sim/judges/models/waits.h"
+#include "waggle/intents.h"
 
 /* Answers, and the end of messages past their deadline. */
 #define PATIENCE JUDGE_WAITS_REMEMBERED
@@ -143,6 +144,15 @@ static void offer(struct sim_judges *b, wg_partition_id p, const struct judge_re
     }
     subscription->offered = detail->message;
     subscription->since = b->now;
+}
+
+/* The instance that a message starts is the one of its process that has it. */
+static void starts(struct sim_judges *b, wg_partition_id p, const struct judge_record *record) {
+    struct judge_detail detail = judge_detail_read(record);
+    if (is_offered(correlation_of(b, p), detail.message, detail.process)) {
+        violate(b, p, record, "starts a process with a message that one of its instances has had");
+    }
+    judge_map_put(&correlation_of(b, p)->offered, both((uint64_t)detail.message, detail.process), 1);
 }
 
 static struct taken *home_of(const struct sim_judges *b, wg_partition_id p) {
@@ -458,6 +468,9 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
         } else if (record->record_type == WG_EVENT && record->value_type == WG_VT_ERROR &&
                    record->instance > 0) {
             judge_map_put(&home_of(b, p)->banned, (uint64_t)record->instance, 1);
+        } else if (record->value_type == WG_VT_MESSAGE_START_EVENT_SUBSCRIPTION &&
+                   record->intent == WG_MESSAGE_START_CORRELATED && entry->values != NULL) {
+            starts(b, p, record);
         }
         if (record->detail == 0) {
             continue;

@@ -39,20 +39,39 @@
 static struct sim_bpmn bpmn;
 static uint8_t bytes[WG_MODEL_TEXTS_MAX * 2];
 
+/* Plain if it can be. */
 static struct wg_model compiled(const char *text) {
-    if (!sim_bpmn_compile(text, strlen(text), &bpmn)) {
-        fail_msg("line %u: %s", bpmn.line, bpmn.message);
+    static struct wg_model_builder plain;
+    if (!sim_bpmn_compile(text, strlen(text), NULL, &bpmn)) {
+        fail_msg("line %u: %s", bpmn.problems[0].line, bpmn.problems[0].message);
     }
     struct wg_writer out = wg_writer_on(bytes, sizeof bytes);
     assert_int_equal(wg_model_finish(&bpmn.model, &out), WG_OK);
+    struct wg_model model = wg_model_on(wg_writer_bytes(&out));
+    memset(&plain, 0, sizeof plain);
+    if (sim_bpmn_make_plain(&model, &plain)) {
+        out = wg_writer_on(bytes, sizeof bytes);
+        assert_int_equal(wg_model_finish(&plain, &out), WG_OK);
+    }
     return wg_model_on(wg_writer_bytes(&out));
 }
 
+static bool is_plain(const char *text) {
+    struct wg_model model = compiled(text);
+    return !wg_model_is_general(&model);
+}
+
+static uint32_t refused_line;
+
 static void refused(const char *text, const char *words) {
-    assert_false(sim_bpmn_compile(text, strlen(text), &bpmn));
-    if (strstr(bpmn.message, words) == NULL) {
-        fail_msg("\"%s\" does not say \"%s\"", bpmn.message, words);
+    assert_false(sim_bpmn_compile(text, strlen(text), NULL, &bpmn));
+    for (uint32_t i = 0; i < bpmn.problem_count; i++) {
+        if (strstr(bpmn.problems[i].message, words) != NULL) {
+            refused_line = bpmn.problems[i].line;
+            return;
+        }
     }
+    fail_msg("\"%s\" does not say \"%s\"", bpmn.problems[0].message, words);
 }
 
 static void ids_types_and_numbers_are_kept(void **unused) {
@@ -70,11 +89,11 @@ static void durations_have_limits(void **unused) {
     (void)unused;
     static const struct {
         const char *text;
-        int64_t ms; /* 0 = refused */
+        int64_t ms; /* 0 = refused, -1 = for a general process */
     } cases[] = {{"PT2S", 2000},    {"PT0.25S", 250}, {" PT1.0009S ", 1000}, {"PT30S", 30000},
-                 {"PT0M5S", 5000},  {"PT31S", 0},     {"PT", 0},             {"PT0S", 0},
-                 {"P1D", 0},        {"PT1.5M", 0},    {"PT5", 0},            {"PT1S1M", 0},
-                 {"PT99999999999S", 0}, {"2S", 0}};
+                 {"PT0M5S", 5000},  {"PT31S", -1},     {"PT", 0},             {"PT0S", -1},
+                 {"P1D", -1},        {"PT1.5M", 0},    {"PT5", 0},            {"PT1S1M", 0},
+                 {"PT99999999999S", -1}, {"2S", 0}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         char text[2000];
         snprintf(text, sizeof text,
@@ -84,6 +103,8 @@ static void durations_have_limits(void **unused) {
                  cases[i].text);
         if (cases[i].ms == 0) {
             refused(text, "timeDuration");
+        } else if (cases[i].ms < 0) {
+            assert_false(is_plain(text));
         } else {
             struct wg_model model = compiled(text);
             uint32_t timer = wg_model_find(&model, wg_bytes_str("w"));
@@ -134,38 +155,33 @@ static void multi_instance_and_events_stand_around(void **unused) {
 
 static void nested_splits_are_accepted(void **unused) {
     (void)unused;
-    compiled(OPEN START AND("a") AND("b") XOR("x", "f5") JOIN("j") TASK("t") TASK("u") TASK("v")
+    assert_true(is_plain(OPEN START AND("a") AND("b") XOR("x", "f5") JOIN("j") TASK("t") TASK("u") TASK("v")
                  END("e") FLOW("f1", "s", "a") FLOW("f2", "a", "x") FLOW("f3", "a", "v")
                      FLOW("f5", "x", "t") IF("f4", "x", "u", "=n=1") FLOW("f6", "t", "j")
                          FLOW("f7", "u", "j") FLOW("f8", "j", "b") FLOW("f9", "v", "b")
-                             FLOW("f10", "b", "e") CLOSE);
+                             FLOW("f10", "b", "e") CLOSE));
     /* each way ends by itself */
-    compiled(OPEN START AND("a") TASK("t") END("e") END("g") FLOW("f1", "s", "a")
-                 FLOW("f2", "a", "t") FLOW("f3", "a", "g") FLOW("f4", "t", "e") CLOSE);
+    assert_true(is_plain(OPEN START AND("a") TASK("t") END("e") END("g") FLOW("f1", "s", "a")
+                 FLOW("f2", "a", "t") FLOW("f3", "a", "g") FLOW("f4", "t", "e") CLOSE));
 }
 
-static void paths_that_get_stuck_are_refused(void **unused) {
+static void paths_that_may_get_stuck_are_not_plain(void **unused) {
     (void)unused;
-    refused(OPEN START XOR("x", "f2") AND("j") END("e") FLOW("f1", "s", "x") FLOW("f2", "x", "j")
-                IF("f3", "x", "j", "=n=1") FLOW("f4", "j", "e") CLOSE,
-            "of which only one comes");
-    refused(OPEN START AND("a") JOIN("j") END("e") FLOW("f1", "s", "a") FLOW("f2", "a", "j")
-                FLOW("f3", "a", "j") FLOW("f4", "j", "e") CLOSE,
-            "side by side");
+    assert_false(is_plain(OPEN START XOR("x", "f2") AND("j") END("e") FLOW("f1", "s", "x") FLOW("f2", "x", "j")
+                IF("f3", "x", "j", "=n=1") FLOW("f4", "j", "e") CLOSE));
+    assert_false(is_plain(OPEN START AND("a") JOIN("j") END("e") FLOW("f1", "s", "a") FLOW("f2", "a", "j")
+                FLOW("f3", "a", "j") FLOW("f4", "j", "e") CLOSE));
     /* one of the ways into the join may end before */
-    refused(OPEN START AND("a") AND("j") XOR("x", "f4") END("g") END("e") FLOW("f1", "s", "a")
+    assert_false(is_plain(OPEN START AND("a") AND("j") XOR("x", "f4") END("g") END("e") FLOW("f1", "s", "a")
                 FLOW("f2", "a", "x") FLOW("f3", "a", "j") FLOW("f4", "x", "j")
-                    IF("f5", "x", "g", "=n=1") FLOW("f6", "j", "e") CLOSE,
-            "may not come");
+                    IF("f5", "x", "g", "=n=1") FLOW("f6", "j", "e") CLOSE));
     /* the task goes on, and both come */
-    refused(OPEN START TASK("t") AT("b", "t", "false") JOIN("j") END("e") FLOW("f1", "s", "t")
-                FLOW("f2", "t", "j") FLOW("f3", "b", "j") FLOW("f4", "j", "e") CLOSE,
-            "end of its own");
+    assert_false(is_plain(OPEN START TASK("t") AT("b", "t", "false") JOIN("j") END("e") FLOW("f1", "s", "t")
+                FLOW("f2", "t", "j") FLOW("f3", "b", "j") FLOW("f4", "j", "e") CLOSE));
     refused(OPEN START JOIN("j") XOR("x", "f3") END("e") FLOW("f1", "s", "j") FLOW("f2", "j", "x")
                 FLOW("f3", "x", "e") IF("f4", "x", "j", "=n=1") CLOSE,
             "circle");
-    refused(OPEN START END("e") TASK("t") END("g") FLOW("f1", "s", "e") FLOW("f2", "t", "g") CLOSE,
-            "no incoming flow");
+    assert_false(is_plain(OPEN START END("e") TASK("t") END("g") FLOW("f1", "s", "e") FLOW("f2", "t", "g") CLOSE));
 }
 
 static void strange_files_are_refused(void **unused) {
@@ -211,7 +227,7 @@ static void large_files_are_read(void **unused) {
     memset(text + len, '\n', 70000);
     sprintf(text + len + 70000, "<bad/>" CLOSE);
     refused(text, "`bad` is not supported");
-    assert_int_equal(bpmn.line, 70004);
+    assert_int_equal(refused_line, 70004);
 }
 
 /* The compact form would be refused without saying why. */
@@ -224,32 +240,32 @@ static void places_of_events_and_flows_are_checked(void **unused) {
             "which begins a way");
     refused(OPEN START XOR("x", "f1") END("e") END("g") FLOW("f1", "s", "x")
                 IF("f2", "x", "e", "=n=1") IF("f3", "x", "g", "=n=2") CLOSE,
-            "`x` needs a default flow");
+            "one of its own");
 }
 
 static void ids_are_unique_and_flows_begin_somewhere(void **unused) {
     (void)unused;
     refused(OPEN START TASK("t") END("t") FLOW("f", "s", "t") CLOSE,
             "a second element with the id `t`; the first is in line 5");
-    assert_int_equal(bpmn.line, 6);
+    assert_int_equal(refused_line, 6);
     refused(OPEN START TASK("t") END("e") FLOW("f", "s", "t") FLOW("f", "t", "e") CLOSE,
             "a second element with the id `f`");
     refused(OPEN START END("e") FLOW("f", "s", "e") FLOW("g", "nowhere", "e") CLOSE, "sourceRef");
-    assert_int_equal(bpmn.line, 7);
+    assert_int_equal(refused_line, 7);
 }
 
 /* Whatever node they stand at; what is only drawn or noted may stand there. */
 static void what_changes_a_node_is_refused(void **unused) {
     (void)unused;
-    static const char *const extensions[] = {"ioMapping", "executionListeners", "taskListeners"};
+    static const char *const extensions[] = {"executionListener", "taskListener"};
     for (size_t i = 0; i < sizeof extensions / sizeof *extensions; i++) {
         char text[2000];
         snprintf(text, sizeof text,
-                 OPEN START "<endEvent id=\"e\">\n<extensionElements>\n<z:%s/></extensionElements>"
-                            "</endEvent>" FLOW("f", "s", "e") CLOSE,
-                 extensions[i]);
-        refused(text, "mappings and listeners");
-        assert_int_equal(bpmn.line, 7);
+                 OPEN START "<endEvent id=\"e\">\n<extensionElements>\n<z:%ss><z:%s/></z:%ss>"
+                            "</extensionElements></endEvent>" FLOW("f", "s", "e") CLOSE,
+                 extensions[i], extensions[i], extensions[i]);
+        refused(text, "Listener` is not supported");
+        assert_int_equal(refused_line, 7);
     }
     compiled(OPEN "<property id=\"q\"/><group id=\"g\"/><dataObject id=\"d\"/>"
                   "<dataObjectReference id=\"r\" dataObjectRef=\"d\"/><dataStoreReference id=\"w\"/>"
@@ -320,7 +336,7 @@ int main(void) {
         cmocka_unit_test(default_flow_comes_last),
         cmocka_unit_test(multi_instance_and_events_stand_around),
         cmocka_unit_test(nested_splits_are_accepted),
-        cmocka_unit_test(paths_that_get_stuck_are_refused),
+        cmocka_unit_test(paths_that_may_get_stuck_are_not_plain),
         cmocka_unit_test(strange_files_are_refused),
         cmocka_unit_test(large_files_are_read),
         cmocka_unit_test(places_of_events_and_flows_are_checked),

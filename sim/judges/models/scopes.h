@@ -1,0 +1,43 @@
+/* Open element instances of one partition, for the judges of general processes. Each judge has a table
+ * of its own, whose rows begin with struct judge_scope. */
+#ifndef SIM_JUDGES_MODELS_SCOPES_H
+#define SIM_JUDGES_MODELS_SCOPES_H
+
+#include "sim/judges/elements.h"
+#include "sim/judges/models/models.h"
+
+struct judge_scope {
+    wg_key key; /* 0 = the row is free */
+    wg_key around, caller; /* its flow scope; of a process instance, its call; or none */
+    const struct sim_judge_element *element; /* one that demands nothing, if its process is plain */
+    uint32_t next_free;
+};
+
+struct judge_scopes {
+    struct judge_deque rows;
+    struct judge_map by_key, elements;
+    uint32_t indexed; /* of the setup's elements */
+    uint32_t free; /* number + 1; 0 = none */
+};
+
+/* NULL = none. Rows move when one is added. */
+void *judge_scope_find(const struct judge_scopes *scopes, wg_key key);
+/* The row of that key, zeroed if it is new. */
+void *judge_scope_add(struct judge_scopes *scopes, wg_key key, uint32_t bytes);
+/* The same with what ELEMENT_ACTIVATING says. */
+void *judge_scope_begin(const struct sim_judges *b, struct judge_scopes *scopes,
+                        const struct judge_record *record, uint32_t bytes);
+void judge_scope_drop(struct judge_scopes *scopes, wg_key key);
+void judge_scopes_free(struct judge_scopes *scopes);
+/* The element of a PROCESS_INSTANCE record. */
+const struct sim_judge_element *judge_element_of(const struct sim_judges *b,
+                                                 struct judge_scopes *scopes,
+                                                 const struct judge_record *record);
+
+static inline wg_key judge_key_in(struct wg_bytes value, const char *name) {
+    wg_key key = -1;
+    judge_map_int(value, name, &key);
+    return key;
+}
+
+#endif

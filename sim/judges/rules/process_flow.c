@@ -1,0 +1,281 @@
+/* Judge process-flow: the rule at the end says what it demands.
+ *
+ * Sound: events stand in the order in which they changed the state. At the end, a partition counts only
+ * if every command that the engine wrote for an instance has had its turn.
+ * Evidence: committed records with their values; flows and joins of the scenario's models.
+ * Memory: about 100 bytes per open element instance. */
+#include "sim/judges/models/scopes.h"
+#include "sim/judges/rule.h"
+#include "waggle/intents.h"
+
+struct row {
+    struct judge_scope scope;
+    wg_key instance;
+    wg_position began, changed; /* of a process instance: when a variable was last updated */
+    uint32_t children, waits;   /* a call's instance is a child */
+    uint32_t flows, parked;     /* taken and not used up; of those, into parallel joins */
+    uint8_t state;
+    bool interrupted, banned, contains;
+};
+
+struct process_flow {
+    struct judge_scopes scopes;
+    struct judge_map tokens; /* scope and flow -> count */
+    struct judge_map wanted; /* process instances that a client or an event has asked for */
+    uint32_t wanted_count;
+    wg_position asked, answered;
+};
+
+struct seen {
+    struct sim_judges *b;
+    wg_partition_id p;
+    struct process_flow *own;
+    const struct judge_record *record;
+};
+
+static void release(void *state) {
+    struct process_flow *own = state;
+    judge_scopes_free(&own->scopes);
+    judge_map_free(&own->tokens);
+    judge_map_free(&own->wanted);
+}
+
+static bool demand(const struct seen *s, bool holds, const char *what) {
+    if (!holds) {
+        judge_violate(s->b, RULE_PROCESS_FLOW, SIM_BLAME_ENGINE, s->p, -1, "record %lld %s (key %lld)",
+                      (long long)s->record->position, what, (long long)s->record->key);
+    }
+    return holds;
+}
+
+static struct row *find(const struct seen *s, wg_key key) {
+    return judge_scope_find(&s->own->scopes, key);
+}
+
+/* Adds 1 or -1; false: there was none to take. */
+static bool move_token(const struct seen *s, struct row *scope, const struct sim_judge_element *flow,
+                       int32_t change) {
+    uint64_t key = judge_spread(flow - s->b->setup->elements, judge_spread(scope->scope.key, 0));
+    uint64_t count = 0;
+    if (!judge_map_get(&s->own->tokens, key, &count) && change < 0) {
+        return false;
+    }
+    count += (uint64_t)change;
+    if (count == 0) {
+        judge_map_remove(&s->own->tokens, key);
+    } else {
+        judge_map_put(&s->own->tokens, key, count);
+    }
+    scope->flows += (uint32_t)change;
+    scope->parked += flow->leads_to->entry == SIM_ENTERED_BY_ALL ? (uint32_t)change : 0;
+    return true;
+}
+
+static void use_flows(const struct seen *s, struct row *scope, const struct sim_judge_element *e) {
+    uint32_t all = 0, come = 0;
+    for (const struct sim_judge_element *flow = e->first_in; flow != NULL; flow = flow->next_in) {
+        all++;
+        come += (come == 0 || e->entry != SIM_ENTERED_BY_ONE) && move_token(s, scope, flow, -1);
+    }
+    demand(s, come >= (e->entry == SIM_ENTERED_BY_ALL ? all : 1),
+           "activates an element without the flows that lead to it");
+}
+
+static bool take_wanted(struct process_flow *own, wg_key instance) {
+    uint64_t ignored;
+    bool wanted = judge_map_get(&own->wanted, (uint64_t)instance, &ignored);
+    judge_map_remove(&own->wanted, (uint64_t)instance);
+    own->wanted_count -= wanted;
+    return wanted;
+}
+
+static void begins(const struct seen *s) {
+    struct row *row = judge_scope_begin(s->b, &s->own->scopes, s->record, sizeof *row);
+    const struct sim_judge_element *e = row->scope.element;
+    row->state = WG_PI_ELEMENT_ACTIVATING;
+    row->instance = s->record->instance;
+    row->began = s->record->position;
+    if (row->scope.around < 0 && row->scope.caller < 0) {
+        demand(s, take_wanted(s->own, row->instance), "starts an instance that nothing asked for");
+        return;
+    }
+    struct row *outer = find(s, row->scope.around < 0 ? row->scope.caller : row->scope.around);
+    if (!demand(s, outer != NULL && outer->state == WG_PI_ELEMENT_ACTIVATED && !outer->interrupted,
+                "activates an element in a scope that does not run")) {
+        return;
+    }
+    if (e->entry != SIM_ENTERED_BY_EVENT) {
+        use_flows(s, outer, e);
+    } else if (e->interrupts || row->scope.around < 0) {
+        demand(s, outer->children == 0, "activates beside others what has to be alone in its scope");
+        outer->interrupted = true;
+    }
+    outer->children++;
+    outer->contains = true;
+}
+
+static void ends(const struct seen *s, const struct row *row) {
+    const struct sim_judge_element *e = row->scope.element;
+    struct row *outer = find(s, row->scope.around < 0 ? row->scope.caller : row->scope.around);
+    bool completes = s->record->intent == WG_PI_ELEMENT_COMPLETED;
+    judge_weigh(s->b, RULE_PROCESS_FLOW);
+    demand(s, row->children == 0, "ends an element before what is inside it, or was called by it");
+    demand(s, row->waits == 0, "ends an element whose job, timer, subscription or incident is open");
+    demand(s, !completes || row->flows == 0 || row->interrupted,
+           "completes a scope in which a flow has not arrived");
+    if (outer != NULL) {
+        outer->children--;
+        outer->interrupted |= completes && e->interrupts;
+        if (completes && e->leads_to != NULL) {
+            move_token(s, outer, e, 1);
+        }
+    }
+    judge_scope_drop(&s->own->scopes, s->record->key);
+}
+
+static void element_event(const struct seen *s) {
+    uint8_t intent = s->record->intent;
+    if (intent == WG_PI_SEQUENCE_FLOW_TAKEN) {
+        const struct sim_judge_element *flow = judge_element_of(s->b, &s->own->scopes, s->record);
+        struct row *scope = find(s, judge_key_in(s->record->value, "flowScopeKey"));
+        if (demand(s, scope != NULL, "takes a flow in no open scope") && flow->leads_to != NULL) {
+            move_token(s, scope, flow, 1);
+        }
+        return;
+    }
+    if (intent == WG_PI_ELEMENT_ACTIVATING) {
+        begins(s);
+        return;
+    }
+    struct row *row = find(s, s->record->key);
+    if (!demand(s, row != NULL && (intent == WG_PI_ELEMENT_TERMINATING ? row->state < intent
+                                                                        : row->state + 1 == intent),
+                "is out of order in the life of its element")) {
+        return;
+    }
+    row->state = intent;
+    if (intent == WG_PI_ELEMENT_COMPLETED || intent == WG_PI_ELEMENT_TERMINATED) {
+        ends(s, row);
+    }
+}
+
+#define BIT(intent) (1u << (intent))
+
+static const struct wait {
+    const char *holder;
+    uint32_t opens, closes, closes_if_caught;
+} waits[UINT8_MAX + 1] = {
+    [WG_VT_JOB] = {"elementInstanceKey", BIT(WG_JOB_CREATED),
+                   BIT(WG_JOB_COMPLETED) | BIT(WG_JOB_CANCELED), BIT(WG_JOB_ERROR_THROWN)},
+    [WG_VT_USER_TASK] = {"elementInstanceKey", BIT(WG_USER_TASK_CREATED),
+                         BIT(WG_USER_TASK_COMPLETED) | BIT(WG_USER_TASK_CANCELED), 0},
+    [WG_VT_TIMER] = {"elementInstanceKey", BIT(WG_TIMER_CREATED),
+                     BIT(WG_TIMER_TRIGGERED) | BIT(WG_TIMER_CANCELED), 0},
+    [WG_VT_INCIDENT] = {"elementInstanceKey", BIT(WG_INCIDENT_CREATED), BIT(WG_INCIDENT_RESOLVED), 0},
+    [WG_VT_PROCESS_MESSAGE_SUBSCRIPTION] = {"elementInstanceKey",
+                                            BIT(WG_PROCESS_SUBSCRIPTION_CREATING),
+                                            BIT(WG_PROCESS_SUBSCRIPTION_DELETING),
+                                            BIT(WG_PROCESS_SUBSCRIPTION_CORRELATED)},
+    [WG_VT_SIGNAL_SUBSCRIPTION] = {"catchEventInstanceKey", BIT(WG_SIGNAL_SUBSCRIPTION_CREATED),
+                                   BIT(WG_SIGNAL_SUBSCRIPTION_DELETED), 0},
+};
+
+static void wait_event(const struct seen *s, const struct wait *wait) {
+    uint32_t intent = BIT(s->record->intent % 32);
+    bool opens = (wait->opens & intent) != 0;
+    bool closes = ((wait->closes | (s->record->caught ? wait->closes_if_caught : 0)) & intent) != 0;
+    wg_key holder = opens || closes ? judge_key_in(s->record->value, wait->holder) : -1;
+    struct row *row = find(s, holder);
+    if (holder >= 0 && demand(s, row != NULL, "belongs to no open element")) {
+        row->waits = opens ? row->waits + 1 : row->waits - 1;
+    }
+}
+
+static void other_event(const struct seen *s) {
+    const struct judge_record *record = s->record;
+    bool starts = record->value_type == WG_VT_PROCESS_INSTANCE_CREATION ||
+                  (record->value_type == WG_VT_PROCESS_EVENT &&
+                   record->intent == WG_PROCESS_EVENT_TRIGGERING &&
+                   find(s, judge_key_in(record->value, "scopeKey")) == NULL);
+    bool updates = record->value_type == WG_VT_VARIABLE && record->intent == WG_VARIABLE_UPDATED;
+    if (!starts && !updates && record->value_type != WG_VT_ERROR) {
+        return;
+    }
+    wg_key key = judge_key_in(record->value, "processInstanceKey");
+    struct row *instance = find(s, key);
+    if (starts) {
+        judge_map_put(&s->own->wanted, (uint64_t)key, 1);
+        s->own->wanted_count++;
+    } else if (instance != NULL) {
+        instance->changed = record->position;
+        instance->banned |= !updates;
+    } else if (!updates) {
+        take_wanted(s->own, key); /* banned before it began */
+    }
+}
+
+static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+    for (uint32_t i = 0; entry->values != NULL && i < entry->count; i++) {
+        const struct judge_record *record = &entry->records[i];
+        struct seen s = {b, p, judge_state(b, RULE_PROCESS_FLOW, p - 1), record};
+        s.own->answered = record->source > s.own->answered ? record->source : s.own->answered;
+        if (record->record_type != WG_EVENT) {
+            bool later = record->record_type == WG_COMMAND && record->source > 0 && !record->skip;
+            s.own->asked = later ? record->position : s.own->asked;
+        } else if (record->value_type == WG_VT_PROCESS_INSTANCE) {
+            element_event(&s);
+        } else if (waits[record->value_type].holder != NULL) {
+            wait_event(&s, &waits[record->value_type]);
+        } else {
+            other_event(&s);
+        }
+    }
+}
+
+/* The events at a scope that has run empty are no reason for it to stay. */
+static bool is_stuck(const struct process_flow *own, const struct row *row) {
+    const struct row *instance = judge_scope_find(&own->scopes, row->instance);
+    bool emptied = row->contains && row->state != WG_PI_ELEMENT_COMPLETING;
+    return instance != NULL && !instance->banned && row->children == 0 &&
+           (row->waits == 0 || emptied) && (row->parked == 0 || row->interrupted) &&
+           !(row->scope.element->body && instance->changed > row->began);
+}
+
+static void on_finish(struct sim_judges *b) {
+    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+        const struct process_flow *own = judge_state(b, RULE_PROCESS_FLOW, p - 1);
+        if (own->asked > own->answered) {
+            continue;
+        }
+        for (uint32_t i = 0; i < own->scopes.rows.count; i++) {
+            const struct row *row = judge_deque_at(&own->scopes.rows, i);
+            if (row->scope.key != 0 && is_stuck(own, row)) {
+                judge_violate(b, RULE_PROCESS_FLOW, SIM_BLAME_ENGINE, p, -1,
+                              "at the end `%.*s` (key %lld) is open and waits for nothing",
+                              (int)row->scope.element->id.len, (const char *)row->scope.element->id.ptr,
+                              (long long)row->scope.key);
+            }
+        }
+        if (own->wanted_count > 0) {
+            judge_violate(b, RULE_PROCESS_FLOW, SIM_BLAME_ENGINE, p, -1,
+                          "%u process instances were asked for and never began", own->wanted_count);
+        }
+    }
+}
+
+const struct judge_rule judge_process_flow_rule = {
+    .id = "process-flow",
+    .demand =
+        "An instance begins because a client, an event or a call asked for it, and an element "
+        "because the flows into it were taken, in a scope that runs. It ends after all that is "
+        "inside it or was called by it, with no job, timer, subscription or incident left. At the "
+        "end, every open element waits for one of those.",
+    .scope =
+        "Scenarios with a general BPMN process. Three things may stand still, as in Zeebe: a "
+        "banned instance, a scope with a flow at a parallel gateway, and a multi-instance body "
+        "whose collection may have changed.",
+    .copies = JUDGE_PER_PARTITION,
+    .bytes = sizeof(struct process_flow),
+    .release = release,
+    .on = {.entry = on_entry, .finish = on_finish},
+};

@@ -1,0 +1,291 @@
+/* Judge process-variables: the rule at the end says what it demands.
+ *
+ * Sound: between ELEMENT_COMPLETING and the next event of an element or incident, only the element that
+ * completes sets variables. Values are compared by hash; through mappings only texts and whole numbers,
+ * whose bytes an expression leaves as they are.
+ * Evidence: committed records with their values; mappings and calls of the scenario's models.
+ * Memory: about 100 bytes per open element instance, 24 per variable. */
+#include "sim/judges/models/scopes.h"
+#include "sim/judges/rule.h"
+
+struct variable {
+    uint64_t name, content;
+    bool simple;
+};
+
+struct row {
+    struct judge_scope scope;
+    struct judge_deque variables;
+    struct judge_deque given; /* by its job, user or child, and not set yet */
+    uint64_t for_child;       /* digest */
+};
+
+struct process_variables {
+    struct judge_scopes scopes;
+    wg_key completing;
+};
+
+struct seen {
+    struct sim_judges *b;
+    wg_partition_id p;
+    struct process_variables *own;
+    const struct judge_record *record;
+};
+
+static void free_row(struct row *row) {
+    judge_deque_free(&row->variables);
+    judge_deque_free(&row->given);
+}
+
+static void release(void *state) {
+    struct process_variables *own = state;
+    for (uint32_t i = 0; i < own->scopes.rows.count; i++) {
+        free_row(judge_deque_at(&own->scopes.rows, i));
+    }
+    judge_scopes_free(&own->scopes);
+}
+
+static bool demand(const struct seen *s, bool holds, const char *what) {
+    judge_weigh(s->b, RULE_PROCESS_VARIABLES);
+    if (!holds) {
+        judge_violate(s->b, RULE_PROCESS_VARIABLES, SIM_BLAME_ENGINE, s->p, -1,
+                      "record %lld %s (key %lld)", (long long)s->record->position, what,
+                      (long long)s->record->key);
+    }
+    return holds;
+}
+
+static struct row *find(const struct seen *s, wg_key key) {
+    return judge_scope_find(&s->own->scopes, key);
+}
+
+static struct variable *named(const struct judge_deque *variables, uint64_t name) {
+    for (uint32_t i = 0; i < variables->count; i++) {
+        struct variable *each = judge_deque_at(variables, i);
+        if (each->name == name) {
+            return each;
+        }
+    }
+    return NULL;
+}
+
+static void set(struct judge_deque *variables, struct variable variable) {
+    struct variable *known = named(variables, variable.name);
+    variables->elem = sizeof variable;
+    *(known != NULL ? known : (struct variable *)judge_deque_push(variables)) = variable;
+}
+
+static struct variable variable_of(struct wg_bytes name, struct wg_bytes value) {
+    bool simple = value.len > 0 && (value.ptr[0] < 0x80 || value.ptr[0] >> 5 == 5);
+    return (struct variable){judge_text_hash(name), judge_text_hash(value), simple};
+}
+
+static const struct variable *visible(const struct seen *s, const struct row *from, uint64_t name) {
+    const struct variable *found = NULL;
+    for (; from != NULL && found == NULL; from = find(s, from->scope.around)) {
+        found = named(&from->variables, name);
+    }
+    return found;
+}
+
+static uint64_t share_of(struct variable variable) {
+    return judge_spread((int64_t)variable.name, judge_spread(0, variable.content));
+}
+
+static uint64_t digest(const struct seen *s, const struct row *from, bool own_only) {
+    uint64_t sum = 0;
+    for (const struct row *at = from; at != NULL; at = own_only ? NULL : find(s, at->scope.around)) {
+        for (uint32_t i = 0; i < at->variables.count; i++) {
+            const struct variable *each = judge_deque_at(&at->variables, i);
+            if (at == from || visible(s, from, each->name) == each) {
+                sum += share_of(*each);
+            }
+        }
+    }
+    return sum;
+}
+
+/* --- jobs ------------------------------------------------------------------------------------- */
+
+static void add_to_digest(void *ctx, struct wg_bytes name, struct wg_bytes value) {
+    *(uint64_t *)ctx += share_of(variable_of(name, value));
+}
+
+static void check_job(void *ctx, uint64_t number, struct wg_bytes job) {
+    (void)number;
+    const struct seen *s = ctx;
+    struct wg_bytes document = {NULL, 0};
+    uint64_t sum = 0;
+    judge_map_bytes(job, "variables", &document);
+    judge_map_entries(document, add_to_digest, &sum);
+    demand(s, sum == digest(s, find(s, judge_key_in(job, "elementInstanceKey")), false),
+           "gives a worker other variables than its task sees");
+}
+
+static void check_jobs(void *ctx, struct wg_bytes name, struct wg_bytes value) {
+    if (name.len == 4 && memcmp(name.ptr, "jobs", 4) == 0) {
+        judge_array_items(value, check_job, ctx);
+    }
+}
+
+static void add_given(void *ctx, struct wg_bytes name, struct wg_bytes value) {
+    set(ctx, variable_of(name, value));
+}
+
+static void answered(const struct seen *s) {
+    struct row *task = find(s, judge_key_in(s->record->value, "elementInstanceKey"));
+    struct wg_bytes document;
+    if (task != NULL && judge_map_bytes(s->record->value, "variables", &document)) {
+        judge_map_entries(document, add_given, &task->given);
+    }
+}
+
+/* --- variables and elements ------------------------------------------------------------------- */
+
+static bool has_outputs(const struct sim_judge_element *e) {
+    return e->mapping_count > 0 && e->mappings[e->mapping_count - 1].output;
+}
+
+static bool lets_out(const struct sim_judge_element *e, uint64_t name) {
+    for (uint32_t i = 0; i < e->mapping_count; i++) {
+        if (e->mappings[i].output && judge_text_hash(e->mappings[i].target) == name) {
+            return true;
+        }
+    }
+    return !has_outputs(e) && !e->keeps_child;
+}
+
+static void has_arrived(struct row *element, const struct variable *variable) {
+    struct variable *given = variable == NULL ? NULL : named(&element->given, variable->name);
+    if (given != NULL && given->content == variable->content) {
+        *given = *(struct variable *)judge_deque_at(&element->given, element->given.count - 1);
+        judge_deque_pop_back(&element->given, 1);
+    }
+}
+
+/* Those of a process instance come before it does. */
+static void variable_event(const struct seen *s) {
+    struct wg_bytes value = s->record->value, name = {NULL, 0}, content = {NULL, 0};
+    wg_key key = judge_key_in(value, "scopeKey");
+    bool creates = s->record->intent == WG_VARIABLE_CREATED;
+    struct row *scope = key == judge_key_in(value, "processInstanceKey")
+                            ? judge_scope_add(&s->own->scopes, key, sizeof *scope)
+                            : find(s, key);
+    judge_map_text(value, "name", &name);
+    judge_map_bytes(value, "value", &content);
+    struct variable variable = variable_of(name, content);
+    if (!demand(s, scope != NULL && creates == (named(&scope->variables, variable.name) == NULL),
+                "creates a variable twice or in no open scope, or updates one that is not there")) {
+        return;
+    }
+    struct row *by = find(s, s->own->completing);
+    if (by != NULL && by != scope && !scope->scope.element->body) {
+        const struct variable *nearest = visible(s, find(s, by->scope.around), variable.name);
+        demand(s, lets_out(by->scope.element, variable.name),
+               "lets a variable out of an element that has to keep it");
+        demand(s, nearest == named(&scope->variables, variable.name) &&
+                      (nearest != NULL || scope->scope.around < 0),
+               "sets a variable elsewhere than in the nearest scope that knows it");
+    }
+    if (by != NULL) {
+        has_arrived(by, &variable);
+    }
+    set(&scope->variables, variable);
+}
+
+static void check_mappings(const struct seen *s, const struct row *row, bool output) {
+    const struct sim_judge_element *e = row->scope.element;
+    const struct row *around = find(s, row->scope.around);
+    for (uint32_t i = 0; i < e->mapping_count && around != NULL; i++) {
+        if (e->mappings[i].output != output) {
+            continue;
+        }
+        uint64_t name = judge_text_hash(e->mappings[i].target);
+        const struct variable *source = visible(s, row, judge_text_hash(e->mappings[i].copies));
+        const struct variable *target =
+            output ? visible(s, around->scope.element->body ? row : around, name)
+                   : named(&row->variables, name);
+        bool copied = e->mappings[i].copies.len > 0 && source != NULL && source->simple;
+        demand(s, target != NULL && (!copied || source->content == target->content),
+               "comes although a mapping has not set its target");
+    }
+}
+
+static void completed(const struct seen *s, struct row *row) {
+    struct row *call = find(s, row->scope.caller);
+    check_mappings(s, row, true);
+    demand(s, row->given.count == 0, "completes an element, but not all that it was given is set");
+    if (call != NULL && (!call->scope.element->keeps_child || has_outputs(call->scope.element))) {
+        for (uint32_t i = 0; i < row->variables.count; i++) {
+            set(&call->given, *(struct variable *)judge_deque_at(&row->variables, i));
+        }
+    }
+}
+
+static void element_event(const struct seen *s) {
+    uint8_t intent = s->record->intent;
+    struct row *row = intent == WG_PI_ELEMENT_ACTIVATING
+                          ? judge_scope_begin(s->b, &s->own->scopes, s->record, sizeof *row)
+                          : find(s, s->record->key);
+    s->own->completing = intent == WG_PI_ELEMENT_COMPLETING ? s->record->key : 0;
+    if (row == NULL) {
+        return;
+    }
+    const struct row *call = find(s, row->scope.caller);
+    if (intent == WG_PI_ELEMENT_ACTIVATING && call != NULL) {
+        demand(s, call->for_child == digest(s, row, true),
+               "starts an instance with other variables than its call hands over");
+    } else if (intent == WG_PI_ELEMENT_ACTIVATED) {
+        check_mappings(s, row, false);
+        if (row->scope.element->calls) {
+            row->for_child = digest(s, row, row->scope.element->keeps_parent);
+        }
+    } else if (intent == WG_PI_ELEMENT_COMPLETING) {
+        for (uint32_t i = row->given.count; i-- > 0;) { /* what does not change makes no event */
+            const struct variable *given = judge_deque_at(&row->given, i);
+            has_arrived(row, visible(s, row, given->name));
+        }
+    } else if (intent == WG_PI_ELEMENT_COMPLETED) {
+        completed(s, row);
+    }
+    if (intent == WG_PI_ELEMENT_COMPLETED || intent == WG_PI_ELEMENT_TERMINATED) {
+        free_row(row);
+        judge_scope_drop(&s->own->scopes, s->record->key);
+    }
+}
+
+static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+    for (uint32_t i = 0; entry->values != NULL && i < entry->count; i++) {
+        const struct judge_record *record = &entry->records[i];
+        struct seen s = {b, p, judge_state(b, RULE_PROCESS_VARIABLES, p - 1), record};
+        uint8_t type = record->record_type == WG_EVENT ? record->value_type : (uint8_t)WG_VT_NULL;
+        if (type == WG_VT_PROCESS_INSTANCE) {
+            element_event(&s);
+        } else if (type == WG_VT_VARIABLE) {
+            variable_event(&s);
+        } else if (type == WG_VT_INCIDENT) {
+            s.own->completing = 0;
+        } else if (type == WG_VT_JOB_BATCH) {
+            judge_map_entries(record->value, check_jobs, &s);
+        } else if ((type == WG_VT_JOB && record->intent == WG_JOB_COMPLETED) ||
+                   (type == WG_VT_USER_TASK && record->intent == WG_USER_TASK_COMPLETED)) {
+            answered(&s);
+        }
+    }
+}
+
+const struct judge_rule judge_process_variables_rule = {
+    .id = "process-variables",
+    .demand =
+        "A worker gets the variables that its task sees, a called instance those that its call "
+        "hands over. What a job, user or called instance gives is set in the nearest scope that "
+        "knows it. Every mapping sets its target, and only targets leave an element with output "
+        "mappings.",
+    .scope =
+        "Scenarios with a general BPMN process. The judge evaluates no FEEL: it compares the value "
+        "of a mapping only where that copies a variable with a short text or a small number.",
+    .copies = JUDGE_PER_PARTITION,
+    .bytes = sizeof(struct process_variables),
+    .release = release,
+    .on = {.entry = on_entry},
+};

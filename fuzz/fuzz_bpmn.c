@@ -1,5 +1,5 @@
-/* A BPMN file: refused with a reason, or a process that the engine takes. A plain one ends, whichever
- * ways its gateways and events take: played through a few times with tokens. */
+/* A BPMN file: refused with a reason, or a process that the engine takes. A plain one ends,
+ * whichever ways its gateways and events take: played through a few times with tokens. */
 #include "fuzz/fuzz.h"
 
 #include "sim/scenario/bpmn.h"

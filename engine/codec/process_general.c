@@ -39,7 +39,9 @@ struct wg_bytes wg_model_nth(const struct wg_model *model, uint32_t element,
     return wg_bytes_of(NULL, 0);
 }
 
-static bool is_digit(uint8_t c) { return c >= '0' && c <= '9'; }
+static bool is_digit(uint8_t c) {
+    return c >= '0' && c <= '9';
+}
 
 static bool is_of_name(uint8_t c) {
     return is_digit(c) || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z') || c == '_' || c >= 0x80;

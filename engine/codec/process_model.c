@@ -13,7 +13,8 @@
 _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "elements are copied as in memory");
 _Static_assert(sizeof(struct wg_model_element) == 24, "no padding");
 
-#define WORD(text) {(const uint8_t *)(text), sizeof(text) - 1}
+#define WORD(text)                                                                                 \
+    { (const uint8_t *)(text), sizeof(text) - 1 }
 
 /* What each kind is called in records (reference: protocol, BpmnElementType, BpmnEventType). */
 static const struct {
@@ -329,9 +330,9 @@ static bool element_is_right(const struct wg_model *model, uint32_t at, uint32_t
     struct wg_model_element e = wg_model_at(model, at);
     bool process = e.kind == WG_MODEL_PROCESS;
     if (e.kind > WG_MODEL_BOUNDARY_MESSAGE || process != (at == 0) || e.id_len == 0 ||
-        e.event != 0 || e.guise != 0 || e.flags > 1 ||
-        e.id_len > WG_MODEL_NAME_MAX || e.text_len > WG_MODEL_NAME_MAX ||
-        (uint32_t)e.id_at + e.id_len > text_len || (uint32_t)e.text_at + e.text_len > text_len) {
+        e.event != 0 || e.guise != 0 || e.flags > 1 || e.id_len > WG_MODEL_NAME_MAX ||
+        e.text_len > WG_MODEL_NAME_MAX || (uint32_t)e.id_at + e.id_len > text_len ||
+        (uint32_t)e.text_at + e.text_len > text_len) {
         return false;
     }
     if (process) {

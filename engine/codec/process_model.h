@@ -1,9 +1,9 @@
 /* The compact form of a process: what the engine runs. It is compiled outside from a readable text
  * and travels at the end of the deployed resource (docs/PROCESSES.md), so that the deployment's
  * record carries both. Element 0 is the process itself; sequence flows are elements too, those that
- * leave one node stand next to each other, and every node but start events, boundary events and what
- * a multi-instance body repeats is entered by flows. Each element names the one around it, which has
- * a lower number. A body and what it repeats have the same id, as in Zeebe.
+ * leave one node stand next to each other, and every node but start events, boundary events and
+ * what a multi-instance body repeats is entered by flows. Each element names the one around it,
+ * which has a lower number. A body and what it repeats have the same id, as in Zeebe.
  *
  * Bytes: "WGM1", u8 number of elements, u8 0, u16 length of the texts, the elements (struct
  * wg_model_element as it is in memory, little-endian), the texts.
@@ -23,7 +23,7 @@
 #define WG_MODEL_TEXTS_MAX 32768u
 #define WG_MODEL_NAME_MAX 60u /* bytes of an id, job type or variable */
 #define WG_MODEL_GENERAL_NAME_MAX 200u
-#define WG_MODEL_MAPPINGS_MAX 200u /* inputs of an element, or outputs, or headers */
+#define WG_MODEL_MAPPINGS_MAX 200u           /* inputs of an element, or outputs, or headers */
 #define WG_MODEL_PROPERTIES_MAX (256u << 10) /* bytes */
 #define WG_MODEL_BYTES_MAX (2 * WG_MODEL_TEXTS_MAX + WG_MODEL_PROPERTIES_MAX)
 #define WG_MODEL_TIMER_MAX_MS 3600000
@@ -37,19 +37,18 @@ enum wg_model_kind {
     WG_MODEL_FLOW,
     WG_MODEL_START,
     WG_MODEL_END,
-    WG_MODEL_TASK,      /* text: job type, number: retries */
-    WG_MODEL_EXCLUSIVE, /* takes the first flow whose condition holds, else the last one */
-    WG_MODEL_PARALLEL,  /* waits for all flows in, takes all flows out */
-    WG_MODEL_TIMER,     /* number: ms */
-    WG_MODEL_SUBPROCESS, /* embedded; target: its start event */
-    WG_MODEL_MULTI, /* multi-instance body; target: what it repeats, text: the collection's variable,
-                       second text: the variable that an instance gets its item in, may be empty,
-                       outputs: see wg_model_output */
+    WG_MODEL_TASK,           /* text: job type, number: retries */
+    WG_MODEL_EXCLUSIVE,      /* takes the first flow whose condition holds, else the last one */
+    WG_MODEL_PARALLEL,       /* waits for all flows in, takes all flows out */
+    WG_MODEL_TIMER,          /* number: ms */
+    WG_MODEL_SUBPROCESS,     /* embedded; target: its start event */
+    WG_MODEL_MULTI,          /* multi-instance body; target: what it repeats, text: the collection's
+                                variable,          second text: the variable that an instance gets its item in, may be
+                                empty,          outputs: see wg_model_output */
     WG_MODEL_USER_TASK,      /* text: "" */
     WG_MODEL_BOUNDARY_TIMER, /* source: the activity it stands at; number: ms */
     WG_MODEL_BOUNDARY_ERROR, /* source: the activity; text: the error's code, empty = any */
-    WG_MODEL_MESSAGE, /* text: the message's name, second text: the variable that holds the correlation
-                         key */
+    WG_MODEL_MESSAGE, /* text: the message's name, second text: the variable with its key */
     WG_MODEL_BOUNDARY_MESSAGE, /* source: the activity; texts as MESSAGE */
     WG_MODEL_BOUNDARY,         /* of a signal or an escalation; source: the activity */
     WG_MODEL_CATCH,            /* of a signal or a link */
@@ -94,7 +93,8 @@ enum wg_model_guise {
 
 /* Texts as in BPMN: an expression if they begin with "=", else meant as they stand. */
 enum wg_model_property {
-    WG_PROP_NAME, /* job type; name of a message, signal or link; code; called process or decision */
+    WG_PROP_NAME, /* job type; name of a message, signal or link; code; called process or decision
+                   */
     WG_PROP_RETRIES,
     WG_PROP_CONDITION, /* of a flow; MULTI: for its completion */
     WG_PROP_CORRELATION_KEY,
@@ -105,7 +105,7 @@ enum wg_model_property {
     WG_PROP_ITEM,            /* MULTI: a variable */
     WG_PROP_RESULT,          /* SCRIPT: the script; MULTI: the output element */
     WG_PROP_RESULT_VARIABLE, /* SCRIPT, DECISION; MULTI: the output collection */
-    WG_PROP_INPUT_SOURCE, /* one for each mapping; targets are paths */
+    WG_PROP_INPUT_SOURCE,    /* one for each mapping; targets are paths */
     WG_PROP_INPUT_TARGET,
     WG_PROP_OUTPUT_SOURCE,
     WG_PROP_OUTPUT_TARGET,
@@ -176,7 +176,8 @@ struct wg_bytes wg_model_nth(const struct wg_model *model, uint32_t element,
                              enum wg_model_property name, uint32_t nth);
 static inline struct wg_bytes wg_model_property(const struct wg_model *model, uint32_t element,
                                                 enum wg_model_property name) {
-    return wg_model_is_general(model) ? wg_model_nth(model, element, name, 0) : wg_bytes_of(NULL, 0);
+    return wg_model_is_general(model) ? wg_model_nth(model, element, name, 0)
+                                      : wg_bytes_of(NULL, 0);
 }
 static inline bool wg_model_is_expression(struct wg_bytes text) {
     return text.len > 0 && text.ptr[0] == '=';

@@ -52,8 +52,8 @@ static bool counts_flows(const struct wg_model *model, const struct wg_model_ele
     return wg_model_is_join(e) || (wg_model_at(model, 0).flags & WG_MODEL_INCLUSIVE_JOINS) != 0;
 }
 
-/* The flows that led to the element are used up: one, or all that a joining gateway waited for. None
- * is taken from an event-based gateway. */
+/* The flows that led to the element are used up: one, or all that a joining gateway waited for.
+ * None is taken from an event-based gateway. */
 static void use_up_flows(struct wg_state *state, const struct wg_model *model, uint32_t element,
                          wg_key scope, struct wg_element_row *scope_row) {
     struct wg_model_element e = wg_model_at(model, element);
@@ -107,7 +107,8 @@ static wg_status pass_trigger(struct wg_env *env, struct wg_state *state, wg_key
 }
 
 /* Nothing moves in the scope any more but the event sub-process `by`, if there is one. */
-static void interrupt(struct wg_state *state, wg_key key, struct wg_element_row *scope, int64_t by) {
+static void interrupt(struct wg_state *state, wg_key key, struct wg_element_row *scope,
+                      int64_t by) {
     scope->interrupted = 1;
     scope->job_key = by;
     scope->flows = 0;
@@ -246,8 +247,8 @@ static wg_status leave_model(struct wg_state *state, uint8_t intent, wg_key key,
     return WG_OK;
 }
 
-static wg_status element_left(struct wg_env *env, struct wg_state *state, uint8_t intent, wg_key key,
-                              const struct wg_value_process_instance *value) {
+static wg_status element_left(struct wg_env *env, struct wg_state *state, uint8_t intent,
+                              wg_key key, const struct wg_value_process_instance *value) {
     if (is_called_process(value)) {
         WG_TRY(wg_apply_called(env, state, intent, value));
     }
@@ -286,7 +287,8 @@ static wg_key holder_of(const struct wg_value_process_event *value) {
 }
 
 /* An event sub-process that is to come keeps its scope from completing, as a flow does. */
-static wg_status expect_sub_process(struct wg_state *state, wg_key key, struct wg_element_row *scope,
+static wg_status expect_sub_process(struct wg_state *state, wg_key key,
+                                    struct wg_element_row *scope,
                                     const struct wg_model_element *start) {
     if ((start->flags & WG_MODEL_NON_INTERRUPTING) == 0) {
         interrupt(state, key, scope, start->scope);

@@ -22,13 +22,14 @@ static wg_status find_called(struct wg_step *step, const struct wg_element *call
     struct wg_bytes id;
     WG_TRY(wg_evaluate_name(step, &site, &id));
     if (!wg_process_get(step->state, id, 0, ret_process)) {
-        return wg_trouble(step, type,
-                          "Expected process with BPMN process id '%' to be deployed, but not found.",
-                          &id);
+        return wg_trouble(
+            step, type, "Expected process with BPMN process id '%' to be deployed, but not found.",
+            &id);
     }
     if (depth_of(step->state, call->row) >= CALLS_DEEP_MAX) {
         struct wg_bytes most = wg_step_number(step, CALLS_DEEP_MAX);
-        return wg_trouble(step, type, "The call activity has reached the maximum depth of %.", &most);
+        return wg_trouble(step, type, "The call activity has reached the maximum depth of %.",
+                          &most);
     }
     WG_TRY(wg_model_load(step->results, step->state, ret_process->key, !wg_is_one_task(id),
                          ret_model));

@@ -1,6 +1,7 @@
 /* Waiting for timers, messages and signals, and what follows when one comes (step 6). The holder is
- * the element instance that waits: a catch event or receive task itself, an activity for its boundary
- * events, an event-based gateway for the events behind it, a scope for its event sub-processes. */
+ * the element instance that waits: a catch event or receive task itself, an activity for its
+ * boundary events, an event-based gateway for the events behind it, a scope for its event
+ * sub-processes. */
 #include "processing/listener.h"
 #include "processing/message.h"
 #include "processing/timer.h"
@@ -53,7 +54,7 @@ static wg_status add_wait(struct wg_step *step, const struct wg_element *holder,
             site.scope.scope = holder->row.flow_scope_key;
         }
         WG_TRY(wg_evaluate_bytes(step, &site, WG_PROP_CORRELATION_KEY, WG_FEEL_KEY,
-                                &wait.correlation_key));
+                                 &wait.correlation_key));
     }
     waits->each[waits->count++] = wait;
     return WG_OK;

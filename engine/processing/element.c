@@ -233,8 +233,10 @@ wg_status wg_handle_activate_element(struct wg_step *step) {
         const struct wg_bytes parts[] = {
             wg_bytes_str("Expected to be able to activate "),
             wg_bytes_str(e.kind == WG_MODEL_PARALLEL ? "parallel" : "inclusive"),
-            wg_bytes_str(" gateway '"), value.element_id,
-            wg_bytes_str("', but not all sequence flows have been taken."), {NULL, 0}};
+            wg_bytes_str(" gateway '"),
+            value.element_id,
+            wg_bytes_str("', but not all sequence flows have been taken."),
+            {NULL, 0}};
         return wg_step_refuse_text(step, WG_REJECT_INVALID_STATE, parts);
     }
     wg_key key = step->command->key >= 0 ? step->command->key : wg_step_next_key(step);
@@ -290,7 +292,8 @@ static wg_status complete_general(struct wg_step *step, const struct wg_element 
     if (e.kind == WG_MODEL_PROCESS) {
         return wg_process_end(step, element, WG_PI_ELEMENT_COMPLETED);
     }
-    bool chosen = e.kind == WG_MODEL_EVENT_GATEWAY && wg_boundary_triggered(step, element, &trigger);
+    bool chosen =
+        e.kind == WG_MODEL_EVENT_GATEWAY && wg_boundary_triggered(step, element, &trigger);
     WG_TRY(wg_element_event(step, element->key, WG_PI_ELEMENT_COMPLETED, &element->value));
     if (chosen) {
         return wg_boundary_activate(step, element, &trigger);

@@ -35,8 +35,11 @@ static bool find(void *owner, struct wg_bytes name, struct wg_bytes *ret_value) 
 static void begin(struct evaluation *e, struct wg_step *step, const struct wg_site *site) {
     e->step = step;
     e->site = site;
-    e->scope = (struct wg_feel_scope){
-        .find = find, .owner = e, .document = site->extras, .now_ms = step->now_ms, .salt = (uint64_t)site->scope.scope};
+    e->scope = (struct wg_feel_scope){.find = find,
+                                      .owner = e,
+                                      .document = site->extras,
+                                      .now_ms = step->now_ms,
+                                      .salt = (uint64_t)site->scope.scope};
     wg_feel_open(&e->feel, step->env, e->memory, sizeof e->memory);
 }
 
@@ -52,8 +55,8 @@ wg_status wg_evaluate(struct wg_step *step, const struct wg_site *site, enum wg_
     struct evaluation e;
     begin(&e, step, site);
     *ret_result = (struct wg_feel_result){0};
-    bool good = wg_feel_attribute(&e.feel, wg_model_property(site->model, site->element, name), want,
-                                  &e.scope, ret_result);
+    bool good = wg_feel_attribute(&e.feel, wg_model_property(site->model, site->element, name),
+                                  want, &e.scope, ret_result);
     if (good) {
         ret_result->value = wg_step_keep(step, ret_result->value);
         ret_result->text = wg_step_keep(step, ret_result->text);

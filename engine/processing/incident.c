@@ -7,9 +7,9 @@
 
 #include <string.h>
 
-static const char *const types[] = {"JOB_NO_RETRIES", "UNHANDLED_ERROR_EVENT",
-                                    "EXTRACT_VALUE_ERROR", "IO_MAPPING_ERROR", "CONDITION_ERROR",
-                                    "CALLED_ELEMENT_ERROR", "CALLED_DECISION_ERROR"};
+static const char *const types[] = {
+    "JOB_NO_RETRIES",  "UNHANDLED_ERROR_EVENT", "EXTRACT_VALUE_ERROR",  "IO_MAPPING_ERROR",
+    "CONDITION_ERROR", "CALLED_ELEMENT_ERROR",  "CALLED_DECISION_ERROR"};
 #define TYPES (sizeof types / sizeof *types)
 
 static uint32_t type_number(struct wg_bytes type) {

@@ -56,7 +56,8 @@ wg_status wg_listen(struct wg_step *step, const struct wg_site *site, uint8_t va
         signal->signal_name = name;
         signal->catch_event_id = wg_model_id(site->model, site->element);
         signal->catch_event_instance_key = site->scope.scope;
-        return wg_step_event(step, listener.key, value_type, WG_SIGNAL_SUBSCRIPTION_CREATED, signal);
+        return wg_step_event(step, listener.key, value_type, WG_SIGNAL_SUBSCRIPTION_CREATED,
+                             signal);
     }
     message->process_definition_key = site->scope.process_key;
     message->bpmn_process_id = site->scope.process_id;

@@ -38,7 +38,8 @@ static bool brings_variables(const struct wg_model_element *e) {
 wg_status wg_map_outputs(struct wg_step *step, const struct wg_element *element) {
     struct wg_model_element e = wg_element_of(element);
     struct wg_bytes document;
-    bool mapped = wg_model_property(&element->model, element->row.element, WG_PROP_OUTPUT_TARGET).len > 0;
+    bool mapped =
+        wg_model_property(&element->model, element->row.element, WG_PROP_OUTPUT_TARGET).len > 0;
     if (!brings_variables(&e)) {
         WG_TRY(take_trigger(step, element, mapped));
         if (!mapped) {

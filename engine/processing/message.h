@@ -43,8 +43,9 @@ WG_MUST_USE wg_status wg_message_open(struct wg_step *step, wg_key element_key,
 /* The same for the event at `site`, with name and key at hand. */
 WG_MUST_USE wg_status wg_message_subscribe(struct wg_step *step, const struct wg_site *site,
                                            struct wg_bytes name, struct wg_bytes key);
-/* E PROCESS_MESSAGE_SUBSCRIPTION DELETING, and C MESSAGE_SUBSCRIPTION DELETE, for every subscription
- * of the element that is not closing yet: the element no longer waits, or only not for start events. */
+/* E PROCESS_MESSAGE_SUBSCRIPTION DELETING, and C MESSAGE_SUBSCRIPTION DELETE, for every
+ * subscription of the element that is not closing yet: the element no longer waits, or only not for
+ * start events. */
 WG_MUST_USE wg_status wg_message_close(struct wg_step *step, const struct wg_element *element,
                                        bool starts_only);
 

@@ -16,9 +16,8 @@
 #define RESERVED_BYTES 8192u
 
 /* Number of items, -1 = no collection; the reader stands at the first one. */
-static int64_t read_collection(struct wg_step *step, const struct wg_model *model,
-                               uint32_t body, wg_key key,
-                               const struct wg_value_process_instance *value,
+static int64_t read_collection(struct wg_step *step, const struct wg_model *model, uint32_t body,
+                               wg_key key, const struct wg_value_process_instance *value,
                                struct wg_reader *ret_items) {
     struct wg_bytes bytes = wg_bytes_of("\xc0", 1);
     struct wg_mp_token token;
@@ -241,7 +240,8 @@ wg_status wg_multi_hand_over(struct wg_step *step, const struct wg_element *body
 wg_status wg_multi_is_enough(struct wg_step *step, const struct wg_element *instance,
                              bool *ret_enough) {
     static const char *const names[] = {"numberOfInstances", "numberOfActiveInstances",
-                                        "numberOfCompletedInstances", "numberOfTerminatedInstances"};
+                                        "numberOfCompletedInstances",
+                                        "numberOfTerminatedInstances"};
     struct wg_site site = wg_element_site(instance);
     struct wg_element_row body;
     site.element = wg_element_of(instance).scope;
@@ -249,7 +249,8 @@ wg_status wg_multi_is_enough(struct wg_step *step, const struct wg_element *inst
         !wg_element_get(step->state, instance->row.flow_scope_key, &body)) {
         return WG_OK;
     }
-    const int64_t numbers[] = {body.job_key, body.children - 1, body.job_key - body.children + 1, 0};
+    const int64_t numbers[] = {body.job_key, body.children - 1, body.job_key - body.children + 1,
+                               0};
     struct wg_writer out = wg_step_writer(step, 160);
     wg_mp_write_map(&out, 4);
     for (uint32_t i = 0; i < 4; i++) {

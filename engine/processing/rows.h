@@ -54,7 +54,7 @@ struct wg_element_row {
     int32_t children;  /* active element instances inside */
     uint8_t state;     /* enum wg_intent_process_instance of the last transition */
     uint8_t element;   /* number in the process's model */
-    uint8_t modelled : 1; /* 1 = the process has a row of its model, 0 = the built-in one */
+    uint8_t modelled : 1;    /* 1 = the process has a row of its model, 0 = the built-in one */
     uint8_t interrupted : 1; /* by an event sub-process or a terminate end event */
     uint8_t spare : 6;
     uint8_t flows;     /* flows taken inside that lead to nothing active yet; 0 if not modelled */

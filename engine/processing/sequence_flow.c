@@ -24,9 +24,9 @@ static wg_status holds(struct wg_step *step, const struct wg_site *flow, bool *r
     if (wg_model_property(flow->model, flow->element, WG_PROP_CONDITION).len > 0) {
         return wg_evaluate_condition(step, flow, ret_holds);
     }
-    *ret_holds = e.text_len == 0 ||
-                 wg_variable_equals(step->state, &flow->scope,
-                                    wg_model_text(flow->model, flow->element), e.number);
+    *ret_holds =
+        e.text_len == 0 || wg_variable_equals(step->state, &flow->scope,
+                                              wg_model_text(flow->model, flow->element), e.number);
     return WG_OK;
 }
 

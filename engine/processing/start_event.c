@@ -1,5 +1,5 @@
-/* Start events of processes (step 6). Always: only those of the latest version are subscribed, timers
- * on partition 1 alone; of one process, one instance at a time runs for a correlation key.
+/* Start events of processes (step 6). Always: only those of the latest version are subscribed,
+ * timers on partition 1 alone; of one process, one instance at a time runs for a correlation key.
  *
  * START_LOCK     hash(process id, correlation key)  empty
  * START_LOCK_OF  process instance key               the correlation key that started it */

@@ -7,7 +7,8 @@
 /* The key of the latest version of a process, or none. */
 wg_key wg_process_latest(const struct wg_state *state, struct wg_bytes id);
 /* If `before` is no longer the latest version, its start events give way to those of that one. */
-WG_MUST_USE wg_status wg_start_events_renew(struct wg_step *step, struct wg_bytes id, wg_key before);
+WG_MUST_USE wg_status wg_start_events_renew(struct wg_step *step, struct wg_bytes id,
+                                            wg_key before);
 /* { E PROCESS_EVENT TRIGGERING ; C ACTIVATE_ELEMENT(process) } */
 WG_MUST_USE wg_status wg_process_start(struct wg_step *step, wg_key process, wg_key instance,
                                        struct wg_bytes start_event, struct wg_bytes variables);

@@ -43,7 +43,8 @@ static wg_status date(struct wg_step *step, const struct wg_site *site, enum wg_
                       struct wg_bytes *text) {
     struct wg_bytes value = wg_bytes_str("\xc0");
     WG_TRY(wg_evaluate_bytes(step, site, name, WG_FEEL_ANY, &value));
-    return wg_bytes_equal(value, wg_bytes_str("\xc0")) || wg_bytes_equal(value, wg_bytes_str("\xa0"))
+    return wg_bytes_equal(value, wg_bytes_str("\xc0")) ||
+                   wg_bytes_equal(value, wg_bytes_str("\xa0"))
                ? WG_OK
                : wg_evaluate_bytes(step, site, name, WG_FEEL_DATE_TIME, text);
 }
@@ -57,7 +58,8 @@ wg_status wg_user_task_details(struct wg_step *step, const struct wg_site *site,
                              &task->candidate_users_list));
     WG_TRY(date(step, site, WG_PROP_DUE_DATE, &task->due_date));
     WG_TRY(date(step, site, WG_PROP_FOLLOW_UP_DATE, &task->follow_up_date));
-    WG_TRY(wg_evaluate_bytes(step, site, WG_PROP_FORM_REFERENCE, WG_FEEL_TEXT, &task->external_form_reference));
+    WG_TRY(wg_evaluate_bytes(step, site, WG_PROP_FORM_REFERENCE, WG_FEEL_TEXT,
+                             &task->external_form_reference));
     task->custom_headers = headers_of(step, site, NULL, 0);
     return wg_evaluate_number(step, site, WG_PROP_PRIORITY, &task->priority);
 }

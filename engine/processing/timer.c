@@ -42,7 +42,8 @@ static wg_status to_value(const struct wg_timer_row *row, const struct wg_model 
     return WG_OK;
 }
 
-wg_status wg_timer_set(struct wg_step *step, const struct wg_site *site, const struct wg_feel_timer *due) {
+wg_status wg_timer_set(struct wg_step *step, const struct wg_site *site,
+                       const struct wg_feel_timer *due) {
     struct wg_value_timer timer;
     struct wg_timer_row row = {
         .due = due->due_ms < 0 ? 0 : due->due_ms,
@@ -135,8 +136,7 @@ static wg_status created(struct wg_state *state, wg_key key, const struct wg_val
         return WG_CORRUPT;
     }
     wg_row_put(state, WG_CF_TIMER, key, &row, sizeof row);
-    wg_state_put(state, WG_CF_TIMER_OF, of_key(bytes, owner_of(value), key),
-                 wg_bytes_of(NULL, 0));
+    wg_state_put(state, WG_CF_TIMER_OF, of_key(bytes, owner_of(value), key), wg_bytes_of(NULL, 0));
     if (!wg_is_banned(state, row.process_instance_key)) {
         wg_state_put(state, WG_CF_TIMER_DUE, due_key(bytes, row.due, key), wg_bytes_of(NULL, 0));
     }

@@ -13,8 +13,8 @@
 #include "waggle/record.h"
 
 enum wg_column_family {
-    WG_CF_META = 1,         /* "lastProcessed" */
-    WG_CF_KEY = 2,          /* key counter */
+    WG_CF_META = 1, /* "lastProcessed" */
+    WG_CF_KEY = 2,  /* key counter */
     WG_CF_PROCESS = 3,
     WG_CF_PROCESS_BY_ID = 4,
     WG_CF_ELEMENT_INSTANCE = 5,

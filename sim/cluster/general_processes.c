@@ -24,7 +24,8 @@ static void add_mappings(const struct wg_model *model, uint32_t at, bool output,
         struct sim_judge_mapping *one = &row->mappings[i];
         for (uint32_t j = first; j < row->mapping_count; j++) {
             target = row->mappings[j].target;
-            if (i != j && (wg_bytes_equal(target, one->copies) || wg_bytes_equal(target, one->target))) {
+            if (i != j &&
+                (wg_bytes_equal(target, one->copies) || wg_bytes_equal(target, one->target))) {
                 one->copies.len = 0;
             }
         }

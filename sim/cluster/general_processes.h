@@ -4,7 +4,8 @@
 
 #include "sim/cluster/cluster.h"
 
-/* Adds their elements, and the clients as readers of the committed log; nothing if there are none. */
+/* Adds their elements, and the clients as readers of the committed log; nothing if there are none.
+ */
 void sim_general_setup(struct sim_cluster *c, struct sim_judge_setup *setup);
 void sim_general_setup_done(struct sim_judge_setup *setup);
 /* The workload's port. */

@@ -441,7 +441,8 @@ int64_t judge_array_items(struct wg_bytes array,
 }
 
 void judge_map_entries(struct wg_bytes map,
-                       void (*each)(void *ctx, struct wg_bytes name, struct wg_bytes value), void *ctx) {
+                       void (*each)(void *ctx, struct wg_bytes name, struct wg_bytes value),
+                       void *ctx) {
     struct judge_cursor cursor = {map.ptr, map.len, 0, false};
     struct mp_head head = read_head(&cursor);
     for (uint64_t i = 0; head.what == MP_MAP && i < head.length && !cursor.bad; i++) {

@@ -107,7 +107,7 @@ struct judge_record {
     };
     uint32_t first_job, jobs; /* same: which of the entry's activated jobs (committed_log.c) */
     uint32_t detail;          /* which of the entry's details (detail.h), from 1; 0 = none */
-    struct wg_bytes value; /* valid during the call of judge_batch_read, or see judge_entry */
+    struct wg_bytes value;    /* valid during the call of judge_batch_read, or see judge_entry */
 };
 /* Calls for each record of the batch; false if the bytes are not a whole batch. */
 bool judge_batch_read(struct wg_bytes batch, void (*each)(void *ctx, const struct judge_record *),
@@ -132,7 +132,8 @@ int64_t judge_array_items(struct wg_bytes array,
                           void (*each)(void *ctx, uint64_t number, struct wg_bytes item), void *ctx);
 /* The same for each entry of a map whose keys are texts. */
 void judge_map_entries(struct wg_bytes map,
-                       void (*each)(void *ctx, struct wg_bytes name, struct wg_bytes value), void *ctx);
+                       void (*each)(void *ctx, struct wg_bytes name, struct wg_bytes value),
+                       void *ctx);
 /* A MessagePack integer; false if it is none. */
 bool judge_int(struct wg_bytes value, int64_t *ret_number);
 /* Whether a property of a MessagePack map is true. */

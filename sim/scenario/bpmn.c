@@ -10,7 +10,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define PARSE_OPTIONS (XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_BIG_LINES)
+#define PARSE_OPTIONS                                                                              \
+    (XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_BIG_LINES)
 
 static void note(struct sim_bpmn *bpmn, enum sim_bpmn_fault fault,
                  const struct sim_bpmn_problem *problem) {
@@ -93,12 +94,25 @@ uint32_t bpmn_find(const struct bpmn_reader *r, const xmlNode *node, const char 
 
 /* It says nothing, or is read at another time. */
 static bool is_passed_over(const xmlNode *node) {
-    static const char *const names[] = {
-        "documentation", "extensionElements", "incoming", "outgoing", "textAnnotation", "association",
-        "group", "laneSet", "dataObject", "dataObjectReference", "dataStoreReference",
-        "dataInputAssociation", "dataOutputAssociation", "property", "ioSpecification",
-        "multiInstanceLoopCharacteristics", "standardLoopCharacteristics", "boundaryEvent",
-        "sequenceFlow"};
+    static const char *const names[] = {"documentation",
+                                        "extensionElements",
+                                        "incoming",
+                                        "outgoing",
+                                        "textAnnotation",
+                                        "association",
+                                        "group",
+                                        "laneSet",
+                                        "dataObject",
+                                        "dataObjectReference",
+                                        "dataStoreReference",
+                                        "dataInputAssociation",
+                                        "dataOutputAssociation",
+                                        "property",
+                                        "ioSpecification",
+                                        "multiInstanceLoopCharacteristics",
+                                        "standardLoopCharacteristics",
+                                        "boundaryEvent",
+                                        "sequenceFlow"};
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         if (sim_bpmn_is(node, names[i])) {
             return true;
@@ -209,7 +223,8 @@ static void read_document(struct bpmn_reader *r, const xmlNode *root, const char
         bpmn_problem(r, process,
                      "the process has more than %u nodes and flows, %u KiB of ids or %u KiB of "
                      "expressions and headers",
-                     WG_MODEL_ELEMENTS_MAX, WG_MODEL_TEXTS_MAX >> 10, WG_MODEL_PROPERTIES_MAX >> 10);
+                     WG_MODEL_ELEMENTS_MAX, WG_MODEL_TEXTS_MAX >> 10,
+                     WG_MODEL_PROPERTIES_MAX >> 10);
     }
 }
 
@@ -220,8 +235,8 @@ static void ignore(void *ctx, const char *format, ...) {
 static xmlDoc *parse(const char *bytes, size_t len, struct sim_bpmn_problem *ret_problem) {
     *ret_problem = (struct sim_bpmn_problem){.message = "no XML"};
     if (len > SIM_BPMN_SIZE_MAX) {
-        snprintf(ret_problem->message, sizeof ret_problem->message, "the file is larger than %u KiB",
-                 SIM_BPMN_SIZE_MAX >> 10);
+        snprintf(ret_problem->message, sizeof ret_problem->message,
+                 "the file is larger than %u KiB", SIM_BPMN_SIZE_MAX >> 10);
         return NULL;
     }
     xmlParserCtxt *parser = xmlNewParserCtxt();
@@ -250,7 +265,8 @@ static xmlDoc *parse(const char *bytes, size_t len, struct sim_bpmn_problem *ret
     return document;
 }
 
-bool sim_bpmn_compile(const char *bytes, size_t len, const char *process, struct sim_bpmn *ret_bpmn) {
+bool sim_bpmn_compile(const char *bytes, size_t len, const char *process,
+                      struct sim_bpmn *ret_bpmn) {
     struct sim_bpmn_problem problem;
     memset(ret_bpmn, 0, sizeof *ret_bpmn);
     xmlDoc *document = parse(bytes, len, &problem);

@@ -30,7 +30,8 @@ struct sim_bpmn {
 
 /* Fills *ret_bpmn with the executable process of that id, NULL = the first; false: `fault` and
  * `problems` say why not. No network, no entities, no files but these bytes. */
-bool sim_bpmn_compile(const char *bytes, size_t len, const char *process, struct sim_bpmn *ret_bpmn);
+bool sim_bpmn_compile(const char *bytes, size_t len, const char *process,
+                      struct sim_bpmn *ret_bpmn);
 /* The same document in UTF-8, malloced; NULL: it is no XML. */
 char *sim_bpmn_as_utf8(const char *bytes, size_t len);
 

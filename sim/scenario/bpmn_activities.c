@@ -13,7 +13,9 @@ void bpmn_read_job(struct bpmn_reader *r, uint32_t element, const char *otherwis
     bpmn_read_headers(r, element);
 }
 
-static void read_service(struct bpmn_reader *r, uint32_t element) { bpmn_read_job(r, element, ""); }
+static void read_service(struct bpmn_reader *r, uint32_t element) {
+    bpmn_read_job(r, element, "");
+}
 
 static void read_receive(struct bpmn_reader *r, uint32_t element) {
     bpmn_read_message(r, element, r->nodes[element]);
@@ -89,9 +91,10 @@ static bool has_room_inside(struct bpmn_reader *r, uint32_t scope) {
         depth++;
     }
     if (depth > SIM_PROCESS_DEPTH_MAX) {
-        bpmn_problem(r, r->nodes[scope],
-                     "sub-processes and multi-instance activities more than %d deep inside each other",
-                     SIM_PROCESS_DEPTH_MAX - 1);
+        bpmn_problem(
+            r, r->nodes[scope],
+            "sub-processes and multi-instance activities more than %d deep inside each other",
+            SIM_PROCESS_DEPTH_MAX - 1);
     }
     return depth <= SIM_PROCESS_DEPTH_MAX;
 }
@@ -116,8 +119,9 @@ static void enter_body(struct bpmn_reader *r, const xmlNode *node, const xmlNode
         return;
     }
     if (!bpmn_property(r, body, WG_PROP_COLLECTION, zeebe, "inputCollection")) {
-        bpmn_problem(r, loop, "a multi-instance activity needs zeebe:loopCharacteristics with "
-                              "inputCollection");
+        bpmn_problem(r, loop,
+                     "a multi-instance activity needs zeebe:loopCharacteristics with "
+                     "inputCollection");
     }
     bpmn_property(r, body, WG_PROP_ITEM, zeebe, "inputElement");
     bpmn_property(r, body, WG_PROP_CONDITION, sim_bpmn_child(loop, "completionCondition"), NULL);
@@ -151,7 +155,8 @@ static void read_activity(struct bpmn_reader *r, const xmlNode *node, const stru
     const xmlNode *loop = sim_bpmn_child(node, "multiInstanceLoopCharacteristics");
     uint32_t scope = r->model->scope;
     if (sim_bpmn_child(node, "standardLoopCharacteristics") != NULL) {
-        bpmn_problem(r, node, "the loop marker is not supported: use multi-instance, or a flow back");
+        bpmn_problem(r, node,
+                     "the loop marker is not supported: use multi-instance, or a flow back");
     }
     if (sim_bpmn_flag(node, "isForCompensation", false)) {
         bpmn_problem(r, node, "compensation is not supported");

@@ -1,5 +1,5 @@
-/* The scenario around a BPMN file that is given in the place of one. The processes that it calls are
- * looked for in the .bpmn files beside it, in the order of their names. */
+/* The scenario around a BPMN file that is given in the place of one. The processes that it calls
+ * are looked for in the .bpmn files beside it, in the order of their names. */
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/scenario_load.h"
 
@@ -25,7 +25,8 @@ static bool is_named_bpmn(const char *name) {
 
 bool sim_is_bpmn(const char *path, const char *text, size_t len) {
     size_t at = len == 0 ? 0 : strspn(text, "\xEF\xBB\xBF \t\r\n");
-    return is_named_bpmn(path) || (at < len && text[at] == '<' && strstr(text, "/spec/BPMN/") != NULL);
+    return is_named_bpmn(path) ||
+           (at < len && text[at] == '<' && strstr(text, "/spec/BPMN/") != NULL);
 }
 
 static void want(struct search *s, struct wg_bytes id) {
@@ -113,7 +114,9 @@ static void put_scenario(struct search *s, uint32_t own, const char *path, FILE 
     snprintf(folder, sizeof folder, "%.*s.", (int)(file - path), path);
     fputs("apiVersion: " SIM_SCENARIO_API "\n", out);
     put_name(file, out);
-    fputs("\ncluster: { logSegmentSize: 8MiB, disk: { size: 1GiB }, distributionInterval: 1s }\nprocesses:\n", out);
+    fputs("\ncluster: { logSegmentSize: 8MiB, disk: { size: 1GiB }, distributionInterval: 1s "
+          "}\nprocesses:\n",
+          out);
     for (uint32_t i = 0; i < s->count; i++) {
         if (i < own) {
             put_process(file, s->ids[i], out);
@@ -128,7 +131,8 @@ static void put_scenario(struct search *s, uint32_t own, const char *path, FILE 
         fputs(", rate: 1/s, until: 30s, trickle: 4s }\n", out);
     }
     fputs("exporters: [{ id: out, type: ndjson }]\n"
-          "faults: [{ at: 15s, fault: broker.kill, target: { leaderOf: 1 }, for: 10s }]\n", out);
+          "faults: [{ at: 15s, fault: broker.kill, target: { leaderOf: 1 }, for: 10s }]\n",
+          out);
 }
 
 char *sim_scenario_around_bpmn(const char *path, struct sim_diagnostics *diagnostics) {
@@ -140,16 +144,17 @@ char *sim_scenario_around_bpmn(const char *path, struct sim_diagnostics *diagnos
     }
     uint32_t own = 1;
     for (uint32_t i = 0; i < own; i++) {
-        bool fine = sim_bpmn_compile(bytes == NULL ? "" : bytes, len, i > 0 ? s->ids[i] : NULL, &s->bpmn);
+        bool fine =
+            sim_bpmn_compile(bytes == NULL ? "" : bytes, len, i > 0 ? s->ids[i] : NULL, &s->bpmn);
         for (uint32_t j = 0; i == 0 && j < s->bpmn.process_count; j++) {
             want(s, wg_bytes_str(s->bpmn.processes[j]));
             own = s->count;
         }
         for (uint32_t j = 0; j < s->bpmn.problem_count; j++) {
             const struct sim_bpmn_problem *problem = &s->bpmn.problems[j];
-            sim_diagnostics_add(diagnostics,
-                                s->bpmn.fault == SIM_BPMN_NO_XML ? SIM_WG_XML : SIM_WG_BPMN,
-                                problem->line > 0 ? problem->line : 1, 1, "", "%s", problem->message);
+            sim_diagnostics_add(
+                diagnostics, s->bpmn.fault == SIM_BPMN_NO_XML ? SIM_WG_XML : SIM_WG_BPMN,
+                problem->line > 0 ? problem->line : 1, 1, "", "%s", problem->message);
         }
         if (fine) {
             want_called(s);

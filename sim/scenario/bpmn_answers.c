@@ -37,19 +37,20 @@ static const struct sim_words switches = {switch_names, SIM_COUNT_OF(switch_name
 
 static const struct sim_field answer_rows[] = {
     {"for", sim_read_text, ANSWER(subject), 0, 0, true, NULL,
-     "The id of an element, a job type, the name of a message or signal, the id of a decision or of a "
+     "The id of an element, a job type, the name of a message or signal, the id of a decision or "
+     "of a "
      "called process that is not given; the process's own id for its new instances.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"variables", read_variables, ANSWER(json), 0, 0, false, NULL,
      "What is answered; for a decision, its result variable.", NULL, NULL, SIM_SHAPE_ARGS},
-    {"error", sim_read_text, ANSWER(error), 0, 0, false, NULL, "Job: this error code is thrown.", NULL,
-     NULL, SIM_SHAPE_TEXT},
+    {"error", sim_read_text, ANSWER(error), 0, 0, false, NULL, "Job: this error code is thrown.",
+     NULL, NULL, SIM_SHAPE_TEXT},
     {"incident", sim_read_word, ANSWER(incident), 0, 0, false, &switches,
      "Job: it fails once without retries; the incident is resolved.", "false", NULL, 0},
     {"after", sim_read_duration, ANSWER(after), 0, (uint64_t)WG_MINUTE, false, NULL,
      "How long the answer takes.", NULL, NULL, 0},
-    {"never", sim_read_word, ANSWER(never), 0, 0, false, &switches, "No answer comes.", "false", NULL,
-     0},
+    {"never", sim_read_word, ANSWER(never), 0, 0, false, &switches, "No answer comes.", "false",
+     NULL, 0},
     {"weight", sim_read_count, ANSWER(weight), 1, 100, false, NULL,
      "Its share among the answers for the same element.", "1", NULL, 0},
 };
@@ -71,8 +72,8 @@ void sim_read_answers(struct sim_loader *loader, const struct sim_yaml_node *nod
                       const struct sim_field *field, void *target) {
     (void)field;
     struct sim_process *process = target;
-    process->answers = sim_load_list(loader, node, sizeof *process->answers, ANSWERS_MAX, read_answer,
-                                     &process->answer_count);
+    process->answers = sim_load_list(loader, node, sizeof *process->answers, ANSWERS_MAX,
+                                     read_answer, &process->answer_count);
 }
 
 static bool can_be_answered(const struct wg_model_element *e) {

@@ -38,7 +38,8 @@ static enum wg_model_event find_definition(struct bpmn_reader *r, const xmlNode 
                                            const xmlNode **ret_definition) {
     *ret_definition = NULL;
     BPMN_EACH(child, node) {
-        if (child->type == XML_ELEMENT_NODE && strstr((const char *)child->name, "ventDefinition")) {
+        if (child->type == XML_ELEMENT_NODE &&
+            strstr((const char *)child->name, "ventDefinition")) {
             if (*ret_definition != NULL) {
                 bpmn_problem(r, child, "an event with several definitions is not supported");
             }
@@ -138,7 +139,8 @@ void bpmn_attach(struct bpmn_reader *r, uint32_t event, uint32_t holder) {
     bool has_code = (FROM_INSIDE >> e->event & 1) != 0;
     for (uint32_t i = 1; i < r->model->count && (has_code || *r->names[event] != '\0'); i++) {
         const struct wg_model_element *other = &r->elements[i];
-        bool beside = i == holder || ((other->flags & WG_MODEL_ATTACHED) && other->source == holder);
+        bool beside =
+            i == holder || ((other->flags & WG_MODEL_ATTACHED) && other->source == holder);
         if (beside && other->event == e->event && (!has_code || other->kind == e->kind) &&
             strcmp(r->names[i], r->names[event]) == 0) {
             bpmn_problem(r, r->nodes[event], "the event in line %u takes the same %ss",

@@ -24,7 +24,8 @@ static uint32_t add_flow(struct bpmn_reader *r, const xmlNode *node, uint32_t so
     }
     if (sim_bpmn_is(r->nodes[source], "endEvent") || from->kind == WG_MODEL_EVENT_SUBPROCESS ||
         wg_model_leads_on(from)) {
-        bpmn_problem(r, node, "the flow `%s` leaves `%s`, which ends a way", id, bpmn_id(r, source));
+        bpmn_problem(r, node, "the flow `%s` leaves `%s`, which ends a way", id,
+                     bpmn_id(r, source));
     }
     uint32_t flow = bpmn_add(r, node, WG_MODEL_FLOW);
     if (flow != 0) {
@@ -97,14 +98,17 @@ static void connect_link(struct bpmn_reader *r, uint32_t link) {
 static void attach_events(struct bpmn_reader *r, uint32_t gateway) {
     const struct wg_model_element *e = &r->elements[gateway];
     if (e->out_count < 2) {
-        bpmn_problem(r, r->nodes[gateway], "an event-based gateway needs two or more outgoing flows");
+        bpmn_problem(r, r->nodes[gateway],
+                     "an event-based gateway needs two or more outgoing flows");
     }
     for (uint32_t i = 0; i < e->out_count; i++) {
         uint32_t event = r->elements[e->first_out + i].target;
         if (!sim_bpmn_is(r->nodes[event], "intermediateCatchEvent") ||
             r->elements[event].in_count > 1) {
-            bpmn_problem(r, r->nodes[event], "behind an event-based gateway, `%s` has to be a catch "
-                         "event with no other incoming flow", bpmn_id(r, event));
+            bpmn_problem(r, r->nodes[event],
+                         "behind an event-based gateway, `%s` has to be a catch "
+                         "event with no other incoming flow",
+                         bpmn_id(r, event));
         } else {
             bpmn_attach(r, event, gateway);
         }
@@ -152,8 +156,10 @@ enum visit { UNSEEN, ON_THE_WAY, DONE };
 static void follow(struct bpmn_reader *r, uint32_t element, uint8_t *visits) {
     const struct wg_model_element *e = &r->elements[element];
     if (visits[element] == ON_THE_WAY) {
-        bpmn_problem(r, r->nodes[element], "`%s` is part of a circle in which nothing waits or "
-                     "changes: it would never end", bpmn_id(r, element));
+        bpmn_problem(r, r->nodes[element],
+                     "`%s` is part of a circle in which nothing waits or "
+                     "changes: it would never end",
+                     bpmn_id(r, element));
     }
     if (visits[element] != UNSEEN || !changes_nothing(r, element)) {
         return;

@@ -1,8 +1,8 @@
 /* Whether a process can get stuck: a plain one cannot. Followed from each start event:
  * the ways out of a split meet in one node that has no further way in, or end. Ways that all run
  * (parallel gateway) meet in a parallel gateway; ways of which one runs (exclusive gateway, an
- * activity and the events that interrupt it) meet in anything else. A way that is not certain to come
- * leads to no parallel gateway. Circles are never left this way, so they count as stuck. */
+ * activity and the events that interrupt it) meet in anything else. A way that is not certain to
+ * come leads to no parallel gateway. Circles are never left this way, so they count as stuck. */
 #include "sim/scenario/bpmn.h"
 
 #define NOWHERE 0u /* element 0 is the process */
@@ -85,8 +85,7 @@ static bool follow_ways(struct paths *p, const uint32_t *targets, uint32_t count
 static bool ends_alone(struct paths *p, uint32_t event) {
     struct meeting meeting;
     uint32_t target = p->elements[p->elements[event].first_out].target;
-    return follow_ways(p, &target, 1, true, &meeting) &&
-           meeting.node == NOWHERE;
+    return follow_ways(p, &target, 1, true, &meeting) && meeting.node == NOWHERE;
 }
 
 static bool is_boundary(const struct wg_model_element *e) {

@@ -1,5 +1,5 @@
-/* A BPMN file that says no more than a list of steps can is compiled as such a list is, and gets the
- * same clients: its runs depend neither on FEEL nor on values that are made up. */
+/* A BPMN file that says no more than a list of steps can is compiled as such a list is, and gets
+ * the same clients: its runs depend neither on FEEL nor on values that are made up. */
 #include "sim/scenario/bpmn.h"
 
 #include <ctype.h>

@@ -139,7 +139,8 @@ void bpmn_read_mappings(struct bpmn_reader *r, uint32_t element) {
 }
 
 /* As in Zeebe, one without key or value is left out. */
-static void add_header(struct bpmn_reader *r, uint32_t element, const char *key, const char *value) {
+static void add_header(struct bpmn_reader *r, uint32_t element, const char *key,
+                       const char *value) {
     if (*key != '\0' && *value != '\0') {
         wg_model_add_property(r->model, element, WG_PROP_HEADER_KEY, wg_bytes_str(key));
         wg_model_add_property(r->model, element, WG_PROP_HEADER_VALUE, wg_bytes_str(value));

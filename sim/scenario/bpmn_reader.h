@@ -24,7 +24,8 @@ void bpmn_problem(struct bpmn_reader *r, const xmlNode *node, const char *format
     __attribute__((format(printf, 3, 4)));
 /* The new element's number; 0 = none, and a problem says why. */
 uint32_t bpmn_add(struct bpmn_reader *r, const xmlNode *node, enum wg_model_kind kind);
-/* The node of the present scope that an attribute names, a body before what it repeats; 0 = none. */
+/* The node of the present scope that an attribute names, a body before what it repeats; 0 = none.
+ */
 uint32_t bpmn_find(const struct bpmn_reader *r, const xmlNode *node, const char *attribute);
 static inline const char *bpmn_id(const struct bpmn_reader *r, uint32_t element) {
     return sim_bpmn_attribute(r->nodes[element], "id");

@@ -1,5 +1,5 @@
-/* A process that comes as a BPMN 2.0 file: read and compiled, as a plain one if it keeps to the limits
- * of steps. Errors stand where the scenario names the file and say file and line within. */
+/* A process that comes as a BPMN 2.0 file: read and compiled, as a plain one if it keeps to the
+ * limits of steps. Errors stand where the scenario names the file and say file and line within. */
 #include "sim/scenario/bpmn_loading.h"
 
 #include <errno.h>
@@ -167,7 +167,8 @@ bool sim_process_needs_clients(const struct sim_process *process) {
     return false;
 }
 
-/* --- processes that the scenario does not list ------------------------------------------------- */
+/* --- processes that the scenario does not list -------------------------------------------------
+ */
 
 /* Room for one of that id; NULL: it is there already, or there are too many. */
 static struct sim_process *add_process(struct sim_loader *loader, const struct sim_yaml_node *node,
@@ -180,8 +181,8 @@ static struct sim_process *add_process(struct sim_loader *loader, const struct s
         }
     }
     if (scenario->process_count == SIM_PROCESSES_MAX) {
-        sim_load_error(loader, node, SIM_WG_RANGE, "more than %d processes with those that are called",
-                       SIM_PROCESSES_MAX);
+        sim_load_error(loader, node, SIM_WG_RANGE,
+                       "more than %d processes with those that are called", SIM_PROCESSES_MAX);
         return NULL;
     }
     return &scenario->processes[scenario->process_count++];

@@ -368,14 +368,15 @@ static const struct sim_field process_rows[] = {
     {"steps", read_steps, offsetof(struct sim_process, steps), 0, 0, false, NULL,
      "What happens, one after the other; up to 30 entries.", NULL, &step_keys, SIM_SHAPE_LIST},
     {"bpmn", sim_read_text, offsetof(struct sim_process, file), 0, 0, false, NULL,
-     "Instead of `id` and `steps`: a BPMN 2.0 file, its path relative to the scenario's folder.", NULL,
-     NULL, SIM_SHAPE_TEXT},
+     "Instead of `id` and `steps`: a BPMN 2.0 file, its path relative to the scenario's folder.",
+     NULL, NULL, SIM_SHAPE_TEXT},
     {"process", sim_read_text, offsetof(struct sim_process, pick), 0, 0, false, NULL,
-     "With `bpmn`: only the process of this id. Else all executable ones; `answers` are the first one's.",
+     "With `bpmn`: only the process of this id. Else all executable ones; `answers` are the first "
+     "one's.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"answers", sim_read_answers, 0, 0, 0, false, NULL,
-     "With `bpmn`: what clients, workers, users and decisions say. What is not said is made up.", NULL,
-     &sim_answer_keys, SIM_SHAPE_LIST},
+     "With `bpmn`: what clients, workers, users and decisions say. What is not said is made up.",
+     NULL, &sim_answer_keys, SIM_SHAPE_LIST},
 };
 SIM_TABLE(sim_process_keys, process_rows);
 

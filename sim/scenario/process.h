@@ -5,8 +5,8 @@
 
 #include "waggle/node.h"
 
-#define SIM_PROCESSES_MAX 64 /* with further ones of the same files, and stand-ins */
-#define SIM_STAND_IN "stand-in"  /* type of their jobs; id of the one for calls by expression */
+#define SIM_PROCESSES_MAX 64    /* with further ones of the same files, and stand-ins */
+#define SIM_STAND_IN "stand-in" /* type of their jobs; id of the one for calls by expression */
 #define SIM_PROCESS_BRANCHES_MAX 8
 #define SIM_PROCESS_BOUNDARIES_MAX 4
 #define SIM_PROCESS_DEPTH_MAX 12 /* scopes; less than the engine takes */
@@ -70,8 +70,8 @@ struct sim_process_step {
 
 /* What a client, worker, user or decision says. */
 struct sim_answer {
-    char *subject; /* id of the process or of an element, or what the element names */
-    char *json;    /* its variables; NULL = none */
+    char *subject;      /* id of the process or of an element, or what the element names */
+    char *json;         /* its variables; NULL = none */
     uint8_t *variables; /* the same in MessagePack */
     uint32_t variables_len;
     char *error;

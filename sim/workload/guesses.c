@@ -1,7 +1,7 @@
-/* Walks a process ahead of an instance, draws a flow at each gateway, and notes what every expression
- * on the way has to give; FEEL's solver finds variables for that. The flows that were not drawn are
- * walked later, so their wishes give way. An expression that reads what a mapping, a script or a
- * multi-instance body will make is wrapped in contexts that make the same. */
+/* Walks a process ahead of an instance, draws a flow at each gateway, and notes what every
+ * expression on the way has to give; FEEL's solver finds variables for that. The flows that were
+ * not drawn are walked later, so their wishes give way. An expression that reads what a mapping, a
+ * script or a multi-instance body will make is wrapped in contexts that make the same. */
 #include "sim/workload/guesses.h"
 
 #include "sim/workload/workload_internal.h"
@@ -70,7 +70,8 @@ static bool mentions(struct wg_bytes text, struct wg_bytes word) {
 }
 
 /* Line ends close the comments that a text may end with. */
-static struct wg_bytes wrapped(struct plan *plan, const struct binding *binding, struct wg_bytes text) {
+static struct wg_bytes wrapped(struct plan *plan, const struct binding *binding,
+                               struct wg_bytes text) {
     const uint8_t *start = plan->texts.at;
     uint32_t levels = 0;
     for (uint32_t from = 0, i = 0; i <= binding->target.len; i++) {

@@ -11,10 +11,10 @@ struct workload_guess {
     uint32_t model_count;
     const struct wg_model *model;
     uint32_t element;
-    /* The element is answered, for the way up to the next answer. Else it is about to be activated, and
-     * all the way from there is provided for. */
+    /* The element is answered, for the way up to the next answer. Else it is about to be activated,
+     * and all the way from there is provided for. */
     bool answers;
-    struct wg_feel_scope scope; /* what it sees */
+    struct wg_feel_scope scope;   /* what it sees */
     const struct wg_bytes *fixed; /* variables that are never made up */
     uint32_t fixed_count;
     uint64_t serial;

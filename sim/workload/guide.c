@@ -104,7 +104,8 @@ void guide_attend(struct sim_workload *w, struct thing *thing, wg_time now) {
     case WG_VT_PROCESS_INSTANCE:
         if (thing->key == thing->root &&
             sim_chance(&g->stream, SITE_CANCEL, workload_options_now(w, now)->cancel_per_million)) {
-            guide_cancel(w, thing->key, now + sim_between(&g->stream, SITE_DELAY, 1, 6 * WG_SECOND));
+            guide_cancel(w, thing->key,
+                         now + sim_between(&g->stream, SITE_DELAY, 1, 6 * WG_SECOND));
         }
         break;
     case WG_VT_USER_TASK:
@@ -195,9 +196,11 @@ struct wg_bytes workload_guide_job_type(struct sim_workload *w, wg_partition_id 
 
 /* --- what ------------------------------------------------------------------------------------- */
 
-struct wg_bytes workload_guide_answer(struct sim_workload *w, wg_key key, struct wg_bytes otherwise) {
+struct wg_bytes workload_guide_answer(struct sim_workload *w, wg_key key,
+                                      struct wg_bytes otherwise) {
     const struct thing *thing = w->guide == NULL ? NULL : guide_find(w->guide, key);
-    return thing == NULL || thing->root == 0 || !wg_model_is_general(&w->guide->models[thing->process])
+    return thing == NULL || thing->root == 0 ||
+                   !wg_model_is_general(&w->guide->models[thing->process])
                ? otherwise
                : guide_variables(w, thing, true);
 }
@@ -229,7 +232,8 @@ static void make_event(const struct sim_workload *w, const struct thing *thing, 
     ret_command->value.message.name = thing->variables->name;
     ret_command->value.message.correlation_key = thing->variables->value;
     ret_command->value.message.variables = variables;
-    ret_command->value.message.time_to_live = w->processes[thing->process].options->messages.ttl / WG_MS;
+    ret_command->value.message.time_to_live =
+        w->processes[thing->process].options->messages.ttl / WG_MS;
 }
 
 static bool send(struct sim_workload *w, enum request_purpose purpose, wg_partition_id partition,
@@ -265,13 +269,15 @@ bool workload_guide_send(struct sim_workload *w, uint32_t slot, wg_time now) {
 
 /* --- new instances ---------------------------------------------------------------------------- */
 
-uint32_t workload_guide_start(struct sim_workload *w, uint32_t process, struct wg_bytes *ret_variables) {
+uint32_t workload_guide_start(struct sim_workload *w, uint32_t process,
+                              struct wg_bytes *ret_variables) {
     const struct wg_model *model = &w->guide->models[process];
     struct thing start = {.process = process};
     for (uint32_t i = 1, seen = 0; i < model->count; i++) {
         struct wg_model_element e = wg_model_at(model, i);
         if (e.kind == WG_MODEL_START && e.scope == 0 && e.event != WG_ON_TIMER) {
-            start.element = sim_choose(&w->guide->stream, SITE_START, seen + 1) == seen ? i : start.element;
+            start.element =
+                sim_choose(&w->guide->stream, SITE_START, seen + 1) == seen ? i : start.element;
             seen++;
         }
     }
@@ -284,7 +290,8 @@ uint32_t workload_guide_start(struct sim_workload *w, uint32_t process, struct w
 }
 
 bool workload_guide_send_start(struct sim_workload *w, wg_partition_id partition, uint32_t process,
-                               uint32_t start, struct wg_bytes variables, uint32_t order, wg_time now) {
+                               uint32_t start, struct wg_bytes variables, uint32_t order,
+                               wg_time now) {
     struct guide *g = w->guide;
     const struct wg_feel_scope nothing = {.now_ms = g->log_ms};
     struct wg_feel_result name;
@@ -298,7 +305,8 @@ bool workload_guide_send_start(struct sim_workload *w, wg_partition_id partition
     if (sent) {
         struct variable names = {NULL, name.text, wg_bytes_str(key)};
         make_event(w, &(struct thing){.process = process, .variables = &names},
-                   wg_model_at(&g->models[process], start).event == WG_ON_SIGNAL, variables, &command);
+                   wg_model_at(&g->models[process], start).event == WG_ON_SIGNAL, variables,
+                   &command);
         sent = send(w, PURPOSE_CREATE, partition, order, &command, now);
     }
     wg_feel_close(&feel);

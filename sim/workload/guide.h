@@ -17,13 +17,14 @@ struct variable {
     struct wg_bytes name, value; /* behind the struct */
 };
 
-/* Something that is open: an element instance, or a job, user task, timer, subscription or incident. */
+/* Something that is open: an element instance, or a job, user task, timer, subscription or
+ * incident. */
 struct thing {
     wg_key key;
     uint8_t value_type;
-    wg_key holder;   /* the element instance that it belongs to, or is inside of; or none */
-    wg_key root;     /* the process instance that nobody has called */
-    wg_key caller;   /* of an element instance's process instance, or none */
+    wg_key holder;     /* the element instance that it belongs to, or is inside of; or none */
+    wg_key root;       /* the process instance that nobody has called */
+    wg_key caller;     /* of an element instance's process instance, or none */
     wg_key definition; /* of a timer that starts a process */
     wg_key incident;   /* of a job, 0 = none */
     uint32_t process;  /* index into the workload's processes */
@@ -48,9 +49,10 @@ struct guide_partition {
 
 struct guide {
     LIST_HEAD(, thing) buckets[GUIDE_BUCKETS];
-    struct things all; /* by age */
+    struct things all;                  /* by age */
     struct guide_partition *partitions; /* [partitions + 1] */
-    struct wg_model models[SIM_PROCESSES_MAX + 1]; /* as the workload's processes; built in: empty */
+    struct wg_model
+        models[SIM_PROCESSES_MAX + 1]; /* as the workload's processes; built in: empty */
     uint32_t timer_starts[SIM_PROCESSES_MAX + 1];
     struct wg_bytes fixed[GUIDE_FIXED_MAX]; /* variables that the scenario answers */
     uint32_t fixed_count;
@@ -76,7 +78,8 @@ void guide_forget(struct guide *g, wg_partition_id partition);
 
 /* guide_answers.c */
 /* One of the scenario's answers for that element, or NULL. */
-const struct sim_answer *guide_draw_answer(struct sim_workload *w, uint32_t process, uint32_t element);
+const struct sim_answer *guide_draw_answer(struct sim_workload *w, uint32_t process,
+                                           uint32_t element);
 /* The variables for a thing, valid until the next call. `answers`: see guesses.h. */
 struct wg_bytes guide_variables(struct sim_workload *w, const struct thing *thing, bool answers);
 void guide_note_fixed(struct guide *g, const struct sim_process *process);

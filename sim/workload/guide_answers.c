@@ -10,7 +10,8 @@
 
 enum { SITE_ANSWER = 200 };
 
-static bool is_for(const struct sim_answer *answer, const struct wg_model *model, uint32_t element) {
+static bool is_for(const struct sim_answer *answer, const struct wg_model *model,
+                   uint32_t element) {
     struct wg_bytes subject = wg_bytes_str(answer->subject);
     return wg_bytes_equal(subject, wg_model_id(model, element)) ||
            wg_bytes_equal(subject, wg_model_text(model, element));
@@ -39,7 +40,8 @@ uint32_t workload_entries(struct wg_bytes document, struct wg_bytes *ret_entries
     return good ? (uint32_t)map.number : 0;
 }
 
-static bool next_entry(struct wg_bytes *entries, struct wg_bytes *ret_name, struct wg_bytes *ret_value) {
+static bool next_entry(struct wg_bytes *entries, struct wg_bytes *ret_name,
+                       struct wg_bytes *ret_value) {
     struct wg_reader in = wg_reader_on(*entries);
     struct wg_mp_token name;
     if (!wg_mp_read(&in, &name) || !wg_mp_skip(&in, ret_value)) {
@@ -51,7 +53,8 @@ static bool next_entry(struct wg_bytes *entries, struct wg_bytes *ret_name, stru
 }
 
 static struct wg_bytes given(const struct sim_answer *answer) {
-    return answer == NULL ? wg_bytes_of(NULL, 0) : wg_bytes_of(answer->variables, answer->variables_len);
+    return answer == NULL ? wg_bytes_of(NULL, 0)
+                          : wg_bytes_of(answer->variables, answer->variables_len);
 }
 
 void guide_note_fixed(struct guide *g, const struct sim_process *process) {
@@ -78,7 +81,10 @@ struct wg_bytes guide_variables(struct sim_workload *w, const struct thing *thin
                                    .model = &g->models[thing->process],
                                    .element = thing->element,
                                    .answers = answers,
-                                   .scope = {.find = guide_variable, .owner = &view, .document = given(thing->answer), .now_ms = g->log_ms},
+                                   .scope = {.find = guide_variable,
+                                             .owner = &view,
+                                             .document = given(thing->answer),
+                                             .now_ms = g->log_ms},
                                    .fixed = g->fixed,
                                    .fixed_count = g->fixed_count,
                                    .serial = ++g->serial,
@@ -111,7 +117,8 @@ static void add_result(struct wg_model_builder *builder, const struct wg_model *
         }
     }
     memcpy(bytes + 1, result.ptr, result.len);
-    wg_model_add_property(builder, decision, WG_PROP_ANSWER, wg_bytes_of(bytes, 1 + (size_t)result.len));
+    wg_model_add_property(builder, decision, WG_PROP_ANSWER,
+                          wg_bytes_of(bytes, 1 + (size_t)result.len));
 }
 
 static void add_results(struct sim_workload *w, struct wg_model_builder *builder,

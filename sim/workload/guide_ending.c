@@ -1,8 +1,8 @@
 /* The end of a run with general processes, once no client asks for new instances. Whenever nothing
- * moves, the clocks of all brokers leap to the next timer, so a week costs as much as a second. What
- * would go on for ever is ended: a process that a timer starts is deleted, and instances that still
- * wait for somebody or something after many leaps or two minutes are cancelled. One that waits for
- * nothing is left for the judges. */
+ * moves, the clocks of all brokers leap to the next timer, so a week costs as much as a second.
+ * What would go on for ever is ended: a process that a timer starts is deleted, and instances that
+ * still wait for somebody or something after many leaps or two minutes are cancelled. One that
+ * waits for nothing is left for the judges. */
 #include "sim/workload/guide.h"
 #include "sim/world/epoch.h"
 
@@ -10,7 +10,8 @@
 #define STILL_FOR (3 * WG_SECOND)
 #define PATIENCE (2 * WG_MINUTE)
 #define LEAPS_MOST 24u
-#define FARTHEST_MS (INT64_C(100) * 365 * 24 * 3600 * 1000) /* clocks count nanoseconds in 64 bits */
+#define FARTHEST_MS                                                                                \
+    (INT64_C(100) * 365 * 24 * 3600 * 1000) /* clocks count nanoseconds in 64 bits */
 
 static bool will_trigger(const struct guide *g, const struct thing *thing) {
     const struct thing *root = guide_find(g, thing->root);
@@ -23,7 +24,8 @@ static int64_t next_stop(const struct guide *g) {
     const struct thing *first = NULL, *each;
     int64_t stop = 0;
     TAILQ_FOREACH(each, &g->all, in_order) {
-        first = will_trigger(g, each) && (first == NULL || each->due_ms < first->due_ms) ? each : first;
+        first =
+            will_trigger(g, each) && (first == NULL || each->due_ms < first->due_ms) ? each : first;
     }
     TAILQ_FOREACH(each, &g->all, in_order) {
         if (first != NULL && will_trigger(g, each) && each->process == first->process &&

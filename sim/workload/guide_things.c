@@ -1,4 +1,5 @@
-/* What is open in instances of general processes, and in those that they call, by the committed log. */
+/* What is open in instances of general processes, and in those that they call, by the committed
+ * log. */
 #include "codec/msgpack.h"
 #include "sim/workload/guide.h"
 
@@ -72,8 +73,8 @@ static void set_variable(struct thing *thing, struct wg_bytes name, struct wg_by
     }
     struct variable *new = workload_alloc(sizeof *new + name.len + value.len);
     struct wg_writer out = wg_writer_on(new + 1, (size_t)name.len + value.len);
-    *new = (struct variable){*at == NULL ? NULL : (*at)->next, {out.at, name.len},
-                             {out.at + name.len, value.len}};
+    *new = (struct variable){
+        *at == NULL ? NULL : (*at)->next, {out.at, name.len}, {out.at + name.len, value.len}};
     wg_write_bytes(&out, name.ptr, name.len);
     wg_write_bytes(&out, value.ptr, value.len);
     free(*at);
@@ -168,8 +169,8 @@ static struct thing *opens(const struct heard *h, wg_key holder_key, struct wg_b
     thing->holder = holder->key;
     thing->root = holder->root;
     thing->process = holder->process;
-    thing->element = element_id.len == 0 ? holder->element
-                                         : wg_model_find(model, element_id) % model->count;
+    thing->element =
+        element_id.len == 0 ? holder->element : wg_model_find(model, element_id) % model->count;
     if (h->value_type != WG_VT_INCIDENT) {
         thing->answer = guide_draw_answer(h->w, thing->process, thing->element);
     }
@@ -252,7 +253,8 @@ static void hear_timer(const struct heard *h) {
 }
 
 static void hear_subscription(const struct heard *h) {
-    const struct wg_value_process_message_subscription *value = &h->value.process_message_subscription;
+    const struct wg_value_process_message_subscription *value =
+        &h->value.process_message_subscription;
     if (h->intent == WG_PROCESS_SUBSCRIPTION_CREATING) {
         name_it(opens(h, value->element_instance_key, value->element_id), value->message_name,
                 value->correlation_key);
@@ -264,8 +266,8 @@ static void hear_subscription(const struct heard *h) {
 static void hear_signal_subscription(const struct heard *h) {
     const struct wg_value_signal_subscription *value = &h->value.signal_subscription;
     if (h->intent == WG_SIGNAL_SUBSCRIPTION_CREATED) {
-        name_it(opens(h, value->catch_event_instance_key, value->catch_event_id), value->signal_name,
-                own);
+        name_it(opens(h, value->catch_event_instance_key, value->catch_event_id),
+                value->signal_name, own);
     } else {
         drop(h->g, h->key);
     }
@@ -280,7 +282,8 @@ static void hear_user_task(const struct heard *h) {
 }
 
 static void hear_process(const struct heard *h) {
-    add(h->g, h->key, h->value_type)->process = process_named(h->w, h->value.process.bpmn_process_id);
+    add(h->g, h->key, h->value_type)->process =
+        process_named(h->w, h->value.process.bpmn_process_id);
 }
 
 static void hear_error(const struct heard *h) {

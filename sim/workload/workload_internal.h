@@ -27,7 +27,7 @@
     (PROCESS_CHOICES_MAX * (2 * SIM_PROCESS_NAME_MAX + 32u + SIM_PROCESS_ITEMS_MAX) +              \
      PROCESS_MESSAGES_MAX * (SIM_PROCESS_NAME_MAX + MESSAGE_TEXT_MAX + 8u) + 32u)
 #define DOCUMENT_ROOM (CHOICES_ROOM + 64u) /* of variables */
-#define GUIDE_DOCUMENT_MAX (256u << 10) /* more of them, in general processes */
+#define GUIDE_DOCUMENT_MAX (256u << 10)    /* more of them, in general processes */
 
 /* Timer ids: a sort in the high bits, a slot in the low ones. */
 enum timer_sort {
@@ -280,7 +280,8 @@ uint32_t workload_write_choices(struct sim_workload *w, const struct workload_pr
                                 struct wg_writer *out);
 
 /* workload_messages.c */
-wg_partition_id workload_partition_of(const struct sim_workload *w, struct wg_bytes correlation_key);
+wg_partition_id workload_partition_of(const struct sim_workload *w,
+                                      struct wg_bytes correlation_key);
 void workload_messages_init(struct sim_workload *w, struct sim_choices *choices);
 void workload_messages_done(struct sim_workload *w);
 void workload_note_message(struct workload_process *p, const char *message, const char *key);
@@ -350,19 +351,22 @@ void workload_guide_ending(struct sim_workload *w, wg_time now);
 /* The compact form with the results of its decisions; `out` has WG_MODEL_BYTES_MAX. */
 struct wg_bytes workload_guide_form(struct sim_workload *w, uint32_t process, uint8_t *out);
 /* Draws the start event of a new instance, 0 = only timers start it, and its variables. */
-uint32_t workload_guide_start(struct sim_workload *w, uint32_t process, struct wg_bytes *ret_variables);
+uint32_t workload_guide_start(struct sim_workload *w, uint32_t process,
+                              struct wg_bytes *ret_variables);
 /* The message or signal for it. */
 bool workload_guide_send_start(struct sim_workload *w, wg_partition_id partition, uint32_t process,
-                               uint32_t start, struct wg_bytes variables, uint32_t order, wg_time now);
+                               uint32_t start, struct wg_bytes variables, uint32_t order,
+                               wg_time now);
 bool workload_guide_has_job(const struct sim_workload *w, wg_partition_id partition);
 struct wg_bytes workload_guide_job_type(struct sim_workload *w, wg_partition_id partition);
-/* Before anything of a slot is sent, and after the reply to PURPOSE_GUIDED: when to send, NEVER = it
- * is over. They may change what is sent. */
+/* Before anything of a slot is sent, and after the reply to PURPOSE_GUIDED: when to send, NEVER =
+ * it is over. They may change what is sent. */
 wg_time workload_guide_before(struct sim_workload *w, struct job_slot *j, wg_time now);
 wg_time workload_guide_after(struct sim_workload *w, struct job_slot *j, wg_time now);
 bool workload_guide_send(struct sim_workload *w, uint32_t slot, wg_time now);
 /* The variables for a job or user task of a general process, else `otherwise`. */
-struct wg_bytes workload_guide_answer(struct sim_workload *w, wg_key key, struct wg_bytes otherwise);
+struct wg_bytes workload_guide_answer(struct sim_workload *w, wg_key key,
+                                      struct wg_bytes otherwise);
 /* How many entries a document has, and their bytes. */
 uint32_t workload_entries(struct wg_bytes document, struct wg_bytes *ret_entries);
 

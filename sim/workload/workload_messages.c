@@ -60,7 +60,8 @@ static void key_text(char *out, uint64_t key) {
 }
 
 /* As every client of Zeebe works it out: a sum over the signed bytes, each step times 31, in 32 bits. */
-wg_partition_id workload_partition_of(const struct sim_workload *w, struct wg_bytes correlation_key) {
+wg_partition_id workload_partition_of(const struct sim_workload *w,
+                                      struct wg_bytes correlation_key) {
     uint32_t sum = 0;
     for (uint32_t i = 0; i < correlation_key.len; i++) {
         uint32_t byte = correlation_key.ptr[i];

@@ -44,8 +44,8 @@ static void make_resources(struct sim_workload *w) {
             struct wg_bytes form = room != NULL ? workload_guide_form(w, i, room) : p->form;
             p->resource_len = make_resource(p, p->source, form);
         }
-        w->longest_resource = p->resource_len > w->longest_resource ? p->resource_len
-                                                                    : w->longest_resource;
+        w->longest_resource =
+            p->resource_len > w->longest_resource ? p->resource_len : w->longest_resource;
         free(room);
     }
 }

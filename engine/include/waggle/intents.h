@@ -1,4 +1,5 @@
-/* Intents beside those of record.h, which only general processes and their clients need, as on the wire. */
+/* Intents beside those of record.h, which only general processes and their clients need, as on the
+ * wire. */
 #ifndef WAGGLE_INTENTS_H
 #define WAGGLE_INTENTS_H
 

@@ -60,7 +60,7 @@ struct judge_entry {
     uint32_t count, cap;
     bool readable; /* checksum fits and the batch could be read */
     bool follows_flow; /* of elements and variables are details kept too */
-    uint8_t *values;   /* a copy of the batch, in `bytes` of room, that records point into; or NULL */
+    uint8_t *values; /* a copy of the batch, in `bytes` of room, that records point into; or NULL */
     struct judge_record *records;
     wg_key *jobs; /* activated ones, which records name by JOBS */
     uint32_t job_count, job_cap;

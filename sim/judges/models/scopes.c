@@ -58,7 +58,8 @@ static const struct sim_judge_element *element_in(const struct sim_judges *b,
                       name_of(judge_text_hash(e->process), judge_text_hash(e->id), e->body),
                       scopes->indexed);
     }
-    return judge_map_get(&scopes->elements, name_of(detail->process, detail->name, detail->body), &at)
+    return judge_map_get(&scopes->elements, name_of(detail->process, detail->name, detail->body),
+                         &at)
                ? &b->setup->elements[at]
                : &unknown;
 }

@@ -1,5 +1,5 @@
-/* Open element instances of one partition, for the judges of general processes. Each judge has a table
- * of its own, whose rows begin with struct judge_scope. */
+/* Open element instances of one partition, for the judges of general processes. Each judge has a
+ * table of its own, whose rows begin with struct judge_scope. */
 #ifndef SIM_JUDGES_MODELS_SCOPES_H
 #define SIM_JUDGES_MODELS_SCOPES_H
 
@@ -7,7 +7,7 @@
 #include "sim/judges/models/models.h"
 
 struct judge_scope {
-    wg_key key; /* 0 = the row is free */
+    wg_key key;            /* 0 = the row is free */
     wg_key around, caller; /* its flow scope; of a process instance, its call; or none */
     const struct sim_judge_element *element; /* one that demands nothing, if its process is plain */
     uint32_t next_free;
@@ -17,7 +17,7 @@ struct judge_scopes {
     struct judge_deque rows;
     struct judge_map by_key, elements;
     uint32_t indexed; /* of the setup's elements */
-    uint32_t free; /* number + 1; 0 = none */
+    uint32_t free;    /* number + 1; 0 = none */
 };
 
 /* NULL = none. Rows move when one is added. */

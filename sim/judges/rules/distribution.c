@@ -177,8 +177,7 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
         if (record->value_type == WG_VT_COMMAND_DISTRIBUTION && record->detail > 0 &&
             p == DEPLOYMENT_PARTITION) {
             distribution_event(b, own, entry, record, judge_entry_detail(entry, record));
-        } else if ((record->value_type == WG_VT_PROCESS &&
-                    record->intent == WG_PROCESS_CREATED) ||
+        } else if ((record->value_type == WG_VT_PROCESS && record->intent == WG_PROCESS_CREATED) ||
                    (record->value_type == WG_VT_DEPLOYMENT &&
                     record->intent == WG_DEPLOYMENT_CREATED)) {
             deployment_event(b, p, own, entry, record);

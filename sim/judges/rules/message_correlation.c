@@ -152,7 +152,8 @@ static void starts(struct sim_judges *b, wg_partition_id p, const struct judge_r
     if (is_offered(correlation_of(b, p), detail.message, detail.process)) {
         violate(b, p, record, "starts a process with a message that one of its instances has had");
     }
-    judge_map_put(&correlation_of(b, p)->offered, both((uint64_t)detail.message, detail.process), 1);
+    judge_map_put(&correlation_of(b, p)->offered, both((uint64_t)detail.message, detail.process),
+                  1);
 }
 
 static struct taken *home_of(const struct sim_judges *b, wg_partition_id p) {

@@ -1,9 +1,9 @@
 /* Judge process-flow: the rule at the end says what it demands.
  *
- * Sound: events stand in the order in which they changed the state. At the end, a partition counts only
- * if every command that the engine wrote for an instance has had its turn.
- * Evidence: committed records with their values; flows and joins of the scenario's models.
- * Memory: about 100 bytes per open element instance. */
+ * Sound: events stand in the order in which they changed the state. At the end, a partition counts
+ * only if every command that the engine wrote for an instance has had its turn. Evidence: committed
+ * records with their values; flows and joins of the scenario's models. Memory: about 100 bytes per
+ * open element instance. */
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
 #include "waggle/intents.h"
@@ -42,8 +42,9 @@ static void release(void *state) {
 
 static bool demand(const struct seen *s, bool holds, const char *what) {
     if (!holds) {
-        judge_violate(s->b, RULE_PROCESS_FLOW, SIM_BLAME_ENGINE, s->p, -1, "record %lld %s (key %lld)",
-                      (long long)s->record->position, what, (long long)s->record->key);
+        judge_violate(s->b, RULE_PROCESS_FLOW, SIM_BLAME_ENGINE, s->p, -1,
+                      "record %lld %s (key %lld)", (long long)s->record->position, what,
+                      (long long)s->record->key);
     }
     return holds;
 }
@@ -53,8 +54,8 @@ static struct row *find(const struct seen *s, wg_key key) {
 }
 
 /* Adds 1 or -1; false: there was none to take. */
-static bool move_token(const struct seen *s, struct row *scope, const struct sim_judge_element *flow,
-                       int32_t change) {
+static bool move_token(const struct seen *s, struct row *scope,
+                       const struct sim_judge_element *flow, int32_t change) {
     uint64_t key = judge_spread(flow - s->b->setup->elements, judge_spread(scope->scope.key, 0));
     uint64_t count = 0;
     if (!judge_map_get(&s->own->tokens, key, &count) && change < 0) {
@@ -107,7 +108,8 @@ static void begins(const struct seen *s) {
     if (e->entry != SIM_ENTERED_BY_EVENT) {
         use_flows(s, outer, e);
     } else if (e->interrupts || row->scope.around < 0) {
-        demand(s, outer->children == 0, "activates beside others what has to be alone in its scope");
+        demand(s, outer->children == 0,
+               "activates beside others what has to be alone in its scope");
         outer->interrupted = true;
     }
     outer->children++;
@@ -120,7 +122,8 @@ static void ends(const struct seen *s, const struct row *row) {
     bool completes = s->record->intent == WG_PI_ELEMENT_COMPLETED;
     judge_weigh(s->b, RULE_PROCESS_FLOW);
     demand(s, row->children == 0, "ends an element before what is inside it, or was called by it");
-    demand(s, row->waits == 0, "ends an element whose job, timer, subscription or incident is open");
+    demand(s, row->waits == 0,
+           "ends an element whose job, timer, subscription or incident is open");
     demand(s, !completes || row->flows == 0 || row->interrupted,
            "completes a scope in which a flow has not arrived");
     if (outer != NULL) {
@@ -148,8 +151,9 @@ static void element_event(const struct seen *s) {
         return;
     }
     struct row *row = find(s, s->record->key);
-    if (!demand(s, row != NULL && (intent == WG_PI_ELEMENT_TERMINATING ? row->state < intent
-                                                                        : row->state + 1 == intent),
+    if (!demand(s,
+                row != NULL && (intent == WG_PI_ELEMENT_TERMINATING ? row->state < intent
+                                                                    : row->state + 1 == intent),
                 "is out of order in the life of its element")) {
         return;
     }
@@ -171,7 +175,8 @@ static const struct wait {
                          BIT(WG_USER_TASK_COMPLETED) | BIT(WG_USER_TASK_CANCELED), 0},
     [WG_VT_TIMER] = {"elementInstanceKey", BIT(WG_TIMER_CREATED),
                      BIT(WG_TIMER_TRIGGERED) | BIT(WG_TIMER_CANCELED), 0},
-    [WG_VT_INCIDENT] = {"elementInstanceKey", BIT(WG_INCIDENT_CREATED), BIT(WG_INCIDENT_RESOLVED), 0},
+    [WG_VT_INCIDENT] = {"elementInstanceKey", BIT(WG_INCIDENT_CREATED), BIT(WG_INCIDENT_RESOLVED),
+                        0},
     [WG_VT_PROCESS_MESSAGE_SUBSCRIPTION] = {"elementInstanceKey",
                                             BIT(WG_PROCESS_SUBSCRIPTION_CREATING),
                                             BIT(WG_PROCESS_SUBSCRIPTION_DELETING),
@@ -252,8 +257,8 @@ static void on_finish(struct sim_judges *b) {
             if (row->scope.key != 0 && is_stuck(own, row)) {
                 judge_violate(b, RULE_PROCESS_FLOW, SIM_BLAME_ENGINE, p, -1,
                               "at the end `%.*s` (key %lld) is open and waits for nothing",
-                              (int)row->scope.element->id.len, (const char *)row->scope.element->id.ptr,
-                              (long long)row->scope.key);
+                              (int)row->scope.element->id.len,
+                              (const char *)row->scope.element->id.ptr, (long long)row->scope.key);
             }
         }
         if (own->wanted_count > 0) {

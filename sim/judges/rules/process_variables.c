@@ -1,10 +1,10 @@
 /* Judge process-variables: the rule at the end says what it demands.
  *
- * Sound: between ELEMENT_COMPLETING and the next event of an element or incident, only the element that
- * completes sets variables. Values are compared by hash; through mappings only texts and whole numbers,
- * whose bytes an expression leaves as they are.
- * Evidence: committed records with their values; mappings and calls of the scenario's models.
- * Memory: about 100 bytes per open element instance, 24 per variable. */
+ * Sound: between ELEMENT_COMPLETING and the next event of an element or incident, only the element
+ * that completes sets variables. Values are compared by hash; through mappings only texts and whole
+ * numbers, whose bytes an expression leaves as they are. Evidence: committed records with their
+ * values; mappings and calls of the scenario's models. Memory: about 100 bytes per open element
+ * instance, 24 per variable. */
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
 
@@ -94,7 +94,8 @@ static uint64_t share_of(struct variable variable) {
 
 static uint64_t digest(const struct seen *s, const struct row *from, bool own_only) {
     uint64_t sum = 0;
-    for (const struct row *at = from; at != NULL; at = own_only ? NULL : find(s, at->scope.around)) {
+    for (const struct row *at = from; at != NULL;
+         at = own_only ? NULL : find(s, at->scope.around)) {
         for (uint32_t i = 0; i < at->variables.count; i++) {
             const struct variable *each = judge_deque_at(&at->variables, i);
             if (at == from || visible(s, from, each->name) == each) {
@@ -183,8 +184,9 @@ static void variable_event(const struct seen *s) {
         const struct variable *nearest = visible(s, find(s, by->scope.around), variable.name);
         demand(s, lets_out(by->scope.element, variable.name),
                "lets a variable out of an element that has to keep it");
-        demand(s, nearest == named(&scope->variables, variable.name) &&
-                      (nearest != NULL || scope->scope.around < 0),
+        demand(s,
+               nearest == named(&scope->variables, variable.name) &&
+                   (nearest != NULL || scope->scope.around < 0),
                "sets a variable elsewhere than in the nearest scope that knows it");
     }
     if (by != NULL) {

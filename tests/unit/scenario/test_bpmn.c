@@ -90,10 +90,20 @@ static void durations_have_limits(void **unused) {
     static const struct {
         const char *text;
         int64_t ms; /* 0 = refused, -1 = for a general process */
-    } cases[] = {{"PT2S", 2000},    {"PT0.25S", 250}, {" PT1.0009S ", 1000}, {"PT30S", 30000},
-                 {"PT0M5S", 5000},  {"PT31S", -1},     {"PT", 0},             {"PT0S", -1},
-                 {"P1D", -1},        {"PT1.5M", 0},    {"PT5", 0},            {"PT1S1M", 0},
-                 {"PT99999999999S", -1}, {"2S", 0}};
+    } cases[] = {{"PT2S", 2000},
+                 {"PT0.25S", 250},
+                 {" PT1.0009S ", 1000},
+                 {"PT30S", 30000},
+                 {"PT0M5S", 5000},
+                 {"PT31S", -1},
+                 {"PT", 0},
+                 {"PT0S", -1},
+                 {"P1D", -1},
+                 {"PT1.5M", 0},
+                 {"PT5", 0},
+                 {"PT1S1M", 0},
+                 {"PT99999999999S", -1},
+                 {"2S", 0}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         char text[2000];
         snprintf(text, sizeof text,
@@ -155,33 +165,34 @@ static void multi_instance_and_events_stand_around(void **unused) {
 
 static void nested_splits_are_accepted(void **unused) {
     (void)unused;
-    assert_true(is_plain(OPEN START AND("a") AND("b") XOR("x", "f5") JOIN("j") TASK("t") TASK("u") TASK("v")
-                 END("e") FLOW("f1", "s", "a") FLOW("f2", "a", "x") FLOW("f3", "a", "v")
-                     FLOW("f5", "x", "t") IF("f4", "x", "u", "=n=1") FLOW("f6", "t", "j")
-                         FLOW("f7", "u", "j") FLOW("f8", "j", "b") FLOW("f9", "v", "b")
-                             FLOW("f10", "b", "e") CLOSE));
+    assert_true(is_plain(
+        OPEN START AND("a") AND("b") XOR("x", "f5") JOIN("j") TASK("t") TASK("u") TASK("v") END("e")
+            FLOW("f1", "s", "a") FLOW("f2", "a", "x") FLOW("f3", "a", "v") FLOW("f5", "x", "t")
+                IF("f4", "x", "u", "=n=1") FLOW("f6", "t", "j") FLOW("f7", "u", "j")
+                    FLOW("f8", "j", "b") FLOW("f9", "v", "b") FLOW("f10", "b", "e") CLOSE));
     /* each way ends by itself */
     assert_true(is_plain(OPEN START AND("a") TASK("t") END("e") END("g") FLOW("f1", "s", "a")
-                 FLOW("f2", "a", "t") FLOW("f3", "a", "g") FLOW("f4", "t", "e") CLOSE));
+                             FLOW("f2", "a", "t") FLOW("f3", "a", "g") FLOW("f4", "t", "e") CLOSE));
 }
 
 static void paths_that_may_get_stuck_are_not_plain(void **unused) {
     (void)unused;
-    assert_false(is_plain(OPEN START XOR("x", "f2") AND("j") END("e") FLOW("f1", "s", "x") FLOW("f2", "x", "j")
-                IF("f3", "x", "j", "=n=1") FLOW("f4", "j", "e") CLOSE));
-    assert_false(is_plain(OPEN START AND("a") JOIN("j") END("e") FLOW("f1", "s", "a") FLOW("f2", "a", "j")
-                FLOW("f3", "a", "j") FLOW("f4", "j", "e") CLOSE));
+    assert_false(is_plain(OPEN START XOR("x", "f2") AND("j") END("e") FLOW("f1", "s", "x") FLOW(
+        "f2", "x", "j") IF("f3", "x", "j", "=n=1") FLOW("f4", "j", "e") CLOSE));
+    assert_false(is_plain(OPEN START AND("a") JOIN("j") END("e") FLOW("f1", "s", "a") FLOW(
+        "f2", "a", "j") FLOW("f3", "a", "j") FLOW("f4", "j", "e") CLOSE));
     /* one of the ways into the join may end before */
-    assert_false(is_plain(OPEN START AND("a") AND("j") XOR("x", "f4") END("g") END("e") FLOW("f1", "s", "a")
-                FLOW("f2", "a", "x") FLOW("f3", "a", "j") FLOW("f4", "x", "j")
-                    IF("f5", "x", "g", "=n=1") FLOW("f6", "j", "e") CLOSE));
+    assert_false(is_plain(OPEN START AND("a") AND("j") XOR("x", "f4") END("g") END("e") FLOW(
+        "f1", "s", "a") FLOW("f2", "a", "x") FLOW("f3", "a", "j") FLOW("f4", "x", "j")
+                              IF("f5", "x", "g", "=n=1") FLOW("f6", "j", "e") CLOSE));
     /* the task goes on, and both come */
-    assert_false(is_plain(OPEN START TASK("t") AT("b", "t", "false") JOIN("j") END("e") FLOW("f1", "s", "t")
-                FLOW("f2", "t", "j") FLOW("f3", "b", "j") FLOW("f4", "j", "e") CLOSE));
+    assert_false(is_plain(OPEN START TASK("t") AT("b", "t", "false") JOIN("j") END("e") FLOW(
+        "f1", "s", "t") FLOW("f2", "t", "j") FLOW("f3", "b", "j") FLOW("f4", "j", "e") CLOSE));
     refused(OPEN START JOIN("j") XOR("x", "f3") END("e") FLOW("f1", "s", "j") FLOW("f2", "j", "x")
                 FLOW("f3", "x", "e") IF("f4", "x", "j", "=n=1") CLOSE,
             "circle");
-    assert_false(is_plain(OPEN START END("e") TASK("t") END("g") FLOW("f1", "s", "e") FLOW("f2", "t", "g") CLOSE));
+    assert_false(is_plain(OPEN START END("e") TASK("t") END("g") FLOW("f1", "s", "e")
+                              FLOW("f2", "t", "g") CLOSE));
 }
 
 static void strange_files_are_refused(void **unused) {

@@ -2,7 +2,7 @@
 wg_library(sim_scenario_data SOURCES process.c step_table.c trigger_table.c verdict_rules.c DEPS sim_kernel)
 # Its reader knows faults by their rows, and the rows lead into the cluster: so it is above that.
 wg_library(sim_scenario
-  SOURCES diagnostics.c yaml_tree.c yaml_ambiguous.c loader.c load_values.c load_args.c load_cluster.c
+  SOURCES diagnostics.c yaml_tree.c yaml_characters.c yaml_ambiguous.c loader.c load_values.c load_args.c load_cluster.c
           load_workload.c load_processes.c load_bpmn.c bpmn.c bpmn_paths.c bpmn_values.c
           bpmn_activities.c bpmn_alone.c bpmn_answers.c bpmn_events.c bpmn_flows.c bpmn_plain.c
           bpmn_properties.c

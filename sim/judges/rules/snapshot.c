@@ -107,8 +107,8 @@ static void check_entry(struct sim_judges *b, wg_node_id node, const struct wg_c
     const struct judge_canon *canon = judge_canon(b, claim->partition);
     const struct judge_canon_entry *entry = judge_canon_at(canon, claim->a);
     wg_position processed = (wg_position)claim->c, exported = (wg_position)claim->d;
-    /* Whoever took it may have kept the entry of its snapshot before, as an exporter that is enabled
-     * anew can begin behind that. This is known, and judged, only there. */
+    /* Whoever took it may have kept the entry of its snapshot before, as an exporter that is
+     * enabled anew can begin behind that. This is known, and judged, only there. */
     bool received = claim->kind == WG_CLAIM_SNAPSHOT_RECEIVED;
     wg_position bound = processed < exported || received ? processed : exported;
     if (processed > canon->last_position || claim->a > judge_canon_last(canon)) {

@@ -297,7 +297,7 @@ static void questions_that_found_no_room_are_no_fault(void **unused) {
     rig_free(r);
 }
 
-/* One replica commits each batch before it writes the next, which has waited since it was let in. */
+/* One replica commits each batch before it writes the next, which has waited meanwhile. */
 static void batches_that_wait_for_raft_take_room(void **unused) {
     (void)unused;
     for (int64_t waited_ms = 0; waited_ms <= 5; waited_ms += 5) {

@@ -71,12 +71,34 @@ static bool reaches_jars(const char *variable) {
     return false;
 }
 
-static void add_variables(char ***list, json_t *declared, bool is_jar) {
-    const char *name;
-    json_t *value;
-    json_object_foreach(declared, name, value) {
-        add(list, "%s=%s", name, json_string_value(value));
+/* With each ${env.NAME} filled in here, so that a secret need not stand in the scenario. */
+static bool add_declared(char ***list, const char *name, const char *value, char *message,
+                         size_t size) {
+    static const char opening[] = "${env.";
+    char wanted[256], *text;
+    size_t len;
+    const char *at, *found = "";
+    FILE *out = open_memstream(&text, &len);
+    if (out == NULL) {
+        abort();
     }
+    while (found != NULL && (at = strstr(value, opening)) != NULL && strchr(at, '}') != NULL) {
+        const char *from = at + sizeof opening - 1;
+        snprintf(wanted, sizeof wanted, "%.*s", (int)strcspn(from, "}"), from);
+        found = getenv(wanted);
+        fprintf(out, "%.*s%s", (int)(at - value), value, found != NULL ? found : "");
+        value = from + strcspn(from, "}") + 1;
+    }
+    fclose(out);
+    add(list, "%s=%s%s", name, text, value);
+    free(text);
+    if (found == NULL) {
+        snprintf(message, size, "environment.%s: the variable %s is not set", name, wanted);
+    }
+    return found != NULL;
+}
+
+static void add_inherited(char ***list, const json_t *declared, bool is_jar) {
     for (char **each = environ; *each != NULL; each++) {
         if ((!is_jar || reaches_jars(*each)) &&
             json_object_getn(declared, *each, strcspn(*each, "=")) == NULL) {
@@ -91,8 +113,15 @@ static void add_variables(char ***list, json_t *declared, bool is_jar) {
 bool wg_launch_init(struct wg_launch *launch, const json_t *program, char *message, size_t size) {
     const char *jar = json_string_value(json_object_get(program, "jarPath"));
     const json_t *command = json_object_get(program, "command");
+    json_t *declared = json_object_get(program, "environment"), *value;
+    const char *name;
     *launch = (struct wg_launch){NULL, NULL};
-    add_variables(&launch->variables, json_object_get(program, "environment"), jar != NULL);
+    json_object_foreach(declared, name, value) {
+        if (!add_declared(&launch->variables, name, json_string_value(value), message, size)) {
+            return false;
+        }
+    }
+    add_inherited(&launch->variables, declared, jar != NULL);
     for (size_t i = 0; i < json_array_size(command); i++) {
         add(&launch->argv, "%s", json_string_value(json_array_get(command, i)));
     }

@@ -80,6 +80,17 @@ def a_kill_kills():
     Run(scenario(batching("hasty"), cluster=ONE_BROKER, faults=[KILL])).finds("ack-soundness")
 
 
+@case
+def a_simulated_service_is_reached_and_its_outage_logged():
+    exporter = {"id": "mine", "jarPath": probe_jar(), "className": "probe.Posting"}
+    exporter |= {"args": {"url": "${sink.url}/records"}, "sink": {"service": "topic"}}
+    outage = {"at": "2s", "fault": "sink.down", "exporter": "mine", "for": "5s"}
+    keys = {"services": [{"id": "topic", "type": "topic"}], "faults": [outage, KILL]}
+    run = Run(scenario(exporter, cluster=ONE_BROKER, **keys)).passes()
+    assert run.result["duplicates"][0]["sink"] == "simulated", run.result
+    assert "not posted up to" in str(run.result["logs"]), run
+
+
 def differences(given, seen, path):
     """Of what the JSON has and getters tell."""
     if isinstance(given, dict) and isinstance(seen, dict):

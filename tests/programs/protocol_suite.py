@@ -90,10 +90,11 @@ def lines_of_other_systems_and_records_larger_than_a_pipe_pass():
 
 @case
 def the_scenario_of_a_run_directory_starts_the_same_program():
-    exporter = program(*PROBE, "skips", "", environment={"PROBE": "${run.folder}/x"})
+    exporter = program(*PROBE, "skips", "", environment={"PROBE": "${run.folder}/${env.X}"})
     path = scenario(exporter, cluster=ONE_BROKER)
-    first = Run(path).passes()
-    second = Run(next(first.out.glob("**/*.yaml"))).passes()
+    Run(path).refuses(5, "the variable X is not set")
+    first = Run(path, variables={"X": "y"}).passes()
+    second = Run(next(first.out.glob("**/*.yaml")), variables={"X": "x"}).passes()
     assert first.result["hash"] == second.result["hash"]
     call = notes(second, "open")[0]
     assert (call["in"], call["variable"]) == (str(path.parent), f"{second.left}/storage/x")

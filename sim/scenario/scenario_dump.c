@@ -91,6 +91,14 @@ static void put_write_limit(const struct wg_write_limit_options *o, FILE *out) {
     fputs(" } }", out);
 }
 
+/* Member by member: the struct has padding. */
+static bool same_write_limit(const struct wg_write_limit_options *a,
+                             const struct wg_write_limit_options *b) {
+    return a->ramp_up == b->ramp_up && a->resolution == b->resolution && a->enabled == b->enabled &&
+           a->limit == b->limit && a->throttled == b->throttled &&
+           a->acceptable_backlog == b->acceptable_backlog && a->minimum == b->minimum;
+}
+
 /* Nothing where it is as it is by default. */
 static void put_flow_control(const struct sim_cluster_options *cluster, FILE *out) {
     const struct wg_limit_options *o = &cluster->request_limit;
@@ -98,7 +106,7 @@ static void put_flow_control(const struct sim_cluster_options *cluster, FILE *ou
     wg_node_options_init(&standard);
     if (memcmp(o, &standard.request_limit, sizeof *o) == 0 && cluster->append_limited != 0 &&
         cluster->append_limit == standard.append_limit &&
-        memcmp(&cluster->write_limit, &standard.write_limit, sizeof standard.write_limit) == 0) {
+        same_write_limit(&cluster->write_limit, &standard.write_limit)) {
         return;
     }
     fprintf(out, "\n  flowControl:\n    request: { enabled: %s, algorithm: %s, useWindowed: %s,",

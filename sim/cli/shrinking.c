@@ -72,6 +72,9 @@ static bool run_once(struct bench *bench, const struct sim_scenario *scenario, u
                         : number == SIGINT ? CLI_INTERRUPTED
                                            : CLI_TERMINATED;
     }
+    if (number != 0) {
+        give_up(shrink, bench->status, "interrupted before there was a checked result");
+    }
     if (!job.done || number != 0) {
         cli_jobs_done(&job, 1);
         return false;
@@ -157,6 +160,7 @@ static int check_and_write(struct bench *bench, const struct shrink_output *outp
     bool ran =
         sim_scenario_parse(bench->candidate, text, strlen(text), &scenario, &diagnostics) == 0;
     bench->deadline = 0;
+    bench->shrink->why[0] = '\0'; /* what has ended the search leaves its best */
     for (size_t i = 0; i < 2 && ran; i++) {
         ran = run_candidate(bench, text, scenario, output->seed, &runs[i]);
     }

@@ -22,6 +22,7 @@ RED_ON_PURPOSE = r"^waggle (run|replay) my-exporter"
 ELSEWHERE = {
     r"waggle live-api": "tests/integration/live_api.py",
     r"^TUTORIAL.md: ": "tests/kit/tutorial_suite.py",
+    r"^PROGRAMS.md: ": "tests/programs/templates_suite.py",
     r"^EXPORTERS.md: ": "tests/package/installed_suite.py",
 }
 

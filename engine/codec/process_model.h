@@ -42,9 +42,9 @@ enum wg_model_kind {
     WG_MODEL_PARALLEL,       /* waits for all flows in, takes all flows out */
     WG_MODEL_TIMER,          /* number: ms */
     WG_MODEL_SUBPROCESS,     /* embedded; target: its start event */
-    WG_MODEL_MULTI,          /* multi-instance body; target: what it repeats, text: the collection's
-                                variable,          second text: the variable that an instance gets its item in, may be
-                                empty,          outputs: see wg_model_output */
+    /* A multi-instance body; target: what it repeats, text: the collection's variable, second text:
+     * the variable that an instance gets its item in, may be empty; see wg_model_output too. */
+    WG_MODEL_MULTI,
     WG_MODEL_USER_TASK,      /* text: "" */
     WG_MODEL_BOUNDARY_TIMER, /* source: the activity it stands at; number: ms */
     WG_MODEL_BOUNDARY_ERROR, /* source: the activity; text: the error's code, empty = any */

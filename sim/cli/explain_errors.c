@@ -41,7 +41,7 @@ static const struct cli_error_example examples[] = {
     {SIM_WG_ARGS, "exporters: [{ id: a, type: recorder, args: { bulk: { size: 0 } } }]",
      "exporters: [{ id: a, type: recorder, args: { bulk: { size: 1 } } }]"},
     {SIM_WG_XML, "processes: [{ bpmn: nowhere.bpmn }]", "processes: [{ bpmn: loan.bpmn }]"},
-    {SIM_WG_BPMN, "<bpmn:callActivity id=\"check\" />", "<bpmn:subProcess id=\"check\"> .. </bpmn:subProcess>"},
+    {SIM_WG_BPMN, "<bpmn:transaction id=\"check\" />", "<bpmn:subProcess id=\"check\"> .. </bpmn:subProcess>"},
     {SIM_WG_TOO_LARGE, "cluster: { logSegmentSize: 1MiB }\nworkload: [{ .., variables: 512KiB }]",
      "cluster: { logSegmentSize: 4MiB }\nworkload: [{ .., variables: 512KiB }]"},
     {SIM_WG_LATE,

@@ -35,7 +35,7 @@ BEYOND = {
                            "process-for-each-of-a-timer", "process-boundary-of-two-kinds", "process-errors-alike"],
     "what BPMN files hold": ["process-bpmn-and-steps", "process-bpmn-call-activity", "process-bpmn-circle",
                              "process-bpmn-condition", "process-bpmn-document-type",
-                             "process-bpmn-join-of-alternatives", "process-bpmn-missing",
+                             "process-bpmn-missing",
                              "process-bpmn-not-xml", "process-bpmn-task-without-type",
                              "process-bpmn-broken-and-used"],
     "ranges of quantities": ["size-out-of-range"],

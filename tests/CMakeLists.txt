@@ -14,6 +14,7 @@ add_subdirectory(unit/judges)
 add_subdirectory(unit/run)
 add_subdirectory(unit/scenario)
 add_subdirectory(unit/workload)
+add_subdirectory(bpmn)
 add_subdirectory(conformance)
 add_subdirectory(real-servers)
 

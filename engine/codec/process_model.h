@@ -37,18 +37,18 @@ enum wg_model_kind {
     WG_MODEL_FLOW,
     WG_MODEL_START,
     WG_MODEL_END,
-    WG_MODEL_TASK,           /* text: job type, number: retries */
-    WG_MODEL_EXCLUSIVE,      /* takes the first flow whose condition holds, else the last one */
-    WG_MODEL_PARALLEL,       /* waits for all flows in, takes all flows out */
-    WG_MODEL_TIMER,          /* number: ms */
-    WG_MODEL_SUBPROCESS,     /* embedded; target: its start event */
+    WG_MODEL_TASK,       /* text: job type, number: retries */
+    WG_MODEL_EXCLUSIVE,  /* takes the first flow whose condition holds, else the last one */
+    WG_MODEL_PARALLEL,   /* waits for all flows in, takes all flows out */
+    WG_MODEL_TIMER,      /* number: ms */
+    WG_MODEL_SUBPROCESS, /* embedded; target: its start event */
     /* A multi-instance body; target: what it repeats, text: the collection's variable, second text:
      * the variable that an instance gets its item in, may be empty; see wg_model_output too. */
     WG_MODEL_MULTI,
     WG_MODEL_USER_TASK,      /* text: "" */
     WG_MODEL_BOUNDARY_TIMER, /* source: the activity it stands at; number: ms */
     WG_MODEL_BOUNDARY_ERROR, /* source: the activity; text: the error's code, empty = any */
-    WG_MODEL_MESSAGE, /* text: the message's name, second text: the variable with its key */
+    WG_MODEL_MESSAGE,        /* text: the message's name, second text: the variable with its key */
     WG_MODEL_BOUNDARY_MESSAGE, /* source: the activity; texts as MESSAGE */
     WG_MODEL_BOUNDARY,         /* of a signal or an escalation; source: the activity */
     WG_MODEL_CATCH,            /* of a signal or a link */

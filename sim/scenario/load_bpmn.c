@@ -10,6 +10,7 @@
 #include <string.h>
 
 #define PATH_SHOWN 300u
+#define RECORD_ROOM 2048u
 
 static void *must_alloc(size_t size) {
     void *memory = calloc(1, size);
@@ -134,6 +135,22 @@ static void check(struct sim_loader *loader, const struct sim_yaml_node *node,
     }
 }
 
+/* The events of a deployment hold the file and its form in hex twice, or three times if it is
+ * handed on. A run without it would pass with nothing in it. */
+static void check_size(struct sim_loader *loader, const struct sim_yaml_node *node,
+                       const struct sim_process *process, size_t len) {
+    const struct sim_cluster_options *cluster = &loader->scenario->cluster;
+    size_t bytes = (len + 2 * (size_t)process->form_len + RECORD_ROOM) *
+                   (cluster->distribute_deployments ? 3 : 2);
+    if (process->general && bytes > sim_max_message_bytes(cluster)) {
+        struct sim_diagnostic *entry = sim_load_error(
+            loader, node, SIM_WG_RANGE, "%s: its deployment is larger than half a log segment",
+            shown(process->file));
+        sim_diagnostic_help(entry, "give `logSegmentSize: %zuMiB` under `cluster`",
+                            (bytes >> 19) + 1);
+    }
+}
+
 void sim_load_bpmn(struct sim_loader *loader, const struct sim_yaml_node *node,
                    struct sim_process *process) {
     struct sim_bpmn *bpmn = must_alloc(sizeof *bpmn);
@@ -146,6 +163,7 @@ void sim_load_bpmn(struct sim_loader *loader, const struct sim_yaml_node *node,
     } else {
         sim_bpmn_compile(bytes, len, process->pick, bpmn);
         check(loader, node, process, bpmn);
+        check_size(loader, node, process, len);
         process->text = strlen(bytes) < len ? sim_bpmn_as_utf8(bytes, len) : sim_copy_text(bytes);
     }
     free(bytes);
@@ -222,6 +240,25 @@ static void make_stand_in(struct sim_process *process, struct wg_bytes id) {
     free(b);
 }
 
+/* Only a stand-in gives the answers for a call. */
+static void check_called(struct sim_loader *loader, const struct sim_yaml_node *node,
+                         const struct sim_process *caller, struct wg_bytes call,
+                         struct wg_bytes id) {
+    for (uint32_t i = 0; i < loader->scenario->process_count; i++) {
+        const struct sim_process *given = &loader->scenario->processes[i];
+        if (given->id == NULL || given->stand_in || !wg_bytes_equal(wg_bytes_str(given->id), id)) {
+            continue;
+        }
+        for (uint32_t j = 0; j < caller->answer_count; j++) {
+            struct wg_bytes subject = wg_bytes_str(caller->answers[j].subject);
+            if (wg_bytes_equal(subject, call) || (given != caller && wg_bytes_equal(subject, id))) {
+                sim_load_error(loader, sim_find_key(node, "answers")->items[j], SIM_WG_CONFLICT,
+                               "`%s` is given: answer its tasks in its own entry", given->id);
+            }
+        }
+    }
+}
+
 static void add_stand_ins(struct sim_loader *loader, const struct sim_yaml_node *node,
                           const struct sim_process *caller) {
     struct wg_model model = sim_process_model(caller);
@@ -231,6 +268,7 @@ static void add_stand_ins(struct sim_loader *loader, const struct sim_yaml_node 
             wg_bytes_equal(id, wg_bytes_str("one-task"))) {
             continue;
         }
+        check_called(loader, node, caller, wg_model_id(&model, i), id);
         struct wg_bytes own = wg_model_is_expression(id) ? wg_bytes_str(SIM_STAND_IN) : id;
         struct sim_process *process = add_process(loader, node, own);
         if (process != NULL) {

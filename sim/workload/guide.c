@@ -236,8 +236,9 @@ static void make_event(const struct sim_workload *w, const struct thing *thing, 
         w->processes[thing->process].options->messages.ttl / WG_MS;
 }
 
-static bool send(struct sim_workload *w, enum request_purpose purpose, wg_partition_id partition,
-                 uint32_t slot, const struct command *command, wg_time now) {
+static bool send_command(struct sim_workload *w, enum request_purpose purpose,
+                         wg_partition_id partition, uint32_t slot, const struct command *command,
+                         wg_time now) {
     if (command->value_type == WG_VT_MESSAGE) {
         partition = workload_partition_of(w, command->value.message.correlation_key);
     }
@@ -264,7 +265,7 @@ bool workload_guide_send(struct sim_workload *w, uint32_t slot, wg_time now) {
         make_event(w, thing, thing->value_type == WG_VT_SIGNAL_SUBSCRIPTION,
                    guide_variables(w, thing, true), &command);
     }
-    return send(w, PURPOSE_GUIDED, j->partition, slot, &command, now);
+    return send_command(w, PURPOSE_GUIDED, j->partition, slot, &command, now);
 }
 
 /* --- new instances ---------------------------------------------------------------------------- */
@@ -307,7 +308,7 @@ bool workload_guide_send_start(struct sim_workload *w, wg_partition_id partition
         make_event(w, &(struct thing){.process = process, .variables = &names},
                    wg_model_at(&g->models[process], start).event == WG_ON_SIGNAL, variables,
                    &command);
-        sent = send(w, PURPOSE_CREATE, partition, order, &command, now);
+        sent = send_command(w, PURPOSE_CREATE, partition, order, &command, now);
     }
     wg_feel_close(&feel);
     return sent;

@@ -274,6 +274,15 @@ def answers_have_to_fit():
     text = d.document(d.process("p", d.start("s"), d.task("charge"), d.way("s charge")))
     said = waggle("check", scenario(text, [{"for": "charg"}, {"for": "p", "error": "E"}]), status=2)
     assert "`charge`" in said and "are for jobs" in said, said
+    text = d.document(d.process("p", d.start("s"), d.call("c", "q")), d.process("q", d.start("qs")))
+    assert "`q` is given" in waggle("check", scenario(text, [given("c", n=1)]), status=2)
+
+
+@case
+def a_file_too_large_for_the_log_is_refused():
+    text = d.document(d.process("p", d.start("s"), d.tag("documentation", "x" * 400_000)))
+    assert "logSegmentSize: 2MiB" in waggle("check", scenario(text), status=2)
+    Log("--bpmn", "p.bpmn", only='"PROCESS"').has("p COMPLETED")
 
 
 @case

@@ -31,7 +31,12 @@ EXCEPTIONS = {
     r"REJECTED\.EXCEEDED_BATCH_RECORD_SIZE": "needs results of half a segment; unit tests make them",
     r"REJECTED\.PROCESSING_ERROR|EVENT\.ERROR\.CREATED": "only for a command that fails unexpectedly; unit tests make one fail",
     r"REJECTION\.CHECKPOINT\.CREATE": "one that is not new is ignored, never rejected",
-    r"EVENT\.VARIABLE\.UPDATED": "instances set each of their variables once; unit tests set them again",
+    r"ELEMENT\.(INCLUSIVE_GATEWAY|INTERMEDIATE_THROW_EVENT|(MANUAL_|SCRIPT_|BUSINESS_RULE_)?TASK)\.ELEMENT_TERMINAT(ING|ED)":
+        "waits for nothing either",
+    r"ELEMENT\.(SEND_TASK|RECEIVE_TASK|EVENT_SUB_PROCESS)\.ELEMENT_TERMINAT(ING|ED)|REJECTION\.VARIABLE_DOCUMENT\.UPDATE":
+        "needs an interruption within a moment, which two seeds may not have",
+    r"REJECTION\.SIGNAL\.BROADCAST": "nobody has to listen",
+    r"EVENT\.ESCALATION\.NOT_ESCALATED": "our scenarios catch theirs; bpmn_suite.py does not",
     r"(COMMAND|REJECTION)\.MESSAGE\.EXPIRE": "since 8.4 messages expire in batches; it is there for older logs",
     r"REJECTION\.(JOB\.RECUR_AFTER_BACKOFF|PROCESS_INSTANCE\.(COMPLETE|TERMINATE)_ELEMENT|"
     r"PROCESS_INSTANCE_BATCH\.\w+|MESSAGE_BATCH\.EXPIRE|COMMAND_DISTRIBUTION\.ACKNOWLEDGE|"
@@ -61,7 +66,8 @@ def intents():
     for value_type, body in re.findall(r"#define (\w+)_INTENTS ([^\n]+)", text):
         names[value_type] = [(name, kind == "E") for kind, name in re.findall(r"\b([EC])\((\w+)\)", body)]
     found = {}
-    for tag, body in re.findall(r"enum wg_intent_(\w+) \{(.*?)\}", source("engine", "include", "waggle", "record.h"), re.S):
+    headers = "".join(source("engine", "include", "waggle", name) for name in ("record.h", "intents.h"))
+    for tag, body in re.findall(r"enum wg_intent_(\w+) \{(.*?)\}", headers, re.S):
         value_type = {"creation": "PROCESS_INSTANCE_CREATION"}.get(tag, tag.upper())
         for enumerator, number in re.findall(r"(WG_\w+) = (\d+)", body):
             name, event = names[value_type][int(number)]
@@ -85,8 +91,7 @@ def writable():
             expected.add(f"EVENT.{value_type}.{name}")
     for name in re.findall(r"\bWG_REJECT_(?!NULL)(\w+)\b", processing + engine_sources("stream")):
         expected.add(f"REJECTED.{name}")
-    kinds = set(re.findall(r'\[WG_MODEL_\w+\] = \{"(\w+)"', source("engine", "codec", "process_model.c")))
-    kinds |= set(re.findall(r'"(MULTI_INSTANCE_BODY)"', processing + source("engine", "codec", "process_model.c")))
+    kinds = set(re.findall(r'\[WG_(?:MODEL|AS)_\w+\] = \{?WORD\("(\w+)"', source("engine", "codec", "process_model.c")))
     if len(kinds) < 5:
         sys.exit("coverage_suite: the table of elements has another form now")
     for kind in kinds:

@@ -285,6 +285,7 @@ static void note_call(struct sim_judges *b, const struct sim_fact *fact) {
     ledger->called_at = fact->c == WG_PLUGIN_DESTROY ? 0 : fact->at;
     ledger->awaited_at = fact->c == WG_PLUGIN_TIMER ? ledger->awaited_at : 0;
     struct judge_slot *slot = &ledger->slots[fact->node];
+    slot->call_began = ledger->called_at;
     slot->ended = slot->ended || (slot->instance == fact->a && (fact->c == WG_PLUGIN_CLOSE ||
                                                                 fact->c == WG_PLUGIN_DESTROY));
 }
@@ -296,10 +297,12 @@ static void note_answer(struct sim_judges *b, const struct sim_fact *fact) {
         return;
     }
     struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->b);
-    if (ledger->called_at != 0 && fact->at - ledger->called_at >= JUDGE_LONG_CALL) {
+    wg_time began = ledger->slots[fact->node].call_began; /* other brokers call meanwhile */
+    began = began != 0 ? began : ledger->called_at;
+    if (began != 0 && fact->at - began >= JUDGE_LONG_CALL) {
         b->long_call_at = fact->at;
     }
-    ledger->called_at = 0;
+    ledger->called_at = ledger->slots[fact->node].call_began = 0;
     if (kind == WG_PLUGIN_EXPORT) {
         ledger->awaited_at = result == WG_PLUGIN_PENDING ? fact->at : 0;
     }

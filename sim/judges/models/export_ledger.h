@@ -33,6 +33,7 @@ struct judge_slot {
     bool has_start;
     wg_position start;    /* EXPORTER_START claim */
     wg_time called;       /* when it was opened, or handed a record, last */
+    wg_time call_began;   /* a call there has not returned since then; 0 = none is known */
     wg_position last_ok;  /* last successful export, 0 = none */
     struct judge_bits offered; /* records that it was called with, whatever it answered */
     wg_position first_offer, last_offer; /* lowest and highest of them, 0 = none */

@@ -38,15 +38,28 @@ static bool has_gone_on(const struct sim_judges *b, wg_partition_id p, wg_node_i
     return begun > since || b->now - last >= LONGEST_CALL;
 }
 
-/* Since when the position is behind, or since a disabled exporter was called last. */
+/* Since when the position is behind, or since a disabled exporter was called last, or since a long
+ * call returned: while one waits for its sink, its director and its thread skip no record. */
 static wg_time behind_since(const struct sim_judges *b, wg_partition_id p, wg_node_id leader,
                             const struct claimed *claimed) {
-    wg_time since = claimed->since;
+    wg_time since = claimed->since > b->long_call_at ? claimed->since : b->long_call_at;
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
         wg_time called = judge_ledger(b, p, e)->slots[leader].called;
         since = !judge_enabled_runs(b, leader, p, e) && called > since ? called : since;
     }
     return since;
+}
+
+/* Of any partition: they share the broker's threads. */
+static bool is_in_long_call(const struct sim_judges *b, wg_node_id node) {
+    for (uint32_t i = 0; i < b->setup->partition_count * b->setup->exporter_count; i++) {
+        const struct judge_slot *slot = &b->ledgers[i].slots[node];
+        if (slot->call_began != 0 && b->now - slot->call_began >= JUDGE_LONG_CALL &&
+            slot->incarnation == b->brokers[node].incarnation) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
@@ -66,7 +79,8 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
         return;
     }
     wg_time since = behind_since(b, p, leader, claimed);
-    if (b->now - since >= LIMIT && !claimed->told && has_gone_on(b, p, leader, since)) {
+    if (b->now - since >= LIMIT && !claimed->told && has_gone_on(b, p, leader, since) &&
+        !is_in_long_call(b, leader)) {
         claimed->told = true;
         judge_violate(
             b, RULE_POSITION_PROGRESS, SIM_BLAME_ENGINE, p, (int32_t)exporter,

@@ -40,6 +40,7 @@ struct sim_services {
     struct sim_service *list; /* those of the scenario, then the one for real addresses */
     struct sim_writer *writers;
     const struct sim_exchange_caller *serving; /* NULL = nobody is being served */
+    bool is_healed;
     uint64_t felt[SIM_TROUBLE_COUNT];
     struct judge_deque exchanges; /* pointers by number, NULL = over */
     uint64_t first_exchange;

@@ -60,6 +60,9 @@ static void start(void *self) {
 static void wake(void *self) {
     struct receiver *receiver = self;
     const struct sim_service_options *options = receiver->list.options;
+    if (sim_service_is_healed(receiver->list.service)) {
+        return; /* canaries are stopped so that the run can end */
+    }
     receiver->watches = false;
     if (sim_service_now(receiver->list.service) < receiver->heard_at + options->silence) {
         watch(receiver);

@@ -101,6 +101,7 @@ static void finish(struct sim_service *service) {
 }
 
 static void enter_phase(struct sim_services *services, uint64_t phase) {
+    services->is_healed = phase >= SIM_PHASE_HEAL;
     for (struct sim_service *service = services->list; service->type != NULL; service++) {
         if (phase == SIM_PHASE_CHAOS && service->type->start != NULL) {
             service->type->start(service->self);
@@ -147,6 +148,8 @@ int64_t sim_service_wall_ms(const struct sim_service *service) {
 const struct sim_scenario *sim_service_scenario(const struct sim_service *service) {
     return service->all->ports.scenario;
 }
+
+bool sim_service_is_healed(const struct sim_service *service) { return service->all->is_healed; }
 
 void sim_service_wake_at(struct sim_service *service, wg_time at) {
     const struct sim_services_ports *ports = &service->all->ports;

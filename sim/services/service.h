@@ -112,6 +112,8 @@ extern const struct sim_service_type sim_search_service, sim_table_service, sim_
 wg_time sim_service_now(const struct sim_service *service);
 int64_t sim_service_wall_ms(const struct sim_service *service);
 const struct sim_scenario *sim_service_scenario(const struct sim_service *service);
+/* Whether the load and the faults of the scenario are over. */
+bool sim_service_is_healed(const struct sim_service *service);
 /* One call of `wake` for each call of this. */
 void sim_service_wake_at(struct sim_service *service, wg_time at);
 /* A number in [0, bound) from the service's own stream; 0 is the dullest. */

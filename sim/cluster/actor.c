@@ -12,6 +12,7 @@
 #include "sim/cluster/transport.h"
 #include "sim/operator/operator.h"
 #include "sim/run/situations.h"
+#include "sim/story/delays.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -261,6 +262,9 @@ static inline void await_return(struct sim_actor *actor, struct sim_plugin_outco
             sim_broker_alter_cost(broker, outcome.spent - outcome.waited) + outcome.waited;
     }
     actor->call_waits = outcome.waits;
+    if (!outcome.waits && outcome.call != NULL) {
+        sim_delays_call(c->delays, actor->partition, outcome.call->exporter, outcome.spent);
+    }
     if (!outcome.waits) {
         sim_cluster_push(c, c->now + outcome.spent, SIM_ITEM_PLUGIN_RETURN, actor->number,
                          broker->incarnation, NULL);

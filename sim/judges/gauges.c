@@ -32,11 +32,13 @@ bool sim_gauge_is_unseen(const struct sim_judges *b, wg_partition_id p, uint32_t
 
 bool sim_gauge_is_stored(const struct sim_judges *b, wg_partition_id p, uint32_t exporter,
                          wg_position position) {
-    return judge_bits_get(&judge_ledger(b, p, exporter)->durable, (uint64_t)position);
+    const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
+    return position <= ledger->sink_highest && judge_bits_get(&ledger->durable, (uint64_t)position);
 }
 
-wg_time sim_gauge_call_end(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
-    return judge_replica(b, node, p)->exporter_works;
+bool sim_gauge_waits(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+    const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
+    return ledger->called_at != 0 || ledger->awaited_at != 0;
 }
 
 /* --- what sinks lack -------------------------------------------------------------------------- */

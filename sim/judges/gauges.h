@@ -23,8 +23,8 @@ wg_position sim_gauge_start(const struct sim_judges *b, wg_node_id node, wg_part
 bool sim_gauge_is_unseen(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
 bool sim_gauge_is_stored(const struct sim_judges *b, wg_partition_id p, uint32_t exporter,
                          wg_position position);
-/* When the last call of an exporter for that replica ends. */
-wg_time sim_gauge_call_end(const struct sim_judges *b, wg_node_id node, wg_partition_id p);
+/* Whether a call of it has not been answered yet. */
+bool sim_gauge_waits(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
 
 /* Records that the exporter has acknowledged and that its sink does not have now. */
 uint64_t sim_gauge_unstored(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);

@@ -23,7 +23,7 @@ struct partition {
 struct stream {
     struct commit recent; /* looked up last: records come in order */
     wg_position acknowledged;
-    wg_time called_at, busy;
+    wg_time busy;
 };
 
 struct exporter {
@@ -31,8 +31,9 @@ struct exporter {
 };
 
 struct arrival {
+    const struct stream *stream;
     struct wg_latency *latency;
-    wg_time committed;
+    wg_time committed, at;
     uint64_t count;
 };
 
@@ -42,10 +43,6 @@ struct sim_delays {
     struct partition *partitions;
     struct stream *streams;
     struct exporter *exporters;
-    /* The call that was begun last. */
-    struct stream *called; /* NULL = it is settled */
-    wg_node_id node;
-    wg_partition_id partition;
     struct judge_deque arrivals;
 };
 
@@ -119,8 +116,8 @@ void sim_delays_commit(struct sim_delays *delays, wg_partition_id p) {
 }
 
 /* Leaves the record's commit in `stream->recent`; false if it is forgotten or has not come. */
-static bool find_commit(struct sim_delays *delays, wg_partition_id p, struct stream *stream,
-                        wg_position position) {
+static inline bool find_commit(struct sim_delays *delays, wg_partition_id p, struct stream *stream,
+                               wg_position position) {
     if (position > stream->recent.after && position <= stream->recent.last) {
         return true;
     }
@@ -135,37 +132,37 @@ static bool find_commit(struct sim_delays *delays, wg_partition_id p, struct str
 
 /* --- calls ------------------------------------------------------------------------------------ */
 
-static void settle_call(struct sim_delays *delays) {
-    struct stream *stream = delays->called;
-    if (stream == NULL) {
-        return;
-    }
-    wg_time end = sim_gauge_call_end(delays->c->judges, delays->node, delays->partition);
-    end = end > stream->called_at ? end : stream->called_at;
-    stream->busy += end - stream->called_at;
+/* Those that came about in this call of `called` are at the sink when it ends. */
+static void settle(struct sim_delays *delays, const struct stream *called, wg_time spent) {
     for (uint32_t i = 0; i < delays->arrivals.count; i++) {
         const struct arrival *arrival = judge_deque_at(&delays->arrivals, i);
-        wg_latency_add(arrival->latency, end - arrival->committed, arrival->count);
+        wg_time more = arrival->stream == called && arrival->at == delays->c->now ? spent : 0;
+        wg_latency_add(arrival->latency, arrival->at + more - arrival->committed, arrival->count);
     }
     delays->arrivals.count = 0;
-    delays->called = NULL;
 }
 
-static void arrive(struct sim_delays *delays, wg_partition_id p, uint32_t e, wg_position position,
-                   struct wg_latency *latency) {
+void sim_delays_call(struct sim_delays *delays, wg_partition_id p, uint32_t exporter,
+                     wg_time spent) {
+    struct stream *stream = stream_of(delays, p, exporter);
+    stream->busy += spent;
+    if (delays->arrivals.count > 0) {
+        settle(delays, stream, spent);
+    }
+}
+
+static inline void arrive(struct sim_delays *delays, wg_partition_id p, uint32_t e,
+                          wg_position position, struct wg_latency *latency) {
     struct stream *stream = stream_of(delays, p, e);
     if (!find_commit(delays, p, stream, position)) {
         return;
     }
-    if (stream != delays->called || stream->called_at != delays->c->now) {
-        wg_latency_add(latency, delays->c->now - stream->recent.at, 1);
-        return;
-    }
     uint32_t count = delays->arrivals.count;
     struct arrival *last = count == 0 ? NULL : judge_deque_at(&delays->arrivals, count - 1);
-    if (last == NULL || last->committed != stream->recent.at || last->latency != latency) {
+    if (last == NULL || last->committed != stream->recent.at || last->latency != latency ||
+        last->at != delays->c->now) {
         last = judge_deque_push_blank(&delays->arrivals);
-        *last = (struct arrival){latency, stream->recent.at, 0};
+        *last = (struct arrival){stream, latency, stream->recent.at, delays->c->now, 0};
     }
     last->count++;
 }
@@ -187,17 +184,7 @@ void sim_delays_fact(struct sim_delays *delays, const struct sim_fact *fact) {
     if (p == 0 || e >= delays->exporter_count) {
         return;
     }
-    struct stream *stream = stream_of(delays, p, e);
-    if (fact->kind == SIM_FACT_PLUGIN_RETURN) {
-        stream->busy += fact->at - stream->called_at; /* of a call that waited for an answer */
-        stream->called_at = fact->at;
-    } else if (fact->kind == SIM_FACT_PLUGIN_CALL) {
-        settle_call(delays);
-        stream->called_at = fact->at;
-        delays->called = stream;
-        delays->node = fact->node;
-        delays->partition = p;
-    } else if (fact->kind == SIM_FACT_SINK_DURABLE) {
+    if (fact->kind == SIM_FACT_SINK_DURABLE) {
         if (!sim_gauge_is_stored(delays->c->judges, p, e, (wg_position)fact->b)) {
             arrive(delays, p, e, (wg_position)fact->b, &delays->exporters[e].stored);
         }
@@ -226,7 +213,10 @@ void sim_delays_tick(struct sim_delays *delays) {
         for (uint32_t e = 0; e < delays->exporter_count; e++) {
             wg_position own = done_with(delays, p, e);
             done = own < done ? own : done;
-            stream_of(delays, p, e)->busy -= stream_of(delays, p, e)->busy / 4;
+            /* Calls that wait for an answer are sampled. */
+            struct stream *stream = stream_of(delays, p, e);
+            stream->busy +=
+                (sim_gauge_waits(delays->c->judges, p, e) ? WG_SECOND : 0) - stream->busy / 4;
         }
         judge_deque_pop_front(&partition->commits, commits_before(&partition->commits, done + 1));
     }
@@ -237,7 +227,7 @@ wg_time sim_delays_busy(const struct sim_delays *delays, wg_partition_id p, uint
 }
 
 void sim_delays_fill(struct sim_delays *delays, struct wg_run_result *result) {
-    settle_call(delays);
+    settle(delays, NULL, 0);
     result->latency_count = delays->exporter_count;
     result->latencies = sim_must_zeros((delays->exporter_count + 1) * sizeof *result->latencies);
     for (uint32_t e = 0; e < delays->exporter_count; e++) {

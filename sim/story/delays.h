@@ -11,9 +11,7 @@ struct sim_cluster;
 struct sim_delays;
 
 /* The kinds of facts that sim_delays_fact wants, as bits. */
-#define SIM_DELAYS_FACTS                                                                           \
-    (1ULL << SIM_FACT_PLUGIN_CALL | 1ULL << SIM_FACT_PLUGIN_RETURN | 1ULL << SIM_FACT_PLUGIN_ACK | \
-     1ULL << SIM_FACT_SINK_DURABLE)
+#define SIM_DELAYS_FACTS (1ULL << SIM_FACT_PLUGIN_ACK | 1ULL << SIM_FACT_SINK_DURABLE)
 _Static_assert(SIM_FACT_COUNT <= 64, "kinds of facts are bits of a word");
 
 struct sim_delays *sim_delays_new(const struct sim_cluster *c);
@@ -22,6 +20,9 @@ void sim_delays_free(struct sim_delays *delays);
 void sim_delays_fact(struct sim_delays *delays, const struct sim_fact *fact);
 /* After they have heard of a commit. */
 void sim_delays_commit(struct sim_delays *delays, wg_partition_id p);
+/* An exporter has done its part of a call, which lasts that much longer. */
+void sim_delays_call(struct sim_delays *delays, wg_partition_id p, uint32_t exporter,
+                     wg_time spent);
 /* Once a second. */
 void sim_delays_tick(struct sim_delays *delays);
 /* Time that the exporter's calls have taken lately; only good for comparing exporters. */

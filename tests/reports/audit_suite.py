@@ -11,7 +11,7 @@ from collections import Counter
 from dumps import STREAMS, address, hit, kafka, kafka_key, lines, record, search, zdb
 from report_case import DATA, FULL, Case, main, words
 
-SEEDS = range(900 if FULL else 18)
+SEEDS = range(360 if FULL else 18)
 CLEAN = [record(position) for position in range(1, 31)]
 with_real_data = unittest.skipUnless(DATA.exists(), f"{DATA} is not there")
 

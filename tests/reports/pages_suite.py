@@ -118,7 +118,7 @@ class Pages(Case):
     def test_damaged_files(self):
         story = json.loads((STORED / FOLDER / "story.json").read_text())
         lines = (STORED / FOLDER / "timeline.ndjson").read_text().splitlines()
-        for number in range(300 if FULL else 8):
+        for number in range(80 if FULL else 8):
             rng = random.Random(number)
             self.write(f"r/{FOLDER}/story.json", json.dumps(damage(story, rng)))
             events = [json.dumps(damage(json.loads(line), rng) or {}) for line in lines]

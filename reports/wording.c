@@ -54,6 +54,8 @@ static const struct {
     {"plugin-memory", "an exporter took all memory"},
     {"position-progress", "an exporter's position did not follow its acknowledgements"},
     {"positions", "positions in the log did not follow each other"},
+    {"process-flow", "an instance did not take the way that its model prescribes"},
+    {"process-variables", "an instance had other variables than its model prescribes"},
     {"processing-pause", "processing did not do what an operator had asked for"},
     {"recovery", "a replica started from the wrong state"},
     {"refused-requests", "a request was refused wrongly, or took effect all the same"},

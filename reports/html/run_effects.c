@@ -249,6 +249,7 @@ static void put_bursts(const struct wg_run_view *view, const struct wg_result_ex
     const json_t *all = json_object_get(view->files.story, "bursts");
     struct wg_scale scale = {0, 0, 40};
     json_t *own = json_array();
+    uint64_t drawn = 0;
     for (size_t i = 0; i < json_array_size(all); i++) {
         json_t *burst = json_array_get(all, i);
         int64_t count = wg_int_field(burst, "count"), bound = wg_int_field(burst, "bound");
@@ -257,9 +258,13 @@ static void put_bursts(const struct wg_run_view *view, const struct wg_result_ex
         if (wg_int_field(burst, "partition") == export->partition &&
             wg_field_is(burst, "exporter", export->exporter)) {
             json_array_append(own, burst);
+            drawn += (uint64_t)count;
         }
     }
     struct wg_phrase sum = wg_phrase("%s sent again", wg_count(export->duplicates).text);
+    if (drawn < export->duplicates) {
+        wg_phrase_add(&sum, ", the first %s drawn", wg_count(drawn).text);
+    }
     wg_view_row(view, export->exporter, sum.text, scale.height + 34, sum.text);
     wg_chart_base(view->out, scale.height + 1);
     for (size_t i = 0; i < json_array_size(own); i++) {

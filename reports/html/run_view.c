@@ -12,11 +12,24 @@ static void begin_fault(struct wg_run_view *view, const json_t *event) {
     const json_t *broker = json_object_get(event, "broker");
     const char *name = wg_text_field(event, "fault");
     int64_t at = wg_int_field(event, "at_ns");
+    /* The timeline tells a fault of several brokers once for each. */
+    struct wg_view_fault *last =
+        view->fault_count == 0 ? NULL : &view->faults[view->fault_count - 1];
+    if (last != NULL && broker != NULL && last->begin == at && strcmp(last->name, name) == 0) {
+        last->last_number = wg_int_field(event, "number");
+        last->label =
+            wg_phrase("%s on %s", name,
+                      wg_counted((uint64_t)(last->last_number - last->number + 1), "broker").text);
+        return;
+    }
     view->faults[view->fault_count++] = (struct wg_view_fault){
         name,
         wg_fault_phrase(name, broker == NULL ? -1 : wg_int_of(broker),
                         json_string_value(json_object_get(event, "exporter"))),
-        wg_int_field(event, "number"), at, at};
+        wg_int_field(event, "number"),
+        wg_int_field(event, "number"),
+        at,
+        at};
 }
 
 /* What a scenario's operator does is a cause as well, unless he only looks. */
@@ -30,8 +43,9 @@ static void note_step(struct wg_run_view *view, const struct wg_result_answer *a
     }
     const char *name = strcmp(answer->action, "request") == 0 ? answer->request : answer->action;
     view->faults[view->fault_count++] = (struct wg_view_fault){
-        answer->action, wg_phrase("%s%s", name, answer->status >= 400 ? " refused" : ""),
-        -(int64_t)answer->step, answer->asked_ns, answer->asked_ns};
+        answer->action,         wg_phrase("%s%s", name, answer->status >= 400 ? " refused" : ""),
+        -(int64_t)answer->step, 0,
+        answer->asked_ns,       answer->asked_ns};
 }
 
 /* Returns when the last thing happened that is worth a place on the axis. */
@@ -62,7 +76,8 @@ static int64_t read_timeline(struct wg_run_view *view) {
         for (uint32_t k = 0; k < view->fault_count && wg_field_is(event, "kind", "fault.end");
              k++) {
             struct wg_view_fault *fault = &view->faults[k];
-            fault->end = fault->number == wg_int_field(event, "number") ? at : fault->end;
+            int64_t number = wg_int_field(event, "number");
+            fault->end = number >= fault->number && number <= fault->last_number ? at : fault->end;
         }
         if (wg_field_is(event, "phase", "heal") || wg_field_is(event, "role", "leader") ||
             json_object_get(event, "fault") != NULL) {

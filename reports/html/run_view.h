@@ -14,7 +14,8 @@
 struct wg_view_fault {
     const char *name;
     struct wg_phrase label;
-    int64_t number, begin, end;
+    int64_t number, last_number; /* of its parts in the timeline; of a step: negative */
+    int64_t begin, end;
 };
 
 struct wg_run_view {

@@ -23,9 +23,9 @@ class Large(Case):
         exporters = ", ".join(f"{{ id: exporter-{i}, type: recorder }}" for i in range(9))
         self.run_scenario(
             "cluster: { brokers: 5, partitions: 4, replicationFactor: 5 }\n"
-            "workload: [{ process: one-task, rate: 10/m, until: 40m }]\n"
+            "workload: [{ process: one-task, rate: 10/m, until: 70m }]\n"
             f"exporters: [{exporters}]\n"
-            "nemesis: { until: 40m, every: { mean: 10s },\n"
+            "nemesis: { until: 70m, every: { mean: 10s },\n"
             "  weights: { broker.kill: 3, sink.down: 1 } }\n",
             *("--seed", 1, "--out", "out", "--timelines", "all"),
         )

@@ -113,7 +113,7 @@ static void bind_to(struct plan *plan, struct wg_bytes target, struct wg_bytes t
 }
 
 static void fix(struct plan *plan, struct wg_bytes variable) {
-    if (plan->fixed_count < FIXED_MAX) {
+    if (variable.len > 0 && plan->fixed_count < FIXED_MAX) {
         plan->fixed[plan->fixed_count++] = variable;
     }
 }
@@ -178,13 +178,27 @@ static void wish_properties(struct walk *walk, uint32_t element) {
 
 static void enter(struct walk *walk, uint32_t element);
 
+static bool is_error_for_nobody(const struct walk *walk, uint32_t element) {
+    const struct workload_guess *guess = walk->plan->guess;
+    struct wg_model_element thrown = wg_model_at(walk->model, element);
+    bool uncaught = thrown.kind == WG_MODEL_END && thrown.event == WG_ON_ERROR;
+    for (uint32_t i = 0; uncaught && i < guess->model_count; i++) {
+        for (uint32_t j = 1; uncaught && j < guess->models[i].count; j++) {
+            struct wg_model_element e = wg_model_at(&guess->models[i], j);
+            uncaught = e.event != WG_ON_ERROR || e.kind == WG_MODEL_END;
+        }
+    }
+    return uncaught;
+}
+
 /* A new instance is not sent round a loop: that is left to answers, which can end it too. */
 static uint32_t draw_flow(struct walk *walk, const struct wg_model_element *gateway) {
     const struct workload_guess *guess = walk->plan->guess;
     uint32_t drawn = sim_choose(guess->stream, SITE_FLOW, gateway->out_count);
-    for (uint32_t i = 0; i < gateway->out_count && !guess->answers; i++) {
+    for (uint32_t i = 0; i < gateway->out_count; i++) {
         uint32_t flow = gateway->first_out + (drawn + i) % gateway->out_count;
-        if (!walk->entered[wg_model_at(walk->model, flow).target]) {
+        uint32_t target = wg_model_at(walk->model, flow).target;
+        if ((guess->answers || !walk->entered[target]) && !is_error_for_nobody(walk, target)) {
             return flow;
         }
     }
@@ -348,6 +362,9 @@ struct wg_bytes workload_guess(struct wg_feel *feel, const struct workload_guess
     fix(plan, wg_bytes_str("loopCounter"));
     struct walk walk = {.plan = plan, .model = guess->model};
     if (guess->answers) {
+        for (uint32_t at = guess->element; at != 0; at = wg_model_at(guess->model, at).scope) {
+            fix(plan, wg_model_property(guess->model, at, WG_PROP_ITEM));
+        }
         leave(&walk, guess->element);
     } else {
         enter(&walk, guess->element);

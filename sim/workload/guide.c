@@ -52,6 +52,9 @@ void workload_guide_done(struct sim_workload *w) {
     for (wg_partition_id p = 1; p <= w->cluster->partitions; p++) {
         guide_forget(w->guide, p);
     }
+    for (uint32_t i = 0; i <= ERROR_CODES_MAX; i++) {
+        free(w->guide->errors[i].error);
+    }
     free(w->guide->partitions);
     free(w->guide->feel_memory);
     free(w->guide->document);

@@ -56,6 +56,7 @@ struct guide {
     uint32_t timer_starts[SIM_PROCESSES_MAX + 1];
     struct wg_bytes fixed[GUIDE_FIXED_MAX]; /* variables that the scenario answers */
     uint32_t fixed_count;
+    struct sim_answer errors[ERROR_CODES_MAX + 1]; /* for the workload's codes, and for any */
     struct sim_stream stream;
     uint64_t serial;
     int64_t log_ms; /* time of the last record */
@@ -77,7 +78,7 @@ bool guide_variable(void *owner, struct wg_bytes name, struct wg_bytes *ret_valu
 void guide_forget(struct guide *g, wg_partition_id partition);
 
 /* guide_answers.c */
-/* One of the scenario's answers for that element, or NULL. */
+/* One of the scenario's answers for that element; NULL = the usual one. */
 const struct sim_answer *guide_draw_answer(struct sim_workload *w, uint32_t process,
                                            uint32_t element);
 /* The variables for a thing, valid until the next call. `answers`: see guesses.h. */

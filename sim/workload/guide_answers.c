@@ -6,15 +6,44 @@
 #include <stdlib.h>
 
 #define DECISIONS_DRAWN 8u
+#define DETOURS 100000u /* per million */
 #define DECISION_BYTES_MAX 1024u
 
-enum { SITE_ANSWER = 200 };
+enum { SITE_ANSWER = 200, SITE_DETOUR };
 
 static bool is_for(const struct sim_answer *answer, const struct wg_model *model,
                    uint32_t element) {
     struct wg_bytes subject = wg_bytes_str(answer->subject);
     return wg_bytes_equal(subject, wg_model_id(model, element)) ||
            wg_bytes_equal(subject, wg_model_text(model, element));
+}
+
+static const struct sim_answer *error_of(struct sim_workload *w, struct wg_bytes code) {
+    uint32_t i = 0;
+    while (i < w->code_count && !wg_bytes_equal(wg_bytes_str(w->codes[i]), code)) {
+        i++;
+    }
+    if (w->guide->errors[i].error == NULL) {
+        const char *text = i < w->code_count ? w->codes[i] : "UNKNOWN";
+        w->guide->errors[i].error =
+            memcpy(workload_alloc(strlen(text) + 1), text, strlen(text) + 1);
+    }
+    return &w->guide->errors[i];
+}
+
+/* Now and then a task is left by an event at it, or what lies behind those would never run. */
+static const struct sim_answer *draw_detour(struct sim_workload *w, const struct wg_model *model,
+                                            uint32_t task) {
+    static const struct sim_answer silence = {.never = 1};
+    for (uint32_t i = 0; (i = wg_model_next_attached(model, task, i)) != 0;) {
+        struct wg_model_element e = wg_model_at(model, i);
+        bool ends = e.kind == WG_MODEL_BOUNDARY_TIMER && (e.flags & WG_MODEL_NON_INTERRUPTING) == 0;
+        if ((ends || e.kind == WG_MODEL_BOUNDARY_ERROR) &&
+            sim_chance(&w->guide->stream, SITE_DETOUR, DETOURS)) {
+            return ends ? &silence : error_of(w, wg_model_text(model, i));
+        }
+    }
+    return NULL;
 }
 
 const struct sim_answer *guide_draw_answer(struct sim_workload *w, uint32_t process,
@@ -29,7 +58,7 @@ const struct sim_answer *guide_draw_answer(struct sim_workload *w, uint32_t proc
             drawn = sim_choose(&w->guide->stream, SITE_ANSWER, total) >= before ? answer : drawn;
         }
     }
-    return drawn;
+    return drawn != NULL ? drawn : draw_detour(w, &w->guide->models[process], element);
 }
 
 uint32_t workload_entries(struct wg_bytes document, struct wg_bytes *ret_entries) {

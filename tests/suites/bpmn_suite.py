@@ -3,6 +3,7 @@
 
 usage: bpmn_suite.py WAGGLE [BEGINNING_OF_NAMES]"""
 
+import gzip
 import json
 import os
 import re
@@ -299,6 +300,44 @@ def drawn_models_end():
     for seed in range(300 if FULL else 6):
         log = Log(scenario(drawn(seed), burst={"size": 8, "every": "2s"}, cancels="30%"), only='"PROCESS"')
         assert log.all_end("COMPLETED", "TERMINATED"), seed
+
+
+@case
+def made_up_answers_take_every_way():
+    log = Log(scenario(d.document(d.process(
+        "p", d.start("s"), d.task("t"), d.node("exclusiveGateway", "x", default="x-bad"), d.end("a"), d.end("b"),
+        d.end("bad", d.on("terminate")), d.boundary("failed", "t", d.on("error", "E")),
+        d.boundary("late", "t", d.timer("P1D")), d.way("s t x bad"), d.way("x a", "=order.sum > 99.5"),
+        d.way("x b", '=kind = "b"'))), burst={"size": 60, "every": "2s"}))
+    log.has("a COMPLETED", "b COMPLETED", "bad COMPLETED", "failed COMPLETED", "late COMPLETED")
+    log.each("p COMPLETED")
+
+
+def first_batch(records, process):
+    """What follows from the first creation of that process, with keys counted from the instance's."""
+    created = next(r for r in records if line_of(r) == "PROCESS_INSTANCE_CREATION CREATED"
+                   and r["value"]["bpmnProcessId"] == process)
+    definition, instance = created["value"]["processDefinitionKey"], created["value"]["processInstanceKey"]
+    fields = ("recordType", "valueType", "intent", "key", "value", "recordVersion")
+    return [re.sub(r"\d{16}", lambda key: "definition" if int(key[0]) == definition else f"+{int(key[0]) - instance}",
+                   json.dumps([r[field] for field in fields]))
+            for r in records if r["sourceRecordPosition"] == created["sourceRecordPosition"]]
+
+
+@case
+def two_models_match_the_log_of_a_real_broker():
+    real, segment = Path(DATA, "zeebe-real"), "raft-partition-partition-1-1.log"
+    if not real.is_dir():
+        raise Skip("zeebe-real is not there")
+    Path(segment).write_bytes(gzip.decompress((real / "v8.6" / f"{segment}.gz").read_bytes()))
+    logged = [json.loads(line) for line in waggle("journal", "dump", ".").splitlines() if line.startswith("{")]
+    # An answer that is never asked for keeps `foo` from being made up: the real instance lacked it.
+    answers = [given("process", var3="123", var2="12", var1="1"), given("incidentTask", foo=1)]
+    for process, said, count in (("process", answers, 29), ("simple", [], 20)):
+        ours = Log(scenario((real / "bpmn" / f"{process}.bpmn").read_bytes(), said, process=process))
+        pairs = list(zip(first_batch(logged, process), first_batch(ours.records, process), strict=True))
+        assert len(pairs) == count
+        assert all(a == b for a, b in pairs), [(a, b) for a, b in pairs if a != b]
 
 
 @case

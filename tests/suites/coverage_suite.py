@@ -69,8 +69,8 @@ def intents():
     headers = "".join(source("engine", "include", "waggle", name) for name in ("record.h", "intents.h"))
     for tag, body in re.findall(r"enum wg_intent_(\w+) \{(.*?)\}", headers, re.S):
         value_type = {"creation": "PROCESS_INSTANCE_CREATION"}.get(tag, tag.upper())
-        for enumerator, number in re.findall(r"(WG_\w+) = (\d+)", body):
-            name, event = names[value_type][int(number)]
+        for place, (enumerator, number) in enumerate(re.findall(r"(WG_\w+)(?: = (\d+))?", body)):
+            name, event = names[value_type][int(number or place)]
             found[enumerator] = (value_type, name, event)
     return found
 

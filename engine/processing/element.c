@@ -358,7 +358,8 @@ static wg_status process_event(struct wg_step *step, uint8_t intent, wg_key even
     bool starts_process = e.kind == WG_MODEL_START && e.scope == 0;
     value.scope_key = starts_process ? element->row.process_key : element->key;
     value.target_element_id = wg_model_id(&element->model, target);
-    value.variables = variables;
+    /* As replay will read it: the row outlives the batch if that is full. */
+    value.variables = variables.len > 0 ? variables : wg_bytes_of("\x80", 1);
     value.process_definition_key = element->row.process_key;
     value.process_instance_key = element->row.process_instance_key;
     return wg_step_event(step, event_key, WG_VT_PROCESS_EVENT, intent, &value);

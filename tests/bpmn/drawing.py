@@ -28,11 +28,15 @@ def task(name, *inner):
 
 
 def script(name, variable, expression, *inner):
-    return node("scriptTask", name, zeebe("script", expression=expression, resultVariable=variable), *inner)
+    return node(
+        "scriptTask", name, zeebe("script", expression=expression, resultVariable=variable), *inner
+    )
 
 
 def call(name, called, *inner, **attributes):
-    return node("callActivity", name, zeebe("calledElement", processId=called, **attributes), *inner)
+    return node(
+        "callActivity", name, zeebe("calledElement", processId=called, **attributes), *inner
+    )
 
 
 def start(name, *inner, **attributes):
@@ -60,15 +64,26 @@ def handler(name, *inner):
 
 
 def mappings(inputs=None, outputs=None):
-    return zeebe("ioMapping", *(zeebe(word, source=source, target=target)
-                                for word, pairs in (("input", inputs), ("output", outputs))
-                                for target, source in (pairs or {}).items()))
+    return zeebe(
+        "ioMapping",
+        *(
+            zeebe(word, source=source, target=target)
+            for word, pairs in (("input", inputs), ("output", outputs))
+            for target, source in (pairs or {}).items()
+        ),
+    )
 
 
 def each(collection, sequential="false", until="", **attributes):
-    loop = zeebe("loopCharacteristics", inputCollection=collection, inputElement="item", **attributes)
-    return tag("multiInstanceLoopCharacteristics", tag("extensionElements", loop),
-               tag("completionCondition", escape(until)) if until else "", isSequential=sequential)
+    loop = zeebe(
+        "loopCharacteristics", inputCollection=collection, inputElement="item", **attributes
+    )
+    return tag(
+        "multiInstanceLoopCharacteristics",
+        tag("extensionElements", loop),
+        tag("completionCondition", escape(until)) if until else "",
+        isSequential=sequential,
+    )
 
 
 def timer(text, form="Duration"):
@@ -84,8 +99,12 @@ def on(kind, name=None):
 def way(names, condition=""):
     """Flows `a-b`, `b-c` for "a b c"; the condition is the first one's."""
     conditions = [tag("conditionExpression", escape(condition))] if condition else []
-    return "".join(tag("sequenceFlow", text, id=f"{a}-{b}", sourceRef=a, targetRef=b) for (a, b), text in
-                   itertools.zip_longest(itertools.pairwise(names.split()), conditions, fillvalue=""))
+    return "".join(
+        tag("sequenceFlow", text, id=f"{a}-{b}", sourceRef=a, targetRef=b)
+        for (a, b), text in itertools.zip_longest(
+            itertools.pairwise(names.split()), conditions, fillvalue=""
+        )
+    )
 
 
 def process(name, *inner):
@@ -95,11 +114,21 @@ def process(name, *inner):
 def document(*processes):
     """With all that their events refer to; messages are correlated by the variable `key`."""
     text = "".join(processes)
-    for kind, word in (("message", "name"), ("signal", "name"), ("error", "errorCode"),
-                       ("escalation", "escalationCode")):
+    for kind, word in (
+        ("message", "name"),
+        ("signal", "name"),
+        ("error", "errorCode"),
+        ("escalation", "escalationCode"),
+    ):
         key = tag("extensionElements", zeebe("subscription", correlationKey="=key"))
         for name in sorted({part.split('"')[0] for part in text.split(f'{kind}Ref="{kind}-')[1:]}):
             text += tag(kind, key if kind == "message" else "", id=f"{kind}-{name}", **{word: name})
-    return tag("definitions", text, **{"xmlns": "http://www.omg.org/spec/BPMN/20100524/MODEL",
-                                       "xmlns:zeebe": "http://camunda.org/schema/zeebe/1.0",
-                                       "targetNamespace": "waggle"})
+    return tag(
+        "definitions",
+        text,
+        **{
+            "xmlns": "http://www.omg.org/spec/BPMN/20100524/MODEL",
+            "xmlns:zeebe": "http://camunda.org/schema/zeebe/1.0",
+            "targetNamespace": "waggle",
+        },
+    )

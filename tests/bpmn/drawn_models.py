@@ -16,11 +16,20 @@ class Drawer:
         return f"n{next(self.numbers)}"
 
     def event(self):
-        return self.random.choice([d.timer("PT0.1S"), d.timer("PT1S"), d.timer("P1D"),
-                                   d.on("message", self.name()), d.on("signal", self.name())])
+        return self.random.choice(
+            [
+                d.timer("PT0.1S"),
+                d.timer("PT1S"),
+                d.timer("P1D"),
+                d.on("message", self.name()),
+                d.on("signal", self.name()),
+            ]
+        )
 
     def ending(self):
-        return self.random.choice(["", "", "", d.on("terminate"), d.on("error", "E"), d.on("escalation", "S")])
+        return self.random.choice(
+            ["", "", "", d.on("terminate"), d.on("error", "E"), d.on("escalation", "S")]
+        )
 
     def catcher(self):
         """An event, and whether it interrupts."""
@@ -32,28 +41,52 @@ class Drawer:
         first, last, text = self.block(depth)
         if depth > 0 and self.random.random() < 0.4:
             text += d.handler(self.name(), self.scope(depth - 1, *self.catcher()))
-        return (d.start(start, event, isInterrupting=interrupts) + text + d.end(end, self.ending())
-                + d.way(f"{start} {first}") + d.way(f"{last} {end}"))
+        return (
+            d.start(start, event, isInterrupting=interrupts)
+            + text
+            + d.end(end, self.ending())
+            + d.way(f"{start} {first}")
+            + d.way(f"{last} {end}")
+        )
 
     def activity(self, depth):
         name, pick = self.name(), self.random.choice
         # 30 instances at once take several batches, between which other commands come.
-        many = "=for i in 1..30 return i" if depth == 0 and self.random.random() < 0.2 else "=[1, 2]"
-        around = (pick(["", d.mappings({"a": "=b"}), d.mappings({}, {"b": "=a"})]),
-                  pick(["", "", d.each(many, pick(["true", "false"]), pick(["", "=item = 1"]))]))
+        many = (
+            "=for i in 1..30 return i" if depth == 0 and self.random.random() < 0.2 else "=[1, 2]"
+        )
+        around = (
+            pick(["", d.mappings({"a": "=b"}), d.mappings({}, {"b": "=a"})]),
+            pick(["", "", d.each(many, pick(["true", "false"]), pick(["", "=item = 1"]))]),
+        )
         if depth == 0:
-            text = pick([d.task(name, *around), d.script(name, "a", "=7", *around),
-                         d.node("userTask", name, d.zeebe("userTask"), *around),
-                         d.node("receiveTask", name, *around, messageRef="message-" + name)])
+            text = pick(
+                [
+                    d.task(name, *around),
+                    d.script(name, "a", "=7", *around),
+                    d.node("userTask", name, d.zeebe("userTask"), *around),
+                    d.node("receiveTask", name, *around, messageRef="message-" + name),
+                ]
+            )
         elif pick([True, False]):
             text = d.node("subProcess", name, *around, self.scope(depth - 1))
         else:
             self.called.append(d.process("of-" + name, self.scope(depth - 1)))
-            text = d.call(name, "of-" + name, *around, propagateAllChildVariables=pick(["true", "false"]))
+            text = d.call(
+                name, "of-" + name, *around, propagateAllChildVariables=pick(["true", "false"])
+            )
         event, interrupts = self.catcher()
         at, last = self.name(), self.name()
-        text += d.boundary(at, name, event, cancelActivity=interrupts) + d.node("exclusiveGateway", last)
-        return name, last, text + d.way(f"{name} {last}") + (d.way(f"{at} {last}") if interrupts == "true" else "")
+        text += d.boundary(at, name, event, cancelActivity=interrupts) + d.node(
+            "exclusiveGateway", last
+        )
+        return (
+            name,
+            last,
+            text
+            + d.way(f"{name} {last}")
+            + (d.way(f"{at} {last}") if interrupts == "true" else ""),
+        )
 
     def block(self, depth):
         """Its first node, its last one, and the text."""
@@ -61,7 +94,9 @@ class Drawer:
         if depth == 0 or not kind:
             return self.activity(depth)
         split, join = self.name(), self.name()
-        text = d.node(kind + "Gateway", split) + d.node(kind.replace("eventBased", "exclusive") + "Gateway", join)
+        text = d.node(kind + "Gateway", split) + d.node(
+            kind.replace("eventBased", "exclusive") + "Gateway", join
+        )
         for _ in range(2):
             first, last, inner = self.block(depth - 1)
             text += inner + d.way(f"{last} {join}")
@@ -69,12 +104,16 @@ class Drawer:
                 event = self.name()
                 text += d.catch(event, self.event()) + d.way(f"{split} {event} {first}")
             else:
-                text += d.way(f"{split} {first}", "" if kind == "parallel" else f"=to_{first} = true")
+                text += d.way(
+                    f"{split} {first}", "" if kind == "parallel" else f"=to_{first} = true"
+                )
         return split, join, text
 
 
 def drawn(seed):
     drawer = Drawer(seed)
     box = d.node("subProcess", "box", drawer.scope(2))
-    return d.document(d.process("p", d.start("s"), box, d.way("s box"), d.boundary("any", "box", d.on("error"))),
-                      *drawer.called)
+    return d.document(
+        d.process("p", d.start("s"), box, d.way("s box"), d.boundary("any", "box", d.on("error"))),
+        *drawer.called,
+    )

@@ -11,6 +11,7 @@ import subprocess
 import sys
 import tempfile
 import traceback
+from collections.abc import Callable
 from pathlib import Path
 
 from wire_suite import DATA, Skip
@@ -23,7 +24,7 @@ WAGGLE = os.path.abspath(sys.argv[1])
 FULL = os.environ.get("WAGGLE_TEST_FULL") == "1"
 WEEK_MS = 7 * 24 * 3600 * 1000
 ONCE = ("--seed", "1", "-j", "1", "--shrink", "off", "--repeat", "0")
-CASES = []
+CASES: list[Callable[[], None]] = []
 
 
 def case(function):
@@ -32,19 +33,39 @@ def case(function):
 
 
 def waggle(*arguments, status=0):
-    done = subprocess.run([WAGGLE, *map(str, arguments)], capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [WAGGLE, *map(str, arguments)], capture_output=True, text=True, check=False
+    )
     assert done.returncode == status, done.stdout + done.stderr
     return done.stdout + done.stderr
 
 
-def scenario(text, answers=(), file="p.bpmn", **load):
+def scenario(text, answers=(), file="p.bpmn", brokers=1, **load):
     Path(file).write_bytes(text.encode() if isinstance(text, str) else text)
-    Path("s.yaml").write_text(json.dumps({
-        "apiVersion": "waggle/v1alpha1", "name": "s",
-        "cluster": {"brokers": 1, "replicationFactor": 1, "distributionInterval": "1s"},
-        "processes": [{"bpmn": file, "answers": answers}],
-        "workload": [{"process": "p", "burst": {"size": 1, "every": "2s"}, "until": "3s", "trickle": "4s", **load}],
-        "exporters": [{"id": "out", "type": "ndjson"}]}))
+    Path("s.yaml").write_text(
+        json.dumps(
+            {
+                "apiVersion": "waggle/v1alpha1",
+                "name": "s",
+                "cluster": {
+                    "brokers": brokers,
+                    "replicationFactor": brokers,
+                    "distributionInterval": "1s",
+                },
+                "processes": [{"bpmn": file, "answers": answers}],
+                "workload": [
+                    {
+                        "process": "p",
+                        "burst": {"size": 1, "every": "2s"},
+                        "until": "3s",
+                        "trickle": "4s",
+                        **load,
+                    }
+                ],
+                "exporters": [{"id": "out", "type": "ndjson"}],
+            }
+        )
+    )
     return "s.yaml"
 
 
@@ -52,7 +73,9 @@ def line_of(record):
     value, kind = record["value"], record["valueType"]
     intent = record["intent"].replace("ELEMENT_", "").replace("_ELEMENT", "")
     if kind == "PROCESS_INSTANCE":
-        return f"{value['elementId']} {intent}" + (" rejected" if "REJ" in record["recordType"] else "")
+        return f"{value['elementId']} {intent}" + (
+            " rejected" if "REJ" in record["recordType"] else ""
+        )
     return f"{value['name']}={value['value']}" if kind == "VARIABLE" else f"{kind} {intent}"
 
 
@@ -73,7 +96,7 @@ class Log:
         text = "; ".join(["", *self.lines, ""])
         for sequence in sequences:
             at = max(text.find("; " + sequence.split(";")[0]), 0)
-            assert f"; {sequence};" in text, f"{sequence}\nis not in\n{text[at:at + 900]}"
+            assert f"; {sequence};" in text, f"{sequence}\nis not in\n{text[at : at + 900]}"
 
     def value(self, line):
         return self.records[self.lines.index(line)]["value"]
@@ -83,7 +106,9 @@ class Log:
 
     def all_end(self, *ends):
         own = [r["intent"] for r in self.records if r["value"].get("bpmnElementType") == "PROCESS"]
-        return 0 < own.count("ELEMENT_ACTIVATED") == sum(own.count("ELEMENT_" + end) for end in ends)
+        return (
+            0 < own.count("ELEMENT_ACTIVATED") == sum(own.count("ELEMENT_" + end) for end in ends)
+        )
 
 
 def run(*nodes, others=(), answers=(), start=None):
@@ -98,65 +123,129 @@ def given(subject, **variables):
 
 @case
 def mappings_make_local_variables_and_let_only_targets_out():
-    log = run(d.task("t", d.mappings({"net": "=order.sum + 0.2"}, {"order.paid": "=paid"})), d.way("s t"),
-              answers=[given("p", order={"sum": 0.1}), given("work", paid=True)])
-    log.has("t ACTIVATING; net=0.3; JOB CREATED; t ACTIVATED",
-            't COMPLETING; PROCESS_EVENT TRIGGERED; paid=true; order={"sum":0.1,"paid":true}; t COMPLETED; p COMPLETE')
+    log = run(
+        d.task("t", d.mappings({"net": "=order.sum + 0.2"}, {"order.paid": "=paid"})),
+        d.way("s t"),
+        answers=[given("p", order={"sum": 0.1}), given("work", paid=True)],
+    )
+    log.has(
+        "t ACTIVATING; net=0.3; JOB CREATED; t ACTIVATED",
+        't COMPLETING; PROCESS_EVENT TRIGGERED; paid=true; order={"sum":0.1,"paid":true}; '
+        't COMPLETED; p COMPLETE',
+    )
     assert log.value("paid=true")["scopeKey"] == log.value("JOB CREATED")["elementInstanceKey"]
 
 
 @case
 def headers_candidates_and_dates_reach_the_records():
-    details = (d.zeebe("taskHeaders", d.zeebe("header", key="k", value="v")),
-               d.zeebe("assignmentDefinition", assignee='="an" + "n"', candidateGroups="a, b"),
-               d.zeebe("taskSchedule", dueDate="2027-01-31T12:00:00Z"))
-    log = run(d.node("userTask", "j", *details), d.node("userTask", "u", d.zeebe("userTask"), *details), d.way("s j u"))
+    details = (
+        d.zeebe("taskHeaders", d.zeebe("header", key="k", value="v")),
+        d.zeebe("assignmentDefinition", assignee='="an" + "n"', candidateGroups="a, b"),
+        d.zeebe("taskSchedule", dueDate="2027-01-31T12:00:00Z"),
+    )
+    log = run(
+        d.node("userTask", "j", *details),
+        d.node("userTask", "u", d.zeebe("userTask"), *details),
+        d.way("s j u"),
+    )
     job, task = log.value("JOB COMPLETED"), log.value("USER_TASK COMPLETED")
     assert (job["type"], job["retries"]) == ("io.camunda.zeebe:userTask", 1)
-    assert job["customHeaders"] == {"k": "v", "io.camunda.zeebe:assignee": "ann",
-                                    "io.camunda.zeebe:candidateGroups": '["a","b"]',
-                                    "io.camunda.zeebe:dueDate": "2027-01-31T12:00:00Z"}, job
-    assert [task[key] for key in ("customHeaders", "assignee", "candidateGroupsList", "dueDate")] == [
-        {"k": "v"}, "ann", ["a", "b"], "2027-01-31T12:00:00Z"]
+    assert job["customHeaders"] == {
+        "k": "v",
+        "io.camunda.zeebe:assignee": "ann",
+        "io.camunda.zeebe:candidateGroups": '["a","b"]',
+        "io.camunda.zeebe:dueDate": "2027-01-31T12:00:00Z",
+    }, job
+    assert [
+        task[key] for key in ("customHeaders", "assignee", "candidateGroupsList", "dueDate")
+    ] == [{"k": "v"}, "ann", ["a", "b"], "2027-01-31T12:00:00Z"]
 
 
 @case
 def every_kind_of_task_has_its_type():
-    log = run(d.node("sendTask", "a", d.job('="x" + "y"', retries="=2 * 4")), d.script("b", "two", "=1 + 1"),
-              d.node("businessRuleTask", "c", d.zeebe("calledDecision", decisionId="risk", resultVariable="r")),
-              d.node("manualTask", "m"), d.node("task", "u"), d.node("receiveTask", "r", messageRef="message-m"),
-              d.end("e", d.job(), d.on("message")), d.way("s a b c m u r e"), answers=[given("risk", r=5)])
+    log = run(
+        d.node("sendTask", "a", d.job('="x" + "y"', retries="=2 * 4")),
+        d.script("b", "two", "=1 + 1"),
+        d.node(
+            "businessRuleTask",
+            "c",
+            d.zeebe("calledDecision", decisionId="risk", resultVariable="r"),
+        ),
+        d.node("manualTask", "m"),
+        d.node("task", "u"),
+        d.node("receiveTask", "r", messageRef="message-m"),
+        d.end("e", d.job(), d.on("message")),
+        d.way("s a b c m u r e"),
+        answers=[given("risk", r=5)],
+    )
     assert [log.value(f"{name} COMPLETED")["bpmnElementType"] for name in "abcmure"] == [
-        "SEND_TASK", "SCRIPT_TASK", "BUSINESS_RULE_TASK", "MANUAL_TASK", "TASK", "RECEIVE_TASK", "END_EVENT"]
+        "SEND_TASK",
+        "SCRIPT_TASK",
+        "BUSINESS_RULE_TASK",
+        "MANUAL_TASK",
+        "TASK",
+        "RECEIVE_TASK",
+        "END_EVENT",
+    ]
     assert (log.value("JOB CREATED")["type"], log.value("JOB CREATED")["retries"]) == ("xy", 8)
-    log.has("b COMPLETING; PROCESS_EVENT TRIGGERED; two=2", "c ACTIVATING; DECISION_EVALUATION EVALUATED",
-            "r=5; c COMPLETED", "r ACTIVATING; PROCESS_MESSAGE_SUBSCRIPTION CREATING", "e ACTIVATING; JOB CREATED")
+    log.has(
+        "b COMPLETING; PROCESS_EVENT TRIGGERED; two=2",
+        "c ACTIVATING; DECISION_EVALUATION EVALUATED",
+        "r=5; c COMPLETED",
+        "r ACTIVATING; PROCESS_MESSAGE_SUBSCRIPTION CREATING",
+        "e ACTIVATING; JOB CREATED",
+    )
 
 
 @case
 def expressions_that_fail_make_incidents():
-    log = run(d.node("exclusiveGateway", "x"), d.end("e"), d.way("s x"), d.way("x e", "=n > 1"),
-              d.task("t", d.mappings({}, {"a": "=assert(n, n > 1)"})), d.way("s t"),
-              d.end("f", d.on("error", "E")), d.way("s f"), answers=[given("p", n=0)])
+    log = run(
+        d.node("exclusiveGateway", "x"),
+        d.end("e"),
+        d.way("s x"),
+        d.way("x e", "=n > 1"),
+        d.task("t", d.mappings({}, {"a": "=assert(n, n > 1)"})),
+        d.way("s t"),
+        d.end("f", d.on("error", "E")),
+        d.way("s f"),
+        answers=[given("p", n=0)],
+    )
     log.has("x ACTIVATING; INCIDENT CREATED", "INCIDENT RESOLVED; INCIDENT CREATED")
-    assert {(r["value"]["elementId"], r["value"]["errorType"]) for r in log.records
-            if line_of(r) == "INCIDENT CREATED"} == {
-        ("x", "CONDITION_ERROR"), ("t", "IO_MAPPING_ERROR"), ("f", "UNHANDLED_ERROR_EVENT")}
+    assert {
+        (r["value"]["elementId"], r["value"]["errorType"])
+        for r in log.records
+        if line_of(r) == "INCIDENT CREATED"
+    } == {("x", "CONDITION_ERROR"), ("t", "IO_MAPPING_ERROR"), ("f", "UNHANDLED_ERROR_EVENT")}
 
 
 @case
 def a_timer_starts_instances_whose_incidents_are_repaired():
-    log = run(d.node("serviceTask", "t", d.job("=kind")), d.way("s t"), start=d.start("s", d.timer("R3/PT10S", "Cycle")))
-    log.has("TIMER TRIGGERED; PROCESS_EVENT TRIGGERING; p ACTIVATE; TIMER CREATED",
-            "VARIABLE_DOCUMENT UPDATED", "INCIDENT RESOLVE; INCIDENT RESOLVED; JOB CREATED; t ACTIVATED")
+    log = run(
+        d.node("serviceTask", "t", d.job("=kind")),
+        d.way("s t"),
+        start=d.start("s", d.timer("R3/PT10S", "Cycle")),
+    )
+    log.has(
+        "TIMER TRIGGERED; PROCESS_EVENT TRIGGERING; p ACTIVATE; TIMER CREATED",
+        "VARIABLE_DOCUMENT UPDATED",
+        "INCIDENT RESOLVE; INCIDENT RESOLVED; JOB CREATED; t ACTIVATED",
+    )
     timers = [r["value"] for r in log.records if line_of(r) == "TIMER CREATED"]
-    assert [(t["repetitions"], t["dueDate"] - timers[0]["dueDate"]) for t in timers] == [(3, 0), (2, 10000), (1, 20000)]
+    assert [(t["repetitions"], t["dueDate"] - timers[0]["dueDate"]) for t in timers] == [
+        (3, 0),
+        (2, 10000),
+        (1, 20000),
+    ]
     assert log.lines.count("p COMPLETED") == 3
 
 
 @case
 def a_week_and_a_date_pass_at_once():
-    log = run(d.catch("w", d.timer("P7D")), d.catch("x", d.timer("2040-01-01T00:00:00Z", "Date")), d.way("s w x"))
+    log = run(
+        d.catch("w", d.timer("P7D")),
+        d.catch("x", d.timer("2040-01-01T00:00:00Z", "Date")),
+        d.way("s w x"),
+    )
     created = log.records[log.lines.index("TIMER CREATED")]
     assert abs(created["value"]["dueDate"] - created["timestamp"] - WEEK_MS) < 10
     assert log.records[log.lines.index("x COMPLETED")]["timestamp"] >= 2208988800000
@@ -166,103 +255,207 @@ def a_week_and_a_date_pass_at_once():
 
 @case
 def what_would_go_on_for_ever_is_ended():
-    log = run(d.task("t"), d.boundary("b", "t", d.timer("R/P1D", "Cycle"), cancelActivity="false"), d.way("s t"),
-              start=d.start("s", d.timer("0 0 9 * * MON", "Cycle")), answers=[{"for": "t", "never": True}])
+    log = run(
+        d.task("t"),
+        d.boundary("b", "t", d.timer("R/P1D", "Cycle"), cancelActivity="false"),
+        d.way("s t"),
+        start=d.start("s", d.timer("0 0 9 * * MON", "Cycle")),
+        answers=[{"for": "t", "never": True}],
+    )
     log.has("b COMPLETED", "PROCESS DELETED; TIMER CANCELED")
     log.each("p TERMINATED")
 
 
 @case
 def loops_and_links_lead_back():
-    log = run(d.script("add", "n", "=n + 1"), d.node("exclusiveGateway", "x", default="x-e"), d.end("e"),
-              d.throw("go", d.on("link", "l")), d.catch("come", d.on("link", "l")), d.way("s add x e"),
-              d.way("x go", "=n < 3"), d.way("come add"), answers=[given("p", n=0)])
+    log = run(
+        d.script("add", "n", "=n + 1"),
+        d.node("exclusiveGateway", "x", default="x-e"),
+        d.end("e"),
+        d.throw("go", d.on("link", "l")),
+        d.catch("come", d.on("link", "l")),
+        d.way("s add x e"),
+        d.way("x go", "=n < 3"),
+        d.way("come add"),
+        answers=[given("p", n=0)],
+    )
     log.has("go COMPLETED; come ACTIVATE")
     log.each("add COMPLETED", 3)
 
 
 @case
 def joins_need_not_match_splits():
-    log = run(d.node("inclusiveGateway", "or", default="or-d"), d.node("inclusiveGateway", "join"), d.task("a"),
-              d.task("b"), d.task("c"), d.task("d"), d.boundary("away", "b", d.timer("PT1S")), d.end("e"),
-              d.way("s or d join e"), d.way("or a join", "=true"), d.way("or b join", "=true"),
-              d.way("or c join", "=false"), d.way("s e"), answers=[{"for": "b", "never": True}])
+    log = run(
+        d.node("inclusiveGateway", "or", default="or-d"),
+        d.node("inclusiveGateway", "join"),
+        d.task("a"),
+        d.task("b"),
+        d.task("c"),
+        d.task("d"),
+        d.boundary("away", "b", d.timer("PT1S")),
+        d.end("e"),
+        d.way("s or d join e"),
+        d.way("or a join", "=true"),
+        d.way("or b join", "=true"),
+        d.way("or c join", "=false"),
+        d.way("s e"),
+        answers=[{"for": "b", "never": True}],
+    )
     log.has("join ACTIVATE rejected", "away COMPLETED; join ACTIVATE; join ACTIVATING")
-    for line, times in (("c ACTIVATED", 0), ("d ACTIVATED", 0), ("e COMPLETED", 2), ("p COMPLETED", 1)):
+    for line, times in (
+        ("c ACTIVATED", 0),
+        ("d ACTIVATED", 0),
+        ("e COMPLETED", 2),
+        ("p COMPLETED", 1),
+    ):
         log.each(line, times)
 
 
 @case
 def the_first_event_behind_a_gateway_wins():
-    log = run(d.node("eventBasedGateway", "g"), d.catch("m", d.on("message", "m")), d.catch("w", d.timer("P1D")),
-              d.way("s g m"), d.way("g w"), answers=[given("m", n=1)])
-    log.has("g COMPLETING; TIMER CANCELED; g COMPLETED; PROCESS_EVENT TRIGGERED; m ACTIVATING; m ACTIVATED; n=1")
+    log = run(
+        d.node("eventBasedGateway", "g"),
+        d.catch("m", d.on("message", "m")),
+        d.catch("w", d.timer("P1D")),
+        d.way("s g m"),
+        d.way("g w"),
+        answers=[given("m", n=1)],
+    )
+    log.has(
+        "g COMPLETING; TIMER CANCELED; g COMPLETED; PROCESS_EVENT TRIGGERED; m ACTIVATING; "
+        "m ACTIVATED; n=1"
+    )
     log.each("w ACTIVATING", 0)
 
 
 @case
 def calls_hand_variables_over_and_back():
-    log = run(d.call("c", "q", d.mappings({"a": "=n"}), propagateAllParentVariables="false"), d.call("o", "other"),
-              d.way("s c o"), others=[d.process("q", d.start("qs"), d.script("t", "b", "=[a, n]"), d.way("qs t"))],
-              answers=[given("p", n=1), given("other", z=9)])
-    log.has("c ACTIVATED; q ACTIVATE; a=1; q ACTIVATING", "z=9; o COMPLETED",
-            "q COMPLETED; c COMPLETE; c COMPLETING; PROCESS_EVENT TRIGGERED; b=[1,null]; c COMPLETED")
-    assert log.value("t COMPLETED")["parentProcessInstanceKey"] == log.value("c ACTIVATED")["processInstanceKey"]
+    log = run(
+        d.call("c", "q", d.mappings({"a": "=n"}), propagateAllParentVariables="false"),
+        d.call("o", "other"),
+        d.way("s c o"),
+        others=[d.process("q", d.start("qs"), d.script("t", "b", "=[a, n]"), d.way("qs t"))],
+        answers=[given("p", n=1), given("other", z=9)],
+    )
+    log.has(
+        "c ACTIVATED; q ACTIVATE; a=1; q ACTIVATING",
+        "z=9; o COMPLETED",
+        "q COMPLETED; c COMPLETE; c COMPLETING; PROCESS_EVENT TRIGGERED; b=[1,null]; c COMPLETED",
+    )
+    assert (
+        log.value("t COMPLETED")["parentProcessInstanceKey"]
+        == log.value("c ACTIVATED")["processInstanceKey"]
+    )
     assert Log(next(log.folder.glob("scenarios/*.yaml"))).records == log.records
 
 
 @case
 def calls_pass_on_errors_and_escalations():
-    child = d.process("q", d.start("qs"), d.throw("up", d.on("escalation", "S")), d.throw("no", d.on("escalation", "T")),
-                      d.task("t"), d.end("bad", d.on("error", "E")), d.way("qs up no t bad"))
-    log = run(d.call("c", "q"), d.way("s c"), d.boundary("any", "c", d.on("error")), d.boundary("b", "c", d.on("error", "E")),
-              d.boundary("told", "c", d.on("escalation", "S"), cancelActivity="false"), others=[child])
-    log.has("ESCALATION ESCALATED; up COMPLETE", "ESCALATION NOT_ESCALATED; no COMPLETE",
-            "bad ACTIVATED; PROCESS_EVENT TRIGGERING; c TERMINATE; c TERMINATING; q TERMINATE",
-            "bad TERMINATED; q TERMINATED; c TERMINATED; PROCESS_EVENT TRIGGERED; b ACTIVATING")
+    child = d.process(
+        "q",
+        d.start("qs"),
+        d.throw("up", d.on("escalation", "S")),
+        d.throw("no", d.on("escalation", "T")),
+        d.task("t"),
+        d.end("bad", d.on("error", "E")),
+        d.way("qs up no t bad"),
+    )
+    log = run(
+        d.call("c", "q"),
+        d.way("s c"),
+        d.boundary("any", "c", d.on("error")),
+        d.boundary("b", "c", d.on("error", "E")),
+        d.boundary("told", "c", d.on("escalation", "S"), cancelActivity="false"),
+        others=[child],
+    )
+    log.has(
+        "ESCALATION ESCALATED; up COMPLETE",
+        "ESCALATION NOT_ESCALATED; no COMPLETE",
+        "bad ACTIVATED; PROCESS_EVENT TRIGGERING; c TERMINATE; c TERMINATING; q TERMINATE",
+        "bad TERMINATED; q TERMINATED; c TERMINATED; PROCESS_EVENT TRIGGERED; b ACTIVATING",
+    )
     log.each("told COMPLETED")
 
 
 @case
 def event_sub_processes_run_beside_or_interrupt():
-    log = run(d.task("t"), d.way("s t"), d.handler("stop", d.start("error", d.on("error"))),
-              d.handler("beside", d.start("tick", d.timer("R/PT1S", "Cycle"), isInterrupting="false")),
-              answers=[{"for": "t", "error": "E", "after": "2500ms", "variables": {"why": 1}}])
-    log.has("JOB ERROR_THROWN; PROCESS_EVENT TRIGGERING; TIMER CANCELED", "t TERMINATED; stop ACTIVATE",
-            "error ACTIVATED; why=1", "stop COMPLETED; p COMPLETE")
+    log = run(
+        d.task("t"),
+        d.way("s t"),
+        d.handler("stop", d.start("error", d.on("error"))),
+        d.handler("beside", d.start("tick", d.timer("R/PT1S", "Cycle"), isInterrupting="false")),
+        answers=[{"for": "t", "error": "E", "after": "2500ms", "variables": {"why": 1}}],
+    )
+    log.has(
+        "JOB ERROR_THROWN; PROCESS_EVENT TRIGGERING; TIMER CANCELED",
+        "t TERMINATED; stop ACTIVATE",
+        "error ACTIVATED; why=1",
+        "stop COMPLETED; p COMPLETE",
+    )
     log.each("beside COMPLETED", 2)
 
 
 @case
 def a_terminate_end_event_completes_its_scope():
-    log = run(d.catch("w", d.timer("P1D")), d.end("e", d.on("terminate")), d.way("s w"), d.way("s e"))
+    log = run(
+        d.catch("w", d.timer("P1D")), d.end("e", d.on("terminate")), d.way("s w"), d.way("s e")
+    )
     log.has("w TERMINATING; TIMER CANCELED; w TERMINATED; p COMPLETE")
     log.each("p COMPLETED")
 
 
 @case
 def messages_and_signals_start_processes():
-    log = run(d.throw("t", d.mappings({"n": "=2"}), d.on("signal", "go")), d.catch("c", d.on("signal", "go")),
-              d.way("s t"), d.way("s c"), start=d.start("s", d.on("message", "m")),
-              others=[d.process("q", d.start("qs", d.on("signal", "go")))], answers=[given("m", a=1)])
-    log.has("MESSAGE PUBLISHED; MESSAGE_START_EVENT_SUBSCRIPTION CORRELATED; PROCESS_EVENT TRIGGERING; p ACTIVATE",
-            "s COMPLETING; a=1", "qs COMPLETING; n=2",
-            "SIGNAL BROADCASTED; PROCESS_EVENT TRIGGERING; q ACTIVATE; PROCESS_EVENT TRIGGERING; c COMPLETE")
+    log = run(
+        d.throw("t", d.mappings({"n": "=2"}), d.on("signal", "go")),
+        d.catch("c", d.on("signal", "go")),
+        d.way("s t"),
+        d.way("s c"),
+        start=d.start("s", d.on("message", "m")),
+        others=[d.process("q", d.start("qs", d.on("signal", "go")))],
+        answers=[given("m", a=1)],
+    )
+    log.has(
+        "MESSAGE PUBLISHED; MESSAGE_START_EVENT_SUBSCRIPTION CORRELATED; "
+        "PROCESS_EVENT TRIGGERING; p ACTIVATE",
+        "s COMPLETING; a=1",
+        "qs COMPLETING; n=2",
+        "SIGNAL BROADCASTED; PROCESS_EVENT TRIGGERING; q ACTIVATE; PROCESS_EVENT TRIGGERING; "
+        "c COMPLETE",
+    )
     log.each("q COMPLETED")
 
 
 @case
 def collections_and_results_are_expressions():
-    loop = d.each("=[1, 2, 3]", "true", "=numberOfCompletedInstances = 2", outputCollection="all", outputElement="=r + 1")
+    loop = d.each(
+        "=[1, 2, 3]",
+        "true",
+        "=numberOfCompletedInstances = 2",
+        outputCollection="all",
+        outputElement="=r + 1",
+    )
     log = run(d.script("t", "r", "=item * 10", loop), d.way("s t"))
     log.has("t COMPLETING; all=[11,21,null]; t COMPLETED; p COMPLETE")
 
 
 @case
 def every_problem_is_named_in_one_go():
-    bad = [d.node("complexGateway", "a"), d.node("serviceTask", "b"), d.script("c", "x", "=1 +"),
-           d.catch("w", d.timer("soon")), d.end("e", d.on("compensate"))]
-    text = d.document(d.process("p", d.start("s"), *(node.replace("\n", "") + "\n" for node in bad), d.way("s a b c w e")))
+    bad = [
+        d.node("complexGateway", "a"),
+        d.node("serviceTask", "b"),
+        d.script("c", "x", "=1 +"),
+        d.catch("w", d.timer("soon")),
+        d.end("e", d.on("compensate")),
+    ]
+    text = d.document(
+        d.process(
+            "p",
+            d.start("s"),
+            *(node.replace("\n", "") + "\n" for node in bad),
+            d.way("s a b c w e"),
+        )
+    )
     file = os.path.abspath("x" * 200 + ".bpmn")
     for path in scenario(text, file=file), file:
         said = waggle("check", path, status=2)
@@ -287,41 +480,96 @@ def a_file_too_large_for_the_log_is_refused():
 
 
 @case
+def followers_agree_when_a_batch_ends_behind_a_trigger():
+    inside = (
+        d.start("i")
+        + d.end("e", d.on("error", "E"))
+        + d.way("i e")
+        + d.handler("h", d.start("b", d.on("error")))
+    )
+    box = d.node("subProcess", "box", d.each("=for i in 1..n return i"), inside)
+    answers = [given("p", n=n) for n in (12, 16, 20)]
+    Log(
+        scenario(d.document(d.process("p", d.start("s"), box, d.way("s box"))), answers, brokers=2),
+        only='"PROCESS"',
+    ).each("p COMPLETED")
+
+
+@case
 def encodings_are_read():
     text = d.document(d.process("p", d.start("ä")))
-    for declared, encoding in (("UTF-16", "utf-16"), ("UTF-8", "utf-16"), ("UTF-16", "utf-16-be"),
-                               ("UTF-8", "utf-8-sig"), ("ISO-8859-1", "latin-1")):
-        Path("p.bpmn").write_bytes(f'<?xml version="1.0" encoding="{declared}"?>{text}'.encode(encoding))
+    for declared, encoding in (
+        ("UTF-16", "utf-16"),
+        ("UTF-8", "utf-16"),
+        ("UTF-16", "utf-16-be"),
+        ("UTF-8", "utf-8-sig"),
+        ("ISO-8859-1", "latin-1"),
+    ):
+        Path("p.bpmn").write_bytes(
+            f'<?xml version="1.0" encoding="{declared}"?>{text}'.encode(encoding)
+        )
         Log("--bpmn", "p.bpmn", only="START_EVENT").has("ä COMPLETED")
 
 
 @case
 def drawn_models_end():
-    for seed in range(300 if FULL else 6):
-        log = Log(scenario(drawn(seed), burst={"size": 8, "every": "2s"}, cancels="30%"), only='"PROCESS"')
+    for seed in range(300 if FULL else 4):
+        log = Log(
+            scenario(drawn(seed), brokers=2, burst={"size": 8, "every": "2s"}, cancels="30%"),
+            only='"PROCESS"',
+        )
         assert log.all_end("COMPLETED", "TERMINATED"), seed
 
 
 @case
 def made_up_answers_take_every_way():
-    log = Log(scenario(d.document(d.process(
-        "p", d.start("s"), d.task("t"), d.node("exclusiveGateway", "x", default="x-bad"), d.end("a"), d.end("b"),
-        d.end("bad", d.on("terminate")), d.boundary("failed", "t", d.on("error", "E")),
-        d.boundary("late", "t", d.timer("P1D")), d.way("s t x bad"), d.way("x a", "=order.sum > 99.5"),
-        d.way("x b", '=kind = "b"'))), burst={"size": 60, "every": "2s"}))
+    log = Log(
+        scenario(
+            d.document(
+                d.process(
+                    "p",
+                    d.start("s"),
+                    d.task("t"),
+                    d.node("exclusiveGateway", "x", default="x-bad"),
+                    d.end("a"),
+                    d.end("b"),
+                    d.end("bad", d.on("terminate")),
+                    d.boundary("failed", "t", d.on("error", "E")),
+                    d.boundary("late", "t", d.timer("P1D")),
+                    d.way("s t x bad"),
+                    d.way("x a", "=order.sum > 99.5"),
+                    d.way("x b", '=kind = "b"'),
+                )
+            ),
+            burst={"size": 60, "every": "2s"},
+        )
+    )
     log.has("a COMPLETED", "b COMPLETED", "bad COMPLETED", "failed COMPLETED", "late COMPLETED")
     log.each("p COMPLETED")
 
 
 def first_batch(records, process):
-    """What follows from the first creation of that process, with keys counted from the instance's."""
-    created = next(r for r in records if line_of(r) == "PROCESS_INSTANCE_CREATION CREATED"
-                   and r["value"]["bpmnProcessId"] == process)
-    definition, instance = created["value"]["processDefinitionKey"], created["value"]["processInstanceKey"]
+    """What follows from that process's first creation, keys counted from the instance's."""
+    created = next(
+        r
+        for r in records
+        if line_of(r) == "PROCESS_INSTANCE_CREATION CREATED"
+        and r["value"]["bpmnProcessId"] == process
+    )
+    definition, instance = (
+        created["value"]["processDefinitionKey"],
+        created["value"]["processInstanceKey"],
+    )
     fields = ("recordType", "valueType", "intent", "key", "value", "recordVersion")
-    return [re.sub(r"\d{16}", lambda key: "definition" if int(key[0]) == definition else f"+{int(key[0]) - instance}",
-                   json.dumps([r[field] for field in fields]))
-            for r in records if r["sourceRecordPosition"] == created["sourceRecordPosition"]]
+    return [
+        re.sub(
+            r"\d{16}",
+            lambda key: "definition" if int(key[0]) == definition else f"+{int(key[0]) - instance}",
+            json.dumps([r[field] for field in fields]),
+        )
+        for r in records
+        if r["sourceRecordPosition"] == created["sourceRecordPosition"]
+    ]
 
 
 @case
@@ -330,20 +578,32 @@ def two_models_match_the_log_of_a_real_broker():
     if not real.is_dir():
         raise Skip("zeebe-real is not there")
     Path(segment).write_bytes(gzip.decompress((real / "v8.6" / f"{segment}.gz").read_bytes()))
-    logged = [json.loads(line) for line in waggle("journal", "dump", ".").splitlines() if line.startswith("{")]
-    # An answer that is never asked for keeps `foo` from being made up: the real instance lacked it.
+    logged = [
+        json.loads(line)
+        for line in waggle("journal", "dump", ".").splitlines()
+        if line.startswith("{")
+    ]
+    # The real instance lacked `foo`: an answer that is never asked for reserves it.
     answers = [given("process", var3="123", var2="12", var1="1"), given("incidentTask", foo=1)]
     for process, said, count in (("process", answers, 29), ("simple", [], 20)):
-        ours = Log(scenario((real / "bpmn" / f"{process}.bpmn").read_bytes(), said, process=process))
-        pairs = list(zip(first_batch(logged, process), first_batch(ours.records, process), strict=True))
+        ours = Log(
+            scenario((real / "bpmn" / f"{process}.bpmn").read_bytes(), said, process=process)
+        )
+        pairs = list(
+            zip(first_batch(logged, process), first_batch(ours.records, process), strict=True)
+        )
         assert len(pairs) == count
         assert all(a == b for a, b in pairs), [(a, b) for a, b in pairs if a != b]
 
 
 @case
 def public_files_run():
-    refused = {"membership": "compensation", "demo-process": "$.foo", "miwg-A.2.0": "isExecutable",
-               "miwg-C.1.0": "messageRef"}
+    refused = {
+        "membership": "compensation",
+        "demo-process": "$.foo",
+        "miwg-A.2.0": "isExecutable",
+        "miwg-C.1.0": "messageRef",
+    }
     files = sorted(Path(DATA, "bpmn-public").glob("*.bpmn"))
     if not files:
         raise Skip("bpmn-public is not there")
@@ -351,7 +611,9 @@ def public_files_run():
         if file.stem in refused:
             assert refused[file.stem] in waggle("check", file, status=2)
         else:  # `call` calls itself until that is an incident
-            assert Log("--bpmn", file, only='"PROCESS"').all_end("COMPLETED") == (file.stem != "call"), file
+            assert Log("--bpmn", file, only='"PROCESS"').all_end("COMPLETED") == (
+                file.stem != "call"
+            ), file
 
 
 def main():

@@ -20,6 +20,19 @@ static bool is_of_new_disk(const struct sim_fact *fact) {
            fact->kind == SIM_FACT_DISK_WIPED;
 }
 
+/* Frequent kinds, of which timeline and story tell only when a red run is repeated. */
+#define EVERYDAY_FACTS                                                                             \
+    (1ULL << SIM_FACT_MESSAGE_SENT | 1ULL << SIM_FACT_MESSAGE_DELIVERED |                          \
+     1ULL << SIM_FACT_DISK_WRITE | 1ULL << SIM_FACT_DISK_SYNCED | 1ULL << SIM_FACT_PLUGIN_CALL |   \
+     1ULL << SIM_FACT_PLUGIN_ACK | 1ULL << SIM_FACT_SINK_PUT | 1ULL << SIM_FACT_SINK_DURABLE)
+#define EVERYDAY_CLAIMS                                                                            \
+    (1ULL << WG_CLAIM_APPEND | 1ULL << WG_CLAIM_COMMIT | 1ULL << WG_CLAIM_PROCESSED |              \
+     1ULL << WG_CLAIM_EXPORTER_POSITION)
+
+static inline bool is_told(const struct sim_cluster *c, uint64_t everyday, uint32_t kind) {
+    return c->timeline != NULL && ((everyday >> kind & 1) == 0 || c->run->earlier != NULL);
+}
+
 static void keep_for_reports(struct sim_cluster *c, const struct sim_fact *fact) {
     if ((SIM_BOXED_FACTS >> fact->kind & 1) != 0) {
         sim_box_fact(c, fact);
@@ -39,7 +52,7 @@ static void take_fact(struct sim_cluster *c, const struct sim_fact *fact) {
         }
         sim_judges_fact(c->judges, fact);
     }
-    if (c->timeline != NULL) {
+    if (is_told(c, EVERYDAY_FACTS, fact->kind)) {
         sim_timeline_fact(c->timeline, fact);
         sim_story_fact(c->story, fact);
     }
@@ -95,7 +108,7 @@ void sim_cluster_claim(struct sim_cluster *c, const struct sim_broker *from,
     } else if ((SIM_BOXED_CLAIMS >> claim->kind & 1) != 0) {
         sim_box_claim(c, node, claim);
     }
-    if (c->timeline != NULL) {
+    if (is_told(c, EVERYDAY_CLAIMS, claim->kind)) {
         sim_timeline_claim(c->timeline, c->now, node, claim);
         sim_story_claim(c->story, node, claim);
     }

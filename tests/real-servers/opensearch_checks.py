@@ -76,7 +76,15 @@ class Chaos(unittest.TestCase):
             text = (HERE / "opensearch" / "chaos.yaml.in").read_text()
             scenario.write_text(text.replace("@URL@", URL))
             command = [BUILD / "waggle", "run", scenario, "--seed", "1", "--format", "json"]
-            command += ["--out", Path(folder, "out"), "--run-timeout", "15m", "--quiet", "--shrink", "off"]
+            command += [
+                "--out",
+                Path(folder, "out"),
+                "--run-timeout",
+                "15m",
+                "--quiet",
+                "--shrink",
+                "off",
+            ]
             done = subprocess.run(command, stdout=subprocess.PIPE, check=False)
             cls.result = json.loads(done.stdout)["runs"][0]
             files = Path(folder).rglob("partition-*.ndjson")
@@ -91,7 +99,9 @@ class Chaos(unittest.TestCase):
     def assert_shows(self, index, field, wanted):
         sources = [hit["_source"] for hit in search(f"{index}*alias")]
         self.assertTrue(wanted)
-        self.assertCountEqual([(one["key"], one[field]) for one in sources if field in one], wanted.items())
+        self.assertCountEqual(
+            [(one["key"], one[field]) for one in sources if field in one], wanted.items()
+        )
 
     def test_every_committed_record_is_there_once_as_the_log_has_it(self):
         self.assertEqual(self.result["violations"], [])
@@ -104,7 +114,9 @@ class Chaos(unittest.TestCase):
         for name, record in self.log.items():
             series = record["partitionId"], record["valueType"]
             counters[series] += 1
-            self.assertEqual(sources[name], {**record, "sequence": (series[0] << 51) + counters[series]})
+            self.assertEqual(
+                sources[name], {**record, "sequence": (series[0] << 51) + counters[series]}
+            )
         stats = ask("GET /zeebe-record_*/_stats/indexing")[1]["_all"]["primaries"]["indexing"]
         self.assertGreater(stats["index_total"], len(hits))
         print(f"{len(hits)} records from {stats['index_total']} writes")
@@ -124,7 +136,9 @@ class Chaos(unittest.TestCase):
         self.assert_shows("operate-variable", "value", values)
         indices = {"JOB": "operate-job", "INCIDENT": "operate-incident", "USER_TASK": "tasklist"}
         for kind, index in indices.items():
-            self.assert_shows(index, "state", {one["key"]: one["intent"] for one in self.events(kind)})
+            self.assert_shows(
+                index, "state", {one["key"]: one["intent"] for one in self.events(kind)}
+            )
 
     def test_finished_instances_are_archived(self):
         self.assertEqual(search("operate-list-view-8.3.0_"), [])

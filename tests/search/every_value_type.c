@@ -44,7 +44,7 @@ static void write_map(struct wg_writer *out, const struct wg_schema *schema) {
 }
 
 static bool export_all(struct wg_exporter_ctx *host, struct wg_text *json) {
-    for (uint8_t type = 0; type < WG_VT_NULL; type++) {
+    for (uint8_t type = 0; type != WG_VT_NULL; type++) {
         uint8_t bytes[4096];
         struct wg_writer out = wg_writer_on(bytes, sizeof bytes);
         write_map(&out, &wg_value_schemas[type]);

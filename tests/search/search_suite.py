@@ -50,7 +50,9 @@ class Search(unittest.TestCase):
         return result["counters"]
 
     def finds(self, text, pattern):
-        said = "\n".join("{invariant} {blame}: {message}".format(**one) for one in run(text)["violations"])
+        said = "\n".join(
+            "{invariant} {blame}: {message}".format(**one) for one in run(text)["violations"]
+        )
         self.assertRegex(said, pattern)
 
     def quirk_shows(self, text, pattern):
@@ -80,10 +82,14 @@ class Search(unittest.TestCase):
 
     def test_index_prefix(self):
         args = {"index": {"prefix": "ours"}}
-        self.finds(scenario("camunda", args), "^operator-view configuration: .* ours-operate-list.*$")
+        self.finds(
+            scenario("camunda", args), "^operator-view configuration: .* ours-operate-list.*$"
+        )
         services = [{"id": "es", "type": "search", "indexPrefix": "ours"}]
         counters = self.clean(scenario("camunda", args, services=services))
-        self.assertEqual(counters["service.es.comparedWithLog"], counters["service.es.instances"] + 1)
+        self.assertEqual(
+            counters["service.es.comparedWithLog"], counters["service.es.instances"] + 1
+        )
 
     def test_open_is_tried_again(self):
         counters = self.clean(shipped("search-engine-not-ready"))

@@ -53,6 +53,9 @@ STAND_INS = {
     "scenarios/": lambda case: case.scenario("idle", IDLE),
     "my-exporter.yaml": lambda case: case.shell(f"mv -n {case.scenario('my-exporter', RED)} ."),
     "> docs/": lambda case: case.shell("mkdir docs"),
+    "order.bpmn": lambda case: case.write(
+        "order.bpmn", (ROOT / "scenarios" / "processes" / "review.bpmn").read_text()
+    ),
     "record.hex": lambda case: case.write("record.hex", ENTRY.hex()),
     "records.ndjson": lambda case: case.write("records.ndjson", json.dumps(RECORD) + "\n"),
     "data/partitions/1": journal,

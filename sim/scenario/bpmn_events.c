@@ -179,8 +179,8 @@ static void read_event(struct bpmn_reader *r, uint32_t element, const struct pla
     if ((awaited || boundary) &&
         !sim_bpmn_flag(node, boundary ? "cancelActivity" : "isInterrupting", true)) {
         e->flags = WG_MODEL_NON_INTERRUPTING;
-        if (on == WG_ON_ERROR) {
-            bpmn_problem(r, node, "an error event always interrupts");
+        if (on == WG_ON_ERROR && !boundary) { /* stored scenarios may have such boundary events */
+            bpmn_problem(r, node, "an error start event always interrupts");
         }
     }
     read_definition(r, element, definition);

@@ -1,3 +1,7 @@
+# Suites import what script/bootstrap installs, which another Python on the path would lack.
+find_program(Python3_EXECUTABLE python3 HINTS /usr/bin)
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+
 # Test programs: one cmocka program per file under test, unit/<stage>.
 add_subdirectory(unit/base)
 add_subdirectory(unit/codec)
@@ -19,7 +23,6 @@ add_subdirectory(conformance)
 add_subdirectory(real-servers)
 
 # The whole cluster, and the house itself.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/sweeps/no_extra_runs.cmake)
 add_subdirectory(sweeps)
 add_subdirectory(own-storage)

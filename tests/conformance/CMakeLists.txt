@@ -35,7 +35,6 @@ target_compile_definitions(test_conf_port PRIVATE
 add_dependencies(test_conf_port fixture_context fixture_recorder)
 
 # rows.txt and promises.txt name tests that exist.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME named_tests COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/named_tests.py
                                   ${PROJECT_SOURCE_DIR})
 add_test(NAME named_tests_self_test

@@ -109,7 +109,7 @@ def pages_are_complete(suite: Suite, prefix: Path, folder: Path) -> None:
     script = f'. {prefix}/share/bash-completion/completions/waggle; COMP_WORDS=(waggle "$@")'
     script += '; COMP_CWORD=$#; _waggle; echo "${COMPREPLY[@]}"'
     for typed, wanted in (
-        (["re"], "replay record restore"),
+        (["re"], "replay report record restore"),
         (["run", "--seed"], "--seed --seeds"),
         (["run", "--format", ""], "human json ndjson"),
         (["backup", "v"], "verify"),

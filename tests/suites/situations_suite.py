@@ -48,7 +48,7 @@ def check_tables(root: Path) -> list[str]:
     found += [
         f"{rule.name} does not say when it judges"
         for rule in (root / "sim/judges/rules").glob("*.c")
-        if f"judge_weigh(b, RULE_{rule.stem.upper()})" not in rule.read_text()
+        if not re.search(rf"judge_weigh\(\S+, RULE_{rule.stem.upper()}\)", rule.read_text())
     ]
     if len(names) < LEAST:
         found.append(f"{len(names)} situations are fewer than {LEAST}")

@@ -262,7 +262,9 @@ static void github_escapes_data_and_properties(void **state) {
     char *text = render(wg_report_github, &result, 1);
     assert_non_null(strstr(text, "::error file=a%2Cb%3Ac%25d.yaml,line=1,title=leader-killed%3A "
                                  "at-least-once::<b>&\"'?[31m \xef\xbf\xbd %0A]]>%0A1 failed"));
-    assert_int_equal(strcspn(text, "\n"), strlen(text) - 1); /* one line */
+    const char *error = strchr(text, '\n') + 1; /* behind the notice of a sink that was not seen */
+    assert_memory_equal(text, "::notice ", 9);
+    assert_int_equal(strcspn(error, "\n"), strlen(error) - 1); /* one line */
     free(text);
     wg_run_result_done(&result);
 }
@@ -280,7 +282,7 @@ static void github_shows_ten_at_most(void **state) {
     char *text = render(wg_report_github, runs, 30);
     uint32_t lines = 0;
     for (const char *at = text; *at != '\0'; at++) {
-        lines += *at == '\n' ? 1 : 0;
+        lines += strncmp(at, "::error ", 8) == 0 ? 1 : 0;
     }
     assert_int_equal(lines, 10);
     assert_non_null(strstr(text, "%0A2 failed like this"));

@@ -42,7 +42,7 @@ def shapes(*options, **more):
 
 def kinds():
     said = subprocess.run([WAGGLE, "list", "--faults"], capture_output=True, text=True, check=True).stdout
-    return re.findall(r"^((?!store)\w+\.\w+) \(", said, re.MULTILINE)  # shapes have no store of backups
+    return re.findall(r"^((?!store|service)\w+\.\w+) \(", said, re.MULTILINE)  # shapes have neither
 
 
 class Drawing(unittest.TestCase):
@@ -111,4 +111,4 @@ class Sweeping(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0]])
+    unittest.main(argv=[sys.argv[0], *sys.argv[3:]])

@@ -30,10 +30,14 @@ static inline uint64_t wg_hash_load8(const uint8_t *p) {
 static inline uint64_t wg_hash_bytes(const void *bytes, size_t len, uint64_t seed) {
     const uint8_t *p = bytes;
     uint64_t h = wg_hash_mix(seed, len);
-    while (len >= 8) {
-        h = wg_hash_mix(h, wg_hash_load8(p));
-        p += 8;
-        len -= 8;
+    if (len >= 8) {
+        const uint8_t *last = p + len - 8;
+#pragma GCC unroll 4
+        for (; p <= last; p += 8) {
+            h = wg_hash_mix(h, wg_hash_load8(p));
+        }
+        /* What is left are the upper bytes of the last word. Two shifts, as one by 64 is none. */
+        return wg_hash_mix(h, wg_hash_load8(last) >> 8 >> (56 - 8 * (len % 8)));
     }
     uint64_t tail = 0;
     for (unsigned i = 0; i < len; i++) {

@@ -347,15 +347,18 @@ static bool read_property(const struct wg_property *p, struct wg_reader *r, void
 /* Compares word by word; WG_PROPERTY_NAME_ROOM bytes can be read at `at`. */
 static inline bool same_words(const struct wg_property *p, const uint8_t *at) {
     const uint8_t *name = (const uint8_t *)p->name;
-    uint32_t i = 0;
-    for (; i + 8 <= p->name_len; i += 8) {
-        if (wg_load_le(at + i, 8) != wg_load_le(name + i, 8)) {
-            return false;
-        }
+    _Static_assert(WG_PROPERTY_NAME_ROOM <= 32, "four words, which may overlap, cover a name");
+    size_t len = p->name_len;
+    uint64_t differs = wg_load_le(at, 8) ^ wg_load_le(name, 8);
+    if (len <= 8) {
+        return differs << (64 - 8 * len) == 0;
     }
-    uint32_t rest = p->name_len - i;
-    return rest == 0 ||
-           (wg_load_le(at + i, 8) ^ wg_load_le(name + i, 8)) << (64 - 8 * rest) == 0;
+    differs |= wg_load_le(at + len - 8, 8) ^ wg_load_le(name + len - 8, 8);
+    if (len > 16) {
+        differs |= wg_load_le(at + 8, 8) ^ wg_load_le(name + 8, 8);
+        differs |= wg_load_le(at + len - 16, 8) ^ wg_load_le(name + len - 16, 8);
+    }
+    return differs == 0;
 }
 
 /* Whether the next name is `p`'s; then the reader stands behind it. */

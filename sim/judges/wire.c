@@ -135,10 +135,12 @@ static inline uint64_t mix_pair(uint64_t hash, const uint8_t *at) {
 static uint64_t mix_bytes(uint64_t hash, struct wg_bytes bytes) {
     hash = mix(hash, bytes.len);
     if (bytes.len >= 16) {
-        for (uint32_t i = 0; i + 16 < bytes.len; i += 16) {
-            hash = mix_pair(hash, bytes.ptr + i);
+        const uint8_t *last = bytes.ptr + bytes.len - 16;
+#pragma GCC unroll 2
+        for (const uint8_t *at = bytes.ptr; at < last; at += 16) {
+            hash = mix_pair(hash, at);
         }
-        return mix_pair(hash, bytes.ptr + bytes.len - 16); /* may overlap the one before */
+        return mix_pair(hash, last); /* may overlap the one before */
     }
     uint64_t word = 0;
     for (uint32_t i = 0; i < bytes.len; i++) {

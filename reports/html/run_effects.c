@@ -61,6 +61,11 @@ static void put_exporter(const struct wg_run_view *view, const json_t *row, cons
 static void put_lag(const struct wg_run_view *view, const json_t *exporters) {
     const json_t *worst = wg_view_highest(view, exporters, "behind");
     struct wg_curve curve = wg_view_curve(view, worst, "behind");
+    if (wg_curve_most(&curve) == 0) {
+        fputs("<h3>No exporter was seen behind the committed log.</h3>\n", view->out);
+        put_positions(view, exporters);
+        return;
+    }
     wg_html(view->out, "<h3>%s at most %s behind the committed log, at %s.</h3>\n",
             json_array_size(exporters) == 1 ? "The exporter was" : "Exporters were",
             wg_counted((uint64_t)wg_curve_most(&curve), "record").text,

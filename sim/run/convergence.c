@@ -288,7 +288,8 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
     if (c->now >= patience->ends && patience->shrinks && c->now < patience->ends_for_good) {
         patience->ends += BACKLOG_LOOK;
     }
-    return c->now >= patience->ends;
+    /* How long workers stay after their last work is not up to the engine. */
+    return c->now >= patience->ends && !sim_workload_lingers(c->workload, c->now);
 }
 
 static void add_story(struct sim_wait_reason *why, const char *story) {

@@ -454,6 +454,12 @@ bool sim_workload_idle(const struct sim_workload *w) {
     return w->stopped && w->requests_used == 0 && w->jobs_used == 0;
 }
 
+bool sim_workload_lingers(const struct sim_workload *w, wg_time now) {
+    wg_time beyond = now - w->last_work - QUIET_FOR(w);
+    return w->quiesced && !w->stopped && w->jobs_used == 0 && w->messages_used == 0 &&
+           beyond >= 0 && beyond <= w->longest_wait + w->longest_backoff + 2 * LONG_POLL_DELAY;
+}
+
 struct sim_workload_counters sim_workload_counters(const struct sim_workload *w) {
     return w->counters;
 }

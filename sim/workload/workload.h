@@ -70,6 +70,8 @@ void sim_workload_stop_chaos(struct sim_workload *w, wg_time now);
 void sim_workload_quiesce(struct sim_workload *w, wg_time now);
 /* Quiesced, and nothing is left to do: no request is under way and none will be sent. */
 bool sim_workload_idle(const struct sim_workload *w);
+/* Workers have long been told that there is no job, and ask on only in case a timer brings one. */
+bool sim_workload_lingers(const struct sim_workload *w, wg_time now);
 struct sim_workload_counters sim_workload_counters(const struct sim_workload *w);
 
 #endif

@@ -63,6 +63,20 @@ static inline uint8_t *wg_write_room(struct wg_writer *w, size_t n) {
     return p;
 }
 
+/* memcpy for keys and names, which are mostly too short to be worth a call. They may be empty. */
+static inline void wg_copy_short(uint8_t *to, struct wg_bytes from) {
+    size_t len = from.len;
+    if (len >= 8 && len <= 16) {
+        memcpy(to, from.ptr, 8);
+        memcpy(to + len - 8, from.ptr + len - 8, 8);
+    } else if (len >= 4 && len < 8) {
+        memcpy(to, from.ptr, 4);
+        memcpy(to + len - 4, from.ptr + len - 4, 4);
+    } else if (len > 0) {
+        memcpy(to, from.ptr, len);
+    }
+}
+
 static inline uint64_t wg_load_le(const uint8_t *p, unsigned width) {
     uint64_t v = 0;
 #if __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__

@@ -4,11 +4,15 @@
  * any x86-64, and a table of the 256 one-byte steps. There is nothing to initialise. */
 #include "base/crc32c.h"
 
-#include <string.h>
+#include "base/bytes.h"
 
 #if defined(__x86_64__)
 #include <nmmintrin.h>
+#include <wmmintrin.h>
 #define HAVE_CRC_INSTRUCTION 1
+#define LANE ((size_t)128)
+#define ONE_LANE_LATER 0x0d3b6092
+#define TWO_LANES_LATER 0xb9e02b86
 #endif
 
 static const uint32_t byte_steps[256] = {
@@ -67,34 +71,68 @@ uint32_t wg_crc32c_table(uint32_t crc, const void *bytes, size_t len) {
 }
 
 #ifdef HAVE_CRC_INSTRUCTION
+__attribute__((target("sse4.2"))) static inline uint64_t crc_words(uint64_t crc, const uint8_t *p,
+                                                                   size_t len) {
+    for (size_t i = 0; i < len; i += 8) {
+        crc = _mm_crc32_u64(crc, wg_load_le(p + i, 8));
+    }
+    return crc;
+}
+
+/* In pieces of constant lengths: most of a short loop's work would be counting. */
 __attribute__((target("sse4.2"))) static uint32_t crc_instruction(uint32_t crc, const uint8_t *p,
                                                                   size_t len) {
     uint64_t c = ~crc;
-    for (; len >= 32; len -= 32, p += 32) { /* half of the short loop's work is counting */
-        uint64_t words[4];
-        memcpy(words, p, sizeof words);
-        c = _mm_crc32_u64(c, words[0]);
-        c = _mm_crc32_u64(c, words[1]);
-        c = _mm_crc32_u64(c, words[2]);
-        c = _mm_crc32_u64(c, words[3]);
+    for (; len >= 128; len -= 128, p += 128) {
+        c = crc_words(c, p, 128);
     }
-    for (; len >= 8; len -= 8, p += 8) {
-        uint64_t word;
-        memcpy(&word, p, sizeof word);
-        c = _mm_crc32_u64(c, word);
+#pragma GCC unroll 4
+    for (size_t piece = 64; piece >= 8; piece /= 2) {
+        if ((len & piece) != 0) {
+            c = crc_words(c, p, piece);
+            p += piece;
+        }
     }
     uint32_t narrow = (uint32_t)c;
-    for (; len > 0; len--, p++) {
-        narrow = _mm_crc32_u8(narrow, *p);
+    if ((len & 4) != 0) {
+        narrow = _mm_crc32_u32(narrow, (uint32_t)wg_load_le(p, 4));
+        p += 4;
+    }
+    for (size_t i = 0; i < len % 4; i++) {
+        narrow = _mm_crc32_u8(narrow, p[i]);
     }
     return ~narrow;
+}
+
+/* The register as it would be n bytes of zeros later; `power` is x^(8n - 33), reflected. */
+__attribute__((target("sse4.2,pclmul"))) static inline uint64_t later(uint64_t crc, int64_t power) {
+    __m128i product =
+        _mm_clmulepi64_si128(_mm_cvtsi64_si128((int64_t)crc), _mm_cvtsi64_si128(power), 0);
+    return _mm_crc32_u64(0, (uint64_t)_mm_cvtsi128_si64(product));
+}
+
+/* A step takes three cycles, but one can begin in each: three lanes run side by side. */
+__attribute__((target("sse4.2,pclmul"))) static uint32_t crc_lanes(uint32_t crc, const uint8_t *p,
+                                                                   size_t len) {
+    uint64_t c = ~crc;
+    for (; len >= 3 * LANE; len -= 3 * LANE, p += 3 * LANE) {
+        uint64_t second = 0, third = 0;
+        for (size_t i = 0; i < LANE; i += 8) {
+            c = crc_words(c, p + i, 8);
+            second = crc_words(second, p + LANE + i, 8);
+            third = crc_words(third, p + 2 * LANE + i, 8);
+        }
+        c = later(c, TWO_LANES_LATER) ^ later(second, ONE_LANE_LATER) ^ third;
+    }
+    return crc_instruction(~(uint32_t)c, p, len);
 }
 #endif
 
 uint32_t wg_crc32c(uint32_t crc, const void *bytes, size_t len) {
 #ifdef HAVE_CRC_INSTRUCTION
     if (__builtin_cpu_supports("sse4.2")) {
-        return crc_instruction(crc, bytes, len);
+        bool lanes = len >= 3 * LANE && __builtin_cpu_supports("pclmul");
+        return lanes ? crc_lanes(crc, bytes, len) : crc_instruction(crc, bytes, len);
     }
 #endif
     return wg_crc32c_table(crc, bytes, len);

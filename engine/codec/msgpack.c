@@ -268,6 +268,25 @@ bool wg_mp_read(struct wg_reader *r, struct wg_mp_token *ret_token) {
     return read_tagged(r, tag, ret_token);
 }
 
+/* Passes over up to `most` small numbers and short texts; returns how many there were. */
+static inline uint64_t pass_short(struct wg_reader *r, uint64_t most) {
+    const uint8_t *at = r->at;
+    uint64_t count = 0;
+    for (; count < most && r->end - at >= NIL - STR_FIX; count++) {
+        if (*at >= STR_FIX && *at < NIL) {
+            at += *at - STR_FIX + 1;
+        } else if (*at < MAP_FIX || *at >= NEGATIVE_FIX) {
+            at++;
+        } else if (*at == UINT_64 && at[1] <= INT8_MAX) {
+            at += 9;
+        } else {
+            break;
+        }
+    }
+    r->at = at;
+    return count;
+}
+
 /* Elements that stand behind the token itself. */
 static uint64_t children(const struct wg_mp_token *token) {
     if (token->kind == WG_MP_MAP) {
@@ -297,6 +316,7 @@ __attribute__((noinline)) static bool skip(struct wg_reader *r, uint32_t levels,
             }
             missing[++depth] = inner;
         }
+        missing[depth] -= pass_short(r, missing[depth]);
         while (missing[depth] == 0) {
             if (depth == 0) {
                 *ret_raw = wg_bytes_of(start, (size_t)(r->at - start));

@@ -3,6 +3,7 @@
  * The rows of nested tables (N_) have no member: such maps are checked, never stored. */
 #include "codec/value_tables.h"
 
+#include "codec/value_usual.h"
 #include "codec/values.h"
 
 #include <stddef.h>
@@ -42,10 +43,20 @@
 #define N_TENANT N_TEXT("tenantId", WG_P_STR, WG_DEFAULT_TENANT)
 
 #define COUNT(type) (sizeof type##_properties / sizeof *type##_properties)
-#define STRUCT(type)                                                                               \
+#define SCHEMA(type, read, write)                                                                  \
     {type##_properties, COUNT(type), sizeof(struct wg_value_##type),                               \
-     offsetof(struct wg_value_##type, unknown)}
-#define NESTED(type) {type##_properties, COUNT(type), 0, 0}
+     offsetof(struct wg_value_##type, unknown), read, write}
+#define STRUCT(type) SCHEMA(type, NULL, NULL)
+#define FREQUENT(type) SCHEMA(type, read_##type, write_##type)
+#define NESTED(type) {type##_properties, COUNT(type), 0, 0, NULL, NULL}
+#define USUAL_FORM(type)                                                                           \
+    static const uint8_t *read_##type(const uint8_t *at, const uint8_t *end, void *value,          \
+                                      bool nested) {                                               \
+        return usual_read(type##_properties, COUNT(type), at, end, value, nested);                 \
+    }                                                                                              \
+    static uint8_t *write_##type(const void *value, uint8_t *at, uint8_t *end) {                   \
+        return usual_write(type##_properties, COUNT(type), value, at, end);                        \
+    }
 
 /* clang-format off */
 /* --- maps in arrays --- */
@@ -197,7 +208,8 @@ static const struct wg_property job_properties[] = {
     TENANT(job),
     ARRAY(job, changed_attributes, "changedAttributes", WG_P_STR),
 };
-static const struct wg_schema job_schema = STRUCT(job);
+USUAL_FORM(job)
+static const struct wg_schema job_schema = FREQUENT(job);
 
 static const struct wg_property deployment_properties[] = {
     MAPS(deployment, resources, "resources", &deployment_resource_schema),
@@ -223,6 +235,7 @@ static const struct wg_property process_instance_properties[] = {
     KEY(process_instance, parent_element_instance_key, "parentElementInstanceKey"),
     TENANT(process_instance),
 };
+USUAL_FORM(process_instance)
 
 static const struct wg_property incident_properties[] = {
     TEXT(incident, error_type, "errorType", WG_P_ENUM, "UNKNOWN"),
@@ -288,6 +301,7 @@ static const struct wg_property job_batch_properties[] = {
     NUMBER(job_batch, truncated, "truncated", WG_P_BOOL, 0),
     ARRAY(job_batch, tenant_ids, "tenantIds", WG_P_STR),
 };
+USUAL_FORM(job_batch)
 
 static const struct wg_property timer_properties[] = {
     NEED(timer, element_instance_key, "elementInstanceKey", WG_P_INT64),
@@ -320,6 +334,7 @@ static const struct wg_property variable_properties[] = {
     TEXT(variable, bpmn_process_id, "bpmnProcessId", WG_P_STR, ""),
     TENANT(variable),
 };
+USUAL_FORM(variable)
 
 static const struct wg_property variable_document_properties[] = {
     NEED(variable_document, scope_key, "scopeKey", WG_P_INT64),
@@ -338,6 +353,7 @@ static const struct wg_property process_instance_creation_properties[] = {
          &start_instruction_schema),
     TENANT(process_instance_creation),
 };
+USUAL_FORM(process_instance_creation)
 
 static const struct wg_property error_properties[] = {
     NEED(error, exception_message, "exceptionMessage", WG_P_STR),
@@ -379,6 +395,7 @@ static const struct wg_property process_event_properties[] = {
     KEY(process_event, process_instance_key, "processInstanceKey"),
     TENANT(process_event),
 };
+USUAL_FORM(process_event)
 
 static const struct wg_property decision_properties[] = {
     TEXT(decision, decision_id, "decisionId", WG_P_STR, ""),
@@ -576,24 +593,24 @@ static const struct wg_property checkpoint_properties[] = {
  * numbers, texts and lists, which need none to be converted. */
 
 const struct wg_schema wg_value_schemas[256] = {
-    [WG_VT_JOB] = STRUCT(job),
+    [WG_VT_JOB] = FREQUENT(job),
     [WG_VT_DEPLOYMENT] = STRUCT(deployment),
-    [WG_VT_PROCESS_INSTANCE] = STRUCT(process_instance),
+    [WG_VT_PROCESS_INSTANCE] = FREQUENT(process_instance),
     [WG_VT_INCIDENT] = STRUCT(incident),
     [WG_VT_MESSAGE] = STRUCT(message),
     [WG_VT_MESSAGE_SUBSCRIPTION] = STRUCT(message_subscription),
     [WG_VT_PROCESS_MESSAGE_SUBSCRIPTION] = STRUCT(process_message_subscription),
-    [WG_VT_JOB_BATCH] = STRUCT(job_batch),
+    [WG_VT_JOB_BATCH] = FREQUENT(job_batch),
     [WG_VT_TIMER] = STRUCT(timer),
     [WG_VT_MESSAGE_START_EVENT_SUBSCRIPTION] = STRUCT(message_start_event_subscription),
-    [WG_VT_VARIABLE] = STRUCT(variable),
+    [WG_VT_VARIABLE] = FREQUENT(variable),
     [WG_VT_VARIABLE_DOCUMENT] = STRUCT(variable_document),
-    [WG_VT_PROCESS_INSTANCE_CREATION] = STRUCT(process_instance_creation),
+    [WG_VT_PROCESS_INSTANCE_CREATION] = FREQUENT(process_instance_creation),
     [WG_VT_ERROR] = STRUCT(error),
     [WG_VT_PROCESS_INSTANCE_RESULT] = STRUCT(process_instance_result),
     [WG_VT_PROCESS] = STRUCT(process),
     [WG_VT_DEPLOYMENT_DISTRIBUTION] = STRUCT(deployment_distribution),
-    [WG_VT_PROCESS_EVENT] = STRUCT(process_event),
+    [WG_VT_PROCESS_EVENT] = FREQUENT(process_event),
     [WG_VT_DECISION] = STRUCT(decision),
     [WG_VT_DECISION_REQUIREMENTS] = STRUCT(decision_requirements),
     [WG_VT_DECISION_EVALUATION] = STRUCT(decision_evaluation),

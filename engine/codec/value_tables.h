@@ -40,7 +40,17 @@ struct wg_schema {
     uint32_t count;                       /* 0: there is no table for this value type */
     uint32_t struct_bytes;                /* 0: a nested map, which has no struct */
     uint32_t unknown_offset;
+    /* Frequent types only, else NULL: all properties behind the head of the map (value_usual.h).
+     * They return where these end, or NULL: it must be done the general way. */
+    const uint8_t *(*read_usual)(const uint8_t *at, const uint8_t *end, void *value, bool nested);
+    uint8_t *(*write_usual)(const void *value, uint8_t *at, uint8_t *end);
 };
+
+/* The same for what follows the name of one property. `nested`: its map stands in an array. */
+const uint8_t *wg_property_read(const struct wg_property *p, const uint8_t *at, const uint8_t *end,
+                                void *value, bool nested);
+uint8_t *wg_property_write(const struct wg_property *p, const void *value, uint8_t *at,
+                           uint8_t *end);
 
 extern const struct wg_schema wg_value_schemas[256];
 

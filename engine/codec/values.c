@@ -104,6 +104,20 @@ static void write_property(const struct wg_property *p, const void *value, struc
     }
 }
 
+uint8_t *wg_property_write(const struct wg_property *p, const void *value, uint8_t *at,
+                           uint8_t *end) {
+    struct wg_writer out = wg_writer_on(at, (size_t)(end - at));
+    write_property(p, value, &out);
+    return out.failed ? NULL : out.at;
+}
+
+static bool write_usual(const struct wg_schema *schema, const void *value, struct wg_writer *out) {
+    bool can = schema->write_usual != NULL && !out->failed;
+    uint8_t *behind = can ? schema->write_usual(value, out->at, out->end) : NULL;
+    out->at = behind != NULL ? behind : out->at;
+    return behind != NULL;
+}
+
 /* Walks the span of unknown properties: counts those that the table does not know and, with `out`,
  * writes them. */
 static uint32_t unknown_properties(const struct wg_schema *schema, struct wg_bytes span,
@@ -136,7 +150,11 @@ wg_status wg_value_encode(uint8_t value_type, const void *value, struct wg_write
         return WG_UNSUPPORTED;
     }
     struct wg_bytes unknown = *bytes_of(value, schema->unknown_offset);
-    wg_mp_write_map(out, schema->count + unknown_properties(schema, unknown, NULL));
+    uint32_t more = unknown.len == 0 ? 0 : unknown_properties(schema, unknown, NULL);
+    wg_mp_write_map(out, schema->count + more);
+    if (more == 0 && write_usual(schema, value, out)) {
+        return WG_OK;
+    }
     for (uint32_t i = 0; i < schema->count; i++) {
         const struct wg_property *p = &schema->properties[i];
         write_name(p, out);
@@ -344,6 +362,49 @@ static bool read_property(const struct wg_property *p, struct wg_reader *r, void
     return true;
 }
 
+/* Behind a map in its usual form, or NULL. */
+static inline const uint8_t *read_usual(const struct wg_schema *schema, const uint8_t *at,
+                                        const uint8_t *end, void *value, bool nested) {
+    if (schema->read_usual == NULL || end - at < 3) {
+        return NULL;
+    }
+    if (schema->count < 16) {
+        bool all = at[0] == (0x80u | schema->count);
+        return all ? schema->read_usual(at + 1, end, value, nested) : NULL;
+    }
+    bool all = at[0] == 0xdeu && at[1] == 0 && at[2] == schema->count;
+    return all ? schema->read_usual(at + 3, end, value, nested) : NULL;
+}
+
+/* Behind an array of such maps, which are checked in the same pass, or NULL. */
+static const uint8_t *pass_usual_maps(const struct wg_schema *schema, struct wg_reader r) {
+    struct wg_mp_token array;
+    union wg_any_typed_value unused;
+    if (!wg_mp_read(&r, &array) || array.kind != WG_MP_ARRAY) {
+        return NULL;
+    }
+    for (int64_t i = 0; i < array.number && r.at != NULL; i++) {
+        r.at = read_usual(schema, r.at, r.end, &unused, true);
+    }
+    return r.at;
+}
+
+const uint8_t *wg_property_read(const struct wg_property *p, const uint8_t *at, const uint8_t *end,
+                                void *value, bool nested) {
+    struct wg_reader r = {at, end, false};
+    const uint8_t *behind = p->element != NULL && !nested ? pass_usual_maps(p->element, r) : NULL;
+    if (behind != NULL) {
+        *bytes_at(value, p->offset) = wg_bytes_of(at, (size_t)(behind - at));
+        return behind;
+    }
+    if (!read_property(p, &r, value)) {
+        return NULL;
+    }
+    /* Three levels lie around it, and each of its own takes a byte. */
+    bool may_be_too_deep = nested && p->kind >= WG_P_RAW && r.at - at > WG_MP_MAX_DEPTH - 3;
+    return may_be_too_deep ? NULL : r.at;
+}
+
 /* Compares word by word; WG_PROPERTY_NAME_ROOM bytes can be read at `at`. */
 static inline bool same_words(const struct wg_property *p, const uint8_t *at) {
     const uint8_t *name = (const uint8_t *)p->name;
@@ -425,19 +486,28 @@ static bool read_properties(const struct wg_schema *schema, struct wg_reader *r,
     return has_required(schema, seen);
 }
 
+static wg_status __attribute__((noinline)) read_any_form(const struct wg_schema *schema,
+                                                         struct wg_bytes bytes, void *value) {
+    struct wg_mp_token map;
+    struct wg_reader r = wg_reader_on(bytes);
+    if (!wg_mp_read(&r, &map) || map.kind != WG_MP_MAP) {
+        return WG_CORRUPT;
+    }
+    memset(value, 0, schema->struct_bytes);
+    return read_properties(schema, &r, map.number, value) ? WG_OK : WG_CORRUPT;
+}
+
 wg_status wg_value_decode(uint8_t value_type, struct wg_bytes bytes, void *ret_value) {
     const struct wg_schema *schema = &wg_value_schemas[value_type];
-    struct wg_mp_token map;
     if (schema->count == 0) {
         return WG_UNSUPPORTED;
     }
     if (bytes.len == 0) {
         return WG_TRUNCATED;
     }
-    struct wg_reader r = wg_reader_on(bytes);
-    if (!wg_mp_read(&r, &map) || map.kind != WG_MP_MAP) {
-        return WG_CORRUPT;
-    }
     memset(ret_value, 0, schema->struct_bytes);
-    return read_properties(schema, &r, map.number, ret_value) ? WG_OK : WG_CORRUPT;
+    if (read_usual(schema, bytes.ptr, bytes.ptr + bytes.len, ret_value, false) != NULL) {
+        return WG_OK;
+    }
+    return read_any_form(schema, bytes, ret_value);
 }

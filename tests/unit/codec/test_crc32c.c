@@ -13,7 +13,7 @@ static void known_values(void **state) {
 
 static void both_agree_and_continue(void **state) {
     (void)state;
-    uint8_t bytes[300];
+    uint8_t bytes[1300]; /* several rounds of three lanes */
     uint64_t random = 1;
     for (uint32_t i = 0; i < sizeof bytes; i++) {
         bytes[i] = (uint8_t)test_random(&random);

@@ -46,4 +46,32 @@ static inline uint64_t wg_hash_bytes(const void *bytes, size_t len, uint64_t see
     return wg_hash_mix(h, tail);
 }
 
+static inline uint64_t wg_digest_step(uint64_t digest, const uint8_t *p) {
+    __uint128_t product =
+        (__uint128_t)(wg_hash_load8(p) ^ 0xD1B54A32D192ED03u) * (wg_hash_load8(p + 8) ^ digest);
+    return (uint64_t)product ^ (uint64_t)(product >> 64);
+}
+
+/* Twice as many bytes a step as wg_hash_bytes, whose numbers are stored and steer runs. These are
+ * only compared with each other, so a later release may give other ones. */
+static inline uint64_t wg_digest_bytes(const void *bytes, size_t len, uint32_t seed) {
+    if (len < 16) {
+        return wg_hash_bytes(bytes, len, seed);
+    }
+    const uint8_t *p = bytes, *last = p + len - 16;
+    uint64_t digest = ((uint64_t)seed << 32 | len) * 0x9E3779B97F4A7C15u;
+    if (len > 128) { /* two chains, so that a multiplication need not wait for the one before */
+        uint64_t other = ~digest;
+        for (const uint8_t *end = last - 48; p < end; p += 64) {
+            digest = wg_digest_step(wg_digest_step(digest, p), p + 32);
+            other = wg_digest_step(wg_digest_step(other, p + 16), p + 48);
+        }
+        digest = wg_hash_mix(digest, other);
+    }
+    for (; p < last; p += 16) {
+        digest = wg_digest_step(digest, p);
+    }
+    return wg_digest_step(digest, last); /* may overlap the one before */
+}
+
 #endif

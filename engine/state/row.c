@@ -3,7 +3,9 @@
 #include "state/tree.h"
 
 #include "base/assert.h"
+#include "base/bytes.h"
 #include "base/hash.h"
+#include "seams/state_store.h"
 
 #include <string.h>
 
@@ -11,9 +13,12 @@ static size_t row_bytes(const struct wg_row *row) {
     return sizeof *row + row->key_len + row->value_len;
 }
 
-static uint64_t row_hash(const struct wg_row *row) {
-    return wg_hash_bytes(row->bytes, (size_t)row->key_len + row->value_len,
-                         (uint64_t)row->cf << 8 | row->key_len);
+static inline uint64_t row_hash(const struct wg_row *row) {
+    if (row->cf >= WG_CF_REPLICA_LOCAL) {
+        return 0;
+    }
+    return wg_digest_bytes(row->bytes, (size_t)row->key_len + row->value_len,
+                           (uint32_t)row->cf << 8 | row->key_len);
 }
 
 struct wg_row *wg_row_new(struct wg_env *env, uint8_t cf, struct wg_bytes key,
@@ -23,10 +28,8 @@ struct wg_row *wg_row_new(struct wg_env *env, uint8_t cf, struct wg_bytes key,
     row->value_len = value.len;
     row->cf = cf;
     row->key_len = (uint8_t)key.len;
-    memcpy(row->bytes, key.ptr, key.len);
-    if (value.len > 0) {
-        memcpy(row->bytes + key.len, value.ptr, value.len);
-    }
+    wg_copy_short(row->bytes, key);
+    wg_copy_short(row->bytes + key.len, value);
     row->hash = row_hash(row);
     return row;
 }

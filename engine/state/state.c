@@ -32,34 +32,34 @@ void wg_state_free(struct wg_state *state) {
     wg_free(state->env, state, sizeof *state);
 }
 
-static uint64_t counted_hash(const struct wg_row *row) {
-    return row->cf >= WG_CF_REPLICA_LOCAL ? 0 : row->hash;
-}
-
 static void count_in(struct wg_state *state, const struct wg_row *row) {
     state->rows++;
     state->bytes += (uint64_t)row->key_len + row->value_len;
-    state->hash += counted_hash(row);
+    state->hash += row->hash;
 }
 
 static void count_out(struct wg_state *state, const struct wg_row *row) {
     state->rows--;
     state->bytes -= (uint64_t)row->key_len + row->value_len;
-    state->hash -= counted_hash(row);
+    state->hash -= row->hash;
+}
+
+/* Apart, so that every put does not pay for its registers. */
+static void __attribute__((noinline)) grow_undo(struct wg_state *state) {
+    uint32_t capacity = state->undo_capacity == 0 ? FIRST_UNDO_CAPACITY : state->undo_capacity * 2;
+    struct wg_state_undo *grown = wg_alloc(state->env, capacity * sizeof *grown);
+    if (state->undo_count > 0) {
+        memcpy(grown, state->undo, state->undo_count * sizeof *grown);
+    }
+    wg_free(state->env, state->undo, state->undo_capacity * sizeof *state->undo);
+    state->undo = grown;
+    state->undo_capacity = capacity;
 }
 
 /* Takes over the reference to `before`; adds one to `key`. */
-static void log_undo(struct wg_state *state, struct wg_row *before, struct wg_row *key) {
+static inline void log_undo(struct wg_state *state, struct wg_row *before, struct wg_row *key) {
     if (state->undo_count == state->undo_capacity) {
-        uint32_t capacity =
-            state->undo_capacity == 0 ? FIRST_UNDO_CAPACITY : state->undo_capacity * 2;
-        struct wg_state_undo *grown = wg_alloc(state->env, capacity * sizeof *grown);
-        if (state->undo_count > 0) {
-            memcpy(grown, state->undo, state->undo_count * sizeof *grown);
-        }
-        wg_free(state->env, state->undo, state->undo_capacity * sizeof *state->undo);
-        state->undo = grown;
-        state->undo_capacity = capacity;
+        grow_undo(state);
     }
     key->refs++;
     state->undo[state->undo_count++] = (struct wg_state_undo){before, key};
@@ -182,8 +182,11 @@ static void count_walk(const struct wg_state *state) { ((struct wg_state *)(uint
 bool wg_state_next(const struct wg_state *state, uint8_t cf, struct wg_bytes prefix,
                    struct wg_bytes after, bool inclusive, uint8_t *key_buf, uint32_t *ret_key_len,
                    struct wg_bytes *ret_value) {
-    bool from_prefix = is_less(after, prefix);
     count_walk(state);
+    if (state->roots[cf] == NULL) {
+        return false;
+    }
+    bool from_prefix = is_less(after, prefix);
     const struct wg_row *row = wg_tree_seek(state->roots[cf], from_prefix ? prefix : after,
                                             from_prefix || inclusive);
     if (row == NULL || !has_prefix(wg_row_key(row), prefix)) {

@@ -5,23 +5,41 @@
 #include "state/tree.h"
 
 #include "base/assert.h"
+#include "base/bytes.h"
 
 #include <string.h>
 
 #define MERGE_BELOW (WG_TREE_FANOUT / 4)
 
-static uint64_t prefix_of(struct wg_bytes key) {
+static inline uint64_t word_at(const uint8_t *at) { return __builtin_bswap64(wg_load_le(at, 8)); }
+
+static inline uint64_t prefix_of(struct wg_bytes key) {
+    if (key.len >= 8) {
+        return word_at(key.ptr);
+    }
+    if (key.len >= 4) { /* two halves that overlap */
+        uint32_t second = key.len - 4;
+        return __builtin_bswap64(wg_load_le(key.ptr, 4) |
+                                 wg_load_le(key.ptr + second, 4) << 8 * second);
+    }
     uint64_t prefix = 0;
-    for (uint32_t i = 0; i < 8; i++) {
-        prefix = prefix << 8 | (i < key.len ? key.ptr[i] : 0u);
+    for (uint32_t i = 0; i < key.len; i++) {
+        prefix |= (uint64_t)key.ptr[i] << (56 - 8 * i);
     }
     return prefix;
 }
 
-static int compare_keys(struct wg_bytes a, struct wg_bytes b) {
+/* Of two keys with the same prefix. */
+static inline int compare_keys(struct wg_bytes a, struct wg_bytes b) {
     uint32_t shorter = a.len < b.len ? a.len : b.len;
-    int order = shorter > 0 ? memcmp(a.ptr, b.ptr, shorter) : 0;
-    return order != 0 ? order : (a.len > b.len) - (a.len < b.len);
+    for (uint32_t end = 8; end < shorter;) {
+        end = end + 8 < shorter ? end + 8 : shorter;
+        uint64_t of_a = word_at(a.ptr + end - 8), of_b = word_at(b.ptr + end - 8);
+        if (of_a != of_b) {
+            return of_a < of_b ? -1 : 1;
+        }
+    }
+    return (int)a.len - (int)b.len;
 }
 
 static const struct wg_row *first_row(const struct wg_node_page *page) {
@@ -31,52 +49,67 @@ static const struct wg_row *first_row(const struct wg_node_page *page) {
     return page->u.row[0];
 }
 
-static int compare_slot(const struct wg_node_page *page, uint32_t i, uint64_t prefix,
-                        struct wg_bytes key) {
-    if (page->prefix[i] != prefix) {
-        return page->prefix[i] < prefix ? -1 : 1;
-    }
-    const struct wg_row *row = page->level == 0 ? page->u.row[i] : first_row(page->u.child[i]);
-    return compare_keys(wg_row_key(row), key);
+static inline struct wg_bytes key_at(const struct wg_node_page *page, uint32_t i) {
+    return wg_row_key(page->level == 0 ? page->u.row[i] : first_row(page->u.child[i]));
 }
 
-/* Number of slots whose prefix is < `prefix`; no branch depends on the data. */
-static uint32_t prefixes_before(const struct wg_node_page *page, uint64_t prefix) {
-    const uint64_t *base = page->prefix;
-    uint32_t left = page->count;
-    for (uint32_t i = 8; i < left; i += 8) { /* all cache lines at once, not one after the other */
-        __builtin_prefetch(base + i);
+/* Number of slots whose prefix is <= `prefix`. Keys grow, and most work is done on the newest. */
+static inline uint32_t prefixes_up_to(const struct wg_node_page *page, uint64_t prefix) {
+    uint32_t count = page->count;
+    while (count > 4 && page->prefix[count - 4] > prefix) {
+        count -= 4;
     }
-    while (left > 1) {
-        uint32_t half = left / 2;
-        base += base[half - 1] < prefix ? half : 0;
-        left -= half;
+    while (count > 0 && page->prefix[count - 1] > prefix) {
+        count--;
     }
-    return (uint32_t)(base - page->prefix) + (left == 1 && *base < prefix);
+    return count;
 }
 
-/* Number of slots whose first key is < `key`, or <= when `upper`. */
-static uint32_t slots_before(const struct wg_node_page *page, uint64_t prefix, struct wg_bytes key,
-                             bool upper) {
-    uint32_t i = prefixes_before(page, prefix);
-    while (i < page->count && page->prefix[i] == prefix) {
-        int order = compare_slot(page, i, prefix, key);
-        if (order > 0 || (order == 0 && !upper)) {
-            break;
+struct place {
+    uint32_t at; /* the slot whose first key is the one sought, or else the first behind it */
+    bool found;
+};
+
+/* Names of variables and types of jobs give many slots one prefix. Looks at those below `high`. */
+static struct place __attribute__((noinline))
+place_among_equals(const struct wg_node_page *page, uint32_t high, struct wg_bytes key) {
+    uint64_t prefix = page->prefix[high];
+    uint32_t low = 0;
+    while (low < high) {
+        uint32_t middle = (low + high) / 2;
+        int order = page->prefix[middle] < prefix ? -1 : compare_keys(key_at(page, middle), key);
+        if (order == 0) {
+            return (struct place){middle, true};
         }
-        i++;
+        low = order < 0 ? middle + 1 : low;
+        high = order < 0 ? high : middle;
     }
-    return i;
+    return (struct place){low, false};
+}
+
+/* Inlined, it is known whether the page is a leaf, and often how long the key is. */
+static inline __attribute__((always_inline)) struct place
+place_of(const struct wg_node_page *page, uint64_t prefix, struct wg_bytes key) {
+    uint32_t behind = prefixes_up_to(page, prefix);
+    if (behind == 0 || page->prefix[behind - 1] != prefix) {
+        return (struct place){behind, false};
+    }
+    int order = compare_keys(key_at(page, behind - 1), key);
+    if (order == 0) {
+        return (struct place){behind - 1, true};
+    }
+    return order < 0 ? (struct place){behind, false} : place_among_equals(page, behind - 1, key);
 }
 
 /* The child that holds `key` if any does. */
-static uint32_t child_slot(const struct wg_node_page *page, uint64_t prefix, struct wg_bytes key) {
-    uint32_t after = slots_before(page, prefix, key, true);
-    return after > 0 ? after - 1 : 0;
+static inline uint32_t child_slot(const struct wg_node_page *page, uint64_t prefix,
+                                  struct wg_bytes key) {
+    struct place place = place_of(page, prefix, key);
+    return place.found || place.at == 0 ? place.at : place.at - 1;
 }
 
-static struct wg_row *find(const struct wg_node_page *root, struct wg_bytes key,
-                           uint32_t max_refs) {
+static inline __attribute__((always_inline)) struct wg_row *
+find(const struct wg_node_page *root, struct wg_bytes key, uint32_t max_refs) {
     if (root == NULL || root->refs > max_refs) {
         return NULL;
     }
@@ -87,11 +120,8 @@ static struct wg_row *find(const struct wg_node_page *root, struct wg_bytes key,
             return NULL;
         }
     }
-    uint32_t i = slots_before(root, prefix, key, false);
-    if (i == root->count || compare_slot(root, i, prefix, key) != 0) {
-        return NULL;
-    }
-    return root->u.row[i];
+    struct place place = place_of(root, prefix, key);
+    return place.found ? root->u.row[place.at] : NULL;
 }
 
 struct wg_row *wg_tree_find(const struct wg_node_page *root, struct wg_bytes key) {
@@ -116,7 +146,8 @@ const struct wg_row *wg_tree_seek(const struct wg_node_page *root, struct wg_byt
         }
         root = root->u.child[i];
     }
-    uint32_t i = slots_before(root, prefix, key, !inclusive);
+    struct place place = place_of(root, prefix, key);
+    uint32_t i = place.at + (place.found && !inclusive);
     if (i < root->count) {
         return root->u.row[i];
     }
@@ -149,12 +180,9 @@ void wg_tree_unref(struct wg_env *env, struct wg_node_page *root) {
     page_release(env, root);
 }
 
-/* Makes *page safe to write. */
-static struct wg_node_page *own(struct wg_env *env, struct wg_node_page **page) {
+static struct wg_node_page *__attribute__((noinline)) unshare(struct wg_env *env,
+                                                              struct wg_node_page **page) {
     struct wg_node_page *old = *page;
-    if (old->refs == 1) {
-        return old;
-    }
     struct wg_node_page *copy = page_new(env, old->level);
     copy->count = old->count;
     memcpy(copy->prefix, old->prefix, old->count * sizeof old->prefix[0]);
@@ -171,18 +199,27 @@ static struct wg_node_page *own(struct wg_env *env, struct wg_node_page **page) 
     return copy;
 }
 
+/* Makes *page safe to write. */
+static inline struct wg_node_page *own(struct wg_env *env, struct wg_node_page **page) {
+    return (*page)->refs == 1 ? *page : unshare(env, page);
+}
+
 static void slot_open(struct wg_node_page *page, uint32_t at) {
     uint32_t moved = page->count - at;
-    memmove(&page->prefix[at + 1], &page->prefix[at], moved * sizeof page->prefix[0]);
-    memmove(&page->u.row[at + 1], &page->u.row[at], moved * sizeof page->u.row[0]);
+    if (moved > 0) {
+        memmove(&page->prefix[at + 1], &page->prefix[at], moved * sizeof page->prefix[0]);
+        memmove(&page->u.row[at + 1], &page->u.row[at], moved * sizeof page->u.row[0]);
+    }
     page->count++;
 }
 
 static void slot_close(struct wg_node_page *page, uint32_t at) {
     page->count--;
     uint32_t moved = page->count - at;
-    memmove(&page->prefix[at], &page->prefix[at + 1], moved * sizeof page->prefix[0]);
-    memmove(&page->u.row[at], &page->u.row[at + 1], moved * sizeof page->u.row[0]);
+    if (moved > 0) {
+        memmove(&page->prefix[at], &page->prefix[at + 1], moved * sizeof page->prefix[0]);
+        memmove(&page->u.row[at], &page->u.row[at + 1], moved * sizeof page->u.row[0]);
+    }
 }
 
 /* Moves the slots from `at` on to the end of `to`. */
@@ -219,10 +256,11 @@ struct put_call {
     uint64_t prefix;
 };
 
-static struct wg_node_page *put_leaf(struct put_call *call, struct wg_node_page *page) {
-    struct wg_bytes key = wg_row_key(call->row);
-    uint32_t at = slots_before(page, call->prefix, key, false);
-    if (at < page->count && compare_slot(page, at, call->prefix, key) == 0) {
+static inline __attribute__((always_inline)) struct wg_node_page *
+put_leaf(struct put_call *call, struct wg_node_page *page) {
+    struct place place = place_of(page, call->prefix, wg_row_key(call->row));
+    uint32_t at = place.at;
+    if (place.found) {
         call->replaced = page->u.row[at];
         page->u.row[at] = call->row;
         return NULL;
@@ -260,7 +298,8 @@ struct wg_row *wg_tree_put(struct wg_env *env, struct wg_node_page **root,
         *root = page_new(env, 0);
     }
     struct put_call call = {env, row, NULL, prefix_of(wg_row_key(row))};
-    struct wg_node_page *right = put_page(&call, root);
+    struct wg_node_page *right =
+        (*root)->level == 0 ? put_leaf(&call, own(env, root)) : put_page(&call, root);
     if (right != NULL) {
         struct wg_node_page *top = page_new(env, (uint16_t)(right->level + 1));
         WG_ASSERT(env, top->level < WG_TREE_MAX_LEVEL);
@@ -308,7 +347,7 @@ static struct wg_row *remove_in(struct wg_env *env, struct wg_node_page **slot,
         shrink_child(env, page, i);
         return row;
     }
-    uint32_t at = slots_before(page, prefix, key, false);
+    uint32_t at = place_of(page, prefix, key).at;
     struct wg_row *row = page->u.row[at];
     slot_close(page, at);
     return row;

@@ -13,7 +13,7 @@
 struct wg_row {
     uint32_t refs;
     uint32_t value_len;
-    uint64_t hash; /* of column family, key and value */
+    uint64_t hash; /* of column family, key and value; 0 where replicas may differ */
     uint8_t cf;
     uint8_t key_len;
     uint8_t bytes[]; /* key, then value */

@@ -57,7 +57,7 @@ static inline bool wg_path_read_number(const char **at, uint64_t *ret_number) {
     }
     for (; *p >= '0' && *p <= '9'; p++) {
         uint64_t digit = (uint64_t)(*p - '0');
-        if (number > (UINT64_MAX - digit) / 10) {
+        if (number >= UINT64_MAX / 10 && number > (UINT64_MAX - digit) / 10) {
             return false;
         }
         number = number * 10 + digit;
@@ -78,22 +78,21 @@ static inline bool wg_path_read_word(const char **at, const char *word) {
 
 struct wg_path_search {
     struct wg_env *env;
-    const char *after;
     struct wg_path *found;
     bool any;
 };
 static inline void wg_path_search_each(void *ctx, const char *path) {
     struct wg_path_search *search = ctx;
-    if (!search->any && strcmp(path, search->after) > 0) {
+    if (!search->any && strcmp(path, search->found->text) > 0) {
         search->any = true;
-        *search->found = wg_path_join(search->env, path, "");
+        search->found->len = 0;
+        wg_path_add(search->env, search->found, path);
     }
 }
 /* The first file with `prefix` behind *path in byte order ("" = the first of all) replaces *path;
  * false = no more. The directory may change between calls. */
 static inline bool wg_path_next(struct wg_env *env, const char *prefix, struct wg_path *path) {
-    struct wg_path after = *path;
-    struct wg_path_search search = {env, after.text, path, false};
+    struct wg_path_search search = {env, path, false};
     env->disk_ops->list(env->disk, prefix, wg_path_search_each, &search);
     return search.any;
 }

@@ -9,6 +9,7 @@
 #include "snapshot/snapshot_internal.h"
 
 #define METADATA_VERSION 1u
+#define OTHERS_AT_ONCE 3u /* one more than a snapshot's directory holds */
 
 /* --- files ------------------------------------------------------------------------------------ */
 
@@ -53,10 +54,9 @@ static struct wg_buf *metadata(struct wg_env *env, const struct wg_snapshot_id *
 
 /* --- the latest ------------------------------------------------------------------------------- */
 
-/* Whether `path` is a file, or the checksum file, of the latest snapshot or of a reserved one. */
-static bool is_kept(const struct wg_snapshots *store, const struct wg_path *prefix,
-                    const struct wg_path *path) {
-    const char *at = path->text + prefix->len;
+/* Whether `name` is a file, or the checksum file, of the latest snapshot or of a reserved one. */
+static bool is_kept(const struct wg_snapshots *store, const char *name) {
+    const char *at = name;
     struct wg_snapshot_id id;
     if (!snapshot_read_id(&at, &id) || (*at != '/' && strcmp(at, ".checksum") != 0)) {
         return false;
@@ -64,31 +64,47 @@ static bool is_kept(const struct wg_snapshots *store, const struct wg_path *pref
     return (store->has_latest && wg_snapshot_id_equal(&id, &store->latest)) || snapshot_is_reserved(store, &id);
 }
 
-static bool is_inside(const struct wg_path *prefix, const struct wg_path *path) {
-    return strchr(path->text + prefix->len, '/') != NULL;
+/* A directory may not change while it is listed: the next few files that are to go. */
+struct others {
+    const struct wg_snapshots *store;
+    uint32_t prefix_len, count;
+    bool inside; /* those in the snapshots' own directories too */
+    struct wg_path after, paths[OTHERS_AT_ONCE];
+};
+
+static void note_other(void *ctx, const char *path) {
+    struct others *others = ctx;
+    const char *name = path + others->prefix_len;
+    if (others->count < OTHERS_AT_ONCE && (others->inside || strchr(name, '/') == NULL) &&
+        !is_kept(others->store, name) && strcmp(path, others->after.text) > 0) {
+        others->paths[others->count++] = wg_path_join(others->store->env, path, "");
+    }
+}
+
+/* Whether there were any. */
+static bool remove_others(struct wg_snapshots *store, const struct wg_path *prefix, bool inside) {
+    struct wg_env *env = store->env;
+    struct others others = {.store = store, .prefix_len = prefix->len, .inside = inside};
+    do {
+        others.count = 0;
+        env->disk_ops->list(env->disk, prefix->text, note_other, &others);
+        for (uint32_t i = 0; i < others.count; i++) {
+            (void)env->disk_ops->remove(env->disk, others.paths[i].text);
+            others.after = others.paths[i];
+        }
+    } while (others.count == OTHERS_AT_ONCE);
+    return others.after.len > 0;
 }
 
 void snapshot_remove_others(struct wg_snapshots *store) {
     struct wg_env *env = store->env;
     struct wg_path dir = wg_path_join(env, store->dir, "/snapshots");
     struct wg_path prefix = wg_path_join(env, dir.text, "/");
-    struct wg_path path = wg_path_join(env, "", "");
-    bool any = false;
-    while (wg_path_next(env, prefix.text, &path)) {
-        if (!is_kept(store, &prefix, &path) && !is_inside(&prefix, &path)) {
-            (void)env->disk_ops->remove(env->disk, path.text);
-            any = true;
-        }
-    }
+    bool any = remove_others(store, &prefix, false);
     if (any && env->disk_ops->sync_dir(env->disk, dir.text) != WG_OK) {
         return; /* tried again with the next snapshot, or at the next open */
     }
-    path = wg_path_join(env, "", "");
-    while (wg_path_next(env, prefix.text, &path)) {
-        if (!is_kept(store, &prefix, &path)) {
-            (void)env->disk_ops->remove(env->disk, path.text);
-        }
-    }
+    remove_others(store, &prefix, true);
 }
 
 static wg_status write_marker(struct wg_snapshots *store, const struct wg_snapshot_id *id,

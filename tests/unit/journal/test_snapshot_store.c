@@ -7,6 +7,7 @@
 #include <setjmp.h>
 #include <stdarg.h>
 #include <cmocka.h>
+#include <stdio.h>
 #include <string.h>
 
 #define DIR "partitions/1"
@@ -135,6 +136,29 @@ static void snapshot_writes_positions_when_persisted(void **state) {
     assert_memory_equal(view.ptr, text, view.len);
     wg_buf_unref(view.buf);
     r.env->disk_ops->close(r.disk, file);
+    replica_free(&r);
+}
+
+static void count_stray(void *ctx, const char *path) {
+    *(uint32_t *)ctx += strstr(path, "stray") != NULL;
+}
+
+static void snapshot_removes_all_others_when_there_are_many(void **state) {
+    (void)state;
+    struct replica r;
+    replica_new(&r);
+    for (int i = 0; i < 20; i++) {
+        char path[64];
+        wg_file file;
+        snprintf(path, sizeof path, DIR "/snapshots/%d%sstray", i, i % 2 == 0 ? "/" : ".");
+        assert_int_equal(r.env->disk_ops->open(r.env->disk, path, true, &file), WG_OK);
+        r.env->disk_ops->close(r.env->disk, file);
+    }
+    assert_int_equal(take(&r, 10, 100), WG_OK);
+    uint32_t strays = 0;
+    r.env->disk_ops->list(r.env->disk, "", count_stray, &strays);
+    assert_int_equal(strays, 0);
+    expect_latest(&r, 10);
     replica_free(&r);
 }
 
@@ -582,6 +606,7 @@ int main(void) {
         cmocka_unit_test(snapshot_orders_without_term_when_compared),
         cmocka_unit_test(snapshot_is_loaded_when_persisted_and_reopened),
         cmocka_unit_test(snapshot_writes_positions_when_persisted),
+        cmocka_unit_test(snapshot_removes_all_others_when_there_are_many),
         cmocka_unit_test(snapshot_is_refused_when_not_newer),
         cmocka_unit_test(snapshot_survives_when_crashed_at_any_operation),
         cmocka_unit_test(snapshot_is_retried_when_any_operation_fails_once),

@@ -122,6 +122,22 @@ static void compare(const struct wg_run_result *before, const struct wg_run_resu
     diff->same += print.begun ? 0 : 1;
 }
 
+bool wg_result_figures_agree(const struct wg_run_result *before,
+                             const struct wg_run_result *after) {
+    for (uint32_t i = 0; i < before->counter_count; i++) {
+        const uint64_t *value = find_counter(after, before->counters[i].name);
+        if (strcmp(before->counters[i].name, "memory.peakBytes") != 0 &&
+            (value == NULL || *value != before->counters[i].value)) {
+            return false;
+        }
+    }
+    return before->verdict == after->verdict && before->events == after->events &&
+           before->sim_ns == after->sim_ns && before->committed == after->committed &&
+           before->exported == after->exported && before->duplicates == after->duplicates &&
+           before->log_bytes_peak == after->log_bytes_peak &&
+           before->log_bytes_final == after->log_bytes_final;
+}
+
 static int order(const struct wg_run_result *a, const struct wg_run_result *b) {
     int names = strcmp(a->scenario, b->scenario);
     return names != 0 ? names : (a->seed < b->seed ? -1 : (a->seed > b->seed ? 1 : 0));

@@ -17,5 +17,8 @@ struct wg_result_diff {
  * wg_result_file_read leaves them. */
 struct wg_result_diff wg_result_diff(const struct wg_result_file *before,
                                      const struct wg_result_file *after, FILE *out);
+/* Whether verdict, number of events, sizes and counters are as before: the same run, also where
+ * another release has made its hashes in another way. */
+bool wg_result_figures_agree(const struct wg_run_result *before, const struct wg_run_result *after);
 
 #endif

@@ -2,6 +2,7 @@
 #include "sim/cli/run_files.h"
 
 #include "reports/phrase.h"
+#include "reports/result_diff.h"
 #include "reports/story_file.h"
 #include "sim/cli/files.h"
 #include "sim/cli/run_dir.h"
@@ -85,8 +86,8 @@ static void make_again(const struct sim_scenario *scenario, const struct wg_run_
         .quiet = true,
         .worker = {.run_dir = scratch, .timelines = true, .assertions_report = reports}};
     cli_sweep_run(&sweep);
-    if (job.result.hash == run->hash) {
-        read_story(scratch, run, files);
+    if (job.result.hash == run->hash || wg_result_figures_agree(run, &job.result)) {
+        read_story(scratch, &job.result, files);
     }
     cli_jobs_done(&job, 1);
     cli_remove_folder(scratch);

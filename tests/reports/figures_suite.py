@@ -1,5 +1,6 @@
 """What reports say of real runs, against their traces and against what their scenarios force."""
 
+import json
 import re
 
 from report_case import Case, main, words
@@ -130,6 +131,18 @@ class Figures(Case):
         stored = self.folder / "bare/scenarios/s.yaml"
         stored.write_text(stored.read_text().replace("broker.kill", "broker.stop"))
         self.assertIn("There are no charts", self.waggle("report", "bare", "--out", "-"))
+
+    def test_a_run_that_another_release_has_hashed_keeps_its_charts(self):
+        self.run_scenario(LOAD + KILL + exporter(""))
+        results = self.read_json("out/results.json")
+        run = results["runs"][0]
+        run["hash"] = run["claim_hash"] = "0123456789abcdef"
+        run["counters"]["memory.peakBytes"] += 1
+        self.write("out/results.json", json.dumps(results))
+        self.assertIn("Every burst of duplicates", self.waggle("report", "out", "--out", "-"))
+        run["events"] += 1
+        self.write("out/results.json", json.dumps(results))
+        self.assertIn("There are no charts", self.waggle("report", "out", "--out", "-"))
 
     def test_a_refused_restore_is_told(self):
         store = "cluster: { backup: { store: simulated } }\n"

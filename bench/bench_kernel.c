@@ -3,6 +3,7 @@
  * purpose: this program is no part of a run. */
 #include "sim/kernel/choice.h"
 #include "sim/kernel/pool.h"
+#include "sim/kernel/queue.h"
 #include "sim/kernel/run_hash.h"
 #include "sim/world/fact_hash.h"
 #include "sim/world/sim_disk.h"
@@ -196,14 +197,14 @@ static void bench_net(void) {
 }
 
 static void bench_hash(void) {
-    struct sim_item item = {.kind = 1};
+    struct sim_fact fact = {.kind = SIM_FACT_DISK_SYNCED};
     const uint64_t rounds = 50000000;
     uint64_t started = wall_ns();
     for (uint64_t i = 0; i < rounds; i++) {
-        item.at = (wg_time)i;
-        sim_run_hash_event(&hash, &item);
+        fact.at = (wg_time)i;
+        sim_run_hash_fact(&hash, &fact);
     }
-    report("run hash of an event", started, rounds);
+    report("run hash of a fact", started, rounds);
 }
 
 int main(void) {

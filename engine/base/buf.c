@@ -23,10 +23,18 @@ struct wg_buf *wg_buf_copy(struct wg_env *env, const void *bytes, uint32_t len) 
     return buf;
 }
 
+static void __attribute__((noinline)) free_with_records(struct wg_buf *buf) {
+    wg_free(buf->env, buf->records, buf->record_count * sizeof *buf->records);
+    wg_free(buf->env, buf, sizeof *buf + buf->len);
+}
+
 void wg_buf_unref(struct wg_buf *buf) {
     if (buf == NULL || --buf->refs > 0) {
         return;
     }
-    wg_free(buf->env, buf->records, buf->record_count * sizeof *buf->records);
-    wg_free(buf->env, buf, sizeof *buf + buf->len);
+    if (buf->records != NULL) {
+        free_with_records(buf);
+    } else {
+        wg_free(buf->env, buf, sizeof *buf + buf->len);
+    }
 }

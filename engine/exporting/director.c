@@ -91,10 +91,10 @@ void wg_director_call(struct wg_director *director, enum wg_plugin_call_kind kin
     /* A destroyed instance does not answer. */
     director->pending =
         (struct wg_pending_call){kind != WG_PLUGIN_DESTROY, (uint8_t)kind, container, id};
-    struct wg_effect effect = {.kind = WG_EFFECT_PLUGIN_CALL,
-                               .actor = WG_ACTOR_EXPORTER,
-                               .partition = director->partition->id};
-    effect.u.call = (struct wg_plugin_call){
+    struct wg_effect spare;
+    struct wg_effect *effect = wg_effect_begin(director->env, &spare, WG_EFFECT_PLUGIN_CALL,
+                                               director->partition->id, WG_ACTOR_EXPORTER);
+    effect->u.call = (struct wg_plugin_call){
         .call_id = id,
         .instance = target->instance,
         .exporter = target->exporter,
@@ -104,7 +104,7 @@ void wg_director_call(struct wg_director *director, enum wg_plugin_call_kind kin
         .timer = timer,
         .last_position = target->position,
         .metadata = {target->metadata_len == 0 ? NULL : target->metadata, target->metadata_len}};
-    director->env->ops->emit(director->env, &effect);
+    wg_effect_end(director->env, &spare, effect);
 }
 
 static void apply_action(struct wg_director *director, uint32_t container,

@@ -25,8 +25,10 @@ static void __attribute__((noinline)) ring_grow(struct wg_log *log) {
     /* Copying is what appends would pay for: few steps while memory is no matter. */
     uint64_t capacity = log->ring_capacity * (log->ring_capacity < RING_LEAPS_BELOW ? 4 : 2);
     struct wg_log_entry *ring = wg_alloc(log->env, capacity * sizeof *ring);
-    for (wg_index i = log->first; i <= log->last; i++) {
-        ring[i & (capacity - 1)] = *log_slot(log, i);
+    const struct wg_log_entry *old = log->ring;
+    uint64_t old_mask = log->ring_capacity - 1;
+    for (wg_index i = log->first, last = log->last; i <= last; i++) {
+        ring[i & (capacity - 1)] = old[i & old_mask];
     }
     wg_free(log->env, log->ring, log->ring_capacity * sizeof *ring);
     log->ring = ring;
@@ -221,7 +223,14 @@ wg_status wg_log_entry_decode(struct wg_buf *frame, struct wg_log_entry *ret_ent
     return WG_OK;
 }
 
+static inline bool has_room(const struct wg_log *log, uint32_t bytes) {
+    return log->segment_count > 0 && !log_tail(log)->cut_pending &&
+           bytes <= log_tail(log)->max_bytes - log_tail(log)->used &&
+           bytes <= log->options.segment_bytes - WG_SEGMENT_DESCRIPTOR_BYTES;
+}
+
 /* Room for `bytes` in the last segment, rolling over to the next one if need be. */
+__attribute__((cold, noinline))
 static wg_status make_room(struct wg_log *log, uint32_t bytes) {
     if (bytes > log->options.segment_bytes - WG_SEGMENT_DESCRIPTOR_BYTES) {
         return WG_INVALID;
@@ -249,9 +258,10 @@ static wg_status make_room(struct wg_log *log, uint32_t bytes) {
 }
 
 /* Takes over the reference on entry->frame when it succeeds. */
-static wg_status append(struct wg_log *log, const struct wg_log_entry *entry) {
+static inline __attribute__((always_inline)) wg_status append(struct wg_log *log,
+                                                              const struct wg_log_entry *entry) {
     uint32_t bytes = entry->frame->len;
-    wg_status status = make_room(log, bytes);
+    wg_status status = has_room(log, bytes) ? WG_OK : make_room(log, bytes);
     if (status != WG_OK) {
         return status;
     }
@@ -302,16 +312,9 @@ wg_status wg_log_append(struct wg_log *log, wg_term term, enum wg_entry_kind kin
     return status;
 }
 
-wg_status wg_log_append_frame(struct wg_log *log, const struct wg_log_entry *entry) {
+static wg_status __attribute__((noinline))
+check_and_append(struct wg_log *log, const struct wg_log_entry *entry, bool copy) {
     struct wg_env *env = log->env;
-    bool copy = (env->flags & WG_ENV_NO_SHARED_BYTES) != 0;
-    if (!copy && entry->index == log->last + 1 && is_decoded(entry)) {
-        wg_status status = append(log, entry);
-        if (status == WG_OK) {
-            wg_buf_ref(entry->frame);
-        }
-        return status;
-    }
     struct wg_buf *frame = copy ? wg_buf_copy(env, entry->frame->bytes, entry->frame->len)
                                 : wg_buf_ref(entry->frame);
     struct wg_log_entry checked = *entry;
@@ -328,6 +331,18 @@ wg_status wg_log_append_frame(struct wg_log *log, const struct wg_log_entry *ent
     }
     if (status != WG_OK) {
         wg_buf_unref(frame);
+    }
+    return status;
+}
+
+wg_status wg_log_append_frame(struct wg_log *log, const struct wg_log_entry *entry) {
+    bool copy = (log->env->flags & WG_ENV_NO_SHARED_BYTES) != 0;
+    if (copy || entry->index != log->last + 1 || !is_decoded(entry)) {
+        return check_and_append(log, entry, copy);
+    }
+    wg_status status = append(log, entry);
+    if (status == WG_OK) {
+        wg_buf_ref(entry->frame);
     }
     return status;
 }

@@ -33,6 +33,7 @@
 #define META_TEMPLATE 6u
 #define META_SCHEMA 8u
 #define META_VERSION 3u
+#define VOTE_ROOM 12u
 
 struct wg_meta_store {
     struct wg_env *env;
@@ -42,12 +43,11 @@ struct wg_meta_store {
 
 static void encode(struct wg_env *env, wg_partition_id partition, const struct wg_meta *meta,
                    uint8_t out[META_BYTES]) {
-    struct wg_path vote;
-    vote.len = 0;
-    if (meta->voted_for != WG_NODE_NONE) {
-        wg_path_add_number(env, &vote, meta->voted_for);
+    char digits[WG_DIGITS_MAX + VOTE_ROOM] = {0}; /* zeros behind them: a constant size is faster */
+    size_t count = meta->voted_for == WG_NODE_NONE ? 0 : wg_digits(digits, meta->voted_for);
+    for (size_t at = 0; at < META_BYTES; at += 64) { /* at once it would be a slow string store */
+        memset(out + at, 0, 64);
     }
-    memset(out, 0, META_BYTES);
     struct wg_writer w = wg_writer_on(out, META_PARTITION_AT);
     wg_write_le(&w, FILE_VERSION, 1);
     wg_write_le(&w, META_BLOCK, 2);
@@ -56,8 +56,8 @@ static void encode(struct wg_env *env, wg_partition_id partition, const struct w
     wg_write_le(&w, META_VERSION, 2);
     wg_write_le(&w, meta->term, 8);
     wg_write_le(&w, meta->last_flushed == 0 ? UINT64_MAX : meta->last_flushed, 8);
-    wg_write_le(&w, vote.len, 4);
-    wg_write_bytes(&w, vote.text, vote.len);
+    wg_write_le(&w, count, 4);
+    wg_write_bytes(&w, digits + WG_DIGITS_MAX - count, VOTE_ROOM);
     WG_ASSERT(env, !w.failed);
     wg_store_le(out + META_PARTITION_AT, partition, 4);
     wg_store_le(out + META_CRC_AT, wg_crc32c(0, out, META_CRC_AT), 4);

@@ -126,6 +126,7 @@ wg_status segment_start(struct wg_log *log) {
     return WG_OK;
 }
 
+__attribute__((cold, noinline))
 wg_status segment_cut(struct wg_log *log, struct wg_segment *segment) {
     const struct wg_disk_ops *ops = log->env->disk_ops;
     struct wg_disk *disk = log->env->disk;
@@ -154,6 +155,7 @@ wg_status segment_cut(struct wg_log *log, struct wg_segment *segment) {
 /* After a sync that failed, the system may have dropped the pages and call them clean: a second
  * sync would succeed without storing anything. The bytes are all in memory, so write them again: those
  * that no sync before has made durable. */
+__attribute__((cold, noinline))
 wg_status segment_write_again(struct wg_log *log, uint32_t at, wg_index from) {
     struct wg_segment *segment = &log->segments[at];
     wg_status status = from <= segment->first_index ? write_descriptor(log, segment) : WG_OK;

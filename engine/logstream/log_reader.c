@@ -136,8 +136,20 @@ static wg_status load_next(struct wg_log_reader *reader, bool *ret_moved) {
     return WG_OK;
 }
 
-const struct wg_record *wg_log_reader_next(struct wg_log_reader *reader, wg_status *ret_status) {
-    *ret_status = WG_OK;
+static inline const struct wg_record *take(struct wg_log_reader *reader, wg_status *ret_status) {
+    WG_ASSERT(reader->env, reader->index <= reader->commit);
+    const struct wg_record *record = &reader->records[reader->next];
+    if (reader->after != WG_POSITION_NONE && record->position != reader->after + 1) {
+        *ret_status = record->position > reader->after ? WG_GAP : WG_CORRUPT;
+        return NULL;
+    }
+    reader->next++;
+    reader->after = record->position;
+    return record;
+}
+
+static const struct wg_record *__attribute__((noinline))
+load_and_take(struct wg_log_reader *reader, wg_status *ret_status) {
     bool moved = true;
     while (reader->next == reader->record_count && moved) {
         *ret_status = load_next(reader, &moved);
@@ -148,15 +160,13 @@ const struct wg_record *wg_log_reader_next(struct wg_log_reader *reader, wg_stat
     if (reader->next == reader->record_count) {
         return NULL;
     }
-    WG_ASSERT(reader->env, reader->index <= reader->commit);
-    const struct wg_record *record = &reader->records[reader->next];
-    if (reader->after != WG_POSITION_NONE && record->position != reader->after + 1) {
-        *ret_status = record->position > reader->after ? WG_GAP : WG_CORRUPT;
-        return NULL;
-    }
-    reader->next++;
-    reader->after = record->position;
-    return record;
+    return take(reader, ret_status);
+}
+
+const struct wg_record *wg_log_reader_next(struct wg_log_reader *reader, wg_status *ret_status) {
+    *ret_status = WG_OK;
+    return reader->next < reader->record_count ? take(reader, ret_status)
+                                               : load_and_take(reader, ret_status);
 }
 
 void wg_log_reader_unread(struct wg_log_reader *reader) {

@@ -11,13 +11,13 @@
 #include <string.h>
 
 struct wg_node {
+    struct wg_partition **by_id; /* [highest id + 1]; NULL = no replica here */
+    wg_partition_id highest;
     struct wg_partition_shared shared;
     struct wg_disk_monitor disk_monitor;
     struct wg_exporter_settings *exporter_settings;
     struct wg_partition_options *partition_options;
     struct wg_exporter_options *exporter_options;
-    struct wg_partition **by_id; /* [highest id + 1]; NULL = no replica here */
-    wg_partition_id highest;
 };
 
 static void *copy_array(struct wg_env *env, const void *from, size_t bytes) {
@@ -101,14 +101,23 @@ void wg_node_destroy(struct wg_node *node) {
     wg_free(env, node, sizeof *node);
 }
 
-wg_status wg_node_inspect(const struct wg_node *node, wg_partition_id id,
-                          struct wg_partition_view *ret_view) {
+wg_status wg_node_glance(const struct wg_node *node, wg_partition_id id,
+                         struct wg_partition_view *ret_view) {
     const struct wg_partition *partition = find(node, id);
     if (partition == NULL) {
         return WG_NOT_FOUND;
     }
-    wg_partition_inspect(partition, ret_view);
+    wg_partition_glance(partition, ret_view);
     return WG_OK;
+}
+
+wg_status wg_node_inspect(const struct wg_node *node, wg_partition_id id,
+                          struct wg_partition_view *ret_view) {
+    wg_status status = wg_node_glance(node, id, ret_view);
+    if (status == WG_OK) {
+        wg_partition_add_positions(find(node, id), ret_view);
+    }
+    return status;
 }
 
 wg_status wg_node_partition_status(const struct wg_node *node, wg_partition_id id,

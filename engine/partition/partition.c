@@ -151,6 +151,7 @@ static void on_partition_post(struct wg_partition *p, const struct wg_event *eve
     }
 }
 
+__attribute__((noinline))
 static void step_partition(struct wg_partition *p, const struct wg_event *event) {
     if (wg_partition_backup_step(p, event)) {
         return;
@@ -262,6 +263,7 @@ static void step_exporter(struct wg_partition *p, const struct wg_event *event) 
     }
 }
 
+__attribute__((noinline))
 static void step_snapshot(struct wg_partition *p, const struct wg_event *event) {
     if (is_post(event, WG_POST_CLOSE)) {
         wg_snapshot_director_free(p->snapshot_director);
@@ -304,7 +306,7 @@ void wg_partition_step(struct wg_partition *p, const struct wg_event *event) {
     }
 }
 
-void wg_partition_inspect(const struct wg_partition *p, struct wg_partition_view *ret_view) {
+void wg_partition_glance(const struct wg_partition *p, struct wg_partition_view *ret_view) {
     *ret_view = (struct wg_partition_view){.role = WG_ROLE_INACTIVE,
                                            .failed = p->transition == WG_DEAD,
                                            .leader = WG_NODE_NONE,
@@ -324,6 +326,13 @@ void wg_partition_inspect(const struct wg_partition *p, struct wg_partition_view
     ret_view->log_bytes = wg_log_bytes(log);
     const struct wg_snapshot_id *latest = wg_snapshots_latest(p->snapshots);
     ret_view->snapshot_index = latest == NULL ? 0 : latest->index;
+}
+
+void wg_partition_add_positions(const struct wg_partition *p, struct wg_partition_view *ret_view) {
+    if (p->raft == NULL) {
+        return;
+    }
+    const struct wg_log *log = wg_raft_log(p->raft);
     if (p->state != NULL) {
         ret_view->last_processed = wg_state_last_processed(p->state);
         ret_view->lowest_exported = wg_exporter_rows_lowest(p->state);

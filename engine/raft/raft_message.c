@@ -6,7 +6,6 @@
 #include "raft/raft_message.h"
 
 #include "base/assert.h"
-#include "base/hash.h"
 
 #define ENVELOPE_BYTES 64u /* addresses, terms, indexes */
 
@@ -26,8 +25,12 @@ static void fill_head(struct wg_env *env, struct wg_message *head, enum wg_messa
     head->destroy = destroy;
 }
 
+static inline uint64_t fold(uint64_t digest, uint64_t a, uint64_t b) {
+    return ((digest ^ a) * 0x9E3779B97F4A7C15u ^ b) * 0x9E3779B97F4A7C15u;
+}
+
 static uint64_t digest_id(enum wg_message_kind kind, const struct raft_request_id *id) {
-    return wg_hash_mix(wg_hash_mix((uint64_t)kind, id->number), id->term);
+    return fold((uint64_t)kind << 48, id->number, id->term);
 }
 
 static void destroy_vote_request(struct wg_message *message) {
@@ -42,8 +45,7 @@ struct raft_vote_request *raft_vote_request_new(struct wg_env *env, wg_partition
     *request = *content;
     fill_head(env, &request->base, kind, partition, to, destroy_vote_request);
     request->base.digest =
-        wg_hash_mix(digest_id(kind, &request->id),
-                    wg_hash_mix(request->last_index, request->last_term));
+        fold(digest_id(kind, &request->id), request->last_index, request->last_term);
     return request;
 }
 
@@ -68,8 +70,8 @@ struct raft_append_request *raft_append_request_new(struct wg_env *env, wg_parti
     *request = *content;
     fill_head(env, &request->base, WG_MSG_APPEND_REQUEST, partition, to, destroy_append_request);
     uint64_t digest = digest_id(WG_MSG_APPEND_REQUEST, &request->id);
-    digest = wg_hash_mix(digest, wg_hash_mix(request->prev_index, request->prev_term));
-    digest = wg_hash_mix(digest, wg_hash_mix(request->commit, count));
+    digest = fold(digest, request->prev_index, request->prev_term);
+    digest = fold(digest, request->commit, count);
     uint32_t bytes = 0;
     for (uint32_t i = 0; i < count; i++) {
         const struct wg_log_entry *entry = wg_log_entry(log, first + i);
@@ -77,7 +79,7 @@ struct raft_append_request *raft_append_request_new(struct wg_env *env, wg_parti
         request->entries[i] = *entry;
         wg_buf_ref(entry->frame);
         bytes += entry->frame->len;
-        digest = wg_hash_mix(digest, entry->checksum ^ (entry->term << 32));
+        digest = fold(digest, entry->checksum, entry->term);
     }
     request->base.wire_bytes += bytes;
     request->base.digest = digest;
@@ -100,9 +102,9 @@ struct raft_install_request *raft_install_request_new(struct wg_env *env, wg_par
     fill_head(env, &request->base, WG_MSG_INSTALL_REQUEST, partition, to, destroy_install_request);
     request->base.wire_bytes += chunk->content->len;
     uint64_t digest = digest_id(WG_MSG_INSTALL_REQUEST, &request->id);
-    digest = wg_hash_mix(digest, wg_hash_mix(chunk->id.index, chunk->id.term));
-    digest = wg_hash_mix(digest, wg_hash_mix(chunk->number, chunk->offset));
-    digest = wg_hash_mix(digest, wg_hash_mix(chunk->snapshot_checksum, chunk->chunk_checksum));
+    digest = fold(digest, chunk->id.index, chunk->id.term);
+    digest = fold(digest, chunk->number, chunk->offset);
+    digest = fold(digest, chunk->snapshot_checksum, chunk->chunk_checksum);
     request->base.digest = digest;
     return request;
 }
@@ -133,9 +135,8 @@ struct raft_response *raft_response_new(struct wg_env *env, enum wg_message_kind
     struct raft_response *response = wg_alloc(env, sizeof *response);
     *response = *content;
     fill_head(env, &response->base, kind, request->partition, request->from, destroy_response);
-    uint64_t digest = wg_hash_mix(digest_id(kind, &response->id), response->term);
-    digest = wg_hash_mix(digest, (response->failed ? 2u : 0u) | (response->accepted ? 1u : 0u));
-    response->base.digest =
-        wg_hash_mix(digest, wg_hash_mix(response->last_index, response->snapshot_index));
+    uint64_t digest = fold(digest_id(kind, &response->id), response->term,
+                           (response->failed ? 2u : 0u) | (response->accepted ? 1u : 0u));
+    response->base.digest = fold(digest, response->last_index, response->snapshot_index);
     return response;
 }

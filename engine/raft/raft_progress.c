@@ -23,8 +23,9 @@ bool raft_progress_can_append(const struct raft_progress *progress, uint32_t max
         progress->latency_count == 0) {
         return false;
     }
-    wg_time average = progress->latency_sum / (wg_time)progress->latency_count;
-    return now - average / (wg_time)max >= progress->last_append;
+    /* The average latency over `max`, rounded down, has passed; to divide would take long. */
+    wg_time passed = now - progress->last_append;
+    return (passed + 1) * progress->latency_count * max > progress->latency_sum;
 }
 
 void raft_progress_sent(struct raft_progress *progress, uint64_t number, wg_time now) {

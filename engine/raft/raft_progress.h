@@ -24,14 +24,15 @@ struct raft_progress {
 
     bool append_succeeded; /* the last append that was answered */
     uint32_t in_flight_count;
-    struct raft_in_flight in_flight[RAFT_MAX_IN_FLIGHT];
     wg_time last_append; /* when the last one left */
-    wg_time latencies[RAFT_LATENCY_WINDOW];
     wg_time latency_sum;
     uint32_t latency_count, latency_next;
 
     bool configured;  /* it has the configuration from this leadership */
     bool configuring; /* the request that brings it is in flight */
+    bool snapshot_unreadable; /* the last attempt to read a chunk failed */
+    wg_time latencies[RAFT_LATENCY_WINDOW];
+    struct raft_in_flight in_flight[RAFT_MAX_IN_FLIGHT]; /* only its first few are touched */
     struct raft_in_flight configure;
 
     bool installing;          /* an install request is in flight */
@@ -39,7 +40,6 @@ struct raft_progress {
     struct wg_snapshot_id install_id; /* snapshot being sent */
     uint32_t install_chunk;   /* chunk sent next or again; 0 = from the start */
     bool install_last;        /* the one in flight is the last */
-    bool snapshot_unreadable; /* the last attempt to read a chunk failed */
 };
 
 /* Forgets all but `node`, as at the start of a leadership. */

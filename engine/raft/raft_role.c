@@ -141,7 +141,9 @@ bool raft_follow(struct wg_raft *raft, wg_term term, wg_node_id leader) {
     } else if (raft->role == WG_ROLE_LEADER) {
         wg_met(raft->env, WG_MET_LEADER_DEPOSED);
     }
-    raft_become(raft, WG_ROLE_FOLLOWER);
+    if (raft->role != WG_ROLE_FOLLOWER) {
+        raft_become(raft, WG_ROLE_FOLLOWER);
+    }
     if (raft->leader == WG_NODE_NONE) {
         raft->leader = leader;
     }

@@ -1,12 +1,13 @@
 /* `waggle replay`: one run again, with everything that is known about it. */
 #include "sim/cli/cli.h"
 #include "sim/cli/outcome.h"
-#include "sim/cli/reached_names.h"
 #include "sim/cli/progress.h"
-#include "sim/cli/run_here.h"
+#include "sim/cli/reached_names.h"
 #include "sim/cli/run_dir.h"
+#include "sim/cli/run_here.h"
 #include "sim/run/run_folder.h"
 #include "sim/run/until.h"
+#include "sim/world/shortcuts.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -19,7 +20,8 @@
 struct arguments {
     const char *scenario, *choices, *answers, *until;
     uint64_t seed;
-    bool has_seed, trace, json, no_foreign_code, shortcuts_off, perturb;
+    bool has_seed, trace, json, no_foreign_code, perturb;
+    uint32_t shortcuts_off;
     bool assertions_report;
     int64_t run_timeout_ns;
 };
@@ -36,7 +38,7 @@ static const struct cli_option options[] = {
     {"no-foreign-code", 0, NULL, "refuses scenarios that name shared objects"},
     {"assertions", 0, "stop|report",
      "what a failed engine assertion does: end the run, or only be counted (stop)"},
-    {"shortcuts", 0, "on|off", NULL},
+    {"shortcuts", 0, SIM_SHORTCUT_WORDS, NULL},
     {"perturb", 0, NULL, NULL},
 };
 
@@ -76,8 +78,7 @@ static bool take_value(struct arguments *arguments, const struct cli_option *opt
                complain(option, value);
     }
     if (strcmp(option->name, "shortcuts") == 0) {
-        arguments->shortcuts_off = strcmp(value, "off") == 0;
-        return arguments->shortcuts_off || strcmp(value, "on") == 0 || complain(option, value);
+        return sim_shortcuts_parse(value, &arguments->shortcuts_off) || complain(option, value);
     }
     if (strcmp(option->name, "until") == 0) {
         return take_until(arguments, value);

@@ -38,7 +38,8 @@ struct cli_run_arguments {
     uint32_t reporter_count;
     bool no_foreign_code, quiet;
     const char *out;
-    bool shortcuts_off, perturb, twice;
+    uint32_t shortcuts_off; /* flags, see sim/world/shortcuts.h */
+    bool perturb, twice;
     bool all_timelines; /* else only of failed runs */
     bool history;       /* of all runs; else only of failed ones */
     bool keep_storage; /* of exporters, also of runs that passed */

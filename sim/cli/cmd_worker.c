@@ -58,7 +58,7 @@ struct worker {
 };
 
 static const struct cli_option options[] = {
-    {"run-dir", 0, "DIR", NULL},  {"choices", 0, "FILE", NULL}, {"no-shortcuts", 0, NULL, NULL},
+    {"run-dir", 0, "DIR", NULL},  {"choices", 0, "FILE", NULL}, {"no-shortcuts", 0, "N", NULL},
     {"perturb", 0, NULL, NULL},   {"twice", 0, NULL, NULL},     {"trace", 0, NULL, NULL},
     {"report-assertions", 0, NULL, NULL}, {"timelines", 0, NULL, NULL},
     {"history", 0, NULL, NULL}, {"coverage", 0, NULL, NULL}, {"live", 0, "NS", NULL},
@@ -89,7 +89,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     } else if (strcmp(option->name, "keep-storage") == 0) {
         worker->keep_storage = true;
     } else if (strcmp(option->name, "no-shortcuts") == 0) {
-        worker->env_flags |= WG_ENV_NO_SHARED_BYTES | WG_ENV_NO_MARKS;
+        worker->env_flags |= (uint32_t)strtoul(value, NULL, 10);
     } else if (strcmp(option->name, "report-assertions") == 0) {
         worker->env_flags |= WG_ENV_ASSERTIONS_REPORT;
     } else if (strcmp(option->name, "timelines") == 0) {
@@ -218,9 +218,13 @@ static void repeat(struct worker *worker, struct sim_run_options *run,
     run->earlier = result->verdict == WG_FAILED ? result : NULL;
     int status = sim_run(run, &second);
     run->earlier = NULL;
-    if (status != SIM_RUN_OK || second.hash != result->hash) {
+    if (status != SIM_RUN_OK || second.hash != result->hash ||
+        second.claim_hash != result->claim_hash) {
         char message[600];
-        cli_describe_divergence(run, result->hash, second.hash, message, sizeof message);
+        bool in_facts = second.hash != result->hash;
+        cli_describe_divergence(run, in_facts ? result->hash : result->claim_hash,
+                                in_facts ? second.hash : second.claim_hash, message,
+                                sizeof message);
         set_error(result, message);
     }
     wg_run_result_done(&second);

@@ -1,6 +1,7 @@
 /* Options of `waggle run`. */
 #include "sim/cli/cmd_run.h"
 #include "sim/cli/shard_auto.h"
+#include "sim/world/shortcuts.h"
 
 #include <sched.h>
 #include <stdlib.h>
@@ -46,7 +47,7 @@ const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
     {"quiet", 0, NULL, "no progress"},
     {"assertions", 0, "stop|report",
      "what a failed engine assertion does: end the run, or only be counted (stop)"},
-    {"shortcuts", 0, "on|off", NULL},
+    {"shortcuts", 0, SIM_SHORTCUT_WORDS, NULL},
     {"perturb", 0, NULL, NULL},
     {"twice", 0, NULL, NULL},
 };
@@ -312,10 +313,7 @@ bool cli_run_take(void *ctx, const struct cli_option *option, const char *value)
         return good;
     }
     if (is(option, "shortcuts")) {
-        uint32_t word = 0;
-        bool good = take_word(option, value, &word);
-        arguments->shortcuts_off = word == 1;
-        return good;
+        return sim_shortcuts_parse(value, &arguments->shortcuts_off) || complain(option, value);
     }
     arguments->out = value;
     return true;

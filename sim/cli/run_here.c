@@ -29,7 +29,7 @@ void cli_run_here(struct cli_sweep *sweep) {
     const struct cli_worker_options *asked = &sweep->worker;
     struct cli_job *job = &sweep->jobs[0];
     struct sim_black_box box = {.seed = job->seed, .position = -1};
-    uint32_t flags = asked->shortcuts_off ? WG_ENV_NO_SHARED_BYTES | WG_ENV_NO_MARKS : 0;
+    uint32_t flags = asked->shortcuts_off;
     struct sim_run_options run = {
         .scenario = job->scenario,
         .seed = job->seed,

@@ -97,8 +97,10 @@ static void list_arguments(const struct cli_worker_options *options, char **argu
     if (options->keep_storage) {
         add_argument(arguments, &count, "--keep-storage");
     }
-    if (options->shortcuts_off) {
-        add_argument(arguments, &count, "--no-shortcuts");
+    if (options->shortcuts_off != 0) {
+        static char flags[32]; /* the process ends in exec */
+        snprintf(flags, sizeof flags, "--no-shortcuts=%u", options->shortcuts_off);
+        add_argument(arguments, &count, flags);
     }
     if (options->assertions_report) {
         add_argument(arguments, &count, "--report-assertions");

@@ -17,7 +17,8 @@ struct cli_worker_options {
     const char *drawn_path;   /* for what the nemesis draws (run.h); NULL = nowhere */
     bool silent;              /* what it and its plugins print is dropped */
     bool keep_storage;        /* of exporters, also of runs that passed */
-    bool shortcuts_off, perturb, twice, trace;
+    uint32_t shortcuts_off; /* flags, see sim/world/shortcuts.h */
+    bool perturb, twice, trace;
     bool timelines, histories; /* of every run */
     bool coverage;
     bool assertions_report; /* engine assertions are only reported */

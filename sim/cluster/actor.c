@@ -30,10 +30,10 @@ struct sim_actor *sim_broker_actor(struct sim_broker *broker, wg_partition_id pa
 }
 
 static void make_ready(struct sim_actor *actor) {
-    struct sim_cluster *c = actor->broker->cluster;
-    if (actor->busy || actor->in_ready || actor->waiting || actor->mail_count == 0) {
+    if (actor->mail_count == 0 || actor->busy || actor->in_ready || actor->waiting) {
         return;
     }
+    struct sim_cluster *c = actor->broker->cluster;
     actor->in_ready = true;
     actor->next_ready = NULL;
     if (c->actors.ready_tail == NULL) {
@@ -54,20 +54,26 @@ static void free_ring(struct sim_actor *actor) {
     }
 }
 
-static struct sim_mail *mail_push(struct sim_actor *actor) {
+static void __attribute__((noinline)) grow_ring(struct sim_actor *actor) {
+    uint32_t capacity = actor->mail_capacity * 4;
+    struct sim_mail *mail = sim_must_alloc(capacity * sizeof *mail);
+    for (uint32_t i = 0; i < actor->mail_count; i++) {
+        mail[i] = *mail_at(actor, i);
+    }
+    free_ring(actor);
+    actor->mail = mail;
+    actor->mail_capacity = capacity;
+    actor->mail_head = 0;
+}
+
+static inline struct sim_mail *mail_push(struct sim_actor *actor) {
     if (actor->mail_count == 0) {
         actor->mail_head = 0; /* a mailbox that runs empty needs one place, and so one cache line */
+        actor->mail_count = 1;
+        return actor->mail;
     }
     if (actor->mail_count == actor->mail_capacity) {
-        uint32_t capacity = actor->mail_capacity * 4;
-        struct sim_mail *mail = sim_must_alloc(capacity * sizeof *mail);
-        for (uint32_t i = 0; i < actor->mail_count; i++) {
-            mail[i] = *mail_at(actor, i);
-        }
-        free_ring(actor);
-        actor->mail = mail;
-        actor->mail_capacity = capacity;
-        actor->mail_head = 0;
+        grow_ring(actor);
     }
     return mail_at(actor, actor->mail_count++);
 }
@@ -155,21 +161,36 @@ void sim_actor_timer_fired(struct sim_actor *actor, uint32_t slot, uint32_t gene
 
 /* --- what the engine asks for ----------------------------------------------------------------- */
 
+/* Room for `capacity` of each, of which so many are there. */
+static void __attribute__((noinline)) size_outbox(struct sim_outbox *outbox, ptrdiff_t capacity,
+                                                  ptrdiff_t effects, ptrdiff_t claims) {
+    outbox->effects = sim_must_realloc(outbox->effects, (size_t)capacity * sizeof *outbox->effects);
+    outbox->claims = sim_must_realloc(outbox->claims, (size_t)capacity * sizeof *outbox->claims);
+    outbox->room = (struct wg_outbox){outbox->effects + effects, outbox->effects + capacity,
+                                      outbox->claims + claims, outbox->claims + capacity};
+}
+
+static void grow_outbox(struct sim_outbox *outbox) {
+    size_outbox(outbox, 2 * (outbox->room.effects_end - outbox->effects),
+                outbox->room.effect - outbox->effects, outbox->room.claim - outbox->claims);
+}
+
 static struct sim_outbox *take_outbox(struct sim_cluster *c) {
     struct sim_outbox *outbox = c->actors.free_outboxes;
     if (outbox != NULL) {
         c->actors.free_outboxes = outbox->next;
         return outbox;
     }
-    outbox = sim_must_alloc(sizeof *outbox);
-    *outbox = (struct sim_outbox){.effects = NULL};
+    outbox = sim_must_zeros(sizeof *outbox);
+    size_outbox(outbox, 8, 0, 0);
     return outbox;
 }
 
 /* Its effects and claims have taken place or never will. */
 static void give_outbox(struct sim_cluster *c, struct sim_actor *actor) {
     struct sim_outbox *outbox = actor->outbox;
-    outbox->effect_count = outbox->claim_count = 0;
+    outbox->room.effect = outbox->effects;
+    outbox->room.claim = outbox->claims;
     outbox->next = c->actors.free_outboxes;
     c->actors.free_outboxes = outbox;
     actor->outbox = NULL;
@@ -199,11 +220,10 @@ void sim_actors_done(struct sim_actors *actors) {
 
 void sim_actor_emit(struct wg_env *env, const struct wg_effect *effect) {
     struct sim_outbox *to = ((struct sim_broker *)(void *)env)->running->outbox;
-    if (to->effect_count == to->effect_capacity) {
-        to->effect_capacity = to->effect_capacity == 0 ? 8 : to->effect_capacity * 2;
-        to->effects = sim_must_realloc(to->effects, to->effect_capacity * sizeof *to->effects);
+    if (to->room.effect == to->room.effects_end) {
+        grow_outbox(to);
     }
-    to->effects[to->effect_count++] = *effect;
+    *to->room.effect++ = *effect;
 }
 
 void sim_actor_claim(struct wg_env *env, const struct wg_claim *claim) {
@@ -212,11 +232,10 @@ void sim_actor_claim(struct wg_env *env, const struct wg_claim *claim) {
         return; /* an assertion reported while a process is made or unmade */
     }
     struct sim_outbox *to = actor->outbox;
-    if (to->claim_count == to->claim_capacity) {
-        to->claim_capacity = to->claim_capacity == 0 ? 8 : to->claim_capacity * 2;
-        to->claims = sim_must_realloc(to->claims, to->claim_capacity * sizeof *to->claims);
+    if (to->room.claim == to->room.claims_end) {
+        grow_outbox(to);
     }
-    to->claims[to->claim_count++] = *claim;
+    *to->room.claim++ = *claim;
 }
 
 /* --- plugin calls ----------------------------------------------------------------------------- */
@@ -248,11 +267,14 @@ static void drop_actions(struct sim_actor *actor) {
     actor->returned.action_count = 0;
 }
 
-static inline void await_return(struct sim_actor *actor, struct sim_plugin_outcome outcome) {
+static inline __attribute__((always_inline)) void await_return(struct sim_actor *actor,
+                                                               struct sim_plugin_outcome outcome) {
     struct sim_broker *broker = actor->broker;
     struct sim_cluster *c = broker->cluster;
     actor->returned = outcome.returned;
-    keep_actions(actor, &outcome.returned);
+    if (outcome.returned.action_count > 0) {
+        keep_actions(actor, &outcome.returned);
+    }
     if (outcome.spent == WG_TIME_NEVER) {
         sim_plugins_report_hang(c, broker, outcome.call);
         return;
@@ -275,6 +297,7 @@ static inline void await_return(struct sim_actor *actor, struct sim_plugin_outco
     }
 }
 
+__attribute__((noinline))
 static void resume_call(struct sim_actor *actor) {
     struct sim_broker *broker = actor->broker;
     struct sim_cluster *c = broker->cluster;
@@ -285,6 +308,7 @@ static void resume_call(struct sim_actor *actor) {
 }
 
 /* Whether the call keeps the actor waiting for a return. */
+__attribute__((noinline))
 static bool call_plugin(struct sim_actor *actor, const struct wg_plugin_call *call) {
     struct sim_broker *broker = actor->broker;
     struct sim_cluster *c = broker->cluster;
@@ -340,6 +364,7 @@ static void free_effect(struct wg_env *env, struct wg_effect *effect) {
 
 /* Notes to one actor never overtake each other, as its queue keeps their order; messages, timers
  * and notes to others do. */
+__attribute__((noinline))
 static void post_late(struct sim_actor *to, const struct wg_event *event, bool coalesce) {
     struct sim_broker *broker = to->broker;
     struct sim_cluster *c = broker->cluster;
@@ -383,9 +408,15 @@ static void drop_late_notes(struct sim_actor *actor) {
     }
 }
 
+static inline struct sim_actor *actor_meant(struct sim_actor *by, const struct wg_effect *effect) {
+    if (effect->partition == by->partition) {
+        return by - by->kind + effect->actor; /* those of a replica lie side by side */
+    }
+    return sim_broker_actor(by->broker, effect->partition, (enum wg_actor)effect->actor);
+}
+
 static void release_post(struct sim_actor *actor, const struct wg_effect *effect) {
-    struct sim_actor *to = sim_broker_actor(actor->broker, effect->partition,
-                                            (enum wg_actor)effect->actor);
+    struct sim_actor *to = actor_meant(actor, effect);
     struct wg_event event = {.kind = WG_EVENT_POST,
                              .u.post = {effect->u.post.what, effect->u.post.value,
                                         effect->u.post.value2, effect->u.post.ptr}};
@@ -407,8 +438,7 @@ static bool release_effect(struct sim_actor *actor, struct wg_effect *effect) {
         release_post(actor, effect);
         return false;
     case WG_EFFECT_TIMER:
-        arm_timer(sim_broker_actor(actor->broker, effect->partition, (enum wg_actor)effect->actor),
-                  effect->u.timer.slot, effect->u.timer.at);
+        arm_timer(actor_meant(actor, effect), effect->u.timer.slot, effect->u.timer.at);
         return false;
     case WG_EFFECT_REPLY:
         sim_transport_reply(c, actor->broker, &effect->u.reply);
@@ -446,21 +476,30 @@ static void leave_thread(struct sim_actor *actor) {
     }
 }
 
-void sim_actor_job_end(struct sim_actor *actor) {
-    SIM_ASSERT_ON(actor->broker->id, actor->busy && actor->outbox != NULL);
-    struct sim_broker *broker = actor->broker;
-    struct sim_cluster *c = broker->cluster;
-    sim_disk_job_end(broker->disk, actor->job, c->now);
+/* Whether a plugin call goes on. */
+static bool __attribute__((noinline)) release_outbox(struct sim_actor *actor) {
     const struct sim_outbox *outbox = actor->outbox;
-    for (uint32_t i = 0; i < outbox->claim_count; i++) {
-        sim_cluster_claim(c, broker, &outbox->claims[i]);
+    for (const struct wg_claim *claim = outbox->claims; claim < outbox->room.claim; claim++) {
+        sim_cluster_claim(actor->broker->cluster, actor->broker, claim);
     }
     /* Faults that this triggers strike later, as items of their own: nothing here ends a
      * process. */
     bool in_call = false;
-    for (uint32_t i = 0; i < outbox->effect_count; i++) {
-        in_call |= release_effect(actor, &outbox->effects[i]);
+    for (struct wg_effect *effect = outbox->effects; effect < outbox->room.effect; effect++) {
+        in_call |= release_effect(actor, effect);
     }
+    return in_call;
+}
+
+static inline __attribute__((always_inline)) void end_job(struct sim_actor *actor) {
+    struct sim_broker *broker = actor->broker;
+    struct sim_cluster *c = broker->cluster;
+    if (actor->job != 0) {
+        sim_disk_job_end(broker->disk, actor->job, c->now);
+    }
+    const struct sim_outbox *outbox = actor->outbox;
+    bool emitted = outbox->room.effect != outbox->effects || outbox->room.claim != outbox->claims;
+    bool in_call = emitted && release_outbox(actor);
     give_outbox(c, actor);
     if (in_call) {
         return;
@@ -471,6 +510,11 @@ void sim_actor_job_end(struct sim_actor *actor) {
     if (broker->stopping && broker->stopped_partitions == broker->partition_count) {
         sim_cluster_push(c, c->now, SIM_ITEM_BROKER_STOPPED, broker->id, broker->incarnation, NULL);
     }
+}
+
+void sim_actor_job_end(struct sim_actor *actor) {
+    SIM_ASSERT_ON(actor->broker->id, actor->busy && actor->outbox != NULL);
+    end_job(actor);
 }
 
 /* Runs one event as a job; the actor is busy and holds its thread. */
@@ -494,12 +538,18 @@ static void run_job(struct sim_actor *actor, struct wg_event *event) {
     if (broker->twin != NULL) {
         sim_duplicate_note_job(broker);
     }
-    actor->job = sim_disk_job_begin(broker->disk);
+    uint64_t job = sim_disk_job_begin(broker->disk);
     actor->outbox = take_outbox(c);
+    env->outbox = &actor->outbox->room;
     wg_node_step(broker->node, event);
+    env->outbox = NULL;
     broker->running = NULL;
+    actor->job = sim_disk_job_synced(broker->disk) ? job : 0;
+    if (event->kind == WG_EVENT_PLUGIN_RETURNED) {
+        drop_actions(actor); /* the step has copied what it keeps; the next call may start now */
+    }
     c->steps++;
-    if (actor->outbox->claim_count > 0) {
+    if (actor->outbox->room.claim != actor->outbox->claims) {
         sim_work_begins(actor);
     }
     wg_time cost = c->zero_costs ? 0 : env->cost;
@@ -510,7 +560,7 @@ static void run_job(struct sim_actor *actor, struct wg_event *event) {
         sim_judges_long_job(c->judges, broker->id, c->now + cost);
     }
     if (cost == 0) {
-        sim_actor_job_end(actor);
+        end_job(actor);
     } else {
         sim_cluster_push(c, c->now + cost, SIM_ITEM_JOB_END, actor->number, broker->incarnation,
                          NULL);
@@ -527,26 +577,7 @@ void sim_actor_plugin_returned(struct sim_actor *actor) {
                              .actor = actor->kind,
                              .partition = actor->partition,
                              .u.returned = &actor->returned};
-    /* The step copies what it keeps, and its effects may start the next call at once. */
-    struct wg_plugin_action *actions = actor->actions;
-    uint32_t count = actor->returned.action_count;
-    struct wg_plugin_return returned = actor->returned;
-    event.u.returned = &returned;
-    actor->actions = NULL;
-    actor->action_capacity = 0;
-    actor->returned.action_count = 0;
     run_job(actor, &event);
-    for (uint32_t i = 0; i < count; i++) {
-        if (actions[i].metadata.len > 0) {
-            free((void *)(uintptr_t)actions[i].metadata.ptr);
-        }
-    }
-    if (actor->actions == NULL) {
-        actor->actions = actions;
-        actor->action_capacity = count;
-    } else {
-        free(actions);
-    }
 }
 
 /* Takes the next event that still means something; false = none. */
@@ -639,8 +670,8 @@ void sim_actor_reset(struct sim_actor *actor) {
         free_mail(env, &mail_at(actor, i)->event);
     }
     if (actor->outbox != NULL) {
-        for (uint32_t i = 0; i < actor->outbox->effect_count; i++) {
-            free_effect(env, &actor->outbox->effects[i]);
+        for (struct wg_effect *e = actor->outbox->effects; e < actor->outbox->room.effect; e++) {
+            free_effect(env, e);
         }
         give_outbox(actor->broker->cluster, actor);
     }

@@ -40,10 +40,9 @@ struct sim_late_note {
 /* What a job has emitted, until it ends. Few jobs run at a time: the cluster's boxes pass from one
  * to the next, so that their memory stays in the cache however many actors there are. */
 struct sim_outbox {
-    struct wg_effect *effects;
-    uint32_t effect_count, effect_capacity;
-    struct wg_claim *claims;
-    uint32_t claim_count, claim_capacity;
+    struct wg_outbox room;     /* what is left */
+    struct wg_effect *effects; /* up to room.effect */
+    struct wg_claim *claims;   /* up to room.claim */
     struct sim_outbox *next; /* that is free */
 };
 
@@ -60,19 +59,19 @@ struct sim_actor {
     uint32_t mail_head, mail_count, mail_capacity;
     struct sim_mail *mail; /* ring; `first_mail` until that is too short */
     struct sim_actor *next_ready;
-    struct sim_mail first_mail[SIM_FIRST_MAIL];
-
-    uint64_t job; /* the disk's number of the job that runs */
+    uint64_t job; /* the disk's number of the job that runs, if that waits for a sync; else 0 */
     const struct sim_broker *asker; /* whose message the job handles, or NULL */
     struct sim_outbox *outbox; /* of the job that runs, else NULL */
+
+    struct sim_late_note *late_head; /* to this actor, in the order in which they come */
+    struct sim_mail first_mail[SIM_FIRST_MAIL];
 
     struct wg_plugin_return returned; /* of the call that runs */
     bool call_waits;                  /* that call is to go on: it has not returned yet */
     struct wg_plugin_action *actions;
     uint32_t action_capacity;
     struct sim_timer timers[WG_TIMER_SLOTS];
-    struct sim_late_note *late_head,
-        *late_tail; /* to this actor, in the order in which they come */
+    struct sim_late_note *late_tail;
 };
 
 /* The actors of all processes, and whose turn it is. */

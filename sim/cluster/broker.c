@@ -211,6 +211,7 @@ static void hand_over(const struct sim_broker *from, struct sim_broker *to) {
 }
 
 void sim_broker_init_twin(struct sim_broker *twin, struct sim_broker *broker) {
+    sim_listeners_hear_all(broker->cluster);
     struct sim_cluster *c = broker->cluster;
     if (broker->twin == NULL) {
         memset(twin, 0, sizeof *twin);

@@ -38,15 +38,21 @@ struct sim_broker {
     struct wg_node *node; /* NULL = down */
     wg_node_id id;
     uint64_t incarnation; /* of the running or last process */
-    uint32_t unconfigured; /* bit per exporter that the process does not have in its configuration */
+    struct sim_actor *running;               /* whose step is being executed */
+    struct sim_actor *actors;                /* [partition_count * WG_ACTOR_COUNT] */
+    uint32_t *partition_slot;                /* [cluster partitions + 1] -> slot or UINT32_MAX */
+    uint32_t free_threads[SIM_GROUP_COUNT];
+    struct sim_actor *waiting_head[SIM_GROUP_COUNT], *waiting_tail[SIM_GROUP_COUNT];
+    wg_time notes_late;   /* notes between its actors come up to this much later; 0 = at once */
     bool stopping;        /* a graceful stop is under way */
-    uint32_t stopped_partitions;
     bool paused;          /* stands still since paused_at (held_items.c) */
-    wg_time paused_at;
     bool altered;         /* slow, or a clock is off: ask sim_broker_alter_* */
+    /* Every job touches what stands above, few what follows. */
+    uint32_t unconfigured; /* bit per exporter that the process does not have in its configuration */
+    uint32_t stopped_partitions;
+    wg_time paused_at;
     uint32_t slow_factor; /* 1 = as usual */
     wg_time slow_until;
-    wg_time notes_late;   /* notes between its actors come up to this much later; 0 = at once */
     struct sim_stream late_stream; /* of these delays */
     struct sim_broker_clock clock;
     bool damaged;         /* its files were harmed and nobody has wiped them */
@@ -55,16 +61,11 @@ struct sim_broker {
     struct sim_promise *promised; /* by replica: what it may have acknowledged by then */
     wg_index *rejoin_at;  /* the same when it was wiped */
     uint32_t tearing;     /* by disk.tornWrites, per mille */
-    uint32_t free_threads[SIM_GROUP_COUNT];
-    struct sim_actor *waiting_head[SIM_GROUP_COUNT], *waiting_tail[SIM_GROUP_COUNT];
 
     struct wg_node_options options;
     struct wg_partition_options *partitions; /* replicas on this broker */
     uint32_t partition_count;
-    struct sim_actor *actors;                /* [partition_count * WG_ACTOR_COUNT] */
-    uint32_t *partition_slot;                /* [cluster partitions + 1] -> slot or UINT32_MAX */
     struct sim_stream *engine_streams;       /* [partition_count * WG_CHOOSE_SITE_COUNT] */
-    struct sim_actor *running;               /* whose step is being executed */
 };
 
 void sim_broker_init(struct sim_broker *broker, struct sim_cluster *cluster, wg_node_id id);

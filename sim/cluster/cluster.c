@@ -2,6 +2,7 @@
 #include "sim/cluster/cluster.h"
 
 #include "sim/cluster/client_view.h"
+#include "sim/cluster/general_processes.h"
 #include "sim/cluster/service_line.h"
 #include "sim/cluster/store_line.h"
 #include "sim/cluster/transport.h"
@@ -10,8 +11,8 @@
 #include "sim/story/log_sizes.h"
 #include "sim/story/story.h"
 #include "sim/world/epoch.h"
+#include "sim/world/shortcuts.h"
 #include "sim/world/sim_store.h"
-#include "sim/cluster/general_processes.h"
 
 #include <stdlib.h>
 
@@ -142,6 +143,9 @@ static void make_kernel(struct sim_cluster *c) {
     c->pool = sim_pool_new();
     sim_pool_set_pattern(c->pool, c->run->perturb_memory ? 0xA5 : -1);
     c->queue = sim_queue_new();
+    if ((c->run->env_flags & SIM_NO_NEAR_QUEUE) != 0) {
+        sim_queue_use_wheel_only(c->queue);
+    }
     c->choices = sim_choices_new(c->run->seed);
     sim_run_hash_init(&c->hash, 0);
     sim_run_hash_init(&c->claim_hash, 0);
@@ -174,6 +178,7 @@ struct sim_cluster *sim_cluster_new(const struct sim_run_options *run) {
     make_brokers(c);
     sim_store_line_open(c);
     c->operator = sim_operator_new(c);
+    sim_listeners_init(c);
     return c;
 }
 

@@ -12,6 +12,7 @@
 #include "sim/story/sentences.h"
 #include "sim/story/story.h"
 #include "sim/world/fact_hash.h"
+#include "sim/world/shortcuts.h"
 
 /* Whether the old disks come back is not known yet: judges hear of the new ones when they stay. */
 static bool is_of_new_disk(const struct sim_fact *fact) {
@@ -29,6 +30,25 @@ static bool is_of_new_disk(const struct sim_fact *fact) {
     (1ULL << WG_CLAIM_APPEND | 1ULL << WG_CLAIM_COMMIT | 1ULL << WG_CLAIM_PROCESSED |              \
      1ULL << WG_CLAIM_EXPORTER_POSITION)
 
+/* Frequent kinds that nobody but judges wants in an ordinary run. */
+#define JUDGES_FACTS                                                                               \
+    (1ULL << SIM_FACT_MESSAGE_SENT | 1ULL << SIM_FACT_MESSAGE_DELIVERED |                          \
+     1ULL << SIM_FACT_DISK_WRITE | 1ULL << SIM_FACT_DISK_SYNCED | 1ULL << SIM_FACT_PLUGIN_CALL |   \
+     1ULL << SIM_FACT_SINK_PUT)
+#define JUDGES_CLAIMS (1ULL << WG_CLAIM_PROCESSED | 1ULL << WG_CLAIM_EXPORTER_POSITION)
+_Static_assert((JUDGES_FACTS & (SIM_DELAYS_FACTS | SIM_BOXED_FACTS | ~EVERYDAY_FACTS)) == 0 &&
+                   (JUDGES_CLAIMS & (SIM_BOXED_CLAIMS | ~EVERYDAY_CLAIMS)) == 0,
+               "reports want one of these");
+
+void sim_listeners_init(struct sim_cluster *c) {
+    bool watched = c->run->trace != NULL || c->run->earlier != NULL || c->history != NULL;
+    if (!watched && c->services == NULL && (c->run->env_flags & SIM_NO_DIRECT_FACTS) == 0) {
+        c->only_judges = (struct sim_only_judges){JUDGES_FACTS, JUDGES_CLAIMS};
+    }
+}
+
+void sim_listeners_hear_all(struct sim_cluster *c) { c->only_judges = (struct sim_only_judges){0}; }
+
 static inline bool is_told(const struct sim_cluster *c, uint64_t everyday, uint32_t kind) {
     return c->timeline != NULL && ((everyday >> kind & 1) == 0 || c->run->earlier != NULL);
 }
@@ -41,8 +61,7 @@ static void keep_for_reports(struct sim_cluster *c, const struct sim_fact *fact)
     }
 }
 
-static void take_fact(struct sim_cluster *c, const struct sim_fact *fact) {
-    sim_run_hash_fact(&c->hash, fact);
+static void __attribute__((noinline)) tell_all(struct sim_cluster *c, const struct sim_fact *fact) {
     if (c->run->trace != NULL) {
         sim_trace_fact(c->run->trace, fact);
     }
@@ -66,16 +85,27 @@ static void take_fact(struct sim_cluster *c, const struct sim_fact *fact) {
     }
 }
 
-void sim_cluster_fact(void *ctx, const struct sim_fact *fact) {
-    struct sim_cluster *c = ctx;
-    SIM_ASSERT_ON(fact->node, fact->partition <= c->partition_count);
-    if (fact->at == c->now) {
-        take_fact(c, fact);
-        return;
-    }
+static void __attribute__((noinline)) complete_and_tell(struct sim_cluster *c,
+                                                        const struct sim_fact *fact) {
     struct sim_fact dated = *fact;
     dated.at = c->now;
-    take_fact(c, &dated);
+    SIM_ASSERT_ON(fact->node, fact->partition <= c->partition_count);
+    sim_run_hash_fact(&c->hash, &dated);
+    tell_all(c, &dated);
+}
+
+void sim_cluster_fact(void *ctx, const struct sim_fact *fact) {
+    struct sim_cluster *c = ctx;
+    if (fact->at != c->now || sim_fact_lacks_digest(fact) || fact->partition > c->partition_count) {
+        complete_and_tell(c, fact);
+        return;
+    }
+    sim_run_hash_fact(&c->hash, fact);
+    if ((c->only_judges.facts >> fact->kind & 1) != 0) {
+        sim_judges_fact(c->judges, fact);
+    } else {
+        tell_all(c, fact);
+    }
 }
 
 static void note_commit(struct sim_cluster *c, const struct wg_claim *claim) {
@@ -89,10 +119,11 @@ void sim_cluster_claim(struct sim_cluster *c, const struct sim_broker *from,
                        const struct wg_claim *claim) {
     wg_node_id node = from->id;
     SIM_ASSERT_ON(node, claim->partition <= c->partition_count);
-    sim_run_hash_words(&c->claim_hash,
-                       (uint64_t)c->now ^ (uint64_t)node << 48 ^ (uint64_t)claim->kind << 56 ^
-                           (uint64_t)claim->partition << 32,
-                       wg_hash_mix(claim->a ^ claim->c, claim->b ^ claim->d << 1));
+    sim_run_hash_claim(&c->claim_hash, c->now, node, claim);
+    if ((c->only_judges.claims >> claim->kind & 1) != 0) {
+        sim_judges_claim(c->judges, c->now, node, claim);
+        return;
+    }
     if (c->run->trace != NULL) {
         sim_trace_claim(c->run->trace, c->now, node, claim);
     }

@@ -58,7 +58,6 @@ bool sim_cluster_step(struct sim_cluster *c) {
     c->now = item.at;
     c->events++;
     c->run->black_box->sim_ns = c->now;
-    sim_run_hash_event(&c->hash, &item);
     if (!c->held.possible || !sim_hold_item(c, &item)) {
         sim_cluster_handle(c, &item);
     }

@@ -9,7 +9,6 @@
 
 struct sim_cluster;
 
-/* Their numbers are part of the run hash: new ones come last. */
 enum sim_item_kind {
     SIM_ITEM_JOB_END,       /* target = actor, a = incarnation */
     SIM_ITEM_TIMER,         /* target = actor * WG_TIMER_SLOTS + slot, a = generation */

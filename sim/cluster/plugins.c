@@ -11,6 +11,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* What each call needs to know of its exporter. */
+struct sim_callee {
+    char name[sizeof((struct sim_black_box *)NULL)->exporter];
+    bool is_watched;
+};
+
 /* Somebody else's code, or ours that is bad on purpose. */
 static bool is_watched(const struct sim_cluster *c, uint32_t exporter) {
     const char *type = c->plugins.exporters[exporter].type;
@@ -20,7 +26,6 @@ static bool is_watched(const struct sim_cluster *c, uint32_t exporter) {
     return type == NULL || strcmp(type, "faulty") == 0;
 }
 
-/* Each record comes through here: no formatting. */
 static void set_text(char *out, size_t size, const char *text) {
     size_t len = strlen(text);
     len = len < size ? len : size - 1;
@@ -36,14 +41,16 @@ static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call 
     if (c->run->until != NULL) {
         sim_until_call(c, node, call);
     }
-    set_text(box->exporter, sizeof box->exporter, c->exporters[call->exporter].id);
+    const struct sim_callee *callee = &c->plugins.callees[call->exporter];
+    memcpy(box->exporter, callee->name, sizeof box->exporter);
     box->call_kind = call->kind;
     box->trial = call->partition == 0;
     box->position = call->record == NULL ? -1 : call->record->position;
     box->in_call = 1;
-    sim_plugin_guard_enter(&c->plugins.guard, is_watched(c, call->exporter));
+    sim_plugin_guard_enter(&c->plugins.guard, callee->is_watched);
 }
 
+__attribute__((cold, noinline))
 static void tell_fork(struct sim_cluster *c, wg_node_id node, const struct wg_plugin_call *call) {
     static const char text[] = "made a second process with fork()";
     struct sim_fact fact = {.kind = SIM_FACT_PLUGIN_BREACH,
@@ -67,6 +74,12 @@ static void after_call(void *ctx, wg_node_id node, const struct wg_plugin_call *
     }
 }
 
+static void __attribute__((noinline)) tell_of_stand_in(struct sim_cluster *c,
+                                                       const struct sim_fact *fact) {
+    struct sim_fact judged = sim_stand_ins_fact(c->plugins.stand_ins, fact);
+    sim_cluster_fact(c, &judged);
+}
+
 /* Facts are told from inside of calls. Who dies of one is us, not the plugin. */
 static void take_fact(void *ctx, const struct sim_fact *fact) {
     struct sim_cluster *c = ctx;
@@ -74,12 +87,13 @@ static void take_fact(void *ctx, const struct sim_fact *fact) {
     uint32_t in_call = box->in_call;
     box->in_call = 0;
     sim_refusals_fact(c->plugins.refusals, fact);
-    c->plugins.opened_with_metadata += fact->kind == SIM_FACT_PLUGIN_CALL && fact->len > 0;
+    if (fact->len > 0) {
+        c->plugins.opened_with_metadata += fact->kind == SIM_FACT_PLUGIN_CALL;
+    }
     if (c->plugins.stand_ins == NULL) {
         sim_cluster_fact(c, fact);
     } else {
-        struct sim_fact judged = sim_stand_ins_fact(c->plugins.stand_ins, fact);
-        sim_cluster_fact(c, &judged);
+        tell_of_stand_in(c, fact);
     }
     if (c->run->until != NULL) {
         sim_until_is_reached(c); /* now a debugger finds the exporter's line on the stack */
@@ -152,6 +166,7 @@ void sim_plugins_done(struct sim_cluster *c) {
         free((char *)(uintptr_t)c->plugins.exporters[i].program_json);
     }
     free(c->plugins.exporters);
+    free(c->plugins.callees);
     free(c->plugins.refusals);
     sim_stand_ins_free(c->plugins.stand_ins);
 }
@@ -166,6 +181,7 @@ static enum sim_sink_kind sink_of(const struct sim_exporter_options *exporter) {
 struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     uint32_t count = c->scenario->exporter_count;
     c->plugins.exporters = sim_must_alloc((count + 1) * sizeof *c->plugins.exporters);
+    c->plugins.callees = sim_must_zeros((count + 1) * sizeof *c->plugins.callees);
     for (uint32_t i = 0; i < count; i++) {
         const struct sim_exporter_options *e = &c->scenario->exporters[i];
         const char *args = e->bound_args_json != NULL ? e->bound_args_json : e->args_json;
@@ -182,6 +198,8 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
                                          .isolated = e->isolated,
                                          .contents = e->contents,
                                          .place = e->place};
+        set_text(c->plugins.callees[i].name, sizeof c->plugins.callees[i].name, e->id);
+        c->plugins.callees[i].is_watched = is_watched(c, i);
     }
     c->plugins.stand_ins = sim_stand_ins_new(c->scenario);
     c->plugins.refusals = sim_refusals_new(count, c->partition_count);

@@ -11,6 +11,7 @@ struct sim_cluster;
 
 struct sim_plugins {
     struct sim_plugin_exporter *exporters;
+    struct sim_callee *callees; /* by exporter too */
     struct sim_plugin_guard guard;
     struct sim_refusals *refusals;
     struct sim_stand_ins *stand_ins; /* NULL = the scenario has no `records` */

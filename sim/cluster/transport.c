@@ -51,6 +51,7 @@ void sim_transport_message_arrives(struct sim_cluster *c, const struct sim_item 
     struct sim_fact fact = {.kind = SIM_FACT_MESSAGE_DELIVERED,
                             .node = message->to,
                             .partition = message->partition,
+                            .at = c->now,
                             .a = message->from,
                             .b = message->kind,
                             .c = message->digest};

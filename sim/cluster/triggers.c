@@ -20,6 +20,13 @@ uint64_t sim_triggers_reached(const struct sim_triggers *triggers, uint32_t even
                         : triggers->reached_by[(size_t)exporter * SIM_TRIGGER_COUNT + event];
 }
 
+static void __attribute__((cold, noinline)) queue_hit(struct sim_cluster *c,
+                                                      struct sim_trigger_hit hit) {
+    struct sim_trigger_hit *kept = sim_must_alloc(sizeof *kept);
+    *kept = hit;
+    sim_cluster_push(c, c->now, SIM_ITEM_TRIGGER, hit.event, 0, kept);
+}
+
 void sim_cluster_trigger(struct sim_cluster *c, uint32_t event, int32_t exporter, wg_node_id node,
                          wg_partition_id partition) {
     SIM_ASSERT_ON(node, event < SIM_TRIGGER_COUNT);
@@ -31,12 +38,9 @@ void sim_cluster_trigger(struct sim_cluster *c, uint32_t event, int32_t exporter
     if (exporter >= 0) {
         c->triggers.reached_by[(size_t)exporter * SIM_TRIGGER_COUNT + event]++;
     }
-    if (!sim_fault_plan_wants(c->faults, event)) {
-        return;
+    if (sim_fault_plan_wants(c->faults, event)) {
+        queue_hit(c, (struct sim_trigger_hit){event, exporter, node, partition});
     }
-    struct sim_trigger_hit *hit = sim_must_alloc(sizeof *hit);
-    *hit = (struct sim_trigger_hit){event, exporter, node, partition};
-    sim_cluster_push(c, c->now, SIM_ITEM_TRIGGER, event, 0, hit);
 }
 
 static void trigger_from_return(struct sim_cluster *c, const struct sim_fact *fact) {

@@ -45,13 +45,13 @@ void sim_work_begins(const struct sim_actor *actor) {
                                                 [COMPACTION] = SIM_TRIGGER_LOG_COMPACTING};
     struct sim_cluster *c = actor->broker->cluster;
     const struct sim_outbox *outbox = actor->outbox;
-    for (uint32_t i = 0; i < outbox->claim_count; i++) {
-        enum work work = work_of(&outbox->claims[i]);
+    for (const struct wg_claim *claim = outbox->claims; claim < outbox->room.claim; claim++) {
+        enum work work = work_of(claim);
         if (work != WORK_COUNT) {
             sim_cluster_trigger(c, events[work], -1, actor->broker->id, actor->partition);
             set_off(c, actor->broker->id, work);
         }
-        if (outbox->claims[i].kind == WG_CLAIM_CHECKPOINT) {
+        if (claim->kind == WG_CLAIM_CHECKPOINT) {
             sim_cluster_trigger(c, SIM_TRIGGER_CHECKPOINT_CREATING, -1, actor->broker->id,
                                 actor->partition);
         }

@@ -25,6 +25,7 @@ wg_library(sim_judges
           models/exporting_phase.c
           models/finished_log.c
           models/kept_logs.c
+          models/known_frames.c
           models/links.c
           models/quiet_time.c
           models/replicas.c

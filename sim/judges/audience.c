@@ -95,6 +95,33 @@ static void hear_claims(struct judge_audience *audience, const judge_claim_fn *c
     }
 }
 
+static inline void tell_row(struct sim_judges *b, const struct sim_fact *fact) {
+    const judge_fact_fn *row = b->audience.fact[fact->kind];
+    /* With a call of its own for each place, the processor foresees where it goes. */
+#pragma GCC unroll 32
+    for (uint32_t i = 0; i < JUDGE_MOST_LISTENERS; i++) {
+        if (row[i] == NULL) {
+            return;
+        }
+        row[i](b, fact);
+    }
+}
+
+static void tell_of_plugin(struct sim_judges *b, const struct sim_fact *fact) {
+    if (judge_knows(b, fact->node, fact->partition) && fact->b < b->exporter_count) {
+        tell_row(b, fact);
+    }
+}
+
+static judge_fact_fn door_of(const struct judge_audience *audience, uint32_t kind) {
+    const judge_fact_fn *row = audience->fact[kind];
+    if (kind == SIM_FACT_PLUGIN_CALL || kind == SIM_FACT_PLUGIN_RETURN ||
+        kind == SIM_FACT_PLUGIN_ACK) {
+        return tell_of_plugin;
+    }
+    return row[0] != NULL && row[1] == NULL ? row[0] : tell_row;
+}
+
 void judge_audience_make(struct judge_audience *audience) {
     for (uint32_t i = 0; i < RULE_COUNT; i++) {
         hear_facts(audience, judge_rules[i]->on.fact_before, 1);
@@ -105,6 +132,9 @@ void judge_audience_make(struct judge_audience *audience) {
     for (uint32_t i = 0; i < RULE_COUNT; i++) {
         hear_facts(audience, judge_rules[i]->on.fact, 1);
         hear_claims(audience, judge_rules[i]->on.claim, 1);
+    }
+    for (uint32_t kind = 0; kind < SIM_FACT_COUNT; kind++) {
+        audience->door[kind] = door_of(audience, kind);
     }
 }
 

@@ -9,13 +9,10 @@
 #if defined(__x86_64__)
 __attribute__((target("sse4.2"))) static uint32_t crc_hardware(const uint8_t *ptr, uint64_t len) {
     uint64_t crc = 0xFFFFFFFFu;
-    for (; len >= 32; ptr += 32, len -= 32) { /* half of the short loop's work is counting */
-        uint64_t words[4];
-        memcpy(words, ptr, 32);
-        crc = __builtin_ia32_crc32di(crc, words[0]);
-        crc = __builtin_ia32_crc32di(crc, words[1]);
-        crc = __builtin_ia32_crc32di(crc, words[2]);
-        crc = __builtin_ia32_crc32di(crc, words[3]);
+    for (; len >= 128; ptr += 128, len -= 128) { /* most of the short loop's work is counting */
+        for (uint32_t at = 0; at < 128; at += 8) {
+            crc = __builtin_ia32_crc32di(crc, judge_number(ptr + at, 8));
+        }
     }
     for (; len >= 8; ptr += 8, len -= 8) {
         uint64_t word;

@@ -47,7 +47,7 @@ struct judge_attempt {
  * struct judge_handlers, and judge_tell_NAME(), which calls all who listen. */
 #define JUDGE_EVENTS(X)                                                                            \
     /* --- disks --- */                                                                            \
-    /* A frame stands in the cache of that disk now; disk_mirror.c has it as the last one. */      \
+    /* That disk has a new last frame, which may disagree with that of another disk. */            \
     X(frame, (struct sim_judges * b, wg_node_id node, wg_partition_id p, wg_index index),          \
       (b, node, p, index))                                                                         \
     /* Entry `index` was stored behind entry `last`, where it does not belong. */                  \
@@ -144,7 +144,8 @@ typedef void (*judge_claim_fn)(struct sim_judges *b, wg_node_id node, const stru
 JUDGE_EVENTS(JUDGE_EVENT_TYPE)
 #undef JUDGE_EVENT_TYPE
 
-/* Those of one judge; NULL = it does not listen. */
+/* Those of one judge; NULL = it does not listen. PLUGIN_CALL, PLUGIN_RETURN and PLUGIN_ACK come
+ * only with a broker, a partition and an exporter that there are. */
 struct judge_handlers {
     judge_fact_fn fact[SIM_FACT_COUNT];
     judge_claim_fn claim[WG_CLAIM_COUNT];
@@ -163,6 +164,7 @@ JUDGE_EVENTS(JUDGE_EVENT_TELL)
 /* All who listen to a fact or claim, the models included; rows end with NULL. */
 #define JUDGE_MOST_LISTENERS 23
 struct judge_audience {
+    judge_fact_fn door[SIM_FACT_COUNT]; /* calls those of its row; often it is the only one */
     judge_fact_fn fact[SIM_FACT_COUNT][JUDGE_MOST_LISTENERS + 1];
     judge_claim_fn claim[WG_CLAIM_COUNT][JUDGE_MOST_LISTENERS + 1];
 };

@@ -24,6 +24,7 @@ void *judge_realloc(void *ptr, size_t bytes) {
 
 /* Room for one more: move down when half of the array is forgotten, so that a deque of steady
  * length never grows; double otherwise. */
+__attribute__((cold, noinline))
 void judge_deque_make_room(struct judge_deque *deque) {
     if (deque->head > 0 && deque->head >= deque->cap / 2) {
         memmove(deque->data, judge_deque_at(deque, 0), (size_t)deque->count * deque->elem);
@@ -67,31 +68,15 @@ void judge_bits_init(struct judge_bits *bits) {
     bits->words.elem = sizeof(uint64_t);
 }
 
-bool judge_bits_set(struct judge_bits *bits, uint64_t number) {
-    uint64_t word = number / 64;
-    if (word < bits->floor_word) {
+bool judge_bits_set_outside(struct judge_bits *bits, uint64_t number) {
+    if (number / 64 < bits->floor_word) {
         return true;
     }
-    while (word - bits->floor_word >= bits->words.count) {
+    while (judge_bits_word(bits, number) == NULL) {
         judge_deque_push(&bits->words);
     }
-    uint64_t *value = judge_deque_at(&bits->words, (uint32_t)(word - bits->floor_word));
-    uint64_t bit = UINT64_C(1) << (number % 64);
-    bool before = (*value & bit) != 0;
-    *value |= bit;
-    return before;
-}
-
-bool judge_bits_get(const struct judge_bits *bits, uint64_t number) {
-    uint64_t word = number / 64;
-    if (word < bits->floor_word) {
-        return true;
-    }
-    if (word - bits->floor_word >= bits->words.count) {
-        return false;
-    }
-    const uint64_t *value = judge_deque_at(&bits->words, (uint32_t)(word - bits->floor_word));
-    return (*value >> (number % 64) & 1) != 0;
+    *judge_bits_word(bits, number) = UINT64_C(1) << (number % 64);
+    return false;
 }
 
 void judge_bits_forget(struct judge_bits *bits, uint64_t number) {

@@ -39,9 +39,29 @@ struct judge_bits {
     uint64_t floor_word;
 };
 void judge_bits_init(struct judge_bits *bits);
+/* NULL = forgotten, or behind all that was ever set. */
+static inline uint64_t *judge_bits_word(const struct judge_bits *bits, uint64_t number) {
+    uint64_t *words = (void *)bits->words.data;
+    uint64_t at = number / 64 - bits->floor_word; /* huge below the floor */
+    return at < bits->words.count ? words + bits->words.head + at : NULL;
+}
+/* judge_bits_set of a number that has no word. */
+__attribute__((cold, noinline)) bool judge_bits_set_outside(struct judge_bits *bits,
+                                                            uint64_t number);
 /* Whether the bit was set before. Ignores (true) numbers below the floor. */
-bool judge_bits_set(struct judge_bits *bits, uint64_t number);
-bool judge_bits_get(const struct judge_bits *bits, uint64_t number);
+static inline bool judge_bits_set(struct judge_bits *bits, uint64_t number) {
+    uint64_t *word = judge_bits_word(bits, number);
+    if (word == NULL) {
+        return judge_bits_set_outside(bits, number);
+    }
+    bool before = (*word >> (number % 64) & 1) != 0;
+    *word |= UINT64_C(1) << (number % 64);
+    return before;
+}
+static inline bool judge_bits_get(const struct judge_bits *bits, uint64_t number) {
+    const uint64_t *word = judge_bits_word(bits, number);
+    return word == NULL ? number / 64 < bits->floor_word : (*word >> (number % 64) & 1) != 0;
+}
 /* Forgets whole words below `number`. */
 void judge_bits_forget(struct judge_bits *bits, uint64_t number);
 /* None is set from `number` on, as far as they are remembered. */

@@ -3,9 +3,7 @@
  * Takes world facts and engine claims in the order in which they happened; gives violations and
  * export statistics. What must hold of the input: facts of one job come in the order of its calls;
  * a SINK_DURABLE comes before the PLUGIN_ACK that relies on it; a broker's facts and claims lie
- * between its BROKER_START and BROKER_END (DISK_POWER_LOST may come later).
- *
- * A kind that nobody hears costs one load and one test. */
+ * between its BROKER_START and BROKER_END (DISK_POWER_LOST may come later). */
 #include "sim/judges/judge.h"
 
 #include "sim/judges/restored.h"
@@ -207,6 +205,9 @@ struct sim_judges *sim_judges_new(const struct sim_judge_setup *setup,
                                   const struct sim_disk_reader *disks) {
     struct sim_judges *b = judge_alloc(sizeof *b);
     b->setup = setup;
+    b->broker_count = setup->brokers;
+    b->partition_count = setup->partition_count;
+    b->exporter_count = setup->exporter_count;
     b->disks = *disks;
     judge_audience_make(&b->audience);
     make_models(b);
@@ -290,14 +291,7 @@ void sim_judges_free(struct sim_judges *judges) {
 void sim_judges_fact(struct sim_judges *judges, const struct sim_fact *fact) {
     assert(fact->kind < SIM_FACT_COUNT && fact->at >= judges->now);
     judges->now = fact->at;
-    const judge_fact_fn *handler = judges->audience.fact[fact->kind];
-    if (*handler == NULL) {
-        return;
-    }
-    for (; handler[1] != NULL; handler++) {
-        (*handler)(judges, fact);
-    }
-    (*handler)(judges, fact); /* the last, nearly always the only one: a jump */
+    judges->audience.door[fact->kind](judges, fact);
 }
 
 /* Claims of the raft actor: one more of a later moment shows that its earlier job has ended. */
@@ -307,13 +301,8 @@ static bool is_from_raft(uint32_t kind) {
            kind == WG_CLAIM_COMPACT;
 }
 
-void sim_judges_claim(struct sim_judges *judges, wg_time at, wg_node_id node,
-                      const struct wg_claim *claim) {
-    assert(claim->kind < WG_CLAIM_COUNT && node < judges->setup->brokers && at >= judges->now);
-    if (!judge_knows(judges, node, claim->partition)) {
-        return;
-    }
-    judges->now = at;
+static void __attribute__((noinline)) tell_claim(struct sim_judges *judges, wg_node_id node,
+                                                 const struct wg_claim *claim) {
     if (judges->open_cases > 0 && is_from_raft(claim->kind)) {
         judge_tell_raft_claim(judges, node, claim);
     }
@@ -323,9 +312,21 @@ void sim_judges_claim(struct sim_judges *judges, wg_time at, wg_node_id node,
     }
 }
 
+void sim_judges_claim(struct sim_judges *judges, wg_time at, wg_node_id node,
+                      const struct wg_claim *claim) {
+    assert(claim->kind < WG_CLAIM_COUNT && node < judges->broker_count && at >= judges->now);
+    if (!judge_knows(judges, node, claim->partition)) {
+        return;
+    }
+    judges->now = at;
+    if (judges->open_cases > 0 || judges->audience.claim[claim->kind][0] != NULL) {
+        tell_claim(judges, node, claim);
+    }
+}
+
 void sim_judges_old_claim(struct sim_judges *judges, wg_time at, wg_node_id node,
                           const struct wg_claim *claim) {
-    assert(claim->kind < WG_CLAIM_COUNT && node < judges->setup->brokers && at >= judges->now);
+    assert(claim->kind < WG_CLAIM_COUNT && node < judges->broker_count && at >= judges->now);
     if (!judge_knows(judges, node, claim->partition)) {
         return;
     }

@@ -17,13 +17,14 @@ static bool eat(struct text *text, const char *word) {
 }
 
 static bool eat_number(struct text *text, uint64_t *ret_number) {
-    const char *start = text->at;
+    const char *start = text->at, *at = start;
     uint64_t number = 0;
-    while (text->at < text->end && *text->at >= '0' && *text->at <= '9') {
-        number = number * 10 + (uint64_t)(*text->at++ - '0');
+    for (; at < text->end && (uint64_t)*at - '0' <= 9; at++) {
+        number = number * 10 + ((uint64_t)*at - '0');
     }
+    text->at = at;
     *ret_number = number;
-    return text->at > start && text->at - start <= 19;
+    return at > start && at - start <= 19;
 }
 
 static bool eat_snapshot_id(struct text *text, struct judge_path *path) {
@@ -53,6 +54,7 @@ static bool is_deletion(struct text *text) {
     return eat(text, "_") && eat_number(text, &number) && eat(text, "-deleted") && text->at == text->end;
 }
 
+__attribute__((flatten))
 struct judge_path judge_path_read(const char *ptr, uint32_t len) {
     struct judge_path path = {.kind = JUDGE_PATH_OTHER};
     const char *nul = len > 0 ? memchr(ptr, 0, len) : NULL;

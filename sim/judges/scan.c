@@ -117,7 +117,7 @@ void judge_scan_log(const struct sim_disk_reader *disks, wg_node_id node, wg_par
     uint32_t count = listing.files.count;
     sort_by_number(&listing.files);
     struct window window = {.disks = disks, .node = node, .cap = WINDOW_BYTES};
-    window.bytes = judge_alloc(WINDOW_BYTES);
+    window.bytes = judge_realloc(NULL, WINDOW_BYTES);
     wg_index last = 0;
     bool more = true;
     for (uint32_t i = 0; i < count && more; i++) {

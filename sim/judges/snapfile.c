@@ -11,7 +11,7 @@
 static bool json_number(struct wg_bytes json, const char *name, wg_position *ret_number) {
     size_t len = strlen(name);
     for (uint32_t at = 0; at + len < json.len; at++) {
-        if (memcmp(json.ptr + at, name, len) != 0) {
+        if (json.ptr[at] != (uint8_t)name[0] || memcmp(json.ptr + at, name, len) != 0) {
             continue;
         }
         at += (uint32_t)len;

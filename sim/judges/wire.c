@@ -119,9 +119,8 @@ bool judge_frame_checksum_ok(const struct judge_frame *frame) {
 
 /* --- records --------------------------------------------------------------------------------- */
 
-static uint64_t mix(uint64_t hash, uint64_t number) {
-    hash = (hash ^ number) * UINT64_C(0xFF51AFD7ED558CCD);
-    return hash ^ (hash >> 32);
+static inline uint64_t mix(uint64_t hash, uint64_t number) {
+    return (hash ^ number) * UINT64_C(0xFF51AFD7ED558CCD);
 }
 
 /* 16 bytes at once: every record is read once for the log and once for each exporter. */
@@ -136,8 +135,13 @@ static uint64_t mix_bytes(uint64_t hash, struct wg_bytes bytes) {
     hash = mix(hash, bytes.len);
     if (bytes.len >= 16) {
         const uint8_t *last = bytes.ptr + bytes.len - 16;
-#pragma GCC unroll 2
-        for (const uint8_t *at = bytes.ptr; at < last; at += 16) {
+        const uint8_t *at = bytes.ptr;
+        uint64_t second = ~hash; /* a chain of its own, which need not wait for the first */
+        for (uint32_t blocks = (bytes.len - 1) / 64; blocks > 0; blocks--, at += 64) {
+            hash = mix_pair(mix_pair(hash, at), at + 16);
+            second = mix_pair(mix_pair(second, at + 32), at + 48);
+        }
+        for (hash += mix(second, 0); at < last; at += 16) {
             hash = mix_pair(hash, at);
         }
         return mix_pair(hash, last); /* may overlap the one before */
@@ -161,32 +165,29 @@ uint32_t judge_content_hash(const struct wg_record *record) {
     hash = mix(hash, (uint64_t)record->operation_reference);
     hash = mix(hash, (uint64_t)record->record_type << 24 | (uint64_t)record->value_type << 16 |
                          (uint64_t)record->intent << 8 | record->rejection_type);
-    hash = mix_bytes(hash, record->rejection_reason);
+    if (record->rejection_reason.len > 0) {
+        hash = mix_bytes(hash, record->rejection_reason);
+    }
     hash = mix_bytes(hash, record->value);
     return (uint32_t)(hash ^ (hash >> 32));
 }
 
 static bool read_metadata(struct wg_bytes bytes, struct wg_record *record) {
-    struct judge_cursor cursor = {bytes.ptr, bytes.len, 0, false};
-    uint64_t block = judge_read(&cursor, 2);
-    uint64_t template = judge_read(&cursor, 2);
-    uint64_t schema = judge_read(&cursor, 2);
-    uint64_t version = judge_read(&cursor, 2);
-    if (template != 200 || schema != SCHEMA_PROTOCOL || block < 32 || block > bytes.len) {
+    uint64_t block = bytes.len < METADATA_HEADER ? 0 : judge_number(bytes.ptr, 2);
+    if (block < 32 || METADATA_HEADER + block > bytes.len ||
+        !is_header(bytes.ptr, 200, SCHEMA_PROTOCOL)) {
         return false;
     }
-    record->record_type = (uint8_t)judge_read(&cursor, 1);
-    record->request_stream_id = (int32_t)(uint32_t)judge_read(&cursor, 4);
-    record->request_id = judge_read(&cursor, 8);
-    judge_read(&cursor, 2); /* protocol version */
-    record->value_type = (uint8_t)judge_read(&cursor, 1);
-    record->intent = (uint8_t)judge_read(&cursor, 1);
-    judge_take(&cursor, 14); /* broker version, record version */
-    record->rejection_type = (uint8_t)judge_read(&cursor, 1);
-    record->operation_reference = version >= 5 && block >= 40 ? (int64_t)judge_read(&cursor,
-                                                                                    8) : -1;
-    cursor.at = METADATA_HEADER + block;
-    cursor.bad = cursor.bad || cursor.at > cursor.len;
+    bool has_reference = judge_number(bytes.ptr + 6, 2) >= 5 && block >= 40;
+    const uint8_t *at = bytes.ptr + METADATA_HEADER;
+    record->record_type = at[0];
+    record->request_stream_id = (int32_t)(uint32_t)judge_number(at + 1, 4);
+    record->request_id = judge_number(at + 5, 8);
+    record->value_type = at[15]; /* behind the protocol's version */
+    record->intent = at[16];
+    record->rejection_type = at[31]; /* behind the broker's and the record's */
+    record->operation_reference = has_reference ? (int64_t)judge_number(at + 32, 8) : -1;
+    struct judge_cursor cursor = {bytes.ptr, bytes.len, METADATA_HEADER + block, false};
     record->rejection_reason = judge_take(&cursor, judge_read(&cursor, 4));
     return !cursor.bad;
 }
@@ -259,30 +260,29 @@ static void keep(const struct wg_record *record, uint8_t skip, struct judge_reco
 
 /* One log entry at the start of `cursor`, which moves behind its padding. */
 static bool read_record(struct judge_cursor *cursor, struct judge_record *ret_kept) {
-    struct wg_record record;
-    memset(&record, 0, sizeof record);
-    uint64_t start = cursor->at;
-    uint64_t framed = judge_read(cursor, 4);
-    judge_take(cursor, 8); /* unused frame bytes: may hold anything */
-    uint64_t version = judge_read(cursor, 2);
-    uint8_t flags = (uint8_t)judge_read(cursor, 1);
-    judge_read(cursor, 1);
-    record.position = (wg_position)judge_read(cursor, 8);
-    record.source_position = (wg_position)judge_read(cursor, 8);
-    record.key = (wg_key)judge_read(cursor, 8);
-    record.timestamp_ms = (int64_t)judge_read(cursor, 8);
-    uint64_t metadata_len = judge_read(cursor, 4);
-    if (cursor->bad || version != 1 || framed < ENTRY_HEADER + metadata_len ||
-        framed > cursor->len - start) {
+    const uint8_t *at = cursor->ptr + cursor->at;
+    uint64_t left = cursor->len - cursor->at;
+    if (left < ENTRY_HEADER) {
         return false;
     }
-    struct wg_bytes metadata = judge_take(cursor, metadata_len);
-    record.value = judge_take(cursor, framed - ENTRY_HEADER - metadata_len);
-    judge_take(cursor, (8 - framed % 8) % 8);
-    if (cursor->bad || !read_metadata(metadata, &record)) {
+    uint64_t framed = judge_number(at, 4); /* the 8 bytes behind it may hold anything */
+    uint64_t padded = (framed + 7) / 8 * 8;
+    uint64_t version = judge_number(at + 12, 2);
+    struct wg_bytes metadata = {at + ENTRY_HEADER, (uint32_t)judge_number(at + 48, 4)};
+    uint64_t value_at = (uint64_t)ENTRY_HEADER + metadata.len;
+    if (version != 1 || framed < value_at || padded > left) {
         return false;
     }
-    keep(&record, flags != 0, ret_kept);
+    struct wg_record record = {.position = (wg_position)judge_number(at + 16, 8),
+                               .source_position = (wg_position)judge_number(at + 24, 8),
+                               .key = (wg_key)judge_number(at + 32, 8),
+                               .timestamp_ms = (int64_t)judge_number(at + 40, 8),
+                               .value = {at + value_at, (uint32_t)(framed - value_at)}};
+    cursor->at += padded;
+    if (!read_metadata(metadata, &record)) {
+        return false;
+    }
+    keep(&record, at[14] != 0, ret_kept);
     return true;
 }
 
@@ -303,6 +303,9 @@ bool judge_batch_read(struct wg_bytes batch, void (*each)(void *ctx, const struc
 
 static uint64_t read_be(struct judge_cursor *cursor, uint32_t bytes) {
     struct wg_bytes taken = judge_take(cursor, bytes);
+    if (taken.len == 8) {
+        return __builtin_bswap64(judge_number(taken.ptr, 8));
+    }
     uint64_t number = 0;
     for (uint32_t i = 0; i < taken.len; i++) {
         number = number << 8 | taken.ptr[i];
@@ -318,6 +321,7 @@ struct mp_head {
 };
 
 /* Type bytes c0 to df: those whose length or number stands behind the byte. */
+__attribute__((noinline))
 static struct mp_head read_wide_head(struct judge_cursor *cursor, uint8_t byte) {
     static const uint8_t widths[] = {/* c4 */ 1, 2, 4, /* c7 */ 1, 2, 4, /* ca */ 0, 0,
                                      /* cc */ 1, 2, 4, 8, /* d0 */ 1, 2, 4, 8};
@@ -346,7 +350,7 @@ static struct mp_head read_wide_head(struct judge_cursor *cursor, uint8_t byte) 
     return head;
 }
 
-static struct mp_head read_head(struct judge_cursor *cursor) {
+static inline struct mp_head read_head(struct judge_cursor *cursor) {
     uint8_t byte = (uint8_t)judge_read(cursor, 1);
     if (byte < 0x80 || byte >= 0xe0) {
         return (struct mp_head){MP_INT, (int8_t)byte, 0};
@@ -380,6 +384,30 @@ static void skip_rest(struct judge_cursor *cursor, struct mp_head head) {
     }
 }
 
+/* Passes over up to `most` properties whose names have another length and whose values are small
+ * numbers, keys or short texts, as nearly all are; returns how many there were. */
+static inline uint64_t pass_others(struct judge_cursor *cursor, size_t name_len, uint64_t most) {
+    const uint8_t *bytes = cursor->ptr;
+    uint64_t at = cursor->at, count = 0;
+    for (; count < most && at + 64 <= cursor->len; count++) {
+        uint64_t len = bytes[at] - UINT64_C(0xa0);
+        if (len > 31 || len == name_len) {
+            break;
+        }
+        uint8_t head = bytes[at + 1 + len];
+        if (head >= 0xa0 && head < 0xc0) {
+            len += head - 0xa0u;
+        } else if (head == 0xcf) {
+            len += 8;
+        } else if (head > 0x80 && head < 0xe0) {
+            break;
+        }
+        at += len + 2;
+    }
+    cursor->at = at;
+    return count;
+}
+
 /* The head of property `name`, with `cursor` behind it; MP_OTHER = there is none. */
 static struct mp_head find_property(struct judge_cursor *cursor, const char *name) {
     struct mp_head none = {MP_OTHER, 0, 0};
@@ -389,6 +417,7 @@ static struct mp_head find_property(struct judge_cursor *cursor, const char *nam
         return none;
     }
     for (uint64_t i = 0; i < map.length && !cursor->bad; i++) {
+        i += pass_others(cursor, name_len, map.length - i - 1);
         struct mp_head key = read_head(cursor);
         if (key.what != MP_STR) {
             return none;

@@ -82,6 +82,12 @@ enum judge_frame_result { JUDGE_FRAME_OK, JUDGE_FRAME_END, JUDGE_FRAME_SHORT, JU
 /* The frame at the start of `bytes`, which may be longer. Does not compute the checksum. */
 enum judge_frame_result judge_frame_read(struct wg_bytes bytes, struct judge_frame *ret_frame);
 bool judge_frame_checksum_ok(const struct judge_frame *frame);
+/* Whether bytes that were read as a frame before name that entry still. */
+static inline bool judge_frame_names(const uint8_t *at, wg_index index, wg_term term,
+                                     uint32_t checksum) {
+    return judge_number(at + 9, 8) == checksum && judge_number(at + 29, 8) == index &&
+           judge_number(at + JUDGE_FRAME_BYTES + 8, 8) == term;
+}
 
 /* --- records --------------------------------------------------------------------------------- */
 

@@ -168,6 +168,7 @@ static uint32_t replay_next(struct key *key, uint32_t bound) {
     return key->values[key->next++] % bound;
 }
 
+__attribute__((noinline))
 static uint32_t choose_watched(struct sim_stream *stream, uint32_t site, uint32_t bound) {
     struct sim_choices *choices = stream->choices;
     uint32_t value = (choices->mode & MODE_REPLAY) != 0

@@ -48,7 +48,10 @@ struct sim_pool {
     uint8_t **chunks;
     size_t chunk_count, chunk_in_use; /* chunk_in_use counts those begun */
     struct big_block bigs;            /* ring */
-    size_t live, peak, big_bytes;
+    size_t peak, big_bytes;
+    ptrdiff_t below_peak; /* peak less the live bytes: one subtraction keeps both */
+    uint64_t serial;
+    size_t quick_max; /* FINE_MAX, or 0 while blocks are filled with a pattern */
     int pattern;
 };
 
@@ -80,7 +83,7 @@ struct sim_pool *sim_pool_new(void) {
     struct sim_pool *pool = must(calloc(1, sizeof *pool));
     pool->bigs.next = &pool->bigs;
     pool->bigs.prev = &pool->bigs;
-    pool->pattern = -1;
+    sim_pool_set_pattern(pool, -1);
     return pool;
 }
 
@@ -114,7 +117,7 @@ void sim_pool_reset_keep_memory(struct sim_pool *pool) {
     pool->at = NULL;
     pool->end = NULL;
     pool->chunk_in_use = 0;
-    pool->live = 0;
+    pool->below_peak = 0;
     pool->peak = 0;
 }
 
@@ -133,6 +136,7 @@ static void carve_rest(struct sim_pool *pool) {
     }
 }
 
+__attribute__((noinline))
 static void next_chunk(struct sim_pool *pool) {
     carve_rest(pool);
     if (pool->chunk_in_use == pool->chunk_count) {
@@ -153,6 +157,7 @@ static void *carve(struct sim_pool *pool, size_t bytes) {
     return block;
 }
 
+__attribute__((noinline))
 static void *big_alloc(struct sim_pool *pool, size_t size) {
     struct big_block *big = must(malloc(sizeof *big + size));
     big->size = size;
@@ -197,38 +202,58 @@ static void *__attribute__((noinline)) alloc_otherwise(struct sim_pool *pool, si
 }
 
 void *sim_pool_alloc(struct sim_pool *pool, size_t size) {
-    pool->live += size;
-    pool->peak = pool->live > pool->peak ? pool->live : pool->peak;
-    if (!EVERY_BLOCK_ALONE && size <= CLASS_MAX && pool->pattern < 0) {
-        struct free_block **list = &pool->free_blocks[class_of(size)];
+    pool->below_peak -= (ptrdiff_t)size;
+    if (pool->below_peak < 0) {
+        pool->peak += (size_t)-pool->below_peak;
+        pool->below_peak = 0;
+    }
+    if (!EVERY_BLOCK_ALONE && size - 1 < pool->quick_max) {
+        struct free_block **list = &pool->free_blocks[(size - 1) / GRAIN + 1];
         struct free_block *block = *list;
         if (block != NULL) {
             *list = block->next;
+            __builtin_prefetch(block->next); /* what compaction has freed is cold */
             return block;
         }
     }
     return alloc_otherwise(pool, size);
 }
 
-void sim_pool_release(struct sim_pool *pool, void *ptr, size_t size) {
-    if (ptr == NULL) {
-        return;
-    }
-    pool->live -= size;
-    if (EVERY_BLOCK_ALONE || size > CLASS_MAX) {
-        big_release(pool, ptr, size);
-        return;
-    }
-    size_t class = class_of(size);
-    struct free_block *block = ptr;
+static inline void keep_free(struct sim_pool *pool, size_t class, struct free_block *block) {
     block->next = pool->free_blocks[class];
     pool->free_blocks[class] = block;
 }
 
-void sim_pool_set_pattern(struct sim_pool *pool, int pattern) { pool->pattern = pattern; }
+static void __attribute__((noinline)) release_otherwise(struct sim_pool *pool, void *ptr,
+                                                        size_t size) {
+    if (EVERY_BLOCK_ALONE || size > CLASS_MAX) {
+        big_release(pool, ptr, size);
+    } else {
+        keep_free(pool, class_of(size), ptr);
+    }
+}
+
+void sim_pool_release(struct sim_pool *pool, void *ptr, size_t size) {
+    if (ptr == NULL) {
+        return;
+    }
+    pool->below_peak += (ptrdiff_t)size;
+    if (!EVERY_BLOCK_ALONE && size - 1 < FINE_MAX) {
+        keep_free(pool, (size - 1) / GRAIN + 1, ptr);
+    } else {
+        release_otherwise(pool, ptr, size);
+    }
+}
+
+void sim_pool_set_pattern(struct sim_pool *pool, int pattern) {
+    pool->pattern = pattern;
+    pool->quick_max = pattern < 0 ? FINE_MAX : 0;
+}
+
+uint64_t sim_pool_serial(struct sim_pool *pool) { return ++pool->serial; }
 
 struct sim_pool_stats sim_pool_stats(const struct sim_pool *pool) {
-    struct sim_pool_stats stats = {pool->live, pool->peak,
+    struct sim_pool_stats stats = {pool->peak - (size_t)pool->below_peak, pool->peak,
                                    pool->chunk_count * CHUNK_BYTES + pool->big_bytes};
     return stats;
 }

@@ -13,10 +13,9 @@
 
 struct sim_item {
     wg_time at;
-    uint64_t seq;    /* given by the queue: the how-manieth push of the run, from 1 */
     uint32_t kind;   /* the driver's */
     uint32_t target; /* the driver's */
-    uint64_t a;      /* the driver's; goes into the run hash, so no pointer */
+    uint64_t a;      /* the driver's */
     void *ptr;       /* the driver's; owned by whoever pops it */
 };
 
@@ -25,11 +24,13 @@ struct sim_queue;
 struct sim_queue *sim_queue_new(void);
 /* Items still inside are forgotten; pop them first when their `ptr` owns something. */
 void sim_queue_free(struct sim_queue *queue);
-/* Back to time 0 and sequence 0 without items; keeps the memory for the next run. */
+/* Back to time 0 without items; keeps the memory for the next run. */
 void sim_queue_reset(struct sim_queue *queue);
+/* Until the next reset, without the shortcut for what is due soon. The order stays. */
+void sim_queue_use_wheel_only(struct sim_queue *queue);
 /* From now on the order among equal times is drawn from `ties`; NULL (default) = as pushed. */
 void sim_queue_set_ties(struct sim_queue *queue, struct sim_stream *ties);
-/* Adds a copy of *item with its `seq` set. A time before the last pop counts as that of the pop. */
+/* Adds a copy of *item. A time before the last pop counts as that of the pop. */
 void sim_queue_push(struct sim_queue *queue, const struct sim_item *item);
 /* Takes the next item; false when there is none. */
 bool sim_queue_pop(struct sim_queue *queue, struct sim_item *ret_item);

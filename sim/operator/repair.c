@@ -46,7 +46,7 @@ static void restart(struct sim_cluster *c, struct sim_broker *broker) {
 static wg_partition_id given_up(const struct sim_broker *broker) {
     for (uint32_t i = 0; i < broker->partition_count; i++) {
         struct wg_partition_view view;
-        if (wg_node_inspect(broker->node, broker->partitions[i].id, &view) == WG_OK &&
+        if (wg_node_glance(broker->node, broker->partitions[i].id, &view) == WG_OK &&
             view.failed) {
             return broker->partitions[i].id;
         }

@@ -315,6 +315,7 @@ void sim_restore_call(struct sim_cluster *c, uint32_t step) {
     restores->backup = backup;
     restores->asked_at = c->now;
     c->restoring = true;
+    sim_listeners_hear_all(c);
     for (wg_node_id node = 0; node < c->broker_count; node++) {
         if (!is_held_down(c, node)) {
             start(c, node);

@@ -50,32 +50,35 @@ static bool has_space_limit(uint64_t *ret_limit) {
     return known;
 }
 
-void sim_plugin_guard_enter(struct sim_plugin_guard *guard, bool watch) {
-    uint64_t limit;
-    guard->watches = watch;
-    if (!watch) {
-        return;
-    }
+/* To ask the kernel takes about as long as the call itself, so the limit is asked for once. */
+static void __attribute__((noinline)) begin_watch(struct sim_plugin_guard *guard) {
     if (!process.installed) {
         process.installed = pthread_atfork(on_fork, NULL, on_child) == 0;
     }
     process.in_call = true;
-    guard->bytes_before = process_bytes(!has_space_limit(&limit));
+    if (guard->limit == 0) {
+        guard->resident = !has_space_limit(&guard->limit);
+    }
+    guard->bytes_before = process_bytes(guard->resident);
 }
 
-bool sim_plugin_guard_leave(struct sim_plugin_guard *guard, struct sim_black_box *box) {
-    uint64_t limit;
-    if (!guard->watches) {
-        return false;
+void sim_plugin_guard_enter(struct sim_plugin_guard *guard, bool watch) {
+    guard->watches = watch;
+    if (watch) {
+        begin_watch(guard);
     }
+}
+
+static bool __attribute__((noinline)) end_watch(struct sim_plugin_guard *guard,
+                                                struct sim_black_box *box) {
     if (process.child) {
         _exit(0);
     }
-    uint64_t bytes = process_bytes(!has_space_limit(&limit));
+    uint64_t bytes = process_bytes(guard->resident);
     uint64_t grown = bytes > guard->bytes_before ? bytes - guard->bytes_before : 0;
     guard->bytes_grown += grown;
     /* Most of it must be theirs: a run of ours that is too large is no plugin's fault. */
-    if (bytes > limit && guard->bytes_grown > bytes / 2) {
+    if (bytes > guard->limit && guard->bytes_grown > bytes / 2) {
         box->memory_bytes = guard->bytes_grown;
         _exit(1);
     }
@@ -83,4 +86,8 @@ bool sim_plugin_guard_leave(struct sim_plugin_guard *guard, struct sim_black_box
     process.in_call = false;
     process.forked = false;
     return forked;
+}
+
+bool sim_plugin_guard_leave(struct sim_plugin_guard *guard, struct sim_black_box *box) {
+    return guard->watches && end_watch(guard, box);
 }

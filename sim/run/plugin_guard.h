@@ -10,6 +10,8 @@
 #include <stdint.h>
 
 struct sim_plugin_guard {
+    uint64_t limit; /* of the process; 0 = not asked yet */
+    bool resident;  /* only pages in memory count against it */
     bool watches;          /* the call going on */
     uint64_t bytes_before; /* of the process, when it began */
     uint64_t bytes_grown;  /* in watched calls so far */

@@ -159,6 +159,7 @@ static void dies_with_replica(struct sim_situations *s, wg_node_id node, wg_part
     met(s, SIM_MET_MAJORITY_DOWN, is_last_of_majority(s, p));
 }
 
+__attribute__((cold, noinline))
 static void on_end(struct sim_situations *s, const struct sim_fact *fact) {
     bool starting = false;
     uint32_t up = 0;
@@ -181,6 +182,7 @@ static void on_end(struct sim_situations *s, const struct sim_fact *fact) {
 
 /* --- other facts ------------------------------------------------------------------------------ */
 
+__attribute__((cold, noinline))
 static void on_resumed(struct sim_situations *s, wg_node_id node) {
     for (wg_partition_id p = 1; p <= s->partition_count; p++) {
         met(s, SIM_MET_OLD_LEADER_WAKES,
@@ -188,6 +190,7 @@ static void on_resumed(struct sim_situations *s, wg_node_id node) {
     }
 }
 
+__attribute__((cold, noinline))
 static void on_fault(struct sim_situations *s) {
     bool leaderless = false;
     for (wg_partition_id p = 1; p <= s->partition_count; p++) {
@@ -198,6 +201,7 @@ static void on_fault(struct sim_situations *s) {
     s->faults++;
 }
 
+__attribute__((cold, noinline))
 static void on_space(struct sim_situations *s, const struct sim_fact *fact) {
     bool all = true;
     met(s, SIM_MET_FULL_AT_LEADER,
@@ -209,6 +213,7 @@ static void on_space(struct sim_situations *s, const struct sim_fact *fact) {
     met(s, SIM_MET_FULL_EVERYWHERE, all);
 }
 
+__attribute__((cold, noinline))
 static void on_refused(struct sim_situations *s, wg_node_id node) {
     bool receives = false;
     for (wg_partition_id p = 1; p <= s->partition_count; p++) {
@@ -217,6 +222,7 @@ static void on_refused(struct sim_situations *s, wg_node_id node) {
     met(s, SIM_MET_FULL_IN_INSTALL, receives);
 }
 
+__attribute__((cold, noinline))
 static void on_clock(struct sim_situations *s, const struct sim_fact *fact) {
     struct broker *broker = &s->brokers[fact->node];
     met(s, SIM_MET_CLOCK_BACK_AT_LEADER,
@@ -298,6 +304,7 @@ void sim_situations_call(struct sim_situations *s, wg_node_id node, wg_partition
     replica_of(s, node, p)->in_call_until = until;
 }
 
+__attribute__((cold, noinline))
 static void on_role(struct sim_situations *s, wg_time now, wg_node_id node,
                     const struct wg_claim *claim) {
     struct replica *r = replica_of(s, node, claim->partition);

@@ -15,7 +15,7 @@ static struct sim_document *add(struct judge_deque *documents,
 
 static void set_content(struct sim_document *document, const void *bytes, size_t len) {
     document->bytes = len;
-    document->record.hash = wg_hash_bytes(bytes, len, 0);
+    document->record.hash = wg_digest_bytes(bytes, len, 0);
 }
 
 /* Protobuf's JSON writes large numbers as strings. 0: it is something else. */

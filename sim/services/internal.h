@@ -5,7 +5,7 @@
 #include "sim/judges/grow.h"
 #include "sim/services/services.h"
 
-/* What a timer is for. Their numbers are part of the run hash. */
+/* What a timer is for. */
 enum sim_service_timer {
     SIM_DUE_WAKE, /* which = service; of all others the exchange */
     SIM_DUE_SEND,

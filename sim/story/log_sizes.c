@@ -144,7 +144,7 @@ static void look_at(struct sim_log_sizes *sizes, wg_node_id node, wg_partition_i
     const struct wg_node *broker = sizes->c->brokers[node]->node;
     struct replica *replica = replica_of(sizes, node, p);
     struct wg_partition_view view;
-    if (broker == NULL || wg_node_inspect(broker, p, &view) != WG_OK || view.log_bytes == 0) {
+    if (broker == NULL || wg_node_glance(broker, p, &view) != WG_OK || view.log_bytes == 0) {
         return;
     }
     if (view.first_index != replica->first_index) {

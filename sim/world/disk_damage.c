@@ -43,6 +43,7 @@ static void corrupt_pending(struct wg_disk *disk, struct disk_inode *inode, uint
 
 static void corrupt_byte(struct wg_disk *disk, struct disk_inode *inode, uint64_t offset,
                          uint8_t xor_with) {
+    disk_inode_spell_out(disk, inode);
     corrupt_extents(disk, &inode->cache, offset, xor_with);
     if (offset < inode->durable_size) {
         corrupt_extents(disk, &inode->durable, offset, xor_with);
@@ -114,6 +115,7 @@ static struct disk_inode *draw_file(struct wg_disk *disk, enum sim_disk_files fi
                                     bool durable) {
     uint32_t count = 0;
     for (uint32_t i = 0; i < disk->cached.count; i++) {
+        disk_inode_spell_out(disk, disk->cached.items[i].inode);
         count += is_candidate(&disk->cached.items[i], files, durable);
     }
     if (count == 0) {

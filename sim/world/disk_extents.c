@@ -21,7 +21,8 @@ static void copy_items(struct disk_extent *to, const struct disk_extent *from, u
     }
 }
 
-static void reserve_one(struct disk_extents *list, struct sim_pool *pool) {
+__attribute__((noinline))
+void disk_extents_grow(struct disk_extents *list, struct sim_pool *pool) {
     if (list->count < list->capacity) {
         return;
     }
@@ -37,7 +38,7 @@ static void reserve_one(struct disk_extents *list, struct sim_pool *pool) {
 
 static void insert_at(struct disk_extents *list, struct sim_pool *pool, uint32_t index,
                       struct disk_extent extent) {
-    reserve_one(list, pool);
+    disk_extents_grow(list, pool);
     struct disk_extent *at = list->items + index;
     memmove(at + 1, at, (list->count - index) * sizeof *at);
     *at = extent;
@@ -75,6 +76,7 @@ static void drop_front(struct disk_extent *extent, uint64_t new_start) {
     extent->len -= cut;
 }
 
+__attribute__((noinline))
 void disk_extents_punch(struct disk_extents *list, struct sim_pool *pool, uint64_t start,
                         uint64_t end) {
     if (list->count == 0 || start >= end || end_of(&list->items[list->count - 1]) <= start) {
@@ -106,6 +108,7 @@ void disk_extents_punch(struct disk_extents *list, struct sim_pool *pool, uint64
     }
 }
 
+__attribute__((noinline))
 void disk_extents_overwrite(struct disk_extents *list, struct sim_pool *pool,
                             struct disk_extent extent) {
     uint64_t offset = extent.offset;
@@ -114,12 +117,13 @@ void disk_extents_overwrite(struct disk_extents *list, struct sim_pool *pool,
         return;
     }
     if (list->count == 0 || end_of(&list->items[list->count - 1]) <= offset) {
-        reserve_one(list, pool);
-        list->items[list->count++] = extent;
+        disk_extents_grow(list, pool);
+        disk_extents_append(list, extent);
         return;
     }
+    list->end = end_of(&extent) > list->end ? end_of(&extent) : list->end;
     struct disk_extent *there = &list->items[search(list, offset)];
-    if (there->offset == offset && there->len == extent.len) { /* a small file written anew */
+    if (there->offset == offset && there->len == extent.len) {
         wg_buf_unref(there->buf);
         *there = extent;
         return;
@@ -180,6 +184,7 @@ void disk_extents_copy(struct disk_extents *list, struct sim_pool *pool,
     memcpy(list->items, source->items, source->count * sizeof *list->items);
     list->count = source->count;
     list->capacity = source->count;
+    list->end = source->end;
     for (uint32_t i = 0; i < list->count; i++) {
         wg_buf_ref(list->items[i].buf);
     }

@@ -16,25 +16,38 @@ struct disk_extent {
 struct disk_extents {
     struct disk_extent *items;
     uint32_t count, capacity;
+    uint64_t end;  /* no extent reaches behind it */
     uint32_t hint; /* where the last search ended; readers go forward */
 };
 
 /* The same as disk_extents_write, for any case. */
 void disk_extents_overwrite(struct disk_extents *list, struct sim_pool *pool,
                             struct disk_extent extent);
+/* Room for one more. */
+void disk_extents_grow(struct disk_extents *list, struct sim_pool *pool);
+
+/* An extent that is not empty, at or behind `end`, for which there is room. */
+static inline void disk_extents_append(struct disk_extents *list, struct disk_extent extent) {
+    list->end = extent.offset + extent.len;
+    list->items[list->count++] = extent;
+}
+
 /* Puts a range of `buf` at `offset` over whatever is there; takes over one reference. Inline for
- * the usual case: behind everything, with room for one more. */
+ * the usual cases: behind everything, and a small file that is written anew. */
 static inline void disk_extents_write(struct disk_extents *list, struct sim_pool *pool,
                                       uint64_t offset, struct wg_buf *buf, uint32_t from,
                                       uint32_t len) {
-    struct disk_extent extent = {offset, buf, from, len};
-    uint32_t count = list->count;
-    if (len > 0 && count > 0 && count < list->capacity &&
-        list->items[count - 1].offset + list->items[count - 1].len <= offset) {
-        list->items[list->count++] = extent;
-        return;
+    struct disk_extent *first = list->items;
+    if (list->count == 1 && first->offset == offset && first->len == len) {
+        struct wg_buf *before = first->buf;
+        first->buf = buf;
+        first->from = from;
+        wg_buf_unref(before);
+    } else if (len > 0 && offset >= list->end && list->count < list->capacity) {
+        disk_extents_append(list, (struct disk_extent){offset, buf, from, len});
+    } else {
+        disk_extents_overwrite(list, pool, (struct disk_extent){offset, buf, from, len});
     }
-    disk_extents_overwrite(list, pool, extent);
 }
 /* Makes [start, end) zeros. */
 void disk_extents_punch(struct disk_extents *list, struct sim_pool *pool, uint64_t start,

@@ -80,6 +80,7 @@ static bool is_over(const struct wg_disk *disk) {
     return disk->env != NULL && disk->env->now + disk->env->cost >= disk->faults.slow_until;
 }
 
+__attribute__((cold, noinline))
 bool disk_disturb(struct wg_disk *disk, enum sim_disk_op op, enum sim_disk_call call,
                   uint32_t file) {
     if (disk->faults.latency[call] > 0 && !is_over(disk)) {
@@ -156,7 +157,9 @@ static void finish_earlier_syncs(struct wg_disk *disk, struct disk_inode *inode)
     }
 }
 
+__attribute__((cold, noinline))
 void disk_sync_failed(struct wg_disk *disk, struct disk_inode *inode) {
+    disk_inode_spell_out(disk, inode);
     finish_earlier_syncs(disk, inode);
     uint32_t outcome = sim_choose(&disk->crash, SITE_SYNC_ERROR, SYNC_ERRORS);
     if (outcome == SYNC_STILL_PENDING || inode->pending_count == 0) {

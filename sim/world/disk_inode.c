@@ -1,15 +1,12 @@
 /* One file's bytes: the cache that processes see, the durable content, and the ordered changes that
  * lie between them. Invariant: applying `pending` to the durable content in order gives the cache,
- * unless a failed sync made the disk forget some (disk_inode_forget). */
+ * unless a failed sync made the disk forget some (disk_inode_forget), once all is spelt out. */
 #include "sim/world/disk_model.h"
 
 #include <string.h>
 
-void *disk_grow(struct sim_pool *pool, void *items, uint32_t count, uint32_t *capacity,
-                size_t size) {
-    if (count < *capacity) {
-        return items;
-    }
+static void *__attribute__((noinline)) widen(struct sim_pool *pool, void *items, uint32_t count,
+                                             uint32_t *capacity, size_t size) {
     uint32_t wider = *capacity == 0 ? 8 : *capacity * 2;
     void *moved = sim_pool_alloc(pool, wider * size);
     if (count > 0) {
@@ -20,6 +17,11 @@ void *disk_grow(struct sim_pool *pool, void *items, uint32_t count, uint32_t *ca
     return moved;
 }
 
+void *disk_grow(struct sim_pool *pool, void *items, uint32_t count, uint32_t *capacity,
+                size_t size) {
+    return count < *capacity ? items : widen(pool, items, count, capacity, size);
+}
+
 struct disk_inode *disk_inode_new(struct wg_disk *disk) {
     struct disk_inode *inode = sim_pool_alloc(disk->pool, sizeof *inode);
     *inode = (struct disk_inode){0};
@@ -28,16 +30,19 @@ struct disk_inode *disk_inode_new(struct wg_disk *disk) {
     return inode;
 }
 
-void disk_inode_unref(struct wg_disk *disk, struct disk_inode *inode) {
-    SIM_ASSERT_ON(disk->node, inode->refs > 0);
-    if (--inode->refs > 0) {
-        return;
-    }
+static void __attribute__((noinline)) inode_free(struct wg_disk *disk, struct disk_inode *inode) {
     disk_inode_forget(disk, inode);
     sim_pool_release(disk->pool, inode->pending, inode->pending_capacity * sizeof *inode->pending);
     disk_extents_clear(&inode->cache, disk->pool);
     disk_extents_clear(&inode->durable, disk->pool);
     sim_pool_release(disk->pool, inode, sizeof *inode);
+}
+
+void disk_inode_unref(struct wg_disk *disk, struct disk_inode *inode) {
+    SIM_ASSERT_ON(disk->node, inode->refs > 0);
+    if (--inode->refs == 0) {
+        inode_free(disk, inode);
+    }
 }
 
 static void note_used(struct wg_disk *disk) {
@@ -65,6 +70,7 @@ void disk_inode_unuse(struct wg_disk *disk, struct disk_inode *inode) {
     disk_inode_unref(disk, inode);
 }
 
+__attribute__((noinline))
 static void set_size(struct wg_disk *disk, struct disk_inode *inode, uint64_t size) {
     if (inode->users > 0) {
         disk->counters.used_bytes += size - inode->size; /* unsigned: also when it shrinks */
@@ -83,9 +89,30 @@ static inline void note_pending(struct wg_disk *disk, struct disk_inode *inode,
     inode->pending[inode->pending_count++] = change;
 }
 
+static void __attribute__((noinline)) enter_appended(struct wg_disk *disk,
+                                                     struct disk_inode *inode) {
+    for (; inode->appended > 0; inode->appended--) {
+        struct disk_extent e = inode->cache.items[inode->cache.count - inode->appended];
+        wg_buf_ref(e.buf);
+        if (inode->appended > inode->unsynced) {
+            disk_extents_write(&inode->durable, disk->pool, e.offset, e.buf, e.from, e.len);
+        } else {
+            note_pending(disk, inode, (struct disk_change){e.offset, e.buf, e.from, e.len, 0});
+        }
+    }
+    inode->unsynced = 0;
+}
+
+void disk_inode_spell_out(struct wg_disk *disk, struct disk_inode *inode) {
+    if (inode->appended > 0) {
+        enter_appended(disk, inode);
+    }
+}
+
 void disk_inode_write(struct wg_disk *disk, struct disk_inode *inode, uint64_t offset,
                       struct wg_buf *buf, uint32_t from, uint32_t len) {
     SIM_ASSERT_ON(disk->node, len > 0 && from <= buf->len && len <= buf->len - from);
+    disk_inode_spell_out(disk, inode);
     note_pending(disk, inode,
                  (struct disk_change){offset, wg_buf_ref(buf), from, len, disk->after});
     disk_extents_write(&inode->cache, disk->pool, offset, buf, from, len);
@@ -95,6 +122,7 @@ void disk_inode_write(struct wg_disk *disk, struct disk_inode *inode, uint64_t o
 }
 
 void disk_inode_resize(struct wg_disk *disk, struct disk_inode *inode, uint64_t size) {
+    disk_inode_spell_out(disk, inode);
     note_pending(disk, inode, (struct disk_change){size, NULL, 0, 0, disk->after});
     disk_extents_punch(&inode->cache, disk->pool, size, UINT64_MAX);
     set_size(disk, inode, size);
@@ -125,19 +153,27 @@ static void drop_pending_front(struct disk_inode *inode, uint32_t count) {
     }
 }
 
-void disk_inode_commit(struct wg_disk *disk, struct disk_inode *inode, uint64_t upto) {
-    SIM_ASSERT_ON(disk->node, upto <= disk_inode_last_change(inode));
-    uint64_t covered = upto < inode->pending_first ? 0 : upto - inode->pending_first + 1;
-    uint32_t count = covered < inode->pending_count ? (uint32_t)covered : inode->pending_count;
-    for (uint32_t i = 0; i < count; i++) {
-        const struct disk_change *change = &inode->pending[i];
-        if (change->after != 0) {
-            disk_passed(disk, change->after);
-        }
+static void __attribute__((noinline, flatten))
+commit_pending(struct wg_disk *disk, struct disk_inode *inode, uint32_t count) {
+    const struct disk_change *end = inode->pending + count;
+    for (const struct disk_change *change = inode->pending; change < end; change++) {
+        disk_passed(disk, change->after);
         disk_inode_settle(disk, inode, change);
     }
-    if (count > 0) {
-        drop_pending_front(inode, count);
+    drop_pending_front(inode, count);
+}
+
+void disk_inode_commit(struct wg_disk *disk, struct disk_inode *inode, uint64_t upto) {
+    SIM_ASSERT_ON(disk->node, upto <= disk_inode_last_change(inode));
+    if (upto < inode->pending_first) {
+        return;
+    }
+    uint32_t count = (uint32_t)(upto - inode->pending_first + 1);
+    if (inode->unsynced > 0) {
+        inode->unsynced -= count;
+        inode->pending_first += count;
+    } else {
+        commit_pending(disk, inode, count);
     }
 }
 
@@ -161,6 +197,7 @@ static void move_covered(struct wg_disk *disk, const struct disk_inode *inode, u
 }
 
 void disk_inode_undo(struct wg_disk *disk, struct disk_inode *inode) {
+    disk_inode_spell_out(disk, inode);
     uint32_t kept_from = inode->pending_count;
     for (uint32_t i = inode->pending_count; i-- > 0;) {
         if (!disk_never_issued(disk, inode->pending[i].after)) {

@@ -1,7 +1,7 @@
 /* Inside of the simulated disk, shared by its own files only: sim_disk.c (operations),
  * disk_inode.c (one file's bytes), disk_names.c (paths), disk_crash.c (loss of power),
  * disk_faults.c (ordered faults), disk_damage.c (harm to stored bytes), disk_exchange.c (another
- * disk in its place), disk_readers.c (judges). */
+ * disk in its place), disk_readers.c (judges), disk_calm.c (writes that cannot fail). */
 #ifndef SIM_WORLD_DISK_MODEL_H
 #define SIM_WORLD_DISK_MODEL_H
 
@@ -27,6 +27,11 @@ struct disk_inode {
     struct disk_change *pending; /* in order; none of it durable */
     uint32_t pending_count, pending_capacity;
     uint64_t pending_first; /* number of pending[0]; changes of a file are numbered from 1 */
+    /* Nearly all writes to a journal go behind its last one, and are synced before anything goes
+     * wrong. Such are the last `appended` extents of the cache: they are entered in neither
+     * `pending`, which is empty, nor `durable` until disk_inode_spell_out. */
+    uint32_t appended;
+    uint32_t unsynced; /* the last of them, which are pending */
 };
 
 /* Sorted by path in byte order. */
@@ -137,8 +142,10 @@ void disk_inode_write(struct wg_disk *disk, struct disk_inode *inode, uint64_t o
 void disk_inode_resize(struct wg_disk *disk, struct disk_inode *inode, uint64_t size);
 /* Number of the last change made. */
 static inline uint64_t disk_inode_last_change(const struct disk_inode *inode) {
-    return inode->pending_first + inode->pending_count - 1;
+    return inode->pending_first + inode->pending_count + inode->unsynced - 1;
 }
+/* Before anybody reads or changes `pending` or `durable`, or changes the cache. */
+void disk_inode_spell_out(struct wg_disk *disk, struct disk_inode *inode);
 /* Makes the pending changes up to that number durable. */
 void disk_inode_commit(struct wg_disk *disk, struct disk_inode *inode, uint64_t upto);
 /* Forgets all pending changes: they stay in the cache and never become durable. */
@@ -180,6 +187,30 @@ void disk_charge(struct wg_disk *disk, wg_time ns);
 /* Completes a fact with this disk's node and the time and hands it on. */
 void disk_emit_at(struct wg_disk *disk, struct sim_fact *fact, wg_time now);
 void disk_syncs_drop(struct wg_disk *disk);
+
+static inline wg_time disk_per_kib(wg_time ns, uint64_t bytes) {
+    return (wg_time)((uint64_t)ns * bytes / 1024);
+}
+/* Of the change that was made last; returns its fact. */
+static inline struct sim_fact disk_count_write(struct wg_disk *disk, const struct disk_inode *inode,
+                                               uint64_t offset, const void *bytes, uint32_t len) {
+    disk->counters.writes++;
+    disk->counters.written_bytes += len;
+    return (struct sim_fact){.kind = SIM_FACT_DISK_WRITE,
+                             .node = disk->node,
+                             .a = inode->number,
+                             .b = offset,
+                             .c = disk_inode_last_change(inode),
+                             .ptr = bytes,
+                             .len = len};
+}
+
+/* --- disk_calm.c --- */
+/* One process, no fault, somebody who listens, and marks are allowed. */
+bool disk_is_calm(const struct wg_disk *disk);
+/* All of a buffer that is not empty, within the size of the file, on such a disk. */
+wg_status disk_write_whole(struct wg_disk *disk, struct disk_inode *inode, uint64_t offset,
+                           struct wg_buf *buf);
 
 /* --- disk_faults.c --- */
 /* Whether the call fails, when disk->disturbed. Charges what makes it slow. `file` = inode or 0. */

@@ -19,33 +19,40 @@ char *disk_text_copy(struct sim_pool *pool, const char *text) {
     return copy;
 }
 
+__attribute__((noinline))
 void disk_text_release(struct sim_pool *pool, char *text) {
     if (text != NULL) {
         sim_pool_release(pool, text, strlen(text) + 1);
     }
 }
 
-uint32_t disk_names_search(const struct disk_names *names, const char *path) {
+/* Where `path` is, or belongs. */
+static uint32_t locate(const struct disk_names *names, const char *path, bool *ret_found) {
     uint32_t low = 0;
     uint32_t high = names->count;
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
-        if (strcmp(names->items[middle].path, path) < 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
+        int order = strcmp(names->items[middle].path, path);
+        if (order == 0) {
+            *ret_found = true;
+            return middle;
         }
+        low = order < 0 ? middle + 1 : low;
+        high = order < 0 ? high : middle;
     }
+    *ret_found = false;
     return low;
 }
 
-static bool is_at(const struct disk_names *names, uint32_t index, const char *path) {
-    return index < names->count && strcmp(names->items[index].path, path) == 0;
+uint32_t disk_names_search(const struct disk_names *names, const char *path) {
+    bool found;
+    return locate(names, path, &found);
 }
 
 struct disk_inode *disk_names_get(const struct disk_names *names, const char *path) {
-    uint32_t index = disk_names_search(names, path);
-    return is_at(names, index, path) ? names->items[index].inode : NULL;
+    bool found;
+    uint32_t index = locate(names, path, &found);
+    return found ? names->items[index].inode : NULL;
 }
 
 /* Cached names keep a file's size counted; durable ones only keep the file. */
@@ -70,8 +77,9 @@ static void inode_unnamed(struct wg_disk *disk, const struct disk_names *names,
 void disk_names_set(struct wg_disk *disk, struct disk_names *names, const char *path,
                     struct disk_inode *inode) {
     inode_named(disk, names, inode);
-    uint32_t index = disk_names_search(names, path);
-    if (is_at(names, index, path)) {
+    bool found;
+    uint32_t index = locate(names, path, &found);
+    if (found) {
         inode_unnamed(disk, names, names->items[index].inode);
         names->items[index].inode = inode;
         return;
@@ -93,8 +101,9 @@ static void remove_at(struct wg_disk *disk, struct disk_names *names, uint32_t i
 }
 
 bool disk_names_remove(struct wg_disk *disk, struct disk_names *names, const char *path) {
-    uint32_t index = disk_names_search(names, path);
-    if (!is_at(names, index, path)) {
+    bool found;
+    uint32_t index = locate(names, path, &found);
+    if (!found) {
         return false;
     }
     remove_at(disk, names, index);
@@ -118,7 +127,7 @@ static void change_release(struct wg_disk *disk, struct disk_name_change *change
 /* --- changes that wait for a sync ------------------------------------------------------------- */
 
 /* Many changes may wait, and each sync of a directory looks at them all: it compares hashes. */
-static uint64_t hash_of(const char *path) { return wg_hash_bytes(path, strlen(path), 0); }
+static uint64_t hash_of(const char *path) { return wg_digest_bytes(path, strlen(path), 0); }
 
 /* Length of the part of a path that names its directory. */
 static size_t dir_length(const char *path) {
@@ -157,7 +166,7 @@ void disk_names_note(struct wg_disk *disk, enum disk_name_change_kind kind, cons
                                   .to = to == NULL ? NULL : disk_text_copy(disk->pool, to),
                                   .path_hash = hash_of(path),
                                   .to_hash = to == NULL ? 0 : hash_of(to),
-                                  .dir_hash = wg_hash_bytes(entry, dir_length(entry), 0),
+                                  .dir_hash = wg_digest_bytes(entry, dir_length(entry), 0),
                                   .inode = inode};
 }
 
@@ -193,7 +202,7 @@ static bool names_path(const struct disk_name_change *change, const char *path, 
 /* "" and "." are the data directory itself. */
 static uint64_t hash_of_dir(const char *dir) {
     size_t len = strcmp(dir, ".") == 0 ? 0 : strlen(dir);
-    return wg_hash_bytes(dir, len > 0 && dir[len - 1] == '/' ? len - 1 : len, 0);
+    return wg_digest_bytes(dir, len > 0 && dir[len - 1] == '/' ? len - 1 : len, 0);
 }
 
 /* Marks what the sync covers, from the last change to the first, so that what a covered rename
@@ -203,11 +212,12 @@ static uint32_t mark_covered(struct wg_disk *disk, const char *dir, uint64_t upt
     uint32_t first = disk->change_count;
     for (uint32_t i = disk->change_count; i-- > 0;) {
         struct disk_name_change *change = &disk->changes[i];
-        if (change->number <= upto && change->dir_hash == dir_hash) {
-            change->marked = true;
+        if (!change->marked && (change->dir_hash != dir_hash || change->number > upto)) {
+            continue;
         }
-        first = change->marked ? i : first;
-        for (uint32_t j = 0; change->marked && change->to != NULL && j < i; j++) {
+        change->marked = true;
+        first = i;
+        for (uint32_t j = 0; change->to != NULL && j < i; j++) {
             if (names_path(&disk->changes[j], change->path, change->path_hash)) {
                 disk->changes[j].marked = true;
             }
@@ -216,6 +226,7 @@ static uint32_t mark_covered(struct wg_disk *disk, const char *dir, uint64_t upt
     return first;
 }
 
+__attribute__((noinline))
 void disk_names_commit(struct wg_disk *disk, const char *dir, uint64_t upto) {
     SIM_ASSERT_ON(disk->node, upto <= disk->change_number);
     uint32_t kept = mark_covered(disk, dir, upto);

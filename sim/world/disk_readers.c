@@ -42,9 +42,11 @@ static uint64_t read_content(struct disk_extents *list, uint64_t size, uint64_t 
 uint64_t sim_disk_durable_read(struct wg_disk *disk, const char *path, uint64_t offset, void *out,
                                uint64_t len) {
     struct disk_inode *inode = disk_names_get(&disk->durable, path);
-    return inode == NULL
-               ? 0
-               : read_content(&inode->durable, inode->durable_size, offset, out, len);
+    if (inode == NULL) {
+        return 0;
+    }
+    disk_inode_spell_out(disk, inode);
+    return read_content(&inode->durable, inode->durable_size, offset, out, len);
 }
 
 bool sim_disk_cached_size(struct wg_disk *disk, const char *path, uint64_t *ret_size) {

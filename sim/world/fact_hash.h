@@ -1,33 +1,40 @@
-/* Folds a world fact into the run hash. Long byte contents go in by their length, head and tail:
+/* Folds facts and claims into a run's hashes. Long contents go in by their length, head and tail:
  * journal frames carry a checksum of the rest in their head. */
 #ifndef SIM_WORLD_FACT_HASH_H
 #define SIM_WORLD_FACT_HASH_H
 
 #include "sim/kernel/run_hash.h"
 #include "sim/world/facts.h"
+#include "waggle/trace.h"
 
 #define SIM_FACT_HASH_HEAD 48u
 #define SIM_FACT_HASH_TAIL 16u
 
 static inline uint64_t sim_fact_digest(const uint8_t *bytes, uint32_t len) {
     if (len <= SIM_FACT_HASH_HEAD + SIM_FACT_HASH_TAIL) {
-        return wg_hash_bytes(bytes, len, len);
+        return wg_digest_bytes(bytes, len, 0);
     }
-    uint64_t head = wg_hash_bytes(bytes, SIM_FACT_HASH_HEAD, len);
-    return wg_hash_bytes(bytes + len - SIM_FACT_HASH_TAIL, SIM_FACT_HASH_TAIL, head);
+    uint64_t head = wg_digest_bytes(bytes, SIM_FACT_HASH_HEAD, len);
+    return wg_digest_step(head, bytes + len - SIM_FACT_HASH_TAIL);
+}
+
+static inline bool sim_fact_lacks_digest(const struct sim_fact *fact) {
+    return fact->len > 0 && fact->digest == 0;
 }
 
 static inline void sim_run_hash_fact(struct sim_run_hash *hash, const struct sim_fact *fact) {
-    uint64_t who = (uint64_t)fact->kind << 56 ^ (uint64_t)fact->node << 28 ^ fact->partition;
-    sim_run_hash_words(hash, (uint64_t)fact->at ^ who, wg_hash_mix(fact->a, fact->b));
-    if ((fact->c | fact->d) != 0) {
-        sim_run_hash_words(hash, fact->c, fact->d);
-    }
-    if (fact->len == 0) {
-        return;
-    }
-    uint64_t digest = fact->digest != 0 ? fact->digest : sim_fact_digest(fact->ptr, fact->len);
-    sim_run_hash_words(hash, digest, fact->len);
+    uint64_t digest =
+        sim_fact_lacks_digest(fact) ? sim_fact_digest(fact->ptr, fact->len) : fact->digest;
+    uint64_t words[] = {fact->kind, fact->node, fact->partition ^ digest, (uint64_t)fact->at,
+                        fact->a,    fact->b,    fact->c,                  fact->d};
+    sim_run_hash_words(hash, words);
+}
+
+static inline void sim_run_hash_claim(struct sim_run_hash *hash, wg_time at, wg_node_id node,
+                                      const struct wg_claim *claim) {
+    uint64_t words[] = {claim->kind, node,     claim->partition, (uint64_t)at,
+                        claim->a,    claim->b, claim->c,         claim->d};
+    sim_run_hash_words(hash, words);
 }
 
 #endif

@@ -143,15 +143,15 @@ struct sim_fact {
     uint32_t kind; /* enum sim_fact_kind */
     wg_node_id node;
     wg_partition_id partition;
+    uint32_t len; /* of the bytes at `ptr` */
     wg_time at;
     uint64_t a, b, c, d;
     const void *ptr; /* valid during the call */
-    uint32_t len;
     uint64_t digest; /* sim_fact_digest of the bytes where it is known already, else 0 */
     /* For judges only, not part of the hash. REPLY with a rejection: its type; DISK_RESIZE of an
      * empty file: bytes that were free before, + 1; MESSAGE_SENT: its bytes; OBJECT: 1 = the store
      * has damaged what it was given, or what it answered; FAULT_BEGIN, FAULT_END: its
-     * exporter + 1. */
+     * exporter + 1; DISK_WRITE: a number that only writes of these very bytes have, 0 = none. */
     uint64_t more;
 };
 

@@ -144,6 +144,7 @@ struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port
 
 /* --- instances ----------------------------------------------------------------------------- */
 
+__attribute__((noinline))
 static struct wg_exporter_ctx *instance_new(struct sim_plugin_port *port, wg_node_id node,
                                             uint32_t exporter, uint32_t instance,
                                             int32_t partition) {
@@ -534,6 +535,7 @@ static uint64_t call_position(const struct wg_plugin_call *call) {
     return call->kind == WG_PLUGIN_EXPORT ? (uint64_t)call->record->position : 0;
 }
 
+__attribute__((noinline))
 static void destroy(struct sim_plugin_port *port, struct wg_exporter_ctx **slot,
                     const struct wg_plugin_call *call, wg_time now) {
     struct wg_exporter_ctx *ctx = *slot;

@@ -48,7 +48,6 @@
 #include "sim/world/sim_disk.h"
 
 #include "sim/world/disk_model.h"
-#include "sim/world/fact_hash.h"
 
 #include <string.h>
 
@@ -149,8 +148,6 @@ static void charge(struct wg_disk *disk, wg_time ns) {
 }
 
 void disk_charge(struct wg_disk *disk, wg_time ns) { charge(disk, ns); }
-
-static wg_time per_kib(wg_time ns, uint64_t bytes) { return ns * (wg_time)bytes / 1024; }
 
 static void emit(struct wg_disk *disk, struct sim_fact *fact) {
     if (disk->fact == NULL) {
@@ -299,26 +296,14 @@ static wg_status disk_size(struct wg_disk *disk, wg_file file, uint64_t *ret_siz
     return WG_OK;
 }
 
-/* Of the bytes written, for the run hash. Every replica of a partition stores the same buffer, so
- * it is worked out once and kept there. */
-static uint64_t digest_of(struct wg_buf *buf, uint32_t from, uint32_t len) {
-    if (from > 0 || len < buf->len || (buf->env->flags & WG_ENV_NO_MARKS) != 0) {
-        return 0;
-    }
-    if ((buf->marks & WG_BUF_DIGEST) == 0) {
-        buf->digest = sim_fact_digest(buf->bytes, len);
-        buf->marks |= WG_BUF_DIGEST;
-    }
-    return buf->digest;
-}
-
-static wg_status disk_write(struct wg_disk *disk, wg_file file, uint64_t offset, struct wg_buf *buf,
-                            uint32_t from, uint32_t len) {
+static wg_status __attribute__((noinline))
+write_any(struct wg_disk *disk, wg_file file, uint64_t offset, struct wg_buf *buf, uint32_t from,
+          uint32_t len) {
     struct disk_inode *inode = inode_of(disk, file);
     if (inode == NULL || from > buf->len || len > buf->len - from || offset > UINT64_MAX - len) {
         return WG_INVALID;
     }
-    charge(disk, per_kib(disk->options.write_per_kib, len));
+    charge(disk, disk_per_kib(disk->options.write_per_kib, len));
     if (fails(disk, SIM_DISK_WRITE, SIM_CALL_WRITE, inode->number)) {
         return WG_IO;
     }
@@ -330,17 +315,18 @@ static wg_status disk_write(struct wg_disk *disk, wg_file file, uint64_t offset,
     }
     disk_inode_write(disk, inode, offset, wg_buf_ref(buf), from, len);
     disk_doubt_others(disk);
-    disk->counters.writes++;
-    disk->counters.written_bytes += len;
-    struct sim_fact fact = {.kind = SIM_FACT_DISK_WRITE,
-                            .a = inode->number,
-                            .b = offset,
-                            .c = disk_inode_last_change(inode),
-                            .ptr = buf->bytes + from,
-                            .len = len,
-                            .digest = digest_of(buf, from, len)};
+    struct sim_fact fact = disk_count_write(disk, inode, offset, buf->bytes + from, len);
     emit(disk, &fact);
     return WG_OK;
+}
+
+static wg_status disk_write(struct wg_disk *disk, wg_file file, uint64_t offset, struct wg_buf *buf,
+                            uint32_t from, uint32_t len) {
+    struct disk_inode *inode = inode_of(disk, file);
+    bool whole = inode != NULL && from == 0 && len == buf->len && offset + len > offset &&
+                 offset + len <= inode->size;
+    return whole && disk_is_calm(disk) ? disk_write_whole(disk, inode, offset, buf)
+                                       : write_any(disk, file, offset, buf, from, len);
 }
 
 /* A view over several extents or over zeros: a buffer of its own. */
@@ -364,7 +350,7 @@ static wg_status disk_view(struct wg_disk *disk, wg_file file, uint64_t offset, 
     }
     uint64_t left = offset < inode->size ? inode->size - offset : 0;
     len = left < len ? (uint32_t)left : len;
-    charge(disk, per_kib(disk->options.read_per_kib, len));
+    charge(disk, disk_per_kib(disk->options.read_per_kib, len));
     if (fails(disk, SIM_DISK_VIEW, SIM_CALL_READ, inode->number)) {
         return WG_IO;
     }
@@ -390,14 +376,13 @@ static void charge_sync(struct wg_disk *disk, bool something_to_write) {
                      sim_exponential(&disk->noise, SITE_SYNC_JITTER, disk->options.sync_jitter));
 }
 
-static void sync_begin(struct wg_disk *disk, struct disk_sync sync) {
+static inline void sync_begin(struct wg_disk *disk, struct disk_inode *inode, char *dir,
+                              uint64_t upto) {
     disk->syncs = disk_grow(disk->pool, disk->syncs, disk->sync_count, &disk->sync_capacity,
                             sizeof *disk->syncs);
-    sync.job = disk->job;
-    sync.owner = disk->env;
-    sync.number = ++disk->sync_number;
-    disk->after = sync.number;
-    disk->syncs[disk->sync_count++] = sync;
+    disk->after = ++disk->sync_number;
+    disk->syncs[disk->sync_count++] =
+        (struct disk_sync){disk->env, disk->after, disk->job, false, inode, dir, upto};
     disk->job_synced = true;
     disk->counters.syncs++;
 }
@@ -407,13 +392,13 @@ static wg_status disk_sync(struct wg_disk *disk, wg_file file) {
     if (inode == NULL) {
         return WG_INVALID;
     }
-    charge_sync(disk, inode->pending_count > 0);
+    charge_sync(disk, inode->pending_count + inode->unsynced > 0);
     if (fails(disk, SIM_DISK_SYNC, SIM_CALL_SYNC, inode->number)) {
         disk_sync_failed(disk, inode);
         return WG_IO;
     }
     inode->refs++;
-    sync_begin(disk, (struct disk_sync){.inode = inode, .upto = disk_inode_last_change(inode)});
+    sync_begin(disk, inode, NULL, disk_inode_last_change(inode));
     return WG_OK;
 }
 
@@ -422,8 +407,7 @@ static wg_status disk_sync_dir(struct wg_disk *disk, const char *dir) {
     if (fails(disk, SIM_DISK_SYNC, SIM_CALL_SYNC, 0)) {
         return WG_IO;
     }
-    sync_begin(disk, (struct disk_sync){.dir = disk_text_copy(disk->pool, dir),
-                                        .upto = disk->change_number});
+    sync_begin(disk, NULL, disk_text_copy(disk->pool, dir), disk->change_number);
     return WG_OK;
 }
 
@@ -537,10 +521,12 @@ static void sync_finish(struct wg_disk *disk, const struct disk_sync *sync, wg_t
 static void sync_release(struct wg_disk *disk, struct disk_sync *sync) {
     if (sync->inode != NULL) {
         disk_inode_unref(disk, sync->inode);
+    } else {
+        disk_text_release(disk->pool, sync->dir);
     }
-    disk_text_release(disk->pool, sync->dir);
 }
 
+__attribute__((flatten))
 void sim_disk_job_end(struct wg_disk *disk, uint64_t job, wg_time now) {
     SIM_ASSERT_ON(disk->node, job <= disk->job);
     if (disk->process_gone) {
@@ -550,24 +536,16 @@ void sim_disk_job_end(struct wg_disk *disk, uint64_t job, wg_time now) {
     while (first < disk->sync_count && disk->syncs[first].job != job) {
         first++;
     }
-    if (first == disk->sync_count) {
-        return; /* most jobs asked for none */
+    uint32_t behind = first;
+    for (; behind < disk->sync_count && disk->syncs[behind].job == job; behind++) {
+        struct disk_sync *sync = &disk->syncs[behind];
+        sync_finish(disk, sync, now);
+        sync_release(disk, sync);
     }
-    for (uint32_t i = first; i < disk->sync_count; i++) {
-        if (disk->syncs[i].job == job) {
-            sync_finish(disk, &disk->syncs[i], now);
-        }
+    while (behind < disk->sync_count) {
+        disk->syncs[first++] = disk->syncs[behind++];
     }
-    uint32_t kept = first;
-    for (uint32_t i = first; i < disk->sync_count; i++) {
-        struct disk_sync sync = disk->syncs[i];
-        if (sync.job == job) {
-            sync_release(disk, &sync);
-        } else {
-            disk->syncs[kept++] = sync;
-        }
-    }
-    disk->sync_count = kept;
+    disk->sync_count = first;
 }
 
 /* --- ends --- */

@@ -222,6 +222,11 @@ static wg_time travel_time(const struct sim_net *net, struct link *link, uint32_
     return time;
 }
 
+static inline wg_time in_order(struct link *link, wg_time at) {
+    link->last_arrival = at > link->last_arrival ? at : link->last_arrival;
+    return link->last_arrival;
+}
+
 /* Time of arrival of the message itself, in order unless it is one that others pass. */
 static wg_time arrival(struct sim_net *net, struct link *link, uint32_t bytes, wg_time now) {
     wg_time at = now + travel_time(net, link, bytes);
@@ -230,16 +235,11 @@ static wg_time arrival(struct sim_net *net, struct link *link, uint32_t bytes, w
         wg_time mean = link->now.reorder_delay;
         return at + mean + sim_exponential(&link->stream, SITE_REORDER_DELAY, mean);
     }
-    if (at < link->last_arrival) {
-        at = link->last_arrival;
-    }
-    link->last_arrival = at;
-    return at;
+    return in_order(link, at);
 }
 
-struct sim_route sim_net_route(struct sim_net *net, uint32_t from, uint32_t to, uint32_t bytes,
-                               wg_time now) {
-    SIM_ASSERT(from != to && now >= 0);
+static struct sim_route __attribute__((noinline))
+route_any(struct sim_net *net, uint32_t from, uint32_t to, uint32_t bytes, wg_time now) {
     struct link *link = link_for_use(net, from, to);
     struct sim_route route = {0};
     net->counters.sent++;
@@ -264,7 +264,21 @@ struct sim_route sim_net_route(struct sim_net *net, uint32_t from, uint32_t to, 
     return route;
 }
 
+struct sim_route sim_net_route(struct sim_net *net, uint32_t from, uint32_t to, uint32_t bytes,
+                               wg_time now) {
+    SIM_ASSERT(from != to && now >= 0);
+    struct link *link = link_at(net, from, to);
+    if (!link->started || link->now.latency > 0 ||
+        (link->now.cut | link->now.loss | link->now.reorder | link->now.duplicate) != 0) {
+        return route_any(net, from, to, bytes, now);
+    }
+    net->counters.sent++;
+    return (struct sim_route){.count = 1,
+                              .at = {in_order(link, now + travel_time(net, link, bytes))}};
+}
+
 /* Whether a fault that loses messages of this kind alone takes the message. */
+__attribute__((noinline))
 static bool loses_kind(struct sim_net *net, const struct wg_message *message) {
     struct link *link = link_for_use(net, message->from, message->to);
     for (uint32_t i = 0; i < net->effect_count; i++) {
@@ -288,6 +302,7 @@ static struct sim_fact fact_of(const struct wg_message *message, enum sim_fact_k
                              .b = message->kind};
 }
 
+__attribute__((noinline))
 static void emit_lost(struct sim_net *net, const struct wg_message *message, uint32_t why,
                       wg_time now) {
     if (net->fact != NULL) {
@@ -297,6 +312,7 @@ static void emit_lost(struct sim_net *net, const struct wg_message *message, uin
     }
 }
 
+__attribute__((flatten))
 uint32_t sim_net_send(struct sim_net *net, struct wg_message *message, wg_time now,
                       struct sim_delivery out[SIM_NET_DELIVERIES]) {
     SIM_ASSERT_ON(message->from, message->from != message->to && message->to < net->nodes);

@@ -111,7 +111,7 @@ bool sim_sink_put(struct sim_sink_session *session, wg_time now, wg_position pos
         session->pending = grown;
     }
     struct sim_sink_put *put = &session->pending[session->count++];
-    *put = (struct sim_sink_put){position, wg_hash_bytes(bytes, len, 0)};
+    *put = (struct sim_sink_put){position, wg_digest_bytes(bytes, len, 0)};
     tell(session, SIM_FACT_SINK_PUT, now, put);
     return true;
 }

@@ -17,7 +17,7 @@ struct wg_buf;
  * on a fresh copy without marks. env->flags can switch marks off, which must not change a run. */
 enum wg_buf_mark {
     WG_BUF_CHECKSUM_OK = 1u << 0,
-    WG_BUF_DIGEST = 1u << 1 /* `digest` is set; the host's, the engine does not look at it */
+    WG_BUF_DIGEST = 1u << 1 /* `digest` and `identity` are set; the engine looks at neither */
 };
 
 struct wg_buf {
@@ -28,6 +28,7 @@ struct wg_buf {
     uint32_t record_count; /* of `records` */
     struct wg_record *records; /* decoded batch or NULL; owned, see codec/batch.h */
     uint64_t digest;           /* of all the bytes, if marked */
+    uint64_t identity;         /* if marked: 0, or a number that no other buffer of the run has */
     uint8_t bytes[];
 };
 

@@ -46,6 +46,13 @@ struct wg_env_ops {
         __attribute__((noreturn));
 };
 
+/* Where a host collects what the running job emits: the next free places, and their ends. While
+ * there are some the engine may fill them itself, which saves a call and a copy. */
+struct wg_outbox {
+    struct wg_effect *effect, *effects_end;
+    struct wg_claim *claim, *claims_end;
+};
+
 struct wg_env {
     const struct wg_env_ops *ops;
     const struct wg_disk_ops *disk_ops;
@@ -61,6 +68,7 @@ struct wg_env {
                             may read differently now */
     wg_time cost;       /* virtual ns that the running job has cost so far; see wg_charge */
     uint64_t *situations; /* [WG_SITUATION_COUNT], counted up by wg_met; NULL = nobody counts */
+    struct wg_outbox *outbox; /* NULL = all goes through ops->emit and ops->claim */
 };
 
 /* The running job is in that situation. Nothing that it does may depend on it. */
@@ -82,6 +90,11 @@ static inline void wg_free(struct wg_env *env, void *ptr, size_t size) {
 }
 static inline void wg_claim(struct wg_env *env, enum wg_claim_kind kind, wg_partition_id partition,
                             uint64_t a, uint64_t b, uint64_t c, uint64_t d) {
+    struct wg_outbox *outbox = env->outbox;
+    if (__builtin_expect(outbox != NULL && outbox->claim != outbox->claims_end, 1)) {
+        *outbox->claim++ = (struct wg_claim){(uint32_t)kind, partition, a, b, c, d};
+        return;
+    }
     struct wg_claim claim = {(uint32_t)kind, partition, a, b, c, d};
     env->ops->claim(env, &claim);
 }

@@ -22,6 +22,10 @@ struct wg_partition_view {
 /* WG_NOT_FOUND if the broker has no replica of it. */
 WG_MUST_USE wg_status wg_node_inspect(const struct wg_node *node, wg_partition_id partition,
                                       struct wg_partition_view *ret_view);
+/* The same without a look into state and entries, for who asks often: `last_processed`,
+ * `lowest_exported` and `last_position` say that there is none. */
+WG_MUST_USE wg_status wg_node_glance(const struct wg_node *node, wg_partition_id partition,
+                                     struct wg_partition_view *ret_view);
 /* Stored position of exporter `exporter` in that replica's live state; WG_NOT_FOUND = no row. */
 WG_MUST_USE wg_status wg_node_exporter_position(const struct wg_node *node, wg_partition_id partition,
                                                 uint32_t exporter, wg_position *ret_position);

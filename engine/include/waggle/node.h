@@ -328,15 +328,37 @@ struct wg_effect {
     } u;
 };
 
+/* An effect in the host's outbox, or else in `spare`; the caller fills `u` and ends it. */
+static inline struct wg_effect *wg_effect_begin(struct wg_env *env, struct wg_effect *spare,
+                                                enum wg_effect_kind kind, wg_partition_id partition,
+                                                enum wg_actor actor) {
+    struct wg_outbox *outbox = env->outbox;
+    bool has_room = outbox != NULL && outbox->effect != outbox->effects_end;
+    struct wg_effect *effect = __builtin_expect(has_room, 1) ? outbox->effect++ : spare;
+    effect->kind = (uint8_t)kind;
+    effect->actor = (uint8_t)actor;
+    effect->coalesce = false;
+    effect->partition = partition;
+    return effect;
+}
+static inline void wg_effect_end(struct wg_env *env, const struct wg_effect *spare,
+                                 const struct wg_effect *effect) {
+    if (effect == spare) {
+        env->ops->emit(env, effect);
+    }
+}
+
 static inline void wg_emit_post(struct wg_env *env, wg_partition_id partition, enum wg_actor actor,
                                 enum wg_post what, bool coalesce, uint64_t value, uint64_t value2,
                                 void *ptr) {
-    struct wg_effect effect = {.kind = WG_EFFECT_POST,
-                               .actor = (uint8_t)actor,
-                               .coalesce = coalesce,
-                               .partition = partition,
-                               .u.post = {(uint32_t)what, value, value2, ptr}};
-    env->ops->emit(env, &effect);
+    struct wg_effect spare;
+    struct wg_effect *effect = wg_effect_begin(env, &spare, WG_EFFECT_POST, partition, actor);
+    effect->coalesce = coalesce;
+    effect->u.post.what = (uint32_t)what;
+    effect->u.post.value = value;
+    effect->u.post.value2 = value2;
+    effect->u.post.ptr = ptr;
+    wg_effect_end(env, &spare, effect);
 }
 static inline void wg_emit_timer(struct wg_env *env, wg_partition_id partition, enum wg_actor actor,
                                  uint32_t slot, wg_time at) {
@@ -347,9 +369,11 @@ static inline void wg_emit_timer(struct wg_env *env, wg_partition_id partition, 
     env->ops->emit(env, &effect);
 }
 static inline void wg_emit_send(struct wg_env *env, struct wg_message *message) {
-    struct wg_effect effect = {
-        .kind = WG_EFFECT_SEND, .partition = message->partition, .u.message = message};
-    env->ops->emit(env, &effect);
+    struct wg_effect spare;
+    struct wg_effect *effect =
+        wg_effect_begin(env, &spare, WG_EFFECT_SEND, message->partition, WG_ACTOR_RAFT);
+    effect->u.message = message;
+    wg_effect_end(env, &spare, effect);
 }
 
 /* --- configuration --------------------------------------------------------------------------- */

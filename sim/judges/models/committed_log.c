@@ -146,11 +146,33 @@ static struct judge_entry *candidate(const struct judge_canon *canon, wg_index i
     return entry;
 }
 
+static inline struct judge_entry *add_candidate(struct sim_judges *b, wg_node_id node,
+                                                wg_partition_id p, struct judge_entry **head,
+                                                const struct judge_frame *frame, uint64_t chain) {
+    struct judge_entry *entry = decode(judge_canon(b, p), frame, !b->setup->raft_only);
+    entry->chain = chain;
+    entry->identity = 0;
+    entry->next = *head;
+    *head = entry;
+    if (node != WG_NODE_NONE) {
+        judge_tell_written(b, node, p, entry);
+    }
+    return entry;
+}
+
+struct judge_entry *judge_canon_offer_next(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                                           const struct judge_frame *frame, uint64_t chain) {
+    struct judge_entry **head = judge_deque_push_blank(&judge_canon(b, p)->candidates);
+    *head = NULL;
+    return add_candidate(b, node, p, head, frame, chain);
+}
+
 bool judge_canon_offer(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                        const struct judge_frame *frame, uint64_t chain) {
     struct judge_canon *canon = judge_canon(b, p);
     wg_index last = judge_canon_last(canon);
     if (frame->index <= last || frame->index - last > FARTHEST_CANDIDATE) {
+        canon->passed_over = canon->passed_over || frame->index > last;
         return false;
     }
     struct judge_entry *known = candidate(canon, frame->index, frame->term, frame->checksum);
@@ -159,16 +181,9 @@ bool judge_canon_offer(struct sim_judges *b, wg_node_id node, wg_partition_id p,
         return false;
     }
     while (canon->candidates.count < frame->index - last) {
-        judge_deque_push(&canon->candidates);
+        *(struct judge_entry **)judge_deque_push_blank(&canon->candidates) = NULL;
     }
-    struct judge_entry **head = judge_canon_candidates(canon, frame->index);
-    struct judge_entry *entry = decode(canon, frame, !b->setup->raft_only);
-    entry->chain = chain;
-    entry->next = *head;
-    *head = entry;
-    if (node != WG_NODE_NONE) {
-        judge_tell_written(b, node, p, entry);
-    }
+    add_candidate(b, node, p, judge_canon_candidates(canon, frame->index), frame, chain);
     return false;
 }
 
@@ -217,6 +232,7 @@ static void keep_meta(struct judge_canon *canon, const struct judge_record *reco
     canon->last_position = record->position;
 }
 
+__attribute__((noinline))
 static void tell_clients(const struct sim_judge_setup *setup, wg_partition_id p,
                          const struct judge_entry *entry) {
     for (uint32_t i = 0; i < entry->count; i++) {
@@ -233,13 +249,9 @@ static void tell_clients(const struct sim_judge_setup *setup, wg_partition_id p,
     }
 }
 
+__attribute__((noinline))
 static void tell_judges(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     struct judge_canon *canon = judge_canon(b, p);
-    if (b->setup->raft_only) {
-        canon->last_position = entry->highest > canon->last_position ? entry->highest
-                                                                     : canon->last_position;
-        return;
-    }
     judge_tell_new_entry(b, p, entry);
     for (uint32_t i = 0; i < entry->count; i++) {
         keep_meta(canon, &entry->records[i]);
@@ -257,7 +269,7 @@ static void tell_judges(struct sim_judges *b, wg_partition_id p, const struct ju
 }
 
 /* The next one in the canonical log. */
-static void add(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+static inline void add(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     struct judge_canon *canon = judge_canon(b, p);
     uint64_t chain = judge_canon_chain(canon, entry->index - 1);
     struct judge_canon_entry *kept = judge_deque_push_blank(&canon->entries);
@@ -267,6 +279,10 @@ static void add(struct sim_judges *b, wg_partition_id p, const struct judge_entr
     kept->count = entry->count;
     /* Judges that are told look it up. */
     kept->highest = entry->highest > canon->last_position ? entry->highest : canon->last_position;
+    if (b->setup->raft_only) {
+        canon->last_position = kept->highest;
+        return;
+    }
     judge_heard_keep(b, p, entry);
     tell_judges(b, p, entry);
     if (b->setup->committed != NULL) {
@@ -364,6 +380,7 @@ static void weigh(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_i
     if (held == HELD_BUT_OWN_SYNC && may_wait) {
         replica->waiting_since = replica->waiting == 0 ? b->now : replica->waiting_since;
         replica->waiting = index;
+        judge_canon(b, p)->awaits_sync = true;
         return;
     }
     replica->waiting = 0;
@@ -381,13 +398,20 @@ void judge_canon_settle(struct sim_judges *b, wg_node_id node, wg_partition_id p
     }
 }
 
-void judge_canon_synced(struct sim_judges *b, wg_partition_id p) {
+static void __attribute__((noinline)) weigh_waiting(struct sim_judges *b, wg_partition_id p) {
+    judge_canon(b, p)->awaits_sync = false;
     const struct wg_partition_options *members = judge_members(b, p);
     for (uint32_t i = 0; i < members->member_count; i++) {
         wg_node_id node = members->members[i];
         if (node < b->setup->brokers && judge_replica(b, node, p)->waiting != 0) {
             weigh(b, node, p, judge_replica(b, node, p)->waiting, true);
         }
+    }
+}
+
+void judge_canon_synced(struct sim_judges *b, wg_partition_id p) {
+    if (judge_canon(b, p)->awaits_sync) {
+        weigh_waiting(b, p);
     }
 }
 

@@ -50,6 +50,8 @@ struct judge_entry {
     struct judge_entry *next; /* another one with the same index */
     /* While it waits: chain of all frames that were stored as it, 0 = unknown or several. */
     uint64_t chain;
+    uint64_t chain_before; /* of the log behind which it was stored first, if it has an identity */
+    uint64_t identity;     /* of the bytes of that write, if they were this frame alone; or 0 */
     wg_index index;
     wg_term term;
     wg_position lowest, highest;
@@ -84,15 +86,16 @@ struct judge_canon {
     wg_position last_position; /* highest committed, 0 = none */
     bool follows_flow;         /* its entries do */
     bool keeps_values;
+    bool passed_over; /* a frame was too far ahead to be kept */
+    bool awaits_sync; /* some replica's claim may be waiting */
     uint64_t committed;
 };
 
 #define JUDGE_CHAIN_START UINT64_C(0x9AE16A3B2F90404F) /* chain of the empty log */
 static inline uint64_t judge_chain_next(uint64_t chain, wg_index index, wg_term term,
                                         uint32_t checksum) {
-    uint64_t next = (chain ^ index) * UINT64_C(0xFF51AFD7ED558CCD);
-    next = (next ^ (next >> 29) ^ term) * UINT64_C(0xC4CEB9FE1A85EC53);
-    next = (next ^ (next >> 32) ^ checksum) * UINT64_C(0x9E3779B97F4A7C15);
+    const uint64_t odd = UINT64_C(0xFF51AFD7ED558CCD);
+    uint64_t next = (((chain ^ index) * odd ^ term) * odd ^ checksum) * odd;
     return (next ^ (next >> 31)) | 1;
 }
 
@@ -134,7 +137,14 @@ static inline struct judge_entry **judge_canon_candidates(const struct judge_can
  * this one entry was ever stored at its index since it waits, always behind the same log. */
 bool judge_canon_offer(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                        const struct judge_frame *frame, uint64_t chain);
-/* The same, inline for the second and later disks of an entry. */
+/* Whether `index` is the one behind all that any disk has stored. */
+static inline bool judge_canon_is_next(const struct judge_canon *canon, wg_index index) {
+    return index == judge_canon_last(canon) + canon->candidates.count + 1 && !canon->passed_over;
+}
+/* judge_canon_offer of a frame with such an index; returns its entry. */
+struct judge_entry *judge_canon_offer_next(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                                           const struct judge_frame *frame, uint64_t chain);
+/* judge_canon_offer, inline for the second and later disks of an entry. */
 static inline bool judge_canon_store(struct sim_judges *b, struct judge_canon *canon,
                                      wg_node_id node, wg_partition_id p,
                                      const struct judge_frame *frame, uint64_t chain) {

@@ -262,24 +262,25 @@ static uint64_t packed_file(const struct judge_path *path, bool known) {
                       : (uint64_t)FILE_OTHER << 62;
 }
 
+/* 0 = it was never opened. */
+static inline uint64_t packed_of(const struct sim_judges *b, wg_node_id node, uint64_t file) {
+    if (node >= b->broker_count || file >= b->brokers[node].files.count) {
+        return 0;
+    }
+    return ((const uint64_t *)(const void *)b->brokers[node].files.data)[file];
+}
+
 /* The mirror of the replica whose raft.meta that file is, or NULL. */
 static struct judge_mirror *mirror_of_meta(const struct sim_judges *b, wg_node_id node,
                                            uint64_t file) {
-    if (node >= b->setup->brokers || file >= b->brokers[node].files.count) {
-        return NULL;
-    }
-    uint64_t packed = ((const uint64_t *)(const void *)b->brokers[node].files.data)[file];
+    uint64_t packed = packed_of(b, node, file);
     bool meta = KIND_OF(packed) == FILE_OTHER && (uint32_t)packed == JUDGE_PATH_META;
     return meta ? judge_mirror(b, node, PARTITION_OF(packed)) : NULL;
 }
 
 static bool segment_of_file(const struct sim_judges *b, wg_node_id node, uint64_t file,
                             wg_partition_id *ret_p, uint32_t *ret_number) {
-    if (node >= b->setup->brokers || file >= b->brokers[node].files.count) {
-        return false;
-    }
-    const uint64_t *files = (const void *)b->brokers[node].files.data;
-    uint64_t packed = files[file];
+    uint64_t packed = packed_of(b, node, file);
     if (KIND_OF(packed) != FILE_SEGMENT) {
         return false;
     }
@@ -296,17 +297,11 @@ wg_partition_id judge_mirror_segment_of(const struct sim_judges *b, wg_node_id n
 }
 
 wg_partition_id judge_mirror_partition(const struct sim_judges *b, wg_node_id node, uint64_t file) {
-    if (node >= b->setup->brokers || file >= b->brokers[node].files.count) {
-        return 0;
-    }
-    return PARTITION_OF(((const uint64_t *)(const void *)b->brokers[node].files.data)[file]);
+    return PARTITION_OF(packed_of(b, node, file));
 }
 
 wg_partition_id judge_mirror_taking(const struct sim_judges *b, wg_node_id node, uint64_t file) {
-    if (node >= b->setup->brokers || file >= b->brokers[node].files.count) {
-        return 0;
-    }
-    uint64_t packed = ((const uint64_t *)(const void *)b->brokers[node].files.data)[file];
+    uint64_t packed = packed_of(b, node, file);
     bool marker = KIND_OF(packed) == FILE_OTHER && (uint32_t)packed == JUDGE_PATH_SNAPSHOT_MARKER;
     return marker || KIND_OF(packed) == FILE_SNAPSHOT ? PARTITION_OF(packed) : 0;
 }
@@ -328,23 +323,11 @@ void judge_mirror_open(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
-/* A write to another file than a segment: of interest if it is raft.meta or a file of a snapshot that
- * is taken here. Those are written in one piece. */
-static void write_other(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->node >= b->setup->brokers || fact->a >= b->brokers[fact->node].files.count ||
-        fact->b != 0) {
-        return;
-    }
-    uint64_t packed = *(uint64_t *)judge_deque_at(&b->brokers[fact->node].files, (uint32_t)fact->a);
+/* The files of a snapshot that is taken here are written in one piece. */
+static void __attribute__((noinline)) write_snapshot(struct sim_judges *b,
+                                                     const struct sim_fact *fact, uint64_t packed) {
     wg_partition_id p = PARTITION_OF(packed);
     struct wg_bytes bytes = {fact->ptr, fact->len};
-    if (KIND_OF(packed) != FILE_SNAPSHOT) {
-        if ((uint32_t)packed == JUDGE_PATH_META) {
-            judge_mirror(b, fact->node, p)->term = judge_meta_term(bytes);
-            judge_mirror(b, fact->node, p)->noted = judge_meta_flushed(bytes);
-        }
-        return;
-    }
     struct judge_snapshot_metadata metadata;
     struct judge_snapshot_state state;
     if ((uint32_t)packed == JUDGE_PATH_SNAPSHOT_METADATA) {
@@ -354,6 +337,12 @@ static void write_other(struct sim_judges *b, const struct sim_fact *fact) {
         bool sound = judge_snapshot_state_read(bytes, &state);
         judge_tell_snapshot_rows(b, fact->node, p, sound ? &state : NULL);
     }
+}
+
+static inline void write_meta(struct judge_mirror *mirror, struct wg_bytes bytes) {
+    wg_term term = judge_meta_term(bytes);
+    mirror->noted = judge_meta_flushed(bytes);
+    mirror->term = term;
 }
 
 /* Whether it is the frame that stands there already (as after a sync that failed). Then nothing goes:
@@ -384,13 +373,8 @@ written_again(struct judge_mirror *mirror, struct judge_mirror_segment *segment,
     return true;
 }
 
-void judge_mirror_write(struct sim_judges *b, const struct sim_fact *fact) {
-    wg_partition_id p;
-    uint32_t number;
-    if (!segment_of_file(b, fact->node, fact->a, &p, &number)) {
-        write_other(b, fact);
-        return;
-    }
+void judge_mirror_write_any(struct sim_judges *b, const struct sim_fact *fact, wg_partition_id p,
+                            uint32_t number) {
     struct wg_bytes bytes = {fact->ptr, fact->len};
     uint64_t offset = fact->b;
     if (offset < JUDGE_DESCRIPTOR_BYTES) {
@@ -426,6 +410,18 @@ void judge_mirror_write(struct sim_judges *b, const struct sim_fact *fact) {
         }
         bytes = (struct wg_bytes){bytes.ptr + frame.total, bytes.len - frame.total};
         offset += frame.total;
+    }
+}
+
+void judge_mirror_write(struct sim_judges *b, const struct sim_fact *fact) {
+    uint64_t packed = packed_of(b, fact->node, fact->a);
+    if (KIND_OF(packed) == FILE_SEGMENT) {
+        judge_mirror_append(b, fact, PARTITION_OF(packed), (uint32_t)packed);
+    } else if (fact->b == 0 && KIND_OF(packed) == FILE_SNAPSHOT) {
+        write_snapshot(b, fact, packed);
+    } else if (fact->b == 0 && (uint32_t)packed == JUDGE_PATH_META) {
+        write_meta(judge_mirror(b, fact->node, PARTITION_OF(packed)),
+                   (struct wg_bytes){fact->ptr, fact->len});
     }
 }
 
@@ -555,13 +551,9 @@ static void meta_synced(struct judge_mirror *mirror) {
     }
 }
 
-void judge_mirror_synced(struct sim_judges *b, const struct sim_fact *fact) {
-    wg_partition_id p;
-    uint32_t number;
-    if (!segment_of_file(b, fact->node, fact->a, &p, &number)) {
-        meta_synced(mirror_of_meta(b, fact->node, fact->a));
-        return;
-    }
+static void __attribute__((noinline)) segment_synced(struct sim_judges *b,
+                                                     const struct sim_fact *fact, wg_partition_id p,
+                                                     uint32_t number) {
     struct judge_mirror *mirror = judge_mirror(b, fact->node, p);
     struct judge_mirror_segment *segment = segment_find(mirror, number);
     if (segment != NULL && segment->first != 0) {
@@ -570,11 +562,24 @@ void judge_mirror_synced(struct sim_judges *b, const struct sim_fact *fact) {
         if (mirror->damaged != 0) {
             mended_by_sync(b, fact->node, p, segment, before);
         }
-        advance_durable(mirror);
+        if (before == mirror->durable && segment->last == judge_mirror_last(mirror)) {
+            mirror->durable = segment->synced; /* no other segment has a part in it */
+        } else {
+            advance_durable(mirror);
+        }
         if (mirror->durable >= mirror->first) {
             mirror->reset_cover = 0;
         }
         judge_canon_synced(b, p);
+    }
+}
+
+void judge_mirror_synced(struct sim_judges *b, const struct sim_fact *fact) {
+    uint64_t packed = packed_of(b, fact->node, fact->a);
+    if (KIND_OF(packed) == FILE_SEGMENT) {
+        segment_synced(b, fact, PARTITION_OF(packed), (uint32_t)packed);
+    } else {
+        meta_synced(mirror_of_meta(b, fact->node, fact->a));
     }
 }
 

@@ -67,6 +67,12 @@ wg_partition_id judge_mirror_segment_of(const struct sim_judges *b, wg_node_id n
 /* The same for a file of a snapshot that is taken there: its state, its metadata, its checksums; else 0. */
 wg_partition_id judge_mirror_taking(const struct sim_judges *b, wg_node_id node, uint64_t file);
 
+/* A write to the segment with that number: by the short way if there is one, and by the long. */
+void judge_mirror_append(struct sim_judges *b, const struct sim_fact *fact, wg_partition_id p,
+                         uint32_t number);
+void judge_mirror_write_any(struct sim_judges *b, const struct sim_fact *fact, wg_partition_id p,
+                            uint32_t number);
+
 /* Handlers of DISK facts. */
 void judge_mirror_open(struct sim_judges *b, const struct sim_fact *fact);
 void judge_mirror_write(struct sim_judges *b, const struct sim_fact *fact);

@@ -189,23 +189,27 @@ void judge_ledger_forget(struct judge_ledger *ledger, wg_position below) {
 /* --- instances ------------------------------------------------------------------------------- */
 
 static bool knows_stream(const struct sim_judges *b, wg_partition_id p, uint64_t exporter) {
-    return p >= 1 && p <= b->setup->partition_count && exporter < b->setup->exporter_count;
+    return p - 1 < b->partition_count && exporter < b->exporter_count;
 }
 
-static struct judge_slot *slot_of(struct sim_judges *b, wg_node_id node,
-                                  struct judge_ledger *ledger,
-                                  uint64_t instance) {
+static void __attribute__((cold, noinline)) begin_slot(struct judge_slot *slot, uint64_t instance,
+                                                       uint64_t incarnation) {
+    struct judge_bits offered = slot->offered;
+    *slot = (struct judge_slot){.instance = instance,
+                                .incarnation = incarnation,
+                                .offered = offered,
+                                .start = WG_POSITION_NONE,
+                                .max_ack = WG_POSITION_NONE,
+                                .stored = WG_POSITION_NONE,
+                                .cause = SIM_DUP_UNEXPLAINED};
+}
+
+static inline struct judge_slot *slot_of(struct sim_judges *b, wg_node_id node,
+                                         struct judge_ledger *ledger, uint64_t instance) {
     struct judge_slot *slot = &ledger->slots[node];
     uint64_t incarnation = b->brokers[node].incarnation;
     if (slot->instance != instance || slot->incarnation != incarnation) {
-        struct judge_bits offered = slot->offered;
-        *slot = (struct judge_slot){.instance = instance,
-                                    .incarnation = incarnation,
-                                    .offered = offered,
-                                    .start = WG_POSITION_NONE,
-                                    .max_ack = WG_POSITION_NONE,
-                                    .stored = WG_POSITION_NONE,
-                                    .cause = SIM_DUP_UNEXPLAINED};
+        begin_slot(slot, instance, incarnation);
     }
     return slot;
 }
@@ -230,6 +234,7 @@ bool judge_ledger_was_offered(const struct judge_slot *slot, wg_position positio
 }
 
 /* Why a director instance that opens now may repeat what an earlier one delivered. */
+__attribute__((cold, noinline))
 static uint32_t cause_of_opening(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                                  const struct judge_ledger *ledger) {
     const struct judge_broker *broker = &b->brokers[node];
@@ -277,9 +282,6 @@ void judge_ledger_filter(struct sim_judges *b, const struct sim_fact *fact) {
 
 /* Who holds up whom: an instance answers each call but destroy. */
 static void note_call(struct sim_judges *b, const struct sim_fact *fact) {
-    if (!knows_stream(b, fact->partition, fact->b)) {
-        return;
-    }
     struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->b);
     ledger->last_call = fact->at;
     ledger->called_at = fact->c == WG_PLUGIN_DESTROY ? 0 : fact->at;
@@ -293,9 +295,6 @@ static void note_call(struct sim_judges *b, const struct sim_fact *fact) {
 static void note_answer(struct sim_judges *b, const struct sim_fact *fact) {
     uint64_t result = fact->c & 0xff;
     uint64_t kind = fact->c >> 8;
-    if (!knows_stream(b, fact->partition, fact->b)) {
-        return;
-    }
     struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->b);
     wg_time began = ledger->slots[fact->node].call_began; /* other brokers call meanwhile */
     began = began != 0 ? began : ledger->called_at;
@@ -458,7 +457,7 @@ bool sim_judges_log_holder(const struct sim_judges *b, wg_partition_id p,
 void judge_ledger_call(struct sim_judges *b, const struct sim_fact *fact) {
     note_call(b, fact);
     bool runs = fact->c == WG_PLUGIN_OPEN || fact->c == WG_PLUGIN_EXPORT;
-    if (!runs || !knows_stream(b, fact->partition, fact->b) || fact->node >= b->setup->brokers) {
+    if (!runs) {
         return;
     }
     struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->b);
@@ -534,8 +533,7 @@ static void deliver(struct sim_judges *b, const struct sim_fact *fact,
 
 void judge_ledger_return(struct sim_judges *b, const struct sim_fact *fact) {
     note_answer(b, fact);
-    if (fact->c >> 8 != WG_PLUGIN_EXPORT || !knows_stream(b, fact->partition, fact->b) ||
-        fact->node >= b->setup->brokers) {
+    if (fact->c >> 8 != WG_PLUGIN_EXPORT) {
         return;
     }
     if ((fact->c & 0xff) == WG_PLUGIN_OK) {
@@ -550,6 +548,7 @@ static bool vouches(const struct judge_slot *slot, wg_position position) {
 
 /* The first record that an acknowledgement of `acked` vouches for wrongly, 0 = none; notes them all. Looks at
  * each record once per instance. `opaque`: what the exporter was handed it may have stored. */
+__attribute__((noinline))
 static wg_position find_unsound(const struct sim_judges *b, wg_partition_id p,
                                 struct judge_ledger *ledger, struct judge_slot *slot,
                                 wg_position acked, bool opaque) {
@@ -582,6 +581,7 @@ bool judge_ledger_is_vouched(const struct judge_ledger *ledger, wg_position posi
 
 /* Records that the engine has passed over, as those before the start of the instance, are not its
  * own. */
+__attribute__((noinline))
 static void note_owed(struct judge_ledger *ledger, struct judge_slot *slot, wg_position acked) {
     wg_position to = acked < slot->last_offer ? acked : slot->last_offer;
     wg_position at = slot->owed_to > slot->first_offer ? slot->owed_to : slot->first_offer;
@@ -609,9 +609,6 @@ void judge_ledger_resumed(struct sim_judges *b, const struct sim_fact *fact) {
 }
 
 void judge_ledger_ack(struct sim_judges *b, const struct sim_fact *fact) {
-    if (!knows_stream(b, fact->partition, fact->b) || fact->node >= b->setup->brokers) {
-        return;
-    }
     struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->b);
     struct judge_slot *slot = slot_of(b, fact->node, ledger, fact->a);
     wg_position position = (wg_position)fact->c;
@@ -665,10 +662,8 @@ static void look_back(struct sim_judges *b, wg_partition_id p, uint32_t exporter
     }
 }
 
-static void note_use(struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
-    if (!judge_ledger_is_opaque(b, p, exporter)) {
-        return;
-    }
+__attribute__((cold, noinline))
+static void note_use(struct sim_judges *b, uint32_t exporter) {
     for (wg_partition_id each = 1; each <= b->setup->partition_count; each++) {
         judge_ledger(b, each, exporter)->uses_sink = true;
     }
@@ -681,7 +676,9 @@ void judge_ledger_put(struct sim_judges *b, const struct sim_fact *fact) {
     wg_position position = (wg_position)fact->b;
     if (knows_stream(b, fact->partition, fact->a) && !is_nonsense(b, fact->partition, position)) {
         struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->a);
-        note_use(b, fact->partition, (uint32_t)fact->a);
+        if (judge_ledger_is_opaque(b, fact->partition, (uint32_t)fact->a)) {
+            note_use(b, (uint32_t)fact->a);
+        }
         ledger->put_highest = position > ledger->put_highest ? position : ledger->put_highest;
     }
 }

@@ -149,19 +149,9 @@ void judge_enabled_role(struct sim_judges *b, wg_node_id node, const struct wg_c
     }
 }
 
-/* An active director opens it. */
-void judge_enabled_call(struct sim_judges *b, const struct sim_fact *fact) {
-    if (!judge_knows(b, fact->node, fact->partition) || fact->b >= b->setup->exporter_count) {
-        return;
-    }
+static void __attribute__((noinline)) note_open(struct sim_judges *b, const struct sim_fact *fact,
+                                                struct judge_setting *setting) {
     uint32_t exporter = (uint32_t)fact->b;
-    struct judge_setting *setting = setting_of(b, fact->node, fact->partition, exporter);
-    setting->calls += fact->c == WG_PLUGIN_EXPORT;
-    setting->open = fact->c == WG_PLUGIN_OPEN ||
-                    (setting->open && fact->c != WG_PLUGIN_CLOSE && fact->c != WG_PLUGIN_DESTROY);
-    if (fact->c != WG_PLUGIN_OPEN) {
-        return;
-    }
     struct judge_stream *stream = stream_of(b, fact->partition, exporter);
     const struct judge_slot *slot =
         &judge_ledger(b, fact->partition, exporter)->slots[fact->node];
@@ -178,6 +168,18 @@ void judge_enabled_call(struct sim_judges *b, const struct sim_fact *fact) {
         stream->settled_at = WG_POSITION_NONE;
     }
     settle(b, fact->partition, exporter);
+}
+
+/* An active director opens it. */
+void judge_enabled_call(struct sim_judges *b, const struct sim_fact *fact) {
+    uint32_t exporter = (uint32_t)fact->b;
+    struct judge_setting *setting = setting_of(b, fact->node, fact->partition, exporter);
+    setting->calls += fact->c == WG_PLUGIN_EXPORT;
+    setting->open = fact->c == WG_PLUGIN_OPEN ||
+                    (setting->open && fact->c != WG_PLUGIN_CLOSE && fact->c != WG_PLUGIN_DESTROY);
+    if (fact->c == WG_PLUGIN_OPEN) {
+        note_open(b, fact, setting);
+    }
 }
 
 /* What opens next starts with everything that is enabled. */

@@ -32,6 +32,7 @@ struct judge_filed {
 
 struct sim_judges {
     const struct sim_judge_setup *setup;
+    uint32_t broker_count, partition_count, exporter_count; /* the setup's, one load nearer */
     struct sim_disk_reader disks;
     wg_time now;
     uint32_t phase;
@@ -76,15 +77,15 @@ void judge_models_go_back(struct sim_judges *b);
 /* --- who is who ------------------------------------------------------------------------------ */
 
 static inline bool judge_knows(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
-    return node < b->setup->brokers && p >= 1 && p <= b->setup->partition_count;
+    return node < b->broker_count && p - 1 < b->partition_count;
 }
 static inline uint32_t judge_replica_number(const struct sim_judges *b, wg_node_id node,
                                             wg_partition_id p) {
-    return node * b->setup->partition_count + p - 1;
+    return (p - 1) * b->broker_count + node; /* replicas of a partition are used together */
 }
 static inline uint32_t judge_stream_number(const struct sim_judges *b, wg_partition_id p,
                                            uint32_t exporter) {
-    return (p - 1) * b->setup->exporter_count + exporter;
+    return (p - 1) * b->exporter_count + exporter;
 }
 static inline struct judge_replica *judge_replica(const struct sim_judges *b, wg_node_id node,
                                                   wg_partition_id p) {

@@ -26,7 +26,7 @@ static void on_unsound(struct sim_judges *b, wg_node_id node, wg_partition_id p,
 
 static void on_ack(struct sim_judges *b, const struct sim_fact *fact) {
     wg_partition_id p = fact->partition;
-    if (p < 1 || p > b->setup->partition_count || fact->b >= b->setup->exporter_count) {
+    if (p < 1 || p > b->setup->partition_count) {
         return;
     }
     judge_weigh(b, RULE_ACK_SOUNDNESS);

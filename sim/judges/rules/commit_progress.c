@@ -83,6 +83,7 @@ static wg_index find_waiting(const struct sim_judges *b, wg_partition_id p, wg_n
     return own && holders_of(b, p, leader, index) >= majority ? index : 0;
 }
 
+__attribute__((noinline))
 static void look(struct sim_judges *b, wg_partition_id p, struct waiting *w) {
     wg_node_id leader = leader_of(b, p);
     if (leader == WG_NODE_NONE || !is_in_touch(b, p, leader, leader)) {

@@ -110,8 +110,7 @@ static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
 }
 
 static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->c != WG_PLUGIN_EXPORT || !judge_knows(b, fact->node, fact->partition) ||
-        fact->b >= b->setup->exporter_count) {
+    if (fact->c != WG_PLUGIN_EXPORT) {
         return;
     }
     uint32_t exporter = (uint32_t)fact->b;

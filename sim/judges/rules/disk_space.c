@@ -61,11 +61,14 @@ static bool older_than_it_looks(const struct sim_judges *b, wg_node_id node,
 
 static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                             const struct judge_entry *entry) {
+    if (!is_short(b, node)) {
+        return;
+    }
     const struct judge_calm_broker *calm = &b->calm.brokers[node];
     wg_time since = calm->space_since > calm->held_up_since ? calm->space_since
                                                             : calm->held_up_since;
     since = calm->slowed_until > since ? calm->slowed_until : since;
-    if (!is_short(b, node) || entry->kind != JUDGE_APPLICATION || calm->held_up > 0 ||
+    if (entry->kind != JUDGE_APPLICATION || calm->held_up > 0 ||
         judge_replica(b, node, p)->role != WG_ROLE_LEADER || b->now < since + GRACE ||
         calm->clock_since > since || taken_at(b, node, entry) < since + GRACE ||
         older_than_it_looks(b, node, entry)) {
@@ -132,19 +135,15 @@ static void look_back(struct sim_judges *b, wg_node_id node, wg_partition_id p, 
 }
 
 static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
-    if (judge_knows(b, fact->node, fact->partition)) {
-        struct space *space = space_of(b, fact->partition);
-        space->last_call = b->now;
-        space->in_call = fact->c != WG_PLUGIN_DESTROY;
-    }
+    struct space *space = space_of(b, fact->partition);
+    space->last_call = b->now;
+    space->in_call = fact->c != WG_PLUGIN_DESTROY;
 }
 
 static void on_return(struct sim_judges *b, const struct sim_fact *fact) {
-    if (judge_knows(b, fact->node, fact->partition)) {
-        struct space *space = space_of(b, fact->partition);
-        space->in_call = (fact->c & 0xff) == WG_PLUGIN_PENDING;
-        space->failing = (fact->c & 0xff) == WG_PLUGIN_FAILED;
-    }
+    struct space *space = space_of(b, fact->partition);
+    space->in_call = (fact->c & 0xff) == WG_PLUGIN_PENDING;
+    space->failing = (fact->c & 0xff) == WG_PLUGIN_FAILED;
 }
 
 /* --- commands are taken again ---------------------------------------------------------------- */

@@ -30,8 +30,7 @@ static void check_content(struct sim_judges *b, const struct sim_fact *fact) {
 
 static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
     wg_partition_id p = fact->partition;
-    if (fact->c != WG_PLUGIN_EXPORT || !judge_knows(b, fact->node, p) ||
-        fact->b >= b->setup->exporter_count) {
+    if (fact->c != WG_PLUGIN_EXPORT) {
         return;
     }
     wg_position position = (wg_position)fact->d;
@@ -55,7 +54,7 @@ static uint32_t first_digest(struct judge_ledger *ledger, wg_position position, 
         return 0;
     }
     while (position - ledger->first_digest >= ledger->digests.count) {
-        judge_deque_push(&ledger->digests);
+        *(uint32_t *)judge_deque_push_blank(&ledger->digests) = 0;
     }
     uint32_t *first = judge_deque_at(&ledger->digests, (uint32_t)(position - ledger->first_digest));
     *first = *first == 0 ? digest : *first;

@@ -37,6 +37,7 @@ static void on_delivery(struct sim_judges *b, const struct judge_delivery *deliv
     }
 }
 
+__attribute__((cold, noinline))
 static void complain(struct sim_judges *b, const struct sim_fact *fact, const struct turns *turns,
                      const char *why) {
     judge_violate(b, RULE_EXPORT_ORDER, SIM_BLAME_ENGINE, fact->partition, (int32_t)fact->b,
@@ -46,6 +47,7 @@ static void complain(struct sim_judges *b, const struct sim_fact *fact, const st
 }
 
 /* Whether the failed attempt has settled itself: its exporter acknowledged the record. */
+__attribute__((cold, noinline))
 static bool is_settled(const struct sim_judges *b, const struct sim_fact *fact,
                        const struct turns *turns) {
     const struct judge_slot *slot =
@@ -76,9 +78,6 @@ static void take_turn(struct sim_judges *b, const struct sim_fact *fact, struct 
 }
 
 static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
-    if (!judge_knows(b, fact->node, fact->partition) || fact->b >= b->setup->exporter_count) {
-        return;
-    }
     struct turns *turns = turns_of(b, fact->node, fact->partition);
     switch (fact->c) {
     case WG_PLUGIN_CLOSE:
@@ -101,7 +100,7 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
 }
 
 static void on_return(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->c >> 8 != WG_PLUGIN_EXPORT || !judge_knows(b, fact->node, fact->partition)) {
+    if (fact->c >> 8 != WG_PLUGIN_EXPORT) {
         return;
     }
     struct turns *turns = turns_of(b, fact->node, fact->partition);

@@ -149,9 +149,6 @@ static void on_claim(struct sim_judges *b, wg_node_id node,
 }
 
 static void on_ack(struct sim_judges *b, const struct sim_fact *fact) {
-    if (!judge_knows(b, fact->node, fact->partition) || fact->b >= b->setup->exporter_count) {
-        return;
-    }
     struct row *row = row_of(b, fact->node, fact->partition, (uint32_t)fact->b);
     if (row->incarnation != b->brokers[fact->node].incarnation) {
         row->incarnation = b->brokers[fact->node].incarnation;

@@ -58,6 +58,7 @@ static const char *owner_of(const struct sim_judges *b, uint64_t digest, wg_part
     return NULL;
 }
 
+__attribute__((noinline))
 static void check(struct sim_judges *b, wg_node_id node, wg_partition_id p, uint32_t exporter,
                   uint64_t digest, const char *where) {
     judge_weigh(b, RULE_EXPORTER_ISOLATION);

@@ -74,9 +74,6 @@ static struct life *life_of(const struct sim_judges *b, const struct sim_fact *f
 }
 
 static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
-    if (!judge_knows(b, fact->node, fact->partition) || fact->b >= b->setup->exporter_count) {
-        return;
-    }
     judge_weigh(b, RULE_EXPORTER_LIFECYCLE);
     struct life *life = life_of(b, fact);
     uint64_t incarnation = b->brokers[fact->node].incarnation;
@@ -102,8 +99,7 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
 }
 
 static void on_return(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->c >> 8 != WG_PLUGIN_OPEN || !judge_knows(b, fact->node, fact->partition) ||
-        fact->b >= b->setup->exporter_count) {
+    if (fact->c >> 8 != WG_PLUGIN_OPEN) {
         return;
     }
     struct life *life = life_of(b, fact);

@@ -15,6 +15,7 @@
 #include "sim/judges/paths.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define LONGEST_NAME 96u
 
@@ -56,15 +57,15 @@ static void on_damage(struct sim_judges *b, const struct sim_fact *fact) {
 }
 
 static void on_open(struct sim_judges *b, const struct sim_fact *fact) {
-    struct judge_path path = judge_path_read(fact->ptr, fact->len);
-    for (wg_partition_id p = 1; fact->node < b->setup->brokers && p <= b->setup->partition_count;
+    wg_partition_id only = judge_path_read(fact->ptr, fact->len).partition; /* 0 = all */
+    wg_partition_id last = only == 0 ? b->partition_count : only;
+    for (wg_partition_id p = only == 0 ? 1 : only; p <= last && judge_knows(b, fact->node, p);
          p++) {
-        if (path.partition == 0 || path.partition == p) {
-            struct giving_up *state =
-                judge_state(b, RULE_GIVING_UP, judge_replica_number(b, fact->node, p));
-            snprintf(state->opened, sizeof state->opened, "%.*s", (int)fact->len,
-                     (const char *)fact->ptr);
-        }
+        struct giving_up *state =
+            judge_state(b, RULE_GIVING_UP, judge_replica_number(b, fact->node, p));
+        size_t len = fact->len < sizeof state->opened ? fact->len : sizeof state->opened - 1;
+        memcpy(state->opened, fact->ptr, len);
+        state->opened[len] = '\0';
     }
 }
 

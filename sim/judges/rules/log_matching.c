@@ -8,7 +8,8 @@
  * Memory: none of its own; 32 bytes per stored frame in the mirrors.
  *
  * A frame that judge_canon_store knows to agree with every other disk needs no comparison: it
- * equals the only entry that was stored at its index, whose first frame was compared with all. */
+ * equals the only entry that was stored at its index, whose first frame was compared with all.
+ * Nor does one with an index that no other disk has (known_frames.c). */
 #include "sim/judges/rule.h"
 
 static void __attribute__((cold, noinline))
@@ -40,15 +41,14 @@ static void on_frame(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                             wg_index index) {
     const struct sim_judge_setup *setup = b->setup;
     const struct wg_partition_options *members = &setup->partitions[p - 1];
-    const struct judge_mirror *mirrors = judge_mirror(b, 0, p); /* by node, with a stride */
-    size_t stride = setup->partition_count;
+    const struct judge_mirror *mirrors = judge_mirror(b, 0, p); /* by node */
     const wg_node_id *end = members->members + members->member_count;
-    const struct judge_mirror_frame *mine = judge_mirror_at(&mirrors[node * stride], index);
+    const struct judge_mirror_frame *mine = judge_mirror_at(&mirrors[node], index);
     for (const wg_node_id *other = members->members; other < end; other++) {
         if (*other == node || *other >= setup->brokers) {
             continue;
         }
-        const struct judge_mirror_frame *theirs = judge_mirror_at(&mirrors[*other * stride], index);
+        const struct judge_mirror_frame *theirs = judge_mirror_at(&mirrors[*other], index);
         if (theirs == NULL) {
             continue;
         }

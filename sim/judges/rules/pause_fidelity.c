@@ -35,6 +35,7 @@ static bool is_active(const struct sim_judges *b, wg_node_id node, wg_partition_
 
 /* --- what the operator says ------------------------------------------------------------------ */
 
+__attribute__((cold, noinline))
 static wg_position lowest_stored(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     wg_position lowest = WG_POSITION_MAX;
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
@@ -73,6 +74,7 @@ static void on_told(struct sim_judges *b, wg_node_id node, wg_partition_id p, ui
 /* --- records --------------------------------------------------------------------------------- */
 
 /* Whether an acknowledgement made while positions stood still has not come through. */
+__attribute__((cold, noinline))
 static void see_through(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     struct pause *pause = pause_of(b, node, p);
     if (pause->resumed_at == 0 || b->now < pause->resumed_at + RESUME_LIMIT) {
@@ -93,7 +95,7 @@ static void see_through(struct sim_judges *b, wg_node_id node, wg_partition_id p
 }
 
 static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->c != WG_PLUGIN_EXPORT || !judge_knows(b, fact->node, fact->partition)) {
+    if (fact->c != WG_PLUGIN_EXPORT) {
         return;
     }
     struct pause *pause = pause_of(b, fact->node, fact->partition);
@@ -114,7 +116,7 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
 }
 
 static void on_ack(struct sim_judges *b, const struct sim_fact *fact) {
-    if (!judge_knows(b, fact->node, fact->partition) || fact->b >= MOST_EXPORTERS) {
+    if (fact->b >= MOST_EXPORTERS) {
         return;
     }
     struct pause *pause = pause_of(b, fact->node, fact->partition);

@@ -91,6 +91,7 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
     }
 }
 
+__attribute__((noinline))
 static void look(struct sim_judges *b, wg_partition_id p) {
     wg_node_id leader = judge_leader(b, p);
     bool moves = leader != WG_NODE_NONE && b->calm.brokers[leader].held_up == 0 &&

@@ -16,6 +16,8 @@
 
 #include <string.h>
 
+#define RECENT 4u /* commands: a follower is seldom further behind */
+
 struct known {
     wg_position source;
     uint64_t hash;
@@ -50,7 +52,11 @@ static struct replays *replays_of(const struct sim_judges *b, wg_partition_id p)
 }
 
 static struct known *find_known(const struct replays *replays, wg_position source) {
-    uint32_t low = 0, high = replays->known.count;
+    uint32_t high = replays->known.count;
+    uint32_t low = high > RECENT ? high - RECENT : 0;
+    if (low > 0 && ((const struct known *)judge_deque_at(&replays->known, low))->source > source) {
+        low = 0;
+    }
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
         const struct known *known = judge_deque_at(&replays->known, middle);

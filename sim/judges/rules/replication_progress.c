@@ -41,6 +41,7 @@ static bool is_going_back(const struct sim_judges *b, wg_partition_id p, wg_node
     return progress->end > common && progress->asked <= progress->end - common + ASKED_BESIDES;
 }
 
+__attribute__((noinline))
 static void look_at(struct sim_judges *b, wg_partition_id p, wg_node_id leader, wg_node_id node) {
     struct progress *progress = progress_of(b, node, p);
     wg_index end = judge_mirror_last(judge_mirror(b, node, p));

@@ -25,7 +25,7 @@ static void on_claim(struct sim_judges *b, wg_node_id node,
 }
 
 static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->c != WG_PLUGIN_EXPORT || !judge_knows(b, fact->node, fact->partition)) {
+    if (fact->c != WG_PLUGIN_EXPORT) {
         return;
     }
     if (judge_replica(b, fact->node, fact->partition)->director != OPENED_ACTIVE) {

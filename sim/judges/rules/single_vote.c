@@ -23,6 +23,7 @@ static struct votes *votes_of(const struct sim_judges *b, wg_node_id node, wg_pa
     return all + judge_replica_number(b, node, p);
 }
 
+__attribute__((noinline))
 static void confirm(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     struct votes *votes = votes_of(b, node, p);
     if (!votes->open) {

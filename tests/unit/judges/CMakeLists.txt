@@ -2,6 +2,11 @@
 foreach(name log_judges record_judges rejections limits export_judges enabled_judges state_judges wire)
   wg_test(invariants_${name} SOURCES judge_world.c test_${name}.c DEPS sim_judges)
 endforeach()
+foreach(identity 0 1) # see judge_world.c
+  add_test(NAME invariants_log_judges_identity_${identity} COMMAND test_invariants_log_judges)
+  set_tests_properties(invariants_log_judges_identity_${identity} PROPERTIES LABELS unit
+                       ENVIRONMENT WAGGLE_TEST_IDENTITY=${identity})
+endforeach()
 wg_test(invariants_message_judges SOURCES test_message_judges.c DEPS sim_judges)
 wg_test(invariants_backup_judges SOURCES judge_world.c test_backup_judges.c DEPS sim_judges)
 wg_test(invariants_restore_judges SOURCES judge_world.c test_restore_judges.c DEPS sim_judges)

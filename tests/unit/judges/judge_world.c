@@ -1,6 +1,8 @@
 /* See judge_world.h. */
 #include "judge_world.h"
 
+#include "base/hash.h"
+
 #include "sim/judges/wire.h"
 #include "sim/world/epoch.h"
 
@@ -199,6 +201,13 @@ static void tell(struct world *w, struct sim_fact fact) {
     sim_judges_fact(w->judges, &fact);
 }
 
+/* Equal bytes stand for one shared buffer, unless all writes are to have the same identity: 0, as
+ * without that shortcut, or another one, as from an engine that writes into its buffers. */
+static uint64_t identity_of(const uint8_t *bytes, uint32_t len) {
+    const char *of_all = getenv("WAGGLE_TEST_IDENTITY");
+    return of_all != NULL ? strtoull(of_all, NULL, 10) : wg_hash_bytes(bytes, len, 0);
+}
+
 static void write_bytes(struct world *w, wg_node_id node, uint32_t offset, const uint8_t *bytes,
                         uint32_t len) {
     struct world_segment *segment = &w->segments[node][w->current[node]];
@@ -211,7 +220,8 @@ static void write_bytes(struct world *w, wg_node_id node, uint32_t offset, const
                               .b = offset,
                               .c = ++segment->change,
                               .ptr = bytes,
-                              .len = len});
+                              .len = len,
+                              .more = identity_of(bytes, len)});
 }
 
 static void write_descriptor(struct world *w, wg_node_id node, wg_index first) {

@@ -261,6 +261,20 @@ static void deque_of_steady_length_stays_small(void **state) {
     judge_deque_free(&deque);
 }
 
+static void content_hash_covers_every_byte_of_a_value(void **state) {
+    (void)state;
+    uint8_t bytes[300] = {0};
+    for (uint32_t len = 1; len <= sizeof bytes; len++) {
+        struct wg_record record = {.position = 1, .value = {bytes, len}};
+        uint32_t of_zeros = judge_content_hash(&record);
+        for (uint32_t at = 0; at < len; at++) {
+            bytes[at] = (uint8_t)(1u << len % 8);
+            assert_int_not_equal(judge_content_hash(&record), of_zeros);
+            bytes[at] = 0;
+        }
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(crc32c_gives_the_published_check_values),
@@ -271,6 +285,7 @@ int main(void) {
         cmocka_unit_test(map_int_passes_over_nested_values),
         cmocka_unit_test(array_items_are_told_one_by_one),
         cmocka_unit_test(details_of_a_variable_are_read),
+        cmocka_unit_test(content_hash_covers_every_byte_of_a_value),
         cmocka_unit_test(paths_are_told_apart),
         cmocka_unit_test(map_keeps_what_is_put_and_loses_what_is_removed),
         cmocka_unit_test(terms_keep_the_first_value_in_any_order),

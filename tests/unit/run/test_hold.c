@@ -71,13 +71,22 @@ static void a_paused_leader_is_replaced_and_hears_of_it_later(void **state) {
 static void what_waits_keeps_its_order(void **state) {
     (void)state;
     struct run_world *w = run_world_settled();
-    pause(w, (run_world_leader(w) + 1) % 3);
+    wg_node_id paused = (run_world_leader(w) + 1) % 3;
+    wg_time tie = w->c->now + WG_SECOND + 1;
+    uint32_t ties = 0;
+    pause(w, paused);
+    for (uint64_t i = 0; i < 3; i++) {
+        uint32_t timer = w->c->brokers[paused]->actors[0].number * WG_TIMER_SLOTS;
+        sim_cluster_push(w->c, tie, SIM_ITEM_TIMER, timer, 1000000 + i, NULL);
+    }
     run_world_until(w, w->c->now + 5 * WG_SECOND);
-    assert_true(w->c->held.count > 2);
+    assert_true(w->c->held.count > 5);
     for (uint32_t i = 1; i < w->c->held.count; i++) {
         const struct sim_item *a = &w->c->held.items[i - 1], *b = &w->c->held.items[i];
-        assert_true(a->at < b->at || (a->at == b->at && a->seq < b->seq));
+        assert_true(a->at <= b->at);
+        ties += a->at == tie && b->at == tie && a->a + 1 == b->a;
     }
+    assert_int_equal(ties, 2);
     run_world_free(w);
 }
 

@@ -30,7 +30,7 @@ static uint64_t struck(const struct run_world *w) {
 /* A job of that broker has begun which will say this at its end. */
 static void job_begins(struct run_world *w, wg_node_id node, uint32_t kind) {
     struct wg_claim claim = {.kind = (uint16_t)kind, .partition = 1};
-    struct sim_outbox outbox = {.claims = &claim, .claim_count = 1};
+    struct sim_outbox outbox = {.claims = &claim, .room.claim = &claim + 1};
     struct sim_actor actor = {
         .broker = run_world_broker(w, node), .partition = 1, .outbox = &outbox};
     sim_work_begins(&actor);

@@ -1,21 +1,18 @@
-/* Event queue against a list that is searched for its least (time, sequence). */
+/* Event queue against a list that is searched for its least (time, kind); kinds count up. */
 #include "world_env.h"
 
 #include "sim/kernel/queue.h"
-#include "sim/kernel/run_hash.h"
 
 #define MODEL_MAX 4096
 
 struct model {
     struct sim_item items[MODEL_MAX];
     size_t count;
-    uint64_t pushed;
     wg_time now;
 };
 
 static void model_push(struct model *model, struct sim_item item) {
     assert_true(model->count < MODEL_MAX);
-    item.seq = ++model->pushed;
     item.at = item.at < model->now ? model->now : item.at;
     model->items[model->count++] = item;
 }
@@ -25,7 +22,7 @@ static struct sim_item model_pop(struct model *model) {
     for (size_t i = 1; i < model->count; i++) {
         const struct sim_item *a = &model->items[i];
         const struct sim_item *b = &model->items[best];
-        if (a->at < b->at || (a->at == b->at && a->seq < b->seq)) {
+        if (a->at < b->at || (a->at == b->at && a->kind < b->kind)) {
             best = i;
         }
     }
@@ -63,7 +60,6 @@ static void check_pop(struct sim_queue *queue, struct model *model) {
     assert_true(sim_queue_pop(queue, &got));
     struct sim_item want = model_pop(model);
     assert_int_equal(got.at, want.at);
-    assert_int_equal(got.seq, want.seq);
     assert_int_equal(got.kind, want.kind);
     assert_int_equal(got.a, want.a);
     assert_ptr_equal(got.ptr, want.ptr);
@@ -114,13 +110,13 @@ static void test_many_items_grow(void **state) {
     struct sim_queue *queue = sim_queue_new();
     uint64_t random = 7;
     for (uint32_t i = 0; i < 100000; i++) {
-        struct sim_item item = {.at = (wg_time)test_below(&random, 1000000)};
+        struct sim_item item = {.at = (wg_time)test_below(&random, 1000000), .kind = i};
         sim_queue_push(queue, &item);
     }
     struct sim_item last = {.at = -1};
     struct sim_item item;
     while (sim_queue_pop(queue, &item)) {
-        assert_true(item.at > last.at || (item.at == last.at && item.seq > last.seq));
+        assert_true(item.at > last.at || (item.at == last.at && item.kind > last.kind));
         last = item;
     }
     assert_int_equal(sim_queue_count(queue), 0);
@@ -178,28 +174,38 @@ static void test_ties(void **state) {
                 tie_order(1, true) != tie_order(3, true));
 }
 
-static void test_run_hash_sees_every_field(void **state) {
+/* On a coarse grid, so that items of one time enter the wheel early, the short array late, and
+ * the wheel again when that is full. */
+static void test_equal_times_keep_their_order_near_and_far(void **state) {
     (void)state;
-    struct sim_item base = {.at = 1000, .seq = 1, .kind = 2, .target = 3, .a = 4};
-    struct sim_item variants[4] = {base, base, base, base};
-    variants[0].at++;
-    variants[1].kind++;
-    variants[2].target++;
-    variants[3].a++;
-    struct sim_run_hash want;
-    sim_run_hash_init(&want, 1);
-    sim_run_hash_event(&want, &base);
-    for (size_t i = 0; i < 4; i++) {
-        struct sim_run_hash got;
-        sim_run_hash_init(&got, 1);
-        sim_run_hash_event(&got, &variants[i]);
-        assert_true(got.value != want.value);
+    for (uint64_t seed = 1; seed <= 200; seed++) {
+        struct sim_queue *queue = sim_queue_new();
+        struct model *model = calloc(1, sizeof *model);
+        uint64_t random = seed;
+        for (uint32_t step = 0; step < 400; step++) {
+            struct sim_item item = {.at = model->now + (wg_time)test_below(&random, 8) * WG_MS,
+                                    .kind = step};
+            sim_queue_push(queue, &item);
+            model_push(model, item);
+            if (model->count > seed % 50) {
+                check_pop(queue, model);
+            }
+        }
+        free(model);
+        sim_queue_free(queue);
     }
-    struct sim_run_hash pointer;
-    sim_run_hash_init(&pointer, 1);
-    base.ptr = &pointer;
-    sim_run_hash_event(&pointer, &base);
-    assert_true(pointer.value == want.value);
+}
+
+static void test_the_end_of_time(void **state) {
+    (void)state;
+    struct sim_queue *queue = sim_queue_new();
+    for (uint32_t i = 0; i < 3; i++) {
+        struct sim_item item = {.at = WG_TIME_NEVER, .kind = i};
+        sim_queue_push(queue, &item);
+        assert_true(sim_queue_pop(queue, &item));
+        assert_int_equal(item.kind, i);
+    }
+    sim_queue_free(queue);
 }
 
 int main(void) {
@@ -208,7 +214,8 @@ int main(void) {
         cmocka_unit_test(test_many_items_grow),
         cmocka_unit_test(test_push_after_peek_is_seen),
         cmocka_unit_test(test_ties),
-        cmocka_unit_test(test_run_hash_sees_every_field),
+        cmocka_unit_test(test_the_end_of_time),
+        cmocka_unit_test(test_equal_times_keep_their_order_near_and_far),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

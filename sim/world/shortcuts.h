@@ -1,0 +1,22 @@
+/* Ways to do less work for the same run. Each can be switched off (`--shortcuts no-NAME`), and
+ * script/determinism shows that no result depends on it. */
+#ifndef SIM_WORLD_SHORTCUTS_H
+#define SIM_WORLD_SHORTCUTS_H
+
+#include "waggle/env.h"
+
+/* The simulator's own, beside the engine's (enum wg_env_flag) in the same word. */
+enum sim_shortcut_flag {
+    SIM_NO_KNOWN_FRAMES = 1U << 16, /* judges read a frame on each disk that stores it */
+    SIM_NO_LAZY_APPENDS = 1U << 17, /* disks enter every write as pending, then as durable */
+    SIM_NO_DIRECT_FACTS = 1U << 18, /* every listener is offered every fact and claim */
+    SIM_NO_NEAR_QUEUE = 1U << 19    /* every item goes through the wheel */
+};
+
+#define SIM_SHORTCUT_WORDS                                                                         \
+    "on|off|no-shared-bytes|no-marks|no-known-frames|no-lazy-appends|no-direct-facts|no-near-queue"
+
+/* The flags for one of these words; false = it is none. */
+bool sim_shortcuts_parse(const char *word, uint32_t *ret_flags);
+
+#endif

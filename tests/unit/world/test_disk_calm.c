@@ -1,0 +1,150 @@
+/* A disk that takes its shortcuts against one that does not, through the same drawn history. */
+#include "disk_fixture.h"
+
+#include "sim/world/fact_hash.h"
+#include "sim/world/shortcuts.h"
+
+#define PATH "partitions/1/raft-1.log"
+#define FILE_BYTES 4000U
+
+struct history {
+    struct disk_fixture f;
+    uint64_t random, end, job;
+    wg_file file;
+    struct sim_run_hash seen;
+};
+
+static void start(struct history *h) {
+    sim_disk_attach(h->f.disk, &h->f.env);
+    h->file = open_file(&h->f, PATH);
+    (void)h->f.ops->resize(h->f.disk, h->file, FILE_BYTES);
+    sync_now(&h->f, h->file);
+    sync_dir_now(&h->f, "partitions/1");
+    h->job = sim_disk_job_begin(h->f.disk);
+}
+
+static void look_at_bytes(struct history *h) {
+    char bytes[FILE_BYTES + 1];
+    uint64_t words[SIM_RUN_HASH_WORDS] = {(uint64_t)h->f.env.cost};
+    words[1] = wg_hash_bytes(bytes, durable_text(&h->f, PATH, bytes), 0);
+    words[2] = wg_hash_bytes(bytes, cached_text(&h->f, PATH, bytes), 0);
+    sim_run_hash_words(&h->seen, words);
+}
+
+static void disturb(struct history *h) {
+    struct wg_disk *disk = h->f.disk;
+    uint64_t somewhere = test_random(&h->random) % (h->end + 1);
+    switch (test_below(&h->random, 9)) {
+    case 0:
+        sim_disk_power_loss(disk, 0);
+        start(h);
+        break;
+    case 1:
+        sim_disk_process_ended(disk);
+        start(h);
+        break;
+    case 2:
+        sim_disk_fail_next(disk, SIM_DISK_SYNC, 1);
+        assert_int_equal(h->f.ops->sync(disk, h->file), WG_IO);
+        break;
+    case 3:
+        (void)sim_disk_rot(disk, SIM_FILES_ANY, somewhere % 2 == 0, 1, 0);
+        break;
+    case 4:
+        (void)sim_disk_misdirect(disk, SIM_FILES_ANY, 1, 0);
+        break;
+    case 5:
+        (void)sim_disk_corrupt(disk, PATH, somewhere, 1, 0);
+        break;
+    case 6:
+        assert_int_equal(h->f.ops->resize(disk, h->file, somewhere), WG_OK);
+        assert_int_equal(h->f.ops->resize(disk, h->file, FILE_BYTES), WG_OK);
+        h->end = somewhere;
+        break;
+    case 7:
+        write_fill(&h->f, h->file, somewhere, 30, 0xee);
+        break;
+    default:
+        look_at_bytes(h);
+        break;
+    }
+}
+
+static void step(struct history *h) {
+    uint32_t what = test_below(&h->random, 12);
+    if (what < 5) {
+        write_fill(&h->f, h->file, h->end, 40, (uint8_t)test_random(&h->random));
+        h->end += 40;
+    } else if (what < 7) {
+        assert_int_equal(h->f.ops->sync(h->f.disk, h->file), WG_OK);
+    } else if (what < 8) {
+        (void)sim_disk_job_begin(h->f.disk); /* another one writes while that sync is under way */
+    } else if (what < 11) {
+        sim_disk_job_end(h->f.disk, h->job, 0);
+        h->job = sim_disk_job_begin(h->f.disk);
+    } else {
+        disturb(h);
+    }
+    for (uint32_t kind = SIM_FACT_DISK_OPEN; kind <= SIM_FACT_DISK_DAMAGED; kind++) {
+        const struct sim_fact *last = &h->f.last[kind];
+        uint64_t words[SIM_RUN_HASH_WORDS] = {h->f.facts[kind], last->b, last->c, last->len};
+        sim_run_hash_words(&h->seen, words);
+    }
+}
+
+static uint64_t all_that_is_seen(uint64_t seed, uint32_t flags) {
+    struct history h = {.random = seed};
+    disk_fixture_open(&h.f, seed, 1U << 20);
+    h.f.env.flags = flags;
+    start(&h);
+    for (uint32_t i = 0; i < 100; i++) {
+        step(&h);
+    }
+    look_at_bytes(&h);
+    disk_fixture_close(&h.f);
+    return h.seen.value;
+}
+
+static void test_shortcuts_change_neither_bytes_nor_facts_nor_costs(void **state) {
+    (void)state;
+    for (uint64_t seed = 1; seed <= 500; seed++) {
+        uint64_t wanted = all_that_is_seen(seed, WG_ENV_NO_MARKS);
+        if (all_that_is_seen(seed, 0) != wanted ||
+            all_that_is_seen(seed, SIM_NO_LAZY_APPENDS) != wanted) {
+            fail_msg("seed %llu", (unsigned long long)seed);
+        }
+    }
+}
+
+static void test_an_identity_belongs_to_one_buffer(void **state) {
+    (void)state;
+    struct history h = {.random = 1};
+    disk_fixture_open(&h.f, 1, 1U << 20);
+    start(&h);
+    const struct sim_fact *written = &h.f.last[SIM_FACT_DISK_WRITE];
+    struct wg_buf *buf = wg_buf_copy(&h.f.env, "frame", 5);
+    assert_int_equal(h.f.ops->write(h.f.disk, h.file, 0, buf, 0, 5), WG_OK);
+    uint64_t identity = written->more;
+    assert_int_not_equal(identity, 0);
+    assert_int_equal(h.f.ops->write(h.f.disk, h.file, 5, buf, 0, 5), WG_OK);
+    assert_int_equal(written->more, identity);
+    assert_int_equal(h.f.ops->write(h.f.disk, h.file, 10, buf, 0, 4), WG_OK);
+    assert_int_equal(written->more, 0);
+    wg_buf_unref(buf);
+
+    struct wg_disk_view rotten;
+    assert_true(sim_disk_corrupt(h.f.disk, PATH, 2, 1, 0));
+    assert_int_equal(h.f.ops->view(h.f.disk, h.file, 0, 5, &rotten), WG_OK);
+    assert_int_equal(h.f.ops->write(h.f.disk, h.file, 20, rotten.buf, 0, 5), WG_OK);
+    assert_int_not_equal(written->more, identity);
+    wg_buf_unref(rotten.buf);
+    disk_fixture_close(&h.f);
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_shortcuts_change_neither_bytes_nor_facts_nor_costs),
+        cmocka_unit_test(test_an_identity_belongs_to_one_buffer),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

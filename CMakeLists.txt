@@ -32,6 +32,7 @@ set(WG_SANITIZE "" CACHE STRING "sanitizers, e.g. address,undefined")
 option(WG_COVERAGE "count line and branch coverage" OFF)
 option(WG_FUZZ "build libFuzzer targets (clang)" OFF)
 option(WG_LTO "link-time optimisation" OFF)
+set(WG_PROFILE "" CACHE STRING "generate or use: the two passes of `script/build tuned` (gcc)")
 
 if(PROJECT_IS_TOP_LEVEL)
   add_compile_options(-Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Werror)
@@ -52,6 +53,14 @@ if(WG_LTO)
   set(CMAKE_INTERPROCEDURAL_OPTIMIZATION ON)
   # Objects hold machine code too, so that tests can be linked without optimising all of it again.
   add_compile_options($<$<C_COMPILER_ID:GNU>:-ffat-lto-objects>)
+endif()
+
+if(WG_PROFILE STREQUAL "generate")
+  add_compile_options(-fprofile-generate -Wno-error)
+  add_link_options(-fprofile-generate)
+elseif(WG_PROFILE STREQUAL "use")
+  # What the training did not reach is optimised as usual. Warnings would depend on the profile.
+  add_compile_options(-fprofile-use -fprofile-partial-training -w)
 endif()
 
 find_package(PkgConfig REQUIRED)

@@ -7,8 +7,46 @@
 #define POLYNOMIAL 0x82F63B78u
 
 #if defined(__x86_64__)
+#define THIRD UINT64_C(128)
+
+/* What a third of zeros makes of each byte of the register; filled at the first use. */
+static uint32_t behind_zeros[4][256];
+
+__attribute__((target("sse4.2"), cold)) static void fill_behind_zeros(void) {
+    for (uint32_t i = 0; i < 4 * 256; i++) {
+        uint64_t crc = i % 256 << i / 256 * 8;
+        for (uint32_t at = 0; at < THIRD; at += 8) {
+            crc = __builtin_ia32_crc32di(crc, 0);
+        }
+        behind_zeros[i / 256][i % 256] = (uint32_t)crc;
+    }
+}
+
+static inline uint64_t pass_zeros(uint64_t crc) {
+    return behind_zeros[0][crc & 0xFF] ^ behind_zeros[1][crc >> 8 & 0xFF] ^
+           behind_zeros[2][crc >> 16 & 0xFF] ^ behind_zeros[3][crc >> 24];
+}
+
+/* The sum is linear, so the thirds of a block need not wait for each other. */
+__attribute__((target("sse4.2"))) static inline uint64_t add_block(uint64_t crc,
+                                                                   const uint8_t *ptr) {
+    uint64_t middle = 0, last = 0;
+    if (behind_zeros[0][1] == 0) {
+        fill_behind_zeros();
+    }
+    for (uint32_t at = 0; at < THIRD; at += 8) {
+        crc = __builtin_ia32_crc32di(crc, judge_number(ptr + at, 8));
+        middle = __builtin_ia32_crc32di(middle, judge_number(ptr + THIRD + at, 8));
+        last = __builtin_ia32_crc32di(last, judge_number(ptr + 2 * THIRD + at, 8));
+    }
+    return pass_zeros(pass_zeros(crc) ^ middle) ^ last;
+}
+
 __attribute__((target("sse4.2"))) static uint32_t crc_hardware(const uint8_t *ptr, uint64_t len) {
     uint64_t crc = 0xFFFFFFFFu;
+    for (; len >= 3 * THIRD; ptr += 3 * THIRD, len -= 3 * THIRD) {
+        crc = add_block(crc, ptr);
+    }
     for (; len >= 128; ptr += 128, len -= 128) { /* most of the short loop's work is counting */
         for (uint32_t at = 0; at < 128; at += 8) {
             crc = __builtin_ia32_crc32di(crc, judge_number(ptr + at, 8));

@@ -275,6 +275,20 @@ static void content_hash_covers_every_byte_of_a_value(void **state) {
     }
 }
 
+static void crc_of_any_length_is_that_of_its_bits(void **state) {
+    (void)state;
+    uint8_t bytes[1300];
+    uint32_t crc = UINT32_MAX;
+    for (uint32_t i = 0; i < sizeof bytes; i++) {
+        bytes[i] = (uint8_t)(i * i / 7);
+        crc ^= bytes[i];
+        for (int bit = 0; bit < 8; bit++) {
+            crc = crc >> 1 ^ (crc & 1) * 0x82F63B78u;
+        }
+        assert_int_equal(judge_crc32c(bytes, i + 1), ~crc);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(crc32c_gives_the_published_check_values),
@@ -286,6 +300,7 @@ int main(void) {
         cmocka_unit_test(array_items_are_told_one_by_one),
         cmocka_unit_test(details_of_a_variable_are_read),
         cmocka_unit_test(content_hash_covers_every_byte_of_a_value),
+        cmocka_unit_test(crc_of_any_length_is_that_of_its_bits),
         cmocka_unit_test(paths_are_told_apart),
         cmocka_unit_test(map_keeps_what_is_put_and_loses_what_is_removed),
         cmocka_unit_test(terms_keep_the_first_value_in_any_order),

@@ -199,4 +199,9 @@ uint64_t sim_judges_judged(const struct sim_judges *judges, uint32_t judge);
 /* Violations found by others (liveness by the run driver, plugin crash by the worker). */
 void sim_judges_report(struct sim_judges *judges, const struct sim_violation *violation);
 
+/* The exporter was handed everything at least once, or told not to by an acknowledgement: then what
+ * is missing is its own doing. Unlike the statistics, this does not count the whole backlog. */
+bool sim_judges_had_all(const struct sim_judges *judges, wg_partition_id partition,
+                        uint32_t exporter);
+
 #endif

@@ -105,22 +105,17 @@ static bool replicas_differ(const struct sim_cluster *c, wg_partition_id p,
     return false;
 }
 
-/* Handed everything over at least once, or told not to by an acknowledgement: then what is missing
- * is the exporter's doing. */
-static bool exporter_had_all(const struct sim_cluster *c, wg_partition_id p, uint32_t exporter) {
-    struct sim_export_stats stats;
-    sim_judges_export_stats(c->judges, exporter, p, &stats);
-    return stats.missing == 0 || stats.acked_missing;
-}
-
 /* The position that the exporter must have acknowledged. Records behind the last one it takes move
  * its position only when it had acknowledged everything before they came by. */
 static wg_position last_owed(const struct sim_cluster *c, wg_partition_id p, uint32_t exporter,
                              wg_position last) {
+    if (!sim_judges_all_delivered(c->judges, p, exporter)) {
+        return last;
+    }
     struct sim_export_stats stats;
     sim_judges_export_stats(c->judges, exporter, p, &stats);
     wg_position highest = stats.accepted == 0 ? WG_POSITION_NONE : stats.sink_highest;
-    return sim_judges_all_delivered(c->judges, p, exporter) && highest < last ? highest : last;
+    return highest < last ? highest : last;
 }
 
 /* Exporters get a record one after the other, so one that does not take it stops all. */
@@ -152,7 +147,7 @@ static bool not_exported(const struct sim_cluster *c, wg_partition_id p,
         }
         why->partition = p;
         why->exporter = (int32_t)e;
-        why->blame = exporter_had_all(c, p, e) ? SIM_BLAME_PLUGIN : SIM_BLAME_ENGINE;
+        why->blame = sim_judges_had_all(c->judges, p, e) ? SIM_BLAME_PLUGIN : SIM_BLAME_ENGINE;
         wg_position owed = last_owed(c, p, e, last);
         if (wg_node_exporter_position(leader->node, p, e, &stored) != WG_OK || stored < owed) {
             snprintf(why->text, sizeof why->text,

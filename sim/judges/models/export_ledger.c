@@ -167,6 +167,24 @@ void judge_ledger_count(const struct sim_judges *b, wg_partition_id p, uint32_t 
     }
 }
 
+bool sim_judges_had_all(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+    const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
+    wg_position last = judge_canon(b, p)->last_position;
+    if (!judge_enabled_owes(b, p, exporter) ||
+        judge_ledger_is_vouched(ledger, ledger->prefix + 1)) {
+        return true;
+    }
+    for (wg_position i = ledger->prefix + 1; i <= last; i++) {
+        const uint64_t *word = judge_bits_word(&ledger->delivered, (uint64_t)i);
+        if (word != NULL && *word == UINT64_MAX) {
+            i |= 63;
+        } else if (!judge_bits_get(&ledger->delivered, (uint64_t)i) && takes(b, p, ledger, i)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 void judge_ledger_forget(struct judge_ledger *ledger, wg_position below) {
     if (below <= 0) {
         return;

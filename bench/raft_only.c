@@ -100,6 +100,12 @@ static void on_fact(void *ctx, const struct sim_fact *fact) {
     sim_judges_fact(b->judges, fact);
 }
 
+static void on_writes(void *ctx, const struct sim_writes *writes) {
+    struct bench *b = ctx;
+    sim_run_hash_writes(&b->hash, *writes);
+    sim_judges_writes(b->judges, writes);
+}
+
 static void push(struct bench *b, wg_time at, uint32_t kind, uint32_t target, uint64_t a, void *ptr) {
     struct sim_item item = {.at = at, .kind = kind, .target = target, .a = a, .ptr = ptr};
     sim_queue_push(b->queue, &item);
@@ -111,19 +117,21 @@ static void arm(struct bench_node *node, uint32_t slot, wg_time at) {
         (!node->timers[slot].is_queued || node->timers[slot].queued > at)) {
         node->timers[slot].is_queued = true;
         node->timers[slot].queued = at;
-        push(node->bench, at, ITEM_TIMER, node->env.node * WG_TIMER_SLOTS + slot,
-             ++node->timers[slot].generation, NULL);
+        push(node->bench, at, ITEM_TIMER, node->env.node,
+             (uint64_t)++node->timers[slot].generation * WG_TIMER_SLOTS + slot, NULL);
     }
 }
 
-static void mail(struct bench_node *node, const struct wg_event *event) {
+/* The place of one more event. */
+static struct wg_event *mail(struct bench_node *node) {
     if (node->count == MAIL_MAX) {
         fputs("bench: mailbox full\n", stderr);
         abort();
     }
-    node->mail[(node->head + node->count++) % MAIL_MAX] = *event;
+    return &node->mail[(node->head + node->count++) % MAIL_MAX];
 }
 
+__attribute__((flatten, noinline))
 static void send(struct bench *b, struct wg_message *message) {
     struct sim_delivery out[SIM_NET_DELIVERIES];
     wg_node_id to = message->to;
@@ -171,8 +179,8 @@ static void end_job(struct bench_node *node) {
 }
 
 /* One job for each event, a client's append too, as in the cluster. */
-static void __attribute__((noinline)) run_job(struct bench_node *node,
-                                              const struct wg_event *event) {
+static void __attribute__((flatten, noinline)) run_job(struct bench_node *node,
+                                                       const struct wg_event *event) {
     struct bench *b = node->bench;
     node->env.now = b->now;
     node->env.cost = 0;
@@ -190,7 +198,7 @@ static void __attribute__((noinline)) run_job(struct bench_node *node,
 }
 
 static inline void run_mail(struct bench_node *node) {
-    while (node->count > 0 && !node->busy) {
+    while (!node->busy && node->count > 0) {
         const struct wg_event *event = &node->mail[node->head]; /* no mail comes during the step */
         node->head = --node->count == 0 ? 0 : (node->head + 1) % MAIL_MAX;
         run_job(node, event);
@@ -206,9 +214,8 @@ static void feed(struct bench *b) {
         task->lowest = task->highest = b->next_position++;
         task->batch = wg_buf_new(&node->env, b->options->entry_bytes);
         memset(task->batch->bytes, (int)(task->lowest & 0xff), b->options->entry_bytes);
-        struct wg_event event = {
+        *mail(node) = (struct wg_event){
             .kind = WG_EVENT_POST, .partition = 1, .u.post = {WG_POST_APPEND, 0, 0, task}};
-        mail(node, &event);
         b->in_flight++;
     }
 }
@@ -233,7 +240,7 @@ static void take_snapshot(struct bench_node *node) {
     node->job = sim_disk_job_begin(node->disk);
     struct wg_state_checkpoint *checkpoint = wg_state_checkpoint_take(b->state);
     if (wg_snapshots_persist(node->snapshots, &id, checkpoint, (wg_position)index) == WG_OK) {
-        mail(node, &persisted); /* handled when this job has ended */
+        *mail(node) = persisted; /* handled when this job has ended */
     }
     wg_state_checkpoint_free(checkpoint);
     node->snapshot_due = index + b->options->compact_every;
@@ -259,10 +266,6 @@ static void take_snapshots(struct bench *b, struct bench_node *node) {
     }
 }
 
-static struct bench_node *node_of(struct bench *b, const struct sim_item *item) {
-    return &b->nodes[item->kind == ITEM_TIMER ? item->target / WG_TIMER_SLOTS : item->target];
-}
-
 static void handle(struct bench *b, struct bench_node *node, const struct sim_item *item) {
     if (item->kind == ITEM_JOB_END) {
         end_job(node);
@@ -273,8 +276,8 @@ static void handle(struct bench *b, struct bench_node *node, const struct sim_it
     if (item->kind == ITEM_MESSAGE) {
         event = (struct wg_event){.kind = WG_EVENT_MESSAGE, .u.message = item->ptr};
     } else {
-        uint32_t slot = item->target % WG_TIMER_SLOTS;
-        if (node->timers[slot].generation != item->a) {
+        uint32_t slot = (uint32_t)(item->a % WG_TIMER_SLOTS);
+        if (node->timers[slot].generation != item->a / WG_TIMER_SLOTS) {
             return;
         }
         node->timers[slot].is_queued = false;
@@ -289,8 +292,27 @@ static void handle(struct bench *b, struct bench_node *node, const struct sim_it
         event = (struct wg_event){.kind = WG_EVENT_TIMER, .u.timer = slot};
     }
     event.partition = 1;
-    mail(node, &event);
+    if (node->busy || node->count > 0) {
+        *mail(node) = event;
+    } else {
+        run_job(node, &event);
+    }
     run_mail(node);
+}
+
+static void __attribute__((flatten, noinline)) run(struct bench *b) {
+    struct sim_item item;
+    while (b->committed < b->options->entries && sim_queue_pop(b->queue, &item)) {
+        b->now = item.at;
+        b->events++;
+        struct bench_node *node = &b->nodes[item.target];
+        handle(b, node, &item);
+        if (b->leader != NULL) {
+            feed(b);
+            run_mail(b->leader);
+        }
+        take_snapshots(b, node);
+    }
 }
 
 static uint64_t read_nothing(void *ctx, wg_node_id node, const char *path, uint64_t offset, void *out,
@@ -314,6 +336,9 @@ static void make_node(struct bench *b, wg_node_id id) {
     node->room = (struct wg_outbox){node->effects, node->effects + EFFECTS_MAX, node->claims,
                                     node->claims + EFFECTS_MAX};
     node->env.outbox = &node->room;
+    node->env.write_all = sim_disk_write_all;
+    node->env.spare = sim_pool_spare(b->pool);
+    sim_disk_gather_writes(node->disk, on_writes);
     sim_disk_attach(node->disk, &node->env);
     struct sim_fact start = {.kind = SIM_FACT_BROKER_START, .node = id, .a = 1};
     on_fact(b, &start);
@@ -394,18 +419,7 @@ int raft_only_run(const struct raft_only_options *options, struct raft_only_resu
         make_node(b, i);
     }
     b->state = wg_state_new(&b->nodes[0].env);
-    struct sim_item item;
-    while (b->committed < options->entries && sim_queue_pop(b->queue, &item)) {
-        b->now = item.at;
-        b->events++;
-        struct bench_node *node = node_of(b, &item);
-        handle(b, node, &item);
-        if (b->leader != NULL) {
-            feed(b);
-            run_mail(b->leader);
-        }
-        take_snapshots(b, node);
-    }
+    run(b);
     *ret_result = (struct raft_only_result){b->committed, b->events, b->now, b->hash.value};
     int ok = b->committed >= options->entries;
     if (sim_judges_violation_count(b->judges) > 0) {

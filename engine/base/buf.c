@@ -28,13 +28,16 @@ static void __attribute__((noinline)) free_with_records(struct wg_buf *buf) {
     wg_free(buf->env, buf, sizeof *buf + buf->len);
 }
 
-void wg_buf_unref(struct wg_buf *buf) {
-    if (buf == NULL || --buf->refs > 0) {
-        return;
-    }
+static void __attribute__((noinline)) free_buf(struct wg_buf *buf) {
     if (buf->records != NULL) {
         free_with_records(buf);
     } else {
         wg_free(buf->env, buf, sizeof *buf + buf->len);
+    }
+}
+
+void wg_buf_unref(struct wg_buf *buf) {
+    if (buf != NULL && --buf->refs == 0) {
+        free_buf(buf);
     }
 }

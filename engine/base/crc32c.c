@@ -61,6 +61,7 @@ static const uint32_t byte_steps[256] = {
     0xbe2da0a5u, 0x4c4623a6u, 0x5f16d052u, 0xad7d5351u,
 };
 
+__attribute__((noinline))
 uint32_t wg_crc32c_table(uint32_t crc, const void *bytes, size_t len) {
     const uint8_t *p = bytes;
     uint32_t c = ~crc;

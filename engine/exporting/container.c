@@ -55,6 +55,7 @@ void wg_container_renew(struct wg_container *container, uint32_t instance) {
     container->remembers_metadata = false;
 }
 
+__attribute__((noinline))
 static void keep(struct wg_env *env, struct wg_bytes metadata, uint8_t **bytes, uint32_t *len,
                  uint32_t *capacity) {
     if (metadata.len > *capacity) {
@@ -79,6 +80,7 @@ static bool has_quirk(const struct wg_container *container, enum wg_quirk quirk)
 }
 
 /* What an acknowledgement (or a skip) of a frozen exporter leaves behind. */
+__attribute__((noinline))
 static void remember(struct wg_container *container, struct wg_env *env, wg_position position,
                      enum wg_position_cause cause, const struct wg_bytes *metadata) {
     if (position <= container->remembered && !has_quirk(container, WG_QUIRK_LAST_ACK_WINS)) {
@@ -163,6 +165,7 @@ void wg_container_ack(struct wg_container *container, struct wg_env *env, struct
     }
 }
 
+__attribute__((noinline))
 void wg_container_skip(struct wg_container *container, struct wg_env *env, struct wg_state *state,
                        wg_partition_id partition, wg_position position) {
     if (container->position < container->last_unacked) {

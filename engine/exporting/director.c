@@ -347,6 +347,7 @@ static void end_step(struct wg_director *director) {
     wg_emit_timer(director->env, director->partition->id, WG_ACTOR_EXPORTER, TIMER_SLOT, due);
 }
 
+__attribute__((flatten, noinline))
 wg_status wg_director_step(struct wg_director *director, const struct wg_event *event) {
     /* After each record whoever waits goes first: a request to close, other directors (Zeebe: the
      * next read is submitted to the end of the queue). */

@@ -150,6 +150,7 @@ static void destroy_message(struct wg_message *head) {
     wg_free(head->env, message, sizeof *message);
 }
 
+__attribute__((noinline))
 void wg_exporter_state_send(struct wg_env *env, const struct wg_node_options *options,
                             const struct wg_partition_options *partition,
                             const struct wg_state *state) {
@@ -222,6 +223,7 @@ static void apply_row(void *ctx, struct wg_bytes id, const struct wg_exporter_ro
     }
 }
 
+__attribute__((noinline))
 void wg_exporter_state_apply(struct wg_env *env, const struct wg_node_options *options,
                              wg_partition_id partition, struct wg_state *state,
                              struct wg_bytes payload) {

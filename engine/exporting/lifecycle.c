@@ -47,6 +47,7 @@ static void choose_order(struct wg_director *director) {
     }
 }
 
+__attribute__((noinline))
 void wg_director_start(struct wg_director *director) {
     bool active = director->mode == WG_DIRECTOR_ACTIVE;
     wg_claim(director->env, WG_CLAIM_DIRECTOR, director->partition->id, active ? 1 : 2,
@@ -203,6 +204,7 @@ void wg_director_go_idle(struct wg_director *director) {
     }
 }
 
+__attribute__((noinline))
 void wg_director_configure_step(struct wg_director *director) {
     if (director->cursor < director->count) {
         uint32_t container = director->order[director->cursor++];
@@ -213,6 +215,7 @@ void wg_director_configure_step(struct wg_director *director) {
     }
 }
 
+__attribute__((noinline))
 void wg_director_configured(struct wg_director *director, struct wg_container *container,
                             const struct wg_plugin_return *returned) {
     wg_director_take_filter(container, returned);
@@ -233,6 +236,7 @@ static bool ends_freeze(const struct wg_director *director, enum wg_exporting_ph
 
 /* A soft pause that becomes a pause keeps positions where they are until exporting resumes. A
  * passive director has nothing to stop: it goes on taking positions from the leader. */
+__attribute__((noinline))
 void wg_director_set_exporting(struct wg_director *director, enum wg_exporting_phase phase) {
     enum wg_exporting_phase before = director->exporting;
     if (before == phase) {
@@ -281,6 +285,7 @@ static void stay_down(struct wg_director *director) {
     wg_claim(director->env, WG_CLAIM_DIRECTOR, director->partition->id, 0, director->term, 0, 0);
 }
 
+__attribute__((noinline))
 void wg_director_fail(struct wg_director *director) {
     if (wg_has_quirk(director->options, WG_QUIRK_DIRECTOR_STAYS_DOWN)) {
         stay_down(director);
@@ -291,6 +296,7 @@ void wg_director_fail(struct wg_director *director) {
     wg_director_begin_close(director);
 }
 
+__attribute__((noinline))
 void wg_director_begin_close(struct wg_director *director) {
     director->phase = WG_DIRECTOR_CLOSING;
     if (director->close_requested) { /* Zeebe pauses a director whose role ends */
@@ -322,6 +328,7 @@ static bool must_be_closed(const struct wg_director *director,
                                  wg_has_quirk(director->options, WG_QUIRK_CLOSE_UNOPENED));
 }
 
+__attribute__((noinline))
 void wg_director_close_step(struct wg_director *director) {
     for (uint32_t i = 0; i < director->count; i++) {
         struct wg_container *container = &director->containers[director->order[i]];

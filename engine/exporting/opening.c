@@ -34,6 +34,7 @@ static void put_last(struct wg_director *director, uint32_t at) {
     director->order[at] = number;
 }
 
+__attribute__((noinline))
 wg_time wg_director_next_open(const struct wg_director *director) {
     wg_time next = WG_TIME_NEVER;
     for (uint32_t i = 0; i < director->options->exporter_count; i++) {
@@ -46,6 +47,7 @@ wg_time wg_director_next_open(const struct wg_director *director) {
     return next;
 }
 
+__attribute__((noinline))
 wg_status wg_director_open_step(struct wg_director *director, bool *ret_more) {
     uint32_t at = find_next(director);
     *ret_more = true;
@@ -83,6 +85,7 @@ static void replace(struct wg_director *director, struct wg_container *container
     wg_container_replace(container, (*director->next_instance)++);
 }
 
+__attribute__((noinline))
 void wg_director_opened(struct wg_director *director, struct wg_container *container,
                         const struct wg_plugin_return *returned) {
     container->opened = returned->result == WG_PLUGIN_OK;

@@ -182,6 +182,7 @@ static wg_status end_enable(struct wg_director *director) {
     return status;
 }
 
+__attribute__((noinline))
 static wg_status go_on_enabling(struct wg_director *director) {
     if (director->change == WG_CHANGE_CONFIGURED && director->mode == WG_DIRECTOR_ACTIVE) {
         director->change = WG_CHANGE_OPENING;
@@ -211,6 +212,7 @@ static void enabling_failed(struct wg_director *director, struct wg_container *c
     wg_director_call(director, WG_PLUGIN_DESTROY, container->exporter, 0);
 }
 
+__attribute__((noinline))
 void wg_director_change_returned(struct wg_director *director, struct wg_container *container,
                                  const struct wg_plugin_return *returned) {
     bool ok = returned->result == WG_PLUGIN_OK;
@@ -289,15 +291,8 @@ static bool may_enable(const struct wg_director *director, uint32_t exporter) {
             (!copy || has_quirk(director, WG_QUIRK_ENABLE_MISSES_IN_FLIGHT)));
 }
 
-wg_status wg_director_reconcile(struct wg_director *director, bool *ret_done) {
-    *ret_done = true;
-    if (director->change != WG_CHANGE_NONE) {
-        return go_on_enabling(director);
-    }
-    *ret_done = false;
-    if (!director->settings_changed) {
-        return WG_OK;
-    }
+static wg_status __attribute__((noinline)) follow_settings(struct wg_director *director,
+                                                           bool *ret_done) {
     uint32_t unwanted = find_unwanted(director), missing = find_missing(director);
     if (unwanted < director->count) {
         disable(director, unwanted);
@@ -313,4 +308,13 @@ wg_status wg_director_reconcile(struct wg_director *director, bool *ret_done) {
         *ret_done = true;
     }
     return WG_OK;
+}
+
+wg_status wg_director_reconcile(struct wg_director *director, bool *ret_done) {
+    *ret_done = true;
+    if (director->change != WG_CHANGE_NONE) {
+        return go_on_enabling(director);
+    }
+    *ret_done = false;
+    return director->settings_changed ? follow_settings(director, ret_done) : WG_OK;
 }

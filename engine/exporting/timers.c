@@ -11,6 +11,7 @@ static void remove_at(struct wg_exporter_timers *timers, uint32_t at) {
             (timers->count - at) * sizeof *timers->list);
 }
 
+__attribute__((noinline))
 void wg_exporter_timers_cancel(struct wg_exporter_timers *timers, uint32_t container,
                                uint32_t timer) {
     for (uint32_t i = 0; i < timers->count; i++) {
@@ -40,6 +41,7 @@ static void grow(struct wg_exporter_timers *timers, struct wg_env *env) {
     timers->capacity = capacity;
 }
 
+__attribute__((noinline))
 void wg_exporter_timers_set(struct wg_exporter_timers *timers, struct wg_env *env,
                             uint32_t container, uint32_t timer, wg_time due) {
     wg_exporter_timers_cancel(timers, container, timer);
@@ -59,6 +61,7 @@ wg_time wg_exporter_timers_next(const struct wg_exporter_timers *timers) {
     return timers->count == 0 ? WG_TIME_NEVER : timers->list[0].due;
 }
 
+__attribute__((noinline))
 struct wg_exporter_timer wg_exporter_timers_pop(struct wg_exporter_timers *timers) {
     struct wg_exporter_timer first = timers->list[0];
     remove_at(timers, 0);

@@ -1,9 +1,6 @@
 /* Record flow step 3: the log. A batch or a frame of the leader goes in, becomes one entry at
  * last + 1 and is durable after a flush; raft, processor and exporters read it back by index.
- * Implements seams/log_storage.h over the disk port.
- *
- * An append is one write of the frame's shared buffer and one push on the index: the disk's page
- * cache, the index and every replica refer to the same bytes.
+ * Implements seams/log_storage.h over the disk port; appends are in journal_append.c.
  *
  * Invariants
  * - The index holds exactly the frames of all segments, without holes: first is the first index of
@@ -21,7 +18,7 @@
 
 /* --- the index in memory ---------------------------------------------------------------------- */
 
-static void __attribute__((noinline)) ring_grow(struct wg_log *log) {
+__attribute__((noinline)) void log_grow(struct wg_log *log) {
     /* Copying is what appends would pay for: few steps while memory is no matter. */
     uint64_t capacity = log->ring_capacity * (log->ring_capacity < RING_LEAPS_BELOW ? 4 : 2);
     struct wg_log_entry *ring = wg_alloc(log->env, capacity * sizeof *ring);
@@ -34,20 +31,6 @@ static void __attribute__((noinline)) ring_grow(struct wg_log *log) {
     log->ring = ring;
     log->ring_capacity = capacity;
 }
-
-static inline void push(struct wg_log *log, const struct wg_log_entry *entry) {
-    WG_ASSERT(log->env, entry->index == log->last + 1);
-    if (log->last + 1 - log->first == log->ring_capacity) {
-        ring_grow(log);
-    }
-    log->last++;
-    *log_slot(log, log->last) = *entry;
-    if (entry->kind == WG_ENTRY_APPLICATION) {
-        log->last_lowest = entry->lowest;
-    }
-}
-
-void log_push(struct wg_log *log, const struct wg_log_entry *entry) { push(log, entry); }
 
 void log_pop_after(struct wg_log *log, wg_index index) {
     WG_ASSERT(log->env, index + 1 >= log->first);
@@ -65,15 +48,29 @@ void log_pop_after(struct wg_log *log, wg_index index) {
     }
 }
 
+/* The last application entry at or below `index`, or 0. Entries of other kinds are rare. */
+static wg_index application_at_or_below(const struct wg_log *log, wg_index index) {
+    for (; index >= log->first; index--) {
+        if (log_slot(log, index)->kind == WG_ENTRY_APPLICATION) {
+            return index;
+        }
+    }
+    return 0;
+}
+
 /* Forgets entries below `first`. */
 static void shift_until(struct wg_log *log, wg_index first) {
     WG_ASSERT(log->env, first <= log->last + 1);
-    for (; log->first < first; log->first++) {
-        struct wg_log_entry *entry = log_slot(log, log->first);
-        if (entry->kind == WG_ENTRY_APPLICATION) {
-            log->compacted_lowest = entry->lowest;
+    wg_index application = application_at_or_below(log, first - 1);
+    if (application != 0) {
+        log->compacted_lowest = log_slot(log, application)->lowest;
+    }
+    while (log->first < first) {
+        struct wg_log_span span = wg_log_span(log, log->first, first - log->first);
+        for (const struct wg_log_entry *entry = span.first; entry < span.end; entry++) {
+            wg_buf_unref(entry->frame);
         }
-        wg_buf_unref(entry->frame);
+        log->first += (uint64_t)(span.end - span.first);
     }
 }
 
@@ -134,22 +131,18 @@ const struct wg_log_entry *wg_log_entry(const struct wg_log *log, wg_index index
     return index < log->first || index > log->last ? NULL : log_slot(log, index);
 }
 
+struct wg_log_span wg_log_span(const struct wg_log *log, wg_index first, uint64_t count) {
+    uint64_t at = first & (log->ring_capacity - 1);
+    uint64_t end = at + count < log->ring_capacity ? at + count : log->ring_capacity;
+    return (struct wg_log_span){log->ring + at, log->ring + end};
+}
+
 uint64_t wg_log_bytes(const struct wg_log *log) {
     uint64_t bytes = log->has_next ? log->next.max_bytes : 0;
     for (uint32_t i = 0; i < log->segment_count; i++) {
         bytes += log->segments[i].max_bytes;
     }
     return bytes;
-}
-
-/* The last application entry at or below `index`, or 0. Entries of other kinds are rare. */
-static wg_index application_at_or_below(const struct wg_log *log, wg_index index) {
-    for (; index >= log->first; index--) {
-        if (log_slot(log, index)->kind == WG_ENTRY_APPLICATION) {
-            return index;
-        }
-    }
-    return 0;
 }
 
 /* Whether an application entry at or below `index` begins above `position`. */
@@ -184,169 +177,6 @@ wg_index wg_log_index_of_position(const struct wg_log *log, wg_position position
     return below < log->first ? 0 : application_at_or_below(log, below);
 }
 
-/* --- append ----------------------------------------------------------------------------------- */
-
-static inline bool is_trusted(const struct wg_buf *frame) {
-    return (frame->marks & WG_BUF_CHECKSUM_OK) != 0 && (frame->env->flags & WG_ENV_NO_MARKS) == 0;
-}
-
-/* Whether `entry` is known to be what decoding its frame gives: the frame was decoded before, and
- * has the entry's numbers at their usual places. false: decode it. */
-static inline bool is_decoded(const struct wg_log_entry *entry) {
-    struct wg_frame numbers = {.index = entry->index,
-                               .term = entry->term,
-                               .lowest = entry->lowest,
-                               .highest = entry->highest,
-                               .checksum = entry->checksum};
-    return entry->kind == WG_ENTRY_APPLICATION && is_trusted(entry->frame) &&
-           wg_frame_shows(entry->frame, &numbers);
-}
-
-wg_status wg_log_entry_decode(struct wg_buf *frame, struct wg_log_entry *ret_entry) {
-    struct wg_frame parts;
-    wg_status status =
-        wg_frame_decode(wg_bytes_of(frame->bytes, frame->len), !is_trusted(frame), &parts);
-    if (status == WG_NOT_FOUND || (status == WG_OK && parts.total != frame->len)) {
-        status = WG_CORRUPT;
-    }
-    if (status != WG_OK) {
-        return status;
-    }
-    frame->marks |= WG_BUF_CHECKSUM_OK;
-    *ret_entry = (struct wg_log_entry){.index = parts.index,
-                                       .term = parts.term,
-                                       .lowest = parts.lowest,
-                                       .highest = parts.highest,
-                                       .kind = parts.kind,
-                                       .checksum = parts.checksum,
-                                       .frame = frame};
-    return WG_OK;
-}
-
-static inline bool has_room(const struct wg_log *log, uint32_t bytes) {
-    return log->segment_count > 0 && !log_tail(log)->cut_pending &&
-           bytes <= log_tail(log)->max_bytes - log_tail(log)->used &&
-           bytes <= log->options.segment_bytes - WG_SEGMENT_DESCRIPTOR_BYTES;
-}
-
-/* Room for `bytes` in the last segment, rolling over to the next one if need be. */
-__attribute__((cold, noinline))
-static wg_status make_room(struct wg_log *log, uint32_t bytes) {
-    if (bytes > log->options.segment_bytes - WG_SEGMENT_DESCRIPTOR_BYTES) {
-        return WG_INVALID;
-    }
-    if (log->segment_count == 0) {
-        return segment_start(log); /* a reset failed at its last step */
-    }
-    struct wg_segment *tail = log_tail(log);
-    if (tail->cut_pending) {
-        wg_status status = segment_cut(log, tail);
-        if (status != WG_OK) {
-            return status;
-        }
-    }
-    if (bytes <= tail->max_bytes - tail->used) {
-        return WG_OK;
-    }
-    /* A segment that is still empty (of an older, smaller size) stays, as it has a place in the
-     * chain of indexes anyway. */
-    wg_status status = segment_start(log);
-    if (status == WG_OK) {
-        segment_prepare(log);
-    }
-    return status;
-}
-
-/* Takes over the reference on entry->frame when it succeeds. */
-static inline __attribute__((always_inline)) wg_status append(struct wg_log *log,
-                                                              const struct wg_log_entry *entry) {
-    uint32_t bytes = entry->frame->len;
-    wg_status status = has_room(log, bytes) ? WG_OK : make_room(log, bytes);
-    if (status != WG_OK) {
-        return status;
-    }
-    struct wg_env *env = log->env;
-    struct wg_segment *tail = log_tail(log);
-    status = env->disk_ops->write(env->disk, tail->file, tail->used, entry->frame, 0, bytes);
-    if (status != WG_OK) {
-        return status;
-    }
-    tail->used += bytes;
-    tail->dirty = true;
-    push(log, entry);
-    wg_charge(env, log->options.append_entry_cost +
-                       log->options.append_per_kib_cost * (wg_time)bytes / 1024);
-    wg_claim(env, WG_CLAIM_APPEND, log->options.partition, entry->index, entry->term,
-             (uint64_t)entry->lowest, (uint64_t)entry->highest);
-    return WG_OK;
-}
-
-wg_status wg_log_append(struct wg_log *log, wg_term term, enum wg_entry_kind kind,
-                        wg_position lowest, wg_position highest, struct wg_bytes data) {
-    struct wg_env *env = log->env;
-    bool application = kind == WG_ENTRY_APPLICATION;
-    if (application && (lowest <= log->last_lowest || highest < lowest)) {
-        return WG_INVALID;
-    }
-    if (!application) {
-        lowest = highest = WG_POSITION_NONE;
-    }
-    if (data.len >= log->options.segment_bytes) {
-        return WG_INVALID;
-    }
-    struct wg_buf *frame =
-        wg_frame_encode(env, log->last + 1, term, (uint32_t)kind, lowest, highest, data);
-    struct wg_log_entry entry = {.index = log->last + 1,
-                                 .term = term,
-                                 .lowest = lowest,
-                                 .highest = highest,
-                                 .kind = (uint32_t)kind,
-                                 .checksum = wg_frame_checksum(frame),
-                                 .frame = frame};
-    wg_status status = is_decoded(&entry) ? WG_OK : wg_log_entry_decode(frame, &entry);
-    WG_ASSERT(env, status == WG_OK && entry.index == log->last + 1 && entry.term == term);
-    status = append(log, &entry);
-    if (status != WG_OK) {
-        wg_buf_unref(frame);
-    }
-    return status;
-}
-
-static wg_status __attribute__((noinline))
-check_and_append(struct wg_log *log, const struct wg_log_entry *entry, bool copy) {
-    struct wg_env *env = log->env;
-    struct wg_buf *frame = copy ? wg_buf_copy(env, entry->frame->bytes, entry->frame->len)
-                                : wg_buf_ref(entry->frame);
-    struct wg_log_entry checked = *entry;
-    checked.frame = frame;
-    wg_status status = is_decoded(&checked) ? WG_OK : wg_log_entry_decode(frame, &checked);
-    if (status == WG_TRUNCATED || (status == WG_OK && checked.checksum != entry->checksum)) {
-        status = WG_CORRUPT;
-    }
-    if (status == WG_OK && checked.index != log->last + 1) {
-        status = WG_GAP;
-    }
-    if (status == WG_OK) {
-        status = append(log, &checked);
-    }
-    if (status != WG_OK) {
-        wg_buf_unref(frame);
-    }
-    return status;
-}
-
-wg_status wg_log_append_frame(struct wg_log *log, const struct wg_log_entry *entry) {
-    bool copy = (log->env->flags & WG_ENV_NO_SHARED_BYTES) != 0;
-    if (copy || entry->index != log->last + 1 || !is_decoded(entry)) {
-        return check_and_append(log, entry, copy);
-    }
-    wg_status status = append(log, entry);
-    if (status == WG_OK) {
-        wg_buf_ref(entry->frame);
-    }
-    return status;
-}
-
 /* --- flush ------------------------------------------------------------------------------------ */
 
 static wg_status store_last_flushed(struct wg_log *log, wg_index index) {
@@ -370,10 +200,11 @@ static wg_status sync_names(struct wg_log *log) {
     return status;
 }
 
+__attribute__((flatten, noinline))
 wg_status wg_log_flush(struct wg_log *log) {
     wg_status status = sync_names(log);
     wg_index flushed = log->last_flushed;
-    for (uint32_t i = 0; i < log->segment_count && status == WG_OK; i++) {
+    for (uint32_t i = log->settled; i < log->segment_count && status == WG_OK; i++) {
         if (log->segments[i].dirty) {
             status = segment_sync(log, i);
         }
@@ -384,7 +215,11 @@ wg_status wg_log_flush(struct wg_log *log) {
     }
     /* A later segment failing does not make the earlier ones less durable. */
     wg_status stored = flushed > log->last_flushed ? store_last_flushed(log, flushed) : WG_OK;
-    return status == WG_OK ? stored : status;
+    status = status == WG_OK ? stored : status;
+    if (status == WG_OK && log->segment_count > 0) {
+        log->settled = log->segment_count - 1;
+    }
+    return status;
 }
 
 /* --- dropping entries ------------------------------------------------------------------------- */
@@ -413,6 +248,7 @@ wg_status wg_log_truncate_after(struct wg_log *log, wg_index index) {
     if (index >= log->last) {
         return WG_OK;
     }
+    log->settled = 0;
     /* First the promise, then the bytes; a crash in between only forgets that they were flushed. */
     wg_status status = WG_OK;
     if (log->last_flushed > index) {
@@ -439,6 +275,7 @@ wg_status wg_log_truncate_after(struct wg_log *log, wg_index index) {
 
 wg_status wg_log_reset(struct wg_log *log, wg_index next_index) {
     WG_ASSERT(log->env, next_index > 0);
+    log->settled = 0;
     wg_status status = store_last_flushed(log, 0);
     if (status == WG_OK && log->has_next) {
         status = segment_delete(log, &log->next);
@@ -484,6 +321,7 @@ void wg_log_compact(struct wg_log *log, wg_index index) {
         return;
     }
     log->segment_count -= done;
+    log->settled = 0;
     memmove(log->segments, log->segments + done, log->segment_count * sizeof *log->segments);
     shift_until(log, log->segments[0].first_index);
     wg_claim(log->env, WG_CLAIM_COMPACT, log->options.partition, log->first, index, 0, 0);

@@ -34,6 +34,7 @@ struct wg_log {
 
     struct wg_segment *segments; /* in order of id; the last one is written */
     uint32_t segment_count, segment_capacity;
+    uint32_t settled; /* so many of the first are full, synced and within last_flushed */
     struct wg_segment next; /* created ahead, without descriptor */
     bool has_next;
 
@@ -58,8 +59,21 @@ static inline wg_index segment_last_index(const struct wg_log *log, uint32_t at)
 }
 
 /* journal.c: the index in memory */
-void log_push(struct wg_log *log, const struct wg_log_entry *entry); /* takes over the reference */
+void log_grow(struct wg_log *log);
 void log_pop_after(struct wg_log *log, wg_index index);
+
+/* Takes over the reference. */
+static inline void log_push(struct wg_log *log, const struct wg_log_entry *entry) {
+    WG_ASSERT(log->env, entry->index == log->last + 1);
+    if (log->last + 1 - log->first == log->ring_capacity) {
+        log_grow(log);
+    }
+    log->last++;
+    *log_slot(log, log->last) = *entry;
+    if (entry->kind == WG_ENTRY_APPLICATION) {
+        log->last_lowest = entry->lowest;
+    }
+}
 
 /* segment.c: segment files */
 struct wg_path segment_path(const struct wg_log *log, uint64_t id);

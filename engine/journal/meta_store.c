@@ -35,16 +35,32 @@
 #define META_VERSION 3u
 #define VOTE_ROOM 12u
 
+/* The file is written at every flush, nearly always with the vote of the last time. */
+struct spelt_vote {
+    wg_node_id node;
+    uint32_t len;
+    char digits[VOTE_ROOM]; /* zeros behind them */
+};
+
 struct wg_meta_store {
     struct wg_env *env;
     wg_partition_id partition;
     wg_file file;
+    struct spelt_vote vote;
 };
 
-static void encode(struct wg_env *env, wg_partition_id partition, const struct wg_meta *meta,
+static void __attribute__((cold, noinline)) spell_vote(struct spelt_vote *vote, wg_node_id node) {
+    char digits[WG_DIGITS_MAX];
+    size_t len = node == WG_NODE_NONE ? 0 : wg_digits(digits, node);
+    *vote = (struct spelt_vote){.node = node, .len = (uint32_t)len};
+    memcpy(vote->digits, digits + WG_DIGITS_MAX - len, len);
+}
+
+static void encode(struct wg_meta_store *store, const struct wg_meta *meta,
                    uint8_t out[META_BYTES]) {
-    char digits[WG_DIGITS_MAX + VOTE_ROOM] = {0}; /* zeros behind them: a constant size is faster */
-    size_t count = meta->voted_for == WG_NODE_NONE ? 0 : wg_digits(digits, meta->voted_for);
+    if (meta->voted_for != store->vote.node) {
+        spell_vote(&store->vote, meta->voted_for);
+    }
     for (size_t at = 0; at < META_BYTES; at += 64) { /* at once it would be a slow string store */
         memset(out + at, 0, 64);
     }
@@ -56,10 +72,10 @@ static void encode(struct wg_env *env, wg_partition_id partition, const struct w
     wg_write_le(&w, META_VERSION, 2);
     wg_write_le(&w, meta->term, 8);
     wg_write_le(&w, meta->last_flushed == 0 ? UINT64_MAX : meta->last_flushed, 8);
-    wg_write_le(&w, count, 4);
-    wg_write_bytes(&w, digits + WG_DIGITS_MAX - count, VOTE_ROOM);
-    WG_ASSERT(env, !w.failed);
-    wg_store_le(out + META_PARTITION_AT, partition, 4);
+    wg_write_le(&w, store->vote.len, 4);
+    wg_write_bytes(&w, store->vote.digits, VOTE_ROOM);
+    WG_ASSERT(store->env, !w.failed);
+    wg_store_le(out + META_PARTITION_AT, store->partition, 4);
     wg_store_le(out + META_CRC_AT, wg_crc32c(0, out, META_CRC_AT), 4);
 }
 
@@ -189,6 +205,7 @@ wg_status wg_meta_open(struct wg_env *env, const char *dir, wg_partition_id part
     struct wg_meta_store *store = wg_alloc(env, sizeof *store);
     store->env = env;
     store->partition = partition;
+    spell_vote(&store->vote, WG_NODE_NONE);
     wg_status status = WG_OK;
     if (!is_there(env, path.text) && has_segments(env, dir)) {
         status = begin_restored(store, dir, path.text);
@@ -212,7 +229,7 @@ wg_status wg_meta_open(struct wg_env *env, const char *dir, wg_partition_id part
 wg_status wg_meta_store(struct wg_meta_store *store, const struct wg_meta *meta) {
     struct wg_env *env = store->env;
     struct wg_buf *buf = wg_buf_new(env, META_BYTES);
-    encode(env, store->partition, meta, buf->bytes);
+    encode(store, meta, buf->bytes);
     wg_status status = env->disk_ops->write(env->disk, store->file, 0, buf, 0, META_BYTES);
     wg_buf_unref(buf);
     return status == WG_OK ? env->disk_ops->sync(env->disk, store->file) : status;

@@ -171,6 +171,7 @@ void wg_raft_start(struct wg_raft *raft) {
     raft_become(raft, WG_ROLE_FOLLOWER);
 }
 
+__attribute__((noinline))
 static void step_message(struct wg_raft *raft, const struct wg_message *message) {
     wg_charge(raft->env, raft->options.costs.raft_message);
     switch ((enum wg_message_kind)message->kind) {
@@ -211,6 +212,7 @@ static void step_message(struct wg_raft *raft, const struct wg_message *message)
     }
 }
 
+__attribute__((noinline))
 static void step_timer(struct wg_raft *raft, uint32_t slot) {
     WG_ASSERT(raft->env, slot < RAFT_TIMER_COUNT);
     if (!raft_timer_due(raft, (enum raft_timer)slot)) {

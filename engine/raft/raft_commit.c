@@ -76,6 +76,7 @@ static wg_index quorum_match(const struct wg_raft *raft) {
     return matches[raft_quorum(raft) - 2];
 }
 
+__attribute__((noinline))
 void raft_leader_commit(struct wg_raft *raft) {
     WG_ASSERT(raft->env, raft->role == WG_ROLE_LEADER);
     wg_index index = quorum_match(raft);

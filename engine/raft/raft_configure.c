@@ -6,6 +6,7 @@
  * gets heartbeats only. */
 #include "raft/raft_internal.h"
 
+__attribute__((noinline))
 void raft_send_configure(struct wg_raft *raft, struct raft_progress *peer) {
     struct raft_configure_request content = {.id = {raft_next_request(raft), raft->meta.term}};
     struct raft_configure_request *request =
@@ -17,6 +18,7 @@ void raft_send_configure(struct wg_raft *raft, struct raft_progress *peer) {
     wg_emit_send(raft->env, &request->base);
 }
 
+__attribute__((noinline))
 void raft_on_configure_response(struct wg_raft *raft, const struct raft_response *response) {
     int at = raft_peer_index(raft, response->base.from);
     if (raft->role != WG_ROLE_LEADER || response->id.term != raft->meta.term || at < 0) {
@@ -38,6 +40,7 @@ void raft_on_configure_response(struct wg_raft *raft, const struct raft_response
     raft_replicate(raft, peer);
 }
 
+__attribute__((noinline))
 void raft_on_configure_request(struct wg_raft *raft, const struct raft_configure_request *request) {
     if (!raft_follow(raft, request->id.term, request->base.from)) {
         return;

@@ -168,6 +168,7 @@ static bool answers_round(const struct wg_raft *raft, const struct raft_response
            (round->answered & (1u << peer)) == 0;
 }
 
+__attribute__((noinline))
 void raft_on_round_response(struct wg_raft *raft, const struct raft_response *response) {
     int peer = raft_peer_index(raft, response->base.from);
     if (!answers_round(raft, response, peer)) {

@@ -127,7 +127,12 @@ static wg_status store_entries(struct wg_raft *raft, const struct raft_append_re
     if (request->count > 0 && request->prev_term == 0) {
         status = start_anew(raft, request);
     }
-    for (uint32_t i = 0; i < request->count && status == WG_OK; i++) {
+    uint32_t i = 0;
+    if (request->count > 1 && status == WG_OK) {
+        i = wg_log_append_frames(raft->log, request->entries, request->count);
+        *ret_last = i > 0 ? request->entries[i - 1].index : *ret_last;
+    }
+    for (; i < request->count && status == WG_OK; i++) {
         const struct wg_log_entry *entry = &request->entries[i];
         if (entry->index <= wg_log_last_index(raft->log)) {
             if (compare(raft, entry->index, entry->term) != COMPARE_DIFFERENT) {

@@ -9,6 +9,7 @@
 
 #define APPEND_RETRIES 5u
 
+__attribute__((noinline))
 bool raft_compact(struct wg_raft *raft, bool keep_threshold) {
     wg_index bound = raft->compact_bound;
     if (keep_threshold) {
@@ -36,8 +37,9 @@ bool raft_compact(struct wg_raft *raft, bool keep_threshold) {
 
 /* 1.6: I/O errors are tried again; a full disk only after compaction that keeps no more than what
  * the snapshots need. */
-static bool append(struct wg_raft *raft, enum wg_entry_kind kind, wg_position lowest,
-                   wg_position highest, struct wg_bytes data) {
+static inline __attribute__((always_inline)) bool
+append(struct wg_raft *raft, enum wg_entry_kind kind, wg_position lowest, wg_position highest,
+       struct wg_bytes data) {
     uint32_t retries = 0;
     wg_status status;
     bool again;
@@ -121,6 +123,7 @@ static bool append_task(struct wg_raft *raft, const struct wg_append_task *task)
     return true;
 }
 
+__attribute__((flatten, noinline))
 void raft_on_append_task(struct wg_raft *raft, void *post) {
     struct wg_append_task *task = post;
     WG_ASSERT(raft->env, task != NULL);

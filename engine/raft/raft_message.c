@@ -55,10 +55,24 @@ static size_t append_request_size(uint32_t count) {
 
 static void destroy_append_request(struct wg_message *message) {
     struct raft_append_request *request = (struct raft_append_request *)message;
-    for (uint32_t i = 0; i < request->count; i++) {
-        wg_buf_unref(request->entries[i].frame);
+    const struct wg_log_entry *end = request->entries + request->count;
+    for (const struct wg_log_entry *entry = request->entries; entry < end; entry++) {
+        wg_buf_unref(entry->frame);
     }
     wg_free(message->env, request, append_request_size(request->count));
+}
+
+static inline void add_entries(struct wg_message *head, struct wg_log_entry *to,
+                               struct wg_log_span span) {
+    uint64_t digest = head->digest;
+    uint32_t bytes = 0;
+    for (const struct wg_log_entry *entry = span.first; entry < span.end; entry++) {
+        bytes += wg_buf_ref(entry->frame)->len;
+        digest = fold(digest, entry->checksum, entry->term);
+        *to++ = *entry;
+    }
+    head->wire_bytes += bytes;
+    head->digest = digest;
 }
 
 struct raft_append_request *raft_append_request_new(struct wg_env *env, wg_partition_id partition,
@@ -67,22 +81,25 @@ struct raft_append_request *raft_append_request_new(struct wg_env *env, wg_parti
                                                     const struct wg_log *log, wg_index first) {
     uint32_t count = content->count;
     struct raft_append_request *request = wg_alloc(env, append_request_size(count));
-    *request = *content;
+    /* Field by field: a wide load of what was just stored in parts has to wait for the stores. */
+    request->id = content->id;
+    request->prev_index = content->prev_index;
+    request->prev_term = content->prev_term;
+    request->commit = content->commit;
+    request->count = count;
     fill_head(env, &request->base, WG_MSG_APPEND_REQUEST, partition, to, destroy_append_request);
     uint64_t digest = digest_id(WG_MSG_APPEND_REQUEST, &request->id);
     digest = fold(digest, request->prev_index, request->prev_term);
     digest = fold(digest, request->commit, count);
-    uint32_t bytes = 0;
-    for (uint32_t i = 0; i < count; i++) {
-        const struct wg_log_entry *entry = wg_log_entry(log, first + i);
-        WG_ASSERT(env, entry != NULL && entry->index == first + i);
-        request->entries[i] = *entry;
-        wg_buf_ref(entry->frame);
-        bytes += entry->frame->len;
-        digest = fold(digest, entry->checksum, entry->term);
-    }
-    request->base.wire_bytes += bytes;
     request->base.digest = digest;
+    WG_ASSERT(env, count == 0 || (first >= wg_log_first_index(log) &&
+                                  first + count - 1 <= wg_log_last_index(log)));
+    for (uint32_t done = 0; done < count;) {
+        struct wg_log_span span = wg_log_span(log, first + done, count - done);
+        WG_ASSERT(env, span.first->index == first + done);
+        add_entries(&request->base, request->entries + done, span);
+        done += (uint32_t)(span.end - span.first);
+    }
     return request;
 }
 
@@ -133,7 +150,12 @@ struct raft_response *raft_response_new(struct wg_env *env, enum wg_message_kind
                                         const struct raft_response *content) {
     WG_ASSERT(env, request->to == env->node);
     struct raft_response *response = wg_alloc(env, sizeof *response);
-    *response = *content;
+    response->id = content->id;
+    response->term = content->term;
+    response->failed = content->failed;
+    response->accepted = content->accepted;
+    response->last_index = content->last_index;
+    response->snapshot_index = content->snapshot_index;
     fill_head(env, &response->base, kind, request->partition, request->from, destroy_response);
     uint64_t digest = fold(digest_id(kind, &response->id), response->term,
                            (response->failed ? 2u : 0u) | (response->accepted ? 1u : 0u));

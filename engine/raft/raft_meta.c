@@ -53,6 +53,7 @@ bool raft_campaign(struct wg_raft *raft) {
     return true;
 }
 
+__attribute__((flatten))
 wg_status raft_store_last_flushed(void *ctx, wg_index index) {
     struct wg_raft *raft = ctx;
     struct wg_meta meta = raft->meta;

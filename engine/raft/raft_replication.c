@@ -24,28 +24,38 @@ static struct raft_last previous_of(const struct wg_raft *raft, const struct raf
 }
 
 /* Entries from `first` on, until the batch has max_append_batch_bytes; the crossing one included,
- * so that every entry fits somewhere. Ends before one that cannot be read: *ret_status is why. */
+ * so that every entry fits somewhere. */
+static uint32_t count_fitting(const struct wg_raft *raft, wg_index first) {
+    wg_index next = first, last = wg_log_last_index(raft->log);
+    int64_t room = raft->options.max_append_batch_bytes;
+    while (next >= wg_log_first_index(raft->log) && next <= last) {
+        struct wg_log_span span = wg_log_span(raft->log, next, last + 1 - next);
+        for (const struct wg_log_entry *entry = span.first; entry < span.end; entry++) {
+            room -= entry->frame->len;
+            if (room <= 0) {
+                return (uint32_t)(entry->index + 1 - first);
+            }
+        }
+        next += (uint64_t)(span.end - span.first);
+    }
+    return (uint32_t)(next - first);
+}
+
+/* Of those, the ones before the first that cannot be read: *ret_status is why. */
 static uint32_t count_batch(const struct wg_raft *raft, wg_index first, wg_status *ret_status) {
+    uint32_t count = count_fitting(raft, first);
     bool suspect = wg_log_is_suspect(raft->log);
-    uint32_t count = 0;
-    uint32_t bytes = 0;
-    const struct wg_log_entry *entry = wg_log_entry(raft->log, first);
     *ret_status = WG_OK;
-    while (entry != NULL) {
-        if (suspect && (*ret_status = wg_log_check(raft->log, entry->index)) != WG_OK) {
-            break;
+    for (uint32_t i = 0; suspect && i < count; i++) {
+        if ((*ret_status = wg_log_check(raft->log, first + i)) != WG_OK) {
+            return i;
         }
-        count++;
-        bytes += entry->frame->len;
-        if (bytes >= raft->options.max_append_batch_bytes) {
-            break;
-        }
-        entry = wg_log_entry(raft->log, first + count);
     }
     return count;
 }
 
 /* Whether it was sent: this replica leads no more if it cannot read what it must send. */
+__attribute__((noinline))
 static bool send_append(struct wg_raft *raft, struct raft_progress *peer, bool with_entries) {
     struct raft_last previous = previous_of(raft, peer);
     uint32_t count = 0;
@@ -85,7 +95,8 @@ static bool has_more(const struct wg_raft *raft, const struct raft_progress *pee
     return peer->next <= wg_log_last_index(raft->log);
 }
 
-void raft_replicate(struct wg_raft *raft, struct raft_progress *peer) {
+static inline __attribute__((always_inline)) void replicate(struct wg_raft *raft,
+                                                            struct raft_progress *peer) {
     WG_ASSERT(raft->env, raft->role == WG_ROLE_LEADER);
     WG_ASSERT(raft->env, peer->next >= 1);
     if (peer->failures >= RAFT_BACKOFF_FAILURES) {
@@ -120,9 +131,11 @@ void raft_replicate(struct wg_raft *raft, struct raft_progress *peer) {
     }
 }
 
+void raft_replicate(struct wg_raft *raft, struct raft_progress *peer) { replicate(raft, peer); }
+
 void raft_replicate_all(struct wg_raft *raft) {
     for (uint32_t i = 0; i < raft->peer_count && raft->role == WG_ROLE_LEADER; i++) {
-        raft_replicate(raft, &raft->peers[i]);
+        replicate(raft, &raft->peers[i]);
     }
 }
 

@@ -53,6 +53,7 @@ static void start_role(struct wg_raft *raft, enum wg_role before) {
     }
 }
 
+__attribute__((noinline))
 void raft_become(struct wg_raft *raft, enum wg_role role) {
     enum wg_role before = raft->role;
     if (before == role) {
@@ -85,6 +86,7 @@ static void fail(struct wg_raft *raft, wg_status status) {
  * log writes everything anew that a failed sync may have lost, the meta file is written whole. So a
  * replica need not die of it, and one that merely cannot lead lets others (1.2: the uncaught
  * exception there; documented: a leader steps down, a follower rejects). */
+__attribute__((noinline))
 void raft_storage_failed(struct wg_raft *raft, wg_status status) {
     bool passes = status == WG_IO || status == WG_NO_SPACE;
     if (!passes || raft_has_quirk(raft, WG_QUIRK_STORAGE_ERROR_ENDS_REPLICA)) {

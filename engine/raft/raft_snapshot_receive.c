@@ -193,6 +193,7 @@ static void respond(struct wg_raft *raft, const struct raft_install_request *req
     wg_emit_send(raft->env, &response->base);
 }
 
+__attribute__((noinline))
 void raft_on_install_request(struct wg_raft *raft, const struct raft_install_request *request) {
     if (!raft_follow(raft, request->id.term, request->base.from)) {
         return;

@@ -21,6 +21,7 @@ static bool is_same(const struct wg_snapshot_id *a, const struct wg_snapshot_id 
     return a->term == b->term && wg_snapshot_id_compare(a, b) == 0;
 }
 
+__attribute__((noinline))
 void raft_send_snapshot(struct wg_raft *raft, struct raft_progress *peer) {
     if (peer->installing) {
         return;
@@ -70,6 +71,7 @@ static void on_stored(struct raft_progress *peer) {
     peer->install_chunk = 0;
 }
 
+__attribute__((noinline))
 void raft_on_install_response(struct wg_raft *raft, const struct raft_response *response) {
     int at = raft_peer_index(raft, response->base.from);
     if (raft->role != WG_ROLE_LEADER || response->id.term != raft->meta.term || at < 0) {

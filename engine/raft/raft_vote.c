@@ -31,6 +31,7 @@ static bool is_up_to_date(const struct wg_raft *raft, const struct raft_vote_req
 }
 
 /* A poll is not refused because of a live leader: only the leader itself says no. */
+__attribute__((noinline))
 void raft_on_poll_request(struct wg_raft *raft, const struct raft_vote_request *request) {
     if (raft->role == WG_ROLE_LEADER) {
         wg_met(raft->env, WG_MET_POLL_OF_LEADER);
@@ -64,6 +65,7 @@ static void note_refusal(const struct wg_raft *raft, const struct raft_vote_requ
     }
 }
 
+__attribute__((noinline))
 void raft_on_vote_request(struct wg_raft *raft, const struct raft_vote_request *request) {
     enum raft_adoption adoption = raft_adopt(raft, request->id.term, WG_NODE_NONE);
     if (adoption == RAFT_NOT_STORED) {

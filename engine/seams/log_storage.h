@@ -54,6 +54,12 @@ WG_MUST_USE wg_status wg_log_check(struct wg_log *log, wg_index index);
 /* false: wg_log_check says OK for every entry. */
 bool wg_log_is_suspect(const struct wg_log *log);
 
+/* Of `count` entries that the log has, those at the beginning which lie side by side in memory. */
+struct wg_log_span {
+    const struct wg_log_entry *first, *end;
+};
+struct wg_log_span wg_log_span(const struct wg_log *log, wg_index first, uint64_t count);
+
 /* Appends a new entry at last + 1 (leader). `data` is the batch for APPLICATION, the encoded
  * members for CONFIGURATION, empty for INITIAL. INVALID if lowest does not grow. NO_SPACE, IO:
  * nothing was appended. */
@@ -62,6 +68,10 @@ WG_MUST_USE wg_status wg_log_append(struct wg_log *log, wg_term term, enum wg_en
 /* Appends a frame received from the leader (follower); checks checksum and index. CORRUPT, GAP,
  * NO_SPACE, IO. Takes its own reference on the frame. */
 WG_MUST_USE wg_status wg_log_append_frame(struct wg_log *log, const struct wg_log_entry *entry);
+/* The same for as many of the first entries as the disk takes in one call; returns how many. 0 is
+ * no error: wg_log_append_frame stores the next one, or says what is wrong. */
+WG_MUST_USE uint32_t wg_log_append_frames(struct wg_log *log, const struct wg_log_entry *entries,
+                                          uint32_t count);
 /* Drops every entry after `index`, durable order as in engine 2.3. */
 WG_MUST_USE wg_status wg_log_truncate_after(struct wg_log *log, wg_index index);
 /* Drops everything; the next entry will be `next_index`. */

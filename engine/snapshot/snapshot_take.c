@@ -69,7 +69,7 @@ struct others {
     const struct wg_snapshots *store;
     uint32_t prefix_len, count;
     bool inside; /* those in the snapshots' own directories too */
-    struct wg_path after, paths[OTHERS_AT_ONCE];
+    struct wg_path after, *paths;
 };
 
 static void note_other(void *ctx, const char *path) {
@@ -84,7 +84,8 @@ static void note_other(void *ctx, const char *path) {
 /* Whether there were any. */
 static bool remove_others(struct wg_snapshots *store, const struct wg_path *prefix, bool inside) {
     struct wg_env *env = store->env;
-    struct others others = {.store = store, .prefix_len = prefix->len, .inside = inside};
+    struct wg_path paths[OTHERS_AT_ONCE];
+    struct others others = {store, prefix->len, 0, inside, wg_path_join(env, "", ""), paths};
     do {
         others.count = 0;
         env->disk_ops->list(env->disk, prefix->text, note_other, &others);
@@ -110,9 +111,9 @@ void snapshot_remove_others(struct wg_snapshots *store) {
 static wg_status write_marker(struct wg_snapshots *store, const struct wg_snapshot_id *id,
                               const struct snapshot_manifest *manifest) {
     struct wg_env *env = store->env;
-    struct wg_path marker = snapshot_path(store, "/snapshots/", id, ".checksum");
-    struct wg_path temporary = wg_path_join(env, marker.text, ".tmp");
     struct wg_path files = snapshot_path(store, "/snapshots/", id, "");
+    struct wg_path marker = wg_path_join(env, files.text, ".checksum");
+    struct wg_path temporary = wg_path_join(env, marker.text, ".tmp");
     struct wg_path all = wg_path_join(env, store->dir, "/snapshots");
     wg_status status = env->disk_ops->sync_dir(env->disk, files.text);
     if (status == WG_OK) {

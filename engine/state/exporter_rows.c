@@ -30,6 +30,7 @@ bool wg_exporter_row_get(const struct wg_state *state, const char *id,
     return true;
 }
 
+__attribute__((noinline))
 void wg_exporter_row_put(struct wg_state *state, const char *id,
                          const struct wg_exporter_row *row) {
     uint8_t small[INLINE_BYTES];

@@ -209,9 +209,11 @@ struct wg_state_checkpoint *wg_state_checkpoint_take(struct wg_state *state) {
     checkpoint->env = state->env;
     checkpoint->rows = state->rows;
     checkpoint->bytes = state->bytes;
+    checkpoint->root_count = 0;
+#pragma GCC unroll 8
     for (uint32_t cf = 0; cf < WG_STATE_FAMILIES; cf++) {
-        checkpoint->roots[cf] = state->roots[cf];
         if (state->roots[cf] != NULL) {
+            checkpoint->roots[checkpoint->root_count++] = state->roots[cf];
             state->roots[cf]->refs++;
         }
     }
@@ -223,8 +225,8 @@ void wg_state_checkpoint_free(struct wg_state_checkpoint *checkpoint) {
         return;
     }
     struct wg_env *env = checkpoint->env;
-    for (uint32_t cf = 0; cf < WG_STATE_FAMILIES; cf++) {
-        wg_tree_unref(checkpoint->env, checkpoint->roots[cf]);
+    for (uint32_t i = 0; i < checkpoint->root_count; i++) {
+        wg_tree_unref(checkpoint->env, checkpoint->roots[i]);
     }
     wg_free(env, checkpoint, sizeof *checkpoint);
 }

@@ -51,8 +51,8 @@ struct wg_buf *wg_state_checkpoint_encode(const struct wg_state_checkpoint *chec
     wg_write_le(&out, 0, 2);
     wg_write_le(&out, checkpoint->rows, 8);
     wg_write_le(&out, section, 8);
-    for (uint32_t cf = 0; cf < WG_STATE_FAMILIES; cf++) {
-        wg_tree_each(checkpoint->roots[cf], write_row, &out);
+    for (uint32_t i = 0; i < checkpoint->root_count; i++) {
+        wg_tree_each(checkpoint->roots[i], write_row, &out);
     }
     wg_write_le(&out, checksum(buf->bytes, (size_t)(out.at - out.start)), 4);
     WG_ASSERT(env, !out.failed && out.at == out.end);

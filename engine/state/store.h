@@ -26,7 +26,8 @@ struct wg_state {
 struct wg_state_checkpoint {
     struct wg_env *env;
     uint64_t rows, bytes;
-    struct wg_node_page *roots[WG_STATE_FAMILIES];
+    uint32_t root_count;
+    struct wg_node_page *roots[WG_STATE_FAMILIES]; /* of the families that have rows, in order */
 };
 
 #endif

@@ -124,7 +124,7 @@ static void set_limits(void) {
  * touched anew by every seed. Only arrays of a size that few runs have are mapped by themselves. */
 static void keep_memory(void) {
 #if defined(__GLIBC__)
-    mallopt(M_TRIM_THRESHOLD, 256 << 20);
+    mallopt(M_TRIM_THRESHOLD, 512 << 20);
     mallopt(M_MMAP_THRESHOLD, 4 << 20);
     mallopt(M_TOP_PAD, 1 << 20);
 #endif

@@ -267,33 +267,37 @@ static void drop_actions(struct sim_actor *actor) {
     actor->returned.action_count = 0;
 }
 
-static inline __attribute__((always_inline)) void await_return(struct sim_actor *actor,
-                                                               struct sim_plugin_outcome outcome) {
+static inline __attribute__((always_inline)) void
+await_return(struct sim_actor *actor, struct sim_plugin_outcome *outcome) {
     struct sim_broker *broker = actor->broker;
     struct sim_cluster *c = broker->cluster;
-    actor->returned = outcome.returned;
-    if (outcome.returned.action_count > 0) {
-        keep_actions(actor, &outcome.returned);
+    /* Field by field: a wide load of what was just stored in parts has to wait for the stores. */
+    actor->returned.call_id = outcome->returned.call_id;
+    actor->returned.instance = outcome->returned.instance;
+    actor->returned.result = outcome->returned.result;
+    actor->returned.action_count = 0;
+    if (outcome->returned.action_count > 0) {
+        keep_actions(actor, &outcome->returned);
     }
-    if (outcome.spent == WG_TIME_NEVER) {
-        sim_plugins_report_hang(c, broker, outcome.call);
+    if (outcome->spent == WG_TIME_NEVER) {
+        sim_plugins_report_hang(c, broker, outcome->call);
         return;
     }
     if (broker->altered) {
-        outcome.spent =
-            sim_broker_alter_cost(broker, outcome.spent - outcome.waited) + outcome.waited;
+        outcome->spent =
+            sim_broker_alter_cost(broker, outcome->spent - outcome->waited) + outcome->waited;
     }
-    actor->call_waits = outcome.waits;
-    if (!outcome.waits && outcome.call != NULL) {
-        sim_delays_call(c->delays, actor->partition, outcome.call->exporter, outcome.spent);
+    actor->call_waits = outcome->waits;
+    if (!outcome->waits && outcome->call != NULL) {
+        sim_delays_call(c->delays, actor->partition, outcome->call->exporter, outcome->spent);
     }
-    if (!outcome.waits) {
-        sim_cluster_push(c, c->now + outcome.spent, SIM_ITEM_PLUGIN_RETURN, actor->number,
+    if (!outcome->waits) {
+        sim_cluster_push(c, c->now + outcome->spent, SIM_ITEM_PLUGIN_RETURN, actor->number,
                          broker->incarnation, NULL);
     }
     if (c->brokers[broker->id] == broker) {
-        sim_situations_call(c->situations, broker->id, actor->partition, c->now + outcome.spent);
-        sim_judges_exporter_works(c->judges, broker->id, actor->partition, c->now + outcome.spent);
+        sim_situations_call(c->situations, broker->id, actor->partition, c->now + outcome->spent);
+        sim_judges_exporter_works(c->judges, broker->id, actor->partition, c->now + outcome->spent);
     }
 }
 
@@ -304,11 +308,11 @@ static void resume_call(struct sim_actor *actor) {
     struct sim_plugin_outcome outcome;
     sim_plugin_port_resume(c->port, broker->process, actor->returned.instance, c->now,
                            sim_broker_wall_ms(broker), &outcome);
-    await_return(actor, outcome);
+    await_return(actor, &outcome);
 }
 
 /* Whether the call keeps the actor waiting for a return. */
-__attribute__((noinline))
+__attribute__((flatten, noinline))
 static bool call_plugin(struct sim_actor *actor, const struct wg_plugin_call *call) {
     struct sim_broker *broker = actor->broker;
     struct sim_cluster *c = broker->cluster;
@@ -327,7 +331,7 @@ static bool call_plugin(struct sim_actor *actor, const struct wg_plugin_call *ca
     if (call->kind == WG_PLUGIN_DESTROY) {
         return false;
     }
-    await_return(actor, outcome);
+    await_return(actor, &outcome);
     return true;
 }
 
@@ -362,10 +366,16 @@ static void free_effect(struct wg_env *env, struct wg_effect *effect) {
 
 /* --- late notes (broker.lateNotes) ------------------------------------------------------------ */
 
+static inline struct wg_event event_of(const struct wg_effect *post) {
+    return (struct wg_event){
+        .kind = WG_EVENT_POST,
+        .u.post = {post->u.post.what, post->u.post.value, post->u.post.value2, post->u.post.ptr}};
+}
+
 /* Notes to one actor never overtake each other, as its queue keeps their order; messages, timers
  * and notes to others do. */
 __attribute__((noinline))
-static void post_late(struct sim_actor *to, const struct wg_event *event, bool coalesce) {
+static void post_late(struct sim_actor *to, const struct wg_effect *post) {
     struct sim_broker *broker = to->broker;
     struct sim_cluster *c = broker->cluster;
     struct sim_late_note *note = sim_must_alloc(sizeof *note);
@@ -373,7 +383,7 @@ static void post_late(struct sim_actor *to, const struct wg_event *event, bool c
     if (to->late_tail != NULL && to->late_tail->at > at) {
         at = to->late_tail->at;
     }
-    *note = (struct sim_late_note){.event = *event, .coalesce = coalesce, .at = at};
+    *note = (struct sim_late_note){.event = event_of(post), .coalesce = post->coalesce, .at = at};
     if (to->late_tail == NULL) {
         to->late_head = note;
     } else {
@@ -417,26 +427,19 @@ static inline struct sim_actor *actor_meant(struct sim_actor *by, const struct w
 
 static void release_post(struct sim_actor *actor, const struct wg_effect *effect) {
     struct sim_actor *to = actor_meant(actor, effect);
-    struct wg_event event = {.kind = WG_EVENT_POST,
-                             .u.post = {effect->u.post.what, effect->u.post.value,
-                                        effect->u.post.value2, effect->u.post.ptr}};
     if (to != actor && (actor->broker->notes_late > 0 || to->late_head != NULL)) {
-        post_late(to, &event, effect->coalesce);
+        post_late(to, effect);
     } else {
+        struct wg_event event = event_of(effect);
         sim_actor_deliver(to, &event, effect->coalesce);
     }
 }
 
 /* true: a plugin call goes on. */
-static bool release_effect(struct sim_actor *actor, struct wg_effect *effect) {
+static bool __attribute__((noinline)) release_other(struct sim_actor *actor,
+                                                    struct wg_effect *effect) {
     struct sim_cluster *c = actor->broker->cluster;
     switch (effect->kind) {
-    case WG_EFFECT_SEND:
-        sim_transport_send(c, actor, effect->u.message);
-        return false;
-    case WG_EFFECT_POST:
-        release_post(actor, effect);
-        return false;
     case WG_EFFECT_TIMER:
         arm_timer(actor_meant(actor, effect), effect->u.timer.slot, effect->u.timer.at);
         return false;
@@ -476,17 +479,26 @@ static void leave_thread(struct sim_actor *actor) {
     }
 }
 
-/* Whether a plugin call goes on. */
-static bool __attribute__((noinline)) release_outbox(struct sim_actor *actor) {
+/* Faults that they trigger strike later, as items of their own: nothing here ends a process. */
+static void __attribute__((flatten, noinline)) release_claims(struct sim_actor *actor) {
     const struct sim_outbox *outbox = actor->outbox;
     for (const struct wg_claim *claim = outbox->claims; claim < outbox->room.claim; claim++) {
         sim_cluster_claim(actor->broker->cluster, actor->broker, claim);
     }
-    /* Faults that this triggers strike later, as items of their own: nothing here ends a
-     * process. */
+}
+
+/* Whether a plugin call goes on. */
+static bool __attribute__((flatten, noinline)) release_effects(struct sim_actor *actor) {
+    const struct sim_outbox *outbox = actor->outbox;
     bool in_call = false;
     for (struct wg_effect *effect = outbox->effects; effect < outbox->room.effect; effect++) {
-        in_call |= release_effect(actor, effect);
+        if (effect->kind == WG_EFFECT_POST) {
+            release_post(actor, effect);
+        } else if (effect->kind == WG_EFFECT_SEND) {
+            sim_transport_send(actor->broker->cluster, actor, effect->u.message);
+        } else {
+            in_call |= release_other(actor, effect);
+        }
     }
     return in_call;
 }
@@ -498,8 +510,16 @@ static inline __attribute__((always_inline)) void end_job(struct sim_actor *acto
         sim_disk_job_end(broker->disk, actor->job, c->now);
     }
     const struct sim_outbox *outbox = actor->outbox;
-    bool emitted = outbox->room.effect != outbox->effects || outbox->room.claim != outbox->claims;
-    bool in_call = emitted && release_outbox(actor);
+    bool in_call = false;
+    if (outbox->room.claim != outbox->claims) {
+        release_claims(actor);
+    }
+    if (outbox->room.effect == outbox->effects + 1 &&
+        outbox->effects->kind == WG_EFFECT_PLUGIN_CALL) {
+        in_call = call_plugin(actor, &outbox->effects->u.call);
+    } else if (outbox->room.effect != outbox->effects) {
+        in_call = release_effects(actor);
+    }
     give_outbox(c, actor);
     if (in_call) {
         return;
@@ -518,6 +538,7 @@ void sim_actor_job_end(struct sim_actor *actor) {
 }
 
 /* Runs one event as a job; the actor is busy and holds its thread. */
+__attribute__((noinline))
 static void run_job(struct sim_actor *actor, struct wg_event *event) {
     struct sim_broker *broker = actor->broker;
     SIM_ASSERT_ON(broker->id, broker->node != NULL && broker->running == NULL);

@@ -5,6 +5,7 @@
 
 #include "sim/cluster/second_process.h"
 #include "sim/operator/operator.h"
+#include "sim/world/shortcuts.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -158,8 +159,10 @@ static void init_process(struct sim_broker *broker, uint64_t second) {
     broker->env = (struct wg_env){.ops = &env_ops,
                                   .disk_ops = &sim_disk_ops,
                                   .disk = broker->disk,
+                                  .write_all = sim_disk_write_all,
                                   .node = broker->id,
                                   .flags = c->run->env_flags,
+                                  .spare = sim_pool_spare(c->pool),
                                   .situations = sim_situations_counts(c->situations)};
     find_replicas(broker);
     init_actors(broker);
@@ -182,7 +185,10 @@ void sim_broker_init(struct sim_broker *broker, struct sim_cluster *c, wg_node_i
                                     .sync_base = o->disk_sync,
                                     .sync_jitter = o->disk_sync / 4,
                                     .metadata = o->disk_sync / 10};
-    broker->disk = sim_disk_new(c->pool, id, &disk, c->choices, sim_cluster_fact, c);
+    broker->disk = sim_disk_new(c->pool, id, &disk, c->choices, sim_cluster_disk_fact, c);
+    if ((c->run->env_flags & SIM_NO_GATHERED_WRITES) == 0) {
+        sim_disk_gather_writes(broker->disk, sim_cluster_writes);
+    }
     init_process(broker, 0);
     sim_broker_init_clock(broker);
     sim_disk_set_watermarks(broker->disk, broker->options.min_free_processing,

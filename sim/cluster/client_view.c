@@ -60,6 +60,7 @@ static bool knows_user_task(const struct sim_client_view *view, wg_partition_id 
     return false;
 }
 
+__attribute__((noinline))
 static void note_user_task(struct sim_client_view *view, wg_partition_id partition, wg_key key) {
     if (knows_user_task(view, partition, key)) {
         return;
@@ -82,6 +83,7 @@ static bool knows_incident(const struct sim_client_view *view, wg_key key) {
     return false;
 }
 
+__attribute__((noinline))
 static void note_incident(struct sim_client_view *view, wg_partition_id partition,
                           const struct wg_record *record) {
     struct wg_value_incident value;
@@ -98,6 +100,7 @@ static void note_incident(struct sim_client_view *view, wg_partition_id partitio
         (struct incident){partition, value.job_key, record->key};
 }
 
+__attribute__((noinline))
 static void note_message(struct sim_cluster *c, const struct wg_record *record) {
     struct wg_value_process_message_subscription value;
     if (wg_value_decode(record->value_type, record->value, &value) == WG_OK) {

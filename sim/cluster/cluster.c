@@ -90,7 +90,7 @@ static void make_network(struct sim_cluster *c) {
                                   .duplicate = o->network_duplicate,
                                   .reorder = o->network_reorder,
                                   .reorder_delay = 5 * o->network.base + 5 * WG_MS};
-    c->net = sim_net_new(c->broker_count + 1, &net, c->choices, sim_cluster_fact, c);
+    c->net = sim_net_new(c->broker_count + 1, &net, c->choices, sim_cluster_net_fact, c);
 }
 
 static void set_workload_timer(void *ctx, uint32_t id, wg_time at) {

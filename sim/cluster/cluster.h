@@ -71,7 +71,7 @@ struct sim_cluster {
 
     /* who hears of what happens */
     struct sim_judges *judges;
-    struct sim_only_judges only_judges;
+    bool ordinary; /* nobody traces or retells the run, and judges may hear all of it */
     struct sim_judge_inputs judge_inputs;
     struct sim_triggers triggers;
     struct sim_run_hash hash, claim_hash;

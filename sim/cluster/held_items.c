@@ -59,6 +59,7 @@ static void keep(struct sim_cluster *c, const struct sim_item *item) {
 
 void sim_hold_begins(struct sim_cluster *c) { c->held.possible = true; }
 
+__attribute__((noinline))
 bool sim_hold_item(struct sim_cluster *c, const struct sim_item *item) {
     bool clogged = link_is_clogged(c, item);
     if (clogged) {

@@ -8,11 +8,6 @@
 struct sim_broker;
 struct sim_cluster;
 
-/* A bit for each kind that goes to the judges without asking who else might want it. */
-struct sim_only_judges {
-    uint64_t facts, claims;
-};
-
 /* When all who listen have been made. */
 void sim_listeners_init(struct sim_cluster *c);
 /* For the rest of the run: of a second process, or of a restore, judges must not hear all. */
@@ -20,6 +15,13 @@ void sim_listeners_hear_all(struct sim_cluster *c);
 
 /* Something that the simulated world saw; `ctx` = the cluster. It is dated now. */
 void sim_cluster_fact(void *ctx, const struct sim_fact *fact);
+/* The same, faster if it is of `kind`, one of those that come with every record or message. A
+ * flattened caller gets a copy for that kind, which asks only those who want it. */
+void sim_cluster_everyday_fact(struct sim_cluster *c, const struct sim_fact *fact, uint32_t kind);
+/* The same for disks and for the network. */
+void sim_cluster_disk_fact(void *ctx, const struct sim_fact *fact);
+void sim_cluster_net_fact(void *ctx, const struct sim_fact *fact);
+void sim_cluster_writes(void *ctx, const struct sim_writes *writes);
 /* Something that an engine says of itself. */
 void sim_cluster_claim(struct sim_cluster *c, const struct sim_broker *from,
                        const struct wg_claim *claim);

@@ -49,6 +49,19 @@ static const struct {
     [SIM_ITEM_RESTORE] = {sim_operator_restore_goes_on, sim_store_line_drop},
     [SIM_ITEM_SCHEDULE] = {sim_operator_keeps_schedule, NULL}};
 
+/* Most items are of three kinds, and a branch is foreseen better than a call through the table. */
+static inline void happen(struct sim_cluster *c, const struct sim_item *item) {
+    if (item->kind == SIM_ITEM_JOB_END) {
+        job_ends(c, item);
+    } else if (item->kind == SIM_ITEM_PLUGIN_RETURN) {
+        plugin_returns(c, item);
+    } else if (item->kind == SIM_ITEM_MESSAGE) {
+        sim_transport_message_arrives(c, item);
+    } else {
+        sim_cluster_handle(c, item);
+    }
+}
+
 bool sim_cluster_step(struct sim_cluster *c) {
     struct sim_item item;
     if (!sim_queue_pop(c->queue, &item)) {
@@ -59,9 +72,19 @@ bool sim_cluster_step(struct sim_cluster *c) {
     c->events++;
     c->run->black_box->sim_ns = c->now;
     if (!c->held.possible || !sim_hold_item(c, &item)) {
-        sim_cluster_handle(c, &item);
+        happen(c, &item);
     }
     sim_cluster_run_ready(c);
+    return true;
+}
+
+__attribute__((flatten, noinline)) bool sim_cluster_go_on(struct sim_cluster *c) {
+    bool one_by_one = c->run->until != NULL;
+    do {
+        if (!sim_cluster_step(c)) {
+            return false;
+        }
+    } while (!(one_by_one || c->check_due || c->visited || c->failed_start));
     return true;
 }
 

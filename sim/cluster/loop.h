@@ -40,6 +40,8 @@ void sim_cluster_push(struct sim_cluster *c, wg_time at, enum sim_item_kind kind
                       uint64_t a, void *ptr);
 /* Handles the next item and runs the actors that it has woken; false = nothing left. */
 bool sim_cluster_step(struct sim_cluster *c);
+/* The same until the run's driver has something to look at. */
+bool sim_cluster_go_on(struct sim_cluster *c);
 /* Does what an item stands for. */
 void sim_cluster_handle(struct sim_cluster *c, const struct sim_item *item);
 /* Frees what an item owns that will not happen any more. */

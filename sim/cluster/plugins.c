@@ -7,6 +7,7 @@
 #include "sim/run/refusals.h"
 #include "sim/run/run_folder.h"
 #include "sim/run/trace_text.h"
+#include "sim/world/shortcuts.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -47,7 +48,8 @@ static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call 
     box->trial = call->partition == 0;
     box->position = call->record == NULL ? -1 : call->record->position;
     box->in_call = 1;
-    sim_plugin_guard_enter(&c->plugins.guard, callee->is_watched);
+    struct sim_own_work own = {c->events, sim_pool_stats(c->pool).reserved_bytes};
+    sim_plugin_guard_enter(&c->plugins.guard, callee->is_watched, own);
 }
 
 __attribute__((cold, noinline))
@@ -81,7 +83,7 @@ static void __attribute__((noinline)) tell_of_stand_in(struct sim_cluster *c,
 }
 
 /* Facts are told from inside of calls. Who dies of one is us, not the plugin. */
-static void take_fact(void *ctx, const struct sim_fact *fact) {
+static void __attribute__((noinline)) take_any(void *ctx, const struct sim_fact *fact) {
     struct sim_cluster *c = ctx;
     struct sim_black_box *box = c->run->black_box;
     uint32_t in_call = box->in_call;
@@ -99,6 +101,41 @@ static void take_fact(void *ctx, const struct sim_fact *fact) {
         sim_until_is_reached(c); /* now a debugger finds the exporter's line on the stack */
     }
     box->in_call = in_call;
+}
+
+/* The same for the kinds that come with every record, each in a copy of its own. */
+#define TAKE_EVERYDAY(name, KIND)                                                                  \
+    static void __attribute__((flatten, noinline)) name(struct sim_cluster *c,                     \
+                                                        const struct sim_fact *restrict fact) {    \
+        struct sim_black_box *box = c->run->black_box;                                             \
+        uint32_t in_call = box->in_call;                                                           \
+        box->in_call = 0;                                                                          \
+        SIM_ASSERT(fact->kind == (KIND));                                                          \
+        sim_refusals_fact(c->plugins.refusals, fact);                                              \
+        sim_cluster_everyday_fact(c, fact, KIND);                                                  \
+        box->in_call = in_call;                                                                    \
+    }
+TAKE_EVERYDAY(take_call, SIM_FACT_PLUGIN_CALL)
+TAKE_EVERYDAY(take_return, SIM_FACT_PLUGIN_RETURN)
+TAKE_EVERYDAY(take_ack, SIM_FACT_PLUGIN_ACK)
+TAKE_EVERYDAY(take_put, SIM_FACT_SINK_PUT)
+TAKE_EVERYDAY(take_durable, SIM_FACT_SINK_DURABLE)
+
+/* Where no record has a stand-in and nobody waits for a moment to stop at. */
+static void take_fact(void *ctx, const struct sim_fact *fact) {
+    if (fact->kind == SIM_FACT_PLUGIN_CALL && fact->len == 0) {
+        take_call(ctx, fact);
+    } else if (fact->kind == SIM_FACT_PLUGIN_RETURN) {
+        take_return(ctx, fact);
+    } else if (fact->kind == SIM_FACT_SINK_PUT) {
+        take_put(ctx, fact);
+    } else if (fact->kind == SIM_FACT_SINK_DURABLE) {
+        take_durable(ctx, fact);
+    } else if (fact->kind == SIM_FACT_PLUGIN_ACK) {
+        take_ack(ctx, fact);
+    } else {
+        take_any(ctx, fact);
+    }
 }
 
 static void take_log(void *ctx, wg_node_id node, wg_partition_id partition, uint32_t exporter,
@@ -201,6 +238,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
         set_text(c->plugins.callees[i].name, sizeof c->plugins.callees[i].name, e->id);
         c->plugins.callees[i].is_watched = is_watched(c, i);
     }
+    c->plugins.guard.memory.always_asks = (c->run->env_flags & SIM_NO_HEAP_WATCH) != 0;
     c->plugins.stand_ins = sim_stand_ins_new(c->scenario);
     c->plugins.refusals = sim_refusals_new(count, c->partition_count);
     memset(&c->run->black_box->log, 0, sizeof c->run->black_box->log);
@@ -209,7 +247,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.exporters = c->plugins.exporters;
     options.exporter_count = count;
     options.choices = c->choices;
-    options.fact = take_fact;
+    options.fact = c->plugins.stand_ins == NULL && c->run->until == NULL ? take_fact : take_any;
     options.before = before_call;
     options.after = after_call;
     options.log = take_log;
@@ -255,6 +293,7 @@ int sim_plugins_validate(struct sim_cluster *c, char *message, size_t size) {
     return status_of_loader(code);
 }
 
+__attribute__((noinline))
 void sim_plugins_report_hang(struct sim_cluster *c, const struct sim_broker *broker,
                              const struct wg_plugin_call *call) {
     struct sim_violation violation = {.invariant = "plugin-hang",

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+__attribute__((flatten, noinline))
 void sim_transport_send(struct sim_cluster *c, const struct sim_actor *from,
                         struct wg_message *message) {
     SIM_ASSERT_ON(message->from, message->from == from->broker->id);
@@ -38,6 +39,7 @@ static struct sim_actor *receiver_of(struct sim_broker *broker, const struct wg_
                : actor;
 }
 
+__attribute__((flatten, noinline))
 void sim_transport_message_arrives(struct sim_cluster *c, const struct sim_item *item) {
     struct wg_message *message = item->ptr;
     struct sim_broker *broker = sim_duplicate_find(c->brokers[item->target], item->a);
@@ -55,7 +57,7 @@ void sim_transport_message_arrives(struct sim_cluster *c, const struct sim_item 
                             .a = message->from,
                             .b = message->kind,
                             .c = message->digest};
-    sim_cluster_fact(c, &fact);
+    sim_cluster_everyday_fact(c, &fact, SIM_FACT_MESSAGE_DELIVERED);
     struct wg_event event = {.kind = WG_EVENT_MESSAGE, .u.message = message};
     sim_actor_deliver(actor, &event, false);
 }

@@ -86,6 +86,7 @@ void sim_broker_alter_job(struct sim_broker *broker) {
 
 /* A job that is still at work when the slowness ends does the rest at the usual pace: its time may
  * hold waits for a slow disk, and a multiple of those would last for minutes. */
+__attribute__((noinline))
 wg_time sim_broker_alter_cost(struct sim_broker *broker, wg_time cost) {
     wg_time left = broker->slow_until - broker->cluster->now;
     wg_time done = left / broker->slow_factor;

@@ -95,9 +95,17 @@ static void hear_claims(struct judge_audience *audience, const judge_claim_fn *c
     }
 }
 
-static inline void tell_row(struct sim_judges *b, const struct sim_fact *fact) {
-    const judge_fact_fn *row = b->audience.fact[fact->kind];
-    /* With a call of its own for each place, the processor foresees where it goes. */
+/* A call that always goes to the same handler is foreseen by the processor, one that serves several
+ * is often not. So each frequent kind has a copy of these loops, with a call for each place. */
+static inline __attribute__((always_inline)) void
+tell_row(struct sim_judges *b, const struct sim_fact *fact, uint32_t kind) {
+    bool of_plugin = kind == SIM_FACT_PLUGIN_CALL || kind == SIM_FACT_PLUGIN_RETURN ||
+                     kind == SIM_FACT_PLUGIN_ACK;
+    if (of_plugin &&
+        (!judge_knows(b, fact->node, fact->partition) || fact->b >= b->exporter_count)) {
+        return;
+    }
+    const judge_fact_fn *row = b->audience.fact[kind];
 #pragma GCC unroll 32
     for (uint32_t i = 0; i < JUDGE_MOST_LISTENERS; i++) {
         if (row[i] == NULL) {
@@ -107,19 +115,54 @@ static inline void tell_row(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
-static void tell_of_plugin(struct sim_judges *b, const struct sim_fact *fact) {
-    if (judge_knows(b, fact->node, fact->partition) && fact->b < b->exporter_count) {
-        tell_row(b, fact);
+static inline __attribute__((always_inline)) void
+tell_claim_row(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim, uint32_t kind) {
+    const judge_claim_fn *row = b->audience.claim[kind];
+#pragma GCC unroll 32
+    for (uint32_t i = 0; i < JUDGE_MOST_LISTENERS; i++) {
+        if (row[i] == NULL) {
+            return;
+        }
+        row[i](b, node, claim);
     }
 }
 
-static judge_fact_fn door_of(const struct judge_audience *audience, uint32_t kind) {
-    const judge_fact_fn *row = audience->fact[kind];
-    if (kind == SIM_FACT_PLUGIN_CALL || kind == SIM_FACT_PLUGIN_RETURN ||
-        kind == SIM_FACT_PLUGIN_ACK) {
-        return tell_of_plugin;
+#define FACT_DOOR(name, kind)                                                                      \
+    static void name(struct sim_judges *b, const struct sim_fact *fact) { tell_row(b, fact, kind); }
+FACT_DOOR(tell_any_fact, fact->kind)
+FACT_DOOR(tell_call, SIM_FACT_PLUGIN_CALL)
+FACT_DOOR(tell_return, SIM_FACT_PLUGIN_RETURN)
+FACT_DOOR(tell_ack, SIM_FACT_PLUGIN_ACK)
+FACT_DOOR(tell_put, SIM_FACT_SINK_PUT)
+FACT_DOOR(tell_sent, SIM_FACT_MESSAGE_SENT)
+FACT_DOOR(tell_delivered, SIM_FACT_MESSAGE_DELIVERED)
+
+#define CLAIM_DOOR(name, kind)                                                                     \
+    static void name(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {        \
+        tell_claim_row(b, node, claim, kind);                                                      \
     }
-    return row[0] != NULL && row[1] == NULL ? row[0] : tell_row;
+CLAIM_DOOR(tell_any_claim, claim->kind)
+CLAIM_DOOR(tell_commit, WG_CLAIM_COMMIT)
+CLAIM_DOOR(tell_processed, WG_CLAIM_PROCESSED)
+CLAIM_DOOR(tell_position, WG_CLAIM_EXPORTER_POSITION)
+
+static void make_doors(struct judge_audience *audience) {
+    for (uint32_t kind = 0; kind < SIM_FACT_COUNT; kind++) {
+        const judge_fact_fn *row = audience->fact[kind];
+        audience->door[kind] = row[0] != NULL && row[1] == NULL ? row[0] : tell_any_fact;
+    }
+    audience->door[SIM_FACT_PLUGIN_CALL] = tell_call;
+    audience->door[SIM_FACT_PLUGIN_RETURN] = tell_return;
+    audience->door[SIM_FACT_PLUGIN_ACK] = tell_ack;
+    audience->door[SIM_FACT_SINK_PUT] = tell_put;
+    audience->door[SIM_FACT_MESSAGE_SENT] = tell_sent;
+    audience->door[SIM_FACT_MESSAGE_DELIVERED] = tell_delivered;
+    for (uint32_t kind = 0; kind < WG_CLAIM_COUNT; kind++) {
+        audience->claim_door[kind] = audience->claim[kind][0] == NULL ? NULL : tell_any_claim;
+    }
+    audience->claim_door[WG_CLAIM_COMMIT] = tell_commit;
+    audience->claim_door[WG_CLAIM_PROCESSED] = tell_processed;
+    audience->claim_door[WG_CLAIM_EXPORTER_POSITION] = tell_position;
 }
 
 void judge_audience_make(struct judge_audience *audience) {
@@ -133,9 +176,7 @@ void judge_audience_make(struct judge_audience *audience) {
         hear_facts(audience, judge_rules[i]->on.fact, 1);
         hear_claims(audience, judge_rules[i]->on.claim, 1);
     }
-    for (uint32_t kind = 0; kind < SIM_FACT_COUNT; kind++) {
-        audience->door[kind] = door_of(audience, kind);
-    }
+    make_doors(audience);
 }
 
 /* The rules are constants, so that a linker which optimises leaves nothing of this but a direct

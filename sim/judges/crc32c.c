@@ -63,6 +63,31 @@ __attribute__((target("sse4.2"))) static uint32_t crc_hardware(const uint8_t *pt
     }
     return ~rest;
 }
+#define ROUND 96U /* bytes */
+
+__attribute__((target("sse4.2"))) static inline void add_round(uint64_t lanes[3],
+                                                               const uint8_t *ptr) {
+#pragma GCC unroll 12
+    for (size_t i = 0; i < ROUND / 8; i++) {
+        lanes[i % 3] = __builtin_ia32_crc32di(lanes[i % 3], judge_number(ptr + 8 * i, 8));
+    }
+}
+
+/* Every record is read once for the log and once for each exporter: one instruction a word, and
+ * none waits for the one before. The last round may overlap. */
+__attribute__((target("sse4.2"))) static uint64_t lanes_hardware(const uint8_t *ptr, uint64_t len) {
+    if (len < ROUND) {
+        return crc_hardware(ptr, len);
+    }
+    uint64_t lanes[3] = {0};
+    const uint8_t *last = ptr + len - ROUND;
+    for (; ptr < last; ptr += ROUND) {
+        add_round(lanes, ptr);
+    }
+    add_round(lanes, last);
+    return (lanes[0] << 32 | lanes[1]) + lanes[2] * UINT64_C(0xA0761D6478BD642F);
+}
+
 static bool has_instruction(void) { return __builtin_cpu_supports("sse4.2") != 0; }
 #else
 static uint32_t crc_hardware(const uint8_t *ptr, uint64_t len) {
@@ -74,6 +99,7 @@ static bool has_instruction(void) { return false; }
 #endif
 
 /* Bit by bit over a nibble table: small, and only for machines without the instruction. */
+__attribute__((noinline))
 static uint32_t crc_portable(const uint8_t *ptr, uint64_t len) {
     uint32_t table[16];
     for (uint32_t i = 0; i < 16; i++) {
@@ -94,4 +120,19 @@ static uint32_t crc_portable(const uint8_t *ptr, uint64_t len) {
 
 uint32_t judge_crc32c(const void *bytes, uint64_t len) {
     return has_instruction() ? crc_hardware(bytes, len) : crc_portable(bytes, len);
+}
+
+uint64_t judge_digest(const uint8_t *bytes, uint64_t len) {
+#if defined(__x86_64__)
+    if (has_instruction()) {
+        return lanes_hardware(bytes, len);
+    }
+#endif
+    uint64_t digest = 0;
+    for (uint64_t at = 0; at < len; at += len - at < 8 ? 1 : 8) {
+        digest ^= len - at < 8 ? bytes[at] : judge_number(bytes + at, 8);
+        digest *= UINT64_C(0xA0761D6478BD642F);
+        digest ^= digest >> 32;
+    }
+    return digest;
 }

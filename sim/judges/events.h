@@ -165,6 +165,7 @@ JUDGE_EVENTS(JUDGE_EVENT_TELL)
 #define JUDGE_MOST_LISTENERS 23
 struct judge_audience {
     judge_fact_fn door[SIM_FACT_COUNT]; /* calls those of its row; often it is the only one */
+    judge_claim_fn claim_door[WG_CLAIM_COUNT]; /* the same; NULL = nobody listens */
     judge_fact_fn fact[SIM_FACT_COUNT][JUDGE_MOST_LISTENERS + 1];
     judge_claim_fn claim[WG_CLAIM_COUNT][JUDGE_MOST_LISTENERS + 1];
 };

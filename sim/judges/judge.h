@@ -112,6 +112,7 @@ struct sim_judges;
 struct sim_judges *sim_judges_new(const struct sim_judge_setup *setup, const struct sim_disk_reader *disks);
 void sim_judges_free(struct sim_judges *judges);
 void sim_judges_fact(struct sim_judges *judges, const struct sim_fact *fact);
+void sim_judges_writes(struct sim_judges *judges, const struct sim_writes *writes);
 void sim_judges_claim(struct sim_judges *judges, wg_time at, wg_node_id node, const struct wg_claim *claim);
 /* The same of a process that runs on though a newer one of its node has started (whose start follows
  * the old one's BROKER_END). What such a process does with its plugins is not to be told. */

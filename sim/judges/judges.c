@@ -294,6 +294,22 @@ void sim_judges_fact(struct sim_judges *judges, const struct sim_fact *fact) {
     judges->audience.door[fact->kind](judges, fact);
 }
 
+void sim_judges_writes(struct sim_judges *judges, const struct sim_writes *writes) {
+    assert(writes->at >= judges->now);
+    judges->now = writes->at;
+    struct sim_writes rest = *writes;
+    bool mirrors_only = judges->audience.door[SIM_FACT_DISK_WRITE] == judge_mirror_write;
+    while (rest.next < rest.end) {
+        if (mirrors_only) {
+            judge_mirror_writes(judges, &rest);
+        }
+        if (rest.next < rest.end) {
+            struct sim_fact fact = sim_writes_take(&rest);
+            sim_judges_fact(judges, &fact);
+        }
+    }
+}
+
 /* Claims of the raft actor: one more of a later moment shows that its earlier job has ended. */
 static bool is_from_raft(uint32_t kind) {
     return kind == WG_CLAIM_ROLE || kind == WG_CLAIM_VOTE || kind == WG_CLAIM_APPEND ||
@@ -301,26 +317,30 @@ static bool is_from_raft(uint32_t kind) {
            kind == WG_CLAIM_COMPACT;
 }
 
-static void __attribute__((noinline)) tell_claim(struct sim_judges *judges, wg_node_id node,
-                                                 const struct wg_claim *claim) {
-    if (judges->open_cases > 0 && is_from_raft(claim->kind)) {
+static void __attribute__((cold, noinline))
+tell_open_cases(struct sim_judges *judges, wg_node_id node, const struct wg_claim *claim) {
+    if (is_from_raft(claim->kind)) {
         judge_tell_raft_claim(judges, node, claim);
-    }
-    for (const judge_claim_fn *handler = judges->audience.claim[claim->kind]; *handler != NULL;
-         handler++) {
-        (*handler)(judges, node, claim);
     }
 }
 
 void sim_judges_claim(struct sim_judges *judges, wg_time at, wg_node_id node,
                       const struct wg_claim *claim) {
     assert(claim->kind < WG_CLAIM_COUNT && node < judges->broker_count && at >= judges->now);
+    judge_claim_fn door = judges->audience.claim_door[claim->kind];
+    if (door == NULL && judges->open_cases == 0) {
+        judges->now = at;
+        return;
+    }
     if (!judge_knows(judges, node, claim->partition)) {
         return;
     }
     judges->now = at;
-    if (judges->open_cases > 0 || judges->audience.claim[claim->kind][0] != NULL) {
-        tell_claim(judges, node, claim);
+    if (judges->open_cases > 0) {
+        tell_open_cases(judges, node, claim);
+    }
+    if (door != NULL) {
+        door(judges, node, claim);
     }
 }
 

@@ -54,7 +54,7 @@ static bool is_deletion(struct text *text) {
     return eat(text, "_") && eat_number(text, &number) && eat(text, "-deleted") && text->at == text->end;
 }
 
-__attribute__((flatten))
+__attribute__((flatten, noinline))
 struct judge_path judge_path_read(const char *ptr, uint32_t len) {
     struct judge_path path = {.kind = JUDGE_PATH_OTHER};
     const char *nul = len > 0 ? memchr(ptr, 0, len) : NULL;
@@ -77,4 +77,16 @@ struct judge_path judge_path_read(const char *ptr, uint32_t len) {
         path.kind = eat_snapshot_id(&text, &path) ? kind_in_snapshot(&text) : JUDGE_PATH_OTHER;
     }
     return path;
+}
+
+struct judge_path judge_path_recall(struct judge_last_path *last, const char *text, uint32_t len) {
+    if (len == 0 || len > sizeof last->text) {
+        return judge_path_read(text, len);
+    }
+    if (len != last->len || memcmp(text, last->text, len) != 0) {
+        last->path = judge_path_read(text, len);
+        last->len = len;
+        memcpy(last->text, text, len);
+    }
+    return last->path;
 }

@@ -30,4 +30,14 @@ struct judge_path {
 /* `len` bytes of text, possibly with a NUL at the end. */
 struct judge_path judge_path_read(const char *text, uint32_t len);
 
+/* Several judges ask for the path of one fact. All zero is the empty text. */
+struct judge_last_path {
+    struct judge_path path;
+    uint32_t len;
+    char text[156];
+};
+
+/* The same, but read only if it is another text than the last. */
+struct judge_path judge_path_recall(struct judge_last_path *last, const char *text, uint32_t len);
+
 #endif

@@ -123,38 +123,8 @@ static inline uint64_t mix(uint64_t hash, uint64_t number) {
     return (hash ^ number) * UINT64_C(0xFF51AFD7ED558CCD);
 }
 
-/* 16 bytes at once: every record is read once for the log and once for each exporter. */
-static inline uint64_t mix_pair(uint64_t hash, const uint8_t *at) {
-    uint64_t a = judge_number(at, 8) ^ UINT64_C(0xA0761D6478BD642F);
-    uint64_t b = judge_number(at + 8, 8) ^ hash;
-    __uint128_t product = (__uint128_t)a * b;
-    return (uint64_t)product ^ (uint64_t)(product >> 64);
-}
-
-static uint64_t mix_bytes(uint64_t hash, struct wg_bytes bytes) {
-    hash = mix(hash, bytes.len);
-    if (bytes.len >= 16) {
-        const uint8_t *last = bytes.ptr + bytes.len - 16;
-        const uint8_t *at = bytes.ptr;
-        uint64_t second = ~hash; /* a chain of its own, which need not wait for the first */
-        for (uint32_t blocks = (bytes.len - 1) / 64; blocks > 0; blocks--, at += 64) {
-            hash = mix_pair(mix_pair(hash, at), at + 16);
-            second = mix_pair(mix_pair(second, at + 32), at + 48);
-        }
-        for (hash += mix(second, 0); at < last; at += 16) {
-            hash = mix_pair(hash, at);
-        }
-        return mix_pair(hash, last); /* may overlap the one before */
-    }
-    uint64_t word = 0;
-    for (uint32_t i = 0; i < bytes.len; i++) {
-        word = word << 8 | bytes.ptr[i];
-        if (i % 8 == 7) {
-            hash = mix(hash, word);
-            word = 0;
-        }
-    }
-    return mix(hash, word);
+static inline uint64_t mix_bytes(uint64_t hash, struct wg_bytes bytes) {
+    return mix(mix(hash, bytes.len), judge_digest(bytes.ptr, bytes.len));
 }
 
 uint32_t judge_content_hash(const struct wg_record *record) {
@@ -286,6 +256,7 @@ static bool read_record(struct judge_cursor *cursor, struct judge_record *ret_ke
     return true;
 }
 
+__attribute__((noinline))
 bool judge_batch_read(struct wg_bytes batch, void (*each)(void *ctx, const struct judge_record *),
                       void *ctx) {
     struct judge_cursor cursor = {batch.ptr, batch.len, 0, false};

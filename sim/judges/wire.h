@@ -56,6 +56,8 @@ static inline wg_index judge_meta_flushed(struct wg_bytes bytes) {
 }
 
 uint32_t judge_crc32c(const void *bytes, uint64_t len);
+/* Faster, and to be compared within this process only. */
+uint64_t judge_digest(const uint8_t *bytes, uint64_t len);
 
 /* --- journal frames -------------------------------------------------------------------------- */
 

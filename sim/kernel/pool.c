@@ -14,8 +14,8 @@
 #include <string.h>
 
 #define CHUNK_BYTES ((size_t)1 << 20)
-#define GRAIN 16u
-#define FINE_MAX 1024u
+#define GRAIN WG_SPARE_GRAIN
+#define FINE_MAX WG_SPARE_MAX
 #define FINE_CLASSES (FINE_MAX / GRAIN + 1) /* class 0 is unused */
 #define CLASSES (FINE_CLASSES + 40)
 #define CLASS_MAX CHUNK_BYTES
@@ -31,10 +31,6 @@
 #define EVERY_BLOCK_ALONE 0
 #endif
 
-struct free_block {
-    struct free_block *next;
-};
-
 /* Precedes a block of its own; 32 bytes keep the block aligned. */
 struct big_block {
     struct big_block *next, *prev;
@@ -43,15 +39,14 @@ struct big_block {
 };
 
 struct sim_pool {
-    struct free_block *free_blocks[CLASSES];
+    struct wg_spare_blocks fine; /* its credit is the peak less the live bytes */
+    struct wg_spare_block *coarse[CLASSES - FINE_CLASSES];
     uint8_t *at, *end; /* the rest of the chunk in use */
     uint8_t **chunks;
     size_t chunk_count, chunk_in_use; /* chunk_in_use counts those begun */
     struct big_block bigs;            /* ring */
     size_t peak, big_bytes;
-    ptrdiff_t below_peak; /* peak less the live bytes: one subtraction keeps both */
     uint64_t serial;
-    size_t quick_max; /* FINE_MAX, or 0 while blocks are filled with a pattern */
     int pattern;
 };
 
@@ -77,6 +72,16 @@ static inline size_t class_bytes(size_t class) {
     }
     size_t coarse = class - FINE_CLASSES;
     return (5 + coarse % 4) << (coarse / 4 + 8);
+}
+
+static inline struct wg_spare_block **list_of(struct sim_pool *pool, size_t class) {
+    return class < FINE_CLASSES ? &pool->fine.lists[class - 1]
+                                : &pool->coarse[class - FINE_CLASSES];
+}
+
+static inline void keep_free(struct sim_pool *pool, size_t class, struct wg_spare_block *block) {
+    block->next = *list_of(pool, class);
+    *list_of(pool, class) = block;
 }
 
 struct sim_pool *sim_pool_new(void) {
@@ -113,11 +118,11 @@ void sim_pool_free(struct sim_pool *pool) {
 
 void sim_pool_reset_keep_memory(struct sim_pool *pool) {
     free_bigs(pool);
-    memset(pool->free_blocks, 0, sizeof pool->free_blocks);
+    memset(&pool->fine, 0, sizeof pool->fine);
+    memset(pool->coarse, 0, sizeof pool->coarse);
     pool->at = NULL;
     pool->end = NULL;
     pool->chunk_in_use = 0;
-    pool->below_peak = 0;
     pool->peak = 0;
 }
 
@@ -129,28 +134,28 @@ static void carve_rest(struct sim_pool *pool) {
         if (class_bytes(class) > left) {
             class--;
         }
-        struct free_block *block = (struct free_block *)(void *)pool->at;
-        block->next = pool->free_blocks[class];
-        pool->free_blocks[class] = block;
+        keep_free(pool, class, (void *)pool->at);
         pool->at += class_bytes(class);
     }
 }
 
 __attribute__((noinline))
-static void next_chunk(struct sim_pool *pool) {
+static void *carve_next_chunk(struct sim_pool *pool, size_t bytes) {
     carve_rest(pool);
     if (pool->chunk_in_use == pool->chunk_count) {
-        size_t bytes = (pool->chunk_count + 1) * sizeof *pool->chunks;
-        pool->chunks = must(realloc(pool->chunks, bytes));
+        size_t table = (pool->chunk_count + 1) * sizeof *pool->chunks;
+        pool->chunks = must(realloc(pool->chunks, table));
         pool->chunks[pool->chunk_count++] = must(malloc(CHUNK_BYTES));
     }
-    pool->at = pool->chunks[pool->chunk_in_use++];
-    pool->end = pool->at + CHUNK_BYTES;
+    uint8_t *chunk = pool->chunks[pool->chunk_in_use++];
+    pool->at = chunk + bytes;
+    pool->end = chunk + CHUNK_BYTES;
+    return chunk;
 }
 
 static void *carve(struct sim_pool *pool, size_t bytes) {
     if ((size_t)(pool->end - pool->at) < bytes) {
-        next_chunk(pool);
+        return carve_next_chunk(pool, bytes);
     }
     void *block = pool->at;
     pool->at += bytes;
@@ -180,48 +185,38 @@ static void big_release(struct sim_pool *pool, void *ptr, size_t size) {
     free(big);
 }
 
-/* Whatever is not the first block of a free list. */
-static void *__attribute__((noinline)) alloc_otherwise(struct sim_pool *pool, size_t size) {
-    void *block = NULL;
-    if (EVERY_BLOCK_ALONE || size > CLASS_MAX) {
-        block = big_alloc(pool, size);
-    } else {
-        size_t class = class_of(size);
-        struct free_block *free_block = pool->free_blocks[class];
-        if (free_block != NULL) {
-            pool->free_blocks[class] = free_block->next;
-            block = free_block;
-        } else {
-            block = carve(pool, class_bytes(class));
-        }
+static inline void *take(struct sim_pool *pool, size_t class) {
+    struct wg_spare_block **list = list_of(pool, class), *block = *list;
+    if (block == NULL) {
+        return carve(pool, class_bytes(class));
     }
+    *list = block->next;
+    __builtin_prefetch(block->next);
+    return block;
+}
+
+/* Whatever is not a small block that may stay as it is. */
+static void *__attribute__((noinline)) alloc_otherwise(struct sim_pool *pool, size_t size) {
+    bool alone = EVERY_BLOCK_ALONE || size > CLASS_MAX;
+    void *block = alone ? big_alloc(pool, size) : take(pool, class_of(size));
     if (pool->pattern >= 0) {
         memset(block, pool->pattern, size);
     }
     return block;
 }
 
-void *sim_pool_alloc(struct sim_pool *pool, size_t size) {
-    pool->below_peak -= (ptrdiff_t)size;
-    if (pool->below_peak < 0) {
-        pool->peak += (size_t)-pool->below_peak;
-        pool->below_peak = 0;
-    }
-    if (!EVERY_BLOCK_ALONE && size - 1 < pool->quick_max) {
-        struct free_block **list = &pool->free_blocks[(size - 1) / GRAIN + 1];
-        struct free_block *block = *list;
-        if (block != NULL) {
-            *list = block->next;
-            __builtin_prefetch(block->next); /* what compaction has freed is cold */
-            return block;
-        }
-    }
-    return alloc_otherwise(pool, size);
+struct wg_spare_blocks *sim_pool_spare(struct sim_pool *pool) {
+    return EVERY_BLOCK_ALONE || pool->pattern >= 0 ? NULL : &pool->fine;
 }
 
-static inline void keep_free(struct sim_pool *pool, size_t class, struct free_block *block) {
-    block->next = pool->free_blocks[class];
-    pool->free_blocks[class] = block;
+void *sim_pool_alloc(struct sim_pool *pool, size_t size) {
+    pool->fine.credit -= (ptrdiff_t)size;
+    if (pool->fine.credit < 0) {
+        pool->peak += (size_t)-pool->fine.credit;
+        pool->fine.credit = 0;
+    }
+    return size - 1 < FINE_MAX && sim_pool_spare(pool) != NULL ? take(pool, class_of(size))
+                                                               : alloc_otherwise(pool, size);
 }
 
 static void __attribute__((noinline)) release_otherwise(struct sim_pool *pool, void *ptr,
@@ -234,26 +229,18 @@ static void __attribute__((noinline)) release_otherwise(struct sim_pool *pool, v
 }
 
 void sim_pool_release(struct sim_pool *pool, void *ptr, size_t size) {
-    if (ptr == NULL) {
-        return;
-    }
-    pool->below_peak += (ptrdiff_t)size;
-    if (!EVERY_BLOCK_ALONE && size - 1 < FINE_MAX) {
-        keep_free(pool, (size - 1) / GRAIN + 1, ptr);
-    } else {
+    if (ptr != NULL && (EVERY_BLOCK_ALONE || !wg_spare_give(&pool->fine, ptr, size))) {
+        pool->fine.credit += (ptrdiff_t)size;
         release_otherwise(pool, ptr, size);
     }
 }
 
-void sim_pool_set_pattern(struct sim_pool *pool, int pattern) {
-    pool->pattern = pattern;
-    pool->quick_max = pattern < 0 ? FINE_MAX : 0;
-}
+void sim_pool_set_pattern(struct sim_pool *pool, int pattern) { pool->pattern = pattern; }
 
 uint64_t sim_pool_serial(struct sim_pool *pool) { return ++pool->serial; }
 
 struct sim_pool_stats sim_pool_stats(const struct sim_pool *pool) {
-    struct sim_pool_stats stats = {pool->peak - (size_t)pool->below_peak, pool->peak,
+    struct sim_pool_stats stats = {pool->peak - (size_t)pool->fine.credit, pool->peak,
                                    pool->chunk_count * CHUNK_BYTES + pool->big_bytes};
     return stats;
 }

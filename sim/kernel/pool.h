@@ -5,6 +5,8 @@
 #ifndef SIM_KERNEL_POOL_H
 #define SIM_KERNEL_POOL_H
 
+#include "waggle/spare_blocks.h"
+
 #include <stddef.h>
 #include <stdint.h>
 
@@ -27,6 +29,8 @@ void sim_pool_release(struct sim_pool *pool, void *ptr, size_t size);
 /* Fills every new block with `pattern` (0..255); -1 (default) = leave it as it is. Two runs with
  * different patterns must give the same hash, else something reads uninitialised memory. */
 void sim_pool_set_pattern(struct sim_pool *pool, int pattern);
+/* For wg_env.spare; NULL while blocks are filled or checked. */
+struct wg_spare_blocks *sim_pool_spare(struct sim_pool *pool);
 /* 1, 2, ..: for who must tell a block from a later one at the same address. */
 uint64_t sim_pool_serial(struct sim_pool *pool);
 struct sim_pool_stats sim_pool_stats(const struct sim_pool *pool);

@@ -115,7 +115,7 @@ bool sim_queue_pop(struct sim_queue *queue, struct sim_item *ret_item) {
     }
     queue->top = top - 1;
     queue->now = top->at;
-    *ret_item = *top;
+    *ret_item = (struct sim_item){top->at, top->kind, top->target, top->a, top->ptr};
     return true;
 }
 

@@ -56,6 +56,7 @@ static void element_state(struct sim_coverage *coverage, struct wg_bytes type, u
     element->states[intent % INTENTS]++;
 }
 
+__attribute__((noinline))
 void sim_coverage_record(struct sim_coverage *coverage, const struct wg_record *record) {
     if (record->record_type >= RECORD_TYPES || record->intent >= INTENTS) {
         return;

@@ -61,7 +61,7 @@ static bool run_to_check(struct sim_cluster *c, wg_time interval) {
         if (c->visited) {
             sim_operator_let_in(c);
         }
-        if (!sim_cluster_step(c) || c->failed_start ||
+        if (!sim_cluster_go_on(c) || c->failed_start ||
             (c->run->until != NULL && sim_until_is_reached(c))) {
             return false;
         }

@@ -91,6 +91,7 @@ static const struct sim_stand_in *stand_in_for(const struct sim_scenario *scenar
     return NULL;
 }
 
+__attribute__((noinline))
 const struct wg_plugin_call *sim_stand_ins_call(struct sim_stand_ins *stand_ins,
                                                 const struct wg_plugin_call *call) {
     const struct wg_record *original = call->record;

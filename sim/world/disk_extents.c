@@ -167,8 +167,10 @@ void disk_extents_read(struct disk_extents *list, uint64_t offset, void *out, ui
 }
 
 void disk_extents_clear(struct disk_extents *list, struct sim_pool *pool) {
-    for (uint32_t i = 0; i < list->count; i++) {
-        wg_buf_unref(list->items[i].buf);
+    const struct disk_extent *items = list->items;
+#pragma GCC unroll 4
+    for (size_t i = 0, count = list->count; i < count; i++) {
+        wg_buf_unref(items[i].buf);
     }
     sim_pool_release(pool, list->items, list->capacity * sizeof *list->items);
     *list = (struct disk_extents){0};

@@ -153,8 +153,7 @@ static void drop_pending_front(struct disk_inode *inode, uint32_t count) {
     }
 }
 
-static void __attribute__((noinline, flatten))
-commit_pending(struct wg_disk *disk, struct disk_inode *inode, uint32_t count) {
+static void commit_pending(struct wg_disk *disk, struct disk_inode *inode, uint32_t count) {
     const struct disk_change *end = inode->pending + count;
     for (const struct disk_change *change = inode->pending; change < end; change++) {
         disk_passed(disk, change->after);

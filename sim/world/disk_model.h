@@ -22,6 +22,7 @@ struct disk_inode {
     uint32_t number; /* in facts; never used again */
     uint32_t refs;   /* names, pending name changes, handles, syncs in flight */
     uint32_t users;  /* cached name (0 or 1) + handles: while > 0 its size counts as used */
+    uint32_t durable_names;
     uint64_t size, durable_size;
     struct disk_extents cache, durable;
     struct disk_change *pending; /* in order; none of it durable */
@@ -103,6 +104,7 @@ struct wg_disk {
     uint32_t space;      /* enum sim_space bits that hold */
     bool device_failed;  /* a failed sync lost changes: the next process finds what is durable */
     sim_disk_fact_fn fact;
+    sim_disk_writes_fn writes; /* NULL = nobody takes them in a row */
     void *fact_ctx;
     struct sim_stream noise, crash, harm;
 
@@ -211,6 +213,9 @@ bool disk_is_calm(const struct wg_disk *disk);
 /* All of a buffer that is not empty, within the size of the file, on such a disk. */
 wg_status disk_write_whole(struct wg_disk *disk, struct disk_inode *inode, uint64_t offset,
                            struct wg_buf *buf);
+/* sim_disk_write_all on such a disk. */
+bool disk_append_all(struct wg_disk *disk, struct disk_inode *inode, uint64_t offset,
+                     struct wg_buf *const *bufs, uint32_t count, uint64_t bytes);
 
 /* --- disk_faults.c --- */
 /* Whether the call fails, when disk->disturbed. Charges what makes it slow. `file` = inode or 0. */

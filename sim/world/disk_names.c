@@ -62,6 +62,7 @@ static void inode_named(struct wg_disk *disk, const struct disk_names *names,
         disk_inode_use(disk, inode);
     } else {
         inode->refs++;
+        inode->durable_names++;
     }
 }
 
@@ -70,6 +71,7 @@ static void inode_unnamed(struct wg_disk *disk, const struct disk_names *names,
     if (names == &disk->cached) {
         disk_inode_unuse(disk, inode);
     } else {
+        inode->durable_names--;
         disk_inode_unref(disk, inode);
     }
 }
@@ -171,7 +173,7 @@ void disk_names_note(struct wg_disk *disk, enum disk_name_change_kind kind, cons
 }
 
 static void remove_other_names(struct wg_disk *disk, const struct disk_inode *inode) {
-    for (uint32_t i = disk->durable.count; i-- > 0;) {
+    for (uint32_t i = disk->durable.count; inode->durable_names > 0 && i-- > 0;) {
         if (disk->durable.items[i].inode == inode) {
             remove_at(disk, &disk->durable, i);
         }
@@ -205,25 +207,43 @@ static uint64_t hash_of_dir(const char *dir) {
     return wg_digest_bytes(dir, len > 0 && dir[len - 1] == '/' ? len - 1 : len, 0);
 }
 
-/* Marks what the sync covers, from the last change to the first, so that what a covered rename
- * needs is marked before it is looked at. Returns the index of the first one that is marked. */
-static uint32_t mark_covered(struct wg_disk *disk, const char *dir, uint64_t upto) {
-    uint64_t dir_hash = hash_of_dir(dir);
-    uint32_t first = disk->change_count;
-    for (uint32_t i = disk->change_count; i-- > 0;) {
-        struct disk_name_change *change = &disk->changes[i];
-        if (!change->marked && (change->dir_hash != dir_hash || change->number > upto)) {
-            continue;
-        }
-        change->marked = true;
-        first = i;
-        for (uint32_t j = 0; change->to != NULL && j < i; j++) {
-            if (names_path(&disk->changes[j], change->path, change->path_hash)) {
-                disk->changes[j].marked = true;
-            }
+/* Marks the changes of the path that a rename moves away; returns the earliest, or `first`. */
+static struct disk_name_change *mark_needed(struct wg_disk *disk,
+                                            const struct disk_name_change *rename,
+                                            struct disk_name_change *first) {
+    uint64_t hash = rename->path_hash;
+#pragma GCC unroll 4
+    for (struct disk_name_change *change = disk->changes; change != rename; change++) {
+        if (names_path(change, rename->path, hash)) {
+            change->marked = true;
+            first = change < first ? change : first;
         }
     }
     return first;
+}
+
+/* Marks what the sync covers, from the last change to the first, so that what a covered rename
+ * needs is marked before it is looked at. Returns an index before which none is marked. */
+static uint32_t mark_covered(struct wg_disk *disk, const char *dir, uint64_t upto) {
+    if (disk->change_count == 0) {
+        return 0;
+    }
+    uint64_t dir_hash = hash_of_dir(dir);
+    struct disk_name_change *first = disk->changes, *change = first + disk->change_count;
+#pragma GCC unroll 8
+    for (; first != change; first++) { /* most are of directories that are gone */
+        if (first->dir_hash == dir_hash) {
+            break;
+        }
+    }
+    while (change > first) {
+        change--;
+        change->marked = change->marked || (change->dir_hash == dir_hash && change->number <= upto);
+        if (change->marked && change->to != NULL) {
+            first = mark_needed(disk, change, first);
+        }
+    }
+    return (uint32_t)(first - disk->changes);
 }
 
 __attribute__((noinline))

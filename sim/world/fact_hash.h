@@ -22,12 +22,25 @@ static inline bool sim_fact_lacks_digest(const struct sim_fact *fact) {
     return fact->len > 0 && fact->digest == 0;
 }
 
-static inline void sim_run_hash_fact(struct sim_run_hash *hash, const struct sim_fact *fact) {
-    uint64_t digest =
-        sim_fact_lacks_digest(fact) ? sim_fact_digest(fact->ptr, fact->len) : fact->digest;
+static inline void sim_run_hash_digested(struct sim_run_hash *hash, const struct sim_fact *fact,
+                                         uint64_t digest) {
     uint64_t words[] = {fact->kind, fact->node, fact->partition ^ digest, (uint64_t)fact->at,
                         fact->a,    fact->b,    fact->c,                  fact->d};
     sim_run_hash_words(hash, words);
+}
+
+static inline void sim_run_hash_fact(struct sim_run_hash *hash, const struct sim_fact *fact) {
+    bool lacks = sim_fact_lacks_digest(fact);
+    sim_run_hash_digested(hash, fact, lacks ? sim_fact_digest(fact->ptr, fact->len) : fact->digest);
+}
+
+static inline void sim_run_hash_writes(struct sim_run_hash *hash, struct sim_writes writes) {
+    struct sim_run_hash so_far = *hash;
+    while (writes.next < writes.end) {
+        struct sim_fact fact = sim_writes_take(&writes);
+        sim_run_hash_digested(&so_far, &fact, fact.digest);
+    }
+    *hash = so_far;
 }
 
 static inline void sim_run_hash_claim(struct sim_run_hash *hash, wg_time at, wg_node_id node,

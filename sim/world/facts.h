@@ -3,6 +3,7 @@
 #ifndef SIM_WORLD_FACTS_H
 #define SIM_WORLD_FACTS_H
 
+#include "waggle/buf.h"
 #include "waggle/ids.h"
 
 #include <stdint.h>
@@ -154,5 +155,29 @@ struct sim_fact {
      * exporter + 1; DISK_WRITE: a number that only writes of these very bytes have, 0 = none. */
     uint64_t more;
 };
+
+/* DISK_WRITE facts in a row: whole buffers with their digests, each right behind the last. */
+struct sim_writes {
+    wg_node_id node;
+    wg_time at;
+    uint64_t file, offset, change;     /* a, b and c of the next one */
+    struct wg_buf *const *next, *const *end;
+};
+
+/* Takes the next one out. */
+static inline struct sim_fact sim_writes_take(struct sim_writes *writes) {
+    const struct wg_buf *buf = *writes->next++;
+    writes->offset += buf->len;
+    return (struct sim_fact){.kind = SIM_FACT_DISK_WRITE,
+                             .node = writes->node,
+                             .len = buf->len,
+                             .at = writes->at,
+                             .a = writes->file,
+                             .b = writes->offset - buf->len,
+                             .c = writes->change++,
+                             .ptr = buf->bytes,
+                             .digest = buf->digest,
+                             .more = buf->identity};
+}
 
 #endif

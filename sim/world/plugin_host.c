@@ -84,7 +84,9 @@ bool sim_plugin_allowed(struct wg_exporter_ctx *ctx, uint32_t phases, const char
 
 void sim_plugin_actions_clear(struct wg_exporter_ctx *ctx) {
     for (uint32_t i = 0; i < ctx->action_count; i++) {
-        free((void *)(uintptr_t)ctx->actions[i].metadata.ptr);
+        if (ctx->actions[i].metadata.ptr != NULL) {
+            free((void *)(uintptr_t)ctx->actions[i].metadata.ptr);
+        }
     }
     ctx->action_count = 0;
 }

@@ -352,6 +352,7 @@ int32_t sim_plugin_http_flush(struct wg_exporter_ctx *ctx) {
     return WG_EXPORTER_OK;
 }
 
+__attribute__((noinline))
 void sim_plugin_http_free(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_http *http = ctx->http;
     if (http == NULL) {

@@ -90,6 +90,7 @@ static bool settle(struct wg_exporter_ctx *ctx, bool has_returned) {
     return true;
 }
 
+__attribute__((noinline))
 bool sim_wait_run(struct wg_exporter_ctx *ctx, int32_t (*function)(struct wg_exporter_ctx *)) {
     struct sim_plugin_port *port = ctx->port;
     ctx->wait.call = *ctx->call;

@@ -9,7 +9,9 @@ static const struct {
 } shortcuts[] = {
     {"no-shared-bytes", WG_ENV_NO_SHARED_BYTES}, {"no-marks", WG_ENV_NO_MARKS},
     {"no-known-frames", SIM_NO_KNOWN_FRAMES},    {"no-lazy-appends", SIM_NO_LAZY_APPENDS},
-    {"no-direct-facts", SIM_NO_DIRECT_FACTS},    {"no-near-queue", SIM_NO_NEAR_QUEUE}};
+    {"no-direct-facts", SIM_NO_DIRECT_FACTS},    {"no-near-queue", SIM_NO_NEAR_QUEUE},
+    {"no-gathered-writes", SIM_NO_GATHERED_WRITES},
+    {"no-heap-watch", SIM_NO_HEAP_WATCH}};
 
 bool sim_shortcuts_parse(const char *word, uint32_t *ret_flags) {
     *ret_flags = 0;

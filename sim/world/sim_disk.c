@@ -320,6 +320,7 @@ write_any(struct wg_disk *disk, wg_file file, uint64_t offset, struct wg_buf *bu
     return WG_OK;
 }
 
+__attribute__((flatten))
 static wg_status disk_write(struct wg_disk *disk, wg_file file, uint64_t offset, struct wg_buf *buf,
                             uint32_t from, uint32_t len) {
     struct disk_inode *inode = inode_of(disk, file);
@@ -327,6 +328,13 @@ static wg_status disk_write(struct wg_disk *disk, wg_file file, uint64_t offset,
                  offset + len <= inode->size;
     return whole && disk_is_calm(disk) ? disk_write_whole(disk, inode, offset, buf)
                                        : write_any(disk, file, offset, buf, from, len);
+}
+
+bool sim_disk_write_all(struct wg_disk *disk, wg_file file, uint64_t offset,
+                        struct wg_buf *const *bufs, uint32_t count, uint64_t bytes) {
+    struct disk_inode *inode = inode_of(disk, file);
+    return inode != NULL && offset + bytes > offset && offset + bytes <= inode->size &&
+           disk_is_calm(disk) && disk_append_all(disk, inode, offset, bufs, count, bytes);
 }
 
 /* A view over several extents or over zeros: a buffer of its own. */
@@ -526,7 +534,7 @@ static void sync_release(struct wg_disk *disk, struct disk_sync *sync) {
     }
 }
 
-__attribute__((flatten))
+__attribute__((flatten, noinline))
 void sim_disk_job_end(struct wg_disk *disk, uint64_t job, wg_time now) {
     SIM_ASSERT_ON(disk->node, job <= disk->job);
     if (disk->process_gone) {

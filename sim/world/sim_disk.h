@@ -28,6 +28,12 @@ struct wg_disk *sim_disk_new(struct sim_pool *pool, wg_node_id node,
                              const struct sim_disk_options *options, struct sim_choices *choices,
                              sim_disk_fact_fn fact, void *fact_ctx);
 void sim_disk_free(struct wg_disk *disk);
+/* For wg_env.write_all. It refuses until somebody takes its facts, who is given the same context as
+ * with the others. */
+bool sim_disk_write_all(struct wg_disk *disk, wg_file file, uint64_t offset,
+                        struct wg_buf *const *bufs, uint32_t count, uint64_t bytes);
+typedef void (*sim_disk_writes_fn)(void *ctx, const struct sim_writes *writes);
+void sim_disk_gather_writes(struct wg_disk *disk, sim_disk_writes_fn writes);
 /* Lets go of all that is stored. Disks whose brokers talk to each other must all be empty before the
  * first one is freed: bytes that one of them has made (read from harmed files) may have been sent, and
  * stand on others. */

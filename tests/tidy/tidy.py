@@ -36,7 +36,7 @@ MAY_INCLUDE = {
     "reports": ["reports/"],
     # importers turn foreign dumps into our records
     "reports/import*": ["reports/", "codec/", "waggle/", "base/bytes.h"],
-    "sim/kernel": ["base/hash.h", "waggle/ids.h", "sim/kernel/"],
+    "sim/kernel": ["base/hash.h", "waggle/ids.h", "waggle/spare_blocks.h", "sim/kernel/"],
     "sim/world": ["base/", "waggle/", "sim/kernel/", "sim/world/", "exporters/loader/", "exporters/stdio/",
                   "exporters/process/", "codec/record_json.h", "codec/values.h", "sim/scenario/scenario.h"],
     # stores for real use: no simulated run sees them

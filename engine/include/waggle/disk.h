@@ -51,4 +51,9 @@ struct wg_disk_ops {
     wg_status (*lock)(struct wg_disk *);
 };
 
+/* As `count` successful writes of whole buffers, none of them empty, one behind the other, `bytes`
+ * in all. false = nothing was done or charged: write them one by one. */
+typedef bool (*wg_disk_write_all_fn)(struct wg_disk *, wg_file, uint64_t offset,
+                                     struct wg_buf *const *bufs, uint32_t count, uint64_t bytes);
+
 #endif

@@ -6,6 +6,7 @@
 #include "waggle/disk.h"
 #include "waggle/ids.h"
 #include "waggle/situations.h"
+#include "waggle/spare_blocks.h"
 #include "waggle/trace.h"
 
 #include <stddef.h>
@@ -69,6 +70,8 @@ struct wg_env {
     wg_time cost;       /* virtual ns that the running job has cost so far; see wg_charge */
     uint64_t *situations; /* [WG_SITUATION_COUNT], counted up by wg_met; NULL = nobody counts */
     struct wg_outbox *outbox; /* NULL = all goes through ops->emit and ops->claim */
+    struct wg_spare_blocks *spare; /* NULL = all goes through ops->alloc and ops->free */
+    wg_disk_write_all_fn write_all; /* NULL = all goes through disk_ops->write */
 };
 
 /* The running job is in that situation. Nothing that it does may depend on it. */
@@ -82,9 +85,12 @@ static inline void wg_met(const struct wg_env *env, enum wg_situation situation)
  * effects leave at the end. */
 static inline void wg_charge(struct wg_env *env, wg_time ns) { env->cost += ns; }
 
-static inline void *wg_alloc(struct wg_env *env, size_t size) { return env->ops->alloc(env, size); }
+static inline void *wg_alloc(struct wg_env *env, size_t size) {
+    void *block = wg_spare_take(env->spare, size);
+    return __builtin_expect(block != NULL, 1) ? block : env->ops->alloc(env, size);
+}
 static inline void wg_free(struct wg_env *env, void *ptr, size_t size) {
-    if (ptr != NULL) {
+    if (ptr != NULL && !wg_spare_give(env->spare, ptr, size)) {
         env->ops->free(env, ptr, size);
     }
 }

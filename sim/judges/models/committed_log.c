@@ -136,9 +136,7 @@ static struct judge_entry *decode(struct judge_canon *canon, const struct judge_
     return entry;
 }
 
-static struct judge_entry *candidate(const struct judge_canon *canon, wg_index index, wg_term term,
-                                     uint32_t checksum) {
-    struct judge_entry **head = judge_canon_candidates(canon, index);
+static struct judge_entry *candidate(struct judge_entry **head, wg_term term, uint32_t checksum) {
     struct judge_entry *entry = head == NULL ? NULL : *head;
     while (entry != NULL && (entry->term != term || entry->checksum != checksum)) {
         entry = entry->next;
@@ -175,7 +173,8 @@ bool judge_canon_offer(struct sim_judges *b, wg_node_id node, wg_partition_id p,
         canon->passed_over = canon->passed_over || frame->index > last;
         return false;
     }
-    struct judge_entry *known = candidate(canon, frame->index, frame->term, frame->checksum);
+    struct judge_entry *known =
+        candidate(judge_canon_candidates(canon, frame->index), frame->term, frame->checksum);
     if (known != NULL) {
         known->chain = known->chain == chain ? chain : 0;
         return false;
@@ -268,12 +267,11 @@ static void tell_judges(struct sim_judges *b, wg_partition_id p, const struct ju
     }
 }
 
-/* The next one in the canonical log. */
-static inline void add(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
-    struct judge_canon *canon = judge_canon(b, p);
-    uint64_t chain = judge_canon_chain(canon, entry->index - 1);
+/* The next one in the canonical log, whose digest is `chain` with it. */
+static inline void add(struct sim_judges *b, wg_partition_id p, struct judge_canon *canon,
+                       uint64_t chain, const struct judge_entry *entry) {
     struct judge_canon_entry *kept = judge_deque_push_blank(&canon->entries);
-    kept->chain = judge_chain_next(chain, entry->index, entry->term, entry->checksum);
+    kept->chain = chain;
     kept->term = entry->term;
     kept->checksum = entry->checksum;
     kept->count = entry->count;
@@ -291,13 +289,8 @@ static inline void add(struct sim_judges *b, wg_partition_id p, const struct jud
     kept->highest = canon->last_position;
 }
 
-static void take_in(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
-    struct judge_canon *canon = judge_canon(b, p);
-    struct judge_entry *all = *judge_canon_candidates(canon, entry->index);
-    judge_deque_pop_front(&canon->candidates, 1);
-    canon->committed += b->setup->raft_only ? 1 : entry->count;
-    add(b, p, entry);
-    release_candidates(canon, all);
+static inline uint64_t chain_with(uint64_t chain, const struct judge_entry *entry) {
+    return judge_chain_next(chain, entry->index, entry->term, entry->checksum);
 }
 
 /* Entries from `first` on are announced by a replica of this term. */
@@ -312,8 +305,9 @@ static void note_reign(struct judge_canon *canon, wg_index first, wg_term term) 
 
 void judge_canon_again(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry,
                        wg_term committed_in) {
-    note_reign(judge_canon(b, p), entry->index, committed_in);
-    add(b, p, entry);
+    struct judge_canon *canon = judge_canon(b, p);
+    note_reign(canon, entry->index, committed_in);
+    add(b, p, canon, chain_with(judge_canon_chain(canon, entry->index - 1), entry), entry);
 }
 
 /* Makes everything up to `index` canonical as it stands on `node`'s disk. */
@@ -321,15 +315,22 @@ static void adopt(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_i
     struct judge_canon *canon = judge_canon(b, p);
     const struct judge_mirror *mirror = judge_mirror(b, node, p);
     note_reign(canon, judge_canon_last(canon) + 1, mirror->term);
+    uint64_t chain = judge_canon_chain(canon, judge_canon_last(canon));
     for (wg_index i = judge_canon_last(canon) + 1; i <= index; i++) {
         const struct judge_mirror_frame *frame = judge_mirror_at(mirror, i);
+        struct judge_entry **all = judge_canon_candidates(canon, judge_canon_last(canon) + 1);
         struct judge_entry *entry =
-            frame == NULL ? NULL : candidate(canon, i, frame->term, frame->checksum);
+            frame == NULL ? NULL : candidate(all, frame->term, frame->checksum);
         if (entry == NULL) {
             judge_tell_unstored(b, node, p, index, i);
             return;
         }
-        take_in(b, p, entry);
+        struct judge_entry *waited = *all;
+        judge_deque_pop_front(&canon->candidates, 1);
+        canon->committed += b->setup->raft_only ? 1 : entry->count;
+        chain = chain_with(chain, entry);
+        add(b, p, canon, chain, entry);
+        release_candidates(canon, waited);
     }
 }
 
@@ -372,6 +373,7 @@ static enum held examine(const struct sim_judges *b, wg_node_id node, wg_partiti
 }
 
 /* Takes the claim in, makes it wait, or complains and takes it in. */
+__attribute__((noinline))
 static void weigh(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_index index,
                   bool may_wait) {
     struct judge_replica *replica = judge_replica(b, node, p);

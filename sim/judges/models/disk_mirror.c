@@ -310,7 +310,7 @@ void judge_mirror_open(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->node >= b->setup->brokers) {
         return;
     }
-    struct judge_path path = judge_path_read(fact->ptr, fact->len);
+    struct judge_path path = judge_path_of(b, fact);
     bool segment = path.kind == JUDGE_PATH_SEGMENT && judge_knows(b, fact->node, path.partition);
     uint64_t packed = packed_file(&path, judge_knows(b, fact->node, path.partition));
     struct judge_deque *files = &b->brokers[fact->node].files;
@@ -373,6 +373,7 @@ written_again(struct judge_mirror *mirror, struct judge_mirror_segment *segment,
     return true;
 }
 
+__attribute__((noinline))
 void judge_mirror_write_any(struct sim_judges *b, const struct sim_fact *fact, wg_partition_id p,
                             uint32_t number) {
     struct wg_bytes bytes = {fact->ptr, fact->len};
@@ -422,6 +423,14 @@ void judge_mirror_write(struct sim_judges *b, const struct sim_fact *fact) {
     } else if (fact->b == 0 && (uint32_t)packed == JUDGE_PATH_META) {
         write_meta(judge_mirror(b, fact->node, PARTITION_OF(packed)),
                    (struct wg_bytes){fact->ptr, fact->len});
+    }
+}
+
+void judge_mirror_writes(struct sim_judges *b, struct sim_writes *writes) {
+    wg_partition_id p;
+    uint32_t number;
+    if (segment_of_file(b, writes->node, writes->file, &p, &number)) {
+        judge_mirror_append_known(b, writes, p, number);
     }
 }
 
@@ -622,7 +631,7 @@ static void segment_gone(struct sim_judges *b, wg_node_id node, const struct jud
 }
 
 static void path_gone(struct sim_judges *b, wg_node_id node, const char *text, uint32_t len) {
-    struct judge_path path = judge_path_read(text, len);
+    struct judge_path path = judge_path_recall(&b->last_path, text, len);
     if (!judge_knows(b, node, path.partition)) {
         return;
     }
@@ -634,7 +643,7 @@ static void path_gone(struct sim_judges *b, wg_node_id node, const char *text, u
 }
 
 void judge_mirror_renamed(struct sim_judges *b, const struct sim_fact *fact) {
-    struct judge_path from = judge_path_read(fact->ptr, fact->len);
+    struct judge_path from = judge_path_of(b, fact);
     if (from.kind == JUDGE_PATH_SEGMENT) {
         path_gone(b, fact->node, fact->ptr, fact->len);
     }

@@ -73,6 +73,11 @@ void judge_mirror_append(struct sim_judges *b, const struct sim_fact *fact, wg_p
 void judge_mirror_write_any(struct sim_judges *b, const struct sim_fact *fact, wg_partition_id p,
                             uint32_t number);
 
+/* Take out of `writes` those at the beginning that store what another disk has stored. */
+void judge_mirror_writes(struct sim_judges *b, struct sim_writes *writes);
+void judge_mirror_append_known(struct sim_judges *b, struct sim_writes *writes, wg_partition_id p,
+                               uint32_t number);
+
 /* Handlers of DISK facts. */
 void judge_mirror_open(struct sim_judges *b, const struct sim_fact *fact);
 void judge_mirror_write(struct sim_judges *b, const struct sim_fact *fact);

@@ -20,6 +20,7 @@
 #include "sim/judges/models/replicas.h"
 #include "sim/judges/models/stored_backups.h"
 #include "sim/judges/models/unannounced_snapshots.h"
+#include "sim/judges/paths.h"
 
 #define JUDGE_BLAMES 5u /* enum sim_blame */
 #define JUDGE_MOST_RULES 64u
@@ -67,6 +68,7 @@ struct sim_judges {
     struct judge_deque heard; /* struct judge_heard (restored.h) */
     bool goes_back;           /* to a checkpoint: whatever judges hear now was judged before */
     uint64_t judged[JUDGE_MOST_RULES]; /* by number of the rule: judge_weigh */
+    struct judge_last_path last_path;
     struct judge_audience audience;
 };
 
@@ -106,6 +108,10 @@ static inline const struct wg_partition_options *judge_members(const struct sim_
                                                                wg_partition_id p) {
     return &b->setup->partitions[p - 1];
 }
+static inline struct judge_path judge_path_of(struct sim_judges *b, const struct sim_fact *fact) {
+    return judge_path_recall(&b->last_path, fact->ptr, fact->len);
+}
+
 const char *judge_exporter_id(const struct sim_judges *b, uint32_t exporter);
 /* Whether the limits of flow control let that command pass at any time. */
 bool judge_frees_resources(uint32_t value_type, uint32_t intent);

@@ -44,7 +44,7 @@ void judge_unclaimed_renamed(struct sim_judges *b, const struct sim_fact *fact) 
 }
 
 void judge_unclaimed_removed(struct sim_judges *b, const struct sim_fact *fact) {
-    struct judge_path path = judge_path_read(fact->ptr, fact->len);
+    struct judge_path path = judge_path_of(b, fact);
     if (path.kind == JUDGE_PATH_SNAPSHOT && judge_knows(b, fact->node, path.partition)) {
         struct judge_snapshot *unclaimed =
             &judge_replica(b, fact->node, path.partition)->unclaimed;
@@ -56,7 +56,7 @@ void judge_unclaimed_damaged(struct sim_judges *b, const struct sim_fact *fact) 
     if (fact->ptr == NULL || fact->node >= b->setup->brokers || b->brokers[fact->node].up) {
         return;
     }
-    struct judge_path path = judge_path_read(fact->ptr, fact->len);
+    struct judge_path path = judge_path_of(b, fact);
     bool part = path.kind == JUDGE_PATH_SNAPSHOT || path.kind == JUDGE_PATH_SNAPSHOT_METADATA ||
                 path.kind == JUDGE_PATH_SNAPSHOT_STATE;
     if (!part || !judge_knows(b, fact->node, path.partition)) {

@@ -76,7 +76,7 @@ static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_
 
 /* The name that goes, by removal or because it becomes another one, comes first. */
 static void on_gone(struct sim_judges *b, const struct sim_fact *fact) {
-    struct judge_path path = judge_path_read(fact->ptr, fact->len);
+    struct judge_path path = judge_path_of(b, fact);
     bool part = path.kind == JUDGE_PATH_SNAPSHOT || path.kind == JUDGE_PATH_SNAPSHOT_METADATA ||
                 path.kind == JUDGE_PATH_SNAPSHOT_STATE;
     if (!part || !judge_knows(b, fact->node, path.partition)) {

@@ -151,12 +151,9 @@ static void check_rate(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     flow->level += (int64_t)entry->count * 1000;
 }
 
-static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                       const struct judge_entry *entry) {
-    if (entry->kind != JUDGE_APPLICATION || entry->count == 0 ||
-        judge_replica(b, node, p)->role != WG_ROLE_LEADER) {
-        return;
-    }
+static void __attribute__((noinline)) check_batch(struct sim_judges *b, wg_node_id node,
+                                                  wg_partition_id p,
+                                                  const struct judge_entry *entry) {
     struct flow *flow = flow_in(b, node, p, entry);
     judge_weigh(b, RULE_FLOW_CONTROL);
     check_appends(b, node, p, flow, entry);
@@ -166,6 +163,14 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     }
     if (b->setup->write_limit.enabled != 0) {
         check_rate(b, node, p, flow, entry);
+    }
+}
+
+static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                       const struct judge_entry *entry) {
+    if (entry->count > 0 && entry->kind == JUDGE_APPLICATION &&
+        judge_replica(b, node, p)->role == WG_ROLE_LEADER) {
+        check_batch(b, node, p, entry);
     }
 }
 

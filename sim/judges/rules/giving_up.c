@@ -57,7 +57,7 @@ static void on_damage(struct sim_judges *b, const struct sim_fact *fact) {
 }
 
 static void on_open(struct sim_judges *b, const struct sim_fact *fact) {
-    wg_partition_id only = judge_path_read(fact->ptr, fact->len).partition; /* 0 = all */
+    wg_partition_id only = judge_path_of(b, fact).partition; /* 0 = all */
     wg_partition_id last = only == 0 ? b->partition_count : only;
     for (wg_partition_id p = only == 0 ? 1 : only; p <= last && judge_knows(b, fact->node, p);
          p++) {

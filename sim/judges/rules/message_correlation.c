@@ -498,7 +498,7 @@ static bool took_last_place(const struct sim_judges *b, wg_node_id node,
                             const struct message_correlation *own,
                             const struct judge_entry *entry) {
     uint32_t limit = b->setup->append_limit;
-    return limit <= COMMITS && entry->count > 0 &&
+    return entry->count > 0 && limit <= COMMITS &&
            own->committed_at[(entry->index + 1 - limit) % COMMITS] >
                judge_dated(b, node, entry->records[0].timestamp_ms);
 }

@@ -142,11 +142,10 @@ static void on_processed(struct sim_judges *b, wg_node_id node,
 }
 
 /* A disk was the first to store this entry. */
-static void on_written(struct sim_judges *b, wg_node_id writer, wg_partition_id p,
-                       const struct judge_entry *entry) {
-    (void)writer; /* the term says who wrote it first */
+static void __attribute__((noinline)) check_written(struct sim_judges *b, wg_partition_id p,
+                                                    const struct judge_entry *entry) {
     const struct pauses *pauses = pauses_of(b, p);
-    for (uint32_t i = 0; pauses->paused > 0 && i < judge_members(b, p)->member_count; i++) {
+    for (uint32_t i = 0; i < judge_members(b, p)->member_count; i++) {
         wg_node_id node = judge_members(b, p)->members[i];
         const struct replica_pause *pause = &pauses->of[i];
         if (pause->told != PAUSED || judge_replica(b, node, p)->processing_term != entry->term) {
@@ -162,6 +161,14 @@ static void on_written(struct sim_judges *b, wg_node_id writer, wg_partition_id 
                 return;
             }
         }
+    }
+}
+
+static void on_written(struct sim_judges *b, wg_node_id writer, wg_partition_id p,
+                       const struct judge_entry *entry) {
+    (void)writer; /* the term says who wrote it first */
+    if (entry->count > 0 && pauses_of(b, p)->paused > 0) {
+        check_written(b, p, entry);
     }
 }
 

@@ -253,6 +253,25 @@ static void journal_finds_entry_of_position_when_asked(void **state) {
     }
 }
 
+static void expect_all_flushed_after_more(struct bench *b) {
+    append_many(b, 1, 1, 60);
+    assert_int_equal(wg_log_flush(b->log), WG_OK);
+    assert_int_equal(wg_log_last_flushed(b->log), wg_log_last_index(b->log));
+    append_many(b, 90, 1, 60); /* several segments */
+    assert_int_equal(wg_log_flush(b->log), WG_OK);
+}
+
+static void journal_flushes_its_end_when_segments_have_gone(void **state) {
+    struct bench *b = *state;
+    expect_all_flushed_after_more(b);
+    assert_int_equal(wg_log_truncate_after(b->log, 5), WG_OK);
+    expect_all_flushed_after_more(b);
+    wg_log_compact(b->log, 90);
+    expect_all_flushed_after_more(b);
+    assert_int_equal(wg_log_reset(b->log, 500), WG_OK);
+    expect_all_flushed_after_more(b);
+}
+
 static void journal_grows_its_index_when_compacted_and_filled(void **state) {
     struct bench *b = *state;
     for (int round = 0; round < 10; round++) {
@@ -286,6 +305,46 @@ static void journal_stores_same_frame_when_replicated(void **state) {
     bench_expect_entry(b, 3, 1, 50);
     b->env->flags = 0;
     wg_buf_unref(entry.frame);
+}
+
+static const struct wg_disk_ops *disk_ops;
+
+static bool write_each(struct wg_disk *disk, wg_file file, uint64_t offset,
+                       struct wg_buf *const *bufs, uint32_t count, uint64_t bytes) {
+    uint64_t end = offset + bytes;
+    for (uint32_t i = 0; i < count; offset += bufs[i++]->len) {
+        assert_int_equal(disk_ops->write(disk, file, offset, bufs[i], 0, bufs[i]->len), WG_OK);
+    }
+    assert_int_equal(offset, end);
+    return true;
+}
+
+static void journal_gathers_frames_only_when_they_go_on_and_are_sound(void **state) {
+    struct bench *b = *state;
+    append_many(b, 6, 1, 50);
+    struct wg_log_entry sent[3]; /* two of the application, then an initial one */
+    for (uint32_t i = 0; i < 3; i++) {
+        sent[i] = *wg_log_entry(b->log, 4 + i);
+        wg_buf_ref(sent[i].frame);
+    }
+    assert_int_equal(wg_log_truncate_after(b->log, 3), WG_OK);
+    assert_int_equal(wg_log_append_frames(b->log, sent, 3), 0); /* the host cannot */
+    disk_ops = b->env->disk_ops;
+    b->env->write_all = write_each;
+    assert_int_equal(wg_log_append_frames(b->log, sent + 1, 2), 0);
+    sent[1].checksum++;
+    assert_int_equal(wg_log_append_frames(b->log, sent, 3), 1);
+    sent[1].checksum--;
+    assert_int_equal(wg_log_truncate_after(b->log, 3), WG_OK);
+    assert_int_equal(wg_log_append_frames(b->log, sent, 3), 2);
+    assert_int_equal(wg_log_flush(b->log), WG_OK);
+    assert_int_equal(bench_crash(b, MEM_DISK_LOSE_ALL, 1), WG_OK);
+    assert_int_equal(wg_log_last_index(b->log), 5);
+    bench_expect_entry(b, 4, 1, 50);
+    bench_expect_entry(b, 5, 1, 50);
+    for (uint32_t i = 0; i < 3; i++) {
+        wg_buf_unref(sent[i].frame);
+    }
 }
 
 static void journal_refuses_frame_when_a_bit_is_wrong(void **state) {
@@ -450,8 +509,10 @@ int main(void) {
         TEST(journal_begins_at_next_index_when_reset),
         TEST(journal_keeps_segment_of_index_when_compacted),
         TEST(journal_finds_entry_of_position_when_asked),
+        TEST(journal_flushes_its_end_when_segments_have_gone),
         TEST(journal_grows_its_index_when_compacted_and_filled),
         TEST(journal_stores_same_frame_when_replicated),
+        TEST(journal_gathers_frames_only_when_they_go_on_and_are_sound),
         TEST(journal_refuses_frame_when_a_bit_is_wrong),
         TEST(journal_refuses_to_open_when_flushed_bytes_are_damaged),
         TEST(journal_cuts_the_tail_when_unflushed_bytes_are_damaged),

@@ -14,6 +14,8 @@ struct history {
     struct sim_run_hash seen;
 };
 
+static uint32_t gathered; /* calls of write_all that succeeded */
+
 static void start(struct history *h) {
     sim_disk_attach(h->f.disk, &h->f.env);
     h->file = open_file(&h->f, PATH);
@@ -70,9 +72,39 @@ static void disturb(struct history *h) {
     }
 }
 
+static void hear_writes(void *ctx, const struct sim_writes *writes) {
+    struct sim_run_hash at_once = {1}, one_by_one = {1};
+    sim_run_hash_writes(&at_once, *writes);
+    for (struct sim_writes rest = *writes; rest.next < rest.end;) {
+        struct sim_fact fact = sim_writes_take(&rest);
+        assert_int_equal(fact.digest, sim_fact_digest(fact.ptr, fact.len));
+        sim_run_hash_fact(&one_by_one, &fact);
+        disk_fixture_fact(ctx, &fact);
+    }
+    assert_int_equal(at_once.value, one_by_one.value);
+}
+
+static void write_three(struct history *h) {
+    struct wg_buf *bufs[] = {wg_buf_copy(&h->f.env, "one", 3),
+                             wg_buf_copy(&h->f.env, &h->random, 8),
+                             wg_buf_copy(&h->f.env, "three", 5)};
+    bool done = sim_disk_write_all(h->f.disk, h->file, h->end, bufs, 3, 16);
+    gathered += done;
+    for (uint32_t i = 0; i < 3; i++) {
+        if (!done) {
+            assert_int_equal(h->f.ops->write(h->f.disk, h->file, h->end, bufs[i], 0, bufs[i]->len),
+                             WG_OK);
+        }
+        h->end += bufs[i]->len;
+        wg_buf_unref(bufs[i]);
+    }
+}
+
 static void step(struct history *h) {
     uint32_t what = test_below(&h->random, 12);
-    if (what < 5) {
+    if (what < 2) {
+        write_three(h);
+    } else if (what < 5) {
         write_fill(&h->f, h->file, h->end, 40, (uint8_t)test_random(&h->random));
         h->end += 40;
     } else if (what < 7) {
@@ -96,6 +128,7 @@ static uint64_t all_that_is_seen(uint64_t seed, uint32_t flags) {
     struct history h = {.random = seed};
     disk_fixture_open(&h.f, seed, 1U << 20);
     h.f.env.flags = flags;
+    sim_disk_gather_writes(h.f.disk, hear_writes);
     start(&h);
     for (uint32_t i = 0; i < 100; i++) {
         step(&h);
@@ -114,6 +147,7 @@ static void test_shortcuts_change_neither_bytes_nor_facts_nor_costs(void **state
             fail_msg("seed %llu", (unsigned long long)seed);
         }
     }
+    assert_true(gathered > 500);
 }
 
 static void test_an_identity_belongs_to_one_buffer(void **state) {

@@ -118,12 +118,33 @@ static void test_pattern(void **state) {
     sim_pool_free(pool);
 }
 
+static void test_spare_blocks_are_counted_like_others(void **state) {
+    (void)state;
+    struct sim_pool *pool = sim_pool_new();
+    struct wg_spare_blocks *spare = sim_pool_spare(pool);
+    void *block = sim_pool_alloc(pool, 100);
+    if (spare != NULL) { /* there are none under sanitizers */
+        assert_true(wg_spare_give(spare, block, 100));
+        assert_int_equal(sim_pool_stats(pool).live_bytes, 0);
+        assert_null(wg_spare_take(spare, 96));  /* another class */
+        assert_null(wg_spare_take(spare, 101)); /* a new peak */
+        assert_ptr_equal(wg_spare_take(spare, 97), block);
+        assert_int_equal(sim_pool_stats(pool).live_bytes, 97);
+        assert_false(wg_spare_give(spare, block, WG_SPARE_MAX + 1));
+    }
+    assert_int_equal(sim_pool_stats(pool).peak_bytes, 100);
+    sim_pool_set_pattern(pool, 0xA5);
+    assert_null(sim_pool_spare(pool));
+    sim_pool_free(pool);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_churn),
         cmocka_unit_test(test_steady_state_reserves_nothing),
         cmocka_unit_test(test_reset_keeps_memory),
         cmocka_unit_test(test_pattern),
+        cmocka_unit_test(test_spare_blocks_are_counted_like_others),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

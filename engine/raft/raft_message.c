@@ -63,10 +63,11 @@ static void destroy_append_request(struct wg_message *message) {
 }
 
 static inline void add_entries(struct wg_message *head, struct wg_log_entry *to,
-                               struct wg_log_span span) {
+                               struct wg_log_span span, wg_index index) {
     uint64_t digest = head->digest;
     uint32_t bytes = 0;
-    for (const struct wg_log_entry *entry = span.first; entry < span.end; entry++) {
+    for (const struct wg_log_entry *entry = span.first; entry < span.end; entry++, index++) {
+        WG_ASSERT(head->env, entry->index == index);
         bytes += wg_buf_ref(entry->frame)->len;
         digest = fold(digest, entry->checksum, entry->term);
         *to++ = *entry;
@@ -96,8 +97,7 @@ struct raft_append_request *raft_append_request_new(struct wg_env *env, wg_parti
                                   first + count - 1 <= wg_log_last_index(log)));
     for (uint32_t done = 0; done < count;) {
         struct wg_log_span span = wg_log_span(log, first + done, count - done);
-        WG_ASSERT(env, span.first->index == first + done);
-        add_entries(&request->base, request->entries + done, span);
+        add_entries(&request->base, request->entries + done, span, first + done);
         done += (uint32_t)(span.end - span.first);
     }
     return request;

@@ -328,10 +328,6 @@ void sim_judges_claim(struct sim_judges *judges, wg_time at, wg_node_id node,
                       const struct wg_claim *claim) {
     assert(claim->kind < WG_CLAIM_COUNT && node < judges->broker_count && at >= judges->now);
     judge_claim_fn door = judges->audience.claim_door[claim->kind];
-    if (door == NULL && judges->open_cases == 0) {
-        judges->now = at;
-        return;
-    }
     if (!judge_knows(judges, node, claim->partition)) {
         return;
     }

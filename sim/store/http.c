@@ -147,6 +147,9 @@ static void set_up(struct http *http, const struct http_request *request,
     } else if (getenv("CURL_CA_BUNDLE") != NULL) {
         late.curl_easy_setopt(curl, CURLOPT_CAINFO, getenv("CURL_CA_BUNDLE"));
     }
+    if (request->ca_file != NULL) {
+        late.curl_easy_setopt(curl, CURLOPT_CAINFO, request->ca_file);
+    }
     late.curl_easy_setopt(curl, CURLOPT_NETRC, (long)CURL_NETRC_IGNORED);
     late.curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     late.curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, connect);

@@ -20,6 +20,7 @@ struct http_request {
     uint32_t seconds; /* for all of it; 0 = 180. Half a minute of silence is too much in any case */
     bool follows_redirects;
     bool heeds_environment; /* http_proxy, https_proxy, no_proxy, CURL_CA_BUNDLE */
+    const char *ca_file;    /* PEM certificates to trust; NULL: the system's */
 };
 
 enum http_outcome {

@@ -1,5 +1,6 @@
 /* The report that people read: a table with one row per scenario, then what failed, then sums. */
 #include "reports/logs.h"
+#include "reports/not_checked.h"
 #include "reports/report_coverage.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
@@ -217,6 +218,7 @@ void wg_report_human(const struct wg_report *report, FILE *out) {
     wg_report_coverage(report, out);
     print_tolerated(report, out);
     wg_unseen_sinks(report, print_unseen, out);
+    wg_not_checked_lines(report->runs, report->run_count, print_line, out);
     for (uint32_t i = 0; i < report->run_count; i++) {
         if (report->runs[i].verdict == WG_FAILED || report->runs[i].verdict == WG_ERROR) {
             print_failure(report, &report->runs[i], out);
@@ -313,6 +315,7 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
     struct wg_summary summary = wg_summary_of(run, 1);
     wg_summary_lines(&summary, print_indented, out);
     wg_summary_done(&summary);
+    wg_not_checked_lines(run, 1, print_indented, out);
     print_exports(run, out);
     print_retention(run, out);
     print_answers(run, out);

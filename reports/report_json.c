@@ -1,4 +1,5 @@
 /* The JSON writers: one object, its timing apart, one line per run. */
+#include "reports/not_checked.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
 #include "reports/result_file.h"
@@ -50,7 +51,13 @@ static json_t *summaries(const struct wg_report *report) {
     json_t *list = must(json_array());
     for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
         struct wg_summary summary = wg_summary_of(&report->runs[i], wg_table_part(report, i));
-        json_array_append_new(list, must(wg_summary_json(&summary)));
+        json_t *object = must(wg_summary_json(&summary));
+        json_t *not_checked = must(wg_not_checked_json(&report->runs[i], wg_table_part(report, i)));
+        if (json_array_size(not_checked) > 0) {
+            json_object_set(object, "not_checked", not_checked);
+        }
+        json_decref(not_checked);
+        json_array_append_new(list, object);
         wg_summary_done(&summary);
     }
     return list;

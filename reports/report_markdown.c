@@ -1,5 +1,6 @@
 /* Markdown: the table, then the failures. Text that came from runs is escaped, so that it can
  * neither make links nor HTML. Bounded: what pull requests show is cut off far below a megabyte. */
+#include "reports/not_checked.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
 #include "reports/sinks.h"
@@ -215,8 +216,12 @@ static void put_reached(const struct wg_reached *reached, FILE *out) {
 
 void wg_report_markdown(const struct wg_report *report, FILE *out) {
     struct wg_report_totals totals = wg_report_count(report);
-    fprintf(out, "# Waggle: %u passed, %u failed, %u skipped\n\n", totals.passed,
+    fprintf(out, "# Waggle: %u passed, %u failed, %u skipped", totals.passed,
             totals.failed + totals.errors, totals.skipped);
+    struct wg_phrase limit = wg_not_checked_phrase(report->runs, report->run_count);
+    fputs(limit.text[0] == '\0' ? "" : "; ", out);
+    put_text(limit.text, out);
+    fputs("\n\n", out);
     if (report->run_count > 0) {
         put_table(report, out);
     }
@@ -225,6 +230,10 @@ void wg_report_markdown(const struct wg_report *report, FILE *out) {
         put_failures(report, out);
     }
     put_summaries(report, out);
+    if (limit.text[0] != '\0') {
+        fputs("\n## Not checked\n\n", out);
+        wg_not_checked_lines(report->runs, report->run_count, put_item, out);
+    }
     put_tolerated(report, out);
     wg_unseen_sinks(report, put_unseen, out);
     if (report->reached != NULL) {

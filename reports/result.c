@@ -22,6 +22,12 @@ void wg_run_result_done(struct wg_run_result *result) {
         free(result->violations[i].exporter);
         free(result->violations[i].tolerated);
     }
+    for (uint32_t i = 0; i < result->not_checked_count; i++) {
+        free(result->not_checked[i].check);
+        free(result->not_checked[i].reason);
+        free(result->not_checked[i].exporter);
+    }
+    free(result->not_checked);
     for (uint32_t i = 0; i < result->export_count; i++) {
         free(result->exports[i].exporter);
     }

@@ -18,6 +18,12 @@ struct wg_result_violation {
     char *tolerated;    /* the reason that a `tolerate` gives, or NULL: it fails the run */
 };
 
+struct wg_result_not_checked { /* a check that was not made */
+    char *check, *reason;
+    char *exporter; /* id or NULL */
+    uint64_t count;
+};
+
 /* Where judges looked for what an exporter has stored. */
 enum wg_sink {
     WG_SINK_SIMULATED,
@@ -102,6 +108,8 @@ struct wg_run_result {
     uint64_t log_bytes_peak, log_bytes_final; /* of the largest replica */
     struct wg_result_violation *violations;
     uint32_t violation_count;
+    struct wg_result_not_checked *not_checked;
+    uint32_t not_checked_count;
     struct wg_result_export *exports;
     uint32_t export_count;
     struct wg_result_latency *latencies; /* in the order of the scenario's exporters */

@@ -76,6 +76,23 @@ static json_t *violations(const struct wg_run_result *result) {
     return list;
 }
 
+json_t *wg_not_checked_to_json(const struct wg_result_not_checked *entry) {
+    json_t *object = must(json_object());
+    set(object, "check", wg_json_text(entry->check));
+    set(object, "exporter", wg_json_text(entry->exporter));
+    set(object, "reason", wg_json_text(entry->reason));
+    set(object, "count", number(entry->count));
+    return object;
+}
+
+static json_t *not_checked(const struct wg_run_result *result) {
+    json_t *list = must(json_array());
+    for (uint32_t i = 0; i < result->not_checked_count; i++) {
+        add(list, wg_not_checked_to_json(&result->not_checked[i]));
+    }
+    return list;
+}
+
 json_t *wg_causes_to_json(const uint64_t *causes) {
     json_t *object = must(json_object());
     for (uint32_t i = 0; i < WG_CAUSE_COUNT; i++) {
@@ -263,6 +280,9 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     set(object, "records", records);
     set(object, "log_bytes", log_bytes(result->log_bytes_peak, result->log_bytes_final));
     set(object, "violations", violations(result));
+    if (result->not_checked_count > 0) {
+        set(object, "not_checked", not_checked(result));
+    }
     set(object, "duplicates", duplicates(result));
     set(object, "retention", retention(result));
     if (result->latency_count > 0) {

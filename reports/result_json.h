@@ -13,6 +13,7 @@ struct json_t;
 struct json_t *wg_run_result_to_json(const struct wg_run_result *result);
 /* Parts of it, likewise. */
 struct json_t *wg_causes_to_json(const uint64_t *causes);
+struct json_t *wg_not_checked_to_json(const struct wg_result_not_checked *entry);
 struct json_t *wg_retention_to_json(const struct wg_result_retention *entry);
 /* Fills *ret_result, which the caller frees; false when it is not such an object. */
 bool wg_run_result_from_json(const struct json_t *object, struct wg_run_result *ret_result);

@@ -3,6 +3,7 @@
 
 #include "reports/html/kinds.h"
 #include "reports/html/tables.h"
+#include "reports/not_checked.h"
 #include "reports/report.h"
 #include "reports/wording.h"
 
@@ -40,6 +41,9 @@ static struct wg_phrase success_phrase(const struct wg_run_view *view) {
     for (uint32_t i = 0; i < run->export_count; i++) {
         complete = complete && run->exports[i].sink != WG_SINK_UNSEEN;
     }
+    if (run->not_checked_count > 0) {
+        return wg_phrase("no violation was found, but %s", wg_not_checked_phrase(run, 1).text);
+    }
     const char *held = complete ? "nothing was lost" : "every rule held";
     if (run->duplicates == 0) {
         return wg_phrase("%s, and nothing was sent again", held);
@@ -63,6 +67,7 @@ static void put_verdict(const struct wg_run_view *view, const char *tag) {
                 wg_sentence(view->finding.violation->message).text,
                 wg_blame_phrase(view->finding.violation).text);
     }
+    wg_put_not_checked(run, 1, view->out);
     if (run->retries > 0) {
         wg_html(view->out, "<p class=\"lead\">%s: %u of %u retries failed in the same way.</p>\n",
                 run->retries_alike == run->retries ? "Firm" : "Flaky", run->retries_alike,

@@ -5,6 +5,7 @@
 #include "reports/html/kinds.h"
 #include "reports/html/run_page.h"
 #include "reports/html/tables.h"
+#include "reports/not_checked.h"
 #include "reports/wording.h"
 
 #include <inttypes.h>
@@ -91,7 +92,12 @@ static void put_verdict(const struct sweep *sweep) {
         wg_html(sweep->out, "%s %s", share_of_red(sweep, sweep->kinds.all->seeds).text,
                 wg_kind_phrase(sweep->kinds.all).text);
     }
+    struct wg_phrase limit = wg_not_checked_phrase(runs.all, runs.count);
+    if (sweep->red == 0 && limit.text[0] != '\0') {
+        wg_html(sweep->out, ", but %s", limit.text);
+    }
     fputs(".</h1>\n", sweep->out);
+    wg_put_not_checked(runs.all, runs.count, sweep->out);
     if (sweep->made < runs.count) {
         wg_html(sweep->out, "<p class=\"lead\">%s did not run.</p>\n",
                 wg_counted(runs.count - sweep->made, "more seed").text);

@@ -5,6 +5,7 @@
 #include "reports/finding.h"
 #include "reports/html/html.h"
 #include "reports/html/kinds.h"
+#include "reports/not_checked.h"
 #include "reports/sort.h"
 #include "reports/wording.h"
 
@@ -14,6 +15,16 @@
 
 static uint32_t beyond_shown(uint32_t rows) {
     return rows > ROWS_SHOWN ? rows - ROWS_SHOWN : 0;
+}
+
+static void put_lead(const char *line, FILE *out) {
+    if (ftell(out) < WG_PAGE_ROOM) {
+        wg_html(out, "<p class=\"lead\">%s.</p>\n", wg_sentence(line).text);
+    }
+}
+
+void wg_put_not_checked(const struct wg_run_result *runs, uint32_t count, FILE *out) {
+    wg_not_checked_lines(runs, count, put_lead, out);
 }
 
 /* The exporter whose slowest records took longest, or NULL. */

@@ -9,6 +9,7 @@ wg_library(sim_judges
           invariants.c
           judges.c
           lookup.c
+          not_checked.c
           paths.c
           restored.c
           scan.c

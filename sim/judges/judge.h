@@ -197,6 +197,20 @@ void sim_judges_long_job(struct sim_judges *judges, wg_node_id node, wg_time unt
 uint32_t sim_judge_count(void);
 const char *sim_judge_id(uint32_t judge);
 uint64_t sim_judges_judged(const struct sim_judges *judges, uint32_t judge);
+/* A check that was not made. Reports name it, and their headlines no longer claim everything. */
+struct sim_not_checked {
+    const char *check;  /* id of the invariant: "record-sequence" */
+    int32_t exporter;   /* index, or -1 */
+    const char *reason; /* a clause without a full stop: "the exporter was disabled" */
+    uint64_t count;     /* how many times, such as once per record */
+};
+/* Adds `count` to the entry with this check, exporter and reason; a count of 0 adds no entry. Both
+ * strings are borrowed for the life of the judges. */
+void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_t exporter,
+                            const char *reason, uint64_t count);
+/* Entry `i`, in order of first occurrence; NULL after the last. */
+const struct sim_not_checked *sim_judges_not_checked_at(const struct sim_judges *judges,
+                                                        uint32_t i);
 /* Violations found by others (liveness by the run driver, plugin crash by the worker). */
 void sim_judges_report(struct sim_judges *judges, const struct sim_violation *violation);
 

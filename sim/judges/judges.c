@@ -285,6 +285,7 @@ void sim_judges_free(struct sim_judges *judges) {
     }
     free_models(judges);
     free(judges->violations);
+    judge_deque_free(&judges->not_checked);
     free(judges);
 }
 

@@ -61,6 +61,19 @@ static void fill_violations(struct sim_cluster *c, struct wg_run_result *r) {
     }
 }
 
+static void fill_not_checked(const struct sim_cluster *c, struct wg_run_result *r) {
+    const struct sim_not_checked *from;
+    while ((from = sim_judges_not_checked_at(c->judges, r->not_checked_count)) != NULL) {
+        size_t bytes = (r->not_checked_count + 1) * sizeof *r->not_checked;
+        r->not_checked = sim_must_realloc(r->not_checked, bytes);
+        r->not_checked[r->not_checked_count++] = (struct wg_result_not_checked){
+            .check = copy_text(from->check),
+            .reason = copy_text(from->reason),
+            .exporter = from->exporter < 0 ? NULL : copy_text(c->exporters[from->exporter].id),
+            .count = from->count};
+    }
+}
+
 static uint32_t sink_of(const struct sim_export_stats *stats) {
     return !stats->sink_unseen || stats->delivered == 0 ? WG_SINK_SIMULATED
            : stats->sink_told                           ? WG_SINK_TOLD
@@ -472,6 +485,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     r->events = c->events;
     r->committed = sim_judges_committed(c->judges, 0);
     fill_violations(c, r);
+    fill_not_checked(c, r);
     fill_exports(c, r);
     sim_delays_fill(c->delays, r);
     fill_retention(c, r);

@@ -63,6 +63,7 @@ struct sim_judges {
     struct judge_filed filed[JUDGE_MOST_RULES][JUDGE_BLAMES];
     struct sim_violation *violations;
     uint32_t violation_count, violation_cap;
+    struct judge_deque not_checked; /* struct sim_not_checked */
     uint8_t *backlog_excused; /* by partition - 1: who else is to blame, + 1; 0 = nobody */
     bool finished;
     struct judge_deque heard; /* struct judge_heard (restored.h) */

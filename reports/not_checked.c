@@ -1,0 +1,96 @@
+/* Adds up the checks that were not made, and words them for every report format. */
+#include "reports/not_checked.h"
+
+#include "reports/result_json.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct sum {
+    const char *scenario;
+    struct wg_result_not_checked total; /* borrows its strings */
+    uint32_t runs;
+};
+
+struct sums {
+    struct sum *all;
+    uint32_t count;
+};
+
+static bool is_same_text(const char *a, const char *b) {
+    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}
+
+static void add(struct sums *sums, const char *scenario,
+                const struct wg_result_not_checked *entry) {
+    for (uint32_t i = sums->count; i > 0 && is_same_text(sums->all[i - 1].scenario, scenario);
+         i--) {
+        struct sum *sum = &sums->all[i - 1];
+        if (is_same_text(sum->total.check, entry->check) &&
+            is_same_text(sum->total.exporter, entry->exporter) &&
+            is_same_text(sum->total.reason, entry->reason)) {
+            sum->total.count += entry->count;
+            sum->runs++;
+            return;
+        }
+    }
+    struct sum *grown = realloc(sums->all, (sums->count + 1) * sizeof *grown);
+    if (grown == NULL) {
+        abort();
+    }
+    grown[sums->count++] = (struct sum){scenario, *entry, 1};
+    sums->all = grown;
+}
+
+static struct sums sums_of(const struct wg_run_result *runs, uint32_t count) {
+    struct sums sums = {0};
+    for (uint32_t r = 0; r < count; r++) {
+        for (uint32_t i = 0; i < runs[r].not_checked_count; i++) {
+            add(&sums, runs[r].scenario, &runs[r].not_checked[i]);
+        }
+    }
+    return sums;
+}
+
+void wg_not_checked_lines(const struct wg_run_result *runs, uint32_t count,
+                          void (*put)(const char *line, FILE *out), FILE *out) {
+    struct sums sums = sums_of(runs, count);
+    for (uint32_t i = 0; i < sums.count; i++) {
+        const struct sum *sum = &sums.all[i];
+        struct wg_phrase line = wg_phrase("not checked in %s: %s", sum->scenario, sum->total.check);
+        if (sum->total.exporter != NULL) {
+            wg_phrase_add(&line, " for exporter %s", sum->total.exporter);
+        }
+        wg_phrase_add(&line, ", %s in %s: %s", wg_counted(sum->total.count, "time").text,
+                      wg_counted(sum->runs, "run").text, sum->total.reason);
+        put(line.text, out);
+    }
+    free(sums.all);
+}
+
+json_t *wg_not_checked_json(const struct wg_run_result *runs, uint32_t count) {
+    struct sums sums = sums_of(runs, count);
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < sums.count; i++) {
+        json_t *object = wg_not_checked_to_json(&sums.all[i].total);
+        json_object_set_new(object, "runs", json_integer(sums.all[i].runs));
+        json_array_append_new(list, object);
+    }
+    free(sums.all);
+    return list;
+}
+
+struct wg_phrase wg_not_checked_phrase(const struct wg_run_result *runs, uint32_t count) {
+    const char *only = NULL;
+    for (uint32_t r = 0; r < count; r++) {
+        for (uint32_t i = 0; i < runs[r].not_checked_count; i++) {
+            const char *check = runs[r].not_checked[i].check;
+            if (only != NULL && strcmp(only, check) != 0) {
+                return wg_phrase("several invariants were not fully checked");
+            }
+            only = check;
+        }
+    }
+    return only == NULL ? (struct wg_phrase){""} : wg_phrase("%s was not fully checked", only);
+}

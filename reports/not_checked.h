@@ -1,0 +1,21 @@
+/* Checks that were not made, added up per scenario, check, exporter and reason. */
+#ifndef WG_REPORTS_NOT_CHECKED_H
+#define WG_REPORTS_NOT_CHECKED_H
+
+#include "reports/phrase.h"
+#include "reports/result.h"
+
+#include <stdio.h>
+
+struct json_t;
+
+/* Runs of one scenario follow each other. Calls `put` with one unescaped line per sum, as in
+ * "not checked in orders: record-sequence for exporter es, 12 times in 2 runs: REASON". */
+void wg_not_checked_lines(const struct wg_run_result *runs, uint32_t count,
+                          void (*put)(const char *line, FILE *out), FILE *out);
+/* The sums as a list, a new reference. */
+struct json_t *wg_not_checked_json(const struct wg_run_result *runs, uint32_t count);
+/* For a headline: "record-sequence was not fully checked"; empty if every check was made. */
+struct wg_phrase wg_not_checked_phrase(const struct wg_run_result *runs, uint32_t count);
+
+#endif

@@ -5,6 +5,7 @@
 #include "waggle/management.h"
 
 #include "codec/json_reader.h"
+#include "partition/query_boolean.h"
 
 #include <string.h>
 
@@ -33,8 +34,6 @@ static const struct row rows[] = {
       .admin_count = 1,
       .answer = WG_ANSWER_BACKUP,
       .documented_only = true}},
-    {"POST", "/exporting/pause?soft=true", EXPORTING(WG_ADMIN_SOFT_PAUSE_EXPORTING)},
-    {"POST", "/exporting/pause?soft=false", EXPORTING(WG_ADMIN_PAUSE_EXPORTING)},
     {"POST", "/exporting/pause", EXPORTING(WG_ADMIN_PAUSE_EXPORTING)},
     {"POST", "/exporting/resume", EXPORTING(WG_ADMIN_RESUME_EXPORTING)},
     {"POST", "/exporting/", {.answer = WG_ANSWER_EXPORTING, .unknown_operation = true}},
@@ -81,7 +80,7 @@ static size_t find_id(const char *row, const char *path, const char **ret_id) {
     return left == strlen(star + 1) && strncmp(*ret_id + len, star + 1, left) == 0 ? len : 0;
 }
 
-/* The path is the row's, but for a query that the row does not look at. */
+/* The path is the row's, apart from its query. */
 static bool is_path(const char *row, const char *path) {
     const char *id;
     if (strchr(row, '*') != NULL) {
@@ -92,23 +91,9 @@ static bool is_path(const char *row, const char *path) {
         return false;
     }
     if (row[len - 1] == '/') {
-        return path[len] != '\0' && strchr(path + len, '/') == NULL;
+        return path[len] != '\0' && path[len + before(path + len, '/', '?')] != '/';
     }
-    return path[len] == '\0' || (path[len] == '?' && strchr(row, '?') == NULL);
-}
-
-static bool is_dry_run(const char *path) {
-    static const char wanted[] = "dryRun=true";
-    const char *query = strchr(path, '?');
-    while (query != NULL) {
-        query++;
-        size_t len = before(query, '&', '&');
-        if (len == sizeof wanted - 1 && strncmp(query, wanted, len) == 0) {
-            return true;
-        }
-        query = strchr(query, '&');
-    }
-    return false;
+    return path[len] == '\0' || path[len] == '?';
 }
 
 /* An id, or 0. */
@@ -131,9 +116,24 @@ static void take_id(const char *row, const char *path, struct wg_management_call
     if (call->action == WG_MANAGEMENT_CHANGE) {
         call->exporter = id;
         call->exporter_len = len;
-        call->dry_run = is_dry_run(path);
     } else {
         call->backup = parse_id(id, len);
+    }
+}
+
+/* `soft` of the exporting endpoint and `dryRun` of a change. */
+static void take_booleans(const char *path, struct wg_management_call *call) {
+    bool soft = false, valid = true;
+    if (call->answer == WG_ANSWER_EXPORTING) {
+        valid = wg_query_boolean(path, "soft", &soft);
+    } else if (call->answer == WG_ANSWER_CHANGE) {
+        valid = wg_query_boolean(path, "dryRun", &call->dry_run);
+    }
+    if (!valid) {
+        *call = (struct wg_management_call){.action = WG_MANAGEMENT_NOTHING,
+                                            .answer = WG_ANSWER_BAD_BOOLEAN};
+    } else if (soft && call->admin_count > 0 && call->admins[0] == WG_ADMIN_PAUSE_EXPORTING) {
+        call->admins[0] = WG_ADMIN_SOFT_PAUSE_EXPORTING;
     }
 }
 
@@ -150,6 +150,7 @@ void wg_management_parse(const char *method, const char *path,
             if (strchr(rows[i].path, '*') != NULL) {
                 take_id(rows[i].path, path, ret_call);
             }
+            take_booleans(path, ret_call);
             return;
         }
         ret_call->answer = WG_ANSWER_BAD_METHOD;
@@ -257,6 +258,10 @@ uint32_t wg_management_answer(const struct wg_management_call *call,
     case WG_ANSWER_BAD_ID:
         wg_json_put(out, "{\"message\":\"a backup needs an id above 0, as in /backups/7 or "
                          "{\\\"backupId\\\":7}\"}");
+        return 400;
+    case WG_ANSWER_BAD_BOOLEAN:
+        wg_json_put(out, "{\"message\":\"invalid boolean parameter; expected true, on, yes, 1, "
+                         "false, off, no or 0\"}");
         return 400;
     case WG_ANSWER_EXPORTERS:
         wg_node_exporters_json(node, out);

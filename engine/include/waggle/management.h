@@ -84,7 +84,8 @@ enum wg_management_answer {
     WG_ANSWER_EXPORTERS, /* 200 with the exporters and how they stand */
     WG_ANSWER_CHANGE,    /* 202 with what is planned, or why not */
     WG_ANSWER_BACKUP,    /* what the partitions say of a backup */
-    WG_ANSWER_BAD_ID     /* 400 */
+    WG_ANSWER_BAD_ID,    /* 400 */
+    WG_ANSWER_BAD_BOOLEAN /* 400 */
 };
 
 #define WG_MANAGEMENT_ADMINS_MAX 3

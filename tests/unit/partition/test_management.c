@@ -96,6 +96,40 @@ static void every_endpoint_is_understood_and_answered(void **state) {
     rig_free(rig);
 }
 
+static void check_boolean(const char *query, int expected) {
+    char path[96], text[256] = "";
+    struct wg_json_out out = {text, sizeof text, 0};
+    struct wg_management_call pause, disable;
+    snprintf(path, sizeof path, "/exporting/pause?x=true&soft=%s", query);
+    wg_management_parse("POST", path, &pause);
+    snprintf(path, sizeof path, "/exporters/r/disable?dryRun=%s", query);
+    wg_management_parse("POST", path, &disable);
+    if (expected < 0) {
+        assert_int_equal(pause.action, WG_MANAGEMENT_NOTHING);
+        assert_int_equal(disable.action, WG_MANAGEMENT_NOTHING);
+        assert_int_equal(wg_management_answer(&pause, WG_OUTCOME_DONE, true, NULL, &out), 400);
+        assert_int_equal(wg_management_answer(&disable, WG_OUTCOME_DONE, false, NULL, &out), 400);
+        return;
+    }
+    assert_int_equal(pause.admins[0],
+                     expected ? WG_ADMIN_SOFT_PAUSE_EXPORTING : WG_ADMIN_PAUSE_EXPORTING);
+    assert_int_equal(disable.action, WG_MANAGEMENT_CHANGE);
+    assert_int_equal(disable.dry_run, expected);
+}
+
+static void booleans_are_converted_as_spring_does(void **state) {
+    static const char *const queries[3][7] = {
+        {"maybe", "2", "truee", "t", "tr ue", "-1", "y&soft=true&dryRun=true"},
+        {"False", "OFF", "no", "0", "", " ", "0&soft=true&dryRun=true"},
+        {"True", "TRUE", "on", "Yes", "1", " true ", "true&y=false"}};
+    (void)state;
+    for (int row = 0; row < 3; row++) {
+        for (size_t i = 0; i < 7; i++) {
+            check_boolean(queries[row][i], row - 1);
+        }
+    }
+}
+
 /* 8.6: exporting always answers 200, and the body says what it should have been. */
 static void exporting_as_8_6_answers_it(void **state) {
     (void)state;
@@ -541,6 +575,7 @@ int main(void) {
         cmocka_unit_test(requests_about_backups_are_understood),
         cmocka_unit_test(backups_are_answered_as_documented),
         cmocka_unit_test(every_endpoint_is_understood_and_answered),
+        cmocka_unit_test(booleans_are_converted_as_spring_does),
         cmocka_unit_test(exporting_as_8_6_answers_it),
         cmocka_unit_test(changes_of_exporters_are_understood),
         cmocka_unit_test(an_accepted_change_shows_its_plan),

@@ -170,11 +170,11 @@ static bool load(struct worker *worker, const char *path) {
     return good;
 }
 
-/* Exporters that write files, and anybody's code, get a folder of their own. */
+/* For exporters that write files, user-supplied code, and the recorded responses of real sinks. */
 static bool wants_folder(const struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         const char *type = scenario->exporters[i].type;
-        if (type == NULL || strcmp(type, "ndjson") == 0) {
+        if (type == NULL || strcmp(type, "ndjson") == 0 || scenario->exporters[i].url != NULL) {
             return true;
         }
     }

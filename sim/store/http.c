@@ -8,7 +8,7 @@
 #include <string.h>
 
 enum { MOST_HEADER_BYTES = 64 << 10, LEAST_BODY = 4096, CONNECT_SECONDS = 10, SECONDS = 180,
-       SILENT_SECONDS = 30, MOST_REDIRECTS = 5 };
+       SILENT_SECONDS = 30 };
 
 /* A lump of bytes that grows. */
 struct lump {
@@ -137,9 +137,6 @@ static void set_up(struct http *http, const struct http_request *request,
     late.curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request->method);
     late.curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
     late.curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-    late.curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, (long)request->follows_redirects);
-    late.curl_easy_setopt(curl, CURLOPT_MAXREDIRS, (long)MOST_REDIRECTS);
-    late.curl_easy_setopt(curl, CURLOPT_POSTREDIR, (long)CURL_REDIR_POST_ALL);
     late.curl_easy_setopt(curl, CURLOPT_NOBODY, (long)(strcmp(request->method, "HEAD") == 0));
     late.curl_easy_setopt(curl, CURLOPT_PATH_AS_IS, 1L);
     if (!request->heeds_environment) {
@@ -214,6 +211,8 @@ void http_send(struct http *http, const struct http_request *request, struct htt
         long status = 0;
         late.curl_easy_getinfo(http->curl, CURLINFO_RESPONSE_CODE, &status);
         answer->status = (uint32_t)status;
+        late.curl_easy_getinfo(http->curl, CURLINFO_REDIRECT_URL, &answer->location);
+        late.curl_easy_getinfo(http->curl, CURLINFO_TOTAL_TIME, &answer->seconds);
     } else if (code == CURLE_WRITE_ERROR) {
         answer->error = "the answer is too long";
     } else {

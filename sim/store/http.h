@@ -1,6 +1,6 @@
 /* One HTTP request at a time, over a connection that is kept. An address is used as it is given: no
- * redirect is followed, no proxy or login is taken from the environment, no path is tidied up,
- * unless a request asks for it. */
+ * redirect is followed (see http_redirect.h), no path is tidied up, and no proxy is taken from the
+ * environment unless a request asks for it. */
 #ifndef SIM_STORE_HTTP_H
 #define SIM_STORE_HTTP_H
 
@@ -18,7 +18,6 @@ struct http_request {
     size_t most_bytes;        /* that the answer's body may have */
     uint32_t connect_seconds; /* 0 = 10 */
     uint32_t seconds; /* for all of it; 0 = 180. Half a minute of silence is too much in any case */
-    bool follows_redirects;
     bool heeds_environment; /* http_proxy, https_proxy, no_proxy, CURL_CA_BUNDLE */
     const char *ca_file;    /* PEM certificates to trust; NULL: the system's */
 };
@@ -37,6 +36,8 @@ struct http_answer {
     size_t body_bytes;
     const char *error;   /* not ANSWERED: for people */
     bool timed_out;
+    const char *location; /* absolute target of a redirect, else NULL; valid as long as `body` */
+    double seconds;       /* ANSWERED: how long the exchange took */
 };
 
 /* NULL: *ret_why says what is missing. */

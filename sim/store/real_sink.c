@@ -2,7 +2,7 @@
 #include "sim/store/real_sink.h"
 
 #include "sim/judges/grow.h"
-#include "sim/store/http.h"
+#include "sim/store/http_redirect.h"
 #include "sim/store/late.h"
 
 #include <stdio.h>
@@ -119,18 +119,10 @@ static void remember_authorization(struct real_sink *sink, const char *const *li
 
 /* --- the request ------------------------------------------------------------------------------ */
 
-/* Of scheme, host and port; 0 = it is no address of HTTP. */
-static size_t origin_bytes(const char *url) {
-    size_t scheme = strncasecmp(url, "http://", 7) == 0    ? 7
-                    : strncasecmp(url, "https://", 8) == 0 ? 8
-                                                           : 0;
-    return scheme == 0 ? 0 : scheme + strcspn(url + scheme, "/?#");
-}
-
 static void make_url(struct real_sink *sink, const char *address, const char *asked,
                      struct sim_service_answer *url) {
     append_expanded(sink, address, url);
-    size_t own = origin_bytes(url->body), other = origin_bytes(asked);
+    size_t own = http_origin_bytes(url->body), other = http_origin_bytes(asked);
     if (sink->problem[0] != '\0') {
         return;
     }
@@ -215,11 +207,14 @@ static struct sim_http_response send_to(struct real_sink *sink, const char *url,
                                 .body_bytes = request->body_bytes,
                                 .most_bytes = ANSWER_MAX,
                                 .seconds = (uint32_t)((wait - 1) / WG_SECOND + 1),
-                                .follows_redirects = request->follows_redirects,
                                 .heeds_environment = true};
     struct http_answer answer;
     remember_authorization(sink, lines);
-    http_send(sink->http, &real, &answer);
+    if (request->follows_redirects) {
+        http_send_following(sink->http, &real, &answer);
+    } else {
+        http_send(sink->http, &real, &answer);
+    }
     free(lines);
     return response_of(sink, &answer);
 }

@@ -6,8 +6,6 @@
 
 #include <stdio.h>
 
-/* In a line to paste: the path behind it is below the run directory. */
-#define WG_ANSWERS_OPTION " --answers "
 /* In the run directory, if a run is red. */
 #define WG_PAGE_FILE "report.html"
 

@@ -57,22 +57,8 @@ static void print_table(const struct wg_report *report, FILE *out) {
 static void print_replay(const struct wg_report *report, const struct wg_run_result *run,
                          FILE *out) {
     const char *line = run->replay == NULL ? "" : run->replay;
-    /* The stored line names no folder; here it must work when pasted. */
-    bool generic = strncmp(line, "waggle ", 7) == 0;
-    line += generic ? 6 : 0;
-    const char *answers = strstr(line, WG_ANSWERS_OPTION);
-    const char *path = answers == NULL ? "" : answers + sizeof WG_ANSWERS_OPTION - 1;
-    int before = (int)(answers == NULL ? strlen(line) : (size_t)(path - line));
-    fprintf(out, "  replay: %s%.*s", generic ? report->program : "", before, line);
-    if (answers != NULL && report->run_dir != NULL) {
-        char whole[PATH_MAX];
-        snprintf(whole, sizeof whole, "%s/%s", report->run_dir, path);
-        char *word = wg_shell_word(whole);
-        fprintf(out, "%s\n", word);
-        free(word);
-    } else {
-        fprintf(out, "%s\n", path);
-    }
+    bool generic = strncmp(line, "waggle ", 7) == 0; /* then name the program as it was called */
+    fprintf(out, "  replay: %s%s\n", generic ? report->program : "", line + (generic ? 6 : 0));
 }
 
 static void print_violation(const struct wg_result_violation *violation, FILE *out) {

@@ -78,9 +78,6 @@ static void put_verdict(const struct wg_run_view *view, const char *tag) {
 static void put_replay(const struct wg_run_view *view) {
     const char *line = view->run->replay == NULL ? "" : view->run->replay;
     wg_html_copy(view->out, line);
-    if (strstr(line, WG_ANSWERS_OPTION "runs/") != NULL) {
-        fputs("<p><small>The answers are in the run directory.</small></p>\n", view->out);
-    }
 }
 
 static void put_partitions(const struct wg_run_view *view) {

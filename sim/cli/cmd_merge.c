@@ -158,6 +158,7 @@ static int merge_shards(const struct cli *cli, struct merge *merge) {
         return CLI_INTERNAL;
     }
     cli_reached_init(&sweep->reached);
+    sweep->worker.run_dir = merge->run_dir;
     cli_sweep_count_rest(sweep);
     struct wg_report report = cli_report_of(cli, sweep);
     report.run_dir = merge->run_dir;

@@ -3,6 +3,7 @@
 
 #include "reports/finding.h"
 #include "reports/report_table.h"
+#include "reports/replay_line.h"
 #include "reports/result_file.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/files.h"
@@ -159,6 +160,7 @@ static void select_runs(const struct cli_page_request *request, const char *run_
             wg_run_result_done(&run);
             continue;
         }
+        wg_replay_line_relocate(&run, run_dir);
         char *folder = cli_run_dir_of_run(run_dir, &run);
         run.shrunk = wg_run_is_red(&run) && exists(folder, WG_SHRUNK_FILE);
         free(folder);

@@ -6,10 +6,12 @@
  * other is an error of ours. */
 #include "sim/cli/sweep.h"
 #include "reports/failure.h"
+#include "reports/replay_line.h"
 #include "reports/report.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/files.h"
 #include "sim/cli/progress.h"
 #include "sim/cli/run_dir.h"
 #include "sim/cli/run_files.h"
@@ -104,13 +106,26 @@ static char *add_option(char *line, const char *option) {
     return line;
 }
 
+/* A worker that died or was killed has no hash, and a complete recording only if it wrote down the
+ * death of an exporter's process itself. */
+static bool has_recording(const struct cli_sweep *sweep, const struct wg_run_result *result) {
+    if (sweep->worker.run_dir == NULL || result->verdict != WG_FAILED) {
+        return false;
+    }
+    char *folder = cli_run_dir_of_run(sweep->worker.run_dir, result);
+    char *path = cli_text("%s/" WG_ANSWERS_FILE, folder);
+    bool is_complete = result->hash != 0 || sim_plugin_tape_ends_in_death(path);
+    free(path);
+    free(folder);
+    return is_complete;
+}
+
 /* A run may hang on what engine assertions do, and on what isolated exporters answered, so the line
  * says it. Their answers are kept of failed runs only: another one has to be made anew. */
 static char *replay_line(const struct cli_sweep *sweep, const struct cli_job *job) {
-    char answers[PATH_MAX];
     const char *given = sweep->worker.answers_path;
     bool isolated = sim_scenario_is_isolated(job->scenario);
-    bool kept = given != NULL || job->result.verdict == WG_FAILED;
+    bool kept = given != NULL || has_recording(sweep, &job->result);
     char visited[4096];
     if (sweep->worker.live_step != NULL) {
         cli_run_dir_scenario(sweep->worker.run_dir, job->scenario->name, visited, sizeof visited);
@@ -126,9 +141,7 @@ static char *replay_line(const struct cli_sweep *sweep, const struct cli_job *jo
         line = add_option(add_option(line, WG_ANSWERS_OPTION), word);
         free(word);
     } else if (isolated && kept) {
-        snprintf(answers, sizeof answers, WG_ANSWERS_OPTION "runs/%s/%" PRIu64 "/" SIM_ANSWERS_FILE,
-                 job->scenario->name, job->seed);
-        line = add_option(line, answers);
+        line = add_option(line, WG_ANSWERS_OPTION); /* complete_result adds the path */
     }
     return line;
 }
@@ -139,10 +152,13 @@ static void complete_result(const struct cli_sweep *sweep, struct cli_job *job) 
     free(result->scenario);
     free(result->scenario_path);
     free(result->replay);
+    result->seed = job->seed;
     result->scenario = copy_text(job->scenario->name);
     result->scenario_path = copy_text(job->scenario->path);
     result->replay = replay_line(sweep, job);
-    result->seed = job->seed;
+    if (sweep->worker.run_dir != NULL && sweep->worker.answers_path == NULL) {
+        wg_replay_line_relocate(result, sweep->worker.run_dir);
+    }
 }
 
 void cli_sweep_count(struct cli_sweep *sweep, struct cli_job *job) {
@@ -542,6 +558,7 @@ static void prepare_jobs(struct state *state) {
 void cli_sweep_count_rest(struct cli_sweep *sweep) {
     for (uint32_t i = 0; i < sweep->job_count; i++) {
         if (sweep->jobs[i].earlier) {
+            wg_replay_line_relocate(&sweep->jobs[i].result, sweep->worker.run_dir);
             wg_reached_add(&sweep->reached, &sweep->jobs[i].result);
             sweep->jobs[i].done = true;
         } else if (!sweep->jobs[i].done) {

@@ -110,3 +110,14 @@ bool sim_plugin_tape_take(struct sim_plugin_tape *tape, enum sim_tape_kind *ret_
     return fread(tape->bytes, 1, head[1], tape->file) == head[1];
 }
 
+bool sim_plugin_tape_ends_in_death(const char *path) {
+    char message[80];
+    struct sim_plugin_tape *tape = sim_plugin_tape_new(path, true, 0, message, sizeof message);
+    enum sim_tape_kind kind = SIM_TAPE_ANSWER;
+    const uint8_t *bytes;
+    size_t len;
+    while (tape != NULL && sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
+    }
+    sim_plugin_tape_free(tape);
+    return kind == SIM_TAPE_DEATH;
+}

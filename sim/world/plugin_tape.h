@@ -36,5 +36,7 @@ bool sim_plugin_tape_next_is(struct sim_plugin_tape *tape, enum sim_tape_kind ki
 /* The next entry, valid until the next call; false: there is none, or the file is damaged. */
 bool sim_plugin_tape_take(struct sim_plugin_tape *tape, enum sim_tape_kind *ret_kind,
                           const uint8_t **ret_bytes, size_t *ret_len);
+/* Whether the last entry of that file is a SIM_TAPE_DEATH. */
+bool sim_plugin_tape_ends_in_death(const char *path);
 
 #endif

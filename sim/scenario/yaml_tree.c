@@ -3,6 +3,7 @@
 
 #include "sim/scenario/yaml_characters.h"
 
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 #include <yaml.h>
@@ -11,6 +12,7 @@ struct builder {
     struct sim_diagnostics *diagnostics;
     struct sim_yaml_tree *tree;
     struct sim_yaml_node *open[SIM_YAML_MAX_DEPTH];
+    json_t *keys[SIM_YAML_MAX_DEPTH]; /* of each open mapping, with their lines */
     uint32_t depth;
     uint32_t aliases;
     uint32_t nodes;
@@ -52,9 +54,8 @@ static bool is_key_position(const struct sim_yaml_node *parent) {
     return parent->kind == SIM_YAML_MAPPING && parent->item_count % 2 == 0;
 }
 
-/* Checks a key that is about to be added to `mapping`. */
-static void check_key(struct builder *builder, const struct sim_yaml_node *mapping,
-                      const struct sim_yaml_node *key, yaml_mark_t mark) {
+/* Checks a key that is about to be added to the innermost open mapping. */
+static void check_key(struct builder *builder, const struct sim_yaml_node *key, yaml_mark_t mark) {
     if (key->kind != SIM_YAML_SCALAR) {
         complain(builder, SIM_WG_WRONG_KIND, mark, "a key must be a word");
         builder->stop = true;
@@ -66,15 +67,17 @@ static void check_key(struct builder *builder, const struct sim_yaml_node *mappi
         sim_diagnostic_help(entry, "write the keys out; YAML 1.2 has no merge key");
         return;
     }
-    for (uint32_t i = 0; i + 1 < mapping->item_count; i += 2) {
-        const struct sim_yaml_node *earlier = mapping->items[i];
-        if (earlier->len == key->len && memcmp(earlier->text, key->text, key->len) == 0) {
-            struct sim_diagnostic *entry = sim_diagnostics_add(
-                builder->diagnostics, SIM_WG_DUPLICATE_KEY, key->line, key->column, "",
-                "the key `%.60s` occurs twice", key->text);
-            sim_diagnostic_help(entry, "the first one is in line %u", earlier->line);
-        }
+    json_t *keys = builder->keys[builder->depth - 1];
+    const json_t *earlier = json_object_getn(keys, key->text, key->len);
+    if (earlier == NULL) {
+        json_object_setn_new_nocheck(keys, key->text, key->len, must(json_integer(key->line)));
+        return;
     }
+    struct sim_diagnostic *entry =
+        sim_diagnostics_add(builder->diagnostics, SIM_WG_DUPLICATE_KEY, key->line, key->column, "",
+                            "the key `%.60s` occurs twice", key->text);
+    sim_diagnostic_help(entry, "the first one is in line %u",
+                        (uint32_t)json_integer_value(earlier));
 }
 
 static void add_child(struct builder *builder, struct sim_yaml_node *node, yaml_mark_t mark) {
@@ -89,7 +92,7 @@ static void add_child(struct builder *builder, struct sim_yaml_node *node, yaml_
     }
     struct sim_yaml_node *parent = builder->open[builder->depth - 1];
     if (is_key_position(parent)) {
-        check_key(builder, parent, node, mark);
+        check_key(builder, node, mark);
     }
     if ((parent->item_count & (parent->item_count - 1)) == 0) {
         size_t room = parent->item_count == 0 ? 1 : (size_t)parent->item_count * 2;
@@ -105,11 +108,13 @@ static void open_collection(struct builder *builder, struct sim_yaml_node *node,
         return;
     }
     add_child(builder, node, mark);
+    builder->keys[builder->depth] = node->kind == SIM_YAML_MAPPING ? must(json_object()) : NULL;
     builder->open[builder->depth++] = node;
 }
 
 static void close_collection(struct builder *builder) {
     struct sim_yaml_node *node = builder->open[--builder->depth];
+    json_decref(builder->keys[builder->depth]);
     for (uint32_t i = 0; i < node->item_count; i++) {
         node->size += node->items[i]->size;
     }
@@ -258,6 +263,9 @@ bool sim_yaml_parse(struct sim_diagnostics *diagnostics, struct sim_yaml_tree *r
     yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
     parse_events(&builder, &parser);
     yaml_parser_delete(&parser);
+    while (builder.depth > 0) {
+        json_decref(builder.keys[--builder.depth]);
+    }
     if (!builder.stop && ret_tree->root == NULL) {
         complain(&builder, SIM_WG_SYNTAX, (yaml_mark_t){0}, "the file is empty");
     }

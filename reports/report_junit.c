@@ -113,7 +113,10 @@ static void print_case(const struct wg_run_result *run, FILE *out) {
         return;
     }
     fputs("\">\n", out);
-    if (run->verdict == WG_SKIPPED) {
+    if (run->more_skipped > 0) {
+        fprintf(out, "      <skipped>and %u more seeds, which are not listed</skipped>\n",
+                run->more_skipped);
+    } else if (run->verdict == WG_SKIPPED) {
         fputs("      <skipped/>\n", out);
     } else {
         print_red(run, out);

@@ -27,7 +27,7 @@ struct wg_report_totals wg_report_count(const struct wg_report *report) {
             totals.errors++;
             break;
         case WG_SKIPPED:
-            totals.skipped++;
+            totals.skipped += 1 + report->runs[i].more_skipped;
             break;
         }
     }
@@ -62,7 +62,8 @@ static void fill_row(const struct wg_report *part, struct wg_table_row *row) {
         sum.log_bytes_final = larger(sum.log_bytes_final, run->log_bytes_final);
     }
     snprintf(row->cells[0], WG_TABLE_CELL, "%s", part->runs[0].scenario);
-    snprintf(row->cells[1], WG_TABLE_CELL, "%u/%u", totals.passed, part->run_count);
+    snprintf(row->cells[1], WG_TABLE_CELL, "%u/%u", totals.passed,
+             totals.passed + totals.failed + totals.errors + totals.skipped);
     snprintf(row->cells[2], WG_TABLE_CELL, "%s", verdict_of(totals));
     wg_format_time(sum.sim_ns, row->cells[3], WG_TABLE_CELL);
     uint64_t ratio = sum.wall_ns > 0 ? (uint64_t)(sum.sim_ns / sum.wall_ns) : 0;

@@ -132,6 +132,7 @@ struct wg_run_result {
     uint32_t log_count;
     uint64_t logs_dropped;
     char *stopped;       /* where `replay --until` has stopped the run, or NULL */
+    uint32_t more_skipped; /* further skipped runs of its scenario, which are not listed */
     uint32_t retries, retries_alike; /* of a red run, and how many of them failed in its way */
     bool shrunk;         /* its folder holds WG_SHRUNK_FILE; hangs on wall time, so not stored */
     char *replay;        /* the line to paste */

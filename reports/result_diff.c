@@ -160,6 +160,10 @@ struct wg_result_diff wg_result_diff(const struct wg_result_file *before,
                                            : order(&before->runs[a], &after->runs[b]);
         if (side == 0) {
             compare(&before->runs[a++], &after->runs[b++], &diff, out);
+        } else if (side < 0 && before->runs[a].verdict == WG_SKIPPED) {
+            a++; /* results list only some of their skipped runs */
+        } else if (side > 0 && after->runs[b].verdict == WG_SKIPPED) {
+            b++;
         } else if (side < 0) {
             only(&before->runs[a++], "first", out);
             diff.gone++;

@@ -300,6 +300,9 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     if (result->answer_count > 0) {
         set(object, "answers", answers(result));
     }
+    if (result->more_skipped > 0) {
+        set(object, "more_skipped", number(result->more_skipped));
+    }
     if (result->retries > 0) {
         set(object, "retries", number(result->retries));
         set(object, "retries_alike", number(result->retries_alike));

@@ -1,5 +1,6 @@
 # From below: kernel, world, judges, what a scenario says, workload, run (with cluster, operator and faults),
 # the scenario reader, clients from outside, cli.
+add_subdirectory(os)
 add_subdirectory(kernel)
 add_subdirectory(world)
 add_subdirectory(workload)

@@ -99,8 +99,12 @@ static void put_verdict(const struct sweep *sweep) {
     fputs(".</h1>\n", sweep->out);
     wg_put_not_checked(runs.all, runs.count, sweep->out);
     if (sweep->made < runs.count) {
+        uint64_t skipped = runs.count - sweep->made;
+        for (uint32_t i = 0; i < runs.count; i++) {
+            skipped += runs.all[i].more_skipped;
+        }
         wg_html(sweep->out, "<p class=\"lead\">%s did not run.</p>\n",
-                wg_counted(runs.count - sweep->made, "more seed").text);
+                wg_counted(skipped, "more seed").text);
     }
     if (sweep->excused > 0) {
         wg_html(sweep->out,

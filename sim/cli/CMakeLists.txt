@@ -3,7 +3,7 @@ wg_library(sim_cli
           outcome.c reached_names.c reporters.c refused_args.c schema_fields.c schema_json.c schema_page.c invariants_page.c explain_errors.c
           cmd_run.c cmd_live_api.c cmd_replay.c cmd_check.c cmd_list.c cmd_explain.c cmd_schema.c cmd_init.c
           cmd_shrink.c shrinking.c sweep_shrink.c cmd_merge.c shards.c shard_auto.c files.c fingerprint.c
-          sweep_plan.c sweep_jobs.c sweep_ledger.c sweep_report.c
+          exporter_files.c provenance.c run_dir_guard.c sweep_plan.c sweep_jobs.c sweep_ledger.c sweep_report.c
           words.c cmd_pages.c man_page.c completion.c
           cmd_diff.c cmd_doctor.c cmd_version.c cmd_worker.c cmd_exporters.c
           cmd_backup.c cmd_restore.c restore_stage.c tree_disk.c backup_states.c backup_scratch.c backup_verify.c backup_journal.c backup_snapshot.c

@@ -6,6 +6,7 @@
 #include "sim/cli/gunzip.h"
 #include "sim/cli/journal_audit.h"
 #include "sim/cli/utf16.h"
+#include "sim/os/input_files.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -79,6 +80,7 @@ static void read_file(struct wg_audit *audit, const char *path) {
         fail(audit, path);
         return;
     }
+    sim_input_add_descriptor(fileno(in));
     in = cli_gunzip(in, &damaged);
     if (in == NULL) {
         audit->error = wg_phrase("%s is packed with gzip, and zlib is not installed", path);

@@ -4,6 +4,8 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/report_page.h"
 #include "sim/cli/version.h"
+#include "sim/os/input_files.h"
+#include "sim/os/scratch.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -107,6 +109,12 @@ static int report(const struct arguments *arguments, const struct wg_audit *audi
                 wg_counted(audit->file_count, "file").text);
         return CLI_NOTHING;
     }
+    for (enum format format = HUMAN; format < FORMATS; format++) {
+        const char *file = arguments->files[format];
+        if (file != NULL && !sim_input_allows_writing(file)) {
+            return CLI_USAGE;
+        }
+    }
     int status = put(audit, arguments->format, "-");
     for (enum format format = HUMAN; format < FORMATS; format++) {
         if (arguments->files[format] != NULL) {
@@ -129,10 +137,8 @@ static int audit_all(const struct arguments *arguments) {
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
-    const char *scratch = getenv("TMPDIR");
     struct arguments arguments = {
-        .options = {.scratch_folder = scratch == NULL || scratch[0] == '\0' ? "/tmp" : scratch,
-                    .sort_bytes = SORT_BYTES},
+        .options = {.scratch_folder = sim_scratch_root(), .sort_bytes = SORT_BYTES},
         .paths = calloc((size_t)argc, sizeof *arguments.paths)};
     int status;
     (void)cli;

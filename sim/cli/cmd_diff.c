@@ -1,6 +1,7 @@
 /* `waggle diff`: what changed between two calls of `waggle run`. */
 #include "reports/result_diff.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/provenance.h"
 
 #include <string.h>
 
@@ -20,11 +21,14 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     return true;
 }
 
-static int compare(const struct wg_result_file *files) {
+static int compare(const struct arguments *arguments, const struct wg_result_file *files) {
     bool known = files[0].version[0] != '\0' && files[1].version[0] != '\0';
     if (known && strcmp(files[0].version, files[1].version) != 0) {
         printf("version: %s -> %s\n", files[0].version, files[1].version);
+        fputs("waggle: a seed reproduces a run within one version only, so runs may differ\n",
+              stderr);
     }
+    cli_print_provenance_changes(arguments->paths[0], arguments->paths[1], stdout);
     struct wg_result_diff diff = wg_result_diff(&files[0], &files[1], stdout);
     printf("%u same, %u changed (%u with another verdict), %u gone, %u new\n", diff.same,
            diff.changed, diff.verdicts, diff.gone, diff.added);
@@ -50,7 +54,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
         }
     }
     if (status == CLI_OK) {
-        status = compare(files);
+        status = compare(&arguments, files);
     }
     wg_result_file_done(&files[0]);
     wg_result_file_done(&files[1]);

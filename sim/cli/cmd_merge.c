@@ -4,6 +4,7 @@
 #include "sim/cli/outcome.h"
 #include "sim/cli/reached_names.h"
 #include "sim/cli/run_dir.h"
+#include "sim/cli/run_dir_guard.h"
 #include "sim/cli/shards.h"
 #include "sim/cli/sweep_ledger.h"
 #include "sim/cli/sweep_report.h"
@@ -29,6 +30,7 @@ struct merge {
     bool allow_missing;
     struct cli_shards shards;
     struct cli_selection selection; /* only names and paths: their exporters need not be here */
+    struct cli_planned *planned;
     struct cli_sweep sweep;
     char *run_dir;
 };
@@ -60,12 +62,11 @@ static struct cli_selection names_in(const json_t *plan) {
 }
 
 static bool read_shards(struct merge *merge) {
-    struct cli_job_index index = cli_job_index_of(&merge->sweep);
     bool good = true, missing = cli_shards_tell_missing(&merge->shards);
     for (uint32_t i = 0; i < merge->shards.count; i++) {
         const struct cli_shard_dir *dir = &merge->shards.dirs[i];
         struct cli_ledger_state state;
-        if (!cli_ledger_read(dir->path, dir->shard, index, &state)) {
+        if (!cli_ledger_read(dir->path, dir->shard, merge->planned, &state)) {
             good = false;
         } else if (!state.ended) {
             fprintf(stderr,
@@ -75,7 +76,6 @@ static bool read_shards(struct merge *merge) {
             missing = true;
         }
     }
-    free(index.jobs);
     if (good && missing && !merge->allow_missing) {
         cli_usage_error("nothing was merged; --allow-missing merges what is there");
         return false;
@@ -134,6 +134,23 @@ static bool fill_run_dir(struct merge *merge) {
     return good;
 }
 
+/* False after a message. */
+static bool add_up(struct merge *merge) {
+    struct wg_reached *reached = &merge->sweep.reached;
+    bool our_tables = cli_plan_has_our_tables(merge->shards.plan);
+    if (our_tables) {
+        cli_reached_init(reached);
+    }
+    cli_planned_collect(merge->planned, &merge->sweep);
+    if (!our_tables && !cli_shards_sum_reached(&merge->shards, reached) &&
+        merge->arguments.require_reached) {
+        cli_usage_error("--require-reached cannot be checked: a shard of another version has no "
+                        "results.json that says what it reached");
+        return false;
+    }
+    return true;
+}
+
 static int merge_shards(const struct cli *cli, struct merge *merge) {
     const struct cli_run_arguments *arguments = &merge->arguments;
     struct cli_sweep *sweep = &merge->sweep;
@@ -145,22 +162,31 @@ static int merge_shards(const struct cli *cli, struct merge *merge) {
         return CLI_USAGE;
     }
     merge->selection = names_in(merge->shards.plan);
-    sweep->jobs = cli_plan_jobs(merge->shards.plan, &merge->selection, (struct cli_shard){1, 1},
-                                &sweep->job_count);
-    if (sweep->jobs == NULL || !read_shards(merge)) {
+    for (uint32_t i = 0; i < merge->shards.count; i++) {
+        cli_run_dir_add_as_input(merge->shards.dirs[i].path);
+    }
+    if (arguments->out != NULL && !cli_run_dir_may_use(arguments->out, &merge->selection)) {
+        return CLI_USAGE;
+    }
+    merge->planned =
+        cli_planned_new(merge->shards.plan, &merge->selection, (struct cli_shard){1, 1});
+    if (merge->planned == NULL || !read_shards(merge)) {
         return CLI_USAGE;
     }
     merge->run_dir = cli_run_dir_new(arguments->out); /* first: reports may be meant to lie in it */
     if (merge->run_dir == NULL || !cli_can_report(arguments)) {
         return CLI_USAGE;
     }
+    sweep->worker.run_dir = merge->run_dir;
+    if (!add_up(merge)) {
+        return CLI_USAGE;
+    }
     if (!fill_run_dir(merge)) {
         return CLI_INTERNAL;
     }
-    cli_reached_init(&sweep->reached);
-    sweep->worker.run_dir = merge->run_dir;
-    cli_sweep_count_rest(sweep);
     struct wg_report report = cli_report_of(cli, sweep);
+    report.version = json_string_value(json_object_get(merge->shards.plan, "version"));
+    report.reached = sweep->reached.counts[WG_REACHED_FAULTS] > 0 ? &sweep->reached : NULL;
     report.run_dir = merge->run_dir;
     int status = cli_sweep_report(arguments, sweep, &report);
     free((void *)(uintptr_t)report.runs);
@@ -177,6 +203,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     wg_reached_done(&merge.sweep.reached);
     cli_jobs_done(merge.sweep.jobs, merge.sweep.job_count);
     free(merge.sweep.jobs);
+    cli_planned_free(merge.planned);
     cli_selection_done(&merge.selection);
     cli_shards_done(&merge.shards);
     free(merge.run_dir);

@@ -2,10 +2,14 @@
 #include "sim/cli/cmd_plugin.h"
 
 #include "reports/text.h"
+#include "sim/cli/exporter_files.h"
+#include "sim/cli/files.h"
 #include "sim/cli/outcome.h"
 #include "sim/cli/preload.h"
+#include "sim/cli/reporters.h"
 #include "sim/cli/run_dir.h"
 #include "sim/kit/text_stream.h"
+#include "sim/os/input_files.h"
 #include "sim/scenario/scenario_load.h"
 
 #include <errno.h>
@@ -34,6 +38,11 @@ bool cli_bench_job(struct cli_bench *bench, const struct kit_plan *plan, const c
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
     snprintf(path, sizeof path, "%s/%.100s.yaml", bench->folder, name);
+    if (!sim_input_allows_writing(path)) {
+        bench->stopped = CLI_USAGE;
+        *ret_job = (struct cli_job){0};
+        return false;
+    }
     char *text = kit_plan_scenario(plan, &bench->target, name);
     if (sim_scenario_parse(path, text, strlen(text), &scenario, &diagnostics) != 0 && complain) {
         sim_diagnostics_print(&diagnostics, stderr);
@@ -110,15 +119,26 @@ void cli_bench_print_json(json_t *object) {
 static bool make_folder(struct cli_bench *bench) {
     char now[32];
     if (bench->is_scratch) {
-        snprintf(bench->folder, sizeof bench->folder, "%s/waggle-XXXXXX", P_tmpdir);
-        return mkdtemp(bench->folder) != NULL;
+        char *scratch = cli_scratch_folder();
+        if (scratch == NULL) {
+            cli_usage_error("cannot make a folder in %s (TMPDIR): %s", sim_scratch_root(),
+                            strerror(errno));
+            return false;
+        }
+        snprintf(bench->folder, sizeof bench->folder, "%s", scratch);
+        free(scratch);
+        return true;
     }
     cli_utc_now(true, now, sizeof now);
     snprintf(bench->folder, sizeof bench->folder, "waggle-out/%s-%ld", now, (long)getpid());
     if (bench->out != NULL) {
         snprintf(bench->folder, sizeof bench->folder, "%s", bench->out);
     }
-    return cli_make_folders(bench->folder);
+    bool made = cli_make_folders(bench->folder);
+    if (!made) {
+        cli_usage_error("cannot make %s: %s", bench->folder, strerror(errno));
+    }
+    return made;
 }
 
 /* May start the command anew: nothing must have been done before. */
@@ -160,6 +180,7 @@ static int try_target(struct cli_bench *bench) {
         struct cli_selection selection = {.scenarios = &list, .count = 1};
         status = cli_validate_exporters(&selection, 1, bench->run_timeout_ns, false);
     }
+    status = bench->stopped == CLI_USAGE ? CLI_USAGE : status;
     unsigned seconds = (unsigned)(bench->run_timeout_ns / WG_SECOND) + 1;
     bench->was_probed = status == CLI_OK && kit_probe(job.scenario, seconds, &bench->target.traits);
     cli_bench_job_done(&job, true);
@@ -170,12 +191,13 @@ int cli_bench_open(struct cli_bench *bench) {
     if (!kit_target_load(&bench->given, &bench->target)) {
         return CLI_USAGE;
     }
+    cli_exporter_files_add_as_input(bench->target.source);
     int status = bring_sanitizer(bench);
     if (status != CLI_OK) {
         return status;
     }
-    if (!make_folder(bench)) {
-        return cli_usage_error("cannot make %s: %s", bench->folder, strerror(errno));
+    if ((bench->junit != NULL && !cli_can_write_file(bench->junit)) || !make_folder(bench)) {
+        return CLI_USAGE;
     }
     set_defaults(bench);
     return try_target(bench);

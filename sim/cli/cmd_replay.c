@@ -2,6 +2,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/outcome.h"
 #include "sim/cli/progress.h"
+#include "sim/cli/provenance.h"
 #include "sim/cli/reached_names.h"
 #include "sim/cli/run_dir.h"
 #include "sim/cli/run_here.h"
@@ -188,6 +189,15 @@ static int check_answers(const struct arguments *arguments, const struct sim_sce
     return CLI_OK;
 }
 
+static void warn_about_origin(const struct arguments *arguments,
+                              const struct sim_scenario *scenario) {
+    if (arguments->choices != NULL) {
+        cli_warn_about_choices(arguments->choices, scenario);
+    } else if (arguments->answers == NULL || !cli_warn_about_run_dir(arguments->answers)) {
+        cli_warn_about_run_dir(scenario->path);
+    }
+}
+
 static int run(const struct cli *cli, int argc, char **argv) {
     struct arguments arguments = {.run_timeout_ns = RUN_TIMEOUT_NS};
     struct cli_selection selection = {0};
@@ -204,6 +214,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
                                  selection.count);
     }
     if (status == CLI_OK) {
+        warn_about_origin(&arguments, selection.scenarios[0]);
         status = cli_announce_foreign(&selection, arguments.no_foreign_code);
     }
     if (status == CLI_OK) {

@@ -1,6 +1,8 @@
 /* `waggle report`: one HTML file from run directories. */
 #include "sim/cli/cli.h"
 #include "sim/cli/report_page.h"
+#include "sim/cli/run_dir_guard.h"
+#include "sim/os/input_files.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -38,6 +40,12 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
 static int report(struct arguments *arguments) {
     if (arguments->count == 0) {
         return cli_usage_error("report needs a run directory or a file of results");
+    }
+    for (uint32_t i = 0; i < arguments->count && arguments->request.out != NULL; i++) {
+        cli_run_dir_add_as_input(arguments->paths[i]);
+    }
+    if (arguments->request.out != NULL && !sim_input_allows_writing(arguments->request.out)) {
+        return CLI_USAGE;
     }
     arguments->request.run = arguments->paths[arguments->count - 1];
     arguments->request.earlier = arguments->paths;

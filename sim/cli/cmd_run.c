@@ -2,9 +2,11 @@
 #include "sim/cli/cmd_run.h"
 #include "sim/cli/outcome.h"
 #include "sim/cli/progress.h"
+#include "sim/cli/provenance.h"
 #include "sim/cli/reached_names.h"
 #include "sim/cli/report_page.h"
 #include "sim/cli/run_dir.h"
+#include "sim/cli/run_dir_guard.h"
 #include "sim/cli/sweep_ledger.h"
 #include "sim/cli/sweep_report.h"
 #include "sim/cli/sweep_shrink.h"
@@ -12,9 +14,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-
-/* The demonstration ends in time however many scenarios there are. */
-#define DEMO_BUDGET_NS INT64_C(70000000000)
 
 static struct cli_sweep make_sweep(const struct cli_run_arguments *arguments,
                                    const char *run_dir) {
@@ -35,10 +34,6 @@ static struct cli_sweep make_sweep(const struct cli_run_arguments *arguments,
                                          .live_step = arguments->live_step,
                                          .live_socket = arguments->live_socket,
                                          .twice = arguments->twice}};
-    if (sweep.time_budget_ns == 0 && arguments->seed_source == CLI_SEEDS_OF_PROFILE &&
-        arguments->profile == CLI_DEMO) {
-        sweep.time_budget_ns = DEMO_BUDGET_NS;
-    }
     return sweep;
 }
 
@@ -58,26 +53,42 @@ static bool has_same_plan(const json_t *plan, const char *run_dir) {
     return same;
 }
 
-static bool resume(struct cli_sweep *sweep, const json_t *plan, struct cli_ledger *ledger) {
-    struct cli_job_index index = cli_job_index_of(sweep);
+static bool has_foreign_code(const struct cli_selection *selection) {
+    bool any = false;
+    for (uint32_t i = 0; i < selection->count; i++) {
+        any = any || cli_is_foreign(selection->scenarios[i]);
+    }
+    return any;
+}
+
+static bool resume(struct cli_sweep *sweep, const json_t *plan, struct cli_ledger *ledger,
+                   const struct cli_selection *selection) {
+    struct cli_planned *planned = sweep->source;
     struct cli_ledger_state state;
-    bool good = has_same_plan(plan, ledger->run_dir) &&
-                cli_ledger_read(ledger->run_dir, cli_plan_shard(plan), index, &state);
-    uint32_t done = 0;
-    for (uint32_t i = 0; i < sweep->job_count; i++) {
-        struct cli_job *job = &sweep->jobs[i];
-        if (job->status != SIM_RUN_OK) { /* not judged: the kill may have hit it first */
+    if (!has_same_plan(plan, ledger->run_dir) ||
+        !cli_ledger_read(ledger->run_dir, cli_plan_shard(plan), planned, &state)) {
+        return false;
+    }
+    uint32_t done = 0, count = cli_planned_count(planned);
+    for (uint32_t i = 0; i < count; i++) {
+        struct cli_job *job = cli_planned_job_at(planned, i);
+        if (job != NULL && job->status != SIM_RUN_OK) { /* the kill may have hit it first */
             wg_run_result_done(&job->result);
             job->status = SIM_RUN_OK;
             job->earlier = false;
         }
-        done += job->earlier;
+        done += job != NULL && job->earlier;
     }
-    if (good && !sweep->quiet) {
-        fprintf(stderr, "resuming: %u of %u runs are done\n", done, sweep->job_count);
+    sweep->pending = count - done;
+    if (!sweep->quiet) {
+        fprintf(stderr, "resuming: %u of %u runs are done\n", done, count);
     }
-    free(index.jobs);
-    return good && cli_ledger_begin(ledger, sweep, state.bytes);
+    if (done > 0 && has_foreign_code(selection)) {
+        fputs("waggle: stored results are reused: the exporters' own files are unchanged; "
+              "installed packages, libraries and the environment were not compared\n",
+              stderr);
+    }
+    return cli_ledger_begin(ledger, planned, state.bytes);
 }
 
 /* Jobs and run directory. The plan is written last: with it, all else is there. */
@@ -86,12 +97,15 @@ static bool prepare(const struct cli_run_arguments *arguments,
                     struct cli_ledger *ledger) {
     const char *run_dir = sweep->worker.run_dir;
     json_t *plan = cli_plan_new(arguments, selection);
-    sweep->jobs = cli_plan_jobs(plan, selection, cli_plan_shard(plan), &sweep->job_count);
-    bool good = sweep->jobs != NULL && cli_ledger_open(ledger, run_dir);
+    struct cli_planned *planned = cli_planned_new(plan, selection, cli_plan_shard(plan));
+    sweep->next_job = cli_planned_next;
+    sweep->source = planned;
+    sweep->pending = planned == NULL ? 0 : cli_planned_count(planned);
+    bool good = planned != NULL && cli_ledger_open(ledger, run_dir);
     if (good && arguments->resume && cli_is_run_dir(run_dir)) {
-        good = resume(sweep, plan, ledger);
+        good = resume(sweep, plan, ledger, selection);
     } else if (good) {
-        good = cli_ledger_begin(ledger, sweep, 0) &&
+        good = cli_ledger_begin(ledger, planned, 0) &&
                cli_run_dir_keep_scenarios(run_dir, selection) && cli_plan_write(plan, run_dir);
     }
     json_decref(plan);
@@ -113,6 +127,7 @@ static int run_sweep(const struct cli *cli, const struct cli_run_arguments *argu
     sweep->ctx = ledger;
     cli_reached_init(&sweep->reached);
     cli_sweep_run(sweep);
+    cli_planned_collect(sweep->source, sweep);
     int64_t wall_ns = cli_monotonic_ns() - began;
     if (sweep->interrupted == 0 && !sweep->broken) {
         cli_ledger_end(ledger, sweep);
@@ -145,14 +160,19 @@ static int sweep_and_report(const struct cli *cli, const struct cli_run_argument
     status = cli_ledger_close(&ledger) ? status : CLI_INTERNAL;
     cli_jobs_done(sweep.jobs, sweep.job_count);
     free(sweep.jobs);
+    cli_planned_free(sweep.source);
     free(run_dir);
     return status;
 }
 
 int cli_run_selection(const struct cli *cli, const struct cli_run_arguments *arguments,
                       const struct cli_selection *selection) {
-    if (!cli_can_report(arguments)) {
+    if ((arguments->out != NULL && !cli_run_dir_may_use(arguments->out, selection)) ||
+        !cli_can_report(arguments)) {
         return CLI_USAGE;
+    }
+    if (selection->count == 1 && arguments->seed_source == CLI_SEED_LITERAL) {
+        cli_warn_about_run_dir(selection->scenarios[0]->path);
     }
     int status = cli_announce_foreign(selection, arguments->no_foreign_code);
     if (status == CLI_OK) {

@@ -4,9 +4,11 @@
 #include "reports/text.h"
 #include "sim/cli/files.h"
 #include "sim/cli/outcome.h"
+#include "sim/cli/provenance.h"
 #include "sim/cli/run_dir.h"
 #include "sim/cli/shrinking.h"
 #include "sim/cli/sweep_shrink.h"
+#include "sim/os/input_files.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -62,6 +64,9 @@ static int shrink_file(const struct cli *cli, const struct cli_run_arguments *ar
                        const char *path, struct cli_shrink shrink) {
     struct cli_selection selection;
     int status = cli_select(&path, 1, &selection);
+    if (status == CLI_OK && !sim_input_allows_writing(shrink.file)) {
+        status = CLI_USAGE;
+    }
     if (status == CLI_OK) {
         status = cli_announce_foreign(&selection, arguments->no_foreign_code);
     }
@@ -181,6 +186,7 @@ static int shrink_asked(const struct cli *cli, const struct cli_run_arguments *a
     if (stat(arguments->paths[0], &info) != 0) {
         return cli_usage_error("%s: %s", arguments->paths[0], strerror(errno));
     }
+    cli_warn_about_run_dir(arguments->paths[0]);
     if (S_ISDIR(info.st_mode)) {
         return shrink_run_dir(cli, arguments);
     }

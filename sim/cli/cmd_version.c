@@ -1,7 +1,10 @@
 /* `waggle version` */
 #include "sim/cli/cli.h"
+#include "sim/cli/fingerprint.h"
 #include "sim/cli/version.h"
 #include "waggle/exporter.h"
+
+#include <inttypes.h>
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     (void)ctx;
@@ -16,8 +19,8 @@ static int run(const struct cli *cli, int argc, char **argv) {
     if (!cli_parse(&cli_command_version, argc, argv, take, NULL, &status)) {
         return status;
     }
-    printf("waggle %s\nexporter ABI %u.%u\n", CLI_VERSION, WG_EXPORTER_ABI_MAJOR,
-           WG_EXPORTER_ABI_MINOR);
+    printf("waggle %s\nexporter ABI %u.%u\nbuild %016" PRIx64 "\n", CLI_VERSION,
+           WG_EXPORTER_ABI_MAJOR, WG_EXPORTER_ABI_MINOR, cli_fingerprint_build());
     return CLI_OK;
 }
 

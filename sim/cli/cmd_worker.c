@@ -7,6 +7,7 @@
 #include "reports/result_json.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/divergence.h"
+#include "sim/cli/provenance.h"
 #include "sim/cli/run_dir.h"
 #include "sim/cli/selection.h"
 #include "sim/cli/worker_process.h"
@@ -54,6 +55,7 @@ struct worker {
     bool keep_storage; /* of exporters, also of runs that passed */
     struct sim_black_box *box;
     FILE *answers, *drawn;
+    char *choices_header; /* for that scenario */
     struct sim_scenario *scenario; /* of the last job */
 };
 
@@ -167,6 +169,8 @@ static bool load(struct worker *worker, const char *path) {
     worker->scenario = NULL;
     bool good = sim_scenario_load(path, &worker->scenario, &diagnostics) == 0;
     sim_diagnostics_done(&diagnostics);
+    free(worker->choices_header);
+    worker->choices_header = good ? cli_choices_header(worker->scenario, worker->run_dir) : NULL;
     return good;
 }
 
@@ -281,6 +285,7 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
                  cli_make_folders(folder);
     struct sim_run_options run = {.scenario = worker->scenario,
                                   .seed = seed,
+                                  .choices_header = worker->choices_header,
                                   .output_dir = files ? folder : NULL,
                                   .timeline = files && worker->timelines,
                                   .history = files && worker->histories,
@@ -396,6 +401,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     }
     free(line);
     sim_scenario_free(worker.scenario);
+    free(worker.choices_header);
     fclose(worker.answers);
     munmap(box, sizeof *worker.box);
     return CLI_OK;

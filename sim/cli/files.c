@@ -2,18 +2,16 @@
 #include "sim/cli/files.h"
 
 #include "sim/cli/run_dir.h"
+#include "sim/os/input_files.h"
 
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
-#include <ftw.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-#define OPEN_FOLDERS 16
 
 char *cli_text(const char *format, ...) {
     char *text = NULL;
@@ -38,8 +36,33 @@ void *cli_file_bytes(const char *path, size_t *ret_len) {
     return bytes;
 }
 
+static bool has_bytes(const char *path, const void *bytes, size_t len) {
+    size_t old_len = 0;
+    void *old = cli_file_bytes(path, &old_len);
+    bool same = old != NULL && old_len == len && memcmp(old, bytes, len) == 0;
+    free(old);
+    return same;
+}
+
+bool cli_replace_unless_input(const char *path, const void *bytes, size_t len) {
+    if (!sim_input_is(path)) {
+        return cli_replace_file(path, bytes, len);
+    }
+    bool same = has_bytes(path, bytes, len) || sim_input_allows_writing(path);
+    errno = EEXIST;
+    return same;
+}
+
+bool cli_make_parent_folders(const char *path) {
+    const char *slash = strrchr(path, '/');
+    char *parent = slash == NULL ? NULL : cli_text("%.*s/", (int)(slash - path), path);
+    bool good = parent == NULL || cli_make_folders(parent);
+    free(parent);
+    return good;
+}
+
 bool cli_replace_file(const char *path, const void *bytes, size_t len) {
-    char *part = cli_text("%s.part", path);
+    char *part = cli_text("%s.%ld.part", path, (long)getpid());
     FILE *out = fopen(part, "wb");
     bool good = out != NULL && fwrite(bytes, 1, len, out) == len;
     good = out != NULL && fclose(out) == 0 && good && rename(part, path) == 0;
@@ -96,26 +119,6 @@ bool cli_copy_folder(const char *from, const char *to) {
     }
     closedir(dir);
     return good;
-}
-
-char *cli_scratch_folder(void) {
-    const char *top = getenv("TMPDIR");
-    char *path = cli_text("%s/waggle-XXXXXX", top == NULL || top[0] == '\0' ? P_tmpdir : top);
-    if (mkdtemp(path) == NULL) {
-        free(path);
-        return NULL;
-    }
-    return path;
-}
-
-static int remove_one(const char *path, const struct stat *info, int kind, struct FTW *place) {
-    (void)info, (void)kind, (void)place;
-    remove(path);
-    return 0;
-}
-
-void cli_remove_folder(const char *path) {
-    nftw(path, remove_one, OPEN_FOLDERS, FTW_DEPTH | FTW_PHYS);
 }
 
 void cli_remove_files(const char *folder, const char *pattern) {

@@ -2,6 +2,8 @@
 #ifndef SIM_CLI_FILES_H
 #define SIM_CLI_FILES_H
 
+#include "sim/os/scratch.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -11,11 +13,12 @@ char *cli_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void *cli_file_bytes(const char *path, size_t *ret_len);
 /* The file is the old one or the new one, never a part. */
 bool cli_replace_file(const char *path, const void *bytes, size_t len);
+/* The same, but an input of the command stays: a message and false, unless it has these bytes. */
+bool cli_replace_unless_input(const char *path, const void *bytes, size_t len);
+/* Creates the folders in which that file is to be written. */
+bool cli_make_parent_folders(const char *path);
 /* Regular files and folders; a folder that does not exist has none. */
 bool cli_copy_folder(const char *from, const char *to);
-/* A new one below TMPDIR, or NULL; the name is to be freed. */
-char *cli_scratch_folder(void);
-void cli_remove_folder(const char *path);
 /* Those in the folder whose names match as in a shell. */
 void cli_remove_files(const char *folder, const char *pattern);
 

@@ -1,10 +1,10 @@
 /* FNV-1a: against mistakes, not against anybody's will. */
 #include "sim/cli/fingerprint.h"
 
+#include "sim/cli/exporter_files.h"
 #include "sim/cli/files.h"
 #include "sim/cli/reached_names.h"
 
-#include <jansson.h>
 #include <link.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,21 +30,8 @@ uint64_t cli_fingerprint_file(const char *path) {
     return add_file(EMPTY, path);
 }
 
-/* Its JAR, and the words of its command that name files. */
-static uint64_t add_program(uint64_t hash, const char *program_json) {
-    json_t *program = json_loads(program_json, 0, NULL);
-    const json_t *command = json_object_get(program, "command");
-    const char *folder = json_string_value(json_object_get(program, "directory"));
-    const char *jar = json_string_value(json_object_get(program, "jarPath"));
-    for (size_t i = 0; folder != NULL && i < json_array_size(command); i++) {
-        const char *word = json_string_value(json_array_get(command, i));
-        char *path = cli_text("%s/%s", word[0] == '/' ? "" : folder, word);
-        hash = add_file(hash, path);
-        free(path);
-    }
-    hash = jar == NULL ? hash : add_file(hash, jar);
-    json_decref(program);
-    return hash;
+static void add_exporter_file(void *hash, const char *path) {
+    *(uint64_t *)hash = add_file(*(uint64_t *)hash, path);
 }
 
 uint64_t cli_fingerprint_inputs(const struct sim_scenario *scenario) {
@@ -52,14 +39,7 @@ uint64_t cli_fingerprint_inputs(const struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->process_count; i++) {
         hash = add(hash, scenario->processes[i].text, strlen(scenario->processes[i].text));
     }
-    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        const struct sim_exporter_options *exporter = &scenario->exporters[i];
-        if (exporter->program_json != NULL) {
-            hash = add_program(hash, exporter->program_json);
-        } else if (exporter->path != NULL) {
-            hash = add_file(hash, exporter->path);
-        }
-    }
+    cli_exporter_files(scenario, add_exporter_file, &hash);
     return hash;
 }
 

@@ -180,7 +180,7 @@ static bool put_bytes(const char *path, const char *text, size_t len) {
         return fwrite(text, 1, len, stdout) == len && fflush(stdout) == 0;
     }
     if (lstat(path, &info) != 0 || S_ISREG(info.st_mode)) {
-        return cli_replace_file(path, text, len);
+        return cli_make_parent_folders(path) && cli_replace_file(path, text, len);
     }
     FILE *out = fopen(path, "w");
     bool good = out != NULL && fwrite(text, 1, len, out) == len;

@@ -2,6 +2,7 @@
 #include "sim/cli/reporters.h"
 #include "sim/cli/files.h"
 #include "sim/cli/report_page.h"
+#include "sim/os/input_files.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -40,12 +41,16 @@ static bool write_file(const struct cli_reporter *reporter, const struct wg_repo
     return (fclose(out) == 0 && good) || complain(reporter->path);
 }
 
-bool cli_can_write_reporter(const struct cli_reporter *reporter) {
-    if (reporter->kind == CLI_GITHUB) {
-        return true;
+bool cli_can_write_file(const char *path) {
+    if (!sim_input_allows_writing(path)) {
+        return false;
     }
-    FILE *out = fopen(reporter->path, "a");
-    return (out != NULL && fclose(out) == 0) || complain(reporter->path);
+    FILE *out = cli_make_parent_folders(path) ? fopen(path, "a") : NULL;
+    return (out != NULL && fclose(out) == 0) || complain(path);
+}
+
+bool cli_can_write_reporter(const struct cli_reporter *reporter) {
+    return reporter->kind == CLI_GITHUB || cli_can_write_file(reporter->path);
 }
 
 /* At most SUMMARY_MAX bytes, cut after a line. */

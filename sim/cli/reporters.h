@@ -12,5 +12,7 @@ bool cli_write_reporter(const struct cli_reporter *reporter, const struct wg_rep
 /* Before anything runs: whether its file can be written, which is made if it is not there; false after a
  * message on stderr. */
 bool cli_can_write_reporter(const struct cli_reporter *reporter);
+/* Creates the file, empty, and its folders; false after a message, also for an input file. */
+bool cli_can_write_file(const char *path);
 
 #endif

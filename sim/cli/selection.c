@@ -1,6 +1,7 @@
 /* Finds, loads and checks scenario files. */
 #include "sim/cli/selection.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/exporter_files.h"
 #include "sim/cli/run_dir.h"
 #include "sim/scenario/scenario_load.h"
 
@@ -110,6 +111,7 @@ static bool load_one(const char *path, struct cli_selection *selection) {
     bool good = sim_scenario_load(path, &scenario, &diagnostics) == 0;
     if (good) {
         selection->scenarios[selection->count++] = scenario;
+        cli_exporter_files_add_as_input(scenario);
     }
     sim_diagnostics_print(&diagnostics, stderr); /* warnings, too */
     sim_diagnostics_done(&diagnostics);

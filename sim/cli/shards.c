@@ -127,10 +127,59 @@ bool cli_shards_tell_missing(const struct cli_shards *shards) {
     return shards->count < all;
 }
 
+static json_t *read_reached(const char *run_dir) {
+    char *path = cli_text("%s/results.json", run_dir);
+    json_t *results = json_load_file(path, 0, NULL);
+    json_t *reached = json_incref(json_object_get(results, "reached"));
+    json_decref(results);
+    free(path);
+    return reached;
+}
+
+static void name_rows(json_t *stored, struct wg_reached *reached) {
+    for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
+        json_t *rows = json_object_get(stored, wg_reached_kind_name(kind)), *row;
+        const char *name;
+        uint32_t i = 0;
+        wg_reached_make(reached, kind, (uint32_t)json_object_size(rows));
+        json_object_foreach(rows, name, row) {
+            reached->rows[kind][i++].name = name;
+        }
+    }
+}
+
+static void add_rows(const json_t *stored, struct wg_reached *reached) {
+    for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
+        const json_t *rows = json_object_get(stored, wg_reached_kind_name(kind));
+        for (uint32_t i = 0; i < reached->counts[kind]; i++) {
+            struct wg_reached_row *sum = &reached->rows[kind][i];
+            const json_t *row = json_object_get(rows, sum->name);
+            sum->count += (uint64_t)json_integer_value(json_object_get(row, "count"));
+            sum->runs += (uint32_t)json_integer_value(json_object_get(row, "runs"));
+        }
+    }
+}
+
+bool cli_shards_sum_reached(struct cli_shards *shards, struct wg_reached *reached) {
+    shards->reached = read_reached(shards->dirs[0].path);
+    name_rows(shards->reached, reached);
+    for (uint32_t i = 0; i < shards->count; i++) {
+        json_t *stored = read_reached(shards->dirs[i].path);
+        if (stored == NULL) {
+            wg_reached_done(reached);
+            return false;
+        }
+        add_rows(stored, reached);
+        json_decref(stored);
+    }
+    return true;
+}
+
 void cli_shards_done(struct cli_shards *shards) {
     for (uint32_t i = 0; i < shards->count; i++) {
         free(shards->dirs[i].path);
     }
     free(shards->dirs);
     json_decref(shards->plan);
+    json_decref(shards->reached);
 }

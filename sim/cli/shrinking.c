@@ -103,7 +103,7 @@ static bool write_bpmn(const struct sim_scenario *scenario, const char *text, co
         sim_scenario_bpmn_name(scenario, i, name, sizeof name);
         if (process->file != NULL && (text == NULL || strstr(text, name) != NULL)) {
             char *path = cli_text("%.*s%s", (int)(basename(file) - file), file, name);
-            good = cli_replace_file(path, process->text, strlen(process->text));
+            good = cli_replace_unless_input(path, process->text, strlen(process->text));
             free(path);
         }
     }

@@ -43,7 +43,6 @@ struct slot {
 struct state {
     struct cli_sweep *sweep;
     struct slot slots[WORKERS_MAX];
-    struct cli_job **order; /* jobs in the order in which they start */
     bool dismissed; /* the client from outside: a first signal ends his visit, not the run */
     uint32_t count, next, done, failed;
     int64_t started_ns;
@@ -423,9 +422,11 @@ static bool start_jobs(struct state *state) {
     for (uint32_t i = 0; i < state->sweep->workers; i++) {
         struct slot *slot = &state->slots[i];
         if (slot->job == NULL && may_start(state)) {
-            if (give_job(state, slot, state->order[state->next])) {
-                state->next++;
-            }
+            struct cli_sweep *sweep = state->sweep;
+            struct cli_job *job = sweep->next_job != NULL ? sweep->next_job(sweep->source)
+                                                          : &sweep->jobs[state->next];
+            state->next++;
+            give_job(state, slot, job);
         }
         busy = busy || slot->job != NULL;
     }
@@ -530,29 +531,13 @@ static bool must_stop(const struct state *state) {
 
 /* --- the sweep -------------------------------------------------------------------------------- */
 
-/* By round; jobs of one round stay in the order of the scenarios. */
-static int compare_jobs(const void *a, const void *b) {
-    const struct cli_job *left = *(struct cli_job *const *)a;
-    const struct cli_job *right = *(struct cli_job *const *)b;
-    if (left->round != right->round) {
-        return left->round < right->round ? -1 : 1;
+static const char *limit_reached(const struct state *state) {
+    const struct cli_sweep *sweep = state->sweep;
+    if (state->done == state->count || caught_signal != 0 || sweep->broken) {
+        return NULL;
     }
-    return left < right ? -1 : (left > right ? 1 : 0);
-}
-
-static void prepare_jobs(struct state *state) {
-    struct cli_sweep *sweep = state->sweep;
-    state->order = calloc(sweep->job_count + 1, sizeof *state->order);
-    if (state->order == NULL) {
-        abort();
-    }
-    for (uint32_t i = 0; i < sweep->job_count; i++) {
-        if (!sweep->jobs[i].earlier) {
-            state->order[state->count++] = &sweep->jobs[i];
-            sweep->jobs[i].result = (struct wg_run_result){.verdict = WG_SKIPPED};
-        }
-    }
-    qsort(state->order, state->count, sizeof *state->order, compare_jobs);
+    return sweep->max_fail != 0 && state->failed >= sweep->max_fail ? "--max-fail"
+                                                                    : "--time-budget";
 }
 
 void cli_sweep_count_rest(struct cli_sweep *sweep) {
@@ -580,7 +565,7 @@ void cli_sweep_run(struct cli_sweep *sweep) {
     sweep->workers = sweep->workers > WORKERS_MAX ? WORKERS_MAX : sweep->workers;
     catch_signals(&before);
     cli_workers_adopt();
-    prepare_jobs(state);
+    state->count = sweep->next_job != NULL ? sweep->pending : sweep->job_count;
     cli_progress_start(&progress, state->count, sweep->quiet);
     while (start_jobs(state) && !must_stop(state)) {
         wait_for_answers(state);
@@ -588,6 +573,7 @@ void cli_sweep_run(struct cli_sweep *sweep) {
         cli_progress_update(&progress, state->done, state->failed);
     }
     give_up(state);
+    sweep->stopped_by = limit_reached(state);
     cli_progress_end(&progress);
     cli_sweep_count_rest(sweep);
     for (uint32_t i = 0; i < sweep->workers; i++) {
@@ -596,7 +582,6 @@ void cli_sweep_run(struct cli_sweep *sweep) {
     cli_workers_bury();
     sweep->interrupted = caught_signal;
     restore_signals(&before);
-    free(state->order);
     free(state);
 }
 

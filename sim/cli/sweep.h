@@ -10,7 +10,6 @@
 struct cli_job {
     const struct sim_scenario *scenario;
     uint64_t seed;
-    uint64_t round;   /* jobs of lower rounds go first, so that every scenario gets its turn */
     bool foreign;     /* needs a process of its own */
     bool validate;    /* only look at the exporters */
     bool only_built_in; /* ... and of these at no foreign ones */
@@ -24,6 +23,10 @@ struct cli_job {
 struct cli_sweep {
     struct cli_job *jobs;
     uint32_t job_count;
+    /* In place of `jobs`: yields the `pending` jobs one by one, which stay with the caller. */
+    struct cli_job *(*next_job)(void *source);
+    void *source;
+    uint32_t pending;
     uint32_t workers;
     uint32_t max_fail;      /* 0 = no limit */
     uint32_t retries;       /* of each red run, each in a fresh process */
@@ -37,6 +40,7 @@ struct cli_sweep {
     /* results */
     struct wg_reached reached; /* by all runs; needs its names before (reached_names.h) */
     int interrupted; /* 0, SIGINT or SIGTERM */
+    const char *stopped_by; /* the option that left jobs undone, or NULL */
     bool broken;     /* workers cannot be started */
 };
 

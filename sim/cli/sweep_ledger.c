@@ -47,7 +47,7 @@ static void put_result(struct cli_ledger *ledger, json_t *object) {
     json_decref(object);
 }
 
-bool cli_ledger_begin(struct cli_ledger *ledger, const struct cli_sweep *sweep, off_t bytes) {
+bool cli_ledger_begin(struct cli_ledger *ledger, const struct cli_planned *planned, off_t bytes) {
     if (ftruncate(fileno(ledger->file), bytes) != 0) {
         return cli_run_dir_complain(ledger->run_dir);
     }
@@ -55,9 +55,10 @@ bool cli_ledger_begin(struct cli_ledger *ledger, const struct cli_sweep *sweep, 
     cli_remove_files(ledger->run_dir, "results.json");
     cli_remove_files(ledger->run_dir, "timing.json");
     ledger->results = cli_run_dir_stream(ledger->run_dir);
-    for (uint32_t i = 0; ledger->results != NULL && i < sweep->job_count; i++) {
-        if (sweep->jobs[i].earlier) {
-            put_result(ledger, wg_run_result_to_json(&sweep->jobs[i].result));
+    for (uint32_t i = 0; ledger->results != NULL && i < cli_planned_count(planned); i++) {
+        const struct cli_job *job = cli_planned_job_at(planned, i);
+        if (job != NULL && job->earlier) {
+            put_result(ledger, wg_run_result_to_json(&job->result));
         }
     }
     return ledger->results != NULL;
@@ -101,38 +102,8 @@ bool cli_ledger_close(struct cli_ledger *ledger) {
     return (fclose(ledger->file) == 0 && good) || cli_run_dir_complain(ledger->run_dir);
 }
 
-static int compare(const char *name, uint64_t seed, const struct cli_job *job) {
-    if (seed != job->seed) {
-        return seed < job->seed ? -1 : 1;
-    }
-    return strcmp(name, job->scenario->name);
-}
-
-static int compare_jobs(const void *a, const void *b) {
-    const struct cli_job *job = *(struct cli_job *const *)a;
-    return compare(job->scenario->name, job->seed, *(struct cli_job *const *)b);
-}
-
-static int compare_run_to_job(const void *a, const void *b) {
-    const struct wg_run_result *run = a;
-    return compare(run->scenario, run->seed, *(struct cli_job *const *)b);
-}
-
-struct cli_job_index cli_job_index_of(const struct cli_sweep *sweep) {
-    struct cli_job_index index = {calloc(sweep->job_count + 1, sizeof(struct cli_job *)),
-                                  sweep->job_count};
-    if (index.jobs == NULL) {
-        abort();
-    }
-    for (uint32_t i = 0; i < index.count; i++) {
-        index.jobs[i] = &sweep->jobs[i];
-    }
-    qsort(index.jobs, index.count, sizeof(struct cli_job *), compare_jobs);
-    return index;
-}
-
 /* What is wrong with it, or NULL. */
-static const char *take_run(json_t *object, struct cli_shard shard, struct cli_job_index index,
+static const char *take_run(json_t *object, struct cli_shard shard, struct cli_planned *planned,
                             uint32_t *runs) {
     struct wg_run_result run;
     const char *name, *path;
@@ -143,13 +114,11 @@ static const char *take_run(json_t *object, struct cli_shard shard, struct cli_j
         !wg_run_result_from_json(object, &run)) {
         return "not the result of a run";
     }
-    struct cli_job **found =
-        bsearch(&run, index.jobs, index.count, sizeof(struct cli_job *), compare_run_to_job);
-    if (found == NULL || !cli_in_shard(shard, name, run.seed)) {
+    struct cli_job *job = cli_planned_find(planned, name, run.seed);
+    if (job == NULL || !cli_in_shard(shard, name, run.seed)) {
         wg_run_result_done(&run);
         return "a run that does not belong to this shard";
     }
-    struct cli_job *job = *found;
     wg_run_result_done(&job->result);
     job->result = run;
     job->result.wall_ns = wall_ns;
@@ -159,7 +128,7 @@ static const char *take_run(json_t *object, struct cli_shard shard, struct cli_j
     return NULL;
 }
 
-bool cli_ledger_read(const char *run_dir, struct cli_shard shard, struct cli_job_index index,
+bool cli_ledger_read(const char *run_dir, struct cli_shard shard, struct cli_planned *planned,
                      struct cli_ledger_state *ret_state) {
     char *path = cli_text("%s/" CLI_LEDGER_FILE, run_dir);
     FILE *in = fopen(path, "re");
@@ -175,7 +144,7 @@ bool cli_ledger_read(const char *run_dir, struct cli_shard shard, struct cli_job
         ret_state->bytes += len;
         ret_state->ended = json_is_true(json_object_get(object, "ended"));
         if (!ret_state->ended) {
-            flaw = take_run(object, shard, index, &runs);
+            flaw = take_run(object, shard, planned, &runs);
         } else if (json_integer_value(json_object_get(object, "runs")) > runs) {
             flaw = "lines are missing before this one";
         }

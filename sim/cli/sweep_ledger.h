@@ -4,7 +4,7 @@
 #ifndef SIM_CLI_SWEEP_LEDGER_H
 #define SIM_CLI_SWEEP_LEDGER_H
 
-#include "sim/cli/sweep_plan.h"
+#include "sim/cli/sweep_jobs.h"
 
 #define CLI_LEDGER_FILE "ledger.ndjson"
 
@@ -19,19 +19,12 @@ struct cli_ledger {
 /* Changes nothing yet. No other sweep can open it until it is closed. */
 bool cli_ledger_open(struct cli_ledger *ledger, const char *run_dir);
 /* Keeps its first `bytes`, which tell of the jobs that are `earlier`. */
-bool cli_ledger_begin(struct cli_ledger *ledger, const struct cli_sweep *sweep, off_t bytes);
+bool cli_ledger_begin(struct cli_ledger *ledger, const struct cli_planned *planned, off_t bytes);
 /* For `finished` of a sweep; ctx is the ledger. */
 void cli_ledger_add(void *ctx, const struct cli_job *job);
 void cli_ledger_end(struct cli_ledger *ledger, const struct cli_sweep *sweep);
 /* False: something of it was not written. Zeroed is fine. */
 bool cli_ledger_close(struct cli_ledger *ledger);
-
-/* Jobs by scenario and seed. */
-struct cli_job_index {
-    struct cli_job **jobs; /* freed by the caller */
-    uint32_t count;
-};
-struct cli_job_index cli_job_index_of(const struct cli_sweep *sweep);
 
 struct cli_ledger_state {
     off_t bytes; /* of whole lines */
@@ -40,7 +33,7 @@ struct cli_ledger_state {
 
 /* Gives the jobs their results and makes them `earlier`; of two lines the later counts. A run that
  * is no job of this shard is an error. */
-bool cli_ledger_read(const char *run_dir, struct cli_shard shard, struct cli_job_index index,
+bool cli_ledger_read(const char *run_dir, struct cli_shard shard, struct cli_planned *planned,
                      struct cli_ledger_state *ret_state);
 
 #endif

@@ -102,10 +102,6 @@ static const char *flaw_of(json_t *plan) {
                     &shard, "options", &options) != 0) {
         return "written by a waggle that did not note its shard and seeds; run it again";
     }
-    if (strcmp(version, CLI_VERSION) != 0 ||
-        strtoull(tables, NULL, 16) != cli_fingerprint_tables()) {
-        return "written by another version of waggle; use that one";
-    }
     bool good = is_range(shard, 1) && json_is_object(options) && json_array_size(scenarios) > 0;
     for (size_t i = 0; i < json_array_size(scenarios); i++) {
         good = good && is_scenario(json_array_get(scenarios, i));
@@ -133,6 +129,11 @@ struct cli_shard cli_plan_shard(const json_t *plan) {
                               (uint64_t)json_integer_value(json_array_get(pair, 1))};
 }
 
+bool cli_plan_has_our_tables(const json_t *plan) {
+    const char *tables = json_string_value(json_object_get(plan, "tables"));
+    return strtoull(tables, NULL, 16) == cli_fingerprint_tables();
+}
+
 static bool differ(const json_t *a, const json_t *b, const char *key) {
     return !json_equal(json_object_get(a, key), json_object_get(b, key));
 }
@@ -152,7 +153,11 @@ static char *scenario_difference(const json_t *a, const json_t *b) {
 }
 
 char *cli_plan_difference(const json_t *a, const json_t *b) {
-    if (differ(a, b, "build")) {
+    if (differ(a, b, "version")) {
+        return cli_text("another version of waggle (%s)",
+                        json_string_value(json_object_get(b, "version")));
+    }
+    if (differ(a, b, "build") || differ(a, b, "tables")) {
         return cli_text("another build of waggle");
     }
     const char *key;

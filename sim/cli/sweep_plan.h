@@ -11,19 +11,14 @@ struct cli_shard {
     uint64_t number, count; /* from 1 */
 };
 
-/* The jobs of a shard, in the order of scenarios and seeds; freed by the caller. NULL after a
- * message. */
-struct cli_job *cli_plan_jobs(const json_t *plan, const struct cli_selection *selection,
-                              struct cli_shard shard, uint32_t *ret_count);
-/* A pure function of scenario and seed, so that shards can run anywhere and be added up. */
-bool cli_in_shard(struct cli_shard shard, const char *name, uint64_t seed);
-
 json_t *cli_plan_new(const struct cli_run_arguments *arguments,
                      const struct cli_selection *selection);
-/* Both say on stderr why not. What is read has all its parts and fits this program. */
+/* Both say on stderr why not. What is read has all its parts; any version may have written it. */
 bool cli_plan_write(const json_t *plan, const char *run_dir);
 json_t *cli_plan_read(const char *run_dir);
 struct cli_shard cli_plan_shard(const json_t *plan);
+/* Whether its ledgers number the coverage points and checkers as this program does. */
+bool cli_plan_has_our_tables(const json_t *plan);
 /* In what they differ but for their shards, to be freed; NULL = in nothing. */
 char *cli_plan_difference(const json_t *a, const json_t *b);
 

@@ -48,17 +48,29 @@ static int check_reached(const struct wg_reached *reached) {
     return status;
 }
 
+/* A sweep that completed no run has checked nothing. An empty shard had nothing to check. */
+static int check_skipped(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,
+                         const struct wg_report *report) {
+    struct wg_report_totals totals = wg_report_count(report);
+    uint32_t completed = totals.passed + totals.failed + totals.errors;
+    if (totals.skipped == 0) {
+        return CLI_OK;
+    }
+    fprintf(stderr, "waggle: the sweep is not complete: %u of %u runs were skipped%s%s\n",
+            totals.skipped, totals.skipped + completed,
+            sweep->stopped_by == NULL ? "" : " because of ",
+            sweep->stopped_by == NULL ? "" : sweep->stopped_by);
+    if (completed == 0) {
+        fputs("waggle: no run was completed, so nothing was tested\n", stderr);
+    }
+    return completed == 0 || arguments->require_complete ? CLI_FAILED : CLI_OK;
+}
+
 int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,
                      const struct wg_report *report) {
     int status = cli_worse(write_reports(arguments, report), cli_sweep_exit(sweep));
     if (arguments->require_reached) {
         status = cli_worse(status, check_reached(&sweep->reached));
     }
-    uint32_t skipped = wg_report_count(report).skipped;
-    if (arguments->require_complete && skipped > 0) {
-        fprintf(stderr, "waggle: the sweep is not complete: %u of %u runs were skipped\n", skipped,
-                report->run_count);
-        status = cli_worse(status, CLI_FAILED);
-    }
-    return status;
+    return cli_worse(status, check_skipped(arguments, sweep, report));
 }

@@ -48,6 +48,7 @@ struct sim_choices {
     uint32_t table_size;
     struct choice *recorded;
     size_t recorded_count, recorded_capacity;
+    uint64_t missing; /* choices that a replay did not have */
 };
 
 static const char *const concern_names[] = {
@@ -161,8 +162,9 @@ static void record(struct sim_choices *choices, struct choice choice) {
     choices->recorded[choices->recorded_count++] = choice;
 }
 
-static uint32_t replay_next(struct key *key, uint32_t bound) {
+static uint32_t replay_next(struct sim_choices *choices, struct key *key, uint32_t bound) {
     if (key->next == key->count) {
+        choices->missing++;
         return 0;
     }
     return key->values[key->next++] % bound;
@@ -172,7 +174,7 @@ __attribute__((noinline))
 static uint32_t choose_watched(struct sim_stream *stream, uint32_t site, uint32_t bound) {
     struct sim_choices *choices = stream->choices;
     uint32_t value = (choices->mode & MODE_REPLAY) != 0
-                         ? replay_next(&choices->keys[stream->id], bound)
+                         ? replay_next(choices, &choices->keys[stream->id], bound)
                          : draw(stream, bound);
     if ((choices->mode & MODE_RECORD) != 0) {
         record(choices, (struct choice){stream->id, site, bound, value});
@@ -213,9 +215,18 @@ int64_t sim_between(struct sim_stream *stream, uint32_t site, int64_t low, int64
     return (int64_t)((uint64_t)low + (steps << shift));
 }
 
+static bool has_run_out(const struct sim_stream *stream) {
+    const struct key *key = &stream->choices->keys[stream->id];
+    return (stream->choices->mode & MODE_REPLAY) != 0 && key->next == key->count;
+}
+
 int64_t sim_exponential(struct sim_stream *stream, uint32_t site, int64_t mean) {
     if (mean <= 0) {
         return 0;
+    }
+    if (__builtin_expect(stream->choices->mode != 0, 0) && has_run_out(stream)) {
+        stream->choices->missing++;
+        return mean;
     }
     /* -ln(w / 2^20) for w uniform in [1, 2^20] is ln 2 * (20 - log2 w). The whole part of the
      * logarithm is a count of bits; its fraction f is close to f + 0.3431 f (1 - f). */
@@ -233,11 +244,16 @@ int64_t sim_exponential(struct sim_stream *stream, uint32_t site, int64_t mean) 
 
 void sim_choices_record(struct sim_choices *choices) { choices->mode |= MODE_RECORD; }
 
-bool sim_choices_save(const struct sim_choices *choices, const char *path) {
+uint64_t sim_choices_missing(const struct sim_choices *choices) {
+    return choices->missing;
+}
+
+bool sim_choices_save(const struct sim_choices *choices, const char *header, const char *path) {
     FILE *file = fopen(path, "w");
     if (file == NULL) {
         return false;
     }
+    fputs(header == NULL ? "" : header, file);
     for (size_t i = 0; i < choices->recorded_count; i++) {
         const struct choice *choice = &choices->recorded[i];
         const struct key *key = &choices->keys[choice->key];
@@ -303,8 +319,12 @@ bool sim_choices_load(struct sim_choices *choices, const char *path, char *messa
     unsigned long number = 0;
     while (wrong == NULL && fgets(line, sizeof line, file) != NULL) {
         number++;
-        wrong = strchr(line, '\n') == NULL && !feof(file) ? "line too long"
-                                                          : load_line(choices, line);
+        bool whole = strchr(line, '\n') != NULL;
+        size_t mark = number == 1 && strncmp(line, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+        wrong = !whole && !feof(file) ? "line too long" : load_line(choices, line + mark);
+        if (!whole && feof(file) && number > 1) {
+            wrong = NULL; /* the file was truncated in its last line */
+        }
     }
     bool read_error = ferror(file) != 0;
     fclose(file);

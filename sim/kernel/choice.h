@@ -43,13 +43,17 @@ uint32_t sim_choose(struct sim_stream *stream, uint32_t site, uint32_t bound);
 bool sim_chance(struct sim_stream *stream, uint32_t site, uint32_t per_million);
 /* An integer time in [low, high]; low is the dull one. */
 int64_t sim_between(struct sim_stream *stream, uint32_t site, int64_t low, int64_t high);
-/* Roughly exponential with that mean, integer arithmetic only, at most 8 x mean. */
+/* Roughly exponential with that mean, integer arithmetic only, at most 8 x mean. A replay that
+ * has run out of choices gets the mean: intervals of 0 would stop virtual time. */
 int64_t sim_exponential(struct sim_stream *stream, uint32_t site, int64_t mean);
 
 /* Recording: off by default. Text form: one "stream-concern entity site bound value" line each. */
 void sim_choices_record(struct sim_choices *choices);
-bool sim_choices_save(const struct sim_choices *choices, const char *path);
+/* `header` is comment lines, or NULL. */
+bool sim_choices_save(const struct sim_choices *choices, const char *header, const char *path);
 /* Replays from a file instead of the seed. false and a message on bad input. */
 bool sim_choices_load(struct sim_choices *choices, const char *path, char *message, size_t size);
+/* How many choices a replay needed beyond those in its file. */
+uint64_t sim_choices_missing(const struct sim_choices *choices);
 
 #endif

@@ -9,4 +9,4 @@ wg_library(sim_run
           ../operator/dumps.c ../operator/points.c ../operator/restore.c ../operator/schedule.c
           ../story/bursts.c ../story/close_up.c ../story/curves.c ../story/delays.c ../story/log_sizes.c
           ../story/moments.c ../story/sentences.c ../story/story.c ../story/surroundings.c ../story/trail.c
-  DEPS sim_workload sim_judges sim_world sim_kernel sim_scenario_data sim_plugin_port sim_store wg_engine wg_reports)
+  DEPS sim_os sim_workload sim_judges sim_world sim_kernel sim_scenario_data sim_plugin_port sim_store wg_engine wg_reports)

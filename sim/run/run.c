@@ -7,6 +7,7 @@
 #include "sim/run/run_folder.h"
 #include "sim/story/story.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 int sim_run_validate(const struct sim_scenario *scenario, struct sim_black_box *box, char *message,
@@ -68,12 +69,18 @@ static int run_in_folder(const struct sim_run_options *options, struct wg_run_re
     char message[512] = "";
     int status = simulate(c, message, sizeof message);
     sim_outcome_fill(c, status, message, ret_result);
+    if (sim_choices_missing(c->choices) > 0) {
+        fprintf(stderr,
+                "waggle: warning: the choices in %s ran out; %" PRIu64 " more were needed and took "
+                "their default, so this is not the recorded run\n",
+                options->choices_path, sim_choices_missing(c->choices));
+    }
     bool wanted = options->output_dir != NULL &&
                   (!options->only_failed || ret_result->verdict == WG_FAILED);
     if (options->record_choices && wanted) {
         char path[1024];
         snprintf(path, sizeof path, "%s/choices.txt", options->output_dir);
-        if (!sim_choices_save(c->choices, path)) {
+        if (!sim_choices_save(c->choices, options->choices_header, path)) {
             fprintf(stderr, "waggle: cannot write %s\n", path);
         }
     }

@@ -31,6 +31,7 @@ struct sim_run_options {
     uint64_t seed;
     const char *output_dir;   /* exists; files of exporters are made anew here, NULL = none */
     bool record_choices;      /* writes <output_dir>/choices.txt */
+    const char *choices_header; /* comment lines at its top, NULL = none */
     bool timeline;            /* writes <output_dir>/timeline.ndjson (timeline.h) */
     const struct wg_run_result *earlier; /* of the run that this one repeats, NULL = none */
     bool coverage;            /* fills the result's coverage (coverage.h) */

@@ -1,32 +1,17 @@
 /* Makes, empties and removes real folders. None of it can be seen in a run but by exporters. */
-#define _GNU_SOURCE /* nftw */
 #include "sim/run/run_folder.h"
 
+#include "sim/os/scratch.h"
 #include "sim/run/run.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-#define OPEN_FOLDERS 16
-
-static int remove_one(const char *path, const struct stat *info, int kind, struct FTW *place) {
-    (void)info;
-    (void)kind;
-    (void)place;
-    remove(path);
-    return 0;
-}
-
-static void remove_all(const char *path) {
-    nftw(path, remove_one, OPEN_FOLDERS, FTW_DEPTH | FTW_PHYS);
-}
 
 bool sim_scenario_is_isolated(const struct sim_scenario *scenario) {
     bool any = false;
@@ -48,9 +33,8 @@ static char *make_storage(struct sim_run_folder *folder, const char *output_dir)
     char path[PATH_MAX];
     char place[PATH_MAX - 16];
     if (output_dir == NULL) {
-        snprintf(path, sizeof path, "%s/waggle-XXXXXX", P_tmpdir);
         folder->temporary = true;
-        return mkdtemp(path) == NULL ? NULL : strdup(path);
+        return cli_scratch_folder();
     }
     if (realpath(output_dir, path) == NULL || strlen(path) >= sizeof place) {
         return NULL;
@@ -58,7 +42,7 @@ static char *make_storage(struct sim_run_folder *folder, const char *output_dir)
     memcpy(place, path, strlen(path) + 1);
     snprintf(path, sizeof path, "%s/storage", place);
     if (!folder->replays) {
-        remove_all(path);
+        cli_remove_folder(path);
         if (mkdir(path, 0777) != 0) {
             return NULL;
         }
@@ -92,7 +76,9 @@ bool sim_run_folder_open(struct sim_run_folder *folder, const struct sim_run_opt
     }
     folder->storage = make_storage(folder, run->output_dir);
     if (folder->storage == NULL) {
-        snprintf(message, size, "cannot make a folder for exporters: %s", strerror(errno));
+        snprintf(message, size, "cannot make a folder for exporters in %s%s: %s",
+                 folder->temporary ? sim_scratch_root() : run->output_dir,
+                 folder->temporary ? " (TMPDIR)" : "", strerror(errno));
         return false;
     }
     return !sim_scenario_is_isolated(run->scenario) || open_tape(folder, run, message, size);
@@ -100,14 +86,14 @@ bool sim_run_folder_open(struct sim_run_folder *folder, const struct sim_run_opt
 
 void sim_run_folder_clear(const struct sim_run_folder *folder) {
     if (folder->storage != NULL && !folder->replays) {
-        remove_all(folder->storage);
+        cli_remove_folder(folder->storage);
         mkdir(folder->storage, 0777);
     }
 }
 
 void sim_run_folder_close(struct sim_run_folder *folder) {
     if (folder->temporary && folder->storage != NULL) {
-        remove_all(folder->storage);
+        cli_remove_folder(folder->storage);
     } else if (folder->storage != NULL) {
         rmdir(folder->storage); /* stays if something is in it */
     }
@@ -123,6 +109,6 @@ void sim_run_folder_discard(const char *output_dir) {
     char path[PATH_MAX];
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         snprintf(path, sizeof path, "%s/%s", output_dir, names[i]);
-        remove_all(path);
+        cli_remove_folder(path);
     }
 }

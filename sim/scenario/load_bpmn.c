@@ -1,6 +1,7 @@
 /* A process that comes as a BPMN 2.0 file: read and compiled, as a plain one if it keeps to the
  * limits of steps. Errors stand where the scenario names the file and say file and line within. */
 #include "sim/scenario/bpmn_loading.h"
+#include "sim/os/input_files.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -33,6 +34,7 @@ static char *path_of(const char *scenario, const char *file) {
 /* One byte more than is allowed tells that there is more. Nobody is waited for: a named pipe is empty, or an
  * error. NULL: errno says why. */
 char *sim_bpmn_read_file(const char *path, size_t *ret_len) {
+    sim_input_add(path);
     int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
     FILE *in = fd < 0 ? NULL : fdopen(fd, "rb");
     if (in == NULL) {

@@ -1,5 +1,6 @@
 /* A scenario file from text to struct sim_scenario: the top level, reading and freeing. */
 #include "sim/scenario/scenario_load.h"
+#include "sim/os/input_files.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
@@ -222,6 +223,7 @@ static char *read_all(FILE *file, size_t *ret_len) {
 
 int sim_scenario_read(const char *path, struct sim_diagnostics *diagnostics) {
     diagnostics->file = sim_copy_text(path);
+    sim_input_add(path);
     FILE *file = fopen(path, "rb");
     if (file != NULL) {
         diagnostics->source = read_all(file, &diagnostics->source_len);

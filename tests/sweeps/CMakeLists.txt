@@ -7,8 +7,13 @@ function(wg_sweep_suite name)
   set_tests_properties(sweeps_${name} PROPERTIES TIMEOUT 900 LABELS suite SKIP_RETURN_CODE 77)
 endfunction()
 
+wg_test(invariant_phrases SOURCES test_invariant_phrases.c DEPS wg_reports sim_judges)
+
 wg_sweep_suite(formats)
+wg_sweep_suite(inputs)
 if(NOT WG_SANITIZE)
+  wg_sweep_suite(limits)
+  wg_sweep_suite(versions)
   wg_sweep_suite(resume)
   wg_sweep_suite(merge)
   wg_sweep_suite(shrink)

@@ -33,6 +33,7 @@ class Faked(Case):
         self.scenario("hang-in-plugin")
         line = "run scenarios --seed 1 -j 1 --out o --quiet --run-timeout"
         results = self.folder / "o/results.ndjson"
+        self.write("o/waggle-run.json", "of the sweep before")
         self.write("o/results.json", "of the sweep before")
         with subprocess.Popen([FAKE, *line.split(), "1h"], cwd=self.folder, env=self.env) as sweep:
             while sweep.poll() is None and not (results.exists() and results.stat().st_size):

@@ -36,6 +36,7 @@ MAY_INCLUDE = {
     "reports": ["reports/"],
     # importers turn foreign dumps into our records
     "reports/import*": ["reports/", "codec/", "waggle/", "base/bytes.h"],
+    "sim/os": [],
     "sim/kernel": ["base/hash.h", "waggle/ids.h", "waggle/spare_blocks.h", "sim/kernel/"],
     "sim/world": ["base/", "waggle/", "sim/kernel/", "sim/world/", "exporters/loader/", "exporters/stdio/",
                   "exporters/process/", "codec/record_json.h", "codec/values.h", "sim/scenario/scenario.h"],
@@ -92,11 +93,14 @@ MAY_INCLUDE = {
     "sim/cli/record_*": ["sim/", "reports/", "waggle/", "codec/", "base/"],
 }
 
+OS_USERS = ("sim/cli/", "sim/kit/", "sim/run/", "sim/scenario/", "sim/store/")
+
 BANNED = ["time", "clock_gettime", "gettimeofday", "rand", "random", "srand", "getrandom", "socket",
           "sleep", "usleep", "nanosleep", "pthread_create", "getenv", "secure_getenv", "qsort",
           "setlocale", "strtok", "gmtime", "localtime"]
 # where the outside world is the job: the command itself and what it starts
-BAN_EXEMPT = ["sim/cli/", "sim/store/", "sim/live/", "exporters/faulty/", "exporters/loader/", "bench/", "fuzz/", "tests/"]
+BAN_EXEMPT = ["sim/cli/", "sim/os/",
+              "sim/store/", "sim/live/", "exporters/faulty/", "exporters/loader/", "bench/", "fuzz/", "tests/"]
 ENGINE_BANNED = BANNED + ["malloc", "calloc", "realloc", "free", "fopen", "open", "printf", "fprintf",
                           "snprintf", "abort", "exit"]
 DLOPEN_HOME = ("exporters/loader/", "sim/store/late.c", "sim/live/http_door.c")
@@ -139,6 +143,8 @@ def check_includes(path, text, out):
             continue
         inc = m.group(1)
         if "/" not in inc or os.path.dirname(inc) == own:
+            continue
+        if inc.startswith("sim/os/") and path.startswith(OS_USERS):
             continue
         if not any(inc.startswith(p) for p in MAY_INCLUDE[rule]):
             out.append(f"{path}:{number}: {rule} must not include {inc}")

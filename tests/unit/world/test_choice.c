@@ -136,7 +136,7 @@ static void save_recording(const char *path, struct trail *ret_trail) {
     struct sim_choices *choices = sim_choices_new(1234);
     sim_choices_record(choices);
     *ret_trail = use_streams(choices, false);
-    assert_true(sim_choices_save(choices, path));
+    assert_true(sim_choices_save(choices, NULL, path));
     sim_choices_free(choices);
 }
 
@@ -212,7 +212,7 @@ static void test_bad_files_are_refused(void **state) {
     char message[128] = "";
     assert_false(sim_choices_load(choices, "/nonexistent/file", message, sizeof message));
     assert_true(message[0] != '\0');
-    assert_false(sim_choices_save(choices, "/nonexistent/file"));
+    assert_false(sim_choices_save(choices, NULL, "/nonexistent/file"));
     sim_choices_free(choices);
     unlink(path);
 }

@@ -1,0 +1,107 @@
+/* A search tree of file identities, kept for the life of the process. */
+#include "sim/os/input_files.h"
+
+#include <errno.h>
+#include <search.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+struct input {
+    dev_t device;
+    ino_t inode;
+    char *real_path; /* NULL if only a descriptor was given */
+    struct input *next;
+};
+
+static void *tree;
+static struct input *list;
+
+static int compare_inputs(const void *a, const void *b) {
+    const struct input *left = a, *right = b;
+    if (left->device != right->device) {
+        return left->device < right->device ? -1 : 1;
+    }
+    return (left->inode > right->inode) - (left->inode < right->inode);
+}
+
+static struct input *find(const struct stat *info) {
+    struct input key = {.device = info->st_dev, .inode = info->st_ino};
+    struct input **node = tfind(&key, &tree, compare_inputs);
+    return node == NULL ? NULL : *node;
+}
+
+/* The inode of a deleted temporary file is soon given to another one. */
+static bool still_exists(const struct input *input) {
+    struct stat info;
+    return input->real_path == NULL || (stat(input->real_path, &info) == 0 && find(&info) == input);
+}
+
+static void add(const struct stat *info, const char *path) {
+    struct input *known = find(info);
+    if (known != NULL && !still_exists(known)) {
+        free(known->real_path);
+        known->real_path = path == NULL ? NULL : realpath(path, NULL);
+    }
+    if (known != NULL || !S_ISREG(info->st_mode)) {
+        return;
+    }
+    struct input *input = malloc(sizeof *input);
+    if (input == NULL) {
+        abort();
+    }
+    *input = (struct input){.device = info->st_dev,
+                            .inode = info->st_ino,
+                            .real_path = path == NULL ? NULL : realpath(path, NULL),
+                            .next = list};
+    list = input;
+    if (tsearch(input, &tree, compare_inputs) == NULL) {
+        abort();
+    }
+}
+
+void sim_input_add(const char *path) {
+    int error = errno;
+    struct stat info;
+    if (stat(path, &info) == 0) {
+        add(&info, path);
+    }
+    errno = error;
+}
+
+void sim_input_add_descriptor(int descriptor) {
+    struct stat info;
+    if (fstat(descriptor, &info) == 0) {
+        add(&info, NULL);
+    }
+}
+
+bool sim_input_is(const char *path) {
+    struct stat info;
+    const struct input *input = stat(path, &info) == 0 ? find(&info) : NULL;
+    return input != NULL && still_exists(input);
+}
+
+const char *sim_input_below(const char *folder) {
+    char *top = realpath(folder, NULL);
+    size_t len = top == NULL ? 0 : strlen(top);
+    const struct input *input = top == NULL ? NULL : list;
+    while (input != NULL && (input->real_path == NULL || strncmp(input->real_path, top, len) != 0 ||
+                             input->real_path[len] != '/')) {
+        input = input->next;
+    }
+    free(top);
+    return input == NULL ? NULL : input->real_path;
+}
+
+bool sim_input_allows_writing(const char *path) {
+    if (!sim_input_is(path)) {
+        return true;
+    }
+    fprintf(stderr,
+            "waggle: %s is an input of this command and would be overwritten; choose another "
+            "output path\n",
+            path);
+    return false;
+}

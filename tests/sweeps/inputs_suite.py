@@ -1,0 +1,75 @@
+"""No command overwrites its input, or a file of the user's in the way of a run directory."""
+
+import os
+
+from sweep_case import GREEN, LOAD, RED, SMALL, Case, main
+
+PROGRAM = SMALL + LOAD + "exporters: [{ id: mine, type: stdio, command: [python3, mine.py] }]\n"
+MODEL = """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL">
+<process id="p" isExecutable="true"><startEvent id="s"/></process></definitions>"""
+
+
+class Inputs(Case):
+    def rejected(self, line, says="would be overwritten"):
+        before = self.tree(".")
+        self.waggle(line, 2, says)
+        self.assertEqual(self.tree("."), before, line)
+
+    def test_run_directory_around_the_scenario(self):
+        self.scenario("mine", GREEN + "# my comment\n")
+        (self.folder / "link").symlink_to(self.folder / "scenarios")
+        self.rejected("run scenarios/mine.yaml --out .", "an input of this command")
+        self.rejected(f"run link --out {self.folder}/scenarios/..", "an input of this command")
+
+    def test_run_directory_among_files_of_the_user(self):
+        self.scenario("mine").rename(self.folder / "mine.yaml")
+        for name in ("scenarios/mine.yaml", "report.html", "results.json", "runs/mine/notes"):
+            self.write(f"o/{name}", "mine")
+            self.rejected("run mine.yaml --out o", "not part of a run directory")
+            (self.folder / "o" / name).unlink()
+        self.waggle("run mine.yaml --seed 1 --out o --format json > o/results.json")
+        self.waggle("run mine.yaml --seed 1 --out o")
+        self.rejected("run o/scenarios/mine.yaml --out o", "an input of this command")
+
+    def test_reporters(self):
+        self.write("scenarios/mine.py", "import helper\n")
+        self.write("scenarios/helper.py", "")
+        self.write("model.bpmn", MODEL)
+        os.link(self.scenario("mine", PROGRAM), self.folder / "hard-link")
+        for name in ("scenarios/mine.yaml", "hard-link", "scenarios/mine.py"):
+            self.rejected(f"run scenarios --reporter junit={name}")
+            self.rejected(f"plugin test scenarios/mine.yaml --junit {name}")
+        self.rejected("run scenarios --reporter html=scenarios/helper.py")
+        self.rejected("run --bpmn model.bpmn --reporter md=model.bpmn")
+
+    def test_reports_may_lie_in_new_folders(self):
+        self.scenario("mine")
+        self.waggle("run scenarios --seed 1 --out o --reporter junit=o/x.xml --reporter md=a/b/c")
+        self.assertIn("<testsuites", self.read("o/x.xml"))
+        self.assertIn("1 passed", self.read("a/b/c"))
+
+    def test_commands_that_read_a_run_directory(self):
+        self.scenario("mine", RED)
+        self.waggle("run scenarios --seed 1 --out o", 1)
+        for name in ("results.json", "ledger.ndjson", "scenarios/mine.yaml"):
+            self.rejected(f"report o --out o/{name}")
+            self.rejected(f"merge o --out m --reporter json=o/{name}")
+        self.rejected("report o/results.json --out o/results.json")
+        self.rejected("merge o --out .", "not part of a run directory")
+        self.rejected("shrink scenarios/mine.yaml --seed 1 --out scenarios/mine.yaml")
+        self.waggle("report o --out o/report.html")
+
+    def test_audit(self):
+        self.write("dump/a.ndjson", '{"partitionId":1,"position":1}\n')
+        for given in ("dump", "dump/a.ndjson", "- < dump/a.ndjson"):
+            self.rejected(f"audit --reporter json=dump/a.ndjson {given}")
+
+    def test_scenarios_that_plugin_test_generates(self):
+        for name in ("target", "re-delivery"):
+            path = self.scenario(name)
+            before = path.read_bytes()
+            self.waggle(f"plugin test {path} --out scenarios --only re-delivery", 2, "an input")
+            self.assertEqual(path.read_bytes(), before)
+
+
+main()

@@ -1,0 +1,83 @@
+"""Stored data of another version opens, and whoever repeats a run from it is told."""
+
+import json
+import shutil
+
+from sweep_case import HERE, RED, Case, main
+
+
+class Versions(Case):
+    def stored(self):
+        """Two shards that version 0.1.0 wrote."""
+        shutil.copytree(HERE / "stored-0.1.0", self.folder / "old")
+
+    def test_version_and_build_are_shown(self):
+        self.scenario("mine")
+        self.waggle("run scenarios --seed 1 --out o")
+        plan = json.loads(self.read("o/waggle-run.json"))
+        lines = self.waggle("version").splitlines()
+        self.assertNotEqual(plan["version"], "0.1.0")
+        self.assertEqual(lines[0], f"waggle {plan['version']}")
+        self.assertIn(f"build {plan['build']}", lines)
+
+    def test_old_shards_are_merged(self):
+        self.stored()
+        shards = [json.loads(self.read(f"old/{i}/results.json")) for i in (1, 2)]
+        for tables in (None, "0123456789abcdef"):
+            for i in (1, 2) if tables else ():
+                plan = json.loads(self.read(f"old/{i}/waggle-run.json"))
+                self.write(f"old/{i}/waggle-run.json", json.dumps(plan | {"tables": tables}))
+            self.waggle("merge old --out all", 1)
+            merged = json.loads(self.read("all/results.json"))
+            self.assertEqual(merged["version"], "0.1.0")
+            self.assertCountEqual(
+                [run["hash"] for run in merged["runs"]],
+                [run["hash"] for shard in shards for run in shard["runs"]],
+            )
+            for name, row in merged["reached"]["judges"].items():
+                counts = [shard["reached"]["judges"][name]["count"] for shard in shards]
+                self.assertEqual(row["count"], sum(counts), name)
+
+    def test_repeating_an_old_run_warns(self):
+        self.stored()
+        says = "written by version 0.1.0"
+        self.waggle("replay old/1/scenarios/mine.yaml --seed 1", 1, says)
+        self.waggle("replay old/1 --seed 1", 1, says)
+        self.waggle("run old/1/scenarios/mine.yaml --seed 1", 1, says)
+        self.scenario("mine", RED)
+        self.write("old/1/runs/mine/1/choices.txt", "link 1 1 2 1\n")
+        line = "replay scenarios/mine.yaml --choices"
+        self.waggle(f"{line} old/1/runs/mine/1/choices.txt", (0, 1), says)
+        self.write("loose.txt", "link 1 1 2 1\n")
+        self.waggle(f"{line} loose.txt", (0, 1), "does not name its build")
+        self.waggle("run scenarios --out old/1 --resume", 2, "another version of waggle (0.1.0)")
+        self.waggle("run scenarios --seed 1 --out o", 1)
+        self.assertIn("version: 0.1.0 -> ", self.waggle("diff old/1 o", 1, "one version only"))
+
+    def test_choices_name_their_build_and_scenario(self):
+        self.scenario("mine", RED)
+        self.waggle("run scenarios --seed 1 --out o", 1)
+        choices = "--choices o/runs/mine/1/choices.txt"
+        self.waggle(f"replay o/scenarios/mine.yaml {choices} 2> err", 1)
+        self.assertEqual(self.read("err"), "")
+        self.waggle(f"replay {self.scenario('other', RED)} {choices}", 1, "scenario mine, not other")
+        self.scenario("mine", RED.replace("until: 2s", "until: 3s"))
+        self.waggle(f"replay scenarios/mine.yaml {choices}", 1, "has changed since")
+        text = self.read("o/runs/mine/1/choices.txt")
+        self.write("edited", text.replace(" build ", " build 1", 1))
+        self.waggle("replay o/scenarios/mine.yaml --choices edited", 1, "by another build")
+
+    def test_diff_names_what_went_in_differently(self):
+        self.scenario("mine")
+        self.waggle("run scenarios --seed 1 --out a")
+        self.scenario("mine", RED)
+        self.waggle("run scenarios --seed 1 --out b", 1)
+        plan = json.loads(self.read("b/waggle-run.json"))
+        self.write("b/waggle-run.json", json.dumps(plan | {"build": "1"}))
+        said = self.waggle("diff a b/results.json", 1)
+        self.assertIn(f"build: {plan['build']} -> 1\n", said)
+        self.assertIn("scenario mine: its file has changed\n", said)
+        self.assertNotRegex(self.waggle("diff a a"), "build|scenario mine")
+
+
+main()

@@ -1,6 +1,6 @@
 wg_library(wg_processing
            SOURCES results.c step.c one_task.c rows.c dispatch.c apply.c apply_job.c deployment.c
-                   creation.c element.c models.c timer.c variable.c document_order.c job.c job_batch.c incident.c due.c errors.c
+                   creation.c element.c models.c timer.c variable.c job.c job_batch.c incident.c due.c errors.c
                    apply_element.c boundary.c multi.c terminate.c user_task.c
                    message.c message_rows.c message_subscription.c process_subscription.c
                    command_distribution.c pending.c checkpoint.c deletion.c

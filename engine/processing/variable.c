@@ -1,7 +1,6 @@
 /* Variables of a scope (step 6): documents become VARIABLE events, and variables become documents
  * for jobs. A variable whose value does not change makes no event. */
 #include "codec/msgpack.h"
-#include "processing/document_order.h"
 #include "processing/step.h"
 
 static bool find(const struct wg_state *state, wg_key scope, struct wg_bytes name, wg_key *ret_key,
@@ -85,17 +84,41 @@ static wg_key knowing_scope(const struct wg_state *state, const struct wg_scope 
     return at >= 0 ? at : scope->process_instance_key;
 }
 
-/* Those of the document that belong to `target`: all of them, or those that it is the nearest to
- * know. */
+/* The number of variables in a document, or -1 if it is not a map from names to values. No bytes
+ * are an empty document. `ret_entries` is left at the first name. */
+static int64_t open_document(struct wg_bytes document, struct wg_reader *ret_entries) {
+    struct wg_mp_token map;
+    *ret_entries = wg_reader_on(document);
+    if (document.len == 0) {
+        return 0;
+    }
+    if (!wg_mp_read(ret_entries, &map) || map.kind != WG_MP_MAP) {
+        return -1;
+    }
+    struct wg_reader in = *ret_entries;
+    for (int64_t i = 0; i < map.number; i++) {
+        struct wg_mp_token name;
+        struct wg_bytes value;
+        if (!wg_mp_read(&in, &name) || name.kind != WG_MP_STR || !wg_mp_skip_inner(&in, &value)) {
+            return -1;
+        }
+    }
+    return map.number;
+}
+
+/* Sets the variables that belong to `target`, in the order of the document: all of them, or those
+ * that it is the nearest to know. */
 static wg_status set_in(struct wg_step *step, const struct wg_scope *scope, wg_key target,
-                        struct wg_document_order *order, bool all) {
-    struct wg_bytes name;
-    struct wg_bytes value;
+                        struct wg_reader entries, int64_t count, bool all) {
     wg_status status = WG_OK;
-    wg_document_order_rewind(order);
-    while (status == WG_OK && wg_document_order_next(order, &name, &value)) {
-        if (all || knowing_scope(step->state, scope, name) == target) {
-            status = set_one(step, scope, target, name, value);
+    for (int64_t i = 0; status == WG_OK && i < count; i++) {
+        struct wg_mp_token name;
+        struct wg_bytes value;
+        if (!wg_mp_read(&entries, &name) || !wg_mp_skip_inner(&entries, &value)) {
+            return WG_CORRUPT;
+        }
+        if (all || knowing_scope(step->state, scope, name.bytes) == target) {
+            status = set_one(step, scope, target, name.bytes, value);
         }
     }
     return status;
@@ -103,27 +126,24 @@ static wg_status set_in(struct wg_step *step, const struct wg_scope *scope, wg_k
 
 wg_status wg_variables_set_local(struct wg_step *step, const struct wg_scope *scope,
                                  struct wg_bytes document) {
-    struct wg_document_order order;
-    bool good = wg_document_order_init(&order, step->env, document);
-    wg_status status = good ? set_in(step, scope, scope->scope, &order, true) : WG_CORRUPT;
-    wg_document_order_done(&order);
-    return status;
+    struct wg_reader entries;
+    int64_t count = open_document(document, &entries);
+    return count < 0 ? WG_CORRUPT : set_in(step, scope, scope->scope, entries, count, true);
 }
 
 /* From the inside outwards, one scope after the other. */
 wg_status wg_variables_propagate(struct wg_step *step, const struct wg_scope *scope,
                                  struct wg_bytes document) {
-    struct wg_document_order order;
-    wg_status status =
-        wg_document_order_init(&order, step->env, document) ? WG_OK : WG_CORRUPT;
-    wg_key at = order.count > 0 ? scope->scope : WG_KEY_NONE;
+    struct wg_reader entries;
+    int64_t count = open_document(document, &entries);
+    wg_status status = count < 0 ? WG_CORRUPT : WG_OK;
+    wg_key at = count > 0 ? scope->scope : WG_KEY_NONE;
     while (status == WG_OK && at >= 0) {
-        status = set_in(step, scope, at, &order, false);
+        status = set_in(step, scope, at, entries, count, false);
         wg_key next = outer(step->state, scope, at);
         next = next >= 0 ? next : scope->process_instance_key;
         at = at == scope->process_instance_key ? WG_KEY_NONE : next;
     }
-    wg_document_order_done(&order);
     return status;
 }
 

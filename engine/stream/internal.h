@@ -4,7 +4,6 @@
 
 #include "processing/results.h"
 #include "seams/request_limiter.h"
-#include "seams/write_limiter.h"
 #include "stream/processor.h"
 
 #define WG_TIMER_DUE 0u   /* slot: look for due jobs */
@@ -56,7 +55,6 @@ struct wg_processor {
     uint32_t checking; /* bit n: timer n of checks.c is armed; none while replaying */
     struct wg_check_table checks[WG_CHECK_TABLES];
     const wg_position *exported; /* see wg_processor_use_exported; NULL = nobody tells */
-    struct wg_write_limiter write_limiter;
     void (*hold_for_backup)(void *ctx, int64_t id); /* see wg_processor_use_backups; may be NULL */
     void *backups;
     int64_t checkpoint; /* id of the latest, -1 = none; known while processing */

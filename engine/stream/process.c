@@ -133,14 +133,12 @@ static void finish(struct wg_processor *p, const struct wg_record *command) {
 }
 
 /* Zeebe tries a refused write again and again; here the next commit wakes it, which makes room for
- * appends, or the timer, at the latest when the write limit lets somebody in. */
+ * appends, or the timer. */
 static void retry_later(struct wg_processor *p) {
     wg_time at = p->env->now + RETRY_DELAY;
-    wg_time free = p->write_limiter.next_free;
     wg_log_reader_unread(&p->reader);
     p->waits_for_retry = true;
-    wg_emit_timer(p->env, p->partition, WG_ACTOR_PROCESSOR, WG_TIMER_RETRY,
-                  free > p->env->now && free < at ? free : at);
+    wg_emit_timer(p->env, p->partition, WG_ACTOR_PROCESSOR, WG_TIMER_RETRY, at);
 }
 
 static wg_status process(struct wg_processor *p, const struct wg_record *command,

@@ -193,7 +193,6 @@ wg_status wg_replay_finish(struct wg_processor *p) {
         wg_met(p->env, WG_MET_REPLAY_BY_LEADER);
     }
     p->phase = WG_PHASE_PROCESSING;
-    wg_write_limiter_init(&p->write_limiter, &p->options->write_limit, p->env->now);
     wg_checkpoint_start(p);
     wg_checks_start(p);
     wg_claim(p->env, WG_CLAIM_REPLAY_DONE, p->partition, (uint64_t)processed, 0, 0, 0);

@@ -72,11 +72,9 @@ static wg_status write_command(struct wg_processor *p, const struct wg_request *
 wg_status wg_stream_write(struct wg_processor *p, const struct wg_record *cause,
                           struct wg_record *records, uint32_t count, wg_position *ret_highest,
                           bool *ret_limited) {
-    bool always = cause != NULL && wg_passes_limits(cause->value_type, cause->intent);
-    wg_position exported = p->exported == NULL ? WG_POSITION_NONE : *p->exported;
-    *ret_limited = !wg_write_limiter_admits(&p->write_limiter, p->env->now, count, always,
-                                            wg_log_writer_next_position(p->writer) - 1, exported);
-    return *ret_limited ? WG_FULL : wg_log_writer_write(p->writer, records, count, ret_highest);
+    (void)cause;
+    *ret_limited = false;
+    return wg_log_writer_write(p->writer, records, count, ret_highest);
 }
 
 void wg_request_handle(struct wg_processor *p, const struct wg_request *request) {

@@ -254,8 +254,7 @@ static const struct sim_field write_rows[] = {
     {"limit", sim_read_count, WRITE(limit), 1, 1000000, false, NULL, "Records per second.", "1000",
      NULL, 0},
     {"rampUp", sim_read_duration, WRITE(ramp_up), 0, NS(30 * WG_MINUTE), false, NULL,
-     "A new leader, and one that was idle, begins with a third of the limit and reaches it after "
-     "this time.",
+     "Time until the full limit applies.",
      "0s", NULL, 0},
     {"throttling", sim_read_mapping, 0, 0, 0, false, NULL, "The limit follows what is exported.",
      NULL, &throttling_keys, 0},

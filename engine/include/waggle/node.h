@@ -436,7 +436,7 @@ struct wg_limit_options {
 
 /* Records per second that a partition's leader writes. */
 struct wg_write_limit_options {
-    wg_time ramp_up;    /* from a third of the limit to all of it; at most 30 min */
+    wg_time ramp_up;    /* at most 30 min */
     wg_time resolution; /* throttling: how often it is looked at */
     uint32_t enabled;   /* 0 = no limit */
     uint32_t limit;     /* >= 1 */

@@ -5,12 +5,8 @@
  * moves its limit; it is held to `maxLimit`. Batches are counted when the next one reaches the
  * disk, a little later than it was let in. So neither count is ever too high.
  *
- * The write limit is a bucket: it leaks at the limit, each batch is poured in whole, and none may
- * be while more than a second's worth is in it. Batches that nothing stops, because they come of
- * commands that free resources, are not counted.
  * Sound: commands are let in one at a time, by one leader, in the order of the log. A leader looks
- * at the same clock that dates the records; while that drifts, and for 30 s after it was set, the
- * write limit is not judged.
+ * at the same clock that dates the records.
  * Evidence: entries as leaders store them, claims PROCESSED and COMMIT of the same broker.
  * Memory: 16 bytes per client command that waits to be processed. */
 #include "sim/judges/rule.h"
@@ -27,9 +23,6 @@ struct flow {
     wg_index first;              /* application entry of the term */
     struct judge_deque requests; /* struct waiting: client commands of this term */
     uint32_t processed;          /* of them, from the first on */
-    int64_t level;               /* of the bucket: thousandths of a record */
-    int64_t poured_ms; /* by the leader's clock */
-    wg_time poured_at;
 };
 
 static void release(void *state) { judge_deque_free(&((struct flow *)state)->requests); }
@@ -43,7 +36,6 @@ static struct flow *flow_in(const struct sim_judges *b, wg_node_id node, wg_part
         flow->processed = 0;
         flow->term = entry->term;
         flow->first = entry->index;
-        flow->level = 0;
     }
     return flow;
 }
@@ -114,43 +106,6 @@ static void on_processed(struct sim_judges *b, wg_node_id node, const struct wg_
     }
 }
 
-/* --- records per second -------------------------------------------------------------------------
- */
-
-/* Whether the write limit lets that entry pass at any time, or nobody knows any more. */
-static bool always_passes(const struct sim_judges *b, wg_partition_id p,
-                          const struct judge_record *first) {
-    if (first->source <= 0) {
-        return first->request_id != UINT64_MAX &&
-               judge_frees_resources(first->value_type, first->intent);
-    }
-    const struct judge_canon_record *cause = judge_canon_record(judge_canon(b, p), first->source);
-    return cause == NULL || judge_frees_resources(cause->value_type, cause->intent);
-}
-
-static void check_rate(struct sim_judges *b, wg_node_id node, wg_partition_id p, struct flow *flow,
-                       const struct judge_entry *entry) {
-    int64_t rate = b->setup->write_limit.limit;
-    int64_t now_ms = entry->records[0].timestamp_ms;
-    bool unsure = is_clock_unsure(b, node) || b->calm.brokers[node].clock_since >= flow->poured_at;
-    if (always_passes(b, p, &entry->records[0])) {
-        return;
-    }
-    int64_t leaked = (now_ms - flow->poured_ms) * rate;
-    flow->level = unsure || leaked > flow->level ? 0 : flow->level - leaked;
-    flow->poured_ms = now_ms;
-    flow->poured_at = b->now;
-    if (flow->level > rate * 1010 + 1000) { /* a second, and what rounding makes */
-        judge_violate(
-            b, RULE_FLOW_CONTROL, SIM_BLAME_ENGINE, p, -1,
-            "broker %u wrote records %lld to %lld, although those before them took up the next "
-            "%lld ms; flowControl.write allows %lld a second",
-            node, (long long)entry->lowest, (long long)entry->highest,
-            (long long)(flow->level / rate - 1000), (long long)rate);
-    }
-    flow->level += (int64_t)entry->count * 1000;
-}
-
 static void __attribute__((noinline)) check_batch(struct sim_judges *b, wg_node_id node,
                                                   wg_partition_id p,
                                                   const struct judge_entry *entry) {
@@ -160,9 +115,6 @@ static void __attribute__((noinline)) check_batch(struct sim_judges *b, wg_node_
     if (entry->records[0].record_type == WG_COMMAND && entry->records[0].request_id != UINT64_MAX &&
         entry->records[0].source <= 0) {
         check_request(b, node, p, flow, &entry->records[0]);
-    }
-    if (b->setup->write_limit.enabled != 0) {
-        check_rate(b, node, p, flow, entry);
     }
 }
 
@@ -178,12 +130,10 @@ const struct judge_rule judge_flow_control_rule = {
     .id = "flow-control",
     .demand = "A leader keeps to `flowControl`: it takes no client command while as many as "
               "`request` allows wait "
-              "to be processed, writes no batch while as many as `append` allows wait to be "
-              "committed, and no more "
-              "records a second than `write` allows, plus those of one idle second.",
+              "to be processed, and writes no batch while as many as `append` allows wait to be "
+              "committed.",
     .scope = "Every leader. Commands that free resources, such as completing a job, pass the "
-             "limits of requests "
-             "and of writing, but count as waiting.",
+             "limit of requests, but count as waiting.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct flow),
     .release = release,

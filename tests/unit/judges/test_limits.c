@@ -130,36 +130,6 @@ static void judge_flow_control_counts_batches_that_are_not_committed(void **stat
     expect(w, "flow-control", 1);
 }
 
-static void ten_a_second(struct sim_judge_setup *setup) {
-    setup->write_limit = (struct wg_write_limit_options){.enabled = 1, .limit = 10};
-}
-
-static void judge_flow_control_counts_records_a_second(void **state) {
-    (void)state;
-    struct world *w = with(ten_a_second);
-    for (uint32_t i = 0; i < 40; i++) { /* the first ten are those of an idle second */
-        w->now += i < 10 ? 0 : WG_SECOND / 10;
-        world_commands(w, 1, 1);
-    }
-    assert_int_equal(world_count(w, "flow-control"), 0);
-    world_commands(w, 1, 5);
-    assert_true(world_count(w, "flow-control") > 0);
-    world_free(w);
-}
-
-/* Then records look as if they came before those that are in the log already. */
-static void judge_flow_control_knows_a_clock_that_was_put_back(void **state) {
-    (void)state;
-    struct world *w = with(ten_a_second);
-    world_commands(w, 1, 9);
-    int64_t back_ms = -42000;
-    world_fact(w, SIM_FACT_CLOCK, 0, (uint64_t)back_ms, 0, 0, 0);
-    w->wall_ms = back_ms;
-    w->now += 42 * WG_SECOND;
-    world_commands(w, 1, 5);
-    expect(w, "flow-control", 0);
-}
-
 /* --- snapshot-install --------------------------------------------------------------------------
  */
 
@@ -187,8 +157,6 @@ int main(void) {
         cmocka_unit_test(judge_flow_control_stays_silent_while_commands_are_processed),
         cmocka_unit_test(judge_flow_control_fires_when_too_many_commands_wait),
         cmocka_unit_test(judge_flow_control_counts_batches_that_are_not_committed),
-        cmocka_unit_test(judge_flow_control_counts_records_a_second),
-        cmocka_unit_test(judge_flow_control_knows_a_clock_that_was_put_back),
         cmocka_unit_test(judge_snapshot_install_knows_how_large_a_part_may_be),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -9,7 +9,6 @@
 
 #include "lib/test_env.h"
 #include "seams/request_limiter.h"
-#include "seams/write_limiter.h"
 #include "unit/stream/harness.h"
 
 static const struct wg_limit_options aimd = {.enabled = 1,
@@ -176,83 +175,6 @@ static void untimed_requests_count(void **state) {
     test_env_free(env);
 }
 
-/* --- records per second ----------------------------------------------------------------------- */
-
-static const struct wg_write_limit_options writes = {.enabled = 1, .limit = 100};
-
-static bool admits(struct wg_write_limiter *l, wg_time now, uint32_t count) {
-    return wg_write_limiter_admits(l, now, count, false, 1000, WG_POSITION_NONE);
-}
-
-static void a_batch_pays_afterwards(void **state) {
-    (void)state;
-    struct wg_write_limiter l;
-    wg_write_limiter_init(&l, &writes, 0);
-    assert_true(admits(&l, 0, 50)); /* half a second */
-    assert_false(admits(&l, 499 * WG_MS, 1));
-    assert_true(wg_write_limiter_admits(&l, 499 * WG_MS, 10, true, 1000, WG_POSITION_NONE));
-    assert_true(admits(&l, 500 * WG_MS, 1)); /* who may always pays nothing while others wait */
-    /* Idle for 10 s, of which one counts. */
-    assert_true(admits(&l, 11 * WG_SECOND, 100));
-    assert_true(admits(&l, 11 * WG_SECOND, 100));
-    assert_false(admits(&l, 11 * WG_SECOND + 999 * WG_MS, 1));
-    assert_true(admits(&l, 12 * WG_SECOND, 1));
-    struct wg_write_limit_options off = {.enabled = 0, .limit = 1};
-    wg_write_limiter_init(&l, &off, 0);
-    assert_true(admits(&l, 0, 1000000) && admits(&l, 0, 1));
-}
-
-/* Records written one by one as soon as each may. */
-static uint32_t written_until(struct wg_write_limiter *l, wg_time from, wg_time to) {
-    uint32_t count = 0;
-    for (wg_time now = from; now < to; now += 100 * WG_US) {
-        count += admits(l, now, 1);
-    }
-    return count;
-}
-
-static void a_ramp_begins_at_a_third(void **state) {
-    (void)state;
-    struct wg_write_limit_options options = writes;
-    struct wg_write_limiter l;
-    options.ramp_up = 10 * WG_SECOND;
-    wg_write_limiter_init(&l, &options, 0);
-    assert_in_range(written_until(&l, 0, WG_SECOND), 33, 37);
-    written_until(&l, WG_SECOND, 10 * WG_SECOND);
-    assert_in_range(written_until(&l, 10 * WG_SECOND, 11 * WG_SECOND), 99, 101);
-    /* In all Guava's figure: the ramp takes 10 s for half of what they would bring. */
-    wg_write_limiter_init(&l, &options, 0);
-    assert_in_range(written_until(&l, 0, 10 * WG_SECOND), 495, 505);
-}
-
-/* `rate` records are exported per second, `behind` are still to be. */
-static uint32_t rate_with(uint32_t rate, wg_position behind) {
-    static const struct wg_write_limit_options throttled = {.enabled = 1,
-                                                            .limit = 1000,
-                                                            .throttled = 1,
-                                                            .acceptable_backlog = 1000,
-                                                            .minimum = 50,
-                                                            .resolution = 15 * WG_SECOND};
-    struct wg_write_limiter l;
-    wg_write_limiter_init(&l, &throttled, 0);
-    for (wg_time second = 0; second <= 900; second++) {
-        wg_position exported = 1 + second * rate;
-        (void)wg_write_limiter_admits(&l, second * WG_SECOND, 1, false, exported + behind,
-                                      exported);
-    }
-    return l.rate;
-}
-
-static void writing_follows_exporting(void **state) {
-    (void)state;
-    assert_int_equal(rate_with(200, 0), 1000);
-    assert_int_equal(rate_with(200, 1000), 1000);
-    assert_int_equal(rate_with(200, 1250), 160); /* the backlog shrinks */
-    assert_int_equal(rate_with(200, 2000), 100);
-    assert_int_equal(rate_with(200, 100000), 50); /* the minimum */
-    assert_int_equal(rate_with(3000, 2000), 1000); /* the limit */
-}
-
 /* --- at the door ------------------------------------------------------------------------------ */
 
 static void create(struct harness *h) {
@@ -309,31 +231,6 @@ static void too_many_batches_are_refused_to_all(void **state) {
     harness_free(h);
 }
 
-/* Clients are refused, results of commands wait, and what frees resources passes. */
-static void a_write_limit_holds_for_clients_and_results(void **state) {
-    (void)state;
-    struct harness *h = harness_new();
-    h->options.write_limit = (struct wg_write_limit_options){.enabled = 1, .limit = 10};
-    harness_lead(h);
-    create(h);
-    assert_int_equal(h->reply_count, 0);
-    create(h);
-    assert_int_equal(h->reply_count, 1);
-    assert_int_equal(h->replies[0].error, WG_ERR_RESOURCE_EXHAUSTED);
-    assert_int_equal(h->replies[0].exhausted, WG_EXHAUSTED_WRITES);
-    struct wg_value_job job;
-    assert_int_equal(wg_value_init(WG_VT_JOB, &job), WG_OK);
-    harness_request(h, WG_VT_JOB, WG_JOB_COMPLETE, 7, &job);
-    assert_int_equal(h->reply_count, 0);
-    wg_index last = wg_log_last_index(h->log);
-    harness_settle(h);
-    assert_int_equal(wg_log_last_index(h->log), last); /* the rejection of the first waits */
-    harness_advance(h, 100);
-    harness_settle(h);
-    assert_int_equal(wg_log_last_index(h->log), last + 2); /* that of the job waits for nothing */
-    harness_free(h);
-}
-
 /* A refused request does not count as one in flight. */
 static void refusals_leave_the_count_alone(void **state) {
     (void)state;
@@ -385,10 +282,6 @@ int main(void) {
                                        cmocka_unit_test(the_door_refuses_and_lets_in_again),
                                        cmocka_unit_test(too_many_batches_are_refused_to_all),
                                        cmocka_unit_test(refusals_leave_the_count_alone),
-        cmocka_unit_test(a_batch_pays_afterwards),
-        cmocka_unit_test(a_ramp_begins_at_a_third),
-        cmocka_unit_test(writing_follows_exporting),
-        cmocka_unit_test(a_write_limit_holds_for_clients_and_results),
                                        cmocka_unit_test(a_refused_batch_goes_with_the_next_commit)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

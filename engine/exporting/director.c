@@ -13,6 +13,7 @@
 
 #include "base/assert.h"
 #include "exporting/distribution.h"
+#include "seams/exporter_rows.h"
 
 #include <string.h>
 
@@ -348,6 +349,15 @@ static void end_step(struct wg_director *director) {
 }
 
 __attribute__((flatten, noinline))
+/* For throttling. Records that a filter drops count as handled; without exporters, all do. */
+static void publish_progress(struct wg_director *director) {
+    wg_position handled = director->in_record ? director->record.position - 1 : director->read_to;
+    if (handled == WG_POSITION_NONE) {
+        handled = wg_exporter_rows_lowest(director->state);
+    }
+    *director->exported = director->count == 0 ? WG_POSITION_MAX : handled;
+}
+
 wg_status wg_director_step(struct wg_director *director, const struct wg_event *event) {
     /* After each record whoever waits goes first: a request to close, other directors (Zeebe: the
      * next read is submitted to the end of the queue). */
@@ -371,5 +381,8 @@ wg_status wg_director_step(struct wg_director *director, const struct wg_event *
     }
     wg_status status = advance(director);
     end_step(director);
+    if (director->options->write_limit.throttled != 0 && director->exported != NULL) {
+        publish_progress(director);
+    }
     return status;
 }

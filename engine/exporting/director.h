@@ -23,7 +23,8 @@ struct wg_director *wg_director_new(struct wg_env *env, const struct wg_node_opt
                                     uint64_t *next_call);
 /* Where it counts what it does from now on; borrowed. Without this nothing is counted. */
 void wg_director_set_metrics(struct wg_director *director, struct wg_exporter_metrics *metrics);
-/* Where it tells the position of the last record that every exporter has been given; borrowed. */
+/* Where it keeps the position of the last record that every exporter has handled, if writes are
+ * throttled; borrowed. */
 void wg_director_tell_exported(struct wg_director *director, wg_position *exported);
 void wg_director_free(struct wg_director *director); /* frees memory; calls no plugin */
 

@@ -87,9 +87,6 @@ static void visit(struct wg_director *director) {
     if (director->metrics != NULL) {
         director->metrics->exported[record->value_type]++;
     }
-    if (director->exported != NULL) {
-        *director->exported = record->position;
-    }
     wg_director_drop_record(director);
 }
 

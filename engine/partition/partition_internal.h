@@ -50,7 +50,7 @@ struct wg_partition {
     enum wg_install_step step;
     enum wg_role target; /* being installed */
     wg_term target_term;
-    wg_position exported; /* last record given to all exporters since the processor was installed */
+    wg_position exported; /* the last record that every exporter has handled, for throttling */
     bool state_failed;    /* the snapshot could not be loaded */
     bool director_failed; /* it did not close in order: no transition succeeds any more */
     bool stopping;

@@ -10,6 +10,7 @@
  * installed only while raft still is leader in that term. */
 #include "partition/partition_internal.h"
 #include "partition/topology.h"
+#include "seams/exporter_rows.h"
 
 static bool is_follower_like(enum wg_role role) {
     return role == WG_ROLE_FOLLOWER || role == WG_ROLE_CANDIDATE;
@@ -84,7 +85,7 @@ static wg_status install_processor(struct wg_partition *p, bool leader) {
         p->installed = WG_ROLE_LEADER; /* from now on the state may hold uncommitted results */
     }
     wg_processor_use_topology(p->processor, &s->topology);
-    p->exported = WG_POSITION_NONE;
+    p->exported = wg_exporter_rows_lowest(p->state);
     wg_processor_use_exported(p->processor, &p->exported);
     if (leader) {
         wg_partition_open_backups(p);

@@ -27,7 +27,6 @@ wg_status wg_checkpoint_create(struct wg_processor *p, int64_t id, uint64_t requ
     struct wg_writer out = wg_writer_on(bytes, sizeof bytes);
     struct wg_record record;
     wg_position position;
-    bool limited;
     wg_status status = wg_value_init(WG_VT_CHECKPOINT, &value);
     value.id = id;
     if (status == WG_OK) {
@@ -46,7 +45,7 @@ wg_status wg_checkpoint_create(struct wg_processor *p, int64_t id, uint64_t requ
         record.request_stream_id = WG_STREAM_OPERATOR;
     }
     wg_charge(p->env, p->options->costs.process_record);
-    return wg_stream_write(p, &record, &record, 1, &position, &limited);
+    return wg_stream_write(p, &record, 1, &position);
 }
 
 static void answer(struct wg_processor *p, uint64_t request, wg_status status, bool created,

@@ -129,8 +129,7 @@ static wg_status expire(struct wg_processor *p, bool *ret_more) {
     if (count == 0) {
         return WG_OK;
     }
-    bool limited;
-    wg_status status = wg_stream_write(p, NULL, p->results.records, 1, &position, &limited);
+    wg_status status = wg_stream_write(p, p->results.records, 1, &position);
     *ret_more = *ret_more || status == WG_FULL; /* who asks once a minute would never get in */
     return status == WG_FULL ? WG_OK : status;
 }

@@ -65,8 +65,7 @@ wg_status wg_due_check(struct wg_processor *p) {
         return WG_OK;
     }
     wg_position highest;
-    bool limited;
-    wg_status status = wg_stream_write(p, NULL, p->results.records, count, &highest, &limited);
+    wg_status status = wg_stream_write(p, p->results.records, count, &highest);
     if (status == WG_FULL) {
         wg_met(p->env, WG_MET_DUE_NO_ROOM);
         p->due_more = true;

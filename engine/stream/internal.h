@@ -4,6 +4,7 @@
 
 #include "processing/results.h"
 #include "seams/request_limiter.h"
+#include "seams/write_limiter.h"
 #include "stream/processor.h"
 
 #define WG_TIMER_DUE 0u   /* slot: look for due jobs */
@@ -41,6 +42,7 @@ struct wg_processor {
     bool waits_for_retry; /* a write was refused; nothing is processed until a commit or the timer */
     struct wg_log_reader reader;
     struct wg_log_writer *writer; /* NULL until replay is over on a leader */
+    struct wg_write_limiter *write_limiter; /* the same, and NULL without a write limit */
     struct wg_results results;
     struct wg_stream_positions positions;
     wg_position snapshot_position; /* last processed when this processor started */
@@ -65,12 +67,12 @@ WG_MUST_USE wg_status wg_replay_batch(struct wg_processor *p, bool *ret_more);
 /* Leaders: replay is over, commands are processed from here on. */
 WG_MUST_USE wg_status wg_replay_finish(struct wg_processor *p);
 
-/* Writes a batch, unless the write limit or the log writer refuses it (FULL). `cause` is the
- * command that a client sent, or whose outcome this is; NULL: neither. *ret_limited = it was the
- * write limit. */
-WG_MUST_USE wg_status wg_stream_write(struct wg_processor *p, const struct wg_record *cause,
-                                      struct wg_record *records, uint32_t count,
-                                      wg_position *ret_highest, bool *ret_limited);
+/* What the write limiter needs to know of this leader. */
+struct wg_write_progress wg_stream_progress(const struct wg_processor *p);
+/* Writes a batch of the partition's own, unless the write limit or the log writer rejects it
+ * (FULL). */
+WG_MUST_USE wg_status wg_stream_write(struct wg_processor *p, struct wg_record *records,
+                                      uint32_t count, wg_position *ret_highest);
 
 enum wg_process_result { WG_PROCESS_IDLE, WG_PROCESS_SKIPPED, WG_PROCESS_DONE };
 /* Reads one record and processes it if it is a command to be processed. */

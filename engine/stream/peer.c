@@ -85,14 +85,13 @@ wg_status wg_peers_receive(struct wg_processor *p, const struct wg_message *head
     record.key = message->key;
     record.value = wg_bytes_of(message->value->bytes, message->value->len);
     wg_charge(p->env, p->options->costs.process_record);
-    bool limited;
     wg_status status = WG_OK;
     if (message->checkpoint > p->checkpoint) {
         wg_met(p->env, WG_MET_CHECKPOINT_BY_MESSAGE);
         status = wg_checkpoint_create(p, message->checkpoint, WG_NO_REQUEST);
     }
     if (status == WG_OK) {
-        status = wg_stream_write(p, NULL, &record, 1, &position, &limited);
+        status = wg_stream_write(p, &record, 1, &position);
     }
     return status == WG_FULL || status == WG_INVALID ? WG_OK : status;
 }

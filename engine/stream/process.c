@@ -94,9 +94,7 @@ static wg_status write_batch(struct wg_processor *p, const struct wg_record *com
         p->results.records[i].source_position = command->position;
     }
     wg_position highest;
-    bool limited;
-    wg_status status = wg_stream_write(p, command, p->results.records, p->results.count, &highest,
-                                       &limited);
+    wg_status status = wg_stream_write(p, p->results.records, p->results.count, &highest);
     if (status != WG_OK) {
         return status;
     }

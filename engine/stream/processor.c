@@ -63,6 +63,7 @@ void wg_processor_free(struct wg_processor *processor) {
     }
     wg_log_reader_done(&processor->reader);
     wg_log_writer_free(processor->writer);
+    wg_write_limiter_free(processor->write_limiter);
     wg_results_done(&processor->results);
     wg_checks_done(processor);
     wg_request_limiter_done(&processor->limiter, processor->env);
@@ -186,6 +187,8 @@ wg_status wg_replay_finish(struct wg_processor *p) {
     last = processed > last ? processed : last;
     p->writer = wg_log_writer_new(p->env, p->partition, p->term, last + 1,
                                   p->options->max_message_bytes, p->options->append_limit);
+    p->write_limiter =
+        wg_write_limiter_new(p->env, &p->options->write_limit, wg_stream_progress(p));
     p->first_own = last + 1;
     p->positions.last_processed = processed;
     p->positions.last_written = p->last_read;

@@ -45,8 +45,29 @@ static enum wg_error_code error_of(wg_status status) {
     return status == WG_FULL ? WG_ERR_RESOURCE_EXHAUSTED : WG_ERR_INTERNAL;
 }
 
-static wg_status write_command(struct wg_processor *p, const struct wg_request *request,
-                               bool *ret_limited) {
+struct wg_write_progress wg_stream_progress(const struct wg_processor *p) {
+    return (struct wg_write_progress){wg_log_writer_next_position(p->writer) - 1,
+                                      p->exported == NULL ? WG_POSITION_MAX : *p->exported};
+}
+
+static bool is_over_write_limit(struct wg_processor *p, bool from_client) {
+    return p->write_limiter != NULL &&
+           !wg_write_limiter_admits(p->write_limiter, wg_stream_progress(p), from_client);
+}
+
+wg_status wg_stream_write(struct wg_processor *p, struct wg_record *records, uint32_t count,
+                          wg_position *ret_highest) {
+    if (is_over_write_limit(p, false)) {
+        return WG_FULL;
+    }
+    wg_status status = wg_log_writer_write(p->writer, records, count, ret_highest);
+    if (p->write_limiter != NULL && status == WG_OK) {
+        wg_write_limiter_charge(p->write_limiter, count);
+    }
+    return status;
+}
+
+static wg_status write_command(struct wg_processor *p, const struct wg_request *request) {
     struct wg_record record;
     wg_position position;
     wg_record_init(&record);
@@ -61,20 +82,12 @@ static wg_status write_command(struct wg_processor *p, const struct wg_request *
     if (!wg_log_writer_can_write(p->writer, 1, bytes + REJECTION_BYTES)) {
         return WG_FULL;
     }
-    wg_status status = wg_stream_write(p, &record, &record, 1, &position, ret_limited);
+    wg_status status = wg_stream_write(p, &record, 1, &position);
     if (status == WG_OK) {
         wg_request_limiter_written(&p->limiter, position, p->env->now);
         wg_charge(p->env, p->options->costs.process_record);
     }
     return status;
-}
-
-wg_status wg_stream_write(struct wg_processor *p, const struct wg_record *cause,
-                          struct wg_record *records, uint32_t count, wg_position *ret_highest,
-                          bool *ret_limited) {
-    (void)cause;
-    *ret_limited = false;
-    return wg_log_writer_write(p->writer, records, count, ret_highest);
 }
 
 void wg_request_handle(struct wg_processor *p, const struct wg_request *request) {
@@ -101,14 +114,16 @@ void wg_request_handle(struct wg_processor *p, const struct wg_request *request)
         refuse(p, request, WG_ERR_RESOURCE_EXHAUSTED, WG_EXHAUSTED_REQUESTS);
         return;
     }
-    bool limited = false;
-    wg_status status = write_command(p, request, &limited);
+    if (is_over_write_limit(p, true)) {
+        wg_met(p->env, WG_MET_REQUEST_NO_ROOM);
+        refuse(p, request, WG_ERR_RESOURCE_EXHAUSTED, WG_EXHAUSTED_WRITES);
+        return;
+    }
+    wg_status status = write_command(p, request);
     if (status != WG_OK) {
         wg_met(p->env, WG_MET_REQUEST_NO_ROOM);
         refuse(p, request, error_of(status),
-               limited             ? WG_EXHAUSTED_WRITES
-               : status == WG_FULL ? WG_EXHAUSTED_APPENDS
-                                   : WG_EXHAUSTED_NOTHING);
+               status == WG_FULL ? WG_EXHAUSTED_APPENDS : WG_EXHAUSTED_NOTHING);
     }
 }
 

@@ -86,8 +86,9 @@ void cli_warn_about_choices(const char *path, const struct sim_scenario *scenari
     snprintf(head, sizeof head, "%.*s", (int)len, bytes == NULL ? "" : bytes);
     free(bytes);
     const char *start = strchr(head, '#'); /* after a byte order mark, if there is one */
-    if (start == NULL || sscanf(start, "# waggle %31s build %31s # scenario %127s file %31s copy %31s",
-                                version, build, name, file, copy) != 5) {
+    if (start == NULL ||
+        sscanf(start, "# waggle %31s build %31s # scenario %127s file %31s copy %31s", version,
+               build, name, file, copy) != 5) {
         if (len > 0 && !cli_warn_about_run_dir(path)) {
             fprintf(stderr,
                     "waggle: warning: %s does not name its build and scenario, as files of version "

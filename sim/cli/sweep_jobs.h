@@ -20,8 +20,9 @@ uint32_t cli_planned_count(const struct cli_planned *planned);
 struct cli_job *cli_planned_job_at(const struct cli_planned *planned, uint32_t index);
 /* The job of that run, created if necessary; NULL if the plan has no such run. */
 struct cli_job *cli_planned_find(struct cli_planned *planned, const char *scenario, uint64_t seed);
-/* For `next_job` of a sweep: the runs that are not `earlier`, with scenarios taking turns. */
-struct cli_job *cli_planned_next(void *planned);
+/* For `next_job` of a sweep: the runs that are not `earlier`, with scenarios taking turns.
+ * `ctx` is the plan. */
+struct cli_job *cli_planned_next(void *ctx);
 /* Moves all jobs, and the skipped runs that are listed, to the sweep, which counts them. */
 void cli_planned_collect(struct cli_planned *planned, struct cli_sweep *sweep);
 

@@ -254,7 +254,7 @@ static const struct sim_field write_rows[] = {
     {"limit", sim_read_count, WRITE(limit), 1, 1000000, false, NULL, "Records per second.", "1000",
      NULL, 0},
     {"rampUp", sim_read_duration, WRITE(ramp_up), 0, NS(30 * WG_MINUTE), false, NULL,
-     "Time until the full limit applies.",
+     "A new leader's limit rises linearly to the full one in this time.",
      "0s", NULL, 0},
     {"throttling", sim_read_mapping, 0, 0, 0, false, NULL, "The limit follows what is exported.",
      NULL, &throttling_keys, 0},

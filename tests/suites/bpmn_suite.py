@@ -561,14 +561,18 @@ def first_batch(records, process):
         created["value"]["processInstanceKey"],
     )
     fields = ("recordType", "valueType", "intent", "key", "value", "recordVersion")
+    batch = [r for r in records if r["sourceRecordPosition"] == created["sourceRecordPosition"]]
+    # A real broker writes a document's variables in another order: sort their values by name.
+    variables = [r for r in batch if r["valueType"] == "VARIABLE"]
+    values = sorted((r["value"] for r in variables), key=lambda v: (v["scopeKey"], v["name"]))
+    batch = [r | {"value": values.pop(0)} if r in variables else r for r in batch]
     return [
         re.sub(
             r"\d{16}",
             lambda key: "definition" if int(key[0]) == definition else f"+{int(key[0]) - instance}",
             json.dumps([r[field] for field in fields]),
         )
-        for r in records
-        if r["sourceRecordPosition"] == created["sourceRecordPosition"]
+        for r in batch
     ]
 
 

@@ -38,7 +38,7 @@ def tests_in(source: Path) -> set[str]:
     names: set[str] = set()
     for path in source.glob("tests/**/*.c"):
         names |= set(
-            re.findall(r"cmocka_unit_test\(([a-z0-9_]+)\)", path.read_text(encoding="utf-8"))
+            re.findall(r"cmocka_unit_test\w*\(([a-z0-9_]+)", path.read_text(encoding="utf-8"))
         )
     for path in source.glob("tests/**/CMakeLists.txt"):
         names |= set(

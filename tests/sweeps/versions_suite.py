@@ -60,7 +60,8 @@ class Versions(Case):
         choices = "--choices o/runs/mine/1/choices.txt"
         self.waggle(f"replay o/scenarios/mine.yaml {choices} 2> err", 1)
         self.assertEqual(self.read("err"), "")
-        self.waggle(f"replay {self.scenario('other', RED)} {choices}", 1, "scenario mine, not other")
+        other = self.scenario("other", RED)
+        self.waggle(f"replay {other} {choices}", 1, "scenario mine, not other")
         self.scenario("mine", RED.replace("until: 2s", "until: 3s"))
         self.waggle(f"replay scenarios/mine.yaml {choices}", 1, "has changed since")
         text = self.read("o/runs/mine/1/choices.txt")

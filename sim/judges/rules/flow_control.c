@@ -12,6 +12,7 @@
 #include "sim/judges/rule.h"
 
 #define AFTER_CLOCK (30 * WG_SECOND)
+#define ROUNDING_MS 2 /* timestamps are whole milliseconds */
 
 struct waiting {
     wg_position position;
@@ -23,6 +24,10 @@ struct flow {
     wg_index first;              /* application entry of the term */
     struct judge_deque requests; /* struct waiting: client commands of this term */
     uint32_t processed;          /* of them, from the first on */
+    int64_t excess;              /* thousandths of records written beyond the write limit */
+    int64_t written_ms;          /* timestamp of the last batch */
+    wg_time clock_since;         /* of the broker at that batch */
+    bool is_timed;               /* that timestamp can be compared with the next one */
 };
 
 static void release(void *state) { judge_deque_free(&((struct flow *)state)->requests); }
@@ -34,6 +39,7 @@ static struct flow *flow_in(const struct sim_judges *b, wg_node_id node, wg_part
         judge_deque_pop_front(&flow->requests, flow->requests.count);
         flow->requests.elem = sizeof(struct waiting);
         flow->processed = 0;
+        flow->is_timed = false;
         flow->term = entry->term;
         flow->first = entry->index;
     }
@@ -106,12 +112,40 @@ static void on_processed(struct sim_judges *b, wg_node_id node, const struct wg_
     }
 }
 
+/* --- records per second ----------------------------------------------------------------------- */
+
+/* A leaky bucket on the records' own timestamps: a slow disk may receive batches in bunches. */
+static void check_write_rate(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                             struct flow *flow, const struct judge_entry *entry) {
+    int64_t limit = b->setup->write_limit.limit, now_ms = entry->records[0].timestamp_ms;
+    bool is_sure = !is_clock_unsure(b, node);
+    wg_time clock_since = b->calm.brokers[node].clock_since;
+    int64_t excess = is_sure && flow->is_timed && flow->clock_since == clock_since
+                         ? flow->excess - (now_ms - flow->written_ms) * limit
+                         : 0;
+    if (excess > limit * (1000 + ROUNDING_MS)) {
+        judge_violate(b, RULE_FLOW_CONTROL, SIM_BLAME_ENGINE, p, -1,
+                      "broker %u wrote record %lld although it was %lld records ahead of "
+                      "flowControl.write, which allows %lld a second",
+                      node, (long long)entry->records[0].position, (long long)(excess / 1000),
+                      (long long)limit);
+        excess = 0;
+    }
+    flow->excess = (excess > 0 ? excess : 0) + 1000 * (int64_t)entry->count;
+    flow->written_ms = now_ms;
+    flow->clock_since = clock_since;
+    flow->is_timed = is_sure;
+}
+
 static void __attribute__((noinline)) check_batch(struct sim_judges *b, wg_node_id node,
                                                   wg_partition_id p,
                                                   const struct judge_entry *entry) {
     struct flow *flow = flow_in(b, node, p, entry);
     judge_weigh(b, RULE_FLOW_CONTROL);
     check_appends(b, node, p, flow, entry);
+    if (b->setup->write_limit.enabled != 0) {
+        check_write_rate(b, node, p, flow, entry);
+    }
     if (entry->records[0].record_type == WG_COMMAND && entry->records[0].request_id != UINT64_MAX &&
         entry->records[0].source <= 0) {
         check_request(b, node, p, flow, &entry->records[0]);
@@ -131,9 +165,12 @@ const struct judge_rule judge_flow_control_rule = {
     .demand = "A leader keeps to `flowControl`: it takes no client command while as many as "
               "`request` allows wait "
               "to be processed, and writes no batch while as many as `append` allows wait to be "
-              "committed.",
+              "committed. In any period it writes no more records than `write.limit` allows, "
+              "plus one second's worth and one batch.",
     .scope = "Every leader. Commands that free resources, such as completing a job, pass the "
-             "limit of requests, but count as waiting.",
+             "limit of requests, but count as waiting. The write rate is not checked while a "
+             "clock drifts or for 30 s after it jumps, nor against the lower rates of `rampUp` and "
+             "`throttling`.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct flow),
     .release = release,

@@ -120,6 +120,20 @@ static void write_ahead(struct world *w, uint32_t count) {
     }
 }
 
+static void three_records_a_second(struct sim_judge_setup *setup) {
+    setup->write_limit = (struct wg_write_limit_options){.enabled = 1, .limit = 3};
+}
+
+/* All records of this world have the same timestamp. */
+static void judge_flow_control_fires_beyond_the_write_limit(void **state) {
+    (void)state;
+    struct world *w = with(three_records_a_second);
+    write_ahead(w, 4);
+    assert_int_equal(world_count(w, "flow-control"), 0);
+    write_ahead(w, 1);
+    expect(w, "flow-control", 1);
+}
+
 static void judge_flow_control_counts_batches_that_are_not_committed(void **state) {
     (void)state;
     struct world *w = with(two_appends);
@@ -156,6 +170,7 @@ int main(void) {
         cmocka_unit_test(judge_log_limits_knows_how_large_an_entry_may_be),
         cmocka_unit_test(judge_flow_control_stays_silent_while_commands_are_processed),
         cmocka_unit_test(judge_flow_control_fires_when_too_many_commands_wait),
+        cmocka_unit_test(judge_flow_control_fires_beyond_the_write_limit),
         cmocka_unit_test(judge_flow_control_counts_batches_that_are_not_committed),
         cmocka_unit_test(judge_snapshot_install_knows_how_large_a_part_may_be),
     };

@@ -15,4 +15,5 @@ wg_test(stream_distribution SOURCES test_command_distribution.c peers.c models.c
 wg_test(stream_checkpoint SOURCES test_checkpoint.c peers.c models.c harness.c fake_log.c ${stream_env}
         DEPS wg_stream)
 wg_test(stream_flow_control SOURCES test_flow_control.c harness.c fake_log.c ${stream_env} DEPS wg_stream)
+wg_test(stream_write_limiter SOURCES test_write_limiter.c ${stream_env} DEPS wg_logstream)
 wg_test(stream_variables SOURCES test_variables.c harness.c fake_log.c ${stream_env} DEPS wg_stream)

@@ -272,6 +272,27 @@ static void a_refused_batch_goes_with_the_next_commit(void **state) {
     harness_free(h);
 }
 
+static void clients_are_rejected_above_the_write_limit(void **state) {
+    (void)state;
+    struct harness *h = harness_new();
+    h->options.write_limit.enabled = 1;
+    h->options.write_limit.limit = 6;
+    harness_lead(h);
+    for (uint32_t i = 0; i < 3; i++) {
+        create(h);
+        assert_int_equal(h->reply_count, 0);
+    }
+    create(h);
+    assert_int_equal(h->replies[0].error, WG_ERR_RESOURCE_EXHAUSTED);
+    assert_int_equal(h->replies[0].exhausted, WG_EXHAUSTED_WRITES);
+    harness_settle(h);
+    assert_int_equal(h->reply_count, 4); /* the three were processed */
+    harness_advance(h, 1000);
+    create(h);
+    assert_int_equal(h->reply_count, 0);
+    harness_free(h);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {cmocka_unit_test(a_fixed_limit_stays),
                                        cmocka_unit_test(what_frees_resources_always_passes),
@@ -279,6 +300,7 @@ int main(void) {
                                        cmocka_unit_test(aimd_stays_while_above_its_limit),
                                        cmocka_unit_test(a_window_looks_at_averages),
                                        cmocka_unit_test(untimed_requests_count),
+                                       cmocka_unit_test(clients_are_rejected_above_the_write_limit),
                                        cmocka_unit_test(the_door_refuses_and_lets_in_again),
                                        cmocka_unit_test(too_many_batches_are_refused_to_all),
                                        cmocka_unit_test(refusals_leave_the_count_alone),

@@ -47,6 +47,8 @@ static const struct cli_error_example examples[] = {
      "<bpmn:subProcess id=\"check\"> .. </bpmn:subProcess>"},
     {SIM_WG_TOO_LARGE, "cluster: { logSegmentSize: 1MiB }\nworkload: [{ .., variables: 512KiB }]",
      "cluster: { logSegmentSize: 4MiB }\nworkload: [{ .., variables: 512KiB }]"},
+    {SIM_WG_PARTLY_READ, "spring.config.import: configserver:   # in the file of exportersFrom",
+     "spring.config.import: exporters.yaml"},
     {SIM_WG_LATE,
      "workload: [{ process: one-task, rate: 20/s, until: 1m }]\n"
      "faults: [{ at: 500h, fault: broker.kill, target: random }]",

@@ -10,26 +10,62 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
+
+/* The broker may have exporters that the run will not have. */
+static void warn_of_omissions(struct sim_loader *loader, const struct sim_yaml_node *node,
+                              struct sim_spring_config *config, json_t *exporters) {
+    const json_t *storage = sim_spring_find(config, "camunda.data.secondary-storage.type").value;
+    char *type = storage == NULL ? NULL : sim_spring_resolve(config, storage);
+    if (config->incomplete[0] != '\0') {
+        sim_diagnostics_only_warn(loader->diagnostics,
+                                  sim_load_error(loader, node, SIM_WG_PARTLY_READ, "%s",
+                                                 config->incomplete));
+    }
+    if (type != NULL && strcasecmp(type, "none") != 0 &&
+        sim_spring_get(exporters, strcasecmp(type, "rdbms") == 0 ? "rdbms" : "camundaexporter") ==
+            NULL) {
+        sim_diagnostics_only_warn(
+            loader->diagnostics,
+            sim_load_error(loader, node, SIM_WG_PARTLY_READ,
+                           "the exporter that camunda.data.secondary-storage.type enables in a "
+                           "broker is not added to the run"));
+    }
+    free(type);
+}
+
+static json_t *read_exporters(struct sim_loader *loader, const struct sim_yaml_node *node,
+                              const struct sim_diagnostics *file) {
+    const char *path = loader->scenario->exporters_from;
+    char why[SIM_SPRING_MESSAGE_BYTES];
+    struct sim_spring_config *config = sim_spring_parse(
+        file->source, file->source_len, path, (const char *const *)environ, why, sizeof why);
+    json_t *exporters = config == NULL ? NULL : sim_spring_bind_exporters(config, why, sizeof why);
+    if (exporters == NULL) {
+        sim_load_error(loader, node, SIM_WG_SYNTAX, "%.60s, %s", node->text, why);
+    } else {
+        warn_of_omissions(loader, node, config, exporters);
+    }
+    if (exporters != NULL && json_object_size(exporters) == 0) {
+        sim_load_error(loader, node, SIM_WG_MISSING,
+                       "%.60s has nothing below zeebe.broker.exporters or camunda.data.exporters",
+                       node->text);
+    }
+    sim_spring_free(config);
+    return exporters;
+}
 
 static json_t *read_file(struct sim_loader *loader, const struct sim_yaml_node *node) {
     struct sim_diagnostics file = {0};
     json_t *exporters = NULL;
-    char why[160];
     if (sim_scenario_read(loader->scenario->exporters_from, &file) != 0) {
         sim_load_error(loader, node, SIM_WG_UNREADABLE, "%s", file.entries[0].message);
     } else if (file.source_len > SIM_YAML_MAX_BYTES) {
         sim_load_error(loader, node, SIM_WG_LIMIT, "the file is larger than %u MiB",
                        SIM_YAML_MAX_BYTES >> 20);
     } else {
-        exporters = sim_spring_exporters(file.source, file.source_len,
-                                         (const char *const *)environ, why, sizeof why);
-        if (exporters == NULL) {
-            sim_load_error(loader, node, SIM_WG_SYNTAX, "%.60s, %s", node->text, why);
-        } else if (json_object_size(exporters) == 0) {
-            sim_load_error(loader, node, SIM_WG_MISSING,
-                           "%.60s has nothing below zeebe.broker.exporters", node->text);
-        }
+        exporters = read_exporters(loader, node, &file);
     }
     sim_diagnostics_done(&file);
     return exporters;

@@ -31,7 +31,8 @@
     X(LATE, 123, "a time after all else has ended (only a warning)")            \
     X(XML, 124, "a BPMN file that cannot be read, or that is no XML")                              \
     X(BPMN, 125, "a BPMN file with a process that is not supported")                               \
-    X(TOO_LARGE, 126, "variables that no instance can be created with (only a warning)")
+    X(TOO_LARGE, 126, "variables that no instance can be created with (only a warning)")           \
+    X(PARTLY_READ, 140, "a part of a broker's configuration is not used (only a warning)")
 
 enum sim_scenario_error {
 #define SIM_SCENARIO_ERROR_ENUM(name, number, text) SIM_WG_##name = number,

@@ -1,89 +1,36 @@
-/* See spring.h. Each source becomes a tree; the trees are laid over each other, and placeholders
- * are replaced last, when all that they may name is known. */
+/* See spring.h. The names of all sources make up a tree, and each leaf gets the value that has the
+ * highest precedence under any spelling of its name. */
 #include "sim/scenario/spring.h"
 
-#include "sim/scenario/spring_yaml.h"
+#include "sim/scenario/spring_names.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #define PARTS_MAX 16        /* of one key; what is behind them stays in one piece */
-#define NESTING_MAX 16      /* of placeholders */
 #define WORK_MAX (4u << 20) /* bytes and keys looked at where a small file can grow */
 
-struct name {
-    const char *ptr;
-    size_t len;
-};
+#define OLD_PREFIX "zeebe.broker.exporters"
+#define NEW_PREFIX "camunda.data.exporters"
 
-static struct name name_of(const char *text) { return (struct name){text, strlen(text)}; }
-
-/* --- names ------------------------------------------------------------------------------------ */
-
-static int next_letter(struct name *name) {
-    while (name->len > 0) {
-        char letter = *name->ptr++;
-        name->len--;
-        if (letter != '-' && letter != '_' && letter != '.') {
-            return tolower((unsigned char)letter);
-        }
-    }
-    return 0;
-}
-
-static bool is_alike(struct name a, struct name b) {
-    for (int letter = 1; letter != 0;) {
-        letter = next_letter(&a);
-        if (letter != next_letter(&b)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* The last of them, which is that of the source that goes first. */
-static json_t *get_alike(json_t *object, struct name name) {
+/* The last member with that name in any spelling: it has the highest precedence. */
+static json_t *get_alike(json_t *object, struct sim_spring_name name) {
     const char *key;
     json_t *value, *found = NULL;
     json_object_foreach(object, key, value) {
-        found = is_alike(name_of(key), name) ? value : found;
+        found = sim_spring_is_alike(sim_spring_name_of(key), name) ? value : found;
     }
     return found;
 }
 
 json_t *sim_spring_get(json_t *object, const char *name) {
-    return get_alike(object, name_of(name));
+    return get_alike(object, sim_spring_name_of(name));
 }
 
-/* Takes `a` from `a.b` and `a[0]`, and `a.b` from `[a.b].c`. */
-static struct name take_part(struct name *path) {
-    const char *end = path->len > 0 && *path->ptr == '[' ? memchr(path->ptr, ']', path->len) : NULL;
-    struct name part = {path->ptr, path->len > 0};
-    if (end != NULL) {
-        part = (struct name){path->ptr + 1, (size_t)(end - path->ptr) - 1};
-    }
-    while (end == NULL && part.len < path->len && strchr(".[", part.ptr[part.len]) == NULL) {
-        part.len++;
-    }
-    size_t taken = part.len + (end != NULL ? 2 : 0);
-    taken += taken < path->len && path->ptr[taken] == '.';
-    *path = (struct name){path->ptr + taken, path->len - taken};
-    return part;
-}
+/* --- trees ------------------------------------------------------------------------------------ */
 
-static json_t *find(json_t *tree, struct name path) {
-    while (tree != NULL && path.len > 0) {
-        tree = get_alike(tree, take_part(&path));
-    }
-    return tree;
-}
-
-/* --- sources ---------------------------------------------------------------------------------- */
-
-static json_t *branch(json_t *tree, struct name part) {
+static json_t *branch(json_t *tree, struct sim_spring_name part) {
     if (!json_is_object(json_object_getn(tree, part.ptr, part.len))) {
         json_object_setn_new(tree, part.ptr, part.len, json_object());
     }
@@ -92,15 +39,15 @@ static json_t *branch(json_t *tree, struct name part) {
 
 static void put_members(json_t *tree, json_t *collection);
 
-static void put(json_t *tree, struct name path, json_t *value) {
-    struct name part = take_part(&path);
+static void put(json_t *tree, struct sim_spring_name path, json_t *value) {
+    struct sim_spring_name part = sim_spring_take_part(&path);
     for (int count = 1; path.len > 0; count++) {
         tree = branch(tree, part);
         if (count == PARTS_MAX) {
             part = path;
             break;
         }
-        part = take_part(&path);
+        part = sim_spring_take_part(&path);
     }
     if (json_is_object(value) || json_array_size(value) > 0) {
         put_members(branch(tree, part), value);
@@ -114,10 +61,10 @@ static void put_members(json_t *tree, json_t *collection) {
     const char *key;
     json_t *value;
     char index[24];
-    json_object_foreach(collection, key, value) { put(tree, name_of(key), value); }
+    json_object_foreach(collection, key, value) { put(tree, sim_spring_name_of(key), value); }
     for (size_t i = 0; i < json_array_size(collection); i++) {
         snprintf(index, sizeof index, "%zu", i);
-        put(tree, name_of(index), json_array_get(collection, i));
+        put(tree, sim_spring_name_of(index), json_array_get(collection, i));
     }
 }
 
@@ -131,7 +78,7 @@ static void override_alike(json_t *lower, json_t *upper) {
     const char *key;
     json_t *value;
     json_object_foreach(lower, key, value) {
-        json_t *over = get_alike(upper, name_of(key));
+        json_t *over = get_alike(upper, sim_spring_name_of(key));
         if (json_is_object(value)) {
             override_alike(value, over);
         } else if (over != NULL && !json_is_object(over)) {
@@ -154,238 +101,139 @@ void sim_spring_bind(json_t *bound, json_t *args) {
     json_decref(tree);
 }
 
-static json_t *tree_of_environment(const char *const *environment) {
-    json_t *tree = json_object();
-    for (const char *const *each = environment; *each != NULL; each++) {
-        char path[512];
-        size_t len = strcspn(*each, "=");
-        if (len >= sizeof path || (*each)[len] != '=' || strncasecmp(*each, "zeebe", 5) != 0) {
-            continue;
-        }
-        for (size_t i = 0; i < len; i++) {
-            path[i] = (char)((*each)[i] == '_' ? '.' : tolower((unsigned char)(*each)[i]));
-        }
-        json_t *value = json_string(*each + len + 1);
-        put(tree, (struct name){path, len}, value);
-        json_decref(value);
-    }
-    return tree;
-}
-
-/* --- placeholders ----------------------------------------------------------------------------- */
-
-struct sources {
-    const char *const *environment;
-    json_t *properties; /* of the documents so far */
-    json_t *exporters;
-    size_t work;
-};
-
-static const char *variable(const struct sources *sources, struct name name) {
-    for (const char *const *each = sources->environment; *each != NULL; each++) {
-        size_t len = strcspn(*each, "=");
-        if ((*each)[len] == '=' && is_alike((struct name){*each, len}, name)) {
-            return *each + len + 1;
-        }
-    }
-    return NULL;
-}
-
-/* Of the `${...}` with which the text begins; 0 = it begins with none. */
-static size_t placeholder_len(struct sources *sources, struct name text) {
-    size_t open = 0;
-    if (text.len < 3 || memcmp(text.ptr, "${", 2) != 0) {
-        return 0;
-    }
-    for (size_t i = 1; i < text.len; i++, sources->work++) {
-        open += text.ptr[i] == '{';
-        if (text.ptr[i] == '}' && --open == 0) {
-            return i + 1;
-        }
-    }
-    return 0;
-}
-
-static bool expand(struct sources *sources, struct name text, int nesting, FILE *out);
-
-/* `${name}` or `${name:default}`. One that nothing stands for stays, as in a broker. */
-static bool replace(struct sources *sources, struct name whole, int nesting, FILE *out) {
-    struct name inner = {whole.ptr + 2, whole.len - 3};
-    const char *colon = memchr(inner.ptr, ':', inner.len);
-    struct name name = {inner.ptr, colon == NULL ? inner.len : (size_t)(colon - inner.ptr)};
-    json_t *property = find(sources->properties, name);
-    const char *text = variable(sources, name);
-    text = text != NULL ? text : json_string_value(property);
-    if (text != NULL) {
-        return expand(sources, name_of(text), nesting, out);
-    }
-    if (json_is_number(property) || json_is_boolean(property)) {
-        return json_dumpf(property, out, JSON_ENCODE_ANY | JSON_REAL_PRECISION(15)) == 0;
-    }
-    if (colon != NULL) {
-        return expand(sources, (struct name){colon + 1, inner.len - name.len - 1}, nesting, out);
-    }
-    return fwrite(whole.ptr, 1, whole.len, out) == whole.len;
-}
-
-static bool expand(struct sources *sources, struct name text, int nesting, FILE *out) {
-    while (text.len > 0) {
-        size_t len = placeholder_len(sources, text);
-        if (nesting > NESTING_MAX || ++sources->work > WORK_MAX) {
-            return false;
-        }
-        if (len == 0) {
-            fputc(text.ptr[len++], out);
-        } else if (!replace(sources, (struct name){text.ptr, len}, nesting + 1, out)) {
-            return false;
-        }
-        text = (struct name){text.ptr + len, text.len - len};
-    }
-    return true;
-}
-
-/* NULL: placeholders without end, or no UTF-8. */
-static json_t *expanded(struct sources *sources, const char *text) {
-    char *bytes;
-    size_t len;
-    FILE *out = open_memstream(&bytes, &len);
-    if (out == NULL) {
-        abort();
-    }
-    bool good = expand(sources, name_of(text), 0, out);
-    fclose(out);
-    json_t *value = good ? json_stringn(bytes, len) : NULL;
-    free(bytes);
-    return value;
-}
-
-/* The key whose value cannot be expanded; NULL = all could. */
-static const char *expand_all(struct sources *sources, json_t *tree) {
-    const char *key;
-    json_t *value;
-    json_object_foreach(tree, key, value) {
-        const char *below = expand_all(sources, value);
-        if (below != NULL) {
-            return below;
-        }
-        if (json_is_string(value) &&
-            json_object_set_new(tree, key, expanded(sources, json_string_value(value))) != 0) {
-            return key;
-        }
-    }
-    return NULL;
-}
-
-/* --- profiles --------------------------------------------------------------------------------- */
-
-static struct name take_word(const char **list) {
-    *list += strspn(*list, ", |");
-    struct name word = {*list, strcspn(*list, ", |")};
-    *list += word.len;
-    return word;
-}
-
-static bool has_word(json_t *words, struct name wanted) {
-    const char *key, *list = json_string_value(words);
-    json_t *each;
-    bool found = false;
-    json_object_foreach(words, key, each) { found = found || has_word(each, wanted); }
-    while (list != NULL && *list != '\0' && !found) {
-        struct name word = take_word(&list);
-        found = word.len == wanted.len && memcmp(word.ptr, wanted.ptr, word.len) == 0;
-    }
-    return found;
-}
-
-/* 1 if one of `wanted`, each `name` or `!name`, holds; -1 for an expression beyond that. */
-static int holds(json_t *wanted, json_t *active) {
-    const char *key, *list = json_string_value(wanted);
-    json_t *each;
-    int found = list != NULL && strpbrk(list, "&(") != NULL ? -1 : 0;
-    json_object_foreach(wanted, key, each) { found = found != 0 ? found : holds(each, active); }
-    while (list != NULL && *list != '\0' && found == 0) {
-        struct name word = take_word(&list);
-        bool negated = word.len > 0 && word.ptr[0] == '!';
-        found = has_word(active, (struct name){word.ptr + negated, word.len - negated}) != negated;
-    }
-    return found;
-}
-
-static int is_active(struct sources *sources, json_t *tree) {
-    json_t *wanted = find(tree, name_of("spring.config.activate.on-profile"));
-    if (wanted == NULL) {
-        return 1;
-    }
-    struct name key = name_of("spring.profiles.active");
-    json_t *listed = variable(sources, key) != NULL ? NULL : find(sources->properties, key);
-    json_t *active = json_is_object(listed) ? json_incref(listed)
-                                            : expanded(sources, "${spring.profiles.active:broker}");
-    int found = holds(wanted, active);
-    json_decref(active);
-    return found;
-}
-
 /* --- exporters -------------------------------------------------------------------------------- */
-
-/* Takes over the tree. False: its profiles are not understood. */
-static bool add_source(struct sources *sources, json_t *tree) {
-    int active = is_active(sources, tree);
-    if (active > 0) {
-        lay_over(sources->properties, tree);
-        lay_over(sources->exporters, find(tree, name_of("zeebe.broker.exporters")));
-    }
-    json_decref(tree);
-    return active >= 0;
-}
 
 /* Spring looks properties up by names in which spelling does not count. So `myExp` in a file and
  * MYEXP in the environment are two exporters that have all of both. False: that grows too large. */
-static bool share_among_alike(struct sources *sources, json_t *tree) {
+static bool share_among_alike(size_t *work, json_t *tree) {
     const char *key;
     json_t *value;
     json_object_foreach(tree, key, value) {
-        json_t *last = get_alike(tree, name_of(key));
-        sources->work += json_object_size(tree);
-        if (last != value && sources->work <= WORK_MAX) {
+        json_t *last = get_alike(tree, sim_spring_name_of(key));
+        *work += json_object_size(tree);
+        if (last != value && *work <= WORK_MAX) {
             lay_over(value, last);
             lay_over(last, value);
-            sources->work += json_dumpb(value, NULL, 0, 0);
+            *work += json_dumpb(value, NULL, 0, 0);
         }
-        if (sources->work > WORK_MAX || !share_among_alike(sources, value)) {
+        if (*work > WORK_MAX || !share_among_alike(work, value)) {
             return false;
         }
     }
     return true;
 }
 
-static bool gather(struct sources *sources, json_t *documents, char *why, size_t size) {
-    for (size_t i = 0; i < json_array_size(documents); i++) {
-        if (!add_source(sources, tree_of(json_array_get(documents, i)))) {
-            snprintf(why, size, "document %zu: `on-profile` is not read with & or ( )", i + 1);
+/* Puts the value, with its placeholders resolved, at `path`. False: `why`. */
+static bool put_resolved(struct sim_spring_config *config, json_t *tree, const char *path,
+                         const json_t *value, char *why, size_t size) {
+    char *text = json_is_string(value) ? sim_spring_resolve(config, value) : NULL;
+    json_t *resolved = json_is_string(value) ? json_string(text) : json_deep_copy(value);
+    free(text);
+    if (resolved == NULL) {
+        snprintf(why, size, "the placeholders of `%.60s` have no end, or give no UTF-8",
+                 strrchr(path, '.') == NULL ? path : strrchr(path, '.') + 1);
+        return false;
+    }
+    put(tree, sim_spring_name_of(path), resolved);
+    json_decref(resolved);
+    return true;
+}
+
+/* ARGS_BULK_SIZE is args.bulk.size. */
+static void variable_to_path(char *name) {
+    for (; *name != '\0'; name++) {
+        *name = (char)(*name == '_' ? '.' : tolower((unsigned char)*name));
+    }
+}
+
+static bool bind_source(struct sim_spring_config *config, const struct sim_spring_source *source,
+                        const char *prefix, json_t *tree, char *why, size_t size) {
+    char key[SIM_SPRING_NAME_BYTES];
+    const char *name;
+    json_t *value;
+    json_object_foreach(source->values, name, value) {
+        const char *rest = sim_spring_below(source, name, prefix);
+        if (rest == NULL || *rest == '\0') {
+            continue;
+        }
+        snprintf(key, sizeof key, "%s.%s", prefix, rest);
+        char *path = key + strlen(prefix) + 1;
+        if (source->is_environment) {
+            variable_to_path(path);
+        }
+        struct sim_spring_property highest = sim_spring_find(config, key);
+        bool overridden = highest.source != NULL && highest.source != source;
+        if (!put_resolved(config, tree, path, overridden ? highest.value : value, why, size)) {
             return false;
         }
     }
-    add_source(sources, tree_of_environment(sources->environment));
-    if (!share_among_alike(sources, sources->exporters)) {
+    return true;
+}
+
+/* Unlike args, these are fields, so ..._CLASS_NAME sets them as well as ..._CLASSNAME. */
+static bool bind_fields(struct sim_spring_config *config, const char *prefix, json_t *tree,
+                        char *why, size_t size) {
+    static const char *const fields[] = {"class-name", "jar-path"};
+    char key[SIM_SPRING_NAME_BYTES];
+    const char *id;
+    json_t *exporter;
+    json_object_foreach(tree, id, exporter) {
+        for (size_t i = 0; i < 2 && json_is_object(exporter); i++) {
+            snprintf(key, sizeof key, "%s.%s.%s", prefix, id, fields[i]);
+            const json_t *value = sim_spring_find(config, key).value;
+            if (value != NULL && !put_resolved(config, exporter, fields[i], value, why, size)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+static bool bind_prefix(struct sim_spring_config *config, const char *prefix, json_t *tree,
+                        char *why, size_t size) {
+    size_t work = 0;
+    for (size_t i = 0; i < config->count; i++) {
+        if (!bind_source(config, &config->sources[i], prefix, tree, why, size)) {
+            return false;
+        }
+    }
+    if (!share_among_alike(&work, tree)) {
         snprintf(why, size, "its exporters have too many keys");
         return false;
     }
-    const char *key = expand_all(sources, sources->exporters);
-    if (key != NULL) {
-        snprintf(why, size, "the placeholders of `%.60s` have no end, or give no UTF-8", key);
+    return bind_fields(config, prefix, tree, why, size);
+}
+
+static bool are_disjoint(json_t *old, json_t *new, char *why, size_t size) {
+    const char *id;
+    json_t *exporter;
+    json_object_foreach(new, id, exporter) {
+        if (sim_spring_get(old, id) != NULL) {
+            snprintf(why, size, "exporter `%.40s` is under both " OLD_PREFIX " and " NEW_PREFIX,
+                     id);
+            return false;
+        }
     }
-    return key == NULL;
+    return true;
+}
+
+json_t *sim_spring_bind_exporters(struct sim_spring_config *config, char *why, size_t size) {
+    json_t *old = json_object(), *new = json_object();
+    bool good = bind_prefix(config, OLD_PREFIX, old, why, size) &&
+                bind_prefix(config, NEW_PREFIX, new, why, size) &&
+                are_disjoint(old, new, why, size);
+    json_object_update(old, new);
+    json_decref(new);
+    if (!good) {
+        json_decref(old);
+    }
+    return good ? old : NULL;
 }
 
 json_t *sim_spring_exporters(const char *text, size_t len, const char *const *environment,
                              char *why, size_t size) {
-    struct sources sources = {environment, json_object(), json_object(), 0};
-    json_t *documents = sim_spring_documents(text, len, why, size);
-    if (documents == NULL || !gather(&sources, documents, why, size)) {
-        json_decref(sources.exporters);
-        sources.exporters = NULL;
-    }
-    json_decref(sources.properties);
-    json_decref(documents);
-    return sources.exporters;
+    struct sim_spring_config *config = sim_spring_parse(text, len, NULL, environment, why, size);
+    json_t *exporters = config == NULL ? NULL : sim_spring_bind_exporters(config, why, size);
+    sim_spring_free(config);
+    return exporters;
 }

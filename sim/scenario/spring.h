@@ -7,10 +7,12 @@
 #ifndef SIM_SCENARIO_SPRING_H
 #define SIM_SCENARIO_SPRING_H
 
-#include <jansson.h>
+#include "sim/scenario/spring_config.h"
 
-/* What is below zeebe.broker.exporters in that YAML text and in `environment`, which is like
- * environ: an object by id. NULL: `why` has the line and the cause, and names no value. */
+/* The exporters below zeebe.broker.exporters and camunda.data.exporters: an object by id. NULL:
+ * `why` has the cause, and names no value. */
+json_t *sim_spring_bind_exporters(struct sim_spring_config *config, char *why, size_t size);
+/* The same for a YAML text and `environment`, which is like environ. No file is opened. */
 json_t *sim_spring_exporters(const char *text, size_t len, const char *const *environment,
                              char *why, size_t size);
 /* Lays the object `args` over `bound` as a further source. */

@@ -2,19 +2,21 @@
  * within limits. */
 #include "sim/scenario/spring_yaml.h"
 
-#include "sim/scenario/yaml_tree.h"
-
 #include <yaml.h>
 
 #include <ctype.h>
 #include <errno.h>
+#include <stdbool.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define NODES_MAX 10000 /* names are compared each with each */
+#define DEPTH_MAX 32
 
 struct reading {
     yaml_document_t document;
+    json_t *tags; /* offset of a scalar with an explicit tag -> whether the tag makes it a string */
     size_t nodes, bytes;
     const char *problem; /* the first one */
     size_t line;
@@ -70,9 +72,12 @@ static json_t *number_of(const char *text) {
     return is_real ? json_real((double)sign * real) : NULL;
 }
 
-static json_t *scalar_of(const yaml_node_t *node) {
+static json_t *scalar_of(const struct reading *reading, const yaml_node_t *node) {
     const char *text = (const char *)node->data.scalar.value;
-    if (node->data.scalar.style != YAML_PLAIN_SCALAR_STYLE) {
+    char offset[24];
+    snprintf(offset, sizeof offset, "%zu", node->start_mark.index);
+    const json_t *tag = json_object_get(reading->tags, offset);
+    if (tag != NULL ? json_is_true(tag) : node->data.scalar.style != YAML_PLAIN_SCALAR_STYLE) {
         return json_string(text);
     }
     if (is_one_of(text, " true True TRUE yes Yes YES on On ON ")) {
@@ -129,15 +134,16 @@ static json_t *mapping_of(struct reading *reading, const yaml_node_t *node, uint
 static json_t *value_of(struct reading *reading, int number, uint32_t depth) {
     const yaml_node_t *node = yaml_document_get_node(&reading->document, number);
     reading->bytes += node->type == YAML_SCALAR_NODE ? node->data.scalar.length : 0;
-    if (depth > SIM_YAML_MAX_DEPTH || ++reading->nodes > NODES_MAX ||
-        reading->bytes > SIM_YAML_MAX_BYTES) {
+    if (depth > DEPTH_MAX || ++reading->nodes > NODES_MAX ||
+        reading->bytes > SIM_SPRING_MAX_BYTES) {
         refuse(reading, number, "too deep, too large or over 10,000 values, aliases written out");
     }
     if (reading->problem != NULL) {
         return json_null();
     }
     if (node->type != YAML_SEQUENCE_NODE) {
-        return node->type == YAML_SCALAR_NODE ? scalar_of(node) : mapping_of(reading, node, depth);
+        return node->type == YAML_SCALAR_NODE ? scalar_of(reading, node)
+                                              : mapping_of(reading, node, depth);
     }
     json_t *list = json_array();
     for (const yaml_node_item_t *item = node->data.sequence.items.start;
@@ -156,8 +162,25 @@ static void begin(yaml_parser_t *parser, const char *text, size_t len) {
     yaml_parser_set_input_string(parser, (const unsigned char *)text, len);
 }
 
+/* In a loaded document `123` and `!!str 123` have the same tag; only events tell them apart. */
+static void note_tag(struct reading *reading, const yaml_event_t *event) {
+    static const char standard[] = "tag:yaml.org,2002:";
+    const char *tag = (const char *)event->data.scalar.tag;
+    char offset[24];
+    if (tag == NULL || strcmp(tag, "!") == 0) {
+        return;
+    }
+    if (strncmp(tag, standard, sizeof standard - 1) != 0) {
+        reading->problem = "unknown tag; a value that begins with `!` needs quotes";
+        return;
+    }
+    snprintf(offset, sizeof offset, "%zu", event->start_mark.index);
+    json_object_set_new(reading->tags, offset,
+                        json_boolean(strcmp(tag + sizeof standard - 1, "str") == 0));
+}
+
 /* Before anything is loaded: the time that libyaml takes grows with the square of the depth. */
-static void check_depth(struct reading *reading, const char *text, size_t len) {
+static void scan_events(struct reading *reading, const char *text, size_t len) {
     yaml_parser_t parser;
     yaml_event_t event;
     int depth = 0;
@@ -166,18 +189,21 @@ static void check_depth(struct reading *reading, const char *text, size_t len) {
            event.type != YAML_NO_EVENT) {
         depth += event.type == YAML_SEQUENCE_START_EVENT || event.type == YAML_MAPPING_START_EVENT;
         depth -= event.type == YAML_SEQUENCE_END_EVENT || event.type == YAML_MAPPING_END_EVENT;
-        reading->problem = depth > SIM_YAML_MAX_DEPTH ? "too deep" : NULL;
+        reading->problem = depth > DEPTH_MAX ? "too deep" : NULL;
         reading->line = event.start_mark.line;
+        if (event.type == YAML_SCALAR_EVENT) {
+            note_tag(reading, &event);
+        }
         yaml_event_delete(&event);
     }
     yaml_parser_delete(&parser);
 }
 
 json_t *sim_spring_documents(const char *text, size_t len, char *why, size_t size) {
-    struct reading reading = {.problem = NULL};
+    struct reading reading = {.tags = json_object()};
     json_t *documents = json_array();
     yaml_parser_t parser;
-    check_depth(&reading, text, len);
+    scan_events(&reading, text, len);
     begin(&parser, text, len);
     for (bool more = true; more && reading.problem == NULL;) {
         if (yaml_parser_load(&parser, &reading.document) == 0) {
@@ -195,6 +221,7 @@ json_t *sim_spring_documents(const char *text, size_t len, char *why, size_t siz
         yaml_document_delete(&reading.document);
     }
     yaml_parser_delete(&parser);
+    json_decref(reading.tags);
     if (reading.problem != NULL) {
         snprintf(why, size, "line %zu: %s", reading.line + 1, reading.problem);
         json_decref(documents);

@@ -5,7 +5,10 @@
 
 #include <jansson.h>
 
-/* A list with one value for each document; what has no value is an empty text. NULL: `why`. */
+#define SIM_SPRING_MAX_BYTES (4u << 20)
+
+/* A list with one value for each document; what has no value is an empty text. NULL: `why` is
+ * "line N: cause". */
 json_t *sim_spring_documents(const char *text, size_t len, char *why, size_t size);
 
 #endif

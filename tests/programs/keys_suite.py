@@ -87,4 +87,22 @@ def a_scenario_adds_to_a_brokers_file_whose_secrets_stay_out_of_the_run_director
         path = next(run.out.rglob("*.yaml"))
 
 
+@case
+def exporters_under_the_keys_of_8_8_join_the_old_ones():
+    new = "camunda.data.exporters.third: { class-name: C, jar-path: a.jar, args: { a: 1 } }\n"
+    path = with_broker(BROKER + new + "camunda.data.secondary-storage.type: rdbms", SEARCH)
+    (path.parent / "a.jar").touch()
+    variables = {
+        **stand_in_for_java(),
+        "CAMUNDA_DATA_EXPORTERS_THIRD_ARGS_A": "2",
+        "SPRING_CONFIG_IMPORT": "configserver:",
+    }
+    configured = map(json.loads, Run(path, variables=variables).passes().stored("configure"))
+    assert {one["className"]: one["args"] for one in configured}["C"] == {"a": "2"}
+    checked = execute(WAGGLE, "check", path, variables=variables)
+    assert checked.returncode == 0
+    for words in ("`configserver:` is not read", "secondary-storage.type enables"):
+        assert words in checked.stdout + checked.stderr, checked
+
+
 main()

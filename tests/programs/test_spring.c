@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -25,8 +26,24 @@ static size_t read_file(const char *folder, const char *name, char *text, size_t
     return len;
 }
 
+/* As Spring was run: in that folder. */
+static json_t *bind_in(const char *folder, const char *const *variables) {
+    char why[SIM_SPRING_MESSAGE_BYTES];
+    assert_int_equal(chdir("tests/programs/spring"), 0);
+    assert_int_equal(chdir(folder), 0);
+    struct sim_spring_config *config =
+        sim_spring_load("application.yaml", variables, why, sizeof why);
+    assert_int_equal(chdir("../../../.."), 0);
+    assert_non_null(config);
+    assert_string_equal(config->incomplete, "");
+    json_t *exporters = sim_spring_bind_exporters(config, why, sizeof why);
+    assert_non_null(exporters);
+    sim_spring_free(config);
+    return exporters;
+}
+
 static void check_folder(const char *folder) {
-    char text[4096], lines[4096], why[200], *rest;
+    char text[4096], lines[4096], *rest;
     const char *variables[32], *id, *key;
     json_t *exporter, *value;
     read_file(folder, "variables", lines, sizeof lines);
@@ -36,9 +53,7 @@ static void check_folder(const char *folder) {
     }
     read_file(folder, "bound.json", text, sizeof text);
     json_t *springs = json_loads(text, 0, NULL);
-    size_t len = read_file(folder, "application.yaml", text, sizeof text);
-    json_t *ours = sim_spring_exporters(text, len, variables, why, sizeof why);
-    assert_non_null(ours);
+    json_t *ours = bind_in(folder, variables);
     assert_int_equal(json_object_size(ours), json_object_size(springs));
     json_object_foreach(springs, id, exporter) {
         json_object_foreach(exporter, key, value) {
@@ -58,6 +73,9 @@ static void it_binds_what_spring_binds(void **state) {
     check_folder("names");
     check_folder("environment");
     check_folder("documents");
+    check_folder("profiles");
+    check_folder("spellings");
+    check_folder("imports");
 }
 
 static void refusals_name_cause_and_place(void **state) {
@@ -68,6 +86,9 @@ static void refusals_name_cause_and_place(void **state) {
         {"a: &a [*a, *a]\n", "line 1: too deep"},
         {"[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[", "too deep"},
         {"x: ${x}\n" HEAD " { url: '${x}' }", "`url` have no end"},
+        {"a: 1\nb: !secret\n", "line 2: unknown tag"},
+        {"zeebe.broker.cluster.nodeId=1\n", ".properties are not supported"},
+        {HEAD " { b: 1 }\ncamunda.data.exporters.A.args.b: 2", "`A` is under both"},
         {"spring.config.activate.on-profile: a & b", "document 1: `on-profile`"}};
     char why[200];
     (void)state;
@@ -119,10 +140,46 @@ static void a_later_document_overrides_in_any_spelling(void **state) {
     }
 }
 
+/* Each source in turn sets one key, in a spelling that the seed chooses; the highest must win. */
+static void the_highest_source_wins_in_any_spelling(void **state) {
+    static const char *const in_file[] = {"a.b-c: {node-id: 1}", "a: {bC: {nodeId: 1}}",
+                                          "A.b_c.NODE_ID: '${one:1}'"};
+    static const char *const in_variables[][3] = {
+        {"A_BC_NODEID=2", "A_B_C_NODE_ID=2", "a.b-c.nodeId=2"},
+        {"JAVA_TOOL_OPTIONS=-Da.bC.nodeId=3", "JAVA_TOOL_OPTIONS=-Xmx1g  -Da.b-c.node-id=\"3\" -ea",
+         "JAVA_TOOL_OPTIONS=-Da.bc.nodeid=9 '-Da.bc.nodeid=3'"},
+        {"JAVA_OPTS=-Da.b-c.node-id=4", "JAVA_OPTS=-Da.bC.nodeId=4",
+         "_JAVA_OPTIONS=-Da.bc.nodeid=4"},
+        {"SPRING_APPLICATION_JSON={\"a.b-c.node-id\":5}",
+         "SPRING_APPLICATION_JSON={\"a\":{\"bC\":{\"nodeId\":\"5\"}}}",
+         "spring.application.json={\"a.bc\":{\"node_id\":5}}"}};
+    (void)state;
+    for (uint64_t seed = 1; seed <= 500; seed++) {
+        const char *variables[7] = {"A_BCNODEID=8", "A_BC_NODEID_X=9"}; /* other keys */
+        uint64_t bits = seed * UINT64_C(6364136223846793005) >> 32;
+        const char *text = in_file[seed % 3];
+        char why[200], expected[] = "1";
+        for (size_t i = 0, count = 2; i < 4; i++, bits /= 6) {
+            if (bits % 6 < 3) {
+                variables[count++] = in_variables[i][bits % 6];
+                expected[0] = (char)('2' + i);
+            }
+        }
+        struct sim_spring_config *config =
+            sim_spring_parse(text, strlen(text), NULL, variables, why, sizeof why);
+        assert_non_null(config);
+        char *value = sim_spring_resolve(config, sim_spring_find(config, "a.b-c.node-id").value);
+        assert_string_equal(value, expected);
+        free(value);
+        sim_spring_free(config);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(it_binds_what_spring_binds),
         cmocka_unit_test(refusals_name_cause_and_place),
+        cmocka_unit_test(the_highest_source_wins_in_any_spelling),
         cmocka_unit_test(a_later_document_overrides_in_any_spelling)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,1 @@
+zeebe.broker.exporters.mine.args: { a: inactive }

@@ -1,0 +1,2 @@
+spring.config.import: one.yaml
+zeebe.broker.exporters.mine.args: { i: nested }

@@ -18,6 +18,7 @@ static bool same_files(const struct wg_backup_files *a, const struct wg_backup_f
 
 static bool same(const struct wg_backup_manifest *a, const struct wg_backup_manifest *b) {
     return a->dialect == b->dialect && a->status == b->status && a->node_id == b->node_id &&
+           a->deleted == b->deleted &&
            a->partition_id == b->partition_id && a->checkpoint_id == b->checkpoint_id &&
            a->has_descriptor == b->has_descriptor &&
            wg_bytes_equal(a->snapshot_id, b->snapshot_id) &&

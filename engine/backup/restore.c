@@ -1,5 +1,6 @@
 /* Partition after partition: find its backups, fetch a completed one beside the place of its files,
- * move them there, check the snapshot, cut the log behind the checkpoint. */
+ * move them there, check the snapshot, cut the log behind the checkpoint. If that copy turns out to
+ * be damaged, its files are removed and the next completed one is tried. */
 #include "backup/restore.h"
 
 #include "backup/log_cut.h"
@@ -19,6 +20,7 @@ struct wg_restore {
     struct wg_backup_task *finds; /* holds the manifests while files are fetched */
     struct wg_backup_task *fetches;
     const struct wg_backup_manifest *chosen;
+    uint32_t next_copy; /* index of the first copy that has not been tried for this partition */
     wg_status status;
     struct wg_path reason;
 };
@@ -32,14 +34,11 @@ struct wg_restore *wg_restore_new(struct wg_env *env, const struct wg_restore_op
 }
 
 static void drop_tasks(struct wg_restore *restore) {
-    if (restore->fetches != NULL) {
-        wg_backup_task_free(restore->fetches);
-    }
-    if (restore->finds != NULL) {
-        wg_backup_task_free(restore->finds);
-    }
+    wg_backup_task_free(restore->fetches);
+    wg_backup_task_free(restore->finds);
     restore->fetches = restore->finds = NULL;
     restore->chosen = NULL;
+    restore->next_copy = 0;
 }
 
 void wg_restore_free(struct wg_restore *restore) {
@@ -87,10 +86,10 @@ static wg_status remove_file(struct wg_env *env, const char *path) {
     return status == WG_NOT_FOUND ? WG_OK : status; /* the folder went with its last file */
 }
 
-/* Everything but the marker, which goes last. */
-static wg_status remove_all(struct wg_env *env) {
+/* Everything with that prefix but the marker, which goes last. */
+static wg_status remove_all(struct wg_env *env, const char *prefix) {
     struct wg_path path = wg_path_join(env, "", "");
-    while (wg_path_next(env, "", &path)) {
+    while (wg_path_next(env, prefix, &path)) {
         wg_status status =
             strcmp(path.text, WG_RESTORE_MARKER) == 0 ? WG_OK : remove_file(env, path.text);
         if (status != WG_OK) {
@@ -134,7 +133,7 @@ static void fail(struct wg_restore *restore, wg_status status) {
     restore->status = status;
     restore->phase = ENDED;
     drop_tasks(restore);
-    if (remove_all(restore->env) != WG_OK || remove_marker(restore->env) != WG_OK) {
+    if (remove_all(restore->env, "") != WG_OK || remove_marker(restore->env) != WG_OK) {
         say(restore, "; the directory could not be emptied");
     }
 }
@@ -157,7 +156,7 @@ static void begin(struct wg_restore *restore) {
     }
     wg_status status = store_marker(env);
     if (status == WG_OK) {
-        status = remove_all(env);
+        status = remove_all(env, "");
     }
     restore->phase = FIND;
     if (status != WG_OK) {
@@ -169,31 +168,68 @@ static void begin(struct wg_restore *restore) {
 
 /* --- one partition ---------------------------------------------------------------------------- */
 
-/* The manifest that is to be restored; NULL after a complaint. */
-static const struct wg_backup_manifest *choose(struct wg_restore *restore) {
-    uint32_t count;
-    const struct wg_backup_manifest *found = wg_backup_task_found(restore->finds, &count);
-    for (uint32_t i = 0; i < count; i++) {
-        if (found[i].status != WG_BACKUP_COMPLETED) {
-            continue;
+/* The copy with that index, of any partition; its manifest is NULL after the last. */
+static struct wg_restore_copy copy_at(const struct wg_restore *restore, uint32_t index) {
+    const struct wg_restore_options *o = &restore->options;
+    uint32_t count = o->copy_count;
+    const struct wg_backup_manifest *found =
+        o->copies != NULL ? NULL : wg_backup_task_found(restore->finds, &count);
+    if (index >= count) {
+        return (struct wg_restore_copy){NULL, o->layout.dialect};
+    }
+    return o->copies != NULL ? o->copies[index]
+                             : (struct wg_restore_copy){&found[index], o->layout.dialect};
+}
+
+/* The next completed copy of the partition, or NULL. */
+static const struct wg_backup_manifest *take_copy(struct wg_restore *restore) {
+    const struct wg_backup_manifest *copy;
+    while ((copy = copy_at(restore, restore->next_copy).manifest) != NULL) {
+        restore->next_copy++;
+        if (copy->partition_id == partition(restore) && copy->status == WG_BACKUP_COMPLETED) {
+            break;
         }
-        if (found[i].has_descriptor &&
-            found[i].number_of_partitions == restore->options.cluster_partitions) {
-            return &found[i];
-        }
+    }
+    return copy;
+}
+
+/* Continues with that copy, or fails. */
+static void choose(struct wg_restore *restore, const struct wg_backup_manifest *copy) {
+    if (copy == NULL) {
+        say(restore,
+            restore->next_copy == 0 ? "there is no backup " : "there is no completed backup ");
+        say_number(restore, restore->options.checkpoint);
+        say(restore, " of partition ");
+        say_number(restore, partition(restore));
+        fail(restore, WG_NOT_FOUND);
+    } else if (copy->number_of_partitions != restore->options.cluster_partitions) {
         say(restore, "the backup has ");
-        say_number(restore, found[i].number_of_partitions);
+        say_number(restore, copy->number_of_partitions);
         say(restore, " partitions, the configuration ");
         say_number(restore, restore->options.cluster_partitions);
         fail(restore, WG_INVALID);
-        return NULL;
+    } else {
+        restore->chosen = copy;
+        restore->phase = FETCH;
     }
-    say(restore, count == 0 ? "there is no backup " : "there is no completed backup ");
-    say_number(restore, restore->options.checkpoint);
-    say(restore, " of partition ");
-    say_number(restore, partition(restore));
-    fail(restore, WG_NOT_FOUND);
-    return NULL;
+}
+
+/* The chosen copy could not be restored. Another one cannot help if the disk or the store fails. */
+static void reject_copy(struct wg_restore *restore, wg_status status, const char *what) {
+    const struct wg_restore_options *o = &restore->options;
+    const struct wg_backup_manifest *next =
+        status == WG_IO || status == WG_NO_SPACE ? NULL : take_copy(restore);
+    struct wg_path folder = folder_of(restore, "/");
+    if (next == NULL || remove_all(restore->env, folder.text) != WG_OK) {
+        fail_partition(restore, status, what);
+        return;
+    }
+    if (o->on_damaged != NULL) {
+        o->on_damaged(o->ctx, restore->chosen, what);
+    }
+    wg_backup_task_free(restore->fetches);
+    restore->fetches = NULL;
+    choose(restore, next);
 }
 
 static bool is_checksum_file(struct wg_bytes name) {
@@ -225,6 +261,16 @@ static bool fits(const struct wg_restore *restore, const struct wg_backup_files 
         }
     }
     return true;
+}
+
+/* The snapshot's ID becomes the name of a folder, and must not lead out of the partition's. */
+static bool has_usable_names(const struct wg_restore *restore) {
+    const struct wg_backup_manifest *m = restore->chosen;
+    struct wg_bytes id = m->snapshot_id;
+    bool plain = id.len == 0 || (id.ptr[0] != '.' && memchr(id.ptr, '/', id.len) == NULL &&
+                                 memchr(id.ptr, 0, id.len) == NULL);
+    return plain && folder_of(restore, "/snapshots/.checksum").len + id.len < WG_PATH_MAX &&
+           fits(restore, &m->snapshot) && fits(restore, &m->segments);
 }
 
 static wg_status move_files(struct wg_restore *restore, const struct wg_backup_files *files,
@@ -332,18 +378,22 @@ static void put_in_place(struct wg_restore *restore) {
         status = move_files(restore, &m->segments, false);
     }
     if (status != WG_OK) {
-        fail_partition(restore, status, "its files could not be put in place");
+        reject_copy(restore, status, "its files could not be put in place");
     } else if ((status = check_snapshot(restore)) != WG_OK) {
-        fail_partition(restore, status, "the snapshot does not fit its checksums");
+        reject_copy(restore, status, "the snapshot does not fit its checksums");
     } else if ((status = cut_log(restore, &cut)) != WG_OK) {
-        fail_partition(restore, status,
+        reject_copy(restore, status,
                        status == WG_NOT_FOUND || status == WG_INVALID
                            ? "the log does not contain the checkpoint"
                            : "the log cannot be read up to the checkpoint");
     } else if (!joins(restore, &cut)) {
-        fail_partition(restore, WG_GAP, "the log begins behind the snapshot");
+        reject_copy(restore, WG_GAP, "the log begins behind the snapshot");
     } else if ((status = sync_folders(restore)) != WG_OK) {
-        fail_partition(restore, status, "its files could not be stored");
+        reject_copy(restore, status, "its files could not be stored");
+    } else {
+        drop_tasks(restore);
+        restore->at++;
+        restore->phase = FIND;
     }
 }
 
@@ -364,43 +414,45 @@ static void finish(struct wg_restore *restore) {
 static void task_is_done(struct wg_restore *restore, struct wg_backup_task *task) {
     const char *reason;
     wg_status status = wg_backup_task_status(task, &reason);
-    if (status != WG_OK) {
-        struct wg_path copy = wg_path_join(restore->env, "", "");
-        size_t len = strlen(reason);
-        wg_path_add_bytes(restore->env, &copy, reason, len < 150 ? len : 150);
-        fail_partition(restore, status, copy.text);
-    } else if (restore->phase == FIND) {
-        restore->chosen = choose(restore);
-        if (restore->chosen == NULL) {
-            return;
+    struct wg_path kept = wg_path_join(restore->env, "", ""); /* outlives the task */
+    size_t len = strlen(reason);
+    wg_path_add_bytes(restore->env, &kept, reason, len < 150 ? len : 150);
+    if (restore->phase == FIND) {
+        /* One unreadable manifest does not spoil the other copies. */
+        const struct wg_backup_manifest *copy =
+            status == WG_OK || status == WG_CORRUPT ? take_copy(restore) : NULL;
+        if (copy == NULL && status != WG_OK) {
+            fail_partition(restore, status, kept.text);
+        } else {
+            choose(restore, copy);
         }
-        if (!fits(restore, &restore->chosen->snapshot) ||
-            !fits(restore, &restore->chosen->segments)) {
-            fail_partition(restore, WG_INVALID, "the backup has file names that are too long");
-            return;
-        }
-        restore->phase = FETCH;
+    } else if (status != WG_OK) {
+        reject_copy(restore, status, kept.text);
     } else {
         put_in_place(restore);
-        drop_tasks(restore);
-        restore->at++;
-        restore->phase = restore->phase == ENDED ? ENDED : FIND;
     }
 }
 
-/* The task that is needed now. */
-static struct wg_backup_task *task_of(struct wg_restore *restore) {
+static void begin_find(struct wg_restore *restore) {
     const struct wg_restore_options *o = &restore->options;
-    if (restore->finds == NULL) {
-        struct wg_backup_key key = {WG_BACKUP_ANY, partition(restore), o->checkpoint};
-        restore->finds = wg_backup_find(restore->env, &o->layout, key);
+    if (o->copies != NULL) {
+        choose(restore, take_copy(restore));
+        return;
     }
-    if (restore->phase == FETCH && restore->fetches == NULL) {
-        struct wg_path dir = folder_of(restore, FETCHED);
-        dir.text[dir.len - 1] = 0;
-        restore->fetches = wg_backup_fetch(restore->env, &o->layout, restore->chosen, dir.text);
+    struct wg_backup_key key = {WG_BACKUP_ANY, partition(restore), o->checkpoint};
+    restore->finds = wg_backup_find(restore->env, &o->layout, key);
+}
+
+static void begin_fetch(struct wg_restore *restore) {
+    if (!has_usable_names(restore)) {
+        reject_copy(restore, WG_INVALID, "the backup has file names that are too long or invalid");
+        return;
     }
-    return restore->phase == FETCH ? restore->fetches : restore->finds;
+    struct wg_backup_layout layout = restore->options.layout;
+    struct wg_path dir = folder_of(restore, FETCHED);
+    dir.text[dir.len - 1] = 0;
+    layout.dialect = copy_at(restore, restore->next_copy - 1).files;
+    restore->fetches = wg_backup_fetch(restore->env, &layout, restore->chosen, dir.text);
 }
 
 enum wg_backup_step wg_restore_next(struct wg_restore *restore, wg_time now,
@@ -413,7 +465,11 @@ enum wg_backup_step wg_restore_next(struct wg_restore *restore, wg_time now,
             finish(restore);
             break;
         }
-        struct wg_backup_task *task = task_of(restore);
+        struct wg_backup_task *task = restore->phase == FETCH ? restore->fetches : restore->finds;
+        if (task == NULL) {
+            (restore->phase == FETCH ? begin_fetch : begin_find)(restore);
+            continue;
+        }
         enum wg_backup_step step = wg_backup_task_next(task, now, ret_call, ret_wake);
         if (step != WG_BACKUP_DONE) {
             return step;

@@ -9,6 +9,12 @@
 
 #include "backup/backup_task.h"
 
+/* One broker's copy of one partition's backup. */
+struct wg_restore_copy {
+    const struct wg_backup_manifest *manifest;
+    enum wg_manifest_dialect files; /* the layout in which its files are stored */
+};
+
 struct wg_restore_options {
     struct wg_backup_layout layout;
     uint64_t checkpoint;
@@ -16,6 +22,12 @@ struct wg_restore_options {
     uint32_t partition_count;
     uint32_t cluster_partitions; /* must be as many as when the backup was taken */
     const char *root;            /* folder of the partitions' folders: "partitions" */
+    /* Optional, borrowed: the copies to choose from, in that order. NULL: they are looked up. */
+    const struct wg_restore_copy *copies;
+    uint32_t copy_count;
+    /* Optional: a copy is damaged, and the next one of its partition is tried. */
+    void (*on_damaged)(void *ctx, const struct wg_backup_manifest *manifest, const char *reason);
+    void *ctx;
 };
 
 struct wg_restore;

@@ -105,6 +105,9 @@ void backup_search_answered(struct wg_backup_task *task, struct backup_search *s
         struct wg_bytes text = wg_bytes_of(answer->content->bytes, answer->content->len);
         take_manifest(task, search, call, text);
     } else if (answer->result != WG_STORE_NOT_FOUND || list) {
+        if (task->status == WG_CORRUPT) {
+            task->status = WG_OK; /* CORRUPT would say that all other manifests were found */
+        }
         backup_note_answer(task, call, answer);
         search->failed = true;
     }

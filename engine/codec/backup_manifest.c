@@ -11,8 +11,10 @@
  *          F = {"files": [{"name": text}]}
  *   ID = {"nodeId", "partitionId", "checkpointId"}
  *   D  = {"snapshotId": text | null, "checkpointPosition", "numberOfPartitions", "brokerVersion"}
- *        and, since 8.8, "checkpointTimestamp" and "checkpointType", which are passed over
+ *        and, of newer brokers, "checkpointTimestamp", "checkpointType" and "firstLogPosition",
+ *        which are skipped
  *
+ * Since 8.9 statusCode can also be "deleted" or "DELETED".
  * The case of statusCode tells the dialects apart. A store's manifest may end in what a longer one
  * has left behind. Stricter than upstream, on purpose: a known field
  * or a file name that comes twice, and a name that is a path (restore would write there).
@@ -49,6 +51,8 @@ static const char *const field_names[2][FIELD_COUNT] = {
 static const char *const status_names[2][4] = {
     [WG_MANIFEST_S3] = {NULL, "failed", "in_progress", "completed"},
     [WG_MANIFEST_STORE] = {NULL, "FAILED", "IN_PROGRESS", "COMPLETED"}};
+static const char *const deleted_names[2] = {
+    [WG_MANIFEST_S3] = "deleted", [WG_MANIFEST_STORE] = "DELETED"};
 
 const char *wg_manifest_error_name(enum wg_manifest_error_code code) {
     static const char *const names[] = {
@@ -175,7 +179,8 @@ static bool check_descriptor(const struct wg_backup_manifest *manifest,
 static bool check_all(struct wg_env *env, const struct wg_backup_manifest *manifest,
                       struct wg_manifest_error *error) {
     if (manifest->status < WG_BACKUP_FAILED || manifest->status > WG_BACKUP_COMPLETED ||
-        manifest->dialect > WG_MANIFEST_STORE) {
+        manifest->dialect > WG_MANIFEST_STORE ||
+        (manifest->deleted && manifest->status != WG_BACKUP_FAILED)) {
         return refuse(error, WG_MANIFEST_STATUS, "there is no such status");
     }
     if (!wg_instant_is_valid(&manifest->created_at) ||
@@ -312,6 +317,7 @@ static bool take_descriptor_field(struct parse *p, uint32_t field) {
         return take_text(p, &m->broker_version);
     case 4:
     case 5:
+    case 6:
         return wg_json_skip_value(&p->r);
     default:
         return fail(p, WG_MANIFEST_UNKNOWN, "a descriptor has no such field");
@@ -320,7 +326,8 @@ static bool take_descriptor_field(struct parse *p, uint32_t field) {
 
 static bool take_descriptor(struct parse *p) {
     static const char *const names[] = {"snapshotId", "checkpointPosition", "numberOfPartitions",
-                                        "brokerVersion", "checkpointTimestamp", "checkpointType"};
+                                        "brokerVersion", "checkpointTimestamp", "checkpointType",
+                                        "firstLogPosition"};
     struct wg_bytes key;
     bool first = true;
     uint32_t seen = 0;
@@ -332,7 +339,7 @@ static bool take_descriptor(struct parse *p) {
         return false;
     }
     while (wg_json_next_member(&p->r, &first, &key)) {
-        if (!find_field(p, key, names, 6, &seen, &field) || !take_descriptor_field(p, field)) {
+        if (!find_field(p, key, names, 7, &seen, &field) || !take_descriptor_field(p, field)) {
             return false;
         }
     }
@@ -467,7 +474,9 @@ static bool take_status(struct parse *p) {
             return true;
         }
     }
-    return fail(p, WG_MANIFEST_STATUS, "there is no such status");
+    p->manifest->status = WG_BACKUP_FAILED;
+    p->manifest->deleted = wg_json_raw_is(raw, deleted_names[p->manifest->dialect]);
+    return p->manifest->deleted || fail(p, WG_MANIFEST_STATUS, "there is no such status");
 }
 
 static bool take_instant(struct parse *p, struct wg_instant *instant) {
@@ -729,7 +738,8 @@ static void put_field(struct wg_text *text, const struct wg_backup_manifest *m, 
     put_key(text, first, field_names[m->dialect][field]);
     switch (field) {
     case STATUS:
-        wg_text_string(text, wg_bytes_str(status_names[m->dialect][m->status]));
+        wg_text_string(text, wg_bytes_str(m->deleted ? deleted_names[m->dialect]
+                                                     : status_names[m->dialect][m->status]));
         break;
     case ID:
         put_id(text, m);

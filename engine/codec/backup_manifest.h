@@ -35,6 +35,7 @@ struct wg_backup_files {
 struct wg_backup_manifest {
     enum wg_manifest_dialect dialect;
     enum wg_backup_status status;
+    bool deleted; /* marked DELETED; the status is then FAILED, so that nothing restores it */
     uint32_t node_id, partition_id;
     int64_t checkpoint_id; /* >= 1 */
     bool has_descriptor;

@@ -6,7 +6,7 @@ wg_library(sim_cli
           exporter_files.c provenance.c run_dir_guard.c sweep_plan.c sweep_jobs.c sweep_ledger.c sweep_report.c
           words.c cmd_pages.c man_page.c completion.c
           cmd_diff.c cmd_doctor.c cmd_version.c cmd_worker.c cmd_exporters.c
-          cmd_backup.c cmd_restore.c restore_stage.c tree_disk.c backup_states.c backup_scratch.c backup_verify.c backup_journal.c backup_snapshot.c
+          cmd_backup.c cmd_restore.c restore_plan.c restore_stage.c tree_disk.c backup_states.c backup_scratch.c backup_verify.c backup_journal.c backup_snapshot.c
           cmd_record.c record_raft.c cmd_journal.c journal_files.c journal_print.c journal_writer.c json_stream.c json_value.c
           preload.c cmd_plugin.c cmd_plugin_bench.c cmd_plugin_info.c cmd_plugin_test.c cmd_plugin_fuzz.c
           cmd_plugin_libfuzzer.c

@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -17,6 +18,8 @@
 enum { FORGET_BYTES = 4 << 20 };
 static const struct wg_disk_ops *file_ops; /* of file_disk.c */
 static int temporary = -1;
+static const char *temporary_dir;
+static int write_error; /* errno of the last write that failed */
 static char reason[STORE_REASON_BYTES];
 
 static bool is_zero(const uint8_t *bytes, size_t len) {
@@ -25,8 +28,21 @@ static bool is_zero(const uint8_t *bytes, size_t len) {
 
 static wg_status write_or_skip(struct wg_disk *disk, wg_file file, uint64_t offset,
                                struct wg_buf *buf, uint32_t from, uint32_t len) {
-    return is_zero(buf->bytes + from, len) ? file_ops->resize(disk, file, offset + len)
-                                           : file_ops->write(disk, file, offset, buf, from, len);
+    errno = ENOSPC; /* a short write sets none */
+    wg_status status = is_zero(buf->bytes + from, len)
+                           ? file_ops->resize(disk, file, offset + len)
+                           : file_ops->write(disk, file, offset, buf, from, len);
+    write_error = status == WG_OK ? write_error : errno;
+    return status;
+}
+
+/* On a tmpfs, reading a hole of a mapped file takes space as well. */
+static void on_bus_error(int number) {
+    static const char message[] = "waggle: verification stopped: cannot read the temporary file; "
+                                  "TMPDIR is probably full\n";
+    ssize_t written = write(STDERR_FILENO, message, sizeof message - 1);
+    (void)number, (void)written;
+    _exit(CLI_USAGE);
 }
 
 /* Nothing here has to outlive the process. */
@@ -72,6 +88,9 @@ bool cli_scratch_open(struct cli_scratch *scratch, struct wg_env *env) {
         close(temporary);
         return false;
     }
+    temporary_dir = dir;
+    signal(SIGXFSZ, SIG_IGN);
+    signal(SIGBUS, on_bus_error);
     file_ops = env->disk_ops;
     ops = *file_ops;
     ops.open = open_file;
@@ -94,20 +113,29 @@ static void unmap(struct cli_scratch *scratch) {
 
 void cli_scratch_close(struct cli_scratch *scratch) {
     unmap(scratch);
+    signal(SIGBUS, SIG_DFL);
     close(scratch->file);
     cli_file_disk_close(scratch->env);
+}
+
+static const char *fail_locally(struct cli_scratch *scratch, int error) {
+    snprintf(scratch->failure, sizeof scratch->failure,
+             "cannot use a temporary file in %.300s: %s; TMPDIR needs space for the largest file "
+             "of the backup",
+             temporary_dir, strerror(error));
+    return scratch->failure;
 }
 
 static const char *map(struct cli_scratch *scratch) {
     struct stat info;
     if (fstat(scratch->file, &info) != 0) {
-        return strerror(errno);
+        return fail_locally(scratch, errno);
     }
     if (info.st_size > 0) {
         size_t bytes = (size_t)info.st_size;
         void *mapped = mmap(NULL, bytes, PROT_READ, MAP_SHARED, scratch->file, 0);
         if (mapped == MAP_FAILED) {
-            return strerror(errno);
+            return fail_locally(scratch, errno);
         }
         scratch->mapped = mapped;
         scratch->mapped_bytes = bytes;
@@ -122,11 +150,20 @@ const char *cli_scratch_fetch(struct cli_scratch *scratch, const struct wg_backu
     one.snapshot = (struct wg_backup_files){true, file, of_snapshot ? 1 : 0};
     one.segments = (struct wg_backup_files){true, file, of_snapshot ? 0 : 1};
     unmap(scratch);
+    if (scratch->failure[0] != 0) {
+        return scratch->failure;
+    }
     struct wg_backup_task *task =
         wg_backup_fetch(scratch->env, &scratch->layout, &one, "temporary");
     wg_status status = store_run_task(scratch->store, scratch->env, task, &why);
     snprintf(reason, sizeof reason, "%s", why);
     wg_backup_task_free(task);
+    if (write_error != 0) {
+        return fail_locally(scratch, write_error);
+    }
+    if (status == WG_IO) {
+        snprintf(scratch->failure, sizeof scratch->failure, "the store cannot be read: %s", reason);
+    }
     return status == WG_OK ? map(scratch) : reason;
 }
 

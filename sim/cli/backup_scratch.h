@@ -15,6 +15,9 @@ struct cli_scratch {
     int file;
     const uint8_t *mapped;
     size_t mapped_bytes, forgotten;
+    /* Not empty: the store or TMPDIR has failed, which says nothing about the backup. No further
+     * file is fetched. */
+    char failure[STORE_REASON_BYTES + 100];
 };
 
 /* False after a complaint. */

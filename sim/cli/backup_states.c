@@ -1,6 +1,7 @@
 /* See backup_states.h. The best copy counts for a partition: COMPLETED, then IN_PROGRESS, then
- * FAILED. Over all partitions the first of these that fits:
+ * DELETED, then FAILED. Over all partitions the first of these that fits:
  *
+ *   DELETED      one partition is
  *   FAILED       one partition is
  *   INCOMPLETE   one has no manifest, and another has
  *   IN_PROGRESS  one is
@@ -24,6 +25,12 @@ const char *cli_backup_status_name(enum wg_backup_status status) {
     return names[status];
 }
 
+static const char *state_of_copy(const struct wg_backup_manifest *copy) {
+    return copy != NULL && copy->deleted
+               ? "DELETED"
+               : cli_backup_status_name(copy == NULL ? WG_BACKUP_DOES_NOT_EXIST : copy->status);
+}
+
 static void *taken(void *memory) {
     if (memory == NULL) {
         fputs("waggle: out of memory\n", stderr);
@@ -41,6 +48,9 @@ static uint32_t partitions_of(const struct wg_backup_manifest *manifest) {
 static const char *state_of(const struct cli_backup *backup) {
     uint32_t of[4] = {0};
     for (uint32_t i = 0; i < backup->partitions; i++) {
+        if (backup->best[i] != NULL && backup->best[i]->deleted) {
+            return "DELETED";
+        }
         of[backup->best[i] == NULL ? WG_BACKUP_DOES_NOT_EXIST : backup->best[i]->status]++;
     }
     return of[WG_BACKUP_FAILED] > 0           ? "FAILED"
@@ -69,7 +79,8 @@ static struct cli_backup gather(const struct wg_backup_manifest **manifests, uin
     backup.best = taken(calloc(backup.partitions, sizeof(struct wg_backup_manifest *)));
     for (uint32_t i = 0; i < count; i++) {
         const struct wg_backup_manifest **best = &backup.best[manifests[i]->partition_id - 1];
-        if (*best == NULL || (*best)->status < manifests[i]->status) {
+        if (*best == NULL || (*best)->status < manifests[i]->status ||
+            ((*best)->status == manifests[i]->status && manifests[i]->deleted)) {
             *best = manifests[i];
         }
     }
@@ -179,7 +190,7 @@ static void print_partition(uint32_t number, const struct wg_backup_manifest *be
         return;
     }
     fprintf(out, "  partition %" PRIu32 ": %s, broker %" PRIu32, number,
-            cli_backup_status_name(best->status), best->node_id);
+            state_of_copy(best), best->node_id);
     if (best->has_descriptor) {
         fputs(" (", out);
         print_bytes(best->broker_version, out);
@@ -211,9 +222,7 @@ static json_t *text_json(struct wg_bytes text) {
 
 static json_t *partition_json(uint32_t number, const struct wg_backup_manifest *best) {
     char time[TIME_BYTES];
-    enum wg_backup_status status = best == NULL ? WG_BACKUP_DOES_NOT_EXIST : best->status;
-    json_t *json = json_pack("{s:i,s:s}", "partitionId", (int)number, "state",
-                             cli_backup_status_name(status));
+    json_t *json = json_pack("{s:i,s:s}", "partitionId", (int)number, "state", state_of_copy(best));
     if (best == NULL) {
         return json;
     }

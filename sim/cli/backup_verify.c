@@ -11,6 +11,9 @@ void cli_backup_found(struct cli_backup_check *check, struct wg_bytes file, cons
                       ...) {
     char what[STORE_REASON_BYTES];
     va_list values;
+    if (check->scratch->failure[0] != 0) {
+        return; /* files are missing for a reason that is not the backup's */
+    }
     va_start(values, format);
     vsnprintf(what, sizeof what, format, values);
     va_end(values);

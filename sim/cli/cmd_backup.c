@@ -4,7 +4,7 @@
 #include "sim/cli/backup_verify.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/host_env.h"
-#include "sim/store/run_task.h"
+#include "sim/store/catalog.h"
 #include "sim/store/settings.h"
 #include "sim/store/unpack.h"
 
@@ -25,7 +25,7 @@ struct arguments {
 static const struct cli_option options[] = {
     {"store", 0, "DIR", "a folder with backups"},
     {"config", 0, "FILE",
-     "the broker's YAML file; without either, ZEEBE_BROKER_DATA_BACKUP_... count"},
+     "the broker's application.yaml; variables such as ZEEBE_BROKER_DATA_BACKUP_STORE override it"},
     {"format", 0, "FORMAT", "human (default) or json"},
 };
 
@@ -62,10 +62,17 @@ struct source {
     struct wg_env env;
     struct store_settings settings;
     struct cli_scratch scratch;
-    struct wg_backup_task *find;
+    struct store_catalog catalog;
     struct cli_backups backups;
     bool unreadable; /* a manifest is; it was complained about */
 };
+
+/* Names of objects and a server's messages must not steer a terminal. */
+static void complain(const char *lead, const char *text) {
+    fprintf(stderr, "waggle: %s", lead);
+    wg_print_safe(text, stderr);
+    fputc('\n', stderr);
+}
 
 /* --- list and status -------------------------------------------------------------------------- */
 
@@ -78,6 +85,10 @@ static int print_json(json_t *json, int status) {
 
 static int list(const struct source *source, bool json) {
     int status = source->unreadable ? CLI_FAILED : CLI_OK;
+    if (!json && source->unreadable && source->backups.count == 0) {
+        puts("no readable backups");
+        return status;
+    }
     if (!json) {
         cli_backup_print_list(&source->backups, stdout);
         return status;
@@ -131,14 +142,14 @@ static void on_finding(void *ctx, const struct wg_backup_manifest *manifest, str
 
 /* Every copy of a partition counts: a restore may take any of them. */
 static void verify_copies(struct source *source, int64_t id, struct verification *verification) {
-    uint32_t count;
-    const struct wg_backup_manifest *manifests = wg_backup_task_found(source->find, &count);
-    for (uint32_t i = 0; i < count; i++) {
+    const struct wg_backup_manifest *manifests = source->catalog.manifests;
+    for (uint32_t i = 0; i < source->catalog.count && source->scratch.failure[0] == 0; i++) {
         struct cli_backup_check check = {.scratch = &source->scratch,
                                          .manifest = &manifests[i],
                                          .finding = on_finding,
                                          .ctx = verification};
         if (manifests[i].checkpoint_id == id && manifests[i].status == WG_BACKUP_COMPLETED) {
+            source->scratch.layout.dialect = store_catalog_locate(&source->catalog, &manifests[i]);
             cli_backup_verify(&check);
             verification->copies++;
             verification->bytes += check.bytes;
@@ -165,6 +176,18 @@ static int sum_up(struct verification *verification, uint32_t backups, bool fail
     return status;
 }
 
+/* No summary: it would claim that the rest was checked. Damage that was found before stands. */
+static int stop(struct verification *verification, const char *failure) {
+    int status = verification->found > 0 ? CLI_FAILED : CLI_USAGE;
+    complain("verification stopped: ", failure);
+    if (verification->findings == NULL || verification->found == 0) {
+        json_decref(verification->findings);
+        return status;
+    }
+    return print_json(json_pack("{s:b,s:o}", "incomplete", 1, "findings", verification->findings),
+                      status);
+}
+
 /* One backup, which then has to be complete, or all that are. */
 static int verify(struct source *source, const struct cli_backup *only, bool json) {
     struct verification verification = {.findings = json ? json_array() : NULL};
@@ -174,7 +197,7 @@ static int verify(struct source *source, const struct cli_backup *only, bool jso
     if (!cli_scratch_open(&source->scratch, &env)) {
         return CLI_USAGE;
     }
-    for (uint32_t i = 0; i < source->backups.count; i++) {
+    for (uint32_t i = 0; i < source->backups.count && source->scratch.failure[0] == 0; i++) {
         const struct cli_backup *backup = &source->backups.items[i];
         bool complete = strcmp(backup->state, "COMPLETED") == 0;
         if (complete && (only == NULL || only == backup)) {
@@ -186,22 +209,11 @@ static int verify(struct source *source, const struct cli_backup *only, bool jso
         }
     }
     cli_scratch_close(&source->scratch);
-    return sum_up(&verification, backups, failed);
+    return source->scratch.failure[0] != 0 ? stop(&verification, source->scratch.failure)
+                                           : sum_up(&verification, backups, failed);
 }
 
 /* --- the store -------------------------------------------------------------------------------- */
-
-/* A folder is laid out as Zeebe's store in a directory, or is a copy of a bucket. */
-static enum wg_manifest_dialect layout_of(struct store *store) {
-    struct wg_store_answer answer;
-    struct wg_store_call call = {.kind = WG_STORE_LIST, .key = "manifests/"};
-    store_call(store, &call, &answer);
-    bool has_manifests = answer.result == WG_STORE_OK && answer.name_count > 0;
-    call.key = "";
-    store_call(store, &call, &answer);
-    bool has_any = answer.result == WG_STORE_OK && answer.name_count > 0;
-    return has_manifests || !has_any ? WG_MANIFEST_STORE : WG_MANIFEST_S3;
-}
 
 static bool open_store(const struct arguments *arguments, struct source *source) {
     char why[STORE_REASON_BYTES] = "";
@@ -209,48 +221,64 @@ static bool open_store(const struct arguments *arguments, struct source *source)
     const char *const *environment = (const char *const *)environ;
     if (arguments->dir != NULL) {
         scratch->store = store_open_folder(&source->env, arguments->dir, why);
-        if (scratch->store != NULL) {
-            scratch->layout =
-                (struct wg_backup_layout){layout_of(scratch->store), "", &store_unpack};
-        }
+        scratch->layout = (struct wg_backup_layout){WG_MANIFEST_STORE, "", &store_unpack};
     } else if (store_settings_read(&source->settings, arguments->config, environment, why)) {
         scratch->store = store_open(&source->env, &source->settings, &scratch->layout, why);
     }
     if (scratch->store == NULL) {
-        cli_usage_error("%s", why);
+        complain("", why);
     }
     return scratch->store != NULL;
 }
 
+/* False if the result would leave out backups in an unknown layout. One that was asked for by its
+ * ID, and found, is not affected by them. */
+static bool check_layout(const struct arguments *arguments, struct source *source) {
+    struct store_catalog *catalog = &source->catalog;
+    bool found = arguments->id != 0 && catalog->count > 0;
+    if (store_catalog_has_unknown_layout(catalog)) {
+        complain(found ? "warning: " : "", catalog->reason);
+        return found;
+    }
+    if (!found && catalog->survey.elsewhere[0] != 0) {
+        complain("warning: a manifest under another base path is not read: ",
+                 catalog->survey.elsewhere);
+    }
+    return true;
+}
+
 static bool open_source(const struct arguments *arguments, struct source *source) {
-    const char *reason;
+    struct store_catalog *catalog = &source->catalog;
     source->env = cli_host_env();
     if (!open_store(arguments, source)) {
         return false;
     }
+    catalog->store = source->scratch.store;
+    catalog->env = &source->env;
+    catalog->layout = source->scratch.layout;
     /* Only the manifests that are asked for are read: there may be thousands. */
     struct wg_backup_key key = {WG_BACKUP_ANY, WG_BACKUP_ANY,
                                 arguments->id == 0 ? WG_BACKUP_ANY : arguments->id};
-    source->find = wg_backup_find(&source->env, &source->scratch.layout, key);
-    wg_status status = store_run_task(source->scratch.store, &source->env, source->find, &reason);
+    wg_status status = store_catalog_add(catalog, key);
     if (status != WG_OK) {
-        cli_usage_error("%s", reason);
+        complain("", catalog->reason);
     }
-    uint32_t count;
-    const struct wg_backup_manifest *manifests = wg_backup_task_found(source->find, &count);
-    source->backups = cli_backups_of(manifests, count);
+    source->backups = cli_backups_of(catalog->manifests, catalog->count);
     source->unreadable = status == WG_CORRUPT;
-    return status == WG_OK || status == WG_CORRUPT;
+    return status != WG_IO && check_layout(arguments, source);
 }
 
 static void close_source(struct source *source) {
     cli_backups_free(&source->backups);
-    wg_backup_task_free(source->find);
+    store_catalog_free(&source->catalog);
     store_free(source->scratch.store);
 }
 
 static int act(const struct arguments *arguments, struct source *source) {
     const struct cli_backup *backup = cli_backup_by_id(&source->backups, arguments->id);
+    if (source->unreadable && source->backups.count == 0 && arguments->id_text != NULL) {
+        return CLI_FAILED; /* the backup exists, but none of its manifests can be read */
+    }
     if (arguments->id_text != NULL && backup == NULL) {
         fprintf(stderr, "waggle: there is no backup %" PRIu64 "\n", arguments->id);
         return CLI_NOTHING;

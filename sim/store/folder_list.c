@@ -119,7 +119,9 @@ static bool visit(struct listing *listing, int dir, char *name) {
     }
     name[len - 1] = 0;
     int inner = openat(dir, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    return inner < 0 ? errno == ENOENT : walk(listing, inner);
+    /* A volume's lost+found belongs to root. */
+    return inner < 0 ? errno == ENOENT || strcmp(listing->path, "lost+found/") == 0
+                     : walk(listing, inner);
 }
 
 /* Closes `dir`. */

@@ -1,6 +1,6 @@
-/* S3 and what speaks like it, over HTTP with signed requests. Pages of a list go on behind the last
- * name, so that no token has to be kept. Conditions of a PUT are headers; a server that says it
- * does not implement them gets none from then on. */
+/* S3 and what speaks like it, over HTTP with signed requests. A listing continues after the last
+ * name; only after an empty page is the continuation token needed. Conditions of a PUT are headers;
+ * a server that says it does not implement them gets none from then on. */
 #include "sim/store/aws_sign.h"
 #include "sim/store/http.h"
 #include "sim/store/s3_xml.h"
@@ -21,7 +21,10 @@ enum {
     MOST_PARTS = 10000,
     ETAG_BYTES = 128,
     MOST_XML = 16 << 20,
-    HEADER_BYTES = 2304
+    HEADER_BYTES = 2304,
+    ADDRESS_BYTES = 2048,
+    MOST_EMPTY_PAGES = 100000,
+    SECRET_PIECE = 12 /* so many bytes of a secret are hidden wherever they occur */
 };
 
 struct s3_upload {
@@ -35,9 +38,10 @@ struct s3 {
     struct store store;
     const struct store_settings *settings;
     struct http *http;
-    char origin[STORE_SETTING_BYTES + 80]; /* scheme and host */
-    char host[STORE_SETTING_BYTES + 80];
-    char root[STORE_SETTING_BYTES * 2]; /* path before the key, encoded */
+    char origin[ADDRESS_BYTES + 80]; /* scheme and host */
+    char host[ADDRESS_BYTES + 80];
+    char root[ADDRESS_BYTES * 2]; /* path before the key, encoded */
+    char token_header[STORE_SETTING_BYTES + 32]; /* "" without a session token */
     bool without_conditions;
     uint64_t last_upload;
     struct s3_upload uploads[MOST_UPLOADS];
@@ -65,8 +69,7 @@ static void time_now(char out[static AWS_TIME_TEXT]) {
 
 /* "name:value" as a header line and to be signed: they differ in a blank that nobody counts. */
 static bool sign(const struct s3 *s3, const struct request *request, const char *path,
-                 char headers[static 5][HEADER_BYTES]) {
-    const char *token = s3->settings->values[STORE_SESSION_TOKEN];
+                 char headers[static 4][HEADER_BYTES]) {
     char when[AWS_TIME_TEXT];
     char hash[AWS_HASH_TEXT];
     char authorization[AWS_AUTHORIZATION];
@@ -75,19 +78,18 @@ static bool sign(const struct s3 *s3, const struct request *request, const char 
     snprintf(headers[0], HEADER_BYTES, "host:%s", s3->host);
     snprintf(headers[1], HEADER_BYTES, "x-amz-content-sha256:%s", hash);
     snprintf(headers[2], HEADER_BYTES, "x-amz-date:%s", when);
-    snprintf(headers[3], HEADER_BYTES, "x-amz-security-token:%s", token);
     struct aws_request signing = {.method = request->method,
                                   .path = path,
                                   .query = request->query,
                                   .headers = {headers[0], headers[1], headers[2],
-                                              token[0] == 0 ? NULL : headers[3]},
+                                              s3->token_header[0] == 0 ? NULL : s3->token_header},
                                   .body_hash = hash,
                                   .time = when};
     struct aws_credentials credentials = {s3->settings->values[STORE_REGION],
                                           s3->settings->values[STORE_ACCESS_KEY],
                                           s3->settings->values[STORE_SECRET_KEY]};
     bool good = aws_sign(&signing, &credentials, authorization);
-    snprintf(headers[4], HEADER_BYTES, "authorization:%s", authorization);
+    snprintf(headers[3], HEADER_BYTES, "authorization:%s", authorization);
     return good;
 }
 
@@ -95,7 +97,7 @@ static void send(struct s3 *s3, const struct request *request, const char *key,
                  struct http_answer *answer) {
     char path[URL_BYTES];
     char url[2 * URL_BYTES];
-    char headers[5][HEADER_BYTES];
+    char headers[4][HEADER_BYTES];
     const char *lines[8];
     uint32_t count = 0;
     /* The bucket itself has no slash behind it: some servers sign it so. */
@@ -103,10 +105,11 @@ static void send(struct s3 *s3, const struct request *request, const char *key,
     bool good = aws_encode(path, sizeof path, key, 0) && sign(s3, request, path, headers);
     snprintf(url, sizeof url, "%s%s%s%s", s3->origin, path, request->query[0] == 0 ? "" : "?",
              request->query);
-    for (uint32_t i = 0; i < 5; i++) {
-        if (i != 3 || s3->settings->values[STORE_SESSION_TOKEN][0] != 0) {
-            lines[count++] = headers[i];
-        }
+    for (uint32_t i = 0; i < 4; i++) {
+        lines[count++] = headers[i];
+    }
+    if (s3->token_header[0] != 0) {
+        lines[count++] = s3->token_header;
     }
     for (uint32_t i = 0; i < 2; i++) {
         if (request->extra[i][0] != 0) {
@@ -114,12 +117,14 @@ static void send(struct s3 *s3, const struct request *request, const char *key,
         }
     }
     lines[count] = NULL;
+    const char *ca_file = s3->settings->values[STORE_CA_FILE];
     struct http_request sent = {.method = request->method,
                                 .url = url,
                                 .headers = lines,
                                 .body = request->body,
                                 .body_bytes = request->body_bytes,
-                                .most_bytes = request->most_bytes};
+                                .most_bytes = request->most_bytes,
+                                .ca_file = ca_file[0] == 0 ? NULL : ca_file};
     *answer = (struct http_answer){.outcome = HTTP_IN_VAIN, .error = "a name or a key is too long"};
     if (good) {
         http_send(s3->http, &sent, answer);
@@ -129,11 +134,20 @@ static void send(struct s3 *s3, const struct request *request, const char *key,
 
 /* --- answers ---------------------------------------------------------------------------------- */
 
-/* Whatever a server repeats, secrets go no further. */
+/* Whatever a server repeats, secrets go no further. Its message may have been truncated in the
+ * middle of one, so pieces of a secret are hidden too, and its beginning at the end of the text. */
 static void hide(char *text, const char *secret) {
-    size_t len = strlen(secret);
-    for (char *at = len < 4 ? NULL : strstr(text, secret); at != NULL; at = strstr(at, secret)) {
-        memset(at, '*', len);
+    size_t len = strlen(secret), total = strlen(text), hidden_until = 0;
+    size_t piece = len < SECRET_PIECE ? len : SECRET_PIECE;
+    for (size_t at = 0; len >= 4 && at < total; at++) {
+        size_t left = total - at;
+        if (left >= piece ? memmem(secret, len, text + at, piece) != NULL
+                          : left >= 4 && memcmp(secret, text + at, left) == 0) {
+            hidden_until = at + piece;
+        }
+        if (at < hidden_until) {
+            text[at] = '*';
+        }
     }
 }
 
@@ -266,24 +280,42 @@ static bool add_parameter(struct request *request, const char *name, const char 
     return (size_t)added < QUERY_BYTES - len && aws_encode(request->query, QUERY_BYTES, value, 1);
 }
 
-static uint8_t list(struct s3 *s3, const struct wg_store_call *call,
-                    struct wg_store_answer *ret_answer) {
+/* Reads one page into s3->page. `token` is NULL for the first. The names are in byte order. */
+static uint8_t list_page(struct s3 *s3, const struct wg_store_call *call, const char *token) {
     struct http_answer answer;
     struct request request = {.method = "GET", .most_bytes = MOST_XML};
     const char *after = call->after == NULL ? "" : call->after;
-    snprintf(request.query, QUERY_BYTES, "encoding-type=url&list-type=2&max-keys=%d",
-             S3_PAGE_NAMES);
-    bool fits = add_parameter(&request, "prefix", call->key) &&
+    char most[16];
+    snprintf(most, sizeof most, "%d", S3_PAGE_NAMES);
+    bool fits = (token == NULL || add_parameter(&request, "continuation-token", token)) &&
+                add_parameter(&request, "encoding-type", "url") &&
+                add_parameter(&request, "list-type", "2") &&
+                add_parameter(&request, "max-keys", most) &&
+                add_parameter(&request, "prefix", call->key) &&
                 (after[0] == 0 || add_parameter(&request, "start-after", after));
     uint8_t result = fits ? ask(s3, &request, "", &answer)
                           : say(s3, WG_STORE_DENIED, "the name is too long", "");
     if (result == WG_STORE_NOT_FOUND) {
         return say(s3, WG_STORE_DENIED, "there is no such bucket", "");
     }
-    if (result == WG_STORE_OK &&
-        !s3_read_list(answer.body, answer.body_bytes, after, &s3->page)) {
+    if (result == WG_STORE_OK && !s3_read_list(answer.body, answer.body_bytes, after, &s3->page) &&
+        (s3->page.token == NULL || (token != NULL && strcmp(token, s3->page.token) == 0))) {
         return say(s3, WG_STORE_DENIED, "the answer is no list of objects that can be followed",
                    "");
+    }
+    return result;
+}
+
+static uint8_t list(struct s3 *s3, const struct wg_store_call *call,
+                    struct wg_store_answer *ret_answer) {
+    uint8_t result = list_page(s3, call, NULL);
+    for (uint32_t pages = 1; result == WG_STORE_OK && s3->page.token != NULL; pages++) {
+        struct s3_page empty = s3->page;
+        s3->page = (struct s3_page){0};
+        result = pages < MOST_EMPTY_PAGES
+                     ? list_page(s3, call, empty.token)
+                     : say(s3, WG_STORE_DENIED, "the listing has only empty pages", "");
+        s3_page_free(&empty);
     }
     ret_answer->names = (const char *const *)s3->page.names;
     ret_answer->name_count = s3->page.count;
@@ -458,6 +490,7 @@ static void s3_free(struct store *store) {
     wg_buf_unref(s3->content);
     s3_page_free(&s3->page);
     http_free(s3->http);
+    explicit_bzero(s3->token_header, sizeof s3->token_header);
     free(s3);
 }
 
@@ -473,8 +506,11 @@ static bool can_stand_before(const char *bucket, const char *host, bool secure) 
 static const char *set_address(struct s3 *s3) {
     const char *bucket = s3->settings->values[STORE_BUCKET];
     const char *region = s3->settings->values[STORE_REGION];
-    char endpoint[STORE_SETTING_BYTES];
-    snprintf(endpoint, sizeof endpoint, "%s", s3->settings->values[STORE_ENDPOINT]);
+    char endpoint[ADDRESS_BYTES];
+    if (snprintf(endpoint, sizeof endpoint, "%s", s3->settings->values[STORE_ENDPOINT]) >=
+        ADDRESS_BYTES) {
+        return "the endpoint is too long";
+    }
     if (endpoint[0] == 0) {
         snprintf(endpoint, sizeof endpoint, "https://s3.%.100s.amazonaws.com%s", region,
                  strncmp(region, "cn-", 3) == 0 ? ".cn" : "");
@@ -491,7 +527,7 @@ static const char *set_address(struct s3 *s3) {
         path_len--;
     }
     bool in_path = strcasecmp(s3->settings->values[STORE_PATH_STYLE], "true") == 0;
-    char name[STORE_SETTING_BYTES];
+    char name[ADDRESS_BYTES];
     snprintf(name, sizeof name, "%.*s", (int)(path - host), host);
     in_path = in_path || !can_stand_before(bucket, name, secure);
     snprintf(s3->host, sizeof s3->host, "%.70s%s%s", in_path ? "" : bucket, in_path ? "" : ".",
@@ -510,6 +546,10 @@ struct store *store_open_s3(struct wg_env *env, const struct store_settings *set
         s3->store = (struct store){env, s3_call, s3_free};
         s3->settings = settings;
         wrong = set_address(s3);
+        if (settings->values[STORE_SESSION_TOKEN][0] != 0) {
+            snprintf(s3->token_header, sizeof s3->token_header, "x-amz-security-token:%s",
+                     settings->values[STORE_SESSION_TOKEN]);
+        }
     }
     if (wrong == NULL) {
         s3->http = http_new(&wrong);

@@ -102,6 +102,9 @@ bool s3_read_list(const void *xml, size_t len, const char *after, struct s3_page
             free(name);
         }
     }
+    if (ret_page->count == 0 && ret_page->more && !child_is(root, "NextContinuationToken", "")) {
+        ret_page->token = text_of(root, "NextContinuationToken");
+    }
     xmlFreeDoc(doc);
     qsort(ret_page->names, ret_page->count, sizeof *ret_page->names, by_bytes);
     return ret_page->count > 0 || !ret_page->more;
@@ -112,6 +115,7 @@ void s3_page_free(struct s3_page *page) {
         free(page->names[i]);
     }
     free(page->names);
+    free(page->token);
     *page = (struct s3_page){0};
 }
 

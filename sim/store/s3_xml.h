@@ -12,9 +12,10 @@ struct s3_page {
     char **names; /* in byte order */
     uint32_t count;
     bool more;
+    char *token; /* the continuation token of a page that has no names although there are more */
 };
-/* The names of a ListBucketResult behind `after`. False: it is none, or leads no further although
- * there is more. Free the page in any case. */
+/* The names of a ListBucketResult behind `after`. False: it is none, or has no names although
+ * there are more. Free the page in any case. */
 bool s3_read_list(const void *xml, size_t len, const char *after, struct s3_page *ret_page);
 void s3_page_free(struct s3_page *page);
 

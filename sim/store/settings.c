@@ -1,249 +1,148 @@
-/* See settings.h. Names are compared without case, dashes and underscores, as Spring does when it
- * binds them: `bucketName`, `bucket-name` and ..._BUCKETNAME mean the same. Of a file with several
- * documents, later ones go first, and those for a profile do not count. */
+/* See settings.h. */
 #include "sim/store/settings.h"
 
 #include "sim/store/unpack.h"
 
-#include <yaml.h>
-
-#include <ctype.h>
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#define PREFIX "zeebe.broker."
-enum { PATH_BYTES = 256, MOST_DEPTH = 24, NAME_BYTES = 64 };
+static const struct {
+    const char *name;
+    const char *key;  /* below each of the prefixes; NULL: only variables of AWS set it */
+    const char *kind; /* of the stores that use it; NULL: all */
+    bool is_secret;
+} rows[STORE_SETTING_COUNT] = {
+    [STORE_STORE] = {"store", "store", NULL, false},
+    [STORE_FOLDER] = {"store directory", "filesystem.base-path", "FILESYSTEM", false},
+    [STORE_BUCKET] = {"bucket", "s3.bucket-name", "S3", false},
+    [STORE_BASE_PATH] = {"base path", "s3.base-path", "S3", false},
+    [STORE_ENDPOINT] = {"endpoint", "s3.endpoint", "S3", false},
+    [STORE_REGION] = {"region", "s3.region", "S3", false},
+    [STORE_PATH_STYLE] = {"path-style access", "s3.force-path-style-access", "S3", false},
+    [STORE_CA_FILE] = {"CA certificates", NULL, "S3", false},
+    [STORE_ACCESS_KEY] = {"access key", "s3.access-key", "S3", true},
+    [STORE_SECRET_KEY] = {"secret key", "s3.secret-key", "S3", true},
+    [STORE_SESSION_TOKEN] = {"session token", NULL, "S3", true}};
 
-static const char *const keys[STORE_SETTING_COUNT] = {
-#define KEY(name, key) [STORE_##name] = (key),
-    STORE_SETTINGS(KEY)
-#undef KEY
-};
+/* The newest comes first, and wins. */
+static const char *const prefixes[] = {"camunda.data.primary-storage.backup", "camunda.data.backup",
+                                       "zeebe.broker.data.backup"};
+enum { PREFIX_COUNT = sizeof prefixes / sizeof prefixes[0] };
 
-/* --- the environment -------------------------------------------------------------------------- */
+const char *store_setting_name(enum store_setting setting) { return rows[setting].name; }
 
-static const char *variable(const char *const *environment, const char *name, size_t len) {
-    for (const char *const *each = environment; *each != NULL; each++) {
-        if (strncmp(*each, name, len) == 0 && (*each)[len] == '=') {
-            return *each + len + 1;
-        }
-    }
-    return "";
+const char *store_setting_shown(const struct store_settings *settings, enum store_setting setting) {
+    return rows[setting].is_secret ? "(hidden)" : settings->values[setting];
 }
 
-/* Letters and digits alone; whole names are short. */
-static void squeeze(const char *from, size_t len, char out[static PATH_BYTES]) {
-    size_t to = 0;
-    for (size_t i = 0; i < len && to + 1 < PATH_BYTES; i++) {
-        if (isalnum((unsigned char)from[i])) {
-            out[to++] = (char)tolower((unsigned char)from[i]);
-        }
+/* --- reading ---------------------------------------------------------------------------------- */
+
+/* Frees the value's text. */
+static bool set(struct store_settings *settings, enum store_setting setting,
+                struct store_value *value, char why[static STORE_REASON_BYTES]) {
+    int len = snprintf(settings->values[setting], STORE_SETTING_BYTES, "%s",
+                       value->text == NULL ? "" : value->text);
+    memcpy(settings->origins[setting], value->origin, STORE_ORIGIN_BYTES);
+    free(value->text);
+    if (len >= STORE_SETTING_BYTES) {
+        snprintf(why, STORE_REASON_BYTES, "%.280s: the value is too long", value->origin);
     }
-    out[to] = 0;
+    return len < STORE_SETTING_BYTES;
 }
 
-/* False: it is too long. */
-static bool set(struct store_settings *settings, uint32_t setting, const char *value) {
-    size_t len = strlen(value);
-    bool fits = len < STORE_SETTING_BYTES;
-    memcpy(settings->values[setting], fits ? value : "", fits ? len + 1 : 1);
-    return fits;
+static bool read_setting(struct store_settings *settings, struct sim_spring_config *config,
+                         enum store_setting setting, char why[static STORE_REASON_BYTES]) {
+    char names[PREFIX_COUNT][96];
+    const char *keys[PREFIX_COUNT + 1] = {NULL};
+    struct store_value value;
+    for (size_t i = 0; i < PREFIX_COUNT; i++) {
+        snprintf(names[i], sizeof names[i], "%s.%s", prefixes[i], rows[setting].key);
+        keys[i] = names[i];
+    }
+    return store_value_read(config, keys, rows[setting].is_secret, &value, why) &&
+           set(settings, setting, &value, why);
 }
 
-static bool read_environment(struct store_settings *settings, const char *const *environment) {
-    bool good = true;
-    for (const char *const *each = environment; *each != NULL; each++) {
-        const char *equals = strchr(*each, '=');
-        char name[PATH_BYTES];
-        char key[PATH_BYTES];
-        squeeze(*each, equals == NULL ? 0 : (size_t)(equals - *each), name);
-        for (uint32_t i = 0; i < STORE_SETTING_COUNT && strncmp(name, "zeebe", 5) == 0; i++) {
-            char full[PATH_BYTES];
-            snprintf(full, sizeof full, PREFIX "%s", keys[i]);
-            squeeze(full, strlen(full), key);
-            if (keys[i][0] != 0 && strcmp(name, key) == 0) {
-                good = set(settings, i, equals + 1) && good;
-            }
+/* These variables are not Spring's: their names are exact, and they have no placeholders. */
+static void read_variable(struct store_settings *settings, const struct sim_spring_config *config,
+                          enum store_setting setting, const char *name) {
+    for (size_t i = 0; i < config->count && settings->values[setting][0] == 0; i++) {
+        const json_t *value = json_object_get(config->sources[i].values, name);
+        if (config->sources[i].is_environment && json_string_length(value) > 0) {
+            snprintf(settings->values[setting], STORE_SETTING_BYTES, "%s",
+                     json_string_value(value));
+            snprintf(settings->origins[setting], STORE_ORIGIN_BYTES, "variable %s", name);
         }
     }
-    return good;
 }
 
 /* What the broker's own settings leave open. A key without its secret does not count. */
-static bool read_aws(struct store_settings *settings, const char *const *environment) {
-    bool good = true;
-    if (settings->values[STORE_REGION][0] == 0) {
-        const char *region = variable(environment, "AWS_REGION", 10);
-        good = set(settings, STORE_REGION,
-                   region[0] != 0 ? region : variable(environment, "AWS_DEFAULT_REGION", 18));
-    }
+static void read_aws(struct store_settings *settings, const struct sim_spring_config *config) {
+    read_variable(settings, config, STORE_REGION, "AWS_REGION");
+    read_variable(settings, config, STORE_REGION, "AWS_DEFAULT_REGION");
+    read_variable(settings, config, STORE_ENDPOINT, "AWS_ENDPOINT_URL_S3");
+    read_variable(settings, config, STORE_ENDPOINT, "AWS_ENDPOINT_URL");
+    read_variable(settings, config, STORE_CA_FILE, "AWS_CA_BUNDLE");
+    read_variable(settings, config, STORE_CA_FILE, "CURL_CA_BUNDLE");
+    read_variable(settings, config, STORE_CA_FILE, "SSL_CERT_FILE");
     if (settings->values[STORE_ACCESS_KEY][0] == 0 || settings->values[STORE_SECRET_KEY][0] == 0) {
-        good = set(settings, STORE_ACCESS_KEY, variable(environment, "AWS_ACCESS_KEY_ID", 17)) &&
-               set(settings, STORE_SECRET_KEY,
-                   variable(environment, "AWS_SECRET_ACCESS_KEY", 21)) &&
-               set(settings, STORE_SESSION_TOKEN, variable(environment, "AWS_SESSION_TOKEN", 17)) &&
-               good;
-    }
-    return good;
-}
-
-/* --- the file --------------------------------------------------------------------------------- */
-
-struct reading {
-    struct store_settings settings; /* of one document */
-    const char *const *environment;
-    yaml_document_t *document;
-    bool for_profile, good;
-};
-
-/* A value with each ${NAME} or ${NAME:default} replaced by that variable. */
-static void expand(const struct reading *reading, const char *value,
-                   char out[static STORE_SETTING_BYTES * 2]) {
-    size_t len = 0;
-    out[0] = 0;
-    while (*value != 0 && len < STORE_SETTING_BYTES) {
-        const char *end = strncmp(value, "${", 2) == 0 ? strchr(value, '}') : NULL;
-        if (end == NULL) {
-            out[len++] = *value++;
-            out[len] = 0;
-            continue;
-        }
-        const char *name = value + 2;
-        size_t name_len = strcspn(name, ":}");
-        const char *found = variable(reading->environment, name, name_len);
-        bool standard = found[0] == 0 && name[name_len] == ':';
-        int standard_len = (int)(end - name - (ptrdiff_t)name_len - 1);
-        int added = standard ? snprintf(out + len, STORE_SETTING_BYTES, "%.*s", standard_len,
-                                        name + name_len + 1)
-                             : snprintf(out + len, STORE_SETTING_BYTES, "%s", found);
-        len += (size_t)added < STORE_SETTING_BYTES ? (size_t)added : STORE_SETTING_BYTES - 1;
-        value = end + 1;
+        settings->values[STORE_ACCESS_KEY][0] = settings->values[STORE_SECRET_KEY][0] = 0;
+        read_variable(settings, config, STORE_ACCESS_KEY, "AWS_ACCESS_KEY_ID");
+        read_variable(settings, config, STORE_SECRET_KEY, "AWS_SECRET_ACCESS_KEY");
+        read_variable(settings, config, STORE_SESSION_TOKEN, "AWS_SESSION_TOKEN");
     }
 }
 
-static void take_value(struct reading *reading, const char *path, const char *value) {
-    char text[STORE_SETTING_BYTES * 2];
-    reading->for_profile = reading->for_profile ||
-                           strcmp(path, "spring.config.activate.onprofile.") == 0 ||
-                           strcmp(path, "spring.profiles.") == 0;
-    for (uint32_t i = 0; i < STORE_SETTING_COUNT; i++) {
-        char key[PATH_BYTES];
-        snprintf(key, sizeof key, PREFIX "%s.", keys[i]);
-        if (keys[i][0] != 0 && strcmp(path, key) == 0) {
-            expand(reading, value, text);
-            reading->good = set(&reading->settings, i, text) && reading->good;
+/* Spring has four spellings for each. */
+static bool normalize_path_style(struct store_settings *settings,
+                                 char why[static STORE_REASON_BYTES]) {
+    static const char *const words[] = {"true", "false", "yes", "no", "on", "off", "1", "0"};
+    char *value = settings->values[STORE_PATH_STYLE];
+    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+        if (strcasecmp(value, words[i]) == 0) {
+            snprintf(value, STORE_SETTING_BYTES, "%s", words[i % 2]);
+            return true;
         }
     }
+    if (value[0] != 0) {
+        snprintf(why, STORE_REASON_BYTES, "%.280s must be true or false",
+                 settings->origins[STORE_PATH_STYLE]);
+    }
+    return value[0] == 0;
 }
 
-/* Adds "name." in lower case; names may hold dots themselves. */
-static bool extend(char path[static PATH_BYTES], const yaml_node_t *key) {
-    size_t len = strlen(path);
-    const char *name = (const char *)key->data.scalar.value;
-    for (; *name != 0 && len + 2 < PATH_BYTES; name++) {
-        if (*name != '-' && *name != '_') {
-            path[len++] = (char)tolower((unsigned char)*name);
-        }
-    }
-    path[len++] = '.';
-    path[len] = 0;
-    return *name == 0;
-}
-
-static void walk(struct reading *reading, int number, char path[static PATH_BYTES],
-                 uint32_t depth) {
-    const yaml_node_t *node = yaml_document_get_node(reading->document, number);
-    size_t len = strlen(path);
-    if (node == NULL || depth == MOST_DEPTH) {
-        return;
-    }
-    if (node->type == YAML_SCALAR_NODE) {
-        const char *value = (const char *)node->data.scalar.value;
-        bool null = node->data.scalar.style == YAML_PLAIN_SCALAR_STYLE &&
-                    (strcmp(value, "null") == 0 || strcmp(value, "~") == 0);
-        take_value(reading, path, null ? "" : value);
-    }
-    if (node->type != YAML_MAPPING_NODE) {
-        return;
-    }
-    for (const yaml_node_pair_t *pair = node->data.mapping.pairs.start;
-         pair < node->data.mapping.pairs.top; pair++) {
-        const yaml_node_t *key = yaml_document_get_node(reading->document, pair->key);
-        if (key != NULL && key->type == YAML_SCALAR_NODE && extend(path, key) &&
-            (strncmp(path, "zeebe.", 6) == 0 || strncmp(path, "spring.", 7) == 0)) {
-            walk(reading, pair->value, path, depth + 1);
-        }
-        path[len] = 0;
-    }
-}
-
-static bool read_document(struct store_settings *settings, yaml_document_t *document,
-                          const char *const *environment) {
-    struct reading *reading = calloc(1, sizeof *reading);
-    char path[PATH_BYTES] = "";
-    if (reading == NULL) {
+bool store_settings_of(struct store_settings *settings, struct sim_spring_config *config,
+                       char why[static STORE_REASON_BYTES]) {
+    const char *kind = settings->values[STORE_STORE];
+    char place[STORE_PLACE_BYTES];
+    struct sim_spring_property tenant =
+        sim_spring_find_below(config, "camunda.physical-tenants.default.data");
+    memset(settings, 0, sizeof *settings);
+    if (tenant.source != NULL) {
+        snprintf(why, STORE_REASON_BYTES, "%s: physical tenants are not supported",
+                 store_place_of(tenant, place));
         return false;
     }
-    reading->environment = environment;
-    reading->document = document;
-    reading->good = true;
-    walk(reading, 1, path, 0);
-    for (uint32_t i = 0; i < STORE_SETTING_COUNT && !reading->for_profile; i++) {
-        if (reading->settings.values[i][0] != 0) {
-            (void)set(settings, i, reading->settings.values[i]);
+    for (enum store_setting i = 0; i < STORE_SETTING_COUNT; i++) {
+        bool used = rows[i].kind == NULL || strcasecmp(rows[i].kind, kind) == 0;
+        if (used && rows[i].key != NULL && !read_setting(settings, config, i, why)) {
+            return false;
         }
     }
-    bool good = reading->good;
-    explicit_bzero(reading, sizeof *reading);
-    free(reading);
-    return good;
-}
-
-static bool read_file(struct store_settings *settings, const char *path,
-                      const char *const *environment, char why[static STORE_REASON_BYTES]) {
-    FILE *file = fopen(path, "rb");
-    yaml_parser_t parser;
-    yaml_document_t document;
-    bool good = file != NULL;
-    if (file == NULL || yaml_parser_initialize(&parser) == 0) {
-        snprintf(why, STORE_REASON_BYTES, "%.300s: %s", path, strerror(errno));
-        return false;
+    if (strcasecmp(kind, "S3") == 0) {
+        read_aws(settings, config);
     }
-    yaml_parser_set_input_file(&parser, file);
-    for (bool more = true; more && good;) {
-        if (yaml_parser_load(&parser, &document) == 0) {
-            snprintf(why, STORE_REASON_BYTES, "%.300s:%zu: %s", path, parser.problem_mark.line + 1,
-                     ferror(file) != 0 || parser.problem == NULL ? "cannot be read"
-                                                                 : parser.problem);
-            good = false;
-            break;
-        }
-        more = yaml_document_get_root_node(&document) != NULL;
-        if (more && !read_document(settings, &document, environment)) {
-            snprintf(why, STORE_REASON_BYTES, "%.300s: a value is too long", path);
-            good = false;
-        }
-        yaml_document_delete(&document);
-    }
-    yaml_parser_delete(&parser);
-    fclose(file);
-    return good;
+    return normalize_path_style(settings, why);
 }
 
 bool store_settings_read(struct store_settings *settings, const char *file,
                          const char *const *environment, char why[static STORE_REASON_BYTES]) {
-    memset(settings, 0, sizeof *settings);
-    if (file != NULL && !read_file(settings, file, environment, why)) {
-        return false;
-    }
-    if (!read_environment(settings, environment) || !read_aws(settings, environment)) {
-        snprintf(why, STORE_REASON_BYTES, "a variable of the environment is too long");
-        return false;
-    }
-    return true;
+    struct sim_spring_config *config = store_config_load(file, environment, why);
+    bool good = config != NULL && store_settings_of(settings, config, why);
+    sim_spring_free(config);
+    return good;
 }
 
 /* --- opening ---------------------------------------------------------------------------------- */
@@ -267,7 +166,7 @@ struct store *store_open(struct wg_env *env, const struct store_settings *settin
                          struct wg_backup_layout *ret_layout, char why[static STORE_REASON_BYTES]) {
     const char *kind = settings->values[STORE_STORE];
     if (strcasecmp(kind, "FILESYSTEM") == 0) {
-        *ret_layout = (struct wg_backup_layout){WG_MANIFEST_STORE, "", NULL};
+        *ret_layout = (struct wg_backup_layout){WG_MANIFEST_STORE, "", &store_unpack};
         if (settings->values[STORE_FOLDER][0] != 0) {
             return store_open_folder(env, settings->values[STORE_FOLDER], why);
         }
@@ -284,11 +183,13 @@ struct store *store_open(struct wg_env *env, const struct store_settings *settin
         snprintf(why, STORE_REASON_BYTES, "%s", wrong);
     } else if (kind[0] == 0 || strcasecmp(kind, "NONE") == 0) {
         snprintf(why, STORE_REASON_BYTES,
-                 "no store of backups is named: " PREFIX "data.backup.store is S3 or FILESYSTEM, "
-                 "in the file given with --config or as ZEEBE_BROKER_DATA_BACKUP_STORE");
+                 "no store of backups is named: set camunda.data.primary-storage.backup.store or "
+                 "zeebe.broker.data.backup.store to S3 or FILESYSTEM, in the file given with "
+                 "--config or as a variable such as ZEEBE_BROKER_DATA_BACKUP_STORE");
     } else {
         snprintf(why, STORE_REASON_BYTES,
-                 PREFIX "data.backup.store is S3 or FILESYSTEM here, not %.60s", kind);
+                 "%.280s: only S3 and FILESYSTEM stores are supported, not %.60s",
+                 settings->origins[STORE_STORE], kind);
     }
     return NULL;
 }

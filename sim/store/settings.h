@@ -1,46 +1,46 @@
-/* What a broker is told about its place in the cluster and its store of backups: by its YAML file
- * and by environment variables, which go first, in all the spellings that Spring takes. */
+/* The backup store that a broker's configuration names, and how it is opened. */
 #ifndef SIM_STORE_SETTINGS_H
 #define SIM_STORE_SETTINGS_H
 
 #include "backup/backup_task.h"
+#include "sim/store/setting.h"
 #include "sim/store/store.h"
 
-enum { STORE_SETTING_BYTES = 2048 };
-
-/* Names below zeebe.broker, without dashes and in lower case. */
-#define STORE_SETTINGS(X)                                                                          \
-    X(STORE, "data.backup.store")                                                                  \
-    X(BUCKET, "data.backup.s3.bucketname")                                                         \
-    X(ENDPOINT, "data.backup.s3.endpoint")                                                         \
-    X(REGION, "data.backup.s3.region")                                                             \
-    X(ACCESS_KEY, "data.backup.s3.accesskey")                                                      \
-    X(SECRET_KEY, "data.backup.s3.secretkey")                                                      \
-    X(BASE_PATH, "data.backup.s3.basepath")                                                        \
-    X(PATH_STYLE, "data.backup.s3.forcepathstyleaccess")                                           \
-    X(FOLDER, "data.backup.filesystem.basepath")                                                   \
-    X(NODE_ID, "cluster.nodeid")                                                                   \
-    X(CLUSTER_SIZE, "cluster.clustersize")                                                         \
-    X(PARTITIONS, "cluster.partitionscount")                                                       \
-    X(REPLICAS, "cluster.replicationfactor")                                                       \
-    X(DATA, "data.directory")                                                                      \
-    X(SESSION_TOKEN, "") /* of AWS_SESSION_TOKEN only */
+/* Session tokens have no fixed size; this is the most that Linux passes in one variable. */
+enum { STORE_SETTING_BYTES = 128 << 10 };
 
 enum store_setting {
-#define STORE_SETTING_ENUM(name, key) STORE_##name,
-    STORE_SETTINGS(STORE_SETTING_ENUM)
-#undef STORE_SETTING_ENUM
+    STORE_STORE,
+    STORE_FOLDER,
+    STORE_BUCKET,
+    STORE_BASE_PATH,
+    STORE_ENDPOINT,
+    STORE_REGION,
+    STORE_PATH_STYLE, /* "true" or "false" if set */
+    STORE_CA_FILE,
+    STORE_ACCESS_KEY,
+    STORE_SECRET_KEY,
+    STORE_SESSION_TOKEN,
     STORE_SETTING_COUNT
 };
 
+/* Too large for the stack. */
 struct store_settings {
     char values[STORE_SETTING_COUNT][STORE_SETTING_BYTES]; /* "" = not set */
+    char origins[STORE_SETTING_COUNT][STORE_ORIGIN_BYTES];
 };
 
-/* `file` may be NULL; `environment` is like environ. False: `why` says what is wrong, and names no
- * secret. */
+/* Reads the settings of the kind of store that is named. False: `why` says what is wrong, and names
+ * no secret. */
+bool store_settings_of(struct store_settings *settings, struct sim_spring_config *config,
+                       char why[static STORE_REASON_BYTES]);
+/* store_config_load, then store_settings_of. */
 bool store_settings_read(struct store_settings *settings, const char *file,
                          const char *const *environment, char why[static STORE_REASON_BYTES]);
+/* The name of a setting for people, and its value, or "(hidden)" for a secret. */
+const char *store_setting_name(enum store_setting setting);
+const char *store_setting_shown(const struct store_settings *settings, enum store_setting setting);
+
 /* Opens what the settings name; the layout borrows from them. NULL: `why`. */
 struct store *store_open(struct wg_env *env, const struct store_settings *settings,
                          struct wg_backup_layout *ret_layout, char why[static STORE_REASON_BYTES]);

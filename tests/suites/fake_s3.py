@@ -8,6 +8,7 @@ import hashlib
 import hmac
 import os
 import re
+import ssl
 import threading
 import xml.sax.saxutils
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -24,8 +25,13 @@ class FakeS3(ThreadingHTTPServer):
 
     daemon_threads = True
 
-    def __init__(self, folder: str) -> None:
+    def __init__(self, folder: str, tls: ssl.SSLContext | None = None) -> None:
         super().__init__(("127.0.0.1", 0), Handler)
+        if tls is not None:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
+        self.scheme = "http" if tls is None else "https"
+        self.denied: str | None = None  # objects with this in their name get a 403
+        self.empty_pages = 0  # so many come before each page of a list
         self.folder = folder
         self.faults: list[Any] = []
         self.requests: list[str] = []
@@ -34,7 +40,7 @@ class FakeS3(ThreadingHTTPServer):
 
     @property
     def url(self) -> str:
-        return f"http://127.0.0.1:{self.server_address[1]}"
+        return f"{self.scheme}://127.0.0.1:{self.server_address[1]}"
 
     def environment(self, **changes: str) -> dict[str, str]:
         prefix = "ZEEBE_BROKER_DATA_BACKUP_"
@@ -79,6 +85,7 @@ def expected_signature(
 
 class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
     server: FakeS3
 
     def log_message(self, *_: object) -> None:
@@ -130,10 +137,18 @@ class Handler(BaseHTTPRequestHandler):
             self.error(404, "NoSuchBucket")
         elif key == "":
             self.list(dict(parse_qsl(url.query, True)))
+        elif self.server.denied is not None and self.server.denied in key:
+            self.error(403, "AccessDenied")
         else:
             self.get(key)
 
     def list(self, query: dict[str, str]) -> None:
+        sent = query.get("continuation-token", "")
+        if len(sent) < self.server.empty_pages:
+            token = f"<NextContinuationToken>{sent}+</NextContinuationToken>"
+            page = f"<ListBucketResult><IsTruncated>true</IsTruncated>{token}</ListBucketResult>"
+            self.answer(200, page.encode())
+            return
         folder = self.server.folder
         names = sorted(
             os.path.relpath(name, folder)

@@ -157,7 +157,9 @@ def a_killed_restore_can_be_run_again(bench):
     while kills < KILLS and time.monotonic() - began < SECONDS:
         kills += 1
         shutil.rmtree(bench.path("data"))
-        with subprocess.Popen(arguments, stdout=subprocess.DEVNULL) as restore:
+        with subprocess.Popen(
+            arguments, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
+        ) as restore:
             time.sleep(draw.uniform(0, longest))
             restore.send_signal(signal.SIGKILL)
         if os.path.exists(bench.path("data/raft-partition")):  # what a broker would start from

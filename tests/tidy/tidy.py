@@ -42,6 +42,8 @@ MAY_INCLUDE = {
                   "exporters/process/", "codec/record_json.h", "codec/values.h", "sim/scenario/scenario.h"],
     # stores for real use: no simulated run sees them
     "sim/store": ["waggle/", "sim/store/", "backup/backup_task.h"],
+    "sim/store/setting.*": ["sim/store/", "sim/scenario/spring_config.h"],
+    "sim/store/selection.*": ["sim/store/", "backup/restore.h"],
     "sim/services": ["base/", "waggle/", "codec/", "sim/kernel/", "sim/services/",
                      "sim/world/facts.h", "sim/world/epoch.h", "sim/scenario/scenario.h",
                      "sim/judges/"],
@@ -86,7 +88,7 @@ MAY_INCLUDE = {
     "sim/cli/cmd_journal*": ["sim/", "reports/", "waggle/", "codec/", "base/", "seams/", "journal/"],
     "sim/cli/journal_*": ["sim/", "reports/", "waggle/", "codec/", "base/", "seams/", "journal/"],
     "sim/cli/cmd_backup*": ["sim/", "reports/", "waggle/", "codec/", "base/", "backup/backup_task.h"],
-    "sim/cli/restore_*": ["sim/", "waggle/", "seams/"],
+    "sim/cli/restore_*": ["sim/", "reports/text.h", "waggle/", "seams/"],
     "sim/cli/cmd_restore*": ["sim/", "reports/", "waggle/", "codec/", "base/", "backup/"],
     "sim/cli/backup_*": ["sim/", "reports/", "waggle/", "codec/", "base/", "journal/",
                          "backup/backup_task.h"],

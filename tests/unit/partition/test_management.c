@@ -162,7 +162,7 @@ static void changes_of_exporters_are_understood(void **state) {
                 {"/exporters/elastic/disable?dryRun=true", "elastic", WG_ADMIN_DISABLE_EXPORTER, true},
                 {"/exporters/a.b-c/enable?x=1&dryRun=true", "a.b-c", WG_ADMIN_ENABLE_EXPORTER, true},
                 {"/exporters/enable/disable?dryRun=false", "enable", WG_ADMIN_DISABLE_EXPORTER, false},
-                {"/exporters/x/disable?dryRun=trueish", "x", WG_ADMIN_DISABLE_EXPORTER, false}};
+                {"/exporters/x/disable?noDryRun=true", "x", WG_ADMIN_DISABLE_EXPORTER, false}};
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct wg_management_call call;

@@ -2,6 +2,7 @@
 # the scenario reader, clients from outside, cli.
 add_subdirectory(os)
 add_subdirectory(kernel)
+add_subdirectory(secrets)
 add_subdirectory(world)
 add_subdirectory(workload)
 add_subdirectory(judges)

@@ -3,6 +3,7 @@
 #include "exporters/loader/launch.h"
 
 #include "exporters/loader/java.h"
+#include "exporters/loader/references.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -71,31 +72,28 @@ static bool reaches_jars(const char *variable) {
     return false;
 }
 
-/* With each ${env.NAME} filled in here, so that a secret need not stand in the scenario. */
-static bool add_declared(char ***list, const char *name, const char *value, char *message,
+enum { NAME_BYTES = 256 };
+
+static bool write_variable(void *missing, const char *name, FILE *out) {
+    const char *value = getenv(name);
+    if (value == NULL) {
+        snprintf(missing, NAME_BYTES, "%s", name);
+    }
+    return value != NULL && fputs(value, out) >= 0;
+}
+
+/* Adds a variable, or a word of the command if `name` is NULL, with each ${env.NAME} expanded. */
+static bool add_expanded(char ***list, const char *name, const char *value, char *message,
                          size_t size) {
-    static const char opening[] = "${env.";
-    char wanted[256], *text;
-    size_t len;
-    const char *at, *found = "";
-    FILE *out = open_memstream(&text, &len);
-    if (out == NULL) {
-        abort();
-    }
-    while (found != NULL && (at = strstr(value, opening)) != NULL && strchr(at, '}') != NULL) {
-        const char *from = at + sizeof opening - 1;
-        snprintf(wanted, sizeof wanted, "%.*s", (int)strcspn(from, "}"), from);
-        found = getenv(wanted);
-        fprintf(out, "%.*s%s", (int)(at - value), value, found != NULL ? found : "");
-        value = from + strcspn(from, "}") + 1;
-    }
-    fclose(out);
-    add(list, "%s=%s%s", name, text, value);
+    char missing[NAME_BYTES] = "";
+    char *text = wg_references_expand(value, WG_ENV_REFERENCE, write_variable, missing);
+    add(list, "%s%s%s", name == NULL ? "" : name, name == NULL ? "" : "=", text);
     free(text);
-    if (found == NULL) {
-        snprintf(message, size, "environment.%s: the variable %s is not set", name, wanted);
+    if (missing[0] != '\0') {
+        snprintf(message, size, "%s%s: the variable %s is not set",
+                 name == NULL ? "command" : "environment.", name == NULL ? "" : name, missing);
     }
-    return found != NULL;
+    return missing[0] == '\0';
 }
 
 static void add_inherited(char ***list, const json_t *declared, bool is_jar) {
@@ -117,13 +115,16 @@ bool wg_launch_init(struct wg_launch *launch, const json_t *program, char *messa
     const char *name;
     *launch = (struct wg_launch){NULL, NULL};
     json_object_foreach(declared, name, value) {
-        if (!add_declared(&launch->variables, name, json_string_value(value), message, size)) {
+        if (!add_expanded(&launch->variables, name, json_string_value(value), message, size)) {
             return false;
         }
     }
     add_inherited(&launch->variables, declared, jar != NULL);
     for (size_t i = 0; i < json_array_size(command); i++) {
-        add(&launch->argv, "%s", json_string_value(json_array_get(command, i)));
+        const char *word = json_string_value(json_array_get(command, i));
+        if (!add_expanded(&launch->argv, NULL, word, message, size)) {
+            return false;
+        }
     }
     return jar == NULL || add_java(&launch->argv, jar, message, size);
 }

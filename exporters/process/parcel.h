@@ -34,6 +34,7 @@ static inline void wg_pack_text(struct wg_parcel *parcel, struct wg_exporter_str
     if (text.ptr != NULL && text.len < parcel->room &&
         wg_parcel_has(parcel, (text.len + 7) & ~(size_t)7)) {
         memcpy(parcel->bytes + parcel->len, text.ptr, text.len);
+        memset(parcel->bytes + parcel->len + text.len, 0, -text.len & 7); /* may be recorded */
         parcel->len += (text.len + 7) & ~(size_t)7;
     } else {
         parcel->broken = parcel->broken || text.ptr != NULL;

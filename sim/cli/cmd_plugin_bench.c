@@ -147,6 +147,7 @@ static int bring_sanitizer(struct cli_bench *bench) {
     struct sim_exporter_options exporter = *target->exporter;
     bool leaks = kit_target_is_in_process(target) && !bench->ignores_leaks;
     struct sim_scenario alone = {.path = target->source->path,
+                                 .secrets = target->source->secrets,
                                  .exporters = &exporter,
                                  .exporter_count = 1,
                                  .checks_leaks = leaks};

@@ -10,6 +10,7 @@
 #include "sim/kit/advice.h"
 #include "sim/run/run.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/secrets/masked_pipe.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -102,10 +103,9 @@ static char *flag(const char *name, int64_t value) {
     return asprintf(&text, "-%s=%" PRId64, name, value) < 0 ? NULL : text;
 }
 
-static void become_libfuzzer(const struct cli_bench *bench, int64_t ns, const char *corpus) {
+static void become_libfuzzer(const struct cli_bench *bench, int64_t ns, const char *corpus,
+                             int log) {
     char path[PATH_MAX], artifact[PATH_MAX + 32];
-    cli_bench_path(bench, LOG_FILE, path);
-    int log = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
     dup2(log, STDOUT_FILENO);
     dup2(log, STDERR_FILENO);
     /* By descriptor, as LD_PRELOAD has no way to write a space. */
@@ -126,6 +126,24 @@ static void become_libfuzzer(const struct cli_bench *bench, int64_t ns, const ch
           flag("timeout", bench->run_timeout_ns / WG_SECOND + 1),
           flag("detect_leaks", bench->target.checks_leaks), corpus, (char *)NULL);
     _exit(127);
+}
+
+/* Returns its wait status. */
+static int run_libfuzzer(const struct cli_bench *bench, int64_t ns, const char *corpus) {
+    char path[PATH_MAX];
+    cli_bench_path(bench, LOG_FILE, path);
+    int log = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+    struct sim_masked_pipe *output = sim_masked_pipe_new(bench->target.source->secrets, log);
+    pid_t child = fork();
+    if (child == 0) {
+        become_libfuzzer(bench, ns, corpus, sim_masked_pipe_input(output, log));
+    }
+    int status = child > 0 ? sim_masked_pipe_wait(output, child) : -1;
+    sim_masked_pipe_free(output);
+    if (log >= 0) {
+        close(log);
+    }
+    return status;
 }
 
 static uint64_t runs_in_log(const struct cli_bench *bench) {
@@ -169,12 +187,7 @@ bool cli_plugin_libfuzzer(struct cli_bench *bench, int64_t ns, uint64_t *ret_run
     }
     remove(input);
     fprintf(stderr, "waggle: libFuzzer searches; it writes to %s/" LOG_FILE "\n", bench->folder);
-    pid_t child = fork();
-    if (child == 0) {
-        become_libfuzzer(bench, ns, corpus);
-    }
-    int status = 1;
-    bool clean = child > 0 && waitpid(child, &status, 0) == child && status == 0;
+    bool clean = run_libfuzzer(bench, ns, corpus) == 0;
     *ret_runs = runs_in_log(bench);
     bool found = !clean && read_plan(bench, input, ret_plan);
     if (!clean && !found) {

@@ -1,9 +1,11 @@
 /* What `run` and `replay` share. */
 #include "sim/cli/outcome.h"
+#include "sim/cli/files.h"
 #include "sim/cli/preload.h"
 #include "sim/cli/refused_args.h"
 #include "sim/cli/version.h"
 #include "sim/run/run.h"
+#include "sim/secrets/secrets.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -20,8 +22,11 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
             fprintf(stderr, "waggle: %s: exporter %s %s foreign code: %s\n", scenario->path,
                     exporter->id, refuse ? "is refused as" : "runs", exporter->path);
             if (exporter->contents != NULL && !refuse) {
+                char *command = cli_text("%s", exporter->contents);
+                sim_secrets_mask_text(scenario->secrets, command);
                 fprintf(stderr, "waggle: %s: exporter %s: what it has stored is told by: %s\n",
-                        scenario->path, exporter->id, exporter->contents);
+                        scenario->path, exporter->id, command);
+                free(command);
             }
             status = refuse ? CLI_FOREIGN : status;
         }

@@ -64,7 +64,7 @@ static bool write_bpmn(const char *folder, const struct sim_scenario *scenario) 
     return good;
 }
 
-/* With all defaults and paths resolved, so that it runs the same from anywhere. */
+/* With all defaults resolved and relative paths, so that it runs the same in another checkout. */
 static bool write_scenario(const char *folder, const struct sim_scenario *scenario) {
     char path[PATH_ROOM + 2 * SIM_BPMN_NAME_ROOM];
     snprintf(path, sizeof path, "%s/%s.yaml", folder, scenario->name);
@@ -72,7 +72,7 @@ static bool write_scenario(const char *folder, const struct sim_scenario *scenar
     if (out == NULL) {
         return false;
     }
-    sim_scenario_dump(scenario, out);
+    sim_scenario_dump_into(scenario, folder, out);
     bool good = !ferror(out);
     good = fclose(out) == 0 && good;
     return good && write_bpmn(folder, scenario);

@@ -9,6 +9,7 @@
 #include "sim/cli/progress.h"
 #include "sim/cli/run_dir.h"
 #include "sim/cli/sweep.h"
+#include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/shrink/document.h"
@@ -140,7 +141,11 @@ static int write_result(struct bench *bench, const char *body, const struct wg_r
     size_t len = 0;
     FILE *out = shrink_must(open_memstream(&text, &len));
     put_heading(shrink, wg_failure_cause(run), out);
-    fputs(body, out);
+    char *folder = sim_path_folder_of(shrink->file);
+    char *portable = shrink_text_for(body, shrink->scenario, folder);
+    fputs(portable, out);
+    free(portable);
+    free(folder);
     fclose(out);
     for (size_t i = 0; i < len; i++) {
         shrink->lines += text[i] == '\n';

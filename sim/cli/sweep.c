@@ -380,6 +380,7 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
     }
     if (slot->process.pid == 0) {
         slot->used_foreign = false;
+        slot->process.secrets = job->foreign ? job->scenario->secrets : NULL;
         if (!cli_worker_spawn(&slot->process, &state->sweep->worker)) {
             state->sweep->broken = true;
             return false;
@@ -488,6 +489,7 @@ static void wait_for_answers(struct state *state) {
         return;
     }
     for (nfds_t i = 0; i < count; i++) {
+        cli_worker_drain(&slots[i]->process);
         if ((fds[i].revents & (POLLIN | POLLHUP | POLLERR)) != 0) {
             on_readable(state, slots[i]);
         } else if (dead[i]) {

@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -150,6 +151,17 @@ static void become_worker(const struct pipes *pipes, const struct cli_worker_opt
     _exit(127);
 }
 
+void cli_worker_drain(struct cli_worker_process *worker) {
+    sim_masked_pipe_drain(worker->out);
+    sim_masked_pipe_drain(worker->err);
+}
+
+static void close_output(struct cli_worker_process *worker) {
+    sim_masked_pipe_free(worker->out);
+    sim_masked_pipe_free(worker->err);
+    worker->out = worker->err = NULL;
+}
+
 bool cli_worker_spawn(struct cli_worker_process *worker, const struct cli_worker_options *options) {
     struct pipes pipes;
     if (!open_pipes(&pipes)) {
@@ -158,9 +170,15 @@ bool cli_worker_spawn(struct cli_worker_process *worker, const struct cli_worker
     }
     void *box = mmap(NULL, sizeof(struct sim_black_box), PROT_READ | PROT_WRITE, MAP_SHARED,
                      pipes.box, 0);
+    if (sim_secrets_count(worker->secrets) > 0 && !options->silent) {
+        worker->out = options->trace ? sim_masked_pipe_new(worker->secrets, STDOUT_FILENO) : NULL;
+        worker->err = sim_masked_pipe_new(worker->secrets, STDERR_FILENO);
+    }
     pid_t parent = getpid();
     pid_t pid = box == MAP_FAILED ? -1 : fork();
     if (pid == 0) {
+        dup2(sim_masked_pipe_input(worker->out, STDOUT_FILENO), STDOUT_FILENO);
+        dup2(sim_masked_pipe_input(worker->err, STDERR_FILENO), STDERR_FILENO);
         become_worker(&pipes, options, parent);
     }
     if (pid < 0) {
@@ -169,6 +187,7 @@ bool cli_worker_spawn(struct cli_worker_process *worker, const struct cli_worker
             munmap(box, sizeof(struct sim_black_box));
         }
         close_pipes(&pipes);
+        close_output(worker);
         return false;
     }
     setpgid(pid, pid); /* here as well: whoever comes first */
@@ -238,6 +257,10 @@ int cli_worker_reap(struct cli_worker_process *worker, bool kill_it) {
     if (kill_it) {
         kill(worker->pid, SIGKILL);
     }
+    while (worker->err != NULL && !cli_worker_is_dead(worker)) { /* it may print as it exits */
+        cli_worker_drain(worker);
+        poll(NULL, 0, 1);
+    }
     /* Waited for, but kept as a zombie: until it is reaped nobody else can get its number. */
     siginfo_t info;
     while (waitid(P_PID, (id_t)worker->pid, &info, WEXITED | WNOWAIT) < 0 && errno == EINTR) {
@@ -246,6 +269,7 @@ int cli_worker_reap(struct cli_worker_process *worker, bool kill_it) {
     while (waitpid(worker->pid, &status, 0) < 0 && errno == EINTR) {
     }
     close(worker->answers_fd);
+    close_output(worker);
     worker->pid = 0;
     return status;
 }

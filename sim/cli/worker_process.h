@@ -3,6 +3,7 @@
 #define SIM_CLI_WORKER_PROCESS_H
 
 #include "sim/run/black_box.h"
+#include "sim/secrets/masked_pipe.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -38,6 +39,8 @@ struct cli_worker_process {
     struct sim_black_box *box; /* shared; stays readable after the worker's end */
     char *line;                /* answer so far */
     size_t line_len, line_room;
+    const struct sim_secrets *secrets; /* set before it starts: masked in all that it prints */
+    struct sim_masked_pipe *out, *err; /* NULL without secrets */
 };
 
 enum cli_worker_read { CLI_WORKER_MORE, CLI_WORKER_LINE, CLI_WORKER_END };
@@ -47,6 +50,8 @@ bool cli_worker_spawn(struct cli_worker_process *worker, const struct cli_worker
 bool cli_worker_send(struct cli_worker_process *worker, const char *line);
 /* Reads what is there. LINE: worker->line holds an answer of line_len bytes, without newline. */
 enum cli_worker_read cli_worker_read(struct cli_worker_process *worker);
+/* Passes on what it has printed. Call it regularly. */
+void cli_worker_drain(struct cli_worker_process *worker);
 /* Waits for its end (killing it first if asked) and frees all but the black box; wait status. */
 int cli_worker_reap(struct cli_worker_process *worker, bool kill_it);
 /* Whether the process has ended; it is still to be reaped. */

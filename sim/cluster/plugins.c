@@ -7,6 +7,7 @@
 #include "sim/run/refusals.h"
 #include "sim/run/run_folder.h"
 #include "sim/run/trace_text.h"
+#include "sim/secrets/environment.h"
 #include "sim/world/shortcuts.h"
 
 #include <stdlib.h>
@@ -197,6 +198,36 @@ static char *args_for_run(const struct sim_cluster *c, const char *args) {
     return text;
 }
 
+static const char *args_of(const struct sim_exporter_options *exporter) {
+    return exporter->bound_args_json != NULL ? exporter->bound_args_json : exporter->args_json;
+}
+
+/* User-supplied code gets the values of ${env.NAME}. Built-in exporters pass the references on in
+ * their requests, and real_sink.c expands them. */
+static char *expanded_args(const struct sim_cluster *c, const struct sim_exporter_options *e) {
+    char *args = args_for_run(c, args_of(e));
+    if (e->path == NULL) {
+        return args;
+    }
+    char *expanded = sim_env_expand(args, SIM_ENV_JSON);
+    free(args);
+    return expanded;
+}
+
+/* A simulated service needs no real credentials, and a replay sends nothing. */
+static bool has_variables(const struct sim_cluster *c, char *message, size_t size) {
+    char name[SIM_SECRET_NAME_BYTES];
+    for (uint32_t i = 0; i < c->scenario->exporter_count && c->run->answers_path == NULL; i++) {
+        const struct sim_exporter_options *e = &c->scenario->exporters[i];
+        if (e->path != NULL && e->service == 0 && sim_env_find_unset(args_of(e), name)) {
+            snprintf(message, size, "exporter \"%s\": args: the environment variable %s is not set",
+                     e->id, name);
+            return false;
+        }
+    }
+    return true;
+}
+
 void sim_plugins_done(struct sim_cluster *c) {
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
         free((char *)(uintptr_t)c->plugins.exporters[i].args_json);
@@ -221,13 +252,12 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     c->plugins.callees = sim_must_zeros((count + 1) * sizeof *c->plugins.callees);
     for (uint32_t i = 0; i < count; i++) {
         const struct sim_exporter_options *e = &c->scenario->exporters[i];
-        const char *args = e->bound_args_json != NULL ? e->bound_args_json : e->args_json;
         char *program = e->program_json != NULL ? args_for_run(c, e->program_json) : NULL;
         c->plugins.exporters[i] =
             (struct sim_plugin_exporter){.id = e->id,
                                          .type = e->type,
                                          .path = e->path,
-                                         .args_json = args_for_run(c, args),
+                                         .args_json = expanded_args(c, e),
                                          .program_json = program,
                                          .sink_base = e->sink_latency.base,
                                          .sink_jitter = e->sink_latency.jitter,
@@ -258,9 +288,11 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.ctx = c;
     options.partition_count = c->partition_count;
     options.output_dir = c->run->output_dir;
+    options.secrets = c->scenario->secrets;
     if (c->run->folder != NULL) {
         options.folder = c->run->folder->storage;
         options.printed = c->run->folder->printed;
+        options.masked = c->run->folder->masked;
         options.tape = c->run->folder->tape;
     }
     if (c->zero_costs) {
@@ -284,6 +316,9 @@ static int status_of_loader(enum wg_loader_code code) {
 }
 
 int sim_plugins_validate(struct sim_cluster *c, char *message, size_t size) {
+    if (!has_variables(c, message, size)) {
+        return SIM_RUN_BAD_INPUT;
+    }
     enum wg_loader_code code =
         sim_plugin_port_start_broker(c->port, 0, 1, sim_cluster_wall_ms(c), message, size);
     sim_plugin_port_end_broker(c->port, 0);

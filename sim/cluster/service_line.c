@@ -76,7 +76,7 @@ static void ask_real(void *ctx, uint32_t exporter, const struct sim_http_request
     if (sim_plugin_tape_replays(tape)) {
         good = replay(tape, hash_of(c, request), ret_response);
     } else {
-        good = real_sink_ask(c->real_sink, options->url, request, ret_response);
+        good = real_sink_ask(c->real_sink, options, request, ret_response);
         record(tape, hash_of(c, request), ret_response);
     }
     if (!good && !c->failed_start) {
@@ -117,7 +117,7 @@ void sim_service_line_open(struct sim_cluster *c) {
     }
     if (needed) {
         c->services = sim_services_new(&ports);
-        c->real_sink = real_sink_new();
+        c->real_sink = real_sink_new(c->scenario->secrets);
     }
 }
 

@@ -4,11 +4,11 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/run/run_folder.h"
+#include "sim/secrets/masked_pipe.h"
 #include "sim/world/plugin_internal.h"
 
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 static void ask(struct sim_cluster *c, struct kit_traits *traits) {
@@ -54,14 +54,16 @@ bool kit_probe(const struct sim_scenario *scenario, unsigned seconds, struct kit
     }
     *shared = *ret;
     fflush(NULL);
+    struct sim_masked_pipe *output = sim_masked_pipe_new(scenario->secrets, STDERR_FILENO);
     pid_t child = sim_run_folder_open(&folder, &run, message, sizeof message) ? fork() : -1;
     if (child == 0) {
         alarm(seconds);
+        dup2(sim_masked_pipe_input(output, -1), STDERR_FILENO);
         dup2(STDERR_FILENO, STDOUT_FILENO);
         _exit(load_and_ask(&run, shared) ? 0 : 1);
     }
-    int status = 1;
-    bool good = child > 0 && waitpid(child, &status, 0) == child && status == 0;
+    bool good = child > 0 && sim_masked_pipe_wait(output, child) == 0;
+    sim_masked_pipe_free(output);
     if (good) {
         *ret = *shared;
     }

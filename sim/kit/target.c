@@ -7,6 +7,8 @@
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/scenario/yaml_write.h"
+#include "sim/secrets/environment.h"
 
 #include <jansson.h>
 #include <limits.h>
@@ -25,9 +27,9 @@ static bool refuse(const char *why) {
 }
 
 static void put_quoted(const char *before, const char *text, FILE *out) {
-    json_t *string = wg_json_text(text);
+    json_t *string = wg_json_text(text); /* valid UTF-8 */
     fputs(before, out);
-    json_dumpf(string, out, JSON_ENCODE_ANY);
+    sim_yaml_write_text(json_string_value(string), out);
     json_decref(string);
 }
 
@@ -140,6 +142,8 @@ static void copy_block(const char *dump, const char *head, FILE *out) {
 static char *yaml_of(const struct sim_scenario *source, struct sim_exporter_options *exporter) {
     struct sim_scenario alone = {.name = source->name,
                                  .cluster = source->cluster,
+                                 .origin = source->origin,
+                                 .secrets = source->secrets,
                                  .exporters = exporter,
                                  .exporter_count = 1,
                                  .services = source->services,
@@ -148,6 +152,7 @@ static char *yaml_of(const struct sim_scenario *source, struct sim_exporter_opti
     sim_scenario_dump(&alone, kit_text_open(&text));
     char *dump = kit_text_close(&text);
     FILE *out = kit_text_open(&text);
+    copy_block(dump, "\norigin:", out);
     copy_block(dump, "\nservices:", out);
     copy_block(dump, "\nexporters:", out);
     free(dump);
@@ -162,6 +167,9 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
     struct sim_exporter_options *exporter = pick(ret_target->source, given->exporter);
     if (exporter == NULL) {
         return false;
+    }
+    if (ret_target->source->origin == NULL) { /* no file for workers to read its secrets from */
+        sim_secrets_export(ret_target->source->secrets);
     }
     ret_target->exporter = exporter;
     ret_target->yaml = yaml_of(ret_target->source, exporter);

@@ -21,7 +21,20 @@ int sim_run_validate(const struct sim_scenario *scenario, struct sim_black_box *
         sim_cluster_free(c);
     }
     sim_run_folder_close(&folder);
+    if (status != SIM_RUN_OK) {
+        sim_secrets_mask_text(scenario->secrets, message);
+    }
     return status;
+}
+
+/* Messages may quote what an exporter sent. An expectation quotes only the scenario's bounds. */
+static void mask_messages(const struct sim_secrets *secrets, struct wg_run_result *result) {
+    sim_secrets_mask_text(secrets, result->error);
+    for (uint32_t i = 0; i < result->violation_count; i++) {
+        if (strcmp(result->violations[i].invariant, "expectation") != 0) {
+            sim_secrets_mask_text(secrets, result->violations[i].message);
+        }
+    }
 }
 
 /* The timeline, or the history of requests (result NULL). */
@@ -69,6 +82,7 @@ static int run_in_folder(const struct sim_run_options *options, struct wg_run_re
     char message[512] = "";
     int status = simulate(c, message, sizeof message);
     sim_outcome_fill(c, status, message, ret_result);
+    mask_messages(options->scenario->secrets, ret_result);
     if (sim_choices_missing(c->choices) > 0) {
         fprintf(stderr,
                 "waggle: warning: the choices in %s ran out; %" PRIu64 " more were needed and took "

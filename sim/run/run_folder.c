@@ -29,6 +29,15 @@ static bool is_foreign(const struct sim_scenario *scenario) {
     return any;
 }
 
+/* The credentials for a real sink may become known only when they are sent. */
+static bool may_have_secrets(const struct sim_scenario *scenario) {
+    bool any = sim_secrets_count(scenario->secrets) > 0;
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        any = any || scenario->exporters[i].url != NULL;
+    }
+    return any;
+}
+
 static char *make_storage(struct sim_run_folder *folder, const char *output_dir) {
     char path[PATH_MAX];
     char place[PATH_MAX - 16];
@@ -65,6 +74,12 @@ static bool open_tape(struct sim_run_folder *folder, const struct sim_run_option
         snprintf(path, sizeof path, "%s/exporters.txt", output_dir);
         folder->printed = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0666);
     }
+    if (folder->tape != NULL) {
+        sim_plugin_tape_set_secrets(folder->tape, run->scenario->secrets);
+    }
+    if (folder->printed >= 0 && may_have_secrets(run->scenario)) {
+        folder->masked = sim_masked_pipe_new(run->scenario->secrets, folder->printed);
+    }
     return folder->tape != NULL;
 }
 
@@ -97,6 +112,7 @@ void sim_run_folder_close(struct sim_run_folder *folder) {
     } else if (folder->storage != NULL) {
         rmdir(folder->storage); /* stays if something is in it */
     }
+    sim_masked_pipe_free(folder->masked);
     if (folder->printed >= 0) {
         close(folder->printed);
     }

@@ -9,6 +9,7 @@
 #define SIM_RUN_RUN_FOLDER_H
 
 #include "sim/scenario/scenario.h"
+#include "sim/secrets/masked_pipe.h"
 #include "sim/world/plugin_tape.h"
 
 #define SIM_ANSWERS_FILE "answers.bin"
@@ -18,6 +19,7 @@ struct sim_run_folder {
     bool temporary;
     bool replays;  /* nothing is touched */
     int printed;   /* -1 = standard error */
+    struct sim_masked_pipe *masked; /* leads to `printed`; NULL if there is nothing to mask */
     struct sim_plugin_tape *tape;
 };
 

@@ -1,7 +1,9 @@
 /* Collects and prints the errors of a scenario file. */
 #include "sim/scenario/diagnostics.h"
 
+#include "sim/scenario/load_secrets.h"
 #include "sim/scenario/yaml_characters.h"
+#include "sim/secrets/secrets.h"
 
 #include <stdarg.h>
 #include <stdbool.h>
@@ -131,8 +133,24 @@ static void print_source(const struct sim_diagnostics *diagnostics,
     fprintf(out, "\n  %*s^\n", (int)entry->column - 1, "");
 }
 
+/* Messages and the quoted lines may hold a password. */
+static void mask_secrets(struct sim_diagnostics *diagnostics) {
+    if (diagnostics->count == 0 || diagnostics->source == NULL) {
+        return;
+    }
+    struct sim_secrets *secrets =
+        sim_secrets_of_source(diagnostics->source, diagnostics->source_len);
+    sim_secrets_mask(secrets, diagnostics->source, diagnostics->source_len);
+    for (uint32_t i = 0; i < diagnostics->count; i++) {
+        sim_secrets_mask_text(secrets, diagnostics->entries[i].message);
+        sim_secrets_mask_text(secrets, diagnostics->entries[i].help);
+    }
+    sim_secrets_free(secrets);
+}
+
 void sim_diagnostics_print(struct sim_diagnostics *diagnostics, FILE *out) {
     sim_yaml_explain_characters(diagnostics);
+    mask_secrets(diagnostics);
     sort_by_place(diagnostics);
     for (uint32_t i = 0; i < diagnostics->count; i++) {
         const struct sim_diagnostic *entry = &diagnostics->entries[i];

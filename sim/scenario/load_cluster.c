@@ -3,6 +3,7 @@
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
+#include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_load.h"
 
 #include <limits.h>
@@ -448,15 +449,6 @@ static void read_path(struct sim_loader *loader, const struct sim_yaml_node *nod
         absolute != NULL ? absolute : sim_copy_text(joined);
 }
 
-/* The folder of the scenario, absolute. */
-static char *folder_of(const struct sim_scenario *scenario) {
-    char joined[PATH_MAX];
-    const char *slash = strrchr(scenario->path, '/');
-    snprintf(joined, sizeof joined, "%.*s", slash == NULL ? 1 : (int)(slash - scenario->path) + 1,
-             slash == NULL ? "." : scenario->path);
-    return realpath(joined, NULL);
-}
-
 /* The folder of the run is called as in `args`; the shell gets it as a variable. */
 static char *shell_command(const char *text) {
     static const char name[] = "${run.folder}", variable[] = "$WAGGLE_RUN_FOLDER";
@@ -483,8 +475,21 @@ static void read_contents(struct sim_loader *loader, const struct sim_yaml_node 
     (void)field;
     if (text != NULL) {
         exporter->contents = shell_command(text);
-        exporter->place = folder_of(loader->scenario);
+        exporter->place = sim_path_folder_of(loader->scenario->path);
         exporter->isolated = 1;
+    }
+}
+
+static SIM_READER(read_contents_directory) {
+    struct sim_exporter_options *exporter = target;
+    const char *text = sim_scalar_text(loader, node);
+    (void)field;
+    if (exporter->place == NULL) {
+        sim_load_error(loader, node, SIM_WG_MISSING, "`directory` needs `contents`");
+    } else if (text != NULL) {
+        char *place = sim_path_join(exporter->place, text);
+        free(exporter->place);
+        exporter->place = place;
     }
 }
 
@@ -498,10 +503,11 @@ static const struct sim_field sink_rows[] = {
     {"latency", sim_read_latency, EXPORTER(sink_latency), 0, NS(HOUR), false, NULL,
      "Time that a flush takes: a least time, and the mean of what comes on top.", "100us", NULL, 0},
     {"contents", read_contents, EXPORTER(contents), 0, 0, false, NULL,
-     "For an exporter with storage of its own: a command, run in the folder of this file, that "
-     "prints "
+     "For an exporter with storage of its own: a command, run in `directory`, that prints "
      "`partition position` for each record in that storage. Such an exporter is isolated.",
      NULL, NULL, SIM_SHAPE_TEXT},
+    {"directory", read_contents_directory, 0, 0, 0, false, NULL,
+     "Where `contents` runs, relative to this file.", ".", NULL, SIM_SHAPE_TEXT},
 };
 static SIM_TABLE(sink_keys, sink_rows);
 

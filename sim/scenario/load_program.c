@@ -2,6 +2,7 @@
 #include "sim/scenario/load_program.h"
 
 #include "sim/scenario/spring.h"
+#include "sim/scenario/yaml_write.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -201,16 +202,25 @@ bool sim_load_program(struct sim_loader *loader, const struct sim_yaml_node *nod
     return true;
 }
 
-void sim_dump_program(const struct sim_exporter_options *exporter, FILE *out) {
+void sim_dump_program(const struct sim_exporter_options *exporter, struct sim_copy *copy,
+                      FILE *out) {
     json_t *program = json_loads(exporter->program_json, 0, NULL);
     if (exporter->from_file) {
         json_object_del(program, "className"); /* with it, the entry would replace the file's */
     }
     for (size_t i = 0; i < SIM_COUNT_OF(keys); i++) {
         const json_t *value = json_object_get(program, keys[i].key);
-        if (value != NULL) {
-            fprintf(out, "\n    %s: ", keys[i].key);
-            json_dumpf(value, out, JSON_ENCODE_ANY);
+        if (value == NULL) {
+            continue;
+        }
+        fprintf(out, "\n    %s: ", keys[i].key);
+        if (keys[i].read == jar_of || keys[i].read == directory_of) {
+            sim_copy_write_path(copy, json_string_value(value), out);
+        } else {
+            char *json = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT);
+            bool is_name = keys[i].read == name_of;
+            sim_yaml_write_json(json, is_name ? NULL : copy->scenario->secrets, out);
+            free(json);
         }
     }
     json_decref(program);

@@ -7,6 +7,7 @@
 #define SIM_SCENARIO_LOAD_PROGRAM_H
 
 #include "sim/scenario/loader.h"
+#include "sim/scenario/origin.h"
 
 #include <jansson.h>
 
@@ -17,7 +18,8 @@
 bool sim_load_program(struct sim_loader *loader, const struct sim_yaml_node *node,
                       struct sim_exporter_options *exporter);
 /* Writes them, each behind a line feed. */
-void sim_dump_program(const struct sim_exporter_options *exporter, FILE *out);
+void sim_dump_program(const struct sim_exporter_options *exporter, struct sim_copy *copy,
+                      FILE *out);
 /* load_exporters_from.c; behind `exporters`. */
 SIM_READER(sim_read_exporters_from);
 

@@ -3,6 +3,8 @@
 
 #include "sim/faults/fault.h"
 #include "sim/scenario/scenario_errors.h"
+#include "sim/scenario/yaml_write.h"
+#include "sim/secrets/environment.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -93,6 +95,7 @@ static const struct sim_service_options standard = {.kind = UINT32_MAX,
 void sim_service_options_done(struct sim_service_options *service) {
     free(service->id);
     free(service->token);
+    free(service->expanded_token);
     free(service->index_prefix);
     free(service->canary);
 }
@@ -114,6 +117,9 @@ static SIM_READER(read_one_service) {
     if (!sim_load_fields(loader, node, service_rows, SIM_COUNT_OF(service_rows), service) ||
         service->kind == UINT32_MAX) {
         return;
+    }
+    if (service->token != NULL) {
+        service->expanded_token = sim_env_expand(service->token, SIM_ENV_PLAIN);
     }
     if (sim_find_key(node, "duplicates") == NULL) {
         service->forbids_duplicates = service->kind == SIM_SERVICE_SEARCH;
@@ -212,7 +218,7 @@ void sim_check_service_fault(struct sim_loader *loader, const struct sim_yaml_no
 static void refuse_secret(struct sim_loader *loader, const struct sim_yaml_node *node) {
     struct sim_diagnostic *entry =
         sim_load_error(loader, node, SIM_WG_CONFLICT,
-                       "a secret of a real sink would be copied to run directories");
+                       "a secret of a real sink must not be written in the scenario");
     sim_diagnostic_help(entry, "put it into the environment and write \"${env.NAME}\"");
 }
 
@@ -249,6 +255,14 @@ static bool names_secret(const char *key) {
     return false;
 }
 
+/* Switches and numbers, as in `useToken: false`, are settings. */
+static bool is_literal_text(const struct sim_yaml_node *node) {
+    const char *text = node->text;
+    return strspn(text, "0123456789") < node->len && strcasecmp(text, "null") != 0 &&
+           strcasecmp(text, "true") != 0 && strcasecmp(text, "false") != 0 &&
+           strstr(text, FROM_ENVIRONMENT) == NULL && strstr(text, SIM_SECRET_REFERENCE) == NULL;
+}
+
 static void check_secrets(struct sim_loader *loader, const struct sim_yaml_node *node) {
     for (uint32_t i = 0; node != NULL && i < node->item_count; i++) {
         const struct sim_yaml_node *item = node->items[i];
@@ -256,9 +270,7 @@ static void check_secrets(struct sim_loader *loader, const struct sim_yaml_node 
             node->kind == SIM_YAML_MAPPING && i % 2 == 1 ? node->items[i - 1]->text : NULL;
         if (item->kind != SIM_YAML_SCALAR) {
             check_secrets(loader, item);
-        } else if (key != NULL && names_secret(key) && item->len > 0 &&
-                   strcmp(item->text, "null") != 0 &&
-                   strstr(item->text, FROM_ENVIRONMENT) == NULL) {
+        } else if (key != NULL && names_secret(key) && is_literal_text(item)) {
             refuse_secret(loader, item);
         }
     }

@@ -1,6 +1,8 @@
 /* Tables of fields over YAML nodes: places, unknown keys, missing keys, lists. */
 #include "sim/scenario/loader.h"
 
+#include "sim/scenario/origin.h"
+
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -97,7 +99,8 @@ static void refuse_unknown_keys(struct sim_loader *loader, const struct sim_yaml
     const char *keys[FIELDS_MAX];
     size_t key_count = 0;
     for (size_t i = 0; i < count; i++) {
-        if (fields[i].read != sim_read_later) { /* what would be refused is not suggested */
+        /* Suggest neither a key that would be rejected nor the one that only Waggle writes. */
+        if (fields[i].read != sim_read_later && fields[i].table != &sim_origin_keys) {
             keys[key_count++] = fields[i].key;
         }
     }
@@ -159,4 +162,10 @@ void *sim_load_list(struct sim_loader *loader, const struct sim_yaml_node *node,
         sim_path_pop(loader, length);
     }
     return elements;
+}
+
+void sim_yaml_set_text(struct sim_yaml_node *node, const char *text) {
+    free(node->text);
+    node->text = sim_copy_text(text);
+    node->len = strlen(text);
 }

@@ -184,5 +184,7 @@ extern const struct sim_words sim_step_words;
 void sim_cluster_preset(struct sim_cluster_options *cluster, bool zeebe);
 /* Rules that join several parts; nodes only serve to name places. */
 void sim_check_scenario(struct sim_loader *loader, const struct sim_yaml_node *root);
+/* Replaces the text of a scalar with a copy of `text`. */
+void sim_yaml_set_text(struct sim_yaml_node *node, const char *text);
 
 #endif

@@ -140,6 +140,7 @@ struct sim_service_options {
     wg_time sync_every;          /* what it has taken is durable that often; 0 = at once */
     uint32_t forbids_duplicates; /* a record that it holds twice is a violation */
     char *token;                 /* that requests must bear, or NULL */
+    char *expanded_token;        /* the same with each ${env.NAME} expanded; accepted as well */
     wg_time refresh;             /* search: until a write is seen by searches */
     uint32_t is_opensearch;      /* search */
     char *index_prefix;          /* search: under which web applications look, or NULL */
@@ -270,6 +271,10 @@ struct sim_scenario {
     struct sim_exporter_options *exporters;
     uint32_t exporter_count;
     char *exporters_from; /* configuration of a broker, absolute, or NULL */
+    char *origin;  /* the file that the user wrote, absolute (origin.h); NULL if there is none */
+    char *project; /* the folder whose files a copy of the scenario names relatively */
+    struct sim_secrets *secrets; /* a run adds the credentials that it sees; may be NULL */
+    bool has_unresolved_secrets; /* some ${secret.NAME} has no value here */
     struct sim_service_options *services;
     uint32_t service_count;
     struct sim_fault_options *faults;

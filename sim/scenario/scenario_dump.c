@@ -11,26 +11,14 @@
 #include "sim/scenario/step_table.h"
 #include "sim/scenario/trigger_table.h"
 #include "sim/scenario/verdict_rules.h"
+#include "sim/scenario/yaml_write.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* Texts are always quoted, so that no reader can take them for something else. */
-static void put_text(const char *text, FILE *out) {
-    fputc('"', out);
-    for (; *text != '\0'; text++) {
-        unsigned char c = (unsigned char)*text;
-        if (c == '"' || c == '\\') {
-            fprintf(out, "\\%c", c);
-        } else if (c < 0x20) {
-            fprintf(out, "\\x%02x", c);
-        } else {
-            fputc(c, out);
-        }
-    }
-    fputc('"', out);
-}
+static void put_text(const char *text, FILE *out) { sim_yaml_write_text(text, out); }
 
 static void put_time(wg_time ns, FILE *out) {
     static const struct {
@@ -372,22 +360,6 @@ static void put_workloads(const struct sim_scenario *scenario, FILE *out) {
     }
 }
 
-/* It works from the folder of its own scenario only. */
-static void put_command(const struct sim_exporter_options *exporter, FILE *out) {
-    size_t room = strlen(exporter->contents) + 4 * strlen(exporter->place) + 16;
-    char *text = malloc(room);
-    if (text == NULL) {
-        abort();
-    }
-    size_t used = (size_t)sprintf(text, "cd '");
-    for (const char *at = exporter->place; *at != '\0'; at++) {
-        used += (size_t)sprintf(text + used, *at == '\'' ? "'\\''" : "%c", *at);
-    }
-    sprintf(text + used, "' && %s", exporter->contents);
-    put_text(text, out);
-    free(text);
-}
-
 static void put_service_value(const struct sim_field *field, const void *value, FILE *out) {
     if (field->read == sim_read_word) {
         fputs(field->words->names[*(const uint32_t *)value], out);
@@ -413,7 +385,11 @@ static void put_services(const struct sim_scenario *scenario, FILE *out) {
             bool is_absent = field->read == sim_read_text && *(char *const *)value == NULL;
             if (!is_absent && sim_service_has_key(scenario->services[i].kind, field->key)) {
                 fprintf(out, "  %c %s: ", k == 0 ? '-' : ' ', field->key);
-                put_service_value(field, value, out);
+                if (strcmp(field->key, "token") == 0) {
+                    sim_yaml_write_hidden(scenario->services[i].token, scenario->secrets, out);
+                } else {
+                    put_service_value(field, value, out);
+                }
                 fputc('\n', out);
             }
         }
@@ -439,14 +415,15 @@ static void put_sink(const struct sim_scenario *scenario,
     }
     if (exporter->url != NULL) {
         fputs(", url: ", out);
-        put_text(exporter->url, out);
+        sim_yaml_write_hidden(exporter->url, scenario->secrets, out);
     }
 }
 
-static void put_exporters(const struct sim_scenario *scenario, FILE *out) {
+static void put_exporters(struct sim_copy *copy, FILE *out) {
+    const struct sim_scenario *scenario = copy->scenario;
     if (scenario->exporters_from != NULL) {
         fputs("exportersFrom: ", out);
-        put_text(scenario->exporters_from, out);
+        sim_copy_write_path(copy, scenario->exporters_from, out);
         fputc('\n', out);
     }
     fputs(scenario->exporter_count == 0 ? "" : "exporters:\n", out);
@@ -455,19 +432,24 @@ static void put_exporters(const struct sim_scenario *scenario, FILE *out) {
         fputs("  - id: ", out);
         put_text(exporter->id, out);
         if (exporter->program_json != NULL) {
-            sim_dump_program(exporter, out);
+            sim_dump_program(exporter, copy, out);
+        } else if (exporter->path != NULL) {
+            fputs("\n    path: ", out);
+            sim_copy_write_path(copy, exporter->path, out);
         } else {
-            fprintf(out, "\n    %s: ", exporter->path != NULL ? "path" : "type");
-            put_text(exporter->path != NULL ? exporter->path : exporter->type, out);
+            fputs("\n    type: ", out);
+            put_text(exporter->type, out);
         }
         put_sink(scenario, exporter, out);
         if (exporter->contents != NULL) {
             fputs(", contents: ", out);
-            put_command(exporter, out);
+            sim_yaml_write_hidden(exporter->contents, scenario->secrets, out);
+            fputs(", directory: ", out);
+            sim_copy_write_path(copy, exporter->place, out);
         }
-        /* JSON is YAML as well. */
-        fprintf(out, " }\n    args: %s\n", exporter->args_json);
-        fputs(exporter->isolated != 0 ? "    isolate: process\n" : "", out);
+        fputs(" }\n    args: ", out);
+        sim_yaml_write_json(exporter->args_json, scenario->secrets, out);
+        fputs(exporter->isolated != 0 ? "\n    isolate: process\n" : "\n", out);
     }
 }
 
@@ -740,6 +722,11 @@ static void put_tolerate(const struct sim_scenario *scenario,
 }
 
 void sim_scenario_dump(const struct sim_scenario *scenario, FILE *out) {
+    sim_scenario_dump_into(scenario, NULL, out);
+}
+
+void sim_scenario_dump_into(const struct sim_scenario *scenario, const char *folder, FILE *out) {
+    struct sim_copy copy = {.scenario = scenario, .folder = folder};
     fprintf(out, "apiVersion: %s\nname: ", SIM_SCENARIO_API);
     put_text(scenario->name, out);
     fputc('\n', out);
@@ -752,7 +739,7 @@ void sim_scenario_dump(const struct sim_scenario *scenario, FILE *out) {
     put_processes(scenario, out);
     put_workloads(scenario, out);
     put_services(scenario, out);
-    put_exporters(scenario, out);
+    put_exporters(&copy, out);
     sim_dump_records(scenario, out);
     fputs(scenario->fault_count == 0 ? "" : "faults:\n", out);
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
@@ -777,6 +764,7 @@ void sim_scenario_dump(const struct sim_scenario *scenario, FILE *out) {
     }
     fprintf(out, "seeds: { demo: %u, ci: %u, nightly: %u }\n", scenario->seeds_demo,
             scenario->seeds_ci, scenario->seeds_nightly);
+    sim_copy_write_origin(&copy, out);
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         sim_scenario_dump_step(scenario, i, out);
     }

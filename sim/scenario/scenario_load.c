@@ -2,10 +2,13 @@
 #include "sim/scenario/scenario_load.h"
 #include "sim/os/input_files.h"
 #include "sim/scenario/load_program.h"
+#include "sim/scenario/load_secrets.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
+#include "sim/scenario/origin.h"
 #include "sim/scenario/stand_in.h"
 #include "sim/scenario/bpmn_loading.h"
+#include "sim/secrets/secrets.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -100,6 +103,10 @@ static const struct sim_field top_fields[] = {
      "Least length of the chaos phase; else it ends with the last of the others.", NULL, NULL, 0},
     {"seeds", sim_read_mapping, 0, 0, 0, false, NULL, "How many seeds each profile runs.", NULL,
      &seed_keys, 0},
+    {"origin", sim_read_mapping, 0, 0, 0, false, NULL,
+     "Written by Waggle into the copies that it keeps, so that they work in another checkout "
+     "(docs/SWEEPS.md).",
+     NULL, &sim_origin_keys, 0},
 };
 SIM_TABLE(sim_top_keys, top_fields);
 
@@ -150,6 +157,9 @@ void sim_scenario_free(struct sim_scenario *scenario) {
     free(scenario->workloads);
     free(scenario->exporters);
     free(scenario->exporters_from);
+    free(scenario->origin);
+    free(scenario->project);
+    sim_secrets_free(scenario->secrets);
     free(scenario->faults);
     free(scenario->expects);
     free(scenario);
@@ -175,6 +185,8 @@ static int parse_source(const char *path, struct sim_scenario **ret,
     struct sim_loader loader = {.diagnostics = diagnostics, .scenario = scenario};
     if (sim_yaml_parse(diagnostics, &tree)) {
         loader.root = tree.root;
+        sim_load_origin(&loader);
+        sim_load_secrets(&loader);
         sim_load_fields(&loader, tree.root, top_fields, SIM_COUNT_OF(top_fields), scenario);
         if (diagnostics->errors == 0) {
             sim_check_scenario(&loader, tree.root);
@@ -185,6 +197,7 @@ static int parse_source(const char *path, struct sim_scenario **ret,
         sim_scenario_free(scenario);
         return -1;
     }
+    sim_load_outside_secrets(scenario);
     *ret = scenario;
     return 0;
 }

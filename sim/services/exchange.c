@@ -137,7 +137,8 @@ static bool is_turned_away(const struct sim_exchange *x, struct sim_service_answ
     } else if (sim_service_suffers(service, SIM_TROUBLE_DENIED)) {
         sim_answer_error(answer, (uint32_t)sim_service_trouble_value(service, SIM_TROUBLE_DENIED),
                          "security_exception", "the credentials are not accepted");
-    } else if (token != NULL && !bears_token(x->request.headers, token)) {
+    } else if (token != NULL && !bears_token(x->request.headers, token) &&
+               !bears_token(x->request.headers, service->options->expanded_token)) {
         sim_answer_error(answer, 401, "security_exception", "the token is wrong or missing");
     } else if (sim_service_suffers(service, SIM_TROUBLE_BUSY)) {
         sim_answer_error(answer, 429, "es_rejected_execution_exception", "the queue is full");

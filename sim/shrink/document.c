@@ -1,8 +1,10 @@
 /* Makes the tree from the dump of a scenario, and short YAML from the tree. */
 #include "sim/shrink/document.h"
 
+#include "sim/scenario/origin.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml_write.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -40,18 +42,11 @@ static char *as_yaml(const struct sim_yaml_node *scalar) {
     if (scalar->plain || !needs_quotes(scalar)) {
         return shrink_must(strdup(scalar->text));
     }
-    char *text = shrink_must(malloc(4 * scalar->len + 3));
-    char *end = text;
-    *end++ = '"';
-    for (size_t i = 0; i < scalar->len; i++) {
-        unsigned char c = (unsigned char)scalar->text[i];
-        if (c < 0x20 || c == 0x7f) {
-            end += sprintf(end, "\\x%02x", c);
-        } else {
-            end += sprintf(end, "%s%c", c == '"' || c == '\\' ? "\\" : "", c);
-        }
-    }
-    memcpy(end, "\"", 2);
+    char *text = NULL;
+    size_t len = 0;
+    FILE *out = shrink_must(open_memstream(&text, &len));
+    sim_yaml_write_text(scalar->text, out);
+    fclose(out);
     return text;
 }
 
@@ -148,7 +143,10 @@ static void put_flow(const struct shrink_node *node, FILE *out) {
     const char *before = "";
     fputs(has_keys ? "{ " : "[", out);
     SHRINK_EACH(child, node) {
-        fprintf(out, "%s%s%s", before, has_keys ? child->key : "", has_keys ? ": " : "");
+        fputs(before, out);
+        if (has_keys) {
+            fprintf(out, "%s%s: ", sim_yaml_key_prefix(strlen(child->key)), child->key);
+        }
         put_flow(child, out);
         before = ", ";
     }
@@ -174,4 +172,39 @@ char *shrink_document_text(const struct shrink_node *root) {
     }
     fclose(out);
     return text;
+}
+
+static void make_relative(void *copy, struct sim_yaml_node *node) {
+    char *path = sim_copy_path(copy, node->text);
+    sim_yaml_set_text(node, path);
+    node->plain = false;
+    free(path);
+}
+
+char *shrink_text_for(const char *text, const struct sim_scenario *scenario, const char *folder) {
+    struct sim_diagnostics diagnostics = {.source = shrink_must(strdup(text)),
+                                          .source_len = strlen(text)};
+    struct sim_copy target = {.scenario = scenario, .folder = folder};
+    struct sim_yaml_tree tree;
+    struct shrink_node root = {0};
+    if (!sim_yaml_parse(&diagnostics, &tree)) {
+        abort(); /* it has been loaded and run */
+    }
+    sim_each_path(tree.root, make_relative, &target);
+    copy(tree.root, &root);
+    struct shrink_node *origin = shrink_child(&root, "origin");
+    if (origin != NULL) {
+        origin->struck = true;
+    }
+    char *body = shrink_document_text(&root), *whole = NULL;
+    size_t len = 0;
+    FILE *out = shrink_must(open_memstream(&whole, &len));
+    fputs(body, out);
+    sim_copy_write_origin(&target, out);
+    fclose(out);
+    free(body);
+    shrink_document_done(&root);
+    sim_yaml_free(&tree);
+    sim_diagnostics_done(&diagnostics);
+    return whole;
 }

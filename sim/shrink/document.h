@@ -41,5 +41,7 @@ int64_t shrink_value(const struct shrink_node *node, const char *key);
 
 /* Ends the process if there is no memory. */
 void *shrink_must(void *memory);
+/* `text`, a shrunk form of `scenario`, for a file in `folder`: with relative paths. */
+char *shrink_text_for(const char *text, const struct sim_scenario *scenario, const char *folder);
 
 #endif

@@ -1,7 +1,9 @@
 /* Turns an exporter's request into one of http.h, and its answer back (real_sink.h). */
 #include "sim/store/real_sink.h"
 
+#include "exporters/loader/references.h"
 #include "sim/judges/grow.h"
+#include "sim/secrets/environment.h"
 #include "sim/store/http_redirect.h"
 #include "sim/store/late.h"
 
@@ -9,98 +11,80 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Shorter values stand in answers by chance, as "admin" may, and hiding them would garble those. */
-enum { SHORTEST_SECRET = 8, ANSWER_MAX = 256 << 20 };
+enum { ANSWER_MAX = 256 << 20 };
 
 /* Virtual time stands still meanwhile, and after half a minute of that a run counts as hanging. */
 #define LONGEST_WAIT (20 * WG_SECOND)
 
 struct real_sink {
-    struct http *http;          /* made for the first request */
-    struct judge_deque secrets; /* char * */
-    char problem[300];          /* "" = none */
+    struct http *http; /* made for the first request */
+    struct sim_secrets *secrets;
+    char problem[300]; /* "" = none */
 };
 
-struct real_sink *real_sink_new(void) {
+struct real_sink *real_sink_new(struct sim_secrets *secrets) {
     struct real_sink *sink = judge_alloc(sizeof *sink);
-    sink->secrets.elem = sizeof(char *);
+    sink->secrets = secrets;
     return sink;
 }
 
-static char *secret_at(const struct real_sink *sink, uint32_t i) {
-    return *(char **)judge_deque_at(&sink->secrets, i);
-}
-
 void real_sink_free(struct real_sink *sink) {
-    for (uint32_t i = 0; i < sink->secrets.count; i++) {
-        free(secret_at(sink, i));
-    }
-    judge_deque_free(&sink->secrets);
     http_free(sink->http);
     free(sink);
 }
 
 /* --- secrets ---------------------------------------------------------------------------------- */
 
-static void remember(struct real_sink *sink, const char *secret) {
-    bool needless = strlen(secret) < SHORTEST_SECRET;
-    for (uint32_t i = 0; i < sink->secrets.count && !needless; i++) {
-        needless = strcmp(secret_at(sink, i), secret) == 0;
-    }
-    if (!needless) {
-        *(char **)judge_deque_push(&sink->secrets) = sim_http_copy(secret, strlen(secret));
-    }
-}
+struct expansion {
+    struct real_sink *sink;
+    const struct sim_exporter_options *only_of; /* expand only its variables; NULL = any */
+};
 
-static char *without_secrets(const struct real_sink *sink, const void *bytes, size_t len) {
-    char *copy = sim_http_copy(bytes, len);
-    for (uint32_t i = 0; i < sink->secrets.count; i++) {
-        const char *secret = secret_at(sink, i);
-        size_t size = strlen(secret);
-        for (char *at = copy; (at = memmem(at, len - (size_t)(at - copy), secret, size)) != NULL;
-             at += size) {
-            memset(at, '*', size);
+static bool names_variable(const struct sim_exporter_options *exporter, const char *name) {
+    const char *const texts[] = {exporter->args_json, exporter->program_json, exporter->url};
+    char reference[SIM_SECRET_NAME_BYTES + sizeof WG_ENV_REFERENCE];
+    int len = snprintf(reference, sizeof reference, WG_ENV_REFERENCE "%s}", name);
+    for (size_t i = 0; len < (int)sizeof reference && i < sizeof texts / sizeof texts[0]; i++) {
+        if (texts[i] != NULL && strstr(texts[i], reference) != NULL) {
+            return true;
         }
     }
-    return copy;
+    return false;
 }
 
 /* A line end at the end of a value is that of the file which it was read from. */
-static void append_variable(struct real_sink *sink, const char *name,
-                            struct sim_service_answer *to) {
+static bool write_variable(void *ctx, const char *name, FILE *out) {
+    const struct expansion *expansion = ctx;
+    struct real_sink *sink = expansion->sink;
+    if (expansion->only_of != NULL && !names_variable(expansion->only_of, name)) {
+        return false;
+    }
     const char *value = getenv(name);
     size_t len = value == NULL ? 0 : strcspn(value, "\r\n");
     if (len == 0 || value[len + strspn(value + len, "\r\n")] != '\0') {
         snprintf(sink->problem, sizeof sink->problem, "the environment variable %.100s %s", name,
                  len == 0 ? "is not set" : "has several lines");
-        return;
+        return true;
     }
-    sim_answer_append(to, value, len);
-    remember(sink, to->body + to->body_bytes - len);
+    return fwrite(value, 1, len, out) == len;
 }
 
-static void append_expanded(struct real_sink *sink, const char *text,
+static void append_expanded(struct expansion expansion, const char *text,
                             struct sim_service_answer *to) {
-    static const char opening[] = "${env.";
-    const char *start, *end;
-    while ((start = strstr(text, opening)) != NULL && (end = strchr(start, '}')) != NULL) {
-        sim_answer_append(to, text, (size_t)(start - text));
-        start += sizeof opening - 1;
-        char *name = sim_http_copy(start, (size_t)(end - start));
-        append_variable(sink, name, to);
-        free(name);
-        text = end + 1;
-    }
-    sim_answer_append(to, text, strlen(text));
+    char *expanded = wg_references_expand(text, WG_ENV_REFERENCE, write_variable, &expansion);
+    sim_answer_append(to, expanded, strlen(expanded));
+    free(expanded);
 }
 
-/* Encoded here and not by libcurl, because this form of the password must be hidden too. */
+/* Unlike a header, a login never carries values of records, so it may name any variable. */
 static void append_login(struct real_sink *sink, const struct sim_http_request *request,
                          struct sim_service_answer *headers) {
     struct sim_service_answer login = {0};
-    append_expanded(sink, request->user, &login);
+    sim_secrets_add_referenced(sink->secrets, request->user);
+    sim_secrets_add_referenced(sink->secrets, request->password);
+    append_expanded((struct expansion){sink, NULL}, request->user, &login);
     sim_answer_append(&login, ":", 1);
-    append_expanded(sink, request->password, &login);
+    append_expanded((struct expansion){sink, NULL}, request->password, &login);
     char *encoded = judge_alloc(2 * login.body_bytes + 5);
     late.EVP_EncodeBlock((uint8_t *)encoded, (const uint8_t *)login.body, (int)login.body_bytes);
     sim_answer_printf(headers, "\nAuthorization: Basic %s", encoded);
@@ -108,11 +92,15 @@ static void append_login(struct real_sink *sink, const struct sim_http_request *
     free(login.body);
 }
 
-/* A program with its own client brings its credentials itself. */
+/* A program with its own client brings its credentials itself. One that signs each request would
+ * make the set grow without end. */
 static void remember_authorization(struct real_sink *sink, const char *const *lines) {
-    for (; *lines != NULL; lines++) {
+    enum { MOST_SECRETS = 256, SHORTEST = 8 };
+    for (; *lines != NULL && sim_secrets_count(sink->secrets) < MOST_SECRETS; lines++) {
         if (strncasecmp(*lines, "authorization: ", 15) == 0) {
-            remember(sink, strrchr(*lines, ' ') + 1);
+            const char *value = strrchr(*lines, ' ') + 1;
+            size_t len = strlen(value);
+            sim_secrets_add(sink->secrets, "Authorization", value, len < SHORTEST ? 0 : len, false);
         }
     }
 }
@@ -121,7 +109,7 @@ static void remember_authorization(struct real_sink *sink, const char *const *li
 
 static void make_url(struct real_sink *sink, const char *address, const char *asked,
                      struct sim_service_answer *url) {
-    append_expanded(sink, address, url);
+    append_expanded((struct expansion){sink, NULL}, address, url);
     size_t own = http_origin_bytes(url->body), other = http_origin_bytes(asked);
     if (sink->problem[0] != '\0') {
         return;
@@ -130,9 +118,6 @@ static void make_url(struct real_sink *sink, const char *address, const char *as
         snprintf(sink->problem, sizeof sink->problem,
                  "its sink %.100s begins with neither http:// nor https://", address);
         return;
-    }
-    if (address[0] == '$') {
-        remember(sink, url->body + own); /* the path of a webhook often is its password */
     }
     if (other == own && strncasecmp(asked, url->body, own) == 0) {
         url->body_bytes = 0;
@@ -158,11 +143,9 @@ static const char **lines_of(char *text) {
 
 /* --- the answer ------------------------------------------------------------------------------- */
 
-static struct sim_http_response failure(const struct real_sink *sink, int32_t outcome,
-                                        const char *why) {
-    return (struct sim_http_response){.outcome = outcome,
-                                      .body = without_secrets(sink, why, strlen(why)),
-                                      .body_bytes = strlen(why)};
+static struct sim_http_response failure(int32_t outcome, const char *why) {
+    return (struct sim_http_response){
+        .outcome = outcome, .body = sim_http_copy(why, strlen(why)), .body_bytes = strlen(why)};
 }
 
 /* A cookie may be as good as the password that it was given for. */
@@ -181,14 +164,14 @@ static struct sim_http_response response_of(struct real_sink *sink,
     if (answer->outcome != HTTP_ANSWERED) {
         int32_t outcome = answer->outcome == HTTP_LOST ? WG_EXPORTER_HTTP_BROKEN
                                                        : WG_EXPORTER_HTTP_NOT_SENT;
-        return failure(sink, answer->timed_out ? WG_EXPORTER_HTTP_TIMEOUT : outcome, answer->error);
+        return failure(answer->timed_out ? WG_EXPORTER_HTTP_TIMEOUT : outcome, answer->error);
     }
     struct sim_service_answer lines = {0};
     http_each_header(sink->http, add_header, &lines);
     struct sim_http_response response = {
         .status = answer->status,
-        .headers = without_secrets(sink, lines.body, lines.body_bytes),
-        .body = without_secrets(sink, answer->body, answer->body_bytes),
+        .headers = sim_http_copy(lines.body, lines.body_bytes),
+        .body = sim_http_copy(answer->body, answer->body_bytes),
         .body_bytes = answer->body_bytes};
     free(lines.body);
     return response;
@@ -219,16 +202,16 @@ static struct sim_http_response send_to(struct real_sink *sink, const char *url,
     return response_of(sink, &answer);
 }
 
-bool real_sink_ask(struct real_sink *sink, const char *address,
+bool real_sink_ask(struct real_sink *sink, const struct sim_exporter_options *exporter,
                    const struct sim_http_request *request, struct sim_http_response *ret_response) {
     struct sim_service_answer url = {0}, headers = {0};
     const char *missing = NULL;
     if (sink->http == NULL && (sink->http = http_new(&missing)) == NULL) {
-        *ret_response = failure(sink, WG_EXPORTER_HTTP_NOT_SENT, missing);
+        *ret_response = failure(WG_EXPORTER_HTTP_NOT_SENT, missing);
         return false;
     }
-    make_url(sink, address, request->url, &url);
-    append_expanded(sink, request->headers, &headers);
+    make_url(sink, exporter->url, request->url, &url);
+    append_expanded((struct expansion){sink, exporter}, request->headers, &headers);
     if (request->user[0] != '\0') {
         append_login(sink, request, &headers);
     }
@@ -236,7 +219,7 @@ bool real_sink_ask(struct real_sink *sink, const char *address,
         *ret_response = send_to(sink, url.body, headers.body, request);
     }
     if (sink->problem[0] != '\0') {
-        *ret_response = failure(sink, WG_EXPORTER_HTTP_NOT_SENT, sink->problem);
+        *ret_response = failure(WG_EXPORTER_HTTP_NOT_SENT, sink->problem);
     }
     free(url.body);
     free(headers.body);

@@ -3,6 +3,7 @@
 #define _GNU_SOURCE /* pipe2 */
 #include "sim/world/plugin_contents.h"
 
+#include "sim/secrets/environment.h"
 #include "sim/world/child_process.h"
 
 #include <errno.h>
@@ -91,13 +92,14 @@ static const char *describe_end(int status, const struct output *err, char *text
 
 static bool run(const struct sim_contents_options *options, struct output *out, char *why,
                 size_t size) {
-    const char *const argv[] = {"sh", "-c", options->command, NULL};
     int to_us[2], complaints[2];
     struct output err = {0};
     if (pipe2(to_us, O_CLOEXEC) != 0 || pipe2(complaints, O_CLOEXEC) != 0) {
         snprintf(why, size, "cannot be started: %s", strerror(errno));
         return false;
     }
+    char *command = sim_env_expand(options->command, SIM_ENV_SHELL);
+    const char *const argv[] = {"sh", "-c", command, NULL};
     struct sim_child_options child = {.program = "sh",
                                       .argv = argv,
                                       .extra = -1,
@@ -107,6 +109,7 @@ static bool run(const struct sim_contents_options *options, struct output *out, 
                                       .folder = options->folder};
     pid_t pid = sim_child_start(&child);
     int error = errno;
+    free(command);
     close(to_us[1]);
     close(complaints[1]);
     bool good = pid > 0;
@@ -117,6 +120,7 @@ static bool run(const struct sim_contents_options *options, struct output *out, 
         snprintf(why, size, "has not ended within %d s", SIM_CONTENTS_LIMIT_S);
         good = false;
     } else {
+        sim_secrets_mask(options->secrets, err.text, err.len);
         good = describe_end(sim_child_wait(pid), &err, why, size) == NULL;
     }
     close(to_us[0]);
@@ -213,6 +217,7 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
         const char *wrong = read_line(line, end, options->partitions, &entry);
         (*ret_list)[(*ret_count)++] = entry;
         if (wrong != NULL) {
+            sim_secrets_mask(options->secrets, line, (size_t)(end - line));
             snprintf(why, sizeof why, ": line %zu of its output %s: %.*s", number, wrong,
                      end - line < SHOWN ? (int)(end - line) : SHOWN, line);
             good = false;
@@ -228,6 +233,9 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
     }
     free(*ret_list);
     *ret_list = NULL;
-    snprintf(message, size, "`%.100s`%s%s", options->command, why[0] == ':' ? "" : " ", why);
+    char *command = checked(strdup(options->command));
+    sim_secrets_mask_text(options->secrets, command);
+    snprintf(message, size, "`%.100s`%s%s", command, why[0] == ':' ? "" : " ", why);
+    free(command);
     return false;
 }

@@ -15,6 +15,7 @@ struct sim_contents_options {
     const char *place;   /* where it is run; NULL = here */
     const char *folder;  /* of the run, told to it; NULL = none */
     uint32_t partitions;
+    const struct sim_secrets *secrets; /* masked in `message`; may be NULL */
 };
 
 /* In order of partition and position, each as often as the program has printed it. The caller frees

@@ -7,6 +7,7 @@
 
 #include "exporters/process/http_parcel.h"
 #include "sim/live/http_door.h"
+#include "sim/secrets/masked_pipe.h"
 #include "sim/services/services.h"
 #include "sim/world/plugin_http.h"
 #include "sim/world/plugin_internal.h"
@@ -134,6 +135,7 @@ static void serve_recorded(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *
 
 bool sim_door_serve(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_tape *tape = ctx->port->options.tape;
+    sim_masked_pipe_drain(ctx->port->options.masked);
     if (sim_plugin_tape_replays(tape)) {
         serve_recorded(ctx, tape);
     } else if (sim_door_of(ctx)->server != NULL) {

@@ -11,6 +11,7 @@
 #include "sim/world/plugin_metrics.h"
 
 #include "base/hash.h"
+#include "sim/secrets/secrets.h"
 #include "sim/world/plugin_http.h"
 
 #include <stdarg.h>
@@ -319,6 +320,11 @@ static void log_text(struct wg_exporter_ctx *ctx, int32_t level, struct wg_expor
     if (!allowed(ctx, SIM_IN_ANY, "log")) {
         return;
     }
+    char *masked = NULL; /* before anybody truncates the line */
+    if (sim_secrets_count(options->secrets) > 0 && text.ptr != NULL && text.len > 0) {
+        text.ptr = masked = memcpy(checked(malloc(text.len)), text.ptr, text.len);
+        sim_secrets_mask(options->secrets, masked, text.len);
+    }
     if (level == 0) {
         size_t len = text.len < sizeof ctx->error ? (size_t)text.len : sizeof ctx->error - 1;
         if (len > 0) {
@@ -331,6 +337,7 @@ static void log_text(struct wg_exporter_ctx *ctx, int32_t level, struct wg_expor
         options->log(options->ctx, ctx->node, partition, ctx->exporter, level, text.ptr,
                      (size_t)text.len);
     }
+    free(masked);
 }
 
 static void metric(struct wg_exporter_ctx *ctx, struct wg_exporter_str name, int64_t more) {

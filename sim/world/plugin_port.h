@@ -58,6 +58,8 @@ struct sim_plugin_port_options {
     const char *output_dir; /* of file_append; NULL = bytes are dropped, facts are the same */
     const char *folder;     /* of the run, for isolated exporters; NULL = none */
     int printed;            /* where these print to; -1 = standard error */
+    struct sim_masked_pipe *masked;    /* if not NULL, they print to `printed` through it */
+    const struct sim_secrets *secrets; /* masked in log lines and messages; may be NULL */
     struct sim_plugin_tape *tape; /* of their answers, to write or to replay; NULL = neither */
     wg_time export_cost;    /* least time of an export call */
     wg_time call_cost;      /* ... and of the others */

@@ -11,6 +11,7 @@
 #include "exporters/process/channel.h"
 #include "exporters/process/http_parcel.h"
 #include "exporters/process/messages.h"
+#include "sim/secrets/masked_pipe.h"
 #include "sim/world/child_process.h"
 #include "sim/world/plugin_internal.h"
 
@@ -61,6 +62,7 @@ static bool serve_door(const struct sim_plugin_process *process) {
 
 static bool is_gone(void *ctx) {
     const struct sim_plugin_process *process = ctx;
+    sim_masked_pipe_drain(process->port->masked); /* also while a library is loaded */
     return !serve_door(process) || sim_child_is_dead(process->pid);
 }
 
@@ -115,6 +117,7 @@ static struct wg_parcel exchange(struct sim_plugin_process *process) {
             int status = sim_child_end(process->pid);
             sim_plugin_tape_put(tape, SIM_TAPE_DEATH, &status, sizeof status);
             sim_plugin_tape_flush(tape);
+            sim_masked_pipe_flush(process->port->masked);
             sim_child_die_like(status);
         }
         sim_plugin_tape_put(tape, SIM_TAPE_ANSWER, channel->to_host, channel->to_host_len);
@@ -338,11 +341,12 @@ static bool start(struct sim_plugin_process *process) {
     if (process->channel == NULL) {
         return false;
     }
+    int printed = sim_masked_pipe_input(process->port->masked, process->port->printed);
     struct sim_child_options options = {.program = "/proc/self/exe",
                                         .argv = argv,
                                         .extra = fd,
-                                        .out = process->port->printed,
-                                        .err = process->port->printed,
+                                        .out = printed,
+                                        .err = printed,
                                         .folder = process->port->folder};
     bool replays = sim_plugin_tape_replays(process->port->tape);
     process->pid = replays ? 0 : sim_child_start(&options);

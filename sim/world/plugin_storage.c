@@ -14,7 +14,8 @@ static bool read_contents(struct sim_plugin_port *port, const struct sim_plugin_
     const struct sim_contents_options options = {.command = exporter->contents,
                                                  .place = exporter->place,
                                                  .folder = port->options.folder,
-                                                 .partitions = port->options.partition_count};
+                                                 .partitions = port->options.partition_count,
+                                                 .secrets = port->options.secrets};
     struct sim_plugin_tape *tape = port->options.tape;
     if (!sim_plugin_tape_replays(tape)) {
         bool good = sim_contents_read(&options, ret_list, ret_count, message, size);

@@ -1,5 +1,6 @@
 /* A line that names the format and the seed, then entries: kind and length, four bytes each, and
- * the bytes. Made and read on the same machine. */
+ * the bytes. An entry with masked secrets is preceded by one of kind MATCHES that says where they
+ * were. Numbers are in the byte order of the machine. */
 #include "sim/world/plugin_tape.h"
 
 #include <errno.h>
@@ -10,6 +11,7 @@
 
 #define HEAD "waggle.answers/1 seed "
 #define ENTRY_MAX (UINT32_C(1) << 30)
+#define MATCHES UINT32_C(0x100) /* outside enum sim_tape_kind */
 
 struct sim_plugin_tape {
     FILE *file;
@@ -18,6 +20,10 @@ struct sim_plugin_tape {
     size_t room;
     uint32_t head[2]; /* of the next entry, if it has been read */
     bool has_head;
+    const struct sim_secrets *secrets;
+    struct sim_secret_match *matches; /* in the next entry */
+    size_t match_count;
+    bool has_warned;
 };
 
 /* What is wrong with the head; NULL = nothing. */
@@ -58,6 +64,7 @@ void sim_plugin_tape_free(struct sim_plugin_tape *tape) {
             fclose(tape->file);
         }
         free(tape->bytes);
+        free(tape->matches);
         free(tape);
     }
 }
@@ -66,12 +73,40 @@ bool sim_plugin_tape_replays(const struct sim_plugin_tape *tape) {
     return tape != NULL && tape->replays;
 }
 
+void sim_plugin_tape_set_secrets(struct sim_plugin_tape *tape, const struct sim_secrets *secrets) {
+    tape->secrets = secrets;
+}
+
+static void write_entry(FILE *file, uint32_t kind, const void *bytes, size_t len) {
+    uint32_t head[2] = {kind, (uint32_t)len};
+    fwrite(head, sizeof head, 1, file);
+    fwrite(bytes, 1, len, file);
+}
+
+static void write_masked(struct sim_plugin_tape *tape, uint32_t kind, const void *bytes,
+                         size_t len) {
+    struct sim_secret_match *matches;
+    char *copy = malloc(len);
+    if (copy == NULL) {
+        abort();
+    }
+    size_t count = sim_secrets_extract(tape->secrets, memcpy(copy, bytes, len), len, &matches);
+    if (count > 0) {
+        write_entry(tape->file, MATCHES, matches, count * sizeof *matches);
+    }
+    write_entry(tape->file, kind, copy, len);
+    free(matches);
+    free(copy);
+}
+
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,
                          size_t len) {
-    uint32_t head[2] = {(uint32_t)kind, (uint32_t)len};
-    if (tape != NULL) {
-        fwrite(head, sizeof head, 1, tape->file);
-        fwrite(bytes, 1, len, tape->file);
+    /* Contents are only numbers, and last words have been masked before. */
+    bool has_text = len > 0 && kind != SIM_TAPE_CONTENTS && kind != SIM_TAPE_DEATH;
+    if (tape != NULL && has_text && sim_secrets_count(tape->secrets) > 0) {
+        write_masked(tape, kind, bytes, len);
+    } else if (tape != NULL) {
+        write_entry(tape->file, kind, bytes, len);
     }
 }
 
@@ -81,9 +116,38 @@ void sim_plugin_tape_flush(struct sim_plugin_tape *tape) {
     }
 }
 
+static bool read_matches(struct sim_plugin_tape *tape, size_t bytes) {
+    size_t count = bytes / sizeof *tape->matches;
+    free(tape->matches);
+    tape->matches = bytes > ENTRY_MAX ? NULL : malloc(bytes + 1);
+    tape->match_count =
+        tape->matches == NULL ? 0 : fread(tape->matches, sizeof *tape->matches, count, tape->file);
+    return tape->match_count == count;
+}
+
 static bool read_head(struct sim_plugin_tape *tape) {
-    tape->has_head = tape->has_head || fread(tape->head, sizeof tape->head, 1, tape->file) == 1;
+    while (!tape->has_head && fread(tape->head, sizeof tape->head, 1, tape->file) == 1) {
+        tape->has_head = tape->head[0] != MATCHES;
+        if (!tape->has_head && !read_matches(tape, tape->head[1])) {
+            return false;
+        }
+    }
     return tape->has_head;
+}
+
+static void restore_secrets(struct sim_plugin_tape *tape, size_t len) {
+    for (size_t i = 0; i < tape->match_count && tape->secrets != NULL; i++) {
+        const struct sim_secret_match *match = &tape->matches[i];
+        if (!sim_secrets_restore(tape->secrets, match, (char *)tape->bytes, len) &&
+            !tape->has_warned) {
+            tape->has_warned = true;
+            fprintf(stderr,
+                    "waggle: the recording was made with the secret %.100s, which is missing or "
+                    "different here; the replay uses asterisks and may differ from the run\n",
+                    match->name);
+        }
+    }
+    tape->match_count = 0;
 }
 
 bool sim_plugin_tape_next_is(struct sim_plugin_tape *tape, enum sim_tape_kind kind) {
@@ -107,7 +171,9 @@ bool sim_plugin_tape_take(struct sim_plugin_tape *tape, enum sim_tape_kind *ret_
     *ret_kind = (enum sim_tape_kind)head[0];
     *ret_bytes = tape->bytes;
     *ret_len = head[1];
-    return fread(tape->bytes, 1, head[1], tape->file) == head[1];
+    bool is_whole = fread(tape->bytes, 1, head[1], tape->file) == head[1];
+    restore_secrets(tape, is_whole ? head[1] : 0);
+    return is_whole;
 }
 
 bool sim_plugin_tape_ends_in_death(const char *path) {

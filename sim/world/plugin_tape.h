@@ -4,6 +4,8 @@
 #ifndef SIM_WORLD_PLUGIN_TAPE_H
 #define SIM_WORLD_PLUGIN_TAPE_H
 
+#include "sim/secrets/secrets.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -15,6 +17,8 @@ struct sim_plugin_tape;
 struct sim_plugin_tape *sim_plugin_tape_new(const char *path, bool replay, uint64_t seed,
                                             char *message, size_t size);
 void sim_plugin_tape_free(struct sim_plugin_tape *tape);
+/* They are masked in the file, and restored in a replay as far as they are known there. */
+void sim_plugin_tape_set_secrets(struct sim_plugin_tape *tape, const struct sim_secrets *secrets);
 bool sim_plugin_tape_replays(const struct sim_plugin_tape *tape);
 
 #define SIM_TAPE_STRAY "the recorded answers are those of another run"

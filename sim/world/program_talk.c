@@ -2,6 +2,7 @@
 #include "sim/world/program_talk.h"
 
 #include "exporters/loader/launch.h"
+#include "sim/secrets/masked_pipe.h"
 #include "sim/world/plugin_door.h"
 #include "sim/world/plugin_tape.h"
 
@@ -27,6 +28,7 @@ static void __attribute__((noreturn))
 end_run(const struct sim_program_talk *talk, struct ending *ending) {
     const struct sim_plugin_port_options *port = talk->port;
     ending->words[sizeof ending->words - 1] = '\0';
+    sim_secrets_mask_text(port->secrets, ending->words);
     for (char *at = ending->words; *at != '\0'; at++) {
         *at = (char)(*at >= ' ' && *at <= '~' ? *at : '?'); /* any bytes, and cut anywhere */
     }
@@ -49,6 +51,7 @@ breach(struct sim_program_talk *talk, const char *format, ...) {
     vsnprintf(ending.words, sizeof ending.words, format, arguments);
     va_end(arguments);
     sim_program_pipe_end(&talk->pipe);
+    sim_masked_pipe_flush(talk->port->masked);
     end_run(talk, &ending);
 }
 
@@ -100,6 +103,7 @@ static struct wg_exporter_str ask_live(struct sim_program_talk *talk, struct wg_
     }
     struct ending ending = {.status = sim_program_pipe_end(&talk->pipe)};
     char tail[TAIL_BYTES + 1] = "";
+    sim_masked_pipe_flush(talk->port->masked);
     read_tail(printed, since, tail);
     snprintf(ending.words, sizeof ending.words, "%.200s", cause_in(tail));
     end_run(talk, &ending);
@@ -134,6 +138,8 @@ static void understand(struct sim_program_talk *talk, struct wg_exporter_str lin
     struct stdio_error error;
     if (!stdio_answer_read(line.ptr, line.len, ret_answer, &error)) {
         bool is_chatter = error.code == STDIO_ERROR_SYNTAX && line.ptr[0] != '{';
+        /* In place, and before the line is truncated: the run ends here. */
+        sim_secrets_mask(talk->port->secrets, (char *)(uintptr_t)line.ptr, line.len);
         breach(talk, "%s: %s, in the line: %.*s", stdio_error_name(error.code),
                is_chatter ? "standard output is for answers, print to standard error" : error.what,
                line.len < QUOTED_BYTES ? (int)line.len : QUOTED_BYTES, line.ptr);
@@ -194,7 +200,7 @@ bool sim_program_talk_start(struct sim_program_talk *talk, const json_t *program
         struct sim_child_options options = {
             .program = launch.argv[0],
             .argv = (const char *const *)launch.argv,
-            .err = talk->port->printed,
+            .err = sim_masked_pipe_input(talk->port->masked, talk->port->printed),
             .place = json_string_value(json_object_get(program, "directory")),
             .folder = talk->port->folder,
             .variables = launch.variables};

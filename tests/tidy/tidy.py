@@ -37,6 +37,7 @@ MAY_INCLUDE = {
     # importers turn foreign dumps into our records
     "reports/import*": ["reports/", "codec/", "waggle/", "base/bytes.h"],
     "sim/os": [],
+    "sim/secrets": ["sim/secrets/"],
     "sim/kernel": ["base/hash.h", "waggle/ids.h", "waggle/spare_blocks.h", "sim/kernel/"],
     "sim/world": ["base/", "waggle/", "sim/kernel/", "sim/world/", "exporters/loader/", "exporters/stdio/",
                   "exporters/process/", "codec/record_json.h", "codec/values.h", "sim/scenario/scenario.h"],
@@ -97,12 +98,16 @@ MAY_INCLUDE = {
 
 OS_USERS = ("sim/cli/", "sim/kit/", "sim/run/", "sim/scenario/", "sim/store/")
 
+# low enough for every folder of the simulator
+SIM_MAY_INCLUDE = ("sim/secrets/", "exporters/loader/references.h")
+
 BANNED = ["time", "clock_gettime", "gettimeofday", "rand", "random", "srand", "getrandom", "socket",
           "sleep", "usleep", "nanosleep", "pthread_create", "getenv", "secure_getenv", "qsort",
           "setlocale", "strtok", "gmtime", "localtime"]
 # where the outside world is the job: the command itself and what it starts
 BAN_EXEMPT = ["sim/cli/", "sim/os/",
-              "sim/store/", "sim/live/", "exporters/faulty/", "exporters/loader/", "bench/", "fuzz/", "tests/"]
+              "sim/store/", "sim/live/", "exporters/faulty/", "exporters/loader/", "bench/", "fuzz/", "tests/",
+              "sim/secrets/environment.c"]
 ENGINE_BANNED = BANNED + ["malloc", "calloc", "realloc", "free", "fopen", "open", "printf", "fprintf",
                           "snprintf", "abort", "exit"]
 DLOPEN_HOME = ("exporters/loader/", "sim/store/late.c", "sim/live/http_door.c")
@@ -145,6 +150,8 @@ def check_includes(path, text, out):
             continue
         inc = m.group(1)
         if "/" not in inc or os.path.dirname(inc) == own:
+            continue
+        if path.startswith("sim/") and inc.startswith(SIM_MAY_INCLUDE):
             continue
         if inc.startswith("sim/os/") and path.startswith(OS_USERS):
             continue

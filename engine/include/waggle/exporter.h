@@ -85,8 +85,8 @@ struct wg_exporter_filter {
 /* A request to the exporter's sink: the simulated service or the real address that the scenario
  * gives it. No other host can be asked. Members that are zero have their defaults.
  *
- * An exporter never sees a secret: `${env.NAME}` in headers, user and password becomes that
- * variable of the environment on the way to a real address. */
+ * On the way to a real address, `${env.NAME}` in user and password becomes that environment
+ * variable. In headers it does only if the exporter's entry in the scenario names the variable. */
 struct wg_exporter_http_request {
     uint32_t struct_size;
     uint32_t flags;                /* WG_EXPORTER_HTTP_... */

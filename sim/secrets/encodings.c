@@ -1,0 +1,125 @@
+/* See encodings.h. The styles are those of common libraries in Python, Java, Go, PHP and
+ * JavaScript. */
+#include "sim/secrets/encodings.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const struct escape_style {
+    const char *backslashed; /* these characters get a backslash */
+    const char *numbered;    /* these are written as \u00XX */
+    bool ascii_only, upper_case;
+} escape_styles[] = {{"\"\\", "", false, false},      {"\"\\", "", true, false},
+                     {"\"\\", "", true, true},        {"\"\\/", "", true, false},
+                     {"\"\\", "<>&", false, false},   {"\"\\", "<>&='", false, false},
+                     {"'\\", "", false, false},       {"\\", "", false, false}};
+
+static const struct url_style {
+    const char *unreserved; /* besides letters and digits */
+    bool plus_for_space, upper_case;
+} url_styles[] = {{"-._~", false, true}, {"-._~", false, false}, {"-._~/", false, true},
+                  {"-._~", true, true},  {"-._*", true, true},   {"-._~!*'()", false, true}};
+
+enum {
+    ESCAPE_STYLES = sizeof escape_styles / sizeof escape_styles[0],
+    /* Each style once, then inside a JSON string of each of the first two styles. */
+    FIRST_URL = SIM_ENCODING_JSON + 3 * ESCAPE_STYLES,
+    FIRST_BASE64 = FIRST_URL + sizeof url_styles / sizeof url_styles[0]
+};
+_Static_assert(FIRST_BASE64 + 2 * 3 == SIM_ENCODINGS, "two alphabets at three offsets");
+
+/* Returns the length of the UTF-8 character at `text`; 1 for an invalid byte. */
+static size_t read_character(const unsigned char *text, uint32_t *ret_code) {
+    size_t len = text[0] >= 0xf0 ? 4 : text[0] >= 0xe0 ? 3 : text[0] >= 0xc2 ? 2 : 1;
+    *ret_code = len == 1 ? text[0] : text[0] & (0x7fu >> len);
+    for (size_t i = 1; i < len; i++) {
+        if ((text[i] & 0xc0) != 0x80) {
+            *ret_code = text[0];
+            return 1;
+        }
+        *ret_code = *ret_code << 6 | (text[i] & 0x3fu);
+    }
+    return len;
+}
+
+static void write_numbered(uint32_t code, bool upper_case, FILE *out) {
+    if (code > 0xffff) {
+        write_numbered(0xd800 + ((code - 0x10000) >> 10 & 0x3ff), upper_case, out);
+        code = 0xdc00 + (code & 0x3ff);
+    }
+    fprintf(out, upper_case ? "\\u%04X" : "\\u%04x", code);
+}
+
+static void write_escaped(const char *value, const struct escape_style *style, FILE *out) {
+    static const char controls[] = "\b\f\n\r\t", letters[] = "bfnrt";
+    for (size_t len; *value != '\0'; value += len) {
+        uint32_t code;
+        const char *control = strchr(controls, *value);
+        len = read_character((const unsigned char *)value, &code);
+        if (control != NULL || strchr(style->backslashed, *value) != NULL) {
+            fprintf(out, "\\%c", control != NULL ? letters[control - controls] : *value);
+        } else if (code < ' ' || (code > 0x7f && style->ascii_only) ||
+                   strchr(style->numbered, *value) != NULL) {
+            write_numbered(code, style->upper_case, out);
+        } else {
+            fwrite(value, 1, len, out);
+        }
+    }
+}
+
+static void write_percent_encoded(const char *value, const struct url_style *style, FILE *out) {
+    for (; *value != '\0'; value++) {
+        unsigned char byte = (unsigned char)*value;
+        if (isalnum(byte) || strchr(style->unreserved, byte) != NULL) {
+            fputc(byte, out);
+        } else if (byte == ' ' && style->plus_for_space) {
+            fputc('+', out);
+        } else {
+            fprintf(out, style->upper_case ? "%%%02X" : "%%%02x", byte);
+        }
+    }
+}
+
+/* Only the characters that depend on `value` alone, when `offset` other bytes precede it in a group
+ * of three. So the password is found in "user:password", whoever the user is. */
+static void write_base64(const char *value, size_t offset, bool for_urls, FILE *out) {
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+    const unsigned char *bytes = (const unsigned char *)value;
+    size_t bits = 8 * strlen(value);
+    for (size_t bit = 4 * offset % 6; bit + 6 <= bits; bit += 6) {
+        unsigned pair = (unsigned)bytes[bit / 8] << 8 | bytes[bit / 8 + 1];
+        unsigned digit = pair >> (10 - bit % 8) & 63;
+        fputc(digit < 62 ? digits[digit] : (for_urls ? "-_" : "+/")[digit - 62], out);
+    }
+}
+
+char *sim_encode(const char *value, uint32_t encoding) {
+    char *text = NULL;
+    size_t len = 0;
+    FILE *out = open_memstream(&text, &len);
+    if (out == NULL) {
+        abort();
+    }
+    if (encoding == SIM_ENCODING_NONE) {
+        fputs(value, out);
+    } else if (encoding < SIM_ENCODING_JSON + ESCAPE_STYLES) {
+        write_escaped(value, &escape_styles[encoding - SIM_ENCODING_JSON], out);
+    } else if (encoding < FIRST_URL) {
+        uint32_t index = encoding - SIM_ENCODING_JSON;
+        char *inner = sim_encode(value, SIM_ENCODING_JSON + index % ESCAPE_STYLES);
+        write_escaped(inner, &escape_styles[index / ESCAPE_STYLES - 1], out);
+        free(inner);
+    } else if (encoding < FIRST_BASE64) {
+        write_percent_encoded(value, &url_styles[encoding - FIRST_URL], out);
+    } else {
+        write_base64(value, (encoding - FIRST_BASE64) % 3, encoding - FIRST_BASE64 >= 3, out);
+    }
+    if (fclose(out) != 0) {
+        abort();
+    }
+    return text;
+}
+
+bool sim_encoding_is_base64(uint32_t encoding) { return encoding >= FIRST_BASE64; }

@@ -1,0 +1,16 @@
+# The files and reports that a run leaves: free of secrets, portable, and with working commands.
+wg_test(secrets SOURCES test_secrets.c DEPS sim_secrets LABELS unit)
+wg_test(scenario_round_trip SOURCES test_round_trip.c DEPS sim_shrink LABELS unit)
+target_compile_definitions(test_secrets PRIVATE _GNU_SOURCE)
+target_compile_definitions(test_scenario_round_trip PRIVATE _GNU_SOURCE)
+
+if(NOT WG_SANITIZE AND MICROHTTPD_FOUND)
+  add_library(artifacts_leaky MODULE leaky.c)
+  target_include_directories(artifacts_leaky PRIVATE ${PROJECT_SOURCE_DIR}/engine/include)
+  wg_link_as_is(artifacts_leaky)
+  foreach(suite secrets portable)
+    add_test(NAME artifacts_${suite} COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_suite.py)
+    set_tests_properties(artifacts_${suite} PROPERTIES TIMEOUT 600 LABELS integration
+                         ENVIRONMENT "WAGGLE=$<TARGET_FILE:waggle>;LEAKY=$<TARGET_FILE:artifacts_leaky>")
+  endforeach()
+endif()

@@ -1,0 +1,107 @@
+"""Replay commands can be pasted, and a run directory works in another checkout."""
+
+import html
+import json
+import re
+import shutil
+import unittest
+from xml.etree import ElementTree
+
+from project import FAILS, KILL, Project
+
+COMMAND = r"waggle (?:replay|run) tests/s.yaml --seed 1(?: --answers (?:'[^']*'|[\w/.]+))?"
+
+
+class ReplayCommands(Project):
+    def check_all_formats(self, verb):
+        self.printed = ""
+        run = self.run_it(1, out="run dir")
+        texts = [(self.root / name).read_text() for name in ("report.md", "run dir/results.json")]
+        texts += [html.unescape(re.sub("</?span>", "", (self.root / "page.html").read_text()))]
+        texts += ["".join(ElementTree.parse(self.root / "junit.xml").getroot().itertext())]
+        texts += [line for line in self.printed.splitlines() if "waggle " + verb in line]
+        self.assertGreaterEqual(len(texts), 6)  # with the terminal and the annotation
+        for text in texts:
+            self.assertEqual(set(re.findall(COMMAND, text)), {run["replay"]})
+        again = self.result(run["replay"].removeprefix("waggle "), 1)
+        self.assertEqual(again["violations"], run["violations"])
+
+    def test_a_program(self):
+        self.scenario(self.program("raise OSError()"))
+        self.check_all_formats("replay")
+
+    def test_shared_objects(self):
+        for isolate in ("none", "process"):
+            self.scenario(self.library(isolate=isolate), faults=KILL)
+            self.check_all_formats("replay")
+
+    def test_a_crash_that_leaves_no_complete_recording(self):
+        self.scenario(self.program(id="p"), self.library(args={"mode": "crash"}))
+        self.check_all_formats("run")
+
+    def test_built_in_exporters_with_a_real_sink(self):
+        url, _ = self.server(lambda _: (503, "{}", {}))
+        for kind in ("elasticsearch", "camunda", "webhook"):
+            self.scenario({"id": "e", "type": kind, "sink": {"url": url}}, expect=FAILS)
+            self.check_all_formats("replay")
+
+    def test_after_a_merge(self):
+        self.scenario(self.program("raise OSError()"))
+        self.run_it(1)
+        merged = self.result("merge out --out merged", 1)
+        shutil.rmtree(self.root / "out")
+        self.waggle(merged["replay"].removeprefix("waggle "), 1)
+
+
+class AnotherCheckout(Project):
+    def move_checkout(self):
+        for path in (self.root / "out").rglob("*.yaml"):
+            self.assertNotIn(str(self.top), path.read_text())
+        (self.top / "else/where").mkdir(parents=True)
+        self.root = self.root.rename(self.top / "else/where/clone")
+
+    def test_replay_report_shrink_merge_and_resume(self):
+        self.scenario(self.library(args={"password": "made-up-for-this-test"}), faults=KILL)
+        run = self.run_it(1)
+        self.waggle("shrink out", 0)
+        self.move_checkout()
+        self.assertEqual(self.run_it(1, "--shrink off --resume")["hash"], run["hash"])
+        self.waggle("merge out --out a/b/merged", 1)
+        shutil.copytree(self.root / "out", self.top / "download")
+        for folder in ("out", "a/b/merged", self.top / "download"):
+            again = self.result(f"replay {folder}/scenarios/s.yaml --seed 1", 1)
+            self.assertEqual(again["hash"], run["hash"])
+            self.waggle(f"replay {folder}/runs/s/1/shrunk.yaml --seed 1", 1)
+            self.waggle(f"report {folder}", 0)
+        self.waggle("shrink a/b/merged", 0)
+        self.assertEqual(
+            self.shell(
+                "cd / && waggle replay $OLDPWD/a/b/merged/scenarios/s.yaml --seed 1"
+            ).returncode,
+            1,
+        )
+
+    def test_directory_and_contents(self):
+        (self.root / "tests/stored").write_text("")
+        self.scenario(self.program(sink={"contents": "cat stored"}))
+        run = self.run_it(0)
+        self.move_checkout()
+        self.assertEqual(self.result("run out/scenarios/s.yaml --seed 1", 0)["hash"], run["hash"])
+
+    def test_exporters_from(self):
+        self.scenario(**self.broker_file({}, "pass"))
+        run = self.run_it(0)
+        self.move_checkout()
+        self.assertEqual(self.result("run out/scenarios/s.yaml --seed 1", 0)["hash"], run["hash"])
+
+    def test_absolute_paths_outside_the_project_stay(self):
+        self.library()
+        outside = str((self.root / "build/leaky.so").rename(self.top / "installed.so"))
+        self.scenario({"id": "x", "path": outside}, faults=KILL)
+        self.run_it(1)
+        self.assertIn(json.dumps(outside), (self.root / "out/scenarios/s.yaml").read_text())
+        self.waggle("replay out/scenarios/s.yaml --seed 1", 1)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,133 @@
+"""A user's project in a temporary folder: scenarios, exporters and loopback servers."""
+
+import json
+import os
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+WAGGLE = Path(os.environ["WAGGLE"]).resolve()
+PROGRAM = """import base64, json, os, sys, time, urllib.parse, urllib.request
+for line in sys.stdin:
+    call = json.loads(line)
+    answer = dict(call=call["call"], result="ok", actions=[])
+    if call["do"] == "configure":
+        args = call["args"]
+    if call["do"] == "open":
+        {on_open}
+    if call["do"] == "export":
+        position = call["record"]["position"]
+        answer["actions"] = [dict(do=do, position=position) for do in ("skip", "ack")]
+        {on_export}
+    print(json.dumps(answer), flush=True)
+"""
+FAILS = [{"that": "reached", "event": "http.sent", "min": 1000000}]
+INCIDENTS = [{"process": "one-task", "rate": "1/s", "until": "3s", "failures": "80%"}]
+KILL = [{"at": "2s", "fault": "broker.kill", "target": {"broker": 0}, "for": "1s"}]
+REPORTERS = ["junit=junit.xml", "md=report.md", "json=report.json", "html=page.html", "github"]
+
+
+class Project(unittest.TestCase):
+    def setUp(self):
+        self.top = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.root = self.top / "checkout"
+        (self.root / "tests").mkdir(parents=True)
+        self.env = {"PATH": f"{WAGGLE.parent}:{os.environ['PATH']}"}
+        self.printed = ""
+
+    def shell(self, line):
+        done = subprocess.run(
+            ["sh", "-c", line],
+            cwd=self.root,
+            env=self.env,
+            capture_output=True,
+            text=True,
+            errors="replace",
+            check=False,
+        )
+        self.printed += done.stdout + done.stderr
+        return done
+
+    def waggle(self, line, status):
+        done = self.shell("waggle " + line)
+        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        return done
+
+    def scenario(self, *exporters, **keys):
+        document = {
+            "apiVersion": "waggle/v1alpha1",
+            "name": "s",
+            "cluster": {"brokers": 1, "replicationFactor": 1},
+            "workload": [{"process": "one-task", "rate": "1/s", "until": "3s", "trickle": "4s"}],
+            "exporters": exporters,
+            **keys,
+        }
+        (self.root / "tests/s.yaml").write_text(json.dumps(document, indent=1))
+
+    def run_it(self, status, more="--shrink off", out="out"):
+        """Returns the result of the run."""
+        reporters = " ".join(f"--reporter {each}" for each in REPORTERS)
+        out = shlex.quote(out)
+        self.waggle(f"run tests/s.yaml --seed 1 -j 1 --out {out} {reporters} {more}", status)
+        return json.loads((self.root / "report.json").read_text())["runs"][0]
+
+    def result(self, line, status):
+        return json.loads(self.waggle(line + " --format json", status).stdout)["runs"][0]
+
+    def program(self, on_open="pass", on_export="pass", words=(), **keys):
+        source = PROGRAM.format(on_open=on_open, on_export=on_export)
+        (self.root / "tests/exporter.py").write_text(source)
+        command = [sys.executable, "-IS", "exporter.py", *words]
+        return {"id": "x", "type": "stdio", "command": command, **keys}
+
+    def library(self, **keys):
+        (self.root / "build").mkdir(exist_ok=True)
+        shutil.copy(os.environ["LEAKY"], self.root / "build/leaky.so")
+        return {"id": "x", "path": "../build/leaky.so", **keys}
+
+    def broker_file(self, args, on_open):
+        """A JAR of `exportersFrom`, run by a stand-in for Java. Returns the scenario's key."""
+        home = self.top / "java"
+        (home / "bin").mkdir(parents=True)
+        (home / "release").write_text('JAVA_VERSION="24.0.1"\n')
+        command = shlex.join(self.program(on_open)["command"])
+        (home / "bin/java").write_text(f"#!/bin/sh\nexec {command}\n")
+        (home / "bin/java").chmod(0o755)
+        self.env |= {"WAGGLE_JAVA_HOME": str(home), "WAGGLE_JAVA_HOST": str(home / "release")}
+        (self.root / "tests/a.jar").touch()
+        exporters = {"x": {"className": "A", "jarPath": "a.jar", "args": args}}
+        config = json.dumps({"zeebe.broker.exporters": exporters})
+        (self.root / "tests/broker.yaml").write_text(config)
+        return {"exportersFrom": "broker.yaml"}
+
+    def server(self, respond=lambda _: (200, "{}", {})):
+        """Returns its URL and the list of its requests."""
+        requests = []
+
+        class Handler(BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                requests.append(self)
+                status, body, headers = respond(self)
+                self.send_response(status)
+                for name, value in {"Content-Length": len(body.encode()), **headers}.items():
+                    self.send_header(name, value)
+                self.end_headers()
+                self.wfile.write(body.encode())
+
+            do_PUT = do_POST = do_GET
+
+            def log_message(self, *_):
+                pass
+
+        server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return f"http://127.0.0.1:{server.server_port}", requests

@@ -30,6 +30,8 @@ struct sim_spring_config {
     struct sim_spring_source *sources; /* lowest precedence first */
     size_t count;
     json_t *profiles; /* list of the active ones */
+    /* Not among them, but active in some ways of starting a broker; may be NULL. */
+    const char *doubtful_profile;
     /* Not empty: a broker would read more than was read here, or would not start. */
     char incomplete[SIM_SPRING_MESSAGE_BYTES];
     size_t work; /* spent on placeholders, which can make a small file grow without bound */

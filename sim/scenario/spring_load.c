@@ -157,6 +157,13 @@ static bool add_variants(struct loader *loader, const char *path) {
     if (is_standard) {
         check_other_formats(loader, stem, extension);
     }
+    if (loader->config->doubtful_profile != NULL) {
+        snprintf(variant, sizeof variant, "%s-%.7s%.7s", stem, loader->config->doubtful_profile,
+                 extension);
+        if (access(variant, F_OK) == 0) {
+            sim_spring_doubt(loader->config, variant);
+        }
+    }
     for (size_t i = 0; i < json_array_size(profiles); i++) {
         snprintf(stem, sizeof stem, "%.*s-%s", stem_len, path,
                  json_string_value(json_array_get(profiles, i)));

@@ -100,6 +100,7 @@ static void activate(struct sim_spring_config *config, json_t *wanted, json_t *a
 json_t *sim_spring_active_profiles(struct sim_spring_config *config) {
     json_t *active = json_array();
     json_t *named = highest_list(config, "spring.profiles.active");
+    const char *doubtful = json_array_size(named) == 0 ? "default" : "broker";
     if (json_array_size(named) == 0) {
         json_t *defaults = highest_list(config, "spring.profiles.default");
         if (json_array_size(defaults) > 0) {
@@ -115,7 +116,15 @@ json_t *sim_spring_active_profiles(struct sim_spring_config *config) {
         activate(config, sim_spring_list(config, source, "spring.profiles.include"), active);
     }
     activate(config, named, active);
+    config->doubtful_profile = contains(active, sim_spring_name_of(doubtful)) ? NULL : doubtful;
     return active;
+}
+
+void sim_spring_doubt(struct sim_spring_config *config, const char *what) {
+    sim_spring_incomplete(config,
+                          "%.200s: whether the profile `%s` is active depends on how the broker is "
+                          "started; list all profiles, with `broker`, in SPRING_PROFILES_ACTIVE",
+                          what, config->doubtful_profile);
 }
 
 /* --- documents -------------------------------------------------------------------------------- */
@@ -136,6 +145,20 @@ static int matches_profiles(const json_t *conditions, const json_t *active) {
             }
             found = found || contains(active, name) != negated;
         }
+    }
+    return found;
+}
+
+static int applies_to_profiles(struct sim_spring_config *config,
+                               const struct sim_spring_source *document, const json_t *conditions) {
+    int found = matches_profiles(conditions, config->profiles);
+    if (config->doubtful_profile != NULL) {
+        json_t *more = json_copy(config->profiles);
+        json_array_append_new(more, json_string(config->doubtful_profile));
+        if (matches_profiles(conditions, more) != found) {
+            sim_spring_doubt(config, document->label);
+        }
+        json_decref(more);
     }
     return found;
 }
@@ -172,9 +195,10 @@ int sim_spring_is_active(struct sim_spring_config *config, const struct sim_spri
         return 0;
     }
     json_t *conditions = sim_spring_list(config, document, "spring.config.activate.on-profile");
-    int active = json_array_size(conditions) == 0 ? 1
-                 : config->profiles == NULL       ? 0
-                                                  : matches_profiles(conditions, config->profiles);
+    int active = json_array_size(conditions) == 0;
+    if (!active && config->profiles != NULL) {
+        active = applies_to_profiles(config, document, conditions);
+    }
     json_decref(conditions);
     *ret_why = "`on-profile` with & or ( ) is not supported";
     const json_t *platform =

@@ -26,8 +26,11 @@ bool sim_spring_add_environment(struct sim_spring_config *config, const char *co
  * placeholders resolved: a new list of strings. */
 json_t *sim_spring_list(struct sim_spring_config *config, const struct sim_spring_source *source,
                         const char *key);
-/* A new list of the profiles that the sources activate, lowest precedence first. */
+/* A new list of the profiles that the sources activate, lowest precedence first. Sets
+ * config->doubtful_profile. */
 json_t *sim_spring_active_profiles(struct sim_spring_config *config);
+/* Marks the configuration as incomplete, because `what` depends on config->doubtful_profile. */
+void sim_spring_doubt(struct sim_spring_config *config, const char *what);
 /* Whether a document applies: 1 or 0. While config->profiles is NULL, none for a profile does.
  * -1: its condition is not supported, and *ret_why says so. */
 int sim_spring_is_active(struct sim_spring_config *config, const struct sim_spring_source *document,

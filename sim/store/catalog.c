@@ -7,6 +7,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+
+enum { RETRIES = 3, FIRST_PAUSE_US = 200000 };
 
 static void *resized(void *items, size_t count, size_t size) {
     items = realloc(items, (count + 1) * size);
@@ -122,8 +125,14 @@ static int has_files(struct store_catalog *catalog, const struct wg_backup_manif
     snprintf(prefix, sizeof prefix, "%s%s%s%" PRIu32 "/%" PRId64 "/%" PRIu32 "/segments/", base,
              base[0] == 0 ? "" : "/", dialect == WG_MANIFEST_STORE ? "contents/" : "",
              manifest->partition_id, manifest->checkpoint_id, manifest->node_id);
-    store_call(catalog->store, &(struct wg_store_call){.kind = WG_STORE_LIST, .key = prefix},
-               &answer);
+    struct wg_store_call call = {.kind = WG_STORE_LIST, .key = prefix};
+    store_call(catalog->store, &call, &answer);
+    for (unsigned retry = 0; retry < RETRIES && (answer.result == WG_STORE_UNAVAILABLE ||
+                                                 answer.result == WG_STORE_UNKNOWN);
+         retry++) {
+        usleep((unsigned)FIRST_PAUSE_US << retry);
+        store_call(catalog->store, &call, &answer);
+    }
     return answer.result != WG_STORE_OK ? -1 : answer.name_count > 0;
 }
 

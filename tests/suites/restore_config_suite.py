@@ -166,6 +166,8 @@ class ConfigTest(StoreTest):
             ("on-profile", FOR_PROD.replace("prod", "prod & eu"), {}),
             ("rejects `spring.profiles`", f"---\nspring.profiles: prod\n{NODE}2", {}),
             ("spring.profiles.default", "spring.profiles.default: prod\n" + FOR_PROD, {}),
+            ("profile `default`", FOR_PROD.replace("prod", "default"), {}),
+            ("`broker` is", FOR_PROD.replace("prod", "broker"), {"SPRING_PROFILES_ACTIVE": "a"}),
             ("cannot be resolved", "spring.profiles.active: ${STAGE}\n" + FOR_PROD, {}),
             ("file of JVM options", "", {"JDK_JAVA_OPTIONS": "@options"}),
             ("SPRING_APPLICATION_JSON", "", {"SPRING_APPLICATION_JSON": "{"}),
@@ -174,6 +176,12 @@ class ConfigTest(StoreTest):
         ):
             with self.subTest(config=config, variables=variables):
                 self.assert_rejected(words, config, **variables)
+
+    def test_a_file_for_the_broker_profile(self):
+        self.write("application-broker.yaml", NODE + "2")
+        self.restore("")
+        self.assertEqual(self.restored(), [3])
+        self.assert_rejected("application-broker.yaml", "", SPRING_PROFILES_ACTIVE="restore")
 
     def test_other_kinds_of_file_are_rejected(self):
         self.assert_rejected("Helm values", "zeebe: { clusterSize: 3 }", base="")

@@ -17,6 +17,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
+from pathlib import Path
 
 import fake_s3
 from backup_suite import CUT, PACKERS, SNAPSHOT, make_backup, make_bucket, put
@@ -142,6 +143,32 @@ def failures_leave_nothing_behind(bench):
     put(segment, whole)
     bench.run(*command(bench, 7))
     check_restored(bench)
+
+
+@case
+def takes_another_copy_whichever_file_is_damaged(bench):
+    """Each file of broker 0's copy in turn is missing, empty, truncated or changed."""
+    first = make_backup(bench, 7)
+    shutil.copytree(first, bench.path("store/contents/1/7/1"))
+    with open(bench.path("store/manifests/1/7/0/manifest.json"), "rb") as file:
+        manifest = file.read().replace(b'"nodeId": 0', b'"nodeId": 1')
+    put(bench.path("store/manifests/1/7/1/manifest.json"), manifest)
+    arguments = command(bench, 7, replicationFactor=1)
+
+    def restored():
+        shutil.rmtree(bench.path("data"), ignore_errors=True)
+        bench.run(*arguments)
+        return {name: Path(bench.path(f"data/{name}")).read_bytes() for name in files(bench)}
+
+    expected = restored()
+    for path in sorted(Path(first).glob("*/*")):
+        whole = path.read_bytes()
+        for damaged in (b"", whole[:30], whole[:300], whole[:20] + b"\xff" * 9 + whole[29:]):
+            path.write_bytes(damaged)
+            assert restored() == expected, (path, len(damaged))
+        path.unlink()
+        assert restored() == expected, path
+        path.write_bytes(whole)
 
 
 @case

@@ -103,6 +103,10 @@ bool wg_audit_makes_key(const struct wg_audit *audit, const struct wg_copy *copy
     return false;
 }
 
+uint64_t wg_audit_sink_copies(const struct wg_audit *audit) {
+    return audit->positions.count - audit->copies[WG_SHAPE_ZDB] - audit->copies[WG_SHAPE_JOURNAL];
+}
+
 bool wg_audit_is_by_time(const struct wg_audit *audit) {
     return audit->timestamps.count == audit->positions.count &&
            audit->timestamps.high > audit->timestamps.low;

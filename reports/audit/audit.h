@@ -47,6 +47,7 @@ struct wg_copy {
 
 enum wg_audit_kind {
     WG_MISSING,
+    WG_ABSENT_PARTITIONS,
     WG_LOG_HOLES,
     WG_KEYS_REUSED,
     WG_POSITIONS_REUSED,
@@ -87,12 +88,15 @@ struct wg_range { /* there is none while `count` is 0 */
 struct wg_audit_partition {
     struct wg_range sink, log; /* positions of their copies */
     uint64_t records;
+    bool absent; /* the sink should have records of it, and has none */
 };
 
 struct wg_audit_file {
     char *path;
     uint32_t shapes; /* bits */
     uint64_t copies, broken;
+    bool is_segment;
+    bool empty; /* it was given as evidence and has no record: a defect */
 };
 
 struct wg_audit_options {
@@ -150,6 +154,8 @@ uint16_t wg_audit_number(struct wg_audit *audit, const char *name, size_t len);
 const char *wg_audit_name(const struct wg_audit *audit, uint16_t number);
 /* Whether it is the event with which its own partition gives out its key. */
 bool wg_audit_makes_key(const struct wg_audit *audit, const struct wg_copy *copy);
+/* How many copies came from the sink, not from the log. */
+uint64_t wg_audit_sink_copies(const struct wg_audit *audit);
 /* Bins divide the records' timestamps if they all have one, else their positions. */
 bool wg_audit_is_by_time(const struct wg_audit *audit);
 /* Takes the sorter's error for its own. */

@@ -36,9 +36,12 @@ static void put_head(const struct wg_audit *audit, FILE *out) {
                    wg_phrase("%s read, %s", wg_count(audit->positions.count).text,
                              wg_counted(audit->broken, "broken line").text)
                        .text);
-    wg_html_figure(out, "Missing", sees_loss ? wg_count(found[WG_MISSING].count).text : "unknown",
-                   sees_loss ? "between the sink's first and last"
-                             : "that takes both log and sink");
+    uint64_t absent = found[WG_ABSENT_PARTITIONS].count;
+    wg_html_figure(out, "Missing",
+                   sees_loss ? wg_count(found[WG_MISSING].count + absent).text : "unknown",
+                   absent > 0  ? "with those of absent partitions"
+                   : sees_loss ? "between the sink's first and last"
+                               : "that takes both log and sink");
     wg_html_figure(
         out, "Delivered again",
         telling > 0 ? wg_count(found[WG_DELIVERED_AGAIN].count).text : "unknown",

@@ -82,9 +82,16 @@ void wg_audit_json(const struct wg_audit *audit, const char *version, FILE *out)
     }
     json_t *object = json_pack("{s:s, s:s, s:s}", "schema", SCHEMA, "version", version, "verdict",
                                wg_audit_defects(audit) > 0 ? "failed" : "passed");
+    json_t *empty = json_array();
+    for (uint32_t i = 0; i < audit->file_count; i++) {
+        if (audit->files[i].empty) {
+            json_array_append_new(empty, wg_json_text(audit->files[i].path));
+        }
+    }
     set_count(object, "records", audit->records);
     set_count(object, "compared", audit->compared);
     json_object_set_new(object, "files", files_json(audit));
+    json_object_set_new(object, "empty_files", empty);
     json_object_set_new(object, "partitions", partitions_json(audit));
     json_object_set_new(object, "findings", findings_json(audit));
     json_object_set_new(

@@ -6,12 +6,16 @@
 
 #define FILES_SHOWN 20u
 #define HARMLESS_SHOWN 3u
+#define PARTITIONS_NAMED 8u
 #define SEARCH_WINDOW 10000u /* of Elasticsearch, unless it is told otherwise */
 
 static const struct wg_audit_words words[WG_AUDIT_KINDS] = {
     [WG_MISSING] =
         {"missing", "record", "missing in the sink",
          "The exporter takes their kind, and the sink has records before and behind them."},
+    [WG_ABSENT_PARTITIONS] = {"absent_partitions", "record", "of absent partitions",
+                              "The exporter takes their kind, but the sink has no record of their "
+                              "partition."},
     [WG_LOG_HOLES] =
         {"log_holes", "position", "missing in the log",
          "Positions of a log follow each other: a part of it is damaged or was not given."},
@@ -51,13 +55,59 @@ const struct wg_audit_words *wg_audit_words(uint32_t kind) {
     return &words[kind];
 }
 
+static bool is_absent(const struct wg_audit *audit, uint32_t p) {
+    return audit->partitions[p].absent;
+}
+
+static bool is_unaccounted_for(const struct wg_audit *audit, uint32_t p) {
+    return audit->partitions[p].sink.count == 0 && !is_absent(audit, p);
+}
+
+/* "partition 2", "partitions 2, 3, ..."; empty if none is meant. Partitions are numbered from 1
+ * without gaps, so all up to the highest in the files exist. */
+static struct wg_phrase partitions_phrase(const struct wg_audit *audit,
+                                          bool (*is_meant)(const struct wg_audit *, uint32_t)) {
+    struct wg_phrase list = {""};
+    uint32_t count = 0, highest = WG_AUDIT_PARTITIONS - 1;
+    while (highest > 0 && audit->partitions[highest].records == 0) {
+        highest--;
+    }
+    for (uint32_t p = 1; p <= highest && count <= PARTITIONS_NAMED; p++) {
+        if (is_meant(audit, p)) {
+            wg_phrase_add(&list, "%s%s", count == 0 ? "" : ", ",
+                          count == PARTITIONS_NAMED ? "..." : wg_phrase("%u", p).text);
+            count++;
+        }
+    }
+    return count == 0 ? list : wg_phrase("partition%s %s", count == 1 ? "" : "s", list.text);
+}
+
 struct wg_phrase wg_audit_count_phrase(const struct wg_audit *audit, uint32_t kind) {
-    return wg_phrase("%s %s", wg_counted(audit->findings[kind].count, words[kind].noun).text,
-                     words[kind].label);
+    struct wg_phrase count = wg_counted(audit->findings[kind].count, words[kind].noun);
+    if (kind == WG_ABSENT_PARTITIONS) {
+        return wg_phrase("%s absent from the sink (%s)", partitions_phrase(audit, is_absent).text,
+                         count.text);
+    }
+    return wg_phrase("%s %s", count.text, words[kind].label);
+}
+
+/* "no record in dump.json"; empty if every file has records. */
+static struct wg_phrase empty_files_phrase(const struct wg_audit *audit) {
+    struct wg_phrase text = {""};
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < audit->file_count; i++) {
+        if (audit->files[i].empty && count++ == 0) {
+            text = wg_phrase("no record in %.200s", audit->files[i].path);
+        }
+    }
+    if (count > 1) {
+        wg_phrase_add(&text, " or in %s", wg_counted(count - 1, "other file").text);
+    }
+    return text;
 }
 
 uint32_t wg_audit_defects(const struct wg_audit *audit) {
-    uint32_t count = 0;
+    uint32_t count = empty_files_phrase(audit).text[0] != '\0';
     for (uint32_t kind = 0; kind < WG_DEFECTS; kind++) {
         count += audit->findings[kind].count > 0;
     }
@@ -65,9 +115,9 @@ uint32_t wg_audit_defects(const struct wg_audit *audit) {
 }
 
 struct wg_phrase wg_audit_verdict(const struct wg_audit *audit) {
-    struct wg_phrase text = {""};
+    struct wg_phrase text = empty_files_phrase(audit);
     uint32_t defects = wg_audit_defects(audit);
-    for (uint32_t kind = 0, told = 0; kind < WG_DEFECTS; kind++) {
+    for (uint32_t kind = 0, told = text.text[0] != '\0'; kind < WG_DEFECTS; kind++) {
         if (audit->findings[kind].count > 0) {
             wg_phrase_add(&text, "%s%s", wg_joint(told++, defects),
                           wg_audit_count_phrase(audit, kind).text);
@@ -107,7 +157,8 @@ static void limit_if(struct wg_audit_limits *limits, bool holds, struct wg_phras
 struct wg_audit_limits wg_audit_limits(const struct wg_audit *audit) {
     struct wg_audit_limits limits = {.count = 0};
     uint64_t log = audit->copies[WG_SHAPE_ZDB] + audit->copies[WG_SHAPE_JOURNAL];
-    uint64_t sink = audit->positions.count - log, hits = audit->copies[WG_SHAPE_HITS];
+    struct wg_phrase unseen = partitions_phrase(audit, is_unaccounted_for);
+    uint64_t sink = wg_audit_sink_copies(audit), hits = audit->copies[WG_SHAPE_HITS];
     bool at_window = false;
     for (uint32_t i = 0; i < audit->file_count; i++) {
         at_window = at_window || (hits == SEARCH_WINDOW && audit->files[i].copies == hits);
@@ -149,6 +200,9 @@ struct wg_audit_limits wg_audit_limits(const struct wg_audit *audit) {
                        "search, or from several topics at once."));
     limit_if(&limits, audit->broken > 0,
              wg_phrase("What the broken lines held: their records count as absent."));
+    limit_if(
+        &limits, sink > 0 && unseen.text[0] != '\0',
+        wg_phrase("Whether the sink should have records of %s: it has none.", unseen.text));
     return limits;
 }
 
@@ -190,6 +244,11 @@ void wg_audit_text(const struct wg_audit *audit, FILE *out) {
                  out);
     }
     put_rest(audit->file_count, FILES_SHOWN, out);
+    struct wg_phrase empty = empty_files_phrase(audit);
+    if (empty.text[0] != '\0') {
+        fputc('\n', out);
+        put_line(wg_phrase("DEFECT %s. The sink is empty, or its dump failed.", empty.text), out);
+    }
     for (uint32_t kind = 0; kind < WG_AUDIT_KINDS; kind++) {
         if (audit->findings[kind].count > 0) {
             put_finding(audit, kind, out);
@@ -213,5 +272,5 @@ void wg_audit_text(const struct wg_audit *audit, FILE *out) {
     if (audit->compared > 0) {
         fprintf(out, ", %s compared between log and sink", wg_count(audit->compared).text);
     }
-    fprintf(out, ": %s\n", wg_audit_verdict(audit).text);
+    put_line(wg_phrase(": %s", wg_audit_verdict(audit).text), out);
 }

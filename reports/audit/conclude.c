@@ -187,7 +187,9 @@ static bool covers(const struct wg_range *range, int64_t position) {
 /* Says whether the sink should have it. */
 static bool judge_absence(struct walk *walk, const struct wg_copy *copy) {
     struct wg_audit *audit = walk->audit;
-    if (!covers(&audit->partitions[copy->partition].sink, copy->position)) {
+    struct wg_audit_partition *partition = &audit->partitions[copy->partition];
+    bool lacks_partition = partition->sink.count == 0 && wg_audit_sink_copies(audit) > 0;
+    if (!lacks_partition && !covers(&partition->sink, copy->position)) {
         audit->outside++;
         return false;
     }
@@ -196,6 +198,11 @@ static bool judge_absence(struct walk *walk, const struct wg_copy *copy) {
         audit->filtered++;
         walk->step--; /* it does not part the records around it */
         return false;
+    }
+    if (lacks_partition) {
+        partition->absent = true;
+        note(walk, WG_ABSENT_PARTITIONS, 1, copy->place);
+        return true;
     }
     struct wg_phrase *detail = note(walk, WG_MISSING, 1, copy->place);
     if (detail != NULL) {

@@ -57,6 +57,7 @@ static void read_stream(struct wg_audit *audit, const char *path, FILE *in) {
             wg_phrase("%s is packed with %s: unpack it, or pipe it into `waggle audit -`", path,
                       packer_of(input.head));
     } else if (cli_is_segment(path, input.head)) {
+        audit->files[audit->file_count - 1].is_segment = true;
         cli_audit_segment(audit, path, source);
     } else {
         input.head_at = cli_utf16_detect(&input.utf16, input.head, input.head_len);
@@ -129,6 +130,48 @@ static void find_files(struct wg_audit *audit, const char *path, bool wanted, js
     free(entries);
 }
 
+static bool is_within(const char *path, const char *given) {
+    size_t len = strlen(given);
+    return strncmp(path, given, len) == 0 &&
+           (path[len] == '\0' || path[len] == '/' || given[len - 1] == '/');
+}
+
+/* A journal keeps an empty segment ready, and a folder may hold other files beside dumps. But a
+ * file that was named must have records, and so must a sink. */
+static void mark_empty_files(struct wg_audit *audit, const char *given) {
+    for (uint32_t i = 0; i < audit->file_count; i++) {
+        struct wg_audit_file *file = &audit->files[i];
+        if (file->copies == 0 && !file->is_segment && is_within(file->path, given)) {
+            file->empty |= strcmp(file->path, given) == 0 ||
+                           (file->broken == 0 && wg_audit_sink_copies(audit) == 0);
+        }
+    }
+}
+
+static uint32_t count_files(json_t *found) {
+    uint32_t count = 0;
+    for (void *at = json_object_iter(found); at != NULL; at = json_object_iter_next(found, at)) {
+        count += json_is_string(json_object_iter_value(at));
+    }
+    return count;
+}
+
+/* A folder without any file to read stands in the report as an empty file. */
+static void mark_empty_folder(struct wg_audit *audit, const char *given) {
+    struct stat info;
+    if (stat(given, &info) != 0 || !S_ISDIR(info.st_mode)) {
+        return;
+    }
+    json_t *found = json_object();
+    find_files(audit, given, true, found);
+    if (count_files(found) == 0) {
+        wg_audit_begin_file(audit, given);
+        audit->files[audit->file_count - 1].empty = true;
+        wg_audit_end_file(audit);
+    }
+    json_decref(found);
+}
+
 void cli_audit_paths(struct wg_audit *audit, const char *const *paths, uint32_t count) {
     json_t *found = json_object();
     for (uint32_t i = 0; i < count; i++) {
@@ -141,4 +184,9 @@ void cli_audit_paths(struct wg_audit *audit, const char *const *paths, uint32_t 
         }
     }
     json_decref(found);
+    bool has_records = audit->error.text[0] == '\0' && audit->positions.count > 0;
+    for (uint32_t i = 0; i < count && has_records; i++) {
+        mark_empty_files(audit, paths[i]);
+        mark_empty_folder(audit, paths[i]);
+    }
 }

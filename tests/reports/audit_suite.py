@@ -147,6 +147,30 @@ class Audit(Case):
         self.assertEqual(self.of(search([hit(CLEAN[0])], total=500)), {})
         self.assertIn("a search found 500", self.report["cannot_say"][-1])
 
+    def test_a_partition_that_the_sink_lacks(self):
+        other = [record(position, 3) for position in range(1, 8)]
+        logs = self.write("log1", zdb(CLEAN)), self.write("log3", zdb(other))
+        self.assertEqual(self.of(lines(CLEAN), *logs), {"absent_partitions": 7})
+        for form in ("human", "html"):
+            said = self.waggle("audit", "dump", *logs, "--format", form, codes=(1,))
+            self.assertIn("artition 3 absent from the sink (7 records)", said)
+        commands = [one | {"recordType": "COMMAND"} for one in other]
+        self.assertEqual(self.of(lines(CLEAN), logs[0], self.write("log3", zdb(commands))), {})
+        self.assertIn("records of partitions 2, 3: it has none", self.report["cannot_say"][-1])
+
+    def test_a_sink_file_without_records_fails(self):
+        log, full = self.write("log", zdb(CLEAN)), self.write("full", lines(CLEAN))
+        (self.folder / "nothing").mkdir()
+        self.write("folder/dump.ndjson", "")
+        for content in ("", "\ufeff\r\n", "[]", search([]), gzip.compress(b""), "error: denied"):
+            for others in ([log], [log, full]):
+                self.of(content, *others)
+                self.assertEqual(self.report["empty_files"], ["dump"], content)
+                self.assertEqual(self.report["verdict"], "failed")
+        for sink in ("/dev/null", "nothing", "folder"):
+            self.assertIn(f": no record in {sink}", self.waggle("audit", sink, log, codes=(1,)))
+        self.waggle("audit", log)
+
     def test_other_findings(self):
         self.assertEqual(self.of(lines(CLEAN[::2]), "--unfiltered"), {"missing": 14})
         self.assertEqual(self.of(lines([*CLEAN, record(30, key=7)])), {"positions_reused": 1})

@@ -167,17 +167,35 @@ static void print_indented(const char *line, FILE *out) {
 }
 
 /* Of many scenarios only what nobody would guess from the table: it must stay in sight. */
+static void print_exceptions(const struct wg_summary *summary, bool *any, FILE *out) {
+    struct wg_phrase lines[WG_FIGURE_KINDS + 1];
+    uint32_t count = 0;
+    if (summary->refusal != NULL) {
+        lines[count++] = wg_refusal_phrase(summary);
+    }
+    for (uint32_t kind = 0; kind < WG_FIGURE_KINDS; kind++) {
+        if (wg_summary_stands_out(summary, kind)) {
+            lines[count++] = wg_summary_figure_line(summary, kind);
+        }
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        fprintf(out, "%s%s: ", *any ? "" : "\n", summary->scenario);
+        print_line(lines[i].text, out);
+        *any = true;
+    }
+}
+
 static void print_summaries(const struct wg_report *report, FILE *out) {
     uint32_t scenarios = 0;
+    bool any_exception = false;
     for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
         scenarios++;
     }
     for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
         struct wg_summary summary = wg_summary_of(&report->runs[i], wg_table_part(report, i));
-        if (scenarios > SUMMARIES_SHOWN && summary.refusal != NULL) {
-            fprintf(out, "\n%s: ", summary.scenario);
-            print_line(wg_refusal_phrase(&summary).text, out);
-        } else if (scenarios <= SUMMARIES_SHOWN && summary.largest != NULL) {
+        if (scenarios > SUMMARIES_SHOWN) {
+            print_exceptions(&summary, &any_exception, out);
+        } else if (summary.largest != NULL || summary.uncounted_runs > 0) {
             fprintf(out, scenarios == 1 ? "\n" : "\n%s:\n", summary.scenario);
             wg_summary_lines(&summary, scenarios == 1 ? print_line : print_indented, out);
         }
@@ -231,7 +249,7 @@ static void print_exports(const struct wg_run_result *run, FILE *out) {
                         sizeof ratio);
         fprintf(out,
                 "  exporter %s, partition %u: %" PRIu64 " accepted, %" PRIu64
-                " delivered, %" PRIu64 " duplicates (%s) in %" PRIu64
+                " delivered, %" PRIu64 " again (%s of deliveries) in %" PRIu64
                 " bursts, longest %" PRIu64,
                 export->exporter, export->partition, export->accepted, export->delivered,
                 export->duplicates, ratio, export->bursts, export->longest_burst);
@@ -243,6 +261,10 @@ static void print_exports(const struct wg_run_result *run, FILE *out) {
         if (export->sink == WG_SINK_TOLD) {
             fprintf(out, ", %" PRIu64 " stored, %" PRIu64 " of them again", export->stored,
                     export->stored_again);
+        }
+        for (uint32_t kind = WG_FIGURE_STORED_TWICE; kind < WG_FIGURE_KINDS; kind++) {
+            fprintf(out, "; %s: %s", wg_figure_label(kind),
+                    wg_figure_phrase(wg_export_figures(run, i).of[kind]).text);
         }
         fputs(export->sink == WG_SINK_UNSEEN ? ", " WG_SINK_NOT_SEEN "\n" : "\n", out);
     }
@@ -295,9 +317,11 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
     fprintf(out, "  hash %016" PRIx64 ", claims %016" PRIx64 ", %s of virtual time, %" PRIu64
                  " events\n",
             run->hash, run->claim_hash, time, run->events);
-    fprintf(out, "  records: %" PRIu64 " committed, %" PRIu64 " exported, %" PRIu64
-                 " duplicates\n",
-            run->committed, run->exported, run->duplicates);
+    if (wg_run_has_counts(run)) {
+        fprintf(out,
+                "  records: %" PRIu64 " committed, %" PRIu64 " exported, %" PRIu64 " duplicates\n",
+                run->committed, run->exported, run->duplicates);
+    }
     struct wg_summary summary = wg_summary_of(run, 1);
     wg_summary_lines(&summary, print_indented, out);
     wg_summary_done(&summary);

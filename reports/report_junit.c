@@ -2,8 +2,10 @@
  * one failure (violations) or error (what the harness could not do). */
 #include "reports/failure.h"
 #include "reports/logs.h"
+#include "reports/not_checked.h"
 #include "reports/report.h"
 #include "reports/sinks.h"
+#include "reports/summary.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
@@ -130,11 +132,28 @@ static void print_counts(struct wg_report_totals totals, FILE *out) {
             totals.errors);
 }
 
+static void print_line(const char *line, FILE *out) {
+    print_escaped(line, out);
+    fputc('\n', out);
+}
+
 static void print_unseen(const char *scenario, const char *exporter, FILE *out) {
     (void)scenario;
-    fputs("    <system-out>exporter ", out);
-    print_escaped(exporter, out);
-    fputs(": " WG_SINK_NOT_SEEN "</system-out>\n", out);
+    print_line(wg_phrase("exporter %s: " WG_SINK_NOT_SEEN, exporter).text, out);
+}
+
+/* The figures of a scenario, and what its passes do not claim. */
+static void print_output(const struct wg_report *part, FILE *out) {
+    struct wg_summary summary = wg_summary_of(part->runs, part->run_count);
+    if (summary.exporter_count > 0 ||
+        wg_not_checked_phrase(part->runs, part->run_count).text[0] != '\0') {
+        fputs("    <system-out>", out);
+        wg_unseen_sinks(part, print_unseen, out);
+        wg_summary_figure_lines(&summary, print_line, out);
+        wg_not_checked_lines(part->runs, part->run_count, print_line, out);
+        fputs("</system-out>\n", out);
+    }
+    wg_summary_done(&summary);
 }
 
 /* Runs of one scenario follow each other; prints those from `first` and returns the next first. */
@@ -158,7 +177,7 @@ static uint32_t print_suite(const struct wg_report *report, uint32_t first, FILE
     for (uint32_t i = 0; i < part.run_count; i++) {
         print_case(&part.runs[i], out);
     }
-    wg_unseen_sinks(&part, print_unseen, out);
+    print_output(&part, out);
     fputs("  </testsuite>\n", out);
     return first + part.run_count;
 }

@@ -1,5 +1,6 @@
 /* Markdown: the table, then the failures. Text that came from runs is escaped, so that it can
  * neither make links nor HTML. Bounded: what pull requests show is cut off far below a megabyte. */
+#include "reports/headline.h"
 #include "reports/not_checked.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
@@ -97,7 +98,7 @@ static void put_summaries(const struct wg_report *report, FILE *out) {
     for (uint32_t i = 0; i < report->run_count && shown < ROWS_SHOWN;
          i += wg_table_part(report, i)) {
         struct wg_summary summary = wg_summary_of(&report->runs[i], wg_table_part(report, i));
-        if (summary.largest != NULL) {
+        if (summary.largest != NULL || summary.uncounted_runs > 0) {
             fputs(shown++ == 0 ? "\n## Duplicates and retention\n\n**" : "\n**", out);
             put_text(summary.scenario, out);
             fputs("**\n\n", out);
@@ -218,9 +219,11 @@ void wg_report_markdown(const struct wg_report *report, FILE *out) {
     struct wg_report_totals totals = wg_report_count(report);
     fprintf(out, "# Waggle: %u passed, %u failed, %u skipped", totals.passed,
             totals.failed + totals.errors, totals.skipped);
-    struct wg_phrase limit = wg_not_checked_phrase(report->runs, report->run_count);
-    fputs(limit.text[0] == '\0' ? "" : "; ", out);
-    put_text(limit.text, out);
+    struct wg_phrase caveats = wg_headline_caveats(report->runs, report->run_count);
+    if (totals.failed + totals.errors == 0 && caveats.text[0] != '\0') {
+        fputs("; ", out);
+        put_text(caveats.text, out);
+    }
     fputs("\n\n", out);
     if (report->run_count > 0) {
         put_table(report, out);
@@ -230,7 +233,7 @@ void wg_report_markdown(const struct wg_report *report, FILE *out) {
         put_failures(report, out);
     }
     put_summaries(report, out);
-    if (limit.text[0] != '\0') {
+    if (wg_not_checked_phrase(report->runs, report->run_count).text[0] != '\0') {
         fputs("\n## Not checked\n\n", out);
         wg_not_checked_lines(report->runs, report->run_count, put_item, out);
     }

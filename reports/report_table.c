@@ -1,6 +1,7 @@
 /* Adds up runs, a row per scenario. */
 #include "reports/report_table.h"
 
+#include "reports/figures.h"
 #include "reports/text.h"
 
 #include <string.h>
@@ -48,11 +49,18 @@ static uint64_t larger(uint64_t a, uint64_t b) {
     return a > b ? a : b;
 }
 
+static void put_count(uint64_t sum, bool complete, char *cell) {
+    struct wg_phrase text = wg_figure_phrase((struct wg_figure){sum, complete});
+    snprintf(cell, WG_TABLE_CELL, "%.40s", text.text);
+}
+
 static void fill_row(const struct wg_report *part, struct wg_table_row *row) {
     struct wg_report_totals totals = wg_report_count(part);
     struct wg_run_result sum = {0};
+    uint32_t counted = 0;
     for (uint32_t i = 0; i < part->run_count; i++) {
         const struct wg_run_result *run = &part->runs[i];
+        counted += wg_run_has_counts(run);
         sum.sim_ns += run->sim_ns;
         sum.wall_ns += run->wall_ns;
         sum.committed += run->committed;
@@ -71,13 +79,17 @@ static void fill_row(const struct wg_report *part, struct wg_table_row *row) {
     if (sum.wall_ns == 0) { /* merged, or skipped */
         snprintf(row->cells[4], WG_TABLE_CELL, "-");
     }
-    wg_format_count(sum.committed, row->cells[5], WG_TABLE_CELL);
-    wg_format_count(sum.exported, row->cells[6], WG_TABLE_CELL);
-    wg_format_count(sum.duplicates, row->cells[7], WG_TABLE_CELL);
+    bool complete = counted > 0 && counted + totals.skipped >= part->run_count;
+    put_count(sum.committed, complete, row->cells[5]);
+    put_count(sum.exported, complete, row->cells[6]);
+    put_count(sum.duplicates, complete, row->cells[7]);
     char peak[16], final[16];
     wg_format_bytes(sum.log_bytes_peak, peak, sizeof peak);
     wg_format_bytes(sum.log_bytes_final, final, sizeof final);
     snprintf(row->cells[8], WG_TABLE_CELL, "%s / %s", peak, final);
+    if (counted == 0) {
+        snprintf(row->cells[8], WG_TABLE_CELL, "unknown");
+    }
 }
 
 uint32_t wg_table_part(const struct wg_report *report, uint32_t first) {

@@ -59,6 +59,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     free(result->metrics);
     free(result->violations);
     free(result->exports);
+    free(result->export_figures);
     free(result->latencies);
     free(result->retention);
     for (uint32_t i = 0; i < result->coverage_count; i++) {

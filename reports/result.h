@@ -31,6 +31,23 @@ enum wg_sink {
     WG_SINK_TOLD    /* in storage of its own, of which `sink: { contents }` told */
 };
 
+/* A count of records that may be unknown; figures.h defines the kinds. All-zero is unknown. */
+struct wg_figure {
+    uint64_t value; /* a lower bound if it is not known */
+    bool known;
+};
+enum wg_figure_kind {
+    WG_FIGURE_DELIVERED_AGAIN,
+    WG_FIGURE_STORED_TWICE,
+    WG_FIGURE_SKIPPED,
+    WG_FIGURE_LOST,
+    WG_FIGURE_KINDS
+};
+struct wg_figures {
+    struct wg_figure of[WG_FIGURE_KINDS];
+    uint64_t extra_copies; /* of the records stored twice, if that figure is known */
+};
+
 struct wg_result_loss { /* records that a sink lacks although its exporter's position is past */
     uint64_t count, acknowledged; /* all, and those that the exporter had vouched for */
     int64_t first, last;
@@ -58,7 +75,7 @@ struct wg_result_peak { /* the moment at which a log was largest */
     bool known;         /* results of older versions do not tell */
     int64_t at_ns;
     uint64_t used_bytes; /* by entries */
-    uint64_t held_bytes; /* the most that an exporter was late for since the log was cut last */
+    uint64_t held_bytes; /* that the last snapshot kept because an exporter was late */
     char *held_by;       /* that exporter, or NULL */
     bool paused, backup; /* exporting was paused; a backup kept the log */
 };
@@ -112,6 +129,7 @@ struct wg_run_result {
     uint32_t not_checked_count;
     struct wg_result_export *exports;
     uint32_t export_count;
+    struct wg_figures *export_figures; /* one per export, or NULL; read with wg_export_figures */
     struct wg_result_latency *latencies; /* in the order of the scenario's exporters */
     uint32_t latency_count;
     struct wg_result_retention *retention;

@@ -1,6 +1,7 @@
 /* Compares results run by run. */
 #include "reports/result_diff.h"
 
+#include "reports/figures.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
@@ -98,6 +99,43 @@ static void counters(struct print *print, const struct wg_run_result *before,
     }
 }
 
+static struct wg_phrase plain(struct wg_figure figure) {
+    return figure.known ? wg_phrase("%" PRIu64, figure.value) : wg_figure_phrase(figure);
+}
+
+/* That one side does not know a figure, as results of earlier versions do not, is no change. */
+static void figure(struct print *print, const char *name, struct wg_figure before,
+                   struct wg_figure after) {
+    bool differs = before.known == after.known ? before.value != after.value : print->begun;
+    if (differs) {
+        begin_line(print);
+        fprintf(print->out, "%s: %s -> %s\n", name, plain(before).text, plain(after).text);
+    }
+}
+
+static void records(struct print *print, const struct wg_run_result *before,
+                    const struct wg_run_result *after) {
+    struct wg_figures first = wg_run_figures(before, NULL), second = wg_run_figures(after, NULL);
+    bool had = wg_run_has_counts(before), has = wg_run_has_counts(after);
+    figure(print, "records committed", (struct wg_figure){before->committed, had},
+           (struct wg_figure){after->committed, has});
+    figure(print, "records exported", (struct wg_figure){before->exported, had},
+           (struct wg_figure){after->exported, has});
+    for (uint32_t kind = 0; kind < WG_FIGURE_KINDS; kind++) {
+        /* Scripts know the first one by its released name. */
+        figure(print, kind == WG_FIGURE_DELIVERED_AGAIN ? "duplicates" : wg_figure_label(kind),
+               first.of[kind], second.of[kind]);
+    }
+}
+
+static uint64_t checks_left_out(const struct wg_run_result *run) {
+    uint64_t count = 0;
+    for (uint32_t i = 0; i < run->not_checked_count; i++) {
+        count += run->not_checked[i].count;
+    }
+    return count;
+}
+
 static void compare(const struct wg_run_result *before, const struct wg_run_result *after,
                     struct wg_result_diff *diff, FILE *out) {
     struct print print = {out, before, false};
@@ -111,12 +149,11 @@ static void compare(const struct wg_run_result *before, const struct wg_run_resu
     hash(&print, "claim hash", before->claim_hash, after->claim_hash);
     number(&print, "virtual time (ns)", (uint64_t)before->sim_ns, (uint64_t)after->sim_ns);
     number(&print, "events", before->events, after->events);
-    number(&print, "records committed", before->committed, after->committed);
-    number(&print, "records exported", before->exported, after->exported);
-    number(&print, "duplicates", before->duplicates, after->duplicates);
+    records(&print, before, after);
     number(&print, "log bytes, peak", before->log_bytes_peak, after->log_bytes_peak);
     number(&print, "log bytes, final", before->log_bytes_final, after->log_bytes_final);
     violations(&print, before, after);
+    number(&print, "checks not made", checks_left_out(before), checks_left_out(after));
     counters(&print, before, after);
     diff->changed += print.begun ? 1 : 0;
     diff->same += print.begun ? 0 : 1;

@@ -1,6 +1,7 @@
 /* A run to its JSON object. The names are documented; new ones may be added, none
  * may change. */
 #include "reports/result_json.h"
+#include "reports/figures.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
@@ -129,6 +130,28 @@ static json_t *latencies(const struct wg_run_result *result) {
     return list;
 }
 
+void wg_ratios_to_json(const struct wg_duplicate_ratios *ratios, json_t *object) {
+    uint64_t per_delivery = wg_per_million(ratios->again, ratios->deliveries);
+    uint64_t per_record = wg_per_million(ratios->copies, ratios->records);
+    char text[40];
+    wg_format_ratio(per_delivery, text, sizeof text);
+    set(object, "per_delivery", json_string(text));
+    wg_format_ratio(per_record, text, sizeof text);
+    set(object, "per_record", ratios->per_record_unknown ? json_null() : json_string(text));
+}
+
+/* A row of an earlier version is written as it was read: that version counted none of this. */
+static void add_figures(const struct wg_run_result *result, uint32_t i, json_t *row) {
+    struct wg_duplicate_ratios ratios = {0};
+    if (result->export_figures == NULL) {
+        json_object_del(json_object_get(row, "causes"), "restore");
+        return;
+    }
+    wg_duplicate_ratios_add(&ratios, result, i);
+    wg_ratios_to_json(&ratios, row);
+    wg_figures_to_json(&result->export_figures[i], row);
+}
+
 static json_t *duplicates(const struct wg_run_result *result) {
     json_t *list = must(json_array());
     for (uint32_t i = 0; i < result->export_count; i++) {
@@ -155,6 +178,7 @@ static json_t *duplicates(const struct wg_run_result *result) {
         if (export->lost.count > 0) {
             set(object, "lost", loss(&export->lost));
         }
+        add_figures(result, i, object);
         add(list, object);
     }
     return list;
@@ -278,6 +302,8 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     set(records, "exported", number(result->exported));
     set(records, "duplicates", number(result->duplicates));
     set(object, "records", records);
+    struct wg_figures figures = wg_run_figures(result, NULL);
+    wg_figures_to_json(&figures, object);
     set(object, "log_bytes", log_bytes(result->log_bytes_peak, result->log_bytes_final));
     set(object, "violations", violations(result));
     if (result->not_checked_count > 0) {

@@ -8,6 +8,7 @@
 #include <stddef.h>
 
 struct json_t;
+struct wg_duplicate_ratios;
 
 /* A new reference. */
 struct json_t *wg_run_result_to_json(const struct wg_run_result *result);
@@ -15,6 +16,8 @@ struct json_t *wg_run_result_to_json(const struct wg_run_result *result);
 struct json_t *wg_causes_to_json(const uint64_t *causes);
 struct json_t *wg_not_checked_to_json(const struct wg_result_not_checked *entry);
 struct json_t *wg_retention_to_json(const struct wg_result_retention *entry);
+/* Sets `per_delivery` and `per_record` in the object. */
+void wg_ratios_to_json(const struct wg_duplicate_ratios *ratios, struct json_t *object);
 /* Fills *ret_result, which the caller frees; false when it is not such an object. */
 bool wg_run_result_from_json(const struct json_t *object, struct wg_run_result *ret_result);
 

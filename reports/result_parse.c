@@ -1,5 +1,6 @@
 /* A run from its JSON object: what a worker wrote is read by its parent, which trusts nothing. */
 #include "reports/result_json.h"
+#include "reports/figures.h"
 #include "reports/text.h"
 
 #include <jansson.h>
@@ -92,6 +93,17 @@ static void parse_exports(const json_t *list, struct wg_run_result *result) {
             const char *name = wg_cause_name(cause);
             export->causes[cause] = name == NULL ? 0 : number_of(causes, name);
         }
+    }
+}
+
+static void parse_figures(const json_t *list, struct wg_run_result *result) {
+    uint32_t count;
+    if (json_object_get(json_array_get(list, 0), "figures") == NULL) {
+        return; /* written by an earlier version */
+    }
+    result->export_figures = elements(list, sizeof *result->export_figures, &count);
+    for (uint32_t i = 0; i < count; i++) {
+        result->export_figures[i] = wg_figures_from_json(json_array_get(list, i));
     }
 }
 
@@ -269,6 +281,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
     parse_violations(json_object_get(object, "violations"), ret_result);
     parse_not_checked(json_object_get(object, "not_checked"), ret_result);
     parse_exports(json_object_get(object, "duplicates"), ret_result);
+    parse_figures(json_object_get(object, "duplicates"), ret_result);
     parse_latencies(json_object_get(object, "latency"), ret_result);
     parse_retention(json_object_get(object, "retention"), ret_result);
     ret_result->counters = parse_counters(json_object_get(object, "counters"), &ret_result->counter_count);

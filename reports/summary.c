@@ -21,22 +21,22 @@ static struct wg_exporter_sum *exporter_of(struct wg_summary *summary, const cha
         if (grown == NULL) {
             abort();
         }
-        grown[summary->exporter_count++] = (struct wg_exporter_sum){.id = id};
+        grown[summary->exporter_count++] =
+            (struct wg_exporter_sum){.id = id, .figures = wg_figures_zero()};
         summary->exporters = grown;
     }
     return &summary->exporters[i];
 }
 
-static void add_export(struct wg_summary *summary, const struct wg_result_export *export) {
+static void add_export(struct wg_summary *summary, const struct wg_run_result *run, uint32_t i) {
+    const struct wg_result_export *export = &run->exports[i];
+    struct wg_figures figures = wg_export_figures(run, i);
     struct wg_exporter_sum *sum = exporter_of(summary, export->exporter);
     sum->accepted += export->accepted;
-    sum->delivered += export->delivered;
-    sum->duplicates += export->duplicates;
-    sum->lost += export->lost.count;
+    wg_figures_add(&sum->figures, &figures);
+    wg_duplicate_ratios_add(&sum->ratios, run, i);
     sum->lost_acknowledged += export->lost.acknowledged;
     sum->unseen = sum->unseen || export->sink != WG_SINK_SIMULATED;
-    summary->duplicates += export->duplicates;
-    summary->lost += export->lost.count;
     for (uint32_t cause = 0; cause < WG_CAUSE_COUNT; cause++) {
         sum->causes[cause] += export->causes[cause];
         summary->causes[cause] += export->causes[cause];
@@ -60,9 +60,14 @@ static const struct wg_result_answer *refused_restore(const struct wg_run_result
 }
 
 static void add_run(struct wg_summary *summary, const struct wg_run_result *run) {
-    summary->runs += run->verdict != WG_SKIPPED;
+    if (run->verdict != WG_SKIPPED) {
+        struct wg_figures figures = wg_run_figures(run, NULL);
+        wg_figures_add(&summary->figures, &figures);
+        summary->runs++;
+        summary->uncounted_runs += !wg_run_has_counts(run);
+    }
     for (uint32_t i = 0; i < run->export_count; i++) {
-        add_export(summary, &run->exports[i]);
+        add_export(summary, run, i);
     }
     for (uint32_t i = 0; i < run->latency_count; i++) {
         const struct wg_result_latency *latency = &run->latencies[i];
@@ -80,9 +85,17 @@ static void add_run(struct wg_summary *summary, const struct wg_run_result *run)
 }
 
 struct wg_summary wg_summary_of(const struct wg_run_result *runs, uint32_t count) {
-    struct wg_summary summary = {.scenario = count == 0 ? NULL : runs[0].scenario};
+    struct wg_summary summary = {.scenario = count == 0 ? NULL : runs[0].scenario,
+                                 .figures = wg_figures_zero()};
+    const struct wg_figures unknown = {0};
     for (uint32_t i = 0; i < count; i++) {
         add_run(&summary, &runs[i]);
+    }
+    for (uint32_t i = 0; i < summary.exporter_count && summary.uncounted_runs > 0; i++) {
+        wg_figures_add(&summary.exporters[i].figures, &unknown);
+    }
+    if (summary.runs == 0) {
+        summary.figures = unknown;
     }
     return summary;
 }
@@ -94,19 +107,74 @@ void wg_summary_done(struct wg_summary *summary) {
 
 /* --- words ------------------------------------------------------------------------------------ */
 
-struct wg_phrase wg_summary_duplicates(const struct wg_summary *summary) {
+/* Of many exporters, those with something to report are named first. */
+static bool is_named(const struct wg_summary *summary, struct wg_figure figure, uint32_t named) {
+    bool is_zero = figure.known && figure.value == 0;
+    return named < EXPORTERS_NAMED && (summary->exporter_count <= EXPORTERS_NAMED || !is_zero);
+}
+
+struct wg_phrase wg_summary_by_exporter(const struct wg_summary *summary,
+                                        enum wg_figure_kind kind) {
     struct wg_phrase phrase = {""};
-    uint64_t rest = summary->duplicates;
-    for (uint32_t i = 0; i < summary->exporter_count && i < EXPORTERS_NAMED; i++) {
+    struct wg_figures others = wg_figures_zero();
+    uint32_t named = 0;
+    for (uint32_t i = 0; i < summary->exporter_count; i++) {
         const struct wg_exporter_sum *sum = &summary->exporters[i];
-        wg_phrase_add(&phrase, "%s%s %s", i == 0 ? "" : ", ", sum->id,
-                      wg_count(sum->duplicates).text);
-        rest -= sum->duplicates;
+        struct wg_figure figure = sum->figures.of[kind];
+        if (!is_named(summary, figure, named)) {
+            wg_figures_add(&others, &sum->figures);
+            continue;
+        }
+        wg_phrase_add(&phrase, "%s%s %s", named++ == 0 ? "" : ", ", sum->id,
+                      wg_figure_phrase(figure).text);
+        if (kind == WG_FIGURE_LOST && figure.value > 0) {
+            wg_phrase_add(&phrase, " of %s", wg_counted(sum->accepted, "record").text);
+        }
+        if (kind == WG_FIGURE_STORED_TWICE && figure.known &&
+            sum->figures.extra_copies > figure.value) {
+            wg_phrase_add(&phrase, " (%s extra copies)", wg_count(sum->figures.extra_copies).text);
+        }
     }
-    if (rest > 0) {
-        wg_phrase_add(&phrase, ", others %s", wg_count(rest).text);
+    if (named > 0 && named < summary->exporter_count) {
+        wg_phrase_add(&phrase, ", others %s", wg_figure_phrase(others.of[kind]).text);
     }
-    return phrase;
+    return named > 0 ? phrase : wg_figure_phrase(summary->figures.of[kind]);
+}
+
+struct wg_phrase wg_summary_figure_line(const struct wg_summary *summary,
+                                        enum wg_figure_kind kind) {
+    struct wg_phrase line =
+        wg_phrase("%s: %s", wg_figure_label(kind), wg_summary_by_exporter(summary, kind).text);
+    struct wg_phrase causes = wg_causes_phrase(summary->causes);
+    if (kind == WG_FIGURE_DELIVERED_AGAIN && causes.text[0] != '\0') {
+        wg_phrase_add(&line, "; %s", causes.text);
+    }
+    return line;
+}
+
+bool wg_summary_stands_out(const struct wg_summary *summary, enum wg_figure_kind kind) {
+    for (uint32_t i = 0; i < summary->exporter_count; i++) {
+        const struct wg_figure *of = summary->exporters[i].figures.of;
+        bool is_duplicate = kind == WG_FIGURE_DELIVERED_AGAIN || kind == WG_FIGURE_STORED_TWICE;
+        if (of[kind].value > (is_duplicate ? of[WG_FIGURE_DELIVERED_AGAIN].value : 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void wg_summary_figure_lines(const struct wg_summary *summary,
+                             void (*put)(const char *line, FILE *out), FILE *out) {
+    if (summary->exporter_count == 0 && summary->uncounted_runs == 0) {
+        return;
+    }
+    for (uint32_t kind = 0; kind < WG_FIGURE_KINDS; kind++) {
+        put(wg_summary_figure_line(summary, kind).text, out);
+    }
+    if (summary->uncounted_runs > 0) {
+        struct wg_phrase runs = wg_counted(summary->uncounted_runs, "run");
+        put(wg_phrase("not counted: %s that ended early", runs.text).text, out);
+    }
 }
 
 struct wg_phrase wg_cause_phrase(uint32_t cause) {
@@ -191,20 +259,7 @@ void wg_summary_lines(const struct wg_summary *summary, void (*put)(const char *
     if (summary->refusal != NULL) {
         put(wg_refusal_phrase(summary).text, out);
     }
-    for (uint32_t i = 0; i < summary->exporter_count; i++) {
-        const struct wg_exporter_sum *sum = &summary->exporters[i];
-        if (sum->lost > 0) {
-            struct wg_phrase line =
-                wg_phrase("lost: %s %s of %s", sum->id, wg_count(sum->lost).text,
-                          wg_counted(sum->accepted, "record").text);
-            put(line.text, out);
-        }
-    }
-    if (summary->duplicates > 0) {
-        struct wg_phrase line = wg_phrase("duplicates: %s, %s", wg_summary_duplicates(summary).text,
-                                          wg_causes_phrase(summary->causes).text);
-        put(line.text, out);
-    }
+    wg_summary_figure_lines(summary, put, out);
     if (summary->largest != NULL && summary->largest->peak.known) {
         put(log_line(summary->largest).text, out);
     }
@@ -219,14 +274,19 @@ void wg_summary_lines(const struct wg_summary *summary, void (*put)(const char *
 
 static json_t *exporter_json(const struct wg_exporter_sum *sum) {
     const struct wg_latency *latency = &sum->latency;
-    return json_pack(
-        "{s:o, s:I, s:I, s:I, s:I, s:o, s:{s:s, s:I, s:I, s:I, s:I}}", "exporter",
+    struct wg_figure lost = sum->figures.of[WG_FIGURE_LOST];
+    json_t *object = json_pack(
+        "{s:o, s:I, s:I, s:o, s:I, s:o, s:{s:s, s:I, s:I, s:I, s:I}}", "exporter",
         wg_json_text(sum->id), "accepted", (json_int_t)sum->accepted, "delivered",
-        (json_int_t)sum->delivered, "lost", (json_int_t)sum->lost, "duplicates",
-        (json_int_t)sum->duplicates, "causes", wg_causes_to_json(sum->causes), "latency", "until",
+        (json_int_t)sum->ratios.deliveries, "lost",
+        lost.known ? json_integer((json_int_t)lost.value) : json_null(), "duplicates",
+        (json_int_t)sum->ratios.again, "causes", wg_causes_to_json(sum->causes), "latency", "until",
         sum->unseen ? "acknowledged" : "stored", "records", (json_int_t)latency->count, "median_ns",
         (json_int_t)wg_latency_quantile(latency, 50), "p99_ns",
         (json_int_t)wg_latency_quantile(latency, 99), "max_ns", (json_int_t)latency->max_ns);
+    wg_ratios_to_json(&sum->ratios, object);
+    wg_figures_to_json(&sum->figures, object);
+    return object;
 }
 
 json_t *wg_summary_json(const struct wg_summary *summary) {
@@ -239,7 +299,10 @@ json_t *wg_summary_json(const struct wg_summary *summary) {
         log = wg_retention_to_json(summary->largest);
         json_object_set_new(log, "seed", json_integer((json_int_t)summary->largest_seed));
     }
-    return json_pack("{s:o, s:I, s:o, s:o?, s:I}", "scenario", wg_json_text(summary->scenario),
-                     "runs", (json_int_t)summary->runs, "exporters", exporters, "largest_log", log,
-                     "runs_with_refused_restore", (json_int_t)summary->refused_runs);
+    json_t *object =
+        json_pack("{s:o, s:I, s:o, s:o?, s:I}", "scenario", wg_json_text(summary->scenario), "runs",
+                  (json_int_t)summary->runs, "exporters", exporters, "largest_log", log,
+                  "runs_with_refused_restore", (json_int_t)summary->refused_runs);
+    wg_figures_to_json(&summary->figures, object);
+    return object;
 }

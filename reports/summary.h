@@ -3,6 +3,7 @@
 #ifndef WG_REPORTS_SUMMARY_H
 #define WG_REPORTS_SUMMARY_H
 
+#include "reports/figures.h"
 #include "reports/latency.h"
 #include "reports/phrase.h"
 #include "reports/text.h"
@@ -11,7 +12,9 @@ struct json_t;
 
 struct wg_exporter_sum {
     const char *id;
-    uint64_t accepted, delivered, duplicates, lost, lost_acknowledged;
+    uint64_t accepted, lost_acknowledged;
+    struct wg_figures figures;
+    struct wg_duplicate_ratios ratios;
     uint64_t causes[WG_CAUSE_COUNT];
     struct wg_latency latency;
     bool unseen;
@@ -20,10 +23,12 @@ struct wg_exporter_sum {
 /* Borrows from the runs. */
 struct wg_summary {
     const char *scenario;
-    uint32_t runs; /* that were not skipped */
+    uint32_t runs;           /* that were not skipped */
+    uint32_t uncounted_runs; /* of these: crashed, so that they have no counts */
     struct wg_exporter_sum *exporters;
     uint32_t exporter_count;
-    uint64_t duplicates, lost, causes[WG_CAUSE_COUNT];
+    struct wg_figures figures;
+    uint64_t causes[WG_CAUSE_COUNT];
     const struct wg_result_retention *largest; /* log; NULL = none is known */
     uint64_t largest_seed;
     const struct wg_result_answer *refusal; /* of a restore: the first, or NULL */
@@ -33,8 +38,12 @@ struct wg_summary {
 struct wg_summary wg_summary_of(const struct wg_run_result *runs, uint32_t count);
 void wg_summary_done(struct wg_summary *summary);
 
-/* "slow 26,432, prompt 26,432" */
-struct wg_phrase wg_summary_duplicates(const struct wg_summary *summary);
+/* "slow 26,432, prompt unknown" */
+struct wg_phrase wg_summary_by_exporter(const struct wg_summary *summary, enum wg_figure_kind kind);
+/* "lost: mine 239 of 2,393 records", "delivered again: mine 20; all from failover" */
+struct wg_phrase wg_summary_figure_line(const struct wg_summary *summary, enum wg_figure_kind kind);
+/* Whether a figure tells more than the table's column of duplicates does. */
+bool wg_summary_stands_out(const struct wg_summary *summary, enum wg_figure_kind kind);
 /* "all from failover", "20 from failover and 3 from restart" */
 struct wg_phrase wg_causes_phrase(const uint64_t causes[WG_CAUSE_COUNT]);
 /* "power loss" */
@@ -44,7 +53,9 @@ struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak);
 /* "restore refused at 1:00: no backup is complete"; there must be a refusal. */
 struct wg_phrase wg_refusal_phrase(const struct wg_summary *summary);
 
-/* Calls `put` with each line, which is not escaped. */
+/* Call `put` with each line, which is not escaped: those of the four figures, or all. */
+void wg_summary_figure_lines(const struct wg_summary *summary,
+                             void (*put)(const char *line, FILE *out), FILE *out);
 void wg_summary_lines(const struct wg_summary *summary, void (*put)(const char *line, FILE *out),
                       FILE *out);
 /* A new reference. */

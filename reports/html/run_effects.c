@@ -123,10 +123,10 @@ static void put_logs_heading(const struct wg_run_view *view, const json_t *repli
     wg_html(view->out, "<h3>The log grew to %s, of which entries used %s. ",
             size(scale_of(view, replicas, "allocated_kib").high).text, size(used).text);
     if (replica == NULL || holder > view->summary.exporter_count) {
-        fputs("No exporter held it.</h3>\n", view->out);
+        fputs("No exporter was late.</h3>\n", view->out);
         return;
     }
-    wg_html(view->out, "Up to %s were held by %s, at %s%s.</h3>\n", size(wg_curve_most(&held)).text,
+    wg_html(view->out, "Up to %s waited for %s, at %s%s.</h3>\n", size(wg_curve_most(&held)).text,
             holder_name(view, (uint32_t)holder), peak_time(view, &held).text,
             wg_curve_most(&held) < used / 2 ? "; most of the log only waited for a snapshot" : "");
 }
@@ -141,7 +141,7 @@ static void put_logs_key(const struct wg_run_view *view, const json_t *replicas,
         }
         if (holds) {
             wg_chart_key(view->out, holder_style(view, e),
-                         wg_phrase("held by %s", holder_name(view, e)).text);
+                         wg_phrase("waiting for %s", holder_name(view, e)).text);
         }
     }
     wg_chart_key(view->out, "idle", "no exporter is late for it");
@@ -266,7 +266,7 @@ static void put_bursts(const struct wg_run_view *view, const struct wg_result_ex
             drawn += (uint64_t)count;
         }
     }
-    struct wg_phrase sum = wg_phrase("%s sent again", wg_count(export->duplicates).text);
+    struct wg_phrase sum = wg_phrase("%s delivered again", wg_count(export->duplicates).text);
     if (drawn < export->duplicates) {
         wg_phrase_add(&sum, ", the first %s drawn", wg_count(drawn).text);
     }
@@ -291,7 +291,8 @@ static void put_repeats(const struct wg_run_view *view, int64_t partition, size_
     if (count == 0) {
         return;
     }
-    wg_html(view->out, "<h3>%s %s sent again, %s.</h3>\n<ul class=\"key\"><li>bar: one burst</li>",
+    wg_html(view->out,
+            "<h3>%s %s delivered again, %s.</h3>\n<ul class=\"key\"><li>bar: one burst</li>",
             wg_counted(count, "record").text, count == 1 ? "was" : "were",
             wg_causes_phrase(causes).text);
     wg_chart_key(view->out, "ink thick stroke", "its bound");

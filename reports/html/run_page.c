@@ -1,9 +1,9 @@
 /* The head of a run's page, and the order of its parts. */
 #include "reports/html/run_page.h"
 
+#include "reports/headline.h"
 #include "reports/html/kinds.h"
 #include "reports/html/tables.h"
-#include "reports/not_checked.h"
 #include "reports/report.h"
 #include "reports/wording.h"
 
@@ -11,16 +11,19 @@
 #include <stdlib.h>
 
 static struct wg_phrase failure_phrase(const struct wg_run_view *view) {
-    for (uint32_t i = 0; view->finding.loss != NULL && i < view->summary.exporter_count; i++) {
+    const char *loser = wg_finding_loser(view->run, &view->finding);
+    for (uint32_t i = 0; loser != NULL && i < view->summary.exporter_count; i++) {
         const struct wg_exporter_sum *sum = &view->summary.exporters[i];
-        if (strcmp(sum->id, view->finding.loss->exporter) != 0) {
+        if (strcmp(sum->id, loser) != 0) {
             continue;
         }
-        struct wg_phrase records = wg_counted(sum->lost, "record");
-        return sum->lost == sum->lost_acknowledged
+        struct wg_figure lost = sum->figures.of[WG_FIGURE_LOST];
+        struct wg_phrase records = wg_phrase("%s%s", lost.known ? "" : "at least ",
+                                             wg_counted(lost.value, "record").text);
+        return lost.value == sum->lost_acknowledged
                    ? wg_phrase("exporter %s lost %s that it had acknowledged", sum->id,
                                records.text)
-                   : wg_phrase("%s never reached the sink of exporter %s", records.text, sum->id);
+                   : wg_phrase("the sink of exporter %s lacks %s", sum->id, records.text);
     }
     return view->run->verdict == WG_ERROR || view->finding.violation == NULL
                ? wg_phrase("the run could not be judged")
@@ -32,24 +35,13 @@ static struct wg_phrase success_phrase(const struct wg_run_view *view) {
     if (run->verdict == WG_SKIPPED) {
         return wg_phrase("this seed did not run");
     }
-    if (run->violation_count > 0) {
-        return wg_phrase("%s, %s", wg_rule_phrase(run->violations[0].invariant).text,
-                         run->violations[0].expected ? "as expected" : "which is tolerated");
+    if (run->violation_count == 0) {
+        return wg_headline_of_pass(run);
     }
-    /* Beyond the fault budget, and in storage that nobody sees, a loss is no violation. */
-    bool complete = view->summary.lost == 0 && view->summary.exporter_count > 0;
-    for (uint32_t i = 0; i < run->export_count; i++) {
-        complete = complete && run->exports[i].sink != WG_SINK_UNSEEN;
-    }
-    if (run->not_checked_count > 0) {
-        return wg_phrase("no violation was found, but %s", wg_not_checked_phrase(run, 1).text);
-    }
-    const char *held = complete ? "nothing was lost" : "every rule held";
-    if (run->duplicates == 0) {
-        return wg_phrase("%s, and nothing was sent again", held);
-    }
-    return wg_phrase("%s, and %s %s sent again", held, wg_counted(run->duplicates, "record").text,
-                     run->duplicates == 1 ? "was" : "were");
+    struct wg_phrase caveats = wg_headline_caveats(run, 1);
+    return wg_phrase("%s, %s%s%s", wg_rule_phrase(run->violations[0].invariant).text,
+                     run->violations[0].expected ? "as expected" : "which is tolerated",
+                     caveats.text[0] == '\0' ? "" : "; ", caveats.text);
 }
 
 static void put_verdict(const struct wg_run_view *view, const char *tag) {

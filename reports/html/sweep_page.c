@@ -2,10 +2,10 @@
  */
 #include "reports/html/sweep_page.h"
 
+#include "reports/headline.h"
 #include "reports/html/kinds.h"
 #include "reports/html/run_page.h"
 #include "reports/html/tables.h"
-#include "reports/not_checked.h"
 #include "reports/wording.h"
 
 #include <inttypes.h>
@@ -48,7 +48,8 @@ static void survey(struct sweep *sweep) {
         sweep->red += wg_run_is_red(run);
         sweep->excused += run->verdict == WG_PASSED && run->violation_count > 0;
         sweep->sim_ns += (uint64_t)run->sim_ns;
-        if (wg_finding_of(run).loss != NULL && (sweep->losing++ == 0 || run->shrunk)) {
+        struct wg_finding finding = wg_finding_of(run);
+        if (wg_finding_loser(run, &finding) != NULL && (sweep->losing++ == 0 || run->shrunk)) {
             sweep->in_full[0] = run;
             sweep->in_full_count = 1;
         }
@@ -92,9 +93,9 @@ static void put_verdict(const struct sweep *sweep) {
         wg_html(sweep->out, "%s %s", share_of_red(sweep, sweep->kinds.all->seeds).text,
                 wg_kind_phrase(sweep->kinds.all).text);
     }
-    struct wg_phrase limit = wg_not_checked_phrase(runs.all, runs.count);
-    if (sweep->red == 0 && limit.text[0] != '\0') {
-        wg_html(sweep->out, ", but %s", limit.text);
+    struct wg_phrase caveats = wg_headline_caveats(runs.all, runs.count);
+    if (sweep->red == 0 && caveats.text[0] != '\0') {
+        wg_html(sweep->out, ", but %s", caveats.text);
     }
     fputs(".</h1>\n", sweep->out);
     wg_put_not_checked(runs.all, runs.count, sweep->out);
@@ -171,9 +172,12 @@ static void put_scenario(const struct wg_html_table *table, struct wg_runs runs)
     for (uint32_t i = 0; i < runs.count; i++) {
         red += wg_run_is_red(&runs.all[i]);
     }
-    if (summary.duplicates > 0) {
-        wg_phrase_add(&note, "Duplicates: %s, %s. ", wg_summary_duplicates(&summary).text,
-                      wg_causes_phrase(summary.causes).text);
+    const struct wg_figure *figures = summary.figures.of;
+    for (uint32_t kind = 0; kind < WG_FIGURE_KINDS; kind++) {
+        if (figures[kind].value > 0) {
+            wg_phrase_add(&note, "%s. ",
+                          wg_sentence(wg_summary_figure_line(&summary, kind).text).text);
+        }
     }
     if (log != NULL && log->peak.known) {
         wg_phrase_add(&note, "Log: %s used, %s. ", wg_size(log->peak.used_bytes).text,
@@ -183,8 +187,13 @@ static void put_scenario(const struct wg_html_table *table, struct wg_runs runs)
         wg_phrase_add(&note, "%s", wg_sentence(wg_refusal_phrase(&summary).text).text);
     }
     struct wg_phrase cells[] = {
-        wg_phrase("%s", summary.scenario), wg_phrase("%u of %u", red, summary.runs),
-        wg_count(summary.duplicates), wg_size(log == NULL ? 0 : log->log_bytes_peak)};
+        wg_phrase("%s", summary.scenario),
+        wg_phrase("%u of %u", red, summary.runs),
+        wg_figure_phrase(figures[WG_FIGURE_DELIVERED_AGAIN]),
+        wg_figure_phrase(figures[WG_FIGURE_STORED_TWICE]),
+        wg_figure_phrase(figures[WG_FIGURE_SKIPPED]),
+        wg_figure_phrase(figures[WG_FIGURE_LOST]),
+        log == NULL ? wg_phrase("unknown") : wg_size(log->log_bytes_peak)};
     wg_html_row(table, cells, note.text);
     wg_summary_done(&summary);
 }
@@ -194,7 +203,8 @@ static void put_scenarios(const struct sweep *sweep) {
     uint32_t shown = 0;
     fputs("<h2>Scenario by scenario</h2>\n", sweep->out);
     struct wg_html_table table =
-        wg_html_table(sweep->out, "Scenario|>Failed|>Sent again|>Largest log");
+        wg_html_table(sweep->out, "Scenario|>Failed|~>Delivered again|~>Stored twice|~>Skipped|"
+                                  ">Lost|>Largest log");
     for (uint32_t i = 0; i < runs.count && shown < SCENARIOS_SHOWN; shown++) {
         struct wg_runs own = wg_runs_of(runs, runs.all[i].scenario);
         put_scenario(&table, own);

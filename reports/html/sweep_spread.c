@@ -45,7 +45,7 @@ static double longest_delay(const struct wg_run_result *run) {
 }
 
 static const struct measure measures[] = {
-    {"Sent again", "%", "the share of duplicates was at most", share_sent_again},
+    {"Delivered again", "%", "duplicates per delivery were at most", share_sent_again},
     {"Largest log", "MiB", "no log used more than", largest_log},
     {"Longest delay", "s", "no record that arrived took longer than", longest_delay}};
 

@@ -41,42 +41,25 @@ static const struct wg_exporter_sum *slowest_of(const struct wg_summary *summary
     return slowest;
 }
 
-static void put_loss_figure(const struct wg_summary *summary, FILE *out) {
+static void put_record_figures(const struct wg_summary *summary, FILE *out) {
     uint64_t owed = 0;
-    bool known = summary->largest->peak.known;
     for (uint32_t i = 0; i < summary->exporter_count; i++) {
-        const struct wg_exporter_sum *sum = &summary->exporters[i];
-        owed += summary->lost == 0 || sum->lost > 0 ? sum->accepted : 0;
-        known = known && !sum->unseen;
+        owed += summary->exporters[i].accepted;
     }
-    if (summary->lost > 0) {
-        wg_html_figure(out, "Lost", wg_count(summary->lost).text,
-                       wg_phrase("of %s", wg_counted(owed, "record").text).text);
-    } else {
-        wg_html_figure(out, "To be exported", wg_count(owed).text,
-                       wg_phrase("records, for %s%s",
-                                 wg_counted(summary->exporter_count, "exporter").text,
-                                 known ? "" : "; losses are not counted")
-                           .text);
+    for (uint32_t kind = 0; kind < WG_FIGURE_KINDS; kind++) {
+        struct wg_figure figure = summary->figures.of[kind];
+        struct wg_phrase detail = {""};
+        if (summary->exporter_count > 0 && (figure.value > 0 || !figure.known)) {
+            detail = wg_summary_by_exporter(summary, kind);
+        } else if (kind == WG_FIGURE_LOST && figure.known) {
+            detail = wg_phrase("of %s to export", wg_counted(owed, "record").text);
+        }
+        wg_html_figure(out, wg_sentence(wg_figure_label(kind)).text, wg_figure_phrase(figure).text,
+                       detail.text);
     }
 }
 
-void wg_put_figures(const struct wg_summary *summary, int64_t disk_bytes, FILE *out) {
-    const struct wg_result_retention *log = summary->largest;
-    const struct wg_exporter_sum *slowest = slowest_of(summary);
-    if (summary->refusal != NULL) {
-        wg_html(out, "<p class=\"lead\">%s</p>\n",
-                wg_sentence(wg_refusal_phrase(summary).text).text);
-    }
-    if (log == NULL) {
-        return;
-    }
-    fputs("<dl class=\"figures\">\n", out);
-    if (summary->exporter_count > 0) {
-        put_loss_figure(summary, out);
-        wg_html_figure(out, "Sent again", wg_count(summary->duplicates).text,
-                       summary->duplicates == 0 ? "" : wg_summary_duplicates(summary).text);
-    }
+static void put_log_figure(const struct wg_result_retention *log, int64_t disk_bytes, FILE *out) {
     struct wg_phrase detail = wg_phrase("on broker %u", log->broker);
     if (log->peak.known) {
         detail = wg_phrase("%s used, %s", wg_size(log->peak.used_bytes).text,
@@ -86,9 +69,29 @@ void wg_put_figures(const struct wg_summary *summary, int64_t disk_bytes, FILE *
         wg_phrase_add(&detail, "; a disk has %s", wg_size((uint64_t)disk_bytes).text);
     }
     wg_html_figure(out, "Largest log", wg_size(log->log_bytes_peak).text, detail.text);
+}
+
+void wg_put_figures(const struct wg_summary *summary, int64_t disk_bytes, FILE *out) {
+    const struct wg_result_retention *log = summary->largest;
+    const struct wg_exporter_sum *slowest = slowest_of(summary);
+    if (summary->refusal != NULL) {
+        wg_html(out, "<p class=\"lead\">%s</p>\n",
+                wg_sentence(wg_refusal_phrase(summary).text).text);
+    }
+    if (log == NULL && summary->uncounted_runs == 0) {
+        return;
+    }
+    fputs("<dl class=\"figures\">\n", out);
+    if (summary->exporter_count > 0 || summary->uncounted_runs > 0) {
+        put_record_figures(summary, out);
+    }
+    if (log != NULL) {
+        put_log_figure(log, disk_bytes, out);
+    }
     if (slowest != NULL) {
-        detail = wg_phrase("p99 of %s; median %s", slowest->id,
-                           wg_span(wg_latency_quantile(&slowest->latency, 50)).text);
+        struct wg_phrase detail =
+            wg_phrase("p99 of %s; median %s", slowest->id,
+                      wg_span(wg_latency_quantile(&slowest->latency, 50)).text);
         wg_html_figure(out, slowest->unseen ? "Until acknowledged" : "Commit to sink",
                        wg_span(wg_latency_quantile(&slowest->latency, 99)).text, detail.text);
     }
@@ -119,8 +122,9 @@ static struct bursts sum_bursts(const json_t *list, const char *exporter, const 
 
 void wg_put_repeats(const struct wg_summary *summary, const json_t *bursts, FILE *out) {
     struct bursts all = sum_bursts(bursts, NULL, NULL);
-    bool complete = all.records == summary->duplicates;
-    if (summary->duplicates == 0) {
+    uint64_t again = summary->figures.of[WG_FIGURE_DELIVERED_AGAIN].value;
+    bool complete = all.records == again;
+    if (again == 0) {
         return;
     }
     if (complete) {
@@ -130,11 +134,11 @@ void wg_put_repeats(const struct wg_summary *summary, const json_t *bursts, FILE
                 all.beyond == 0 ? "Every burst of duplicates lies within its bound"
                                 : "Not every burst of duplicates lies within its bound");
     } else {
-        wg_html(out, "<h2>Duplicates: %s</h2>\n", wg_causes_phrase(summary->causes).text);
+        wg_html(out, "<h2>Delivered again: %s</h2>\n", wg_causes_phrase(summary->causes).text);
     }
-    struct wg_html_table table =
-        wg_html_table(out, complete ? "Exporter|Cause|>Sent again|~>Of all it got|>Bursts|>At most"
-                                    : "Exporter|Cause|>Sent again|>Of all it got");
+    struct wg_html_table table = wg_html_table(
+        out, complete ? "Exporter|Cause|>Delivered again|~>Per delivery|>Bursts|>At most"
+                      : "Exporter|Cause|>Delivered again|>Per delivery");
     uint32_t rows = 0;
     for (uint32_t i = 0; i < summary->exporter_count * WG_CAUSE_COUNT; i++) {
         const struct wg_exporter_sum *sum = &summary->exporters[i / WG_CAUSE_COUNT];
@@ -143,7 +147,7 @@ void wg_put_repeats(const struct wg_summary *summary, const json_t *bursts, FILE
             continue;
         }
         struct bursts own = sum_bursts(bursts, sum->id, wg_cause_name(cause));
-        double share = (double)wg_per_million(sum->causes[cause], sum->delivered) / 1e4;
+        double share = (double)wg_per_million(sum->causes[cause], sum->ratios.deliveries) / 1e4;
         struct wg_phrase cells[] = {wg_phrase("%s", sum->id),     wg_cause_phrase(cause),
                                     wg_count(sum->causes[cause]), wg_phrase("%.2f %%", share),
                                     wg_count(own.count),          wg_count(own.bound)};

@@ -17,4 +17,5 @@ faults:
 expect:
   - { that: duplicates.ratio, max: 0% }
   - { that: service, service: events, figure: storedTwice, min: 1, max: 10 }
+  - { that: records, figure: storedTwice, min: 1, max: 10 }
 seeds: { demo: 1, ci: 10, nightly: 500 }

@@ -238,7 +238,8 @@ static json_t *expects(void) {
     for (uint32_t kind = 0; kind < sim_expect_kinds.count; kind++) {
         json_t *variant = mapping_of(sim_expect_keys(kind));
         fix_word(variant, "that", sim_expect_kinds.names[kind]);
-        if (kind == SIM_EXPECT_DUPLICATES_RATIO || kind == SIM_EXPECT_LOG_BYTES) {
+        if (kind == SIM_EXPECT_DUPLICATES_RATIO || kind == SIM_EXPECT_LOG_BYTES ||
+            kind == SIM_EXPECT_RECORDS) {
             set(variant, "anyOf",
                 json_pack("[{s:[s]}, {s:[s]}]", "required", "min", "required", "max"));
         }

@@ -9,6 +9,7 @@
 #include "sim/cluster/triggers.h"
 #include "sim/run/trace_text.h"
 #include "sim/story/delays.h"
+#include "sim/story/log_sizes.h"
 #include "sim/story/sentences.h"
 #include "sim/story/story.h"
 #include "sim/world/fact_hash.h"
@@ -60,6 +61,9 @@ static void __attribute__((noinline)) tell_all(struct sim_cluster *c, const stru
     if (!sim_duplicate_hides_fact(c, fact) && !(c->restoring && is_of_new_disk(fact))) {
         if (((SIM_DELAYS_FACTS | SIM_BOXED_FACTS) >> fact->kind & 1) != 0) {
             keep_for_reports(c, fact);
+        }
+        if ((SIM_LOG_SIZES_FACTS >> fact->kind & 1) != 0) {
+            sim_log_sizes_fact(c->log_sizes, fact);
         }
         sim_judges_fact(c->judges, fact);
     }
@@ -172,6 +176,9 @@ tell_all_of_claim(struct sim_cluster *c, const struct sim_broker *from,
     if (c->brokers[node] == from) {
         sim_judges_claim(c->judges, c->now, node, claim);
         sim_situations_claim(c->situations, c->now, node, claim);
+        if (claim->kind == WG_CLAIM_SNAPSHOT || claim->kind == WG_CLAIM_SNAPSHOT_RECEIVED) {
+            sim_log_sizes_snapshot(c->log_sizes, node, claim);
+        }
     } else {
         sim_judges_old_claim(c->judges, c->now, node, claim);
     }

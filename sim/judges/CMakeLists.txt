@@ -29,8 +29,10 @@ wg_library(sim_judges
           models/known_frames.c
           models/links.c
           models/quiet_time.c
+          models/repeat_causes.c
           models/replicas.c
           models/scopes.c
+          models/sink_tally.c
           models/stored_backups.c
           models/subjects.c
           models/unannounced_snapshots.c

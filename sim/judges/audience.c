@@ -6,7 +6,7 @@
 
 #include <assert.h>
 
-#define MOST_MODELS 5
+#define MOST_MODELS 6
 
 /* The order matters where a model asks another one. Rows end with NULL. */
 static const judge_fact_fn model_facts[SIM_FACT_COUNT][MOST_MODELS + 1] = {
@@ -14,7 +14,7 @@ static const judge_fact_fn model_facts[SIM_FACT_COUNT][MOST_MODELS + 1] = {
     [SIM_FACT_BROKER_START] = {judge_replica_start, judge_calm_fact, judge_unclaimed_started,
                                judge_enabled_fact},
     [SIM_FACT_BROKER_END] = {judge_replica_end, judge_calm_fact, judge_enabled_fact,
-                             judge_instance_end, judge_kept_end},
+                             judge_instance_end, judge_kept_end, judge_repeats_end},
     [SIM_FACT_BROKER_PAUSED] = {judge_calm_fact},
     [SIM_FACT_BROKER_RESUMED] = {judge_calm_fact},
     [SIM_FACT_CLOCK] = {judge_calm_fact},
@@ -45,6 +45,7 @@ static const judge_fact_fn model_facts[SIM_FACT_COUNT][MOST_MODELS + 1] = {
     [SIM_FACT_PLUGIN_ACK] = {judge_ledger_ack},
     [SIM_FACT_PLUGIN_FILTER] = {judge_ledger_filter},
     [SIM_FACT_PLUGIN_SKIP] = {judge_ledger_skip},
+    [SIM_FACT_STORAGE] = {judge_tally_storage},
     [SIM_FACT_OBJECT] = {judge_stored_fact},
     [SIM_FACT_SINK_PUT] = {judge_ledger_put},
     [SIM_FACT_SINK_DURABLE] = {judge_ledger_durable},

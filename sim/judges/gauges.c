@@ -3,6 +3,8 @@
 
 #include "sim/judges/models/models.h"
 
+#include <string.h>
+
 static wg_position from_zero(wg_position position) {
     return position > 0 ? position : 0;
 }
@@ -13,7 +15,8 @@ struct sim_export_gauge sim_gauge_export(const struct sim_judges *b, wg_partitio
     return (struct sim_export_gauge){.position = from_zero(ledger->slots[ledger->last_node].stored),
                                      .complete = ledger->prefix,
                                      .sink_highest = from_zero(ledger->sink_highest),
-                                     .node = ledger->last_node};
+                                     .node = ledger->last_node,
+                                     .instances = ledger->instances};
 }
 
 const struct sim_export_stats *sim_gauge_counts(const struct sim_judges *b, wg_partition_id p,
@@ -63,9 +66,7 @@ uint64_t sim_gauge_unstored(const struct sim_judges *b, wg_partition_id p, uint3
 
 static bool is_for_sink(const struct sim_judges *b, wg_partition_id p,
                         const struct judge_ledger *ledger, wg_position position) {
-    const struct judge_canon_record *record = judge_canon_record(judge_canon(b, p), position);
-    return record != NULL && !judge_skips(b, position) &&
-           judge_ledger_accepts(ledger, record->record_type, record->value_type) &&
+    return judge_ledger_takes(b, p, ledger, position) &&
            !judge_bits_get(&ledger->passed_over, (uint64_t)position);
 }
 
@@ -78,20 +79,16 @@ struct sim_loss_gauge sim_gauge_loss(const struct sim_judges *b, wg_partition_id
     }
     wg_position passed = sim_gauge_export(b, p, exporter).position;
     wg_position last = judge_canon(b, p)->last_position;
-    bool in_first = true;
     for (wg_position at = ledger->prefix + 1; at <= passed && at <= last; at++) {
         if (!is_for_sink(b, p, ledger, at)) {
             continue;
         }
-        if (judge_bits_get(&ledger->durable, (uint64_t)at)) {
-            in_first = loss.count == 0;
-            continue;
+        if (!judge_bits_get(&ledger->durable, (uint64_t)at)) {
+            loss.first = loss.first == 0 ? at : loss.first;
+            loss.first_end = at;
+        } else if (loss.first != 0) {
+            break;
         }
-        loss.first = loss.count == 0 ? at : loss.first;
-        loss.first_end = in_first ? at : loss.first_end;
-        loss.last = at;
-        loss.count++;
-        loss.acknowledged += judge_ledger_is_vouched(ledger, at);
     }
     return loss;
 }
@@ -130,6 +127,11 @@ uint64_t sim_gauge_log_behind(const struct sim_judges *b, wg_node_id node, wg_pa
         }
     }
     return bytes_from(judge_mirror(b, node, p), low);
+}
+
+wg_partition_id sim_gauge_segment_partition(const char *path) {
+    struct judge_path read = judge_path_read(path, (uint32_t)strlen(path));
+    return read.kind == JUDGE_PATH_SEGMENT ? read.partition : 0;
 }
 
 bool sim_gauge_backup_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {

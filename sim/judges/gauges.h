@@ -10,6 +10,7 @@ struct sim_export_gauge {
     wg_position complete;     /* its sink lacks nothing up to here */
     wg_position sink_highest; /* the last record that its sink has */
     wg_node_id node;          /* where it was opened last */
+    uint32_t instances;       /* opened so far */
 };
 struct sim_export_gauge sim_gauge_export(const struct sim_judges *b, wg_partition_id p,
                                          uint32_t exporter);
@@ -29,19 +30,31 @@ bool sim_gauge_waits(const struct sim_judges *b, wg_partition_id p, uint32_t exp
 /* Records that the exporter has acknowledged and that its sink does not have now. */
 uint64_t sim_gauge_unstored(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
 
-/* Records that the sink lacks although the exporter's position has passed them. */
+/* The first stretch of records that the sink lacks although the exporter's position has passed
+ * them; 0 = there is none. */
 struct sim_loss_gauge {
-    uint64_t count, acknowledged;
-    wg_position first, last;
-    wg_position first_end; /* the last one before the sink has a record again */
+    wg_position first, first_end;
 };
 struct sim_loss_gauge sim_gauge_loss(const struct sim_judges *b, wg_partition_id p,
+                                     uint32_t exporter);
+
+/* The sink at the end of the run. A count that is not known is a lower bound. */
+struct sim_sink_count {
+    uint64_t stored_twice, skipped, lost;
+    bool stored_twice_known, lost_known;
+    uint64_t extra_copies; /* of the records that are stored twice, if those are known */
+    uint64_t lost_acknowledged;
+    wg_position first_lost, last_lost;
+};
+struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id p,
                                      uint32_t exporter);
 
 /* Bytes of the entries in that replica's log: all, and those with records behind `position`. */
 uint64_t sim_gauge_log_used(const struct sim_judges *b, wg_node_id node, wg_partition_id p);
 uint64_t sim_gauge_log_behind(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                               wg_position position);
+/* The partition whose log segment that path names, 0 = it is another file. */
+wg_partition_id sim_gauge_segment_partition(const char *path);
 bool sim_gauge_backup_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p);
 
 #endif

@@ -104,7 +104,7 @@ struct sim_export_stats {
 };
 enum sim_duplicate_cause {
     SIM_DUP_FAILOVER, SIM_DUP_RESTART, SIM_DUP_POWER_LOSS, SIM_DUP_RETRY, SIM_DUP_DIRECTOR_RESTART,
-    SIM_DUP_SNAPSHOT_INSTALL, SIM_DUP_UNEXPLAINED
+    SIM_DUP_SNAPSHOT_INSTALL, SIM_DUP_UNEXPLAINED, SIM_DUP_RESTORE
 };
 
 struct sim_judges;
@@ -197,6 +197,9 @@ void sim_judges_long_job(struct sim_judges *judges, wg_node_id node, wg_time unt
 uint32_t sim_judge_count(void);
 const char *sim_judge_id(uint32_t judge);
 uint64_t sim_judges_judged(const struct sim_judges *judges, uint32_t judge);
+/* The receiver of a webhook never got the alert for that incident: the record counts as lost. */
+void sim_judges_missed_alert(struct sim_judges *judges, uint32_t exporter,
+                             wg_partition_id partition, wg_position position);
 /* A check that was not made. Reports name it, and their headlines no longer claim everything. */
 struct sim_not_checked {
     const char *check;  /* id of the invariant: "record-sequence" */

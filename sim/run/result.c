@@ -1,13 +1,12 @@
 /* Fills the result of a run: counts, duplicates, retention, violations, and the verdict after the
- * scenario's expectations. A violation that `expect: violation` asks for is shown but does not
- * fail the run; one asked for that did not come does. */
+ * scenario's expectations. */
 #include "sim/run/result.h"
 
 #include "codec/values.h"
 #include "sim/judges/gauges.h"
 #include "sim/operator/operator.h"
+#include "sim/run/expectations.h"
 #include "sim/run/refusals.h"
-#include "sim/scenario/step_table.h"
 #include "sim/scenario/verdict_rules.h"
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
@@ -28,22 +27,6 @@ static struct wg_result_violation *add_violation(struct wg_run_result *r) {
     struct wg_result_violation *v = &r->violations[r->violation_count++];
     memset(v, 0, sizeof *v);
     return v;
-}
-
-static void add_expectation(struct wg_run_result *r, uint32_t line, const char *what, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
-
-static void add_expectation(struct wg_run_result *r, uint32_t line, const char *what, const char *format, ...) {
-    char text[400];
-    int used = snprintf(text, sizeof text, "expectation in line %u not met: %s: ", line, what);
-    va_list args;
-    va_start(args, format);
-    vsnprintf(text + used, sizeof text - (size_t)used, format, args);
-    va_end(args);
-    struct wg_result_violation *v = add_violation(r);
-    v->invariant = copy_text("expectation");
-    v->blame = copy_text("configuration");
-    v->message = copy_text(text);
 }
 
 /* --- counts ------------------------------------------------------------------------------------- */
@@ -80,9 +63,29 @@ static uint32_t sink_of(const struct sim_export_stats *stats) {
                                                         : WG_SINK_UNSEEN;
 }
 
+/* In a run that was stopped early, a missing record may still be on its way, and the other counts
+ * are lower bounds. */
+static void fill_record_figures(const struct sim_cluster *c, uint32_t exporter,
+                                struct wg_result_export *e, struct wg_figures *figures) {
+    struct sim_sink_count sink = sim_gauge_sink(c->judges, e->partition, exporter);
+    struct wg_figure *of = figures->of;
+    bool ended = c->phase == SIM_PHASE_END;
+    if (ended) {
+        e->lost = (struct wg_result_loss){sink.lost, sink.lost_acknowledged, sink.first_lost,
+                                          sink.last_lost};
+    }
+    figures->extra_copies = sink.extra_copies;
+    of[WG_FIGURE_DELIVERED_AGAIN] = (struct wg_figure){e->duplicates, ended};
+    of[WG_FIGURE_STORED_TWICE] =
+        (struct wg_figure){sink.stored_twice, ended && sink.stored_twice_known};
+    of[WG_FIGURE_SKIPPED] = (struct wg_figure){sink.skipped, ended};
+    of[WG_FIGURE_LOST] = (struct wg_figure){e->lost.count, ended && sink.lost_known};
+}
+
 static void fill_exports(struct sim_cluster *c, struct wg_run_result *r) {
     uint32_t count = c->scenario->exporter_count * c->partition_count;
     r->exports = sim_must_alloc((count + 1) * sizeof *r->exports);
+    r->export_figures = sim_must_alloc((count + 1) * sizeof *r->export_figures);
     r->export_count = count;
     for (uint32_t i = 0; i < count; i++) {
         struct sim_export_stats stats;
@@ -103,8 +106,7 @@ static void fill_exports(struct sim_cluster *c, struct wg_run_result *r) {
         for (uint32_t cause = 0; cause < 8; cause++) {
             e->causes[cause] = stats.by_cause[cause];
         }
-        struct sim_loss_gauge loss = sim_gauge_loss(c->judges, partition, exporter);
-        e->lost = (struct wg_result_loss){loss.count, loss.acknowledged, loss.first, loss.last};
+        fill_record_figures(c, exporter, e, &r->export_figures[i]);
         r->exported += stats.delivered;
         r->duplicates += stats.duplicates;
     }
@@ -128,6 +130,7 @@ static const char *holder(const struct sim_cluster *c, const struct sim_broker *
 
 static void fill_retention(struct sim_cluster *c, struct wg_run_result *r) {
     uint32_t capacity = c->broker_count * c->partition_count;
+    sim_log_sizes_measure(c->log_sizes);
     r->retention = sim_must_alloc((capacity + 1) * sizeof *r->retention);
     for (wg_node_id n = 0; n < c->broker_count; n++) {
         for (wg_partition_id p = 1; p <= c->partition_count; p++) {
@@ -308,162 +311,6 @@ static void fill_metrics(const struct sim_cluster *c, struct wg_run_result *r) {
     }
 }
 
-/* --- expectations ---------------------------------------------------------------------------------- */
-
-static void expect_ratio(const struct sim_cluster *c, struct wg_run_result *r,
-                         const struct sim_expect_options *e) {
-    for (uint32_t x = 0; x < c->scenario->exporter_count; x++) {
-        if (e->exporter >= 0 && (uint32_t)e->exporter != x) {
-            continue;
-        }
-        uint64_t delivered = 0, duplicates = 0;
-        for (uint32_t i = 0; i < c->partition_count; i++) {
-            const struct wg_result_export *export = &r->exports[x * c->partition_count + i];
-            bool told = export->sink == WG_SINK_TOLD;
-            delivered += told ? export->stored : export->delivered;
-            duplicates += told ? export->stored_again : export->duplicates;
-        }
-        uint64_t first = delivered - duplicates;
-        uint64_t ratio = first == 0 ? 0 : duplicates * 1000000 / first;
-        if (ratio < e->min || ratio > e->max) {
-            add_expectation(r, e->line, "duplicates.ratio",
-                            "exporter \"%s\" has %llu duplicates on %llu records (%llu per million)",
-                            c->exporters[x].id, (unsigned long long)duplicates,
-                            (unsigned long long)first, (unsigned long long)ratio);
-        }
-    }
-}
-
-static void expect_log_bytes(struct wg_run_result *r, const struct sim_expect_options *e) {
-    for (uint32_t i = 0; i < r->retention_count; i++) {
-        const struct wg_result_retention *t = &r->retention[i];
-        uint64_t bytes = e->at_peak ? t->log_bytes_peak : t->log_bytes_final;
-        if (bytes < e->min || bytes > e->max) {
-            add_expectation(r, e->line, "logBytes", "broker %u partition %u has %llu bytes at its %s",
-                            t->broker, t->partition, (unsigned long long)bytes,
-                            e->at_peak ? "peak" : "end");
-        }
-    }
-}
-
-static struct sim_seen_violation seen_of(const struct wg_result_violation *v) {
-    return (struct sim_seen_violation){v->invariant, v->blame, v->exporter, v->partition};
-}
-
-static void expect_violation(const struct sim_cluster *c, struct wg_run_result *r,
-                             const struct sim_expect_options *e) {
-    bool found = false;
-    for (uint32_t i = 0; i < r->violation_count; i++) {
-        struct sim_seen_violation seen = seen_of(&r->violations[i]);
-        if (sim_expects_violation(c->scenario, e, &seen)) {
-            r->violations[i].expected = true;
-            found = true;
-        }
-    }
-    if (!found) {
-        add_expectation(r, e->line, "violation", "no violation of %s%s%s", e->invariant,
-                        e->blame == UINT32_MAX ? "" : " with blame ",
-                        e->blame == UINT32_MAX ? "" : sim_blame_text(e->blame));
-    }
-}
-
-/* Marks them if there are no more than the bound; if there are more, none is tolerated. */
-static void tolerate(const struct sim_cluster *c, struct wg_run_result *r,
-                     const struct sim_tolerate_options *t) {
-    uint32_t found = 0;
-    uint32_t last = r->violation_count;
-    for (uint32_t i = 0; i < last; i++) {
-        struct sim_seen_violation seen = seen_of(&r->violations[i]);
-        bool meant = wg_violation_counts(&r->violations[i]) &&
-                     sim_tolerates_violation(c->scenario, t, &seen);
-        found += meant ? 1 : 0;
-    }
-    if (found > t->max) {
-        add_expectation(r, t->line, "tolerate", "%u violations of %s, at most %u are tolerated",
-                        found, t->invariant, t->max);
-        return;
-    }
-    for (uint32_t i = 0; i < last; i++) {
-        struct sim_seen_violation seen = seen_of(&r->violations[i]);
-        if (wg_violation_counts(&r->violations[i]) &&
-            sim_tolerates_violation(c->scenario, t, &seen)) {
-            r->violations[i].tolerated = copy_text(t->reason);
-        }
-    }
-}
-
-static void expect_reached(const struct sim_cluster *c, struct wg_run_result *r,
-                           const struct sim_expect_options *e) {
-    uint64_t times = sim_triggers_reached(&c->triggers, e->event, e->exporter);
-    if (times < e->min || times > e->max) {
-        add_expectation(r, e->line, "reached", "%s happened %llu times",
-                        sim_trigger_row(e->event)->name, (unsigned long long)times);
-    }
-}
-
-static void expect_answer(const struct sim_cluster *c, struct wg_run_result *r, uint32_t index) {
-    const struct sim_expect_options *e = &c->scenario->expects[index];
-    uint64_t times = sim_operator_matches(c, index);
-    char seen[200] = "";
-    for (uint32_t i = 0; i < r->answer_count; i++) {
-        size_t used = strlen(seen);
-        if (r->answers[i].step == e->step && used + 24 < sizeof seen) {
-            snprintf(seen + used, sizeof seen - used, "%s%u", used == 0 ? "; its answers: " : ", ",
-                     r->answers[i].status);
-        }
-    }
-    if (times < e->min || times > e->max) {
-        add_expectation(r, e->line, "answer", "step %u (%s) was answered like that %llu times%s",
-                        e->step, sim_step_name(c->scenario->steps[e->step - 1].action),
-                        (unsigned long long)times, seen);
-    }
-}
-
-static void expect_figure(const struct sim_cluster *c, struct wg_run_result *r,
-                          const struct sim_expect_options *e) {
-    const char *id = c->scenario->services[e->service - 1].id;
-    const struct sim_figure *figure;
-    char known[240] = "";
-    uint32_t i = 0;
-    while ((figure = sim_services_figure(c->services, e->service - 1, i++)) != NULL &&
-           strcmp(figure->name, e->figure) != 0) {
-        size_t used = strlen(known);
-        snprintf(known + used, sizeof known - used, " %s", figure->name);
-    }
-    if (figure == NULL) {
-        add_expectation(r, e->line, "service", "%s has no figure %s, only%s", id, e->figure, known);
-    } else if (figure->value < e->min || figure->value > e->max) {
-        add_expectation(r, e->line, "service", "%s of %s is %llu", e->figure, id,
-                        (unsigned long long)figure->value);
-    }
-}
-
-static void weigh_expectations(struct sim_cluster *c, struct wg_run_result *r) {
-    for (uint32_t i = 0; i < c->scenario->expect_count; i++) {
-        const struct sim_expect_options *e = &c->scenario->expects[i];
-        switch ((enum sim_expect_kind)e->kind) {
-        case SIM_EXPECT_DUPLICATES_RATIO:
-            expect_ratio(c, r, e);
-            break;
-        case SIM_EXPECT_LOG_BYTES:
-            expect_log_bytes(r, e);
-            break;
-        case SIM_EXPECT_VIOLATION:
-            expect_violation(c, r, e);
-            break;
-        case SIM_EXPECT_REACHED:
-            expect_reached(c, r, e);
-            break;
-        case SIM_EXPECT_SERVICE:
-            expect_figure(c, r, e);
-            break;
-        case SIM_EXPECT_ANSWER:
-            expect_answer(c, r, i);
-            break;
-        }
-    }
-}
-
 void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
                       struct wg_run_result *r) {
     char replay[1200];
@@ -500,13 +347,11 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     sim_operator_end(c, r);
     uint32_t judged = r->violation_count;
     if (c->until.reached[0] == '\0') {
-        weigh_expectations(c, r);
+        sim_expectations_check(c, r);
     } else {
         r->stopped = copy_text(c->until.reached); /* expectations are about whole runs */
     }
-    for (uint32_t i = 0; i < c->scenario->tolerate_count; i++) {
-        tolerate(c, r, &c->scenario->tolerates[i]);
-    }
+    sim_tolerations_check(c, r);
     for (uint32_t i = judged; i < r->violation_count; i++) {
         r->violations[i].at_ns = c->now - c->t0; /* what is missing is missing at the end */
     }

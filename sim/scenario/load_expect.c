@@ -13,8 +13,12 @@
 #define EXPECT(member) offsetof(struct sim_expect_options, member)
 
 static const char *const kind_names[] = {"duplicates.ratio", "logBytes", "violation", "reached",
-                                         "answer", "service"};
+                                         "answer", "service", "records"};
 const struct sim_words sim_expect_kinds = {kind_names, SIM_COUNT_OF(kind_names)};
+static const char *const figure_names[] = {"deliveredAgain", "storedTwice", "skipped", "lost"};
+const struct sim_words sim_record_figures = {figure_names, SIM_COUNT_OF(figure_names)};
+static const char *const base_names[] = {"record", "delivery"};
+static const struct sim_words ratio_bases = {base_names, SIM_COUNT_OF(base_names)};
 static const char *const at_names[] = {"end", "peak"};
 static const struct sim_words ats = {at_names, SIM_COUNT_OF(at_names)};
 static const char *const per_names[] = {"replica"};
@@ -73,10 +77,24 @@ void sim_read_invariant(struct sim_loader *loader, const struct sim_yaml_node *n
 static const struct sim_field ratio_rows[] = {
     THAT,
     EXPORTER,
+    {"per", sim_read_word, EXPECT(per_delivery), 0, 0, false, &ratio_bases,
+     "Duplicates per distinct record (`per_record` in results), or per delivery (`per_delivery`).",
+     "record", NULL, 0},
     {"min", sim_read_percent64, EXPECT(min), 0, 1000000, false, NULL,
      "Least share of duplicates.", NULL, NULL, 0},
     {"max", sim_read_percent64, EXPECT(max), 0, 1000000, false, NULL,
      "Largest share of duplicates.", NULL, NULL, 0},
+    BECAUSE(false),
+};
+static const struct sim_field records_rows[] = {
+    THAT,
+    {"figure", sim_read_word, EXPECT(record_figure), 0, 0, true, &sim_record_figures,
+     "Which figure (docs/REPORTS.md). If it is unknown, the run fails.", NULL, NULL, 0},
+    EXPORTER,
+    {"min", sim_read_count64, EXPECT(min), 0, COUNT_MAX, false, NULL,
+     "Its least value, for each exporter.", NULL, NULL, 0},
+    {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL,
+     "Its largest value, for each exporter.", NULL, NULL, 0},
     BECAUSE(false),
 };
 static const struct sim_field log_rows[] = {
@@ -142,6 +160,7 @@ static const struct sim_table tables[] = {
     [SIM_EXPECT_REACHED] = {reached_rows, SIM_COUNT_OF(reached_rows)},
     [SIM_EXPECT_ANSWER] = {answer_rows, SIM_COUNT_OF(answer_rows)},
     [SIM_EXPECT_SERVICE] = {service_rows, SIM_COUNT_OF(service_rows)},
+    [SIM_EXPECT_RECORDS] = {records_rows, SIM_COUNT_OF(records_rows)},
 };
 
 const struct sim_table *sim_expect_keys(uint32_t kind) {
@@ -153,7 +172,7 @@ static void check_bounds(struct sim_loader *loader, const struct sim_yaml_node *
     bool has_bound = sim_find_key(node, "min") != NULL || sim_find_key(node, "max") != NULL;
     bool needs_bound =
         expect->kind == SIM_EXPECT_DUPLICATES_RATIO || expect->kind == SIM_EXPECT_LOG_BYTES ||
-        expect->kind == SIM_EXPECT_SERVICE;
+        expect->kind == SIM_EXPECT_SERVICE || expect->kind == SIM_EXPECT_RECORDS;
     if (needs_bound && !has_bound) {
         sim_load_error(loader, node, SIM_WG_MISSING, "the key `min` or `max` is missing");
     } else if (expect->min > expect->max) {

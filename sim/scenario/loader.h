@@ -174,7 +174,7 @@ extern const struct sim_table sim_top_keys, sim_cluster_keys, sim_workload_keys,
 extern const struct sim_table sim_record_keys;
 /* Keys of an entry of `expect` by its kind, and the names of the kinds. */
 const struct sim_table *sim_expect_keys(uint32_t kind);
-extern const struct sim_words sim_expect_kinds;
+extern const struct sim_words sim_expect_kinds, sim_record_figures;
 /* In the order of enum sim_blame. */
 extern const struct sim_words sim_blame_words;
 /* What `steps:` can ask for, in the order of its numbers. */

@@ -217,7 +217,8 @@ enum sim_expect_kind {
     SIM_EXPECT_VIOLATION,
     SIM_EXPECT_REACHED,
     SIM_EXPECT_ANSWER,
-    SIM_EXPECT_SERVICE
+    SIM_EXPECT_SERVICE,
+    SIM_EXPECT_RECORDS
 };
 struct sim_expect_options {
     uint32_t kind;     /* enum sim_expect_kind */
@@ -234,6 +235,8 @@ struct sim_expect_options {
     char *figure;      /* SERVICE: which of its figures */
     char *because;
     uint32_t line;
+    uint32_t record_figure; /* RECORDS: enum wg_figure_kind */
+    uint32_t per_delivery;  /* DUPLICATES_RATIO: 0 = per distinct record */
 };
 
 /* A known violation that does not fail the run, within bounds (`tolerate:`). */

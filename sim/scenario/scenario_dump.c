@@ -634,7 +634,12 @@ static void put_expect(const struct sim_scenario *scenario,
     fprintf(out, "  - that: %s", sim_expect_kinds.names[expect->kind]);
     put_exporter_key(scenario, "\n    ", expect->exporter, out);
     switch (expect->kind) {
+    case SIM_EXPECT_RECORDS:
+        fprintf(out, "\n    figure: %s", sim_record_figures.names[expect->record_figure]);
+        put_bounds(expect, put_count, out);
+        break;
     case SIM_EXPECT_DUPLICATES_RATIO:
+        fputs(expect->per_delivery != 0 ? "\n    per: delivery" : "", out);
         put_bounds(expect, put_percent, out);
         break;
     case SIM_EXPECT_LOG_BYTES:

@@ -12,6 +12,7 @@
 #define LAST_MOMENT_MS 1000
 
 struct incident {
+    struct sim_held_record record;
     int64_t raised_ms;
     bool is_heartbeat, has_come;
 };
@@ -98,6 +99,7 @@ static void witness(void *self, uint32_t exporter, wg_partition_id partition,
     }
     judge_map_put(&receiver->by_record, identity, receiver->incidents.count);
     struct incident *incident = judge_deque_push(&receiver->incidents);
+    incident->record = held;
     incident->raised_ms = record->timestamp_ms;
     incident->is_heartbeat = canary != NULL && is_of_process(record, canary);
 }
@@ -145,7 +147,10 @@ static void finish(void *self) {
     uint64_t lost = 0;
     for (uint32_t i = 0; i < receiver->incidents.count; i++) {
         const struct incident *incident = judge_deque_at(&receiver->incidents, i);
-        lost += !incident->has_come && incident->raised_ms < due_ms;
+        if (!incident->has_come && incident->raised_ms < due_ms) {
+            lost++;
+            sim_service_missed_alert(service, &incident->record);
+        }
     }
     sim_service_figure(service, "incidents", receiver->incidents.count);
     sim_service_figure(service, "alertsLost", lost);

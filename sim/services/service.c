@@ -235,6 +235,11 @@ void sim_service_holds(struct sim_service *service, const struct sim_held_record
     ports->fact(ports->ctx, &fact);
 }
 
+void sim_service_missed_alert(struct sim_service *service, const struct sim_held_record *record) {
+    sim_judges_missed_alert(service->all->ports.judges, record->exporter, record->partition,
+                            record->position);
+}
+
 void sim_service_refuses(struct sim_service *service, const char *format, ...) {
     const struct sim_exchange_caller *caller = service->all->serving;
     struct sim_writer *writer = sim_writer_of(service->all, caller->exporter, caller->partition);

@@ -142,6 +142,8 @@ struct sim_held_record {
 /* Tells the judges. Records of partitions that do not exist are passed over. */
 void sim_service_holds(struct sim_service *service, const struct sim_held_record *record,
                        enum sim_holding how);
+/* The alert for that record never came. */
+void sim_service_missed_alert(struct sim_service *service, const struct sim_held_record *record);
 /* Why something of the request being served was refused though its status is 2xx, as a phrase. The
  * verdict on an exporter that gets no further quotes it; sim_answer_error is quoted anyway. */
 void sim_service_refuses(struct sim_service *service, const char *format, ...)

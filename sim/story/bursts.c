@@ -95,7 +95,7 @@ void sim_bursts_return(struct sim_bursts *bursts, const struct sim_fact *fact) {
         return;
     }
     uint32_t cause = 0;
-    while (cause < SIM_DUP_UNEXPLAINED && stats->by_cause[cause] == stream->by_cause[cause]) {
+    while (cause + 1 < WG_CAUSE_COUNT && stats->by_cause[cause] == stream->by_cause[cause]) {
         cause++;
     }
     stream->duplicates++;

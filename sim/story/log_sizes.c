@@ -1,17 +1,17 @@
 /* Keeps of each replica the moment at which its log was largest: by segments, then by entries.
  *
- * A log goes on growing from when an exporter lets go of it to the next snapshot. So a peak is put
- * down to the largest hold since the log was cut last, not to that of its own moment. */
+ * A peak comes just before a compaction, and its size depends on what the compaction before it had
+ * to keep. So the hold of a snapshot counts from the compaction that follows it. */
 #include "sim/story/log_sizes.h"
 
 #include "sim/cluster/cluster.h"
 #include "sim/judges/gauges.h"
-#include "sim/story/delays.h"
+#include "sim/story/export_lag.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define TICKS_KEPT 4u /* this one and three before */
+#define COMPACTED_WITHIN WG_SECOND /* of its snapshot, if there is anything to delete */
 
 struct hold {
     uint64_t bytes;
@@ -29,15 +29,17 @@ struct peak {
 struct replica {
     uint64_t allocated;
     wg_index first_index, last_index; /* when it was looked at last */
-    struct hold hold;                 /* the largest since it was cut */
+    struct hold hold;                 /* that the log's present size is due to */
+    struct hold next_hold;            /* of the last snapshot */
+    wg_time snapshot_at;
     struct peak peak;
 };
 
 struct sim_log_sizes {
     const struct sim_cluster *c;
     struct replica *replicas;
-    wg_position (*committed)[TICKS_KEPT]; /* by partition - 1, at the last ticks */
-    uint64_t ticks, peak;
+    struct sim_export_lag *lag;
+    uint64_t peak;
 };
 
 struct sim_log_sizes *sim_log_sizes_new(const struct sim_cluster *c) {
@@ -45,13 +47,13 @@ struct sim_log_sizes *sim_log_sizes_new(const struct sim_cluster *c) {
     sizes->c = c;
     sizes->replicas =
         sim_must_zeros((size_t)c->broker_count * c->partition_count * sizeof *sizes->replicas);
-    sizes->committed = sim_must_zeros(c->partition_count * sizeof *sizes->committed);
+    sizes->lag = sim_export_lag_new(c);
     return sizes;
 }
 
 void sim_log_sizes_free(struct sim_log_sizes *sizes) {
     free(sizes->replicas);
-    free(sizes->committed);
+    sim_export_lag_free(sizes->lag);
     free(sizes);
 }
 
@@ -60,72 +62,18 @@ static struct replica *replica_of(const struct sim_log_sizes *sizes, wg_node_id 
     return &sizes->replicas[(size_t)node * sizes->c->partition_count + p - 1];
 }
 
-static wg_position position_of(const struct sim_cluster *c, wg_partition_id p, uint32_t e) {
-    return sim_judges_owes(c->judges, p, e) ? sim_gauge_export(c->judges, p, e).position
-                                            : WG_POSITION_MAX;
-}
-
-/* Exporters of a partition take turns, so all fall behind with one that fails or is slow. Of those
- * that are about as far behind as the last, that one is the holder. */
-static int32_t holder_of(const struct sim_cluster *c, wg_partition_id p, wg_position lowest) {
-    wg_position up_to = lowest + (sim_judges_last_position(c->judges, p) - lowest) / 4;
-    int32_t refuser = sim_judges_refuser(c->judges, p), holder = -1;
-    wg_time most = -1;
-    for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
-        wg_time busy = (int32_t)e == refuser ? WG_TIME_NEVER : sim_delays_busy(c->delays, p, e);
-        if (position_of(c, p, e) <= up_to && busy > most) {
-            holder = (int32_t)e;
-            most = busy;
-        }
-    }
-    return holder;
-}
-
-/* The position behind which exporters hold the partition's log; WG_POSITION_MAX = none does. */
-static wg_position held_behind(const struct sim_log_sizes *sizes, wg_partition_id p) {
-    const struct sim_cluster *c = sizes->c;
-    wg_position lowest = WG_POSITION_MAX;
-    for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
-        wg_position position = position_of(c, p, e);
-        lowest = position < lowest ? position : lowest;
-    }
-    bool late = lowest < sizes->committed[p - 1][(sizes->ticks + 1) % TICKS_KEPT] &&
-                lowest < sim_judges_last_position(c->judges, p);
-    return late ? lowest : WG_POSITION_MAX;
-}
-
-static bool is_paused(const struct sim_cluster *c, wg_partition_id p, uint32_t exporter) {
-    const struct wg_node *leader = c->brokers[sim_gauge_export(c->judges, p, exporter).node]->node;
-    const struct wg_exporter_metrics *metrics =
-        leader == NULL ? NULL : wg_node_exporter_metrics(leader, p);
-    return metrics != NULL && metrics->state != WG_EXPORTING;
-}
-
 struct sim_log_size sim_log_size(const struct sim_log_sizes *sizes, wg_node_id node,
                                  wg_partition_id p) {
     const struct sim_cluster *c = sizes->c;
     struct sim_log_size size = {.allocated = replica_of(sizes, node, p)->allocated,
                                 .used = sim_gauge_log_used(c->judges, node, p),
                                 .holder = -1};
-    wg_position lowest = held_behind(sizes, p);
-    if (lowest != WG_POSITION_MAX) {
-        size.held = sim_gauge_log_behind(c->judges, node, p, lowest);
-        size.holder = holder_of(c, p, lowest);
-        if (is_paused(c, p, (uint32_t)size.holder)) {
-            size.holder = (int32_t)c->scenario->exporter_count;
-        }
+    struct sim_lag_sample lag = sim_export_lag_now(sizes->lag, p);
+    if (lag.exporter >= 0) {
+        size.held = sim_gauge_log_behind(c->judges, node, p, lag.lowest);
+        size.holder = lag.paused ? (int32_t)c->scenario->exporter_count : lag.exporter;
     }
     return size;
-}
-
-static void note_hold(struct sim_log_sizes *sizes, wg_node_id node, wg_partition_id p,
-                      wg_position lowest) {
-    struct replica *replica = replica_of(sizes, node, p);
-    uint64_t bytes = sim_gauge_log_behind(sizes->c->judges, node, p, lowest);
-    if (bytes > replica->hold.bytes) {
-        int32_t holder = holder_of(sizes->c, p, lowest);
-        replica->hold = (struct hold){bytes, holder, is_paused(sizes->c, p, (uint32_t)holder)};
-    }
 }
 
 static void note_peak(struct sim_log_sizes *sizes, wg_node_id node, wg_partition_id p) {
@@ -139,19 +87,18 @@ static void note_peak(struct sim_log_sizes *sizes, wg_node_id node, wg_partition
     }
 }
 
-static void look_at(struct sim_log_sizes *sizes, wg_node_id node, wg_partition_id p,
-                    wg_position lowest) {
+static void look_at(struct sim_log_sizes *sizes, wg_node_id node, wg_partition_id p) {
     const struct wg_node *broker = sizes->c->brokers[node]->node;
     struct replica *replica = replica_of(sizes, node, p);
     struct wg_partition_view view;
     if (broker == NULL || wg_node_glance(broker, p, &view) != WG_OK || view.log_bytes == 0) {
         return;
     }
-    if (view.first_index != replica->first_index) {
-        replica->hold = (struct hold){0};
-    }
-    if (lowest != WG_POSITION_MAX) {
-        note_hold(sizes, node, p, lowest);
+    bool compacted = view.first_index != replica->first_index;
+    bool kept_all = replica->next_hold.bytes > replica->hold.bytes &&
+                    sizes->c->now > replica->snapshot_at + COMPACTED_WITHIN;
+    if (compacted || kept_all) {
+        replica->hold = replica->next_hold;
     }
     bool changed = view.log_bytes != replica->allocated || view.last_index != replica->last_index;
     replica->allocated = view.log_bytes;
@@ -162,15 +109,50 @@ static void look_at(struct sim_log_sizes *sizes, wg_node_id node, wg_partition_i
     }
 }
 
-void sim_log_sizes_tick(struct sim_log_sizes *sizes) {
+void sim_log_sizes_measure(struct sim_log_sizes *sizes) {
     const struct sim_cluster *c = sizes->c;
-    sizes->ticks++;
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
-        sizes->committed[p - 1][sizes->ticks % TICKS_KEPT] = sim_judges_last_position(c->judges, p);
-        wg_position lowest = held_behind(sizes, p);
         for (uint32_t i = 0; i < c->partitions[p - 1].member_count; i++) {
-            look_at(sizes, c->partitions[p - 1].members[i], p, lowest);
+            look_at(sizes, c->partitions[p - 1].members[i], p);
         }
+    }
+}
+
+void sim_log_sizes_tick(struct sim_log_sizes *sizes) {
+    sim_export_lag_tick(sizes->lag);
+    sim_log_sizes_measure(sizes);
+}
+
+/* A rename comes from inside the engine's step, where the log still counts the segment. */
+void sim_log_sizes_fact(struct sim_log_sizes *sizes, const struct sim_fact *fact) {
+    if (fact->kind == SIM_FACT_DISK_RENAMED) {
+        wg_partition_id p = sim_gauge_segment_partition(fact->ptr);
+        if (p >= 1 && p <= sizes->c->partition_count) {
+            look_at(sizes, fact->node, p);
+        }
+        return;
+    }
+    for (wg_partition_id p = 1; p <= sizes->c->partition_count; p++) {
+        look_at(sizes, fact->node, p);
+    }
+}
+
+void sim_log_sizes_snapshot(struct sim_log_sizes *sizes, wg_node_id node,
+                            const struct wg_claim *claim) {
+    const struct sim_judges *judges = sizes->c->judges;
+    wg_partition_id p = claim->partition;
+    struct replica *replica = replica_of(sizes, node, p);
+    wg_position processed = (wg_position)claim->c, exported = (wg_position)claim->d;
+    exported = exported > 0 ? exported : 0;
+    struct sim_lag_sample lag = sim_export_lag_at(sizes->lag, p, exported);
+    exported = lag.lowest > exported ? lag.lowest : exported;
+    look_at(sizes, node, p);
+    replica->snapshot_at = sizes->c->now;
+    replica->next_hold = (struct hold){0};
+    if (claim->kind == WG_CLAIM_SNAPSHOT && lag.exporter >= 0 && exported < processed) {
+        uint64_t bytes = sim_gauge_log_behind(judges, node, p, exported) -
+                         sim_gauge_log_behind(judges, node, p, processed);
+        replica->next_hold = (struct hold){bytes, lag.exporter, lag.paused};
     }
 }
 

@@ -46,7 +46,7 @@ class Figures(Case):
             )
         self.assertAlmostEqual(latency["max_ns"] / 1e9, delays[-1], delta=0.001)
         self.assertIn(
-            f"\nduplicates: mine {run['records']['duplicates']:,}, all from failover\n", said
+            f"\ndelivered again: mine {run['records']['duplicates']:,}; all from failover\n", said
         )
 
     def test_sums_over_seeds(self):
@@ -116,6 +116,50 @@ class Figures(Case):
             for log in self.read_json("out/results.json")["runs"][0]["retention"]:
                 unused = log["log_bytes"]["peak"] - log["used_bytes"]["peak"]
                 self.assertTrue(1 << 20 < unused < 2.1 * (1 << 20), log)  # the next is prepared
+
+    def peaks(self):
+        logs = self.read_json("out/results.json")["runs"][0]["retention"]
+        return [(log["log_bytes"]["peak"], log["peak"].get("held_by")) for log in logs]
+
+    def test_an_exporter_that_changes_no_peak_holds_no_log(self):
+        load = LOAD.replace("2/s, until: 40s", "5/s, until: 100s")
+        for fault in (
+            "at: 55s, fault: cluster.powerLoss, for: 5s",
+            "at: 5s, fault: sink.down, for: 25s",
+        ):
+            self.run_scenario(load + exporter("") + f"faults: [{{ {fault} }}]\n")
+            peaks = self.peaks()
+            self.run_scenario(load + (f"faults: [{{ {fault} }}]\n" if "power" in fault else ""))
+            self.assertEqual(peaks[0], self.peaks()[0])  # followers learn positions late
+            self.assertEqual({holder for _, holder in peaks}, {None})
+
+    def test_an_exporter_that_never_acknowledges_holds_the_log(self):
+        faults = "faults: [{ at: 0s, fault: sink.down, for: 150s }]\n"
+        self.run_scenario(LOAD.replace("40s", "150s") + exporter("") + faults)
+        self.assertEqual({holder for _, holder in self.peaks()}, {"mine"})
+
+    def test_the_peak_is_that_of_the_segment_files(self):
+        load = LOAD.replace("2/s, until: 40s", "20/s, until: 62s")
+        self.run_scenario(f"cluster: {{ logSegmentSize: 64KiB }}\n{load}")
+        trace = self.waggle("replay", "s.yaml", "--seed", 1, "--trace")
+        files, most = [0, 0, 0], [0, 0, 0]
+        change = r"! n(\d) (?:DISK_RESIZE \d+ 65536 |(DISK_REMOVED).*-deleted)"
+        for broker, removed in re.findall(change, trace):
+            files[int(broker)] += -1 if removed else 1
+            most = list(map(max, most, files))
+        self.assertEqual([peak for peak, _ in self.peaks()], [count << 16 for count in most])
+
+    def test_causes_name_the_event_that_lost_the_position(self):
+        load = LOAD.replace("40s", "60s")
+        cut = "{ at: 45s, fault: cluster.powerLoss, for: 5s }"
+        for seed in (1, 2, 3):
+            causes = []
+            for faults in (KILL, KILL.replace("}]", f"}}, {cut}]")):
+                self.run_scenario(load + faults + exporter(""), "--seed", seed, "--out", "out")
+                row = self.read_json("out/results.json")["runs"][0]["duplicates"][0]
+                causes.append({cause: count for cause, count in row["causes"].items() if count})
+            self.assertEqual(set(causes[1]), {"failover", "power_loss"})
+            self.assertEqual(causes[1]["failover"], causes[0]["failover"])
 
     def test_used_bytes_show_in_large_segments(self):
         said = self.run_scenario(f"cluster: {{ preset: zeebe }}\n{LOAD}{exporter('')}")

@@ -69,6 +69,7 @@ MAY_INCLUDE = {
     "sim/cluster/general_processes*": ["sim/", "codec/process_model.h"],
     "sim/kit": ["waggle/", "base/", "codec/", "sim/", "reports/"],
     "sim/scenario/load_records*": ["sim/scenario/", "codec/", "reports/import_"],
+    "sim/run/expectations*": ["sim/", "reports/result.h", "reports/figures.h", "reports/text.h"],
     "sim/run": ["waggle/", "reports/text.h", "base/hash.h", "codec/values.h", "seams/log_writer.h", "sim/",
                 "reports/result.h"],
     "sim/cluster": ["waggle/", "base/hash.h", "codec/values.h", "seams/log_writer.h", "sim/",

@@ -19,6 +19,7 @@ void judge_ledger_init(struct judge_ledger *ledger, uint32_t brokers) {
     judge_bits_init(&ledger->vouched);
     judge_bits_init(&ledger->passed_over);
     judge_bits_init(&ledger->owed);
+    judge_tally_init(&ledger->tally);
     ledger->brokers = brokers;
     ledger->digests.elem = sizeof(uint32_t);
     ledger->first_digest = 1;
@@ -37,6 +38,7 @@ void judge_ledger_free(struct judge_ledger *ledger) {
     judge_bits_free(&ledger->vouched);
     judge_bits_free(&ledger->passed_over);
     judge_bits_free(&ledger->owed);
+    judge_tally_free(&ledger->tally);
     for (uint32_t i = 0; i < ledger->brokers; i++) {
         judge_bits_free(&ledger->slots[i].offered);
     }
@@ -73,6 +75,9 @@ void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t ex
         judge_deque_pop_back(&ledger->digests, ledger->digests.count - (uint32_t)kept);
     }
     judge_holdings_cut(&ledger->holdings, last);
+    judge_tally_log_restored(&ledger->tally, last, ledger->repeats.delivered);
+    ledger->repeats.restored = true;
+    cap(&ledger->repeats.delivered, last);
     ledger->restored = last;
     cap(&ledger->excused, last);
     cap(&ledger->reached, last);
@@ -99,6 +104,7 @@ void judge_ledger_sink_restored(struct sim_judges *b, const struct sim_fact *fac
     judge_bits_roll_back(&ledger->durable, next);
     judge_bits_roll_back(&ledger->passed_over, next);
     judge_bits_roll_back(&ledger->vouched, next);
+    judge_tally_sink_restored(&ledger->tally, next);
     cap(&ledger->sink_highest, stored);
     cap(&ledger->put_highest, stored);
     ledger->prefix = ledger->excused;
@@ -120,6 +126,22 @@ static bool takes(const struct sim_judges *b, wg_partition_id p, const struct ju
            judge_ledger_accepts(ledger, record->record_type, record->value_type);
 }
 
+bool judge_ledger_takes(const struct sim_judges *b, wg_partition_id p,
+                        const struct judge_ledger *ledger, wg_position position) {
+    return takes(b, p, ledger, position);
+}
+
+/* A record in `skipRecords` counts as skipped for the exporters whose filter accepts it. */
+__attribute__((cold, noinline))
+static void note_configured_skip(const struct sim_judges *b, wg_partition_id p,
+                                 struct judge_ledger *ledger, wg_position position) {
+    const struct judge_canon_record *record = judge_canon_record(judge_canon(b, p), position);
+    if (record != NULL && judge_skips(b, position) &&
+        judge_ledger_accepts(ledger, record->record_type, record->value_type)) {
+        judge_bits_set(&ledger->tally.skipped, (uint64_t)position);
+    }
+}
+
 static bool is_stored(const struct judge_ledger *ledger, wg_position position) {
     return judge_bits_get(&ledger->durable, (uint64_t)position) ||
            judge_bits_get(&ledger->passed_over, (uint64_t)position);
@@ -133,6 +155,9 @@ void judge_ledger_advance(struct sim_judges *b, wg_partition_id p, uint32_t expo
         bool accepted = takes(b, p, ledger, next);
         if (accepted && !is_stored(ledger, next)) {
             return;
+        }
+        if (!accepted && b->setup->skip_record_count > 0) {
+            note_configured_skip(b, p, ledger, next);
         }
         ledger->prefix = next;
         ledger->stats.accepted += accepted ? 1 : 0;
@@ -219,7 +244,8 @@ static void __attribute__((cold, noinline)) begin_slot(struct judge_slot *slot, 
                                 .start = WG_POSITION_NONE,
                                 .max_ack = WG_POSITION_NONE,
                                 .stored = WG_POSITION_NONE,
-                                .cause = SIM_DUP_UNEXPLAINED};
+                                .repeats.cause = SIM_DUP_UNEXPLAINED,
+                                .earlier_progress = judge_slot_progress(slot)};
 }
 
 static inline struct judge_slot *slot_of(struct sim_judges *b, wg_node_id node,
@@ -251,31 +277,13 @@ bool judge_ledger_was_offered(const struct judge_slot *slot, wg_position positio
            judge_bits_get(&slot->offered, (uint64_t)position);
 }
 
-/* Why a director instance that opens now may repeat what an earlier one delivered. */
-__attribute__((cold, noinline))
-static uint32_t cause_of_opening(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                                 const struct judge_ledger *ledger) {
-    const struct judge_broker *broker = &b->brokers[node];
-    if (ledger->instances == 0) {
-        return SIM_DUP_UNEXPLAINED;
-    }
-    if (ledger->last_node != node) {
-        return SIM_DUP_FAILOVER;
-    }
-    if (ledger->last_incarnation != broker->incarnation) {
-        return broker->last_end == SIM_END_POWER_LOSS ? SIM_DUP_POWER_LOSS : SIM_DUP_RESTART;
-    }
-    return judge_replica(b, node,
-                         p)->received ? SIM_DUP_SNAPSHOT_INSTALL : SIM_DUP_DIRECTOR_RESTART;
-}
-
 static void open_slot(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                       struct judge_ledger *ledger, struct judge_slot *slot) {
     if (slot->opened) {
         return;
     }
+    slot->repeats = judge_repeats_open(b, node, p, ledger);
     slot->opened = true;
-    slot->cause = cause_of_opening(b, node, p, ledger);
     ledger->instances++;
     ledger->last_node = node;
     ledger->last_incarnation = slot->incarnation;
@@ -541,6 +549,9 @@ static void deliver(struct sim_judges *b, const struct sim_fact *fact,
     count_repeat(ledger, delivery.duplicate);
     slot->last_ok = position;
     ledger->reached = position > ledger->reached ? position : ledger->reached;
+    if (position > ledger->repeats.delivered) {
+        ledger->repeats.delivered = position;
+    }
     ledger->stats.delivered++;
     if (judge_ledger_is_opaque(b, fact->partition, (uint32_t)fact->b)) {
         judge_bits_set(&ledger->durable, (uint64_t)position);
@@ -578,6 +589,7 @@ static wg_position find_unsound(const struct sim_judges *b, wg_partition_id p,
         at++;
         if (vouches(slot, at) && takes(b, p, ledger, at) && !is_stored(ledger, at)) {
             judge_bits_set(&ledger->vouched, (uint64_t)at);
+            judge_bits_set(&ledger->tally.acknowledged, (uint64_t)at);
             bool may_be = opaque && judge_ledger_was_offered(slot, at);
             first = first == 0 && !may_be ? at : first;
         }
@@ -649,6 +661,7 @@ void judge_ledger_skip(struct sim_judges *b, const struct sim_fact *fact) {
     if (knows_stream(b, fact->partition, fact->b) && !is_nonsense(b, fact->partition, position)) {
         struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->b);
         judge_bits_set(&ledger->passed_over, (uint64_t)position);
+        judge_bits_set(&ledger->tally.skipped, (uint64_t)position);
         judge_ledger_advance(b, fact->partition, (uint32_t)fact->b);
     }
 }
@@ -663,6 +676,7 @@ bool judge_ledger_is_opaque(const struct sim_judges *b, wg_partition_id p, uint3
 /* What it had acknowledged when its sink was still empty is judged now. */
 static void look_back(struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
     struct judge_ledger *ledger = judge_ledger(b, p, exporter);
+    ledger->tally.late_sink = ledger->delivered.floor_word > 0 && ledger->stats.delivered > 1;
     judge_bits_restart(&ledger->durable, ledger->delivered.floor_word * 64);
     ledger->prefix = ledger->excused;
     ledger->stats.accepted = 0;
@@ -715,6 +729,7 @@ void judge_ledger_durable(struct sim_judges *b, const struct sim_fact *fact) {
     if (is_of_another_log(ledger, position)) {
         return;
     }
+    judge_tally_store(&ledger->tally, position);
     judge_bits_set(&ledger->durable, (uint64_t)position);
     ledger->sink_highest = position > ledger->sink_highest ? position : ledger->sink_highest;
     if (position == ledger->prefix + 1) {

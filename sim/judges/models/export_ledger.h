@@ -18,6 +18,8 @@
 #include "sim/judges/grow.h"
 #include "sim/judges/judge.h"
 #include "sim/judges/models/holdings.h"
+#include "sim/judges/models/repeat_causes.h"
+#include "sim/judges/models/sink_tally.h"
 
 #define JUDGE_NO_INSTANCE UINT64_MAX
 
@@ -46,8 +48,17 @@ struct judge_slot {
     /* The next record that it is to get behind `looked_from` lies behind `looked_for`. */
     wg_position looked_from, looked_for;
     uint32_t rank;        /* the director's how-manieth it was to be opened; 0 = not opened */
-    uint32_t cause;       /* of repeats, enum sim_duplicate_cause; UNEXPLAINED = first instance */
+    struct judge_repeats repeats;
+    wg_position earlier_progress; /* judge_slot_progress of the instance before it */
 };
+
+/* How far the instance that opened last on this broker has come. */
+static inline wg_position judge_slot_progress(const struct judge_slot *slot) {
+    if (!slot->opened) {
+        return slot->earlier_progress;
+    }
+    return slot->last_ok > slot->start ? slot->last_ok : slot->start;
+}
 
 struct judge_ledger {
     struct wg_record_filter filter;
@@ -84,12 +95,17 @@ struct judge_ledger {
     uint64_t burst;
     struct sim_export_stats stats; /* accepted: up to `prefix` */
     struct judge_holdings holdings; /* if its sink is a service */
+    struct judge_repeat_history repeats;
+    struct judge_tally tally;
 };
 
 void judge_ledger_init(struct judge_ledger *ledger, uint32_t brokers);
 void judge_ledger_free(struct judge_ledger *ledger);
 bool judge_ledger_accepts(const struct judge_ledger *ledger, uint8_t record_type,
                           uint8_t value_type);
+/* Whether the exporter is to get that committed record. */
+bool judge_ledger_takes(const struct sim_judges *b, wg_partition_id p,
+                        const struct judge_ledger *ledger, wg_position position);
 /* Whether the exporter's instance on that broker was called with the record. */
 bool judge_ledger_was_offered(const struct judge_slot *slot, wg_position position);
 /* Whether the exporter has acknowledged the record, and could vouch for it, before it was durable. */

@@ -51,6 +51,7 @@ struct judge_replica {
 struct judge_broker {
     bool up;
     uint64_t incarnation;
+    wg_time started_at;
     uint32_t last_end; /* enum sim_end */
     bool call_failed;  /* of the disk, since this process started */
     bool was_short;    /* the disk of space, at some time since then */

@@ -15,10 +15,10 @@ static uint32_t cause_of(const struct judge_ledger *ledger, const struct judge_d
     if (slot->has_start && delivery->position <= slot->start) {
         return SIM_DUP_UNEXPLAINED;
     }
-    if (slot->cause == SIM_DUP_UNEXPLAINED && ledger->instances > 1) {
-        return SIM_DUP_FAILOVER; /* the first instance of all, deposed */
+    if (delivery->position > slot->repeats.up_to && ledger->instances > 1) {
+        return SIM_DUP_FAILOVER; /* a deposed leader and its successor export side by side */
     }
-    return slot->cause;
+    return judge_repeats_cause(&slot->repeats, delivery->position);
 }
 
 static void on_delivery(struct sim_judges *b, const struct judge_delivery *delivery) {
@@ -43,8 +43,8 @@ const struct judge_rule judge_duplicates_rule = {
     .id = "duplicates",
     .demand =
         "A record is delivered again only if a new director started at an earlier position, after "
-        "a failover, a restart, a power loss or a received snapshot. Even then only records above "
-        "that position are repeated, in order and once each.",
+        "a failover, a restart, a power loss, a restore or a received snapshot. Even then only "
+        "records above that position are repeated, in order and once each.",
     .scope = "All successful export calls. A retry after a failed call is no duplicate.",
     .on = {.delivery = on_delivery},
 };

@@ -390,6 +390,8 @@ static void a_dump_loads_to_the_same_scenario(void **state) {
         "  - { that: duplicates.ratio, exporter: b, min: 1%, max: 2% }\n"
         "  - { that: logBytes, per: replica, at: peak, max: 8MiB }\n"
         "  - { that: violation, invariant: ack-soundness, blame: plugin, because: \"it lies\" }\n"
+        "  - { that: duplicates.ratio, per: delivery, max: 2% }\n"
+        "  - { that: records, figure: skipped, max: 5 }\n"
         "  - { that: reached, event: snapshot.received, max: 3 }\n");
     (void)state;
     char *first = dump(s);
@@ -401,7 +403,9 @@ static void a_dump_loads_to_the_same_scenario(void **state) {
     assert_memory_equal(&s->nemesis, &again->nemesis, sizeof s->nemesis);
     assert_int_equal(again->fault_count, 11);
     assert_int_equal(s->faults[5].delay, 1500 * WG_US);
-    assert_int_equal(again->expect_count, 4);
+    assert_int_equal(again->expect_count, 6);
+    assert_int_equal(again->expects[3].per_delivery, 1);
+    assert_int_equal(again->expects[4].record_figure, 2);
     for (uint32_t i = 0; i < s->fault_count; i++) {
         again->faults[i].line = s->faults[i].line;
     }

@@ -1,0 +1,195 @@
+/* Compares what a sink holds at the end of the run with what it should hold (sink_tally.h). */
+#include "sim/judges/models/sink_tally.h"
+
+#include "sim/judges/gauges.h"
+#include "sim/judges/models/models.h"
+
+void judge_tally_init(struct judge_tally *tally) {
+    *tally = (struct judge_tally){.more_copies.elem = sizeof(wg_position)};
+    judge_bits_init(&tally->stored);
+    judge_bits_init(&tally->twice);
+    judge_bits_init(&tally->skipped);
+    judge_bits_init(&tally->acknowledged);
+    judge_bits_init(&tally->missed_alerts);
+}
+
+void judge_tally_free(struct judge_tally *tally) {
+    judge_bits_free(&tally->stored);
+    judge_bits_free(&tally->twice);
+    judge_bits_free(&tally->skipped);
+    judge_bits_free(&tally->acknowledged);
+    judge_bits_free(&tally->missed_alerts);
+    judge_deque_free(&tally->more_copies);
+}
+
+void judge_tally_store_again(struct judge_tally *tally, wg_position position) {
+    if (judge_bits_set(&tally->twice, (uint64_t)position)) {
+        *(wg_position *)judge_deque_push(&tally->more_copies) = position;
+    }
+}
+
+void judge_tally_sink_restored(struct judge_tally *tally, uint64_t next) {
+    judge_bits_cut(&tally->stored, next);
+    judge_bits_cut(&tally->twice, next);
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < tally->more_copies.count; i++) {
+        wg_position position = *(wg_position *)judge_deque_at(&tally->more_copies, i);
+        if ((uint64_t)position < next) {
+            *(wg_position *)judge_deque_at(&tally->more_copies, kept++) = position;
+        }
+    }
+    judge_deque_pop_back(&tally->more_copies, tally->more_copies.count - kept);
+}
+
+void judge_tally_log_restored(struct judge_tally *tally, wg_position last, wg_position delivered) {
+    judge_tally_sink_restored(tally, (uint64_t)last + 1);
+    judge_bits_cut(&tally->skipped, (uint64_t)last + 1);
+    judge_bits_cut(&tally->acknowledged, (uint64_t)last + 1);
+    if (delivered > last) {
+        bool first = tally->reused_to == 0;
+        tally->reused_from = first || last < tally->reused_from ? last : tally->reused_from;
+        tally->reused_to = delivered > tally->reused_to ? delivered : tally->reused_to;
+    }
+}
+
+void judge_tally_storage(struct sim_judges *b, const struct sim_fact *fact) {
+    if (fact->node != WG_NODE_NONE) {
+        return; /* a listing after a process died, not the final one */
+    }
+    struct judge_tally *tally = &judge_ledger(b, fact->partition, (uint32_t)fact->a)->tally;
+    const struct sim_stored *rows = fact->ptr;
+    wg_position last = judge_canon(b, fact->partition)->last_position;
+    judge_tally_sink_restored(tally, 0);
+    tally->listed = true;
+    for (uint64_t i = 0; i < fact->b; i++) {
+        if (rows[i].position >= 1 && rows[i].position <= last) {
+            judge_tally_store(tally, rows[i].position);
+        }
+    }
+}
+
+void sim_judges_missed_alert(struct sim_judges *judges, uint32_t exporter,
+                             wg_partition_id partition, wg_position position) {
+    struct judge_tally *tally = &judge_ledger(judges, partition, exporter)->tally;
+    judge_bits_set(&tally->missed_alerts, (uint64_t)position);
+}
+
+/* --- the count -------------------------------------------------------------------------------- */
+
+struct stream {
+    const struct sim_judges *b;
+    const struct judge_ledger *ledger;
+    wg_partition_id partition;
+    wg_position passed; /* the exporter's position, 0 if it is not owed every record now */
+    bool unseen;        /* external storage that nobody has listed */
+};
+
+static bool has(const struct judge_bits *bits, wg_position position) {
+    return judge_bits_get(bits, (uint64_t)position);
+}
+
+/* What a simulated service did with the record; NULL if the sink is none, or never got it. */
+static const struct judge_holding *holding_of(const struct judge_ledger *ledger, wg_position at) {
+    const struct judge_deque *records = &ledger->holdings.records;
+    return ledger->tally.listed || at > records->count ? NULL
+                                                       : judge_deque_at(records, (uint32_t)at - 1);
+}
+
+static bool is_stored_twice(const struct judge_ledger *ledger, wg_position at) {
+    const struct judge_holding *holding = holding_of(ledger, at);
+    return holding != NULL ? holding->copies > 1 : has(&ledger->tally.twice, at);
+}
+
+static bool was_acknowledged(const struct judge_ledger *ledger, wg_position at) {
+    return has(&ledger->tally.acknowledged, at) || has(&ledger->owed, at) ||
+           (at > ledger->prefix && judge_ledger_is_vouched(ledger, at));
+}
+
+static bool is_due(const struct stream *stream, wg_position at) {
+    const struct judge_ledger *ledger = stream->ledger;
+    return has(&ledger->tally.acknowledged, at) || has(&ledger->owed, at) ||
+           (at > ledger->prefix && at <= stream->passed &&
+            judge_ledger_takes(stream->b, stream->partition, ledger, at));
+}
+
+static bool is_lost(const struct stream *stream, wg_position at) {
+    const struct judge_ledger *ledger = stream->ledger;
+    const struct judge_holding *holding = holding_of(ledger, at);
+    if (holding != NULL && judge_holding_is_lost(holding)) {
+        return true;
+    }
+    bool arrived = has(stream->unseen ? &ledger->delivered : &ledger->tally.stored, at);
+    return !arrived && !has(&ledger->tally.skipped, at) && is_due(stream, at);
+}
+
+static void count_record(const struct stream *stream, wg_position at,
+                         struct sim_sink_count *count) {
+    const struct judge_ledger *ledger = stream->ledger;
+    const struct judge_tally *tally = &ledger->tally;
+    if (is_stored_twice(ledger, at)) {
+        bool ambiguous = tally->listed && at > tally->reused_from && at <= tally->reused_to;
+        count->stored_twice += !ambiguous;
+        count->stored_twice_known = count->stored_twice_known && !ambiguous;
+    }
+    count->skipped += has(&tally->skipped, at) && !has(&tally->stored, at);
+    if (has(&tally->missed_alerts, at) || is_lost(stream, at)) {
+        count->first_lost = count->lost++ == 0 ? at : count->first_lost;
+        count->last_lost = at;
+        count->lost_acknowledged += was_acknowledged(ledger, at);
+    }
+}
+
+static uint64_t bits_in_word(const struct judge_bits *bits, wg_position at) {
+    const uint64_t *word = judge_bits_word(bits, (uint64_t)at);
+    return word == NULL ? 0 : (uint64_t)__builtin_popcountll(*word);
+}
+
+/* The fast path: the default sink has all 64 records from `at` on. */
+static bool is_plain_word(const struct judge_ledger *ledger, wg_position at) {
+    return !ledger->tally.listed && ledger->holdings.records.count == 0 &&
+           bits_in_word(&ledger->tally.stored, at) == 64;
+}
+
+static uint64_t copies_after_the_second(const struct judge_ledger *ledger) {
+    const struct judge_deque *records = &ledger->holdings.records;
+    if (ledger->tally.listed || records->count == 0) {
+        return ledger->tally.more_copies.count;
+    }
+    uint64_t count = 0;
+    for (uint32_t i = 0; i < records->count; i++) {
+        const struct judge_holding *holding = judge_deque_at(records, i);
+        count += holding->copies > 2 ? holding->copies - 2u : 0;
+    }
+    return count;
+}
+
+struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id p,
+                                     uint32_t exporter) {
+    const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
+    const struct judge_tally *tally = &ledger->tally;
+    struct stream stream = {
+        .b = b,
+        .ledger = ledger,
+        .partition = p,
+        .passed = judge_enabled_owes(b, p, exporter) ? sim_gauge_export(b, p, exporter).position
+                                                     : 0,
+        .unseen = judge_ledger_is_opaque(b, p, exporter) && !tally->listed &&
+                  ledger->stats.delivered > 0};
+    bool rows_ambiguous = tally->listed && tally->reused_to > 0;
+    struct sim_sink_count count = {.stored_twice_known = !stream.unseen,
+                                   .lost_known = !stream.unseen && !rows_ambiguous &&
+                                                 !tally->late_sink && !b->setup->budget_exceeded};
+    wg_position last = judge_canon(b, p)->last_position;
+    for (wg_position at = 1; at <= last; at++) {
+        if (at % 64 == 0 && at + 63 <= last && is_plain_word(ledger, at)) {
+            count.stored_twice += bits_in_word(&tally->twice, at);
+            at += 63;
+        } else {
+            count_record(&stream, at, &count);
+        }
+    }
+    if (count.stored_twice_known) {
+        count.extra_copies = count.stored_twice + copies_after_the_second(ledger);
+    }
+    return count;
+}

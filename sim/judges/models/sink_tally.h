@@ -1,0 +1,44 @@
+/* Counts, for one exporter and partition, the records that were stored twice, skipped or lost
+ * (reports/figures.h defines these). No checker reads it.
+ *
+ * After a restore only the records of the restored log count.
+ *
+ * Memory: up to five bits per record and 8 bytes per third or later copy, never forgotten: the sink
+ * is counted at the end. */
+#ifndef SIM_JUDGES_MODELS_SINK_TALLY_H
+#define SIM_JUDGES_MODELS_SINK_TALLY_H
+
+#include "sim/judges/grow.h"
+#include "sim/judges/judge.h"
+
+struct judge_tally {
+    struct judge_bits stored, twice; /* the sink has it; more than once */
+    struct judge_deque more_copies;  /* wg_position of each copy after the second */
+    struct judge_bits skipped;       /* by the exporter, or by `skipRecords` */
+    struct judge_bits acknowledged;  /* at a time when the sink did not have it */
+    struct judge_bits missed_alerts; /* incidents of which a webhook's receiver never heard */
+    bool listed;                     /* `stored` and `twice` come from the final `sink.contents` */
+    bool late_sink; /* first used when earlier deliveries were forgotten: their fate is unknown */
+    /* Positions in (from, to] were delivered from a log that a restore discarded. A row of external
+     * storage at such a position may be of either log. */
+    wg_position reused_from, reused_to;
+};
+
+void judge_tally_init(struct judge_tally *tally);
+void judge_tally_free(struct judge_tally *tally);
+
+void judge_tally_store_again(struct judge_tally *tally, wg_position position);
+static inline void judge_tally_store(struct judge_tally *tally, wg_position position) {
+    if (judge_bits_set(&tally->stored, (uint64_t)position)) {
+        judge_tally_store_again(tally, position);
+    }
+}
+
+/* The log was restored up to `last`; records up to `delivered` had been delivered. */
+void judge_tally_log_restored(struct judge_tally *tally, wg_position last, wg_position delivered);
+/* The sink was restored and has no record from `next` on. */
+void judge_tally_sink_restored(struct judge_tally *tally, uint64_t next);
+/* Handler of STORAGE. */
+void judge_tally_storage(struct sim_judges *b, const struct sim_fact *fact);
+
+#endif

@@ -1,0 +1,231 @@
+/* Checks `expect` and `tolerate`. A violation that `expect: violation` asks for is shown but does
+ * not fail the run; one that was asked for and did not occur does. An expectation about a figure
+ * that is unknown is not met. */
+#include "sim/run/expectations.h"
+
+#include "reports/figures.h"
+#include "reports/text.h"
+#include "sim/operator/operator.h"
+#include "sim/scenario/step_table.h"
+#include "sim/scenario/verdict_rules.h"
+#include "sim/services/services.h"
+
+#include <stdarg.h>
+#include <string.h>
+
+static char *copy_text(const char *text) {
+    size_t len = strlen(text) + 1;
+    return memcpy(sim_must_alloc(len), text, len);
+}
+
+static void add_expectation(struct wg_run_result *r, uint32_t line, const char *what,
+                            const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+static void add_expectation(struct wg_run_result *r, uint32_t line, const char *what,
+                            const char *format, ...) {
+    char text[400];
+    int used = snprintf(text, sizeof text, "expectation in line %u not met: %s: ", line, what);
+    va_list args;
+    va_start(args, format);
+    vsnprintf(text + used, sizeof text - (size_t)used, format, args);
+    va_end(args);
+    size_t bytes = (r->violation_count + 1) * sizeof *r->violations;
+    r->violations = sim_must_realloc(r->violations, bytes);
+    r->violations[r->violation_count++] =
+        (struct wg_result_violation){.invariant = copy_text("expectation"),
+                                     .blame = copy_text("configuration"),
+                                     .message = copy_text(text)};
+}
+
+static bool is_within(const struct sim_expect_options *e, uint64_t value) {
+    return value >= e->min && value <= e->max;
+}
+
+static void expect_ratio(struct wg_run_result *r, const struct sim_expect_options *e,
+                         const char *id) {
+    struct wg_duplicate_ratios ratios = {0};
+    for (uint32_t i = 0; i < r->export_count; i++) {
+        if (strcmp(r->exports[i].exporter, id) == 0) {
+            wg_duplicate_ratios_add(&ratios, r, i);
+        }
+    }
+    uint64_t per_record = wg_per_million(ratios.copies, ratios.records);
+    uint64_t per_delivery = wg_per_million(ratios.again, ratios.deliveries);
+    char record_text[40], delivery_text[40];
+    wg_format_ratio(per_record, record_text, sizeof record_text);
+    wg_format_ratio(per_delivery, delivery_text, sizeof delivery_text);
+    if (e->per_delivery != 0) {
+        if (!is_within(e, per_delivery)) {
+            add_expectation(r, e->line, "duplicates.ratio",
+                            "exporter \"%s\" has %llu duplicates in %llu deliveries (%s)", id,
+                            (unsigned long long)ratios.again, (unsigned long long)ratios.deliveries,
+                            delivery_text);
+        }
+    } else if (ratios.per_record_unknown) {
+        add_expectation(r, e->line, "duplicates.ratio",
+                        "the duplicates in the storage of exporter \"%s\" are unknown", id);
+    } else if (!is_within(e, per_record)) {
+        add_expectation(r, e->line, "duplicates.ratio",
+                        "exporter \"%s\" has %llu duplicates on %llu records (%s per record; "
+                        "`per: delivery` gives %s)",
+                        id, (unsigned long long)ratios.copies, (unsigned long long)ratios.records,
+                        record_text, delivery_text);
+    }
+}
+
+static void expect_records(struct wg_run_result *r, const struct sim_expect_options *e,
+                           const char *id) {
+    struct wg_figure figure = wg_run_figures(r, id).of[e->record_figure];
+    if (!figure.known || !is_within(e, figure.value)) {
+        add_expectation(r, e->line, "records", "%s by exporter \"%s\": %s%s",
+                        wg_figure_label(e->record_figure), id, wg_figure_phrase(figure).text,
+                        figure.known ? "" : " (Waggle could not count them all)");
+    }
+}
+
+static void expect_of_exporters(const struct sim_cluster *c, struct wg_run_result *r,
+                                const struct sim_expect_options *e) {
+    for (uint32_t x = 0; x < c->scenario->exporter_count; x++) {
+        if (e->exporter < 0 || (uint32_t)e->exporter == x) {
+            (e->kind == SIM_EXPECT_RECORDS ? expect_records : expect_ratio)(r, e,
+                                                                            c->exporters[x].id);
+        }
+    }
+}
+
+static void expect_log_bytes(struct wg_run_result *r, const struct sim_expect_options *e) {
+    for (uint32_t i = 0; i < r->retention_count; i++) {
+        const struct wg_result_retention *t = &r->retention[i];
+        uint64_t bytes = e->at_peak ? t->log_bytes_peak : t->log_bytes_final;
+        if (bytes < e->min || bytes > e->max) {
+            add_expectation(r, e->line, "logBytes",
+                            "broker %u partition %u has %llu bytes at its %s", t->broker,
+                            t->partition, (unsigned long long)bytes, e->at_peak ? "peak" : "end");
+        }
+    }
+}
+
+static struct sim_seen_violation seen_of(const struct wg_result_violation *v) {
+    return (struct sim_seen_violation){v->invariant, v->blame, v->exporter, v->partition};
+}
+
+static void expect_violation(const struct sim_cluster *c, struct wg_run_result *r,
+                             const struct sim_expect_options *e) {
+    bool found = false;
+    for (uint32_t i = 0; i < r->violation_count; i++) {
+        struct sim_seen_violation seen = seen_of(&r->violations[i]);
+        if (sim_expects_violation(c->scenario, e, &seen)) {
+            r->violations[i].expected = true;
+            found = true;
+        }
+    }
+    if (!found) {
+        add_expectation(r, e->line, "violation", "no violation of %s%s%s", e->invariant,
+                        e->blame == UINT32_MAX ? "" : " with blame ",
+                        e->blame == UINT32_MAX ? "" : sim_blame_text(e->blame));
+    }
+}
+
+/* Marks them if there are no more than the bound; if there are more, none is tolerated. */
+static void tolerate(const struct sim_cluster *c, struct wg_run_result *r,
+                     const struct sim_tolerate_options *t) {
+    uint32_t found = 0;
+    uint32_t last = r->violation_count;
+    for (uint32_t i = 0; i < last; i++) {
+        struct sim_seen_violation seen = seen_of(&r->violations[i]);
+        bool meant = wg_violation_counts(&r->violations[i]) &&
+                     sim_tolerates_violation(c->scenario, t, &seen);
+        found += meant ? 1 : 0;
+    }
+    if (found > t->max) {
+        add_expectation(r, t->line, "tolerate", "%u violations of %s, at most %u are tolerated",
+                        found, t->invariant, t->max);
+        return;
+    }
+    for (uint32_t i = 0; i < last; i++) {
+        struct sim_seen_violation seen = seen_of(&r->violations[i]);
+        if (wg_violation_counts(&r->violations[i]) &&
+            sim_tolerates_violation(c->scenario, t, &seen)) {
+            r->violations[i].tolerated = copy_text(t->reason);
+        }
+    }
+}
+
+static void expect_reached(const struct sim_cluster *c, struct wg_run_result *r,
+                           const struct sim_expect_options *e) {
+    uint64_t times = sim_triggers_reached(&c->triggers, e->event, e->exporter);
+    if (times < e->min || times > e->max) {
+        add_expectation(r, e->line, "reached", "%s happened %llu times",
+                        sim_trigger_row(e->event)->name, (unsigned long long)times);
+    }
+}
+
+static void expect_answer(const struct sim_cluster *c, struct wg_run_result *r, uint32_t index) {
+    const struct sim_expect_options *e = &c->scenario->expects[index];
+    uint64_t times = sim_operator_matches(c, index);
+    char seen[200] = "";
+    for (uint32_t i = 0; i < r->answer_count; i++) {
+        size_t used = strlen(seen);
+        if (r->answers[i].step == e->step && used + 24 < sizeof seen) {
+            snprintf(seen + used, sizeof seen - used, "%s%u", used == 0 ? "; its answers: " : ", ",
+                     r->answers[i].status);
+        }
+    }
+    if (times < e->min || times > e->max) {
+        add_expectation(r, e->line, "answer", "step %u (%s) was answered like that %llu times%s",
+                        e->step, sim_step_name(c->scenario->steps[e->step - 1].action),
+                        (unsigned long long)times, seen);
+    }
+}
+
+static void expect_figure(const struct sim_cluster *c, struct wg_run_result *r,
+                          const struct sim_expect_options *e) {
+    const char *id = c->scenario->services[e->service - 1].id;
+    const struct sim_figure *figure;
+    char known[240] = "";
+    uint32_t i = 0;
+    while ((figure = sim_services_figure(c->services, e->service - 1, i++)) != NULL &&
+           strcmp(figure->name, e->figure) != 0) {
+        size_t used = strlen(known);
+        snprintf(known + used, sizeof known - used, " %s", figure->name);
+    }
+    if (figure == NULL) {
+        add_expectation(r, e->line, "service", "%s has no figure %s, only%s", id, e->figure, known);
+    } else if (figure->value < e->min || figure->value > e->max) {
+        add_expectation(r, e->line, "service", "%s of %s is %llu", e->figure, id,
+                        (unsigned long long)figure->value);
+    }
+}
+
+void sim_expectations_check(const struct sim_cluster *c, struct wg_run_result *r) {
+    for (uint32_t i = 0; i < c->scenario->expect_count; i++) {
+        const struct sim_expect_options *e = &c->scenario->expects[i];
+        switch ((enum sim_expect_kind)e->kind) {
+        case SIM_EXPECT_DUPLICATES_RATIO:
+        case SIM_EXPECT_RECORDS:
+            expect_of_exporters(c, r, e);
+            break;
+        case SIM_EXPECT_LOG_BYTES:
+            expect_log_bytes(r, e);
+            break;
+        case SIM_EXPECT_VIOLATION:
+            expect_violation(c, r, e);
+            break;
+        case SIM_EXPECT_REACHED:
+            expect_reached(c, r, e);
+            break;
+        case SIM_EXPECT_SERVICE:
+            expect_figure(c, r, e);
+            break;
+        case SIM_EXPECT_ANSWER:
+            expect_answer(c, r, i);
+            break;
+        }
+    }
+}
+
+void sim_tolerations_check(const struct sim_cluster *c, struct wg_run_result *r) {
+    for (uint32_t i = 0; i < c->scenario->tolerate_count; i++) {
+        tolerate(c, r, &c->scenario->tolerates[i]);
+    }
+}

@@ -222,6 +222,14 @@ static void refuse_secret(struct sim_loader *loader, const struct sim_yaml_node 
     sim_diagnostic_help(entry, "put it into the environment and write \"${env.NAME}\"");
 }
 
+/* Only user:${env.NAME}@host keeps the password out of the scenario. */
+static bool has_literal_login(const char *authority, size_t len) {
+    const char *at = memchr(authority, '@', len);
+    const char *colon = at == NULL ? NULL : memchr(authority, ':', (size_t)(at - authority));
+    return at != NULL && (colon == NULL || strstr(colon, FROM_ENVIRONMENT) != colon + 1 ||
+                          strchr(colon, '}') != at - 1);
+}
+
 SIM_READER(sim_read_url) {
     const char *text = sim_scalar_text(loader, node);
     if (text == NULL) {
@@ -235,7 +243,7 @@ SIM_READER(sim_read_url) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "this is no address of HTTP");
         sim_diagnostic_help(entry, "as in http://localhost:9200, or \"${env.NAME}\"");
-    } else if (memchr(host, '@', host_bytes) != NULL) {
+    } else if (has_literal_login(host, host_bytes)) {
         refuse_secret(loader, node);
     } else {
         sim_read_text(loader, node, field, target);

@@ -95,8 +95,12 @@ struct resolver {
 /* A project reaches as far up as the relative paths of its scenario, but is never all of "/". */
 static void widen_project(struct sim_scenario *scenario, const char *path) {
     char *common = sim_path_common_folder(scenario->project, path);
-    free(common[1] == '\0' ? common : scenario->project);
-    scenario->project = common[1] == '\0' ? scenario->project : common;
+    if (common[1] == '\0') {
+        free(common);
+        return;
+    }
+    free(scenario->project);
+    scenario->project = common;
 }
 
 static void resolve(void *ctx, struct sim_yaml_node *node) {

@@ -28,7 +28,8 @@ enum {
     FIRST_URL = SIM_ENCODING_JSON + 3 * ESCAPE_STYLES,
     FIRST_BASE64 = FIRST_URL + sizeof url_styles / sizeof url_styles[0]
 };
-_Static_assert(FIRST_BASE64 + 2 * 3 == SIM_ENCODINGS, "two alphabets at three offsets");
+_Static_assert(FIRST_URL == (int)SIM_ENCODING_URL, "the first style encodes all that is reserved");
+_Static_assert(FIRST_BASE64 + 2 * 3 == (int)SIM_ENCODINGS, "two alphabets at three offsets");
 
 /* Returns the length of the UTF-8 character at `text`; 1 for an invalid byte. */
 static size_t read_character(const unsigned char *text, uint32_t *ret_code) {

@@ -105,6 +105,24 @@ static bool is_known(const struct sim_secrets *secrets, const char *value, size_
     return false;
 }
 
+/* NAME, then NAME_2, NAME_3 and so on. */
+static void make_unique(const struct sim_secrets *secrets, const char *name,
+                        char unique[static SIM_SECRET_NAME_BYTES]) {
+    size_t stem = (size_t)snprintf(unique, SIM_SECRET_NAME_BYTES, "%.100s", name);
+    unsigned long highest = 1;
+    if (sim_secrets_named(secrets, unique) == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < secrets->count; i++) {
+        const char *taken = secrets->secrets[i].name;
+        if (strncmp(taken, unique, stem) == 0 && taken[stem] == '_') {
+            unsigned long number = strtoul(taken + stem + 1, NULL, 10);
+            highest = number > highest ? number : highest;
+        }
+    }
+    snprintf(unique + stem, SIM_SECRET_NAME_BYTES - stem, "_%lu", highest + 1);
+}
+
 void sim_secrets_add(struct sim_secrets *secrets, const char *name, const char *value, size_t len,
                      bool is_literal) {
     len = strnlen(value, len);
@@ -112,10 +130,7 @@ void sim_secrets_add(struct sim_secrets *secrets, const char *name, const char *
         return;
     }
     char unique[SIM_SECRET_NAME_BYTES];
-    int stem = snprintf(unique, sizeof unique, "%.110s", name);
-    for (unsigned number = 2; sim_secrets_named(secrets, unique) != NULL; number++) {
-        snprintf(unique + stem, sizeof unique - (size_t)stem, "_%u", number);
-    }
+    make_unique(secrets, name, unique);
     secrets->secrets =
         checked(realloc(secrets->secrets, (secrets->count + 1) * sizeof *secrets->secrets));
     secrets->secrets[secrets->count] =

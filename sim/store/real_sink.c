@@ -3,6 +3,7 @@
 
 #include "exporters/loader/references.h"
 #include "sim/judges/grow.h"
+#include "sim/secrets/encodings.h"
 #include "sim/secrets/environment.h"
 #include "sim/store/http_redirect.h"
 #include "sim/store/late.h"
@@ -38,6 +39,7 @@ void real_sink_free(struct real_sink *sink) {
 struct expansion {
     struct real_sink *sink;
     const struct sim_exporter_options *only_of; /* expand only its variables; NULL = any */
+    uint32_t encoding;                          /* of the values (encodings.h) */
 };
 
 static bool names_variable(const struct sim_exporter_options *exporter, const char *name) {
@@ -66,7 +68,11 @@ static bool write_variable(void *ctx, const char *name, FILE *out) {
                  len == 0 ? "is not set" : "has several lines");
         return true;
     }
-    return fwrite(value, 1, len, out) == len;
+    char *line = sim_http_copy(value, len), *encoded = sim_encode(line, expansion->encoding);
+    fputs(encoded, out);
+    free(encoded);
+    free(line);
+    return true;
 }
 
 static void append_expanded(struct expansion expansion, const char *text,
@@ -82,9 +88,9 @@ static void append_login(struct real_sink *sink, const struct sim_http_request *
     struct sim_service_answer login = {0};
     sim_secrets_add_referenced(sink->secrets, request->user);
     sim_secrets_add_referenced(sink->secrets, request->password);
-    append_expanded((struct expansion){sink, NULL}, request->user, &login);
+    append_expanded((struct expansion){.sink = sink}, request->user, &login);
     sim_answer_append(&login, ":", 1);
-    append_expanded((struct expansion){sink, NULL}, request->password, &login);
+    append_expanded((struct expansion){.sink = sink}, request->password, &login);
     char *encoded = judge_alloc(2 * login.body_bytes + 5);
     late.EVP_EncodeBlock((uint8_t *)encoded, (const uint8_t *)login.body, (int)login.body_bytes);
     sim_answer_printf(headers, "\nAuthorization: Basic %s", encoded);
@@ -107,9 +113,19 @@ static void remember_authorization(struct real_sink *sink, const char *const *li
 
 /* --- the request ------------------------------------------------------------------------------ */
 
+/* A password in the address may contain characters that have a meaning there. */
+static void append_address(struct real_sink *sink, const char *address,
+                           struct sim_service_answer *url) {
+    const char *at = memchr(address, '@', http_origin_bytes(address));
+    char *login = sim_http_copy(address, at == NULL ? 0 : (size_t)(at - address));
+    append_expanded((struct expansion){.sink = sink, .encoding = SIM_ENCODING_URL}, login, url);
+    append_expanded((struct expansion){.sink = sink}, at == NULL ? address : at, url);
+    free(login);
+}
+
 static void make_url(struct real_sink *sink, const char *address, const char *asked,
                      struct sim_service_answer *url) {
-    append_expanded((struct expansion){sink, NULL}, address, url);
+    append_address(sink, address, url);
     size_t own = http_origin_bytes(url->body), other = http_origin_bytes(asked);
     if (sink->problem[0] != '\0') {
         return;
@@ -211,7 +227,8 @@ bool real_sink_ask(struct real_sink *sink, const struct sim_exporter_options *ex
         return false;
     }
     make_url(sink, exporter->url, request->url, &url);
-    append_expanded((struct expansion){sink, exporter}, request->headers, &headers);
+    append_expanded((struct expansion){.sink = sink, .only_of = exporter}, request->headers,
+                    &headers);
     if (request->user[0] != '\0') {
         append_login(sink, request, &headers);
     }

@@ -177,6 +177,18 @@ class Secrets(Project):
         self.assertRegex(self.waggle(replay + " --trace", 1).stderr, "the secret env.(URL|PASS)")
         self.assert_clean()
 
+    def test_a_password_in_the_address_of_the_sink(self):
+        url, requests = self.server(lambda r: (401, r.headers["Authorization"], {}))
+        self.env["PASS"] = AWKWARD + "@:#"
+        sink = {"url": url.replace("//", "//me:${env.PASS}@")}
+        self.scenario(
+            {"id": "h", "type": "webhook", "sink": sink}, workload=INCIDENTS, expect=FAILS
+        )
+        self.run_it(1)
+        basic = base64.b64encode(f"me:{AWKWARD}@:#".encode()).decode()
+        self.assertEqual({r.headers["Authorization"] for r in requests}, {"Basic " + basic})
+        self.assert_clean()
+
     def test_a_simulated_service_gets_the_secret(self):
         self.env["T"] = marker("token")
         send = (

@@ -73,7 +73,8 @@ bool cli_run_dir_may_use(const char *folder, const struct cli_selection *selecti
     }
     for (uint32_t i = 0; good && i < selection->count; i++) {
         const char *name = selection->scenarios[i]->name;
-        good = may_replace(folder, ours, cli_text("%s/runs/%s", folder, name)) &&
+        /* `plugin test` leaves folders of runs too, so only inputs are protected there. */
+        good = may_replace(folder, true, cli_text("%s/runs/%s", folder, name)) &&
                may_replace(folder, ours, cli_text("%s/scenarios/%s.yaml", folder, name));
     }
     return good;

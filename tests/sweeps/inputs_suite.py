@@ -23,7 +23,7 @@ class Inputs(Case):
 
     def test_run_directory_among_files_of_the_user(self):
         self.scenario("mine").rename(self.folder / "mine.yaml")
-        for name in ("scenarios/mine.yaml", "report.html", "results.json", "runs/mine/notes"):
+        for name in ("scenarios/mine.yaml", "report.html", "results.json"):
             self.write(f"o/{name}", "mine")
             self.rejected("run mine.yaml --out o", "not part of a run directory")
             (self.folder / "o" / name).unlink()

@@ -26,13 +26,21 @@ bool feel_is_builtin(struct wg_bytes name) {
     return find(name) != NULL;
 }
 
-char feel_parameter_type(const struct feel_builtin *builtin, uint32_t index) {
+static char type_letter(const struct feel_builtin *builtin, uint32_t index) {
     for (const char *type = builtin->types; *type != '\0'; type++) {
         if (*type != '|' && (index-- == 0 || *type == '*' || type[1] == '+')) {
             return *type;
         }
     }
     return 0;
+}
+
+char feel_parameter_type(const struct feel_builtin *builtin, uint32_t index) {
+    return (char)feel_ascii_case((uint8_t)type_letter(builtin, index), false);
+}
+
+static bool accepts_null(const struct feel_builtin *builtin, uint32_t index) {
+    return type_letter(builtin, index) != feel_parameter_type(builtin, index);
 }
 
 static bool takes(const struct feel_builtin *row, uint32_t count) {
@@ -111,17 +119,46 @@ static bool is_of_type(struct feel_value value, char type) {
     return type == '?' || type == '*' || letters[value.kind] == (type == 'r' ? 's' : type);
 }
 
-struct feel_value feel_call_builtin(struct feel_run *run, const struct feel_builtin *builtin,
-                                    struct feel_value arguments) {
+/* Replaces a list that stands for a repeated parameter by its items. Null if it must be a list and
+ * is none. */
+static struct feel_value spread(struct wg_feel *feel, const struct feel_builtin *builtin,
+                                struct feel_value arguments, bool by_name) {
     if (builtin->types[0] == '*' && arguments.count == 1 && arguments.items[0].kind == FEEL_LIST) {
-        arguments = arguments.items[0];
+        return arguments.items[0];
+    }
+    if (!by_name || arguments.count == 0) {
+        return arguments;
+    }
+    char last_type = builtin->types[strlen(builtin->types) - 1];
+    struct feel_value last = arguments.items[arguments.count - 1], all = feel_empty(FEEL_LIST);
+    if (last_type != '*' && last_type != '+') {
+        return arguments;
+    }
+    if (last.kind != FEEL_LIST) {
+        return feel_null();
+    }
+    for (uint32_t i = 0; i + 1 < arguments.count; i++) {
+        feel_push(feel, &all, arguments.items[i]);
+    }
+    for (uint32_t i = 0; i < last.count && !feel->failed; i++) {
+        feel_push(feel, &all, last.items[i]);
+    }
+    return all;
+}
+
+struct feel_value feel_call_builtin(struct feel_run *run, const struct feel_builtin *builtin,
+                                    struct feel_value arguments, bool by_name) {
+    arguments = spread(run->feel, builtin, arguments, by_name);
+    if (arguments.kind == FEEL_NULL) {
+        return arguments;
     }
     for (uint32_t i = 0; i < arguments.count; i++) {
         struct feel_value argument = arguments.items[i];
         /* Pays for one pass over a text. */
         feel_spend(run->feel,
                    1 + (argument.kind == FEEL_TEXT ? argument.text.len / FEEL_BYTES_PER_STEP : 0));
-        if (!is_of_type(argument, feel_parameter_type(builtin, i))) {
+        if (!is_of_type(argument, feel_parameter_type(builtin, i)) &&
+            !(argument.kind == FEEL_NULL && accepts_null(builtin, i))) {
             return feel_null();
         }
     }

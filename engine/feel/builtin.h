@@ -18,7 +18,7 @@ struct feel_builtin {
     /* A letter for each parameter: `b`oolean, `n`umber, `s`tring, `r`egular expression, `l`ist,
      * `c`ontext, `f`unction, `d`ate with or without time, `t`ime, d`u`ration, or `?` for any. Those
      * behind `|` are optional; `+` repeats the last. `*` alone is one list, or its items as
-     * arguments. */
+     * arguments. A capital letter also accepts null, which counts as omitted. */
     const char *types;
     char result; /* the same letters; `m` for a date with time */
     int variant; /* for functions that serve several rows */
@@ -31,10 +31,14 @@ extern const struct feel_builtin feel_text_builtins[], feel_number_builtins[], f
 bool feel_is_builtin(struct wg_bytes name);
 /* Finds the row for a call, and brings named arguments into its order. */
 bool feel_bind_builtin(struct wg_feel *feel, struct feel_node *call, struct wg_bytes name);
-/* Null for arguments of other types. */
+/* Null for arguments of other types. `by_name`: the call names its arguments, so a repeated
+ * parameter is given as a list. */
 struct feel_value feel_call_builtin(struct feel_run *run, const struct feel_builtin *builtin,
-                                    struct feel_value arguments);
-/* The letter of that parameter; 0 if there is none. */
+                                    struct feel_value arguments, bool by_name);
+static inline bool feel_is_given(const struct feel_call *call, uint32_t index) {
+    return index < call->count && call->arguments[index].kind != FEEL_NULL;
+}
+/* The letter of that parameter, in lower case; 0 if there is none. */
 char feel_parameter_type(const struct feel_builtin *builtin, uint32_t index);
 
 /* A position, from 1 or back from -1, as an index; it may lie outside. */

@@ -19,8 +19,8 @@ static struct feel_value assertion(const struct feel_call *c) {
     }
     if (!c->run->tentative) {
         feel_fail(c->feel, "%",
-                  c->count > 2 ? c->arguments[2].text
-                               : wg_bytes_str("The condition is not fulfilled"));
+                  feel_is_given(c, 2) ? c->arguments[2].text
+                                      : wg_bytes_str("The condition is not fulfilled"));
     }
     return feel_null();
 }
@@ -97,7 +97,7 @@ const struct feel_builtin feel_context_builtins[] = {
     {"not", "negand", "b", 'b', 0, negation},
     {"is defined", "value", "?", 'b', 0, is_defined},
     {"get or else", "value,default", "??", '?', 0, get_or_else},
-    {"assert", "value,condition,cause", "??|s", '?', 0, assertion},
+    {"assert", "value,condition,cause", "??|S", '?', 0, assertion},
     {"get value", "context,key", "c?", '?', 0, get_value},
     {"get value", "context,keys", "cl", '?', 0, get_value},
     {"get entries", "context", "c", 'l', 0, get_entries},

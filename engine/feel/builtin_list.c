@@ -106,8 +106,16 @@ static struct feel_value median(const struct feel_call *c) {
     return mean(&middle);
 }
 
+/* Positions count from 1, or back from -1. */
+static bool is_position_zero(const struct feel_call *c) {
+    return c->arguments[1].number.count == 0;
+}
+
 static struct feel_value sublist(const struct feel_call *c) {
     uint32_t from, to;
+    if (is_position_zero(c)) {
+        return feel_null();
+    }
     feel_section(c, c->arguments[0].count, &from, &to);
     return section(c->feel, c->arguments[0].items, from, to);
 }
@@ -120,6 +128,9 @@ static struct feel_value append(const struct feel_call *c) {
 
 /* Inserts the third argument, or without one removes an item. */
 static struct feel_value splice(const struct feel_call *c) {
+    if (is_position_zero(c)) {
+        return feel_null();
+    }
     struct feel_value old = c->arguments[0];
     int64_t index = feel_index(c->arguments[1], old.count);
     uint32_t at = index < 0 ? 0 : index > old.count ? old.count : (uint32_t)index;
@@ -224,9 +235,9 @@ const struct feel_builtin feel_list_builtins[] = {
     {"append", "list,items", "l?+", 'l', 0, append},
     {"insert before", "list,position,newItem", "ln?", 'l', 0, splice},
     {"remove", "list,position", "ln", 'l', 0, splice},
-    {"concatenate", "lists", "?+", 'l', 1, flatten},
+    {"concatenate", "lists", "*", 'l', 1, flatten},
     {"flatten", "list", "l", 'l', WG_FEEL_MAX_DEPTH + 1, flatten},
-    {"union", "lists", "?+", 'l', 1, distinct},
+    {"union", "lists", "*", 'l', 1, distinct},
     {"distinct values", "list", "l", 'l', 1, distinct},
     {"duplicate values", "list", "l", 'l', 1, duplicates},
     {"index of", "list,match", "l?", 'l', 0, index_of},

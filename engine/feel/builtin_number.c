@@ -1,15 +1,28 @@
 /* Built-in functions on numbers. */
 #include "feel/builtin.h"
 
+/* The separator in that argument: 0 if it is omitted, -1 if it is none of `allowed`. */
+static int separator(const struct feel_call *c, uint32_t index, const char *allowed) {
+    if (!feel_is_given(c, index)) {
+        return 0;
+    }
+    struct wg_bytes text = c->arguments[index].text;
+    return text.len == 1 && memchr(allowed, text.ptr[0], strlen(allowed)) != NULL ? text.ptr[0]
+                                                                                  : -1;
+}
+
 static struct feel_value number(const struct feel_call *c) {
     struct wg_bytes text = c->arguments[0].text;
     struct feel_buffer plain = {.feel = c->feel};
+    int grouping = separator(c, 1, " ,."), decimal = separator(c, 2, ",.");
+    if (grouping < 0 || decimal < 0 || (c->count > 1 && grouping == decimal)) {
+        return feel_null();
+    }
     for (uint32_t i = 0; i < text.len; i++) {
-        struct wg_bytes sign = feel_slice(text, i, i + 1);
-        if (c->count > 2 && wg_bytes_equal(sign, c->arguments[2].text)) {
+        if (decimal != 0 && text.ptr[i] == decimal) {
             feel_append_character(&plain, '.');
-        } else if (c->count < 2 || !wg_bytes_equal(sign, c->arguments[1].text)) {
-            feel_append(&plain, sign);
+        } else if (grouping == 0 || text.ptr[i] != grouping) {
+            feel_append(&plain, feel_slice(text, i, i + 1));
         }
     }
     return feel_number(wg_decimal_parse(feel_text_of(&plain).text));
@@ -72,7 +85,7 @@ static struct feel_value random_number(const struct feel_call *c) {
 }
 
 const struct feel_builtin feel_number_builtins[] = {
-    {"number", "from,grouping separator,decimal separator", "s|ss", 'n', 0, number},
+    {"number", "from,grouping separator,decimal separator", "s|SS", 'n', 0, number},
     {"decimal", "n,scale", "nn", 'n', ROUND_HALF_EVEN, rounded},
     {"floor", "n,scale", "n|n", 'n', ROUND_FLOOR, rounded},
     {"ceiling", "n,scale", "n|n", 'n', ROUND_CEILING, rounded},

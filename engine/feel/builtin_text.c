@@ -1,5 +1,6 @@
 /* Built-in functions on texts. Positions and lengths count characters. */
 #include "feel/builtin.h"
+#include "feel/letter_case.h"
 #include "feel/regex.h"
 
 #include "codec/json.h"
@@ -8,7 +9,7 @@ enum { FRONT, BACK };
 enum { BETWEEN_MATCHES, MATCHES };
 
 static struct wg_bytes text_at(const struct feel_call *c, uint32_t index) {
-    return index < c->count ? c->arguments[index].text : wg_bytes_str("");
+    return feel_is_given(c, index) ? c->arguments[index].text : wg_bytes_str("");
 }
 
 static struct feel_value string(const struct feel_call *c) {
@@ -44,18 +45,8 @@ static struct feel_value substring(const struct feel_call *c) {
 }
 
 static struct feel_value change_case(const struct feel_call *c) {
-    enum { SHARP_S = 0xdf };
-    struct wg_bytes text = text_at(c, 0);
     struct feel_buffer changed = {.feel = c->feel};
-    bool upper = c->variant != 0;
-    for (uint32_t at = 0; at < text.len;) {
-        uint32_t character = feel_next_character(text, &at);
-        if (upper && character == SHARP_S) {
-            feel_append(&changed, wg_bytes_str("SS"));
-        } else {
-            feel_append_character(&changed, feel_change_case(character, upper));
-        }
-    }
+    (c->variant != 0 ? feel_append_upper_case : feel_append_lower_case)(&changed, text_at(c, 0));
     return feel_text_of(&changed);
 }
 
@@ -105,6 +96,9 @@ static struct feel_value join(const struct feel_call *c) {
     struct feel_value list = c->arguments[0];
     struct feel_buffer joined = {.feel = c->feel};
     struct wg_bytes delimiter = {0};
+    if (c->count == 3 || feel_is_given(c, 2) != feel_is_given(c, 3)) {
+        return feel_null(); /* a prefix needs a suffix, and the reverse */
+    }
     feel_append(&joined, text_at(c, 2));
     for (uint32_t i = 0; i < list.count && feel_spend(c->feel, 1); i++) {
         if (list.items[i].kind == FEEL_TEXT) {
@@ -211,7 +205,7 @@ const struct feel_builtin feel_text_builtins[] = {
     {"ends with", "string,match", "ss", 'b', BACK, has_at_edge},
     {"trim", "string", "s", 's', 0, trim},
     {"is blank", "string", "s", 'b', 0, is_blank},
-    {"string join", "list,delimiter,prefix,suffix", "l|sss", 's', 0, join},
+    {"string join", "list,delimiter,prefix,suffix", "l|SSS", 's', 0, join},
     {"matches", "input,pattern,flags", "sr|s", 'b', 0, matches},
     {"replace", "input,pattern,replacement,flags", "srs|s", 's', 0, replace},
     {"split", "string,delimiter", "sr", 'l', BETWEEN_MATCHES, pieces},

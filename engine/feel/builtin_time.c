@@ -38,7 +38,7 @@ static struct feel_value time_of_parts(const struct feel_call *c) {
     }
     struct feel_value value =
         feel_temporal(FEEL_TIME, hour * FEEL_HOUR + minute * FEEL_MINUTE + ticks);
-    if (c->count > 3) {
+    if (feel_is_given(c, 3)) {
         value.has_offset = true;
         value.offset = c->arguments[3].ticks;
     }
@@ -122,7 +122,7 @@ const struct feel_builtin feel_time_builtins[] = {
     {"date", "from", "?", 'd', FEEL_DATE, convert},
     {"date", "year,month,day", "nnn", 'd', 0, date_of_parts},
     {"time", "from", "?", 't', FEEL_TIME, convert},
-    {"time", "hour,minute,second,offset", "nnn|u", 't', 0, time_of_parts},
+    {"time", "hour,minute,second,offset", "nnn|U", 't', 0, time_of_parts},
     {"date and time", "from", "s", 'm', FEEL_DATE_TIME, convert},
     {"date and time", "date,time", "d?", 'm', 0, combine},
     {"date and time", "date,timezone", "ds", 'm', 0, combine},

@@ -45,21 +45,7 @@ void feel_append_character(struct feel_buffer *buffer, uint32_t character) {
     feel_append(buffer, wg_bytes_of(bytes, (size_t)last + 1));
 }
 
-uint32_t feel_change_case(uint32_t character, bool upper) {
-    /* Latin, Greek and Cyrillic capitals. With a distance of 1 they alternate with small letters.
-     */
-    static const struct {
-        uint32_t first, last, distance;
-    } capitals[] = {{'A', 'Z', 32},     {0xc0, 0xd6, 32},   {0xd8, 0xde, 32},   {0x100, 0x12e, 1},
-                    {0x132, 0x136, 1},  {0x139, 0x147, 1},  {0x14a, 0x176, 1},  {0x179, 0x17d, 1},
-                    {0x391, 0x3a1, 32}, {0x3a3, 0x3ab, 32}, {0x400, 0x40f, 80}, {0x410, 0x42f, 32}};
-    for (size_t i = 0; i < FEEL_COUNT(capitals) && character >= capitals[i].first; i++) {
-        uint32_t distance = capitals[i].distance;
-        uint32_t capital = upper ? character - distance : character;
-        if (capital >= capitals[i].first && capital <= capitals[i].last &&
-            (distance > 1 || (capital - capitals[i].first) % 2 == 0)) {
-            return upper ? capital : capital + distance;
-        }
-    }
-    return character;
+uint32_t feel_ascii_case(uint32_t character, bool upper) {
+    uint32_t from = upper ? 'a' : 'A', to = upper ? 'A' : 'a';
+    return character - from <= 'z' - 'a' ? character - from + to : character;
 }

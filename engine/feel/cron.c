@@ -24,7 +24,7 @@ static const char *const macros[][2] = {{"@yearly", "0 0 0 1 1 *"},  {"@annually
 static int64_t read_value(struct wg_reader *r, const struct field *field) {
     char name[3] = {0};
     for (size_t i = 0; i < sizeof name && i < wg_reader_left(r); i++) {
-        name[i] = (char)feel_change_case(r->at[i], true);
+        name[i] = (char)feel_ascii_case(r->at[i], true);
     }
     for (int64_t i = 0; field->names[3 * i] != '\0'; i++) {
         if (memcmp(name, field->names + 3 * i, sizeof name) == 0) {

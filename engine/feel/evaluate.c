@@ -258,7 +258,8 @@ static struct feel_value value_of(struct feel_run *run, const struct feel_node *
         return (struct feel_value){
             .kind = FEEL_FUNCTION, .definition = node, .closure = make_lasting(run->feel, names)};
     case FORM_BUILTIN:
-        return feel_call_builtin(run, node->builtin, list_of(run, node->first, names));
+        return feel_call_builtin(run, node->builtin, list_of(run, node->first, names),
+                                 node->first != NULL && node->first->label.len > 0);
     case FORM_CALL:
         return call(run, node, names);
     default:

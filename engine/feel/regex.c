@@ -219,8 +219,8 @@ struct feel_regex *feel_regex_compile(struct wg_feel *feel, struct wg_bytes patt
 }
 
 static bool in_set(const struct feel_regex *x, const struct term *set, uint32_t c) {
-    uint32_t upper = x->ignore_case ? feel_change_case(c, true) : c;
-    uint32_t lower = x->ignore_case ? feel_change_case(c, false) : c;
+    uint32_t upper = x->ignore_case ? feel_ascii_case(c, true) : c;
+    uint32_t lower = x->ignore_case ? feel_ascii_case(c, false) : c;
     for (const struct range *r = set->ranges; r != NULL && feel_spend(x->feel, 1); r = r->next) {
         if ((upper >= r->first && upper <= r->last) || (lower >= r->first && lower <= r->last)) {
             return !set->negated;

@@ -107,7 +107,8 @@ struct wg_bytes feel_cut(struct wg_bytes *rest, char separator);
 /* The character at `*at`, which moves on. A byte that is not UTF-8 stands for itself. */
 uint32_t feel_next_character(struct wg_bytes text, uint32_t *at);
 void feel_append_character(struct feel_buffer *buffer, uint32_t character);
-uint32_t feel_change_case(uint32_t character, bool upper);
+/* Changes the letters A to Z only, which is all that the flag `i` of a pattern does in Java. */
+uint32_t feel_ascii_case(uint32_t character, bool upper);
 
 /* value.c */
 

@@ -3,7 +3,7 @@
 usage: compare.py ANSWERS              cases.txt, and seeded arithmetic and patterns against Python
        compare.py ANSWERS JARS COUNT   cases.txt and COUNT seeded expressions against FEEL-Scala
 
-JARS is a folder with org.camunda.feel:feel-engine:1.18.1 and its dependencies."""
+JARS is a folder with org.camunda.feel:feel-engine:1.21.0 and its dependencies."""
 
 import decimal
 import random

@@ -5,5 +5,5 @@ wg_library(wg_processing
                    message.c message_rows.c message_subscription.c process_subscription.c
                    command_distribution.c pending.c checkpoint.c deletion.c
                    activation.c call.c catch_event.c expression.c listener.c mapping.c sequence_flow.c
-                   signal.c start_event.c task_details.c throw_event.c
+                   input_collection.c signal.c start_event.c task_details.c throw_event.c
            DEPS wg_feel wg_codec wg_state)

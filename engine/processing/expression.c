@@ -29,7 +29,11 @@ struct evaluation {
 
 static bool find(void *owner, struct wg_bytes name, struct wg_bytes *ret_value) {
     const struct evaluation *e = owner;
-    return wg_variable_find(e->step->state, &e->site->scope, name, ret_value);
+    bool found = wg_variable_find(e->step->state, &e->site->scope, name, ret_value);
+    if (e->site->on_read != NULL) {
+        e->site->on_read(e->site->on_read_ctx, name, found ? *ret_value : wg_bytes_str(""));
+    }
+    return found;
 }
 
 static void begin(struct evaluation *e, struct wg_step *step, const struct wg_site *site) {

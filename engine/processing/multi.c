@@ -10,33 +10,44 @@
  * that goes to the scope around the body in between the same events of the body. */
 #include "codec/msgpack.h"
 #include "processing/element.h"
+#include "processing/input_collection.h"
 
 #define LOOP_COUNTER "loopCounter"
 /* Room that is left for the batch's next command and what else its end needs. */
 #define RESERVED_BYTES 8192u
 
-/* Number of items, -1 = no collection; the reader stands at the first one. */
-static int64_t read_collection(struct wg_step *step, const struct wg_model *model, uint32_t body,
-                               wg_key key, const struct wg_value_process_instance *value,
-                               struct wg_reader *ret_items) {
-    struct wg_bytes bytes = wg_bytes_of("\xc0", 1);
+/* The number of items of the body with that key, -1 = no collection. If there is an item at
+ * `place` (from 1), `ret_item` borrows it. */
+static int64_t read_item(struct wg_step *step, const struct wg_model *model, uint32_t body,
+                         wg_key key, const struct wg_value_process_instance *value, int64_t place,
+                         struct wg_bytes *ret_item) {
+    struct wg_site site = {.model = model, .element = body, .scope = wg_element_scope(key, value)};
+    struct wg_bytes bytes;
     struct wg_mp_token token;
-    struct wg_scope scope = wg_element_scope(key, value);
-    struct wg_site site = {.model = model, .element = body, .scope = scope};
-    if (wg_model_is_general(model)
-            ? wg_evaluate_bytes(step, &site, WG_PROP_COLLECTION, WG_FEEL_ANY, &bytes) != WG_OK
-            : !wg_variable_find(step->state, &scope, wg_model_text(model, body), &bytes)) {
+    if (wg_model_is_general(model)) {
+        return wg_input_collection(step, &site, place, ret_item);
+    }
+    if (!wg_variable_find(step->state, &site.scope, wg_model_text(model, body), &bytes)) {
         return -1;
     }
-    *ret_items = wg_reader_on(bytes);
-    return wg_mp_read(ret_items, &token) && token.kind == WG_MP_ARRAY ? token.number : -1;
+    struct wg_reader items = wg_reader_on(bytes);
+    bool is_list = wg_mp_read(&items, &token) && token.kind == WG_MP_ARRAY;
+    for (int64_t i = 0; is_list && i < place && place <= token.number; i++) {
+        is_list = wg_mp_skip(&items, ret_item);
+    }
+    return is_list ? token.number : -1;
+}
+
+static int64_t count_items(struct wg_step *step, const struct wg_model *model, uint32_t body,
+                           wg_key key, const struct wg_value_process_instance *value) {
+    struct wg_bytes unused;
+    return read_item(step, model, body, key, value, 0, &unused);
 }
 
 wg_status wg_multi_check(struct wg_step *step, const struct wg_model *model, uint32_t element,
                          wg_key key, const struct wg_value_process_instance *value,
                          bool *ret_good) {
-    struct wg_reader items;
-    *ret_good = read_collection(step, model, element, key, value, &items) >= 0;
+    *ret_good = count_items(step, model, element, key, value) >= 0;
     return *ret_good ? WG_OK
                      : wg_incident_raise(step, "EXTRACT_VALUE_ERROR",
                                          wg_bytes_str("Expected result of the input collection to "
@@ -99,8 +110,7 @@ static wg_status batch_command(struct wg_step *step, wg_key key, wg_key instance
 
 wg_status wg_multi_start(struct wg_step *step, const struct wg_model *model, uint32_t element,
                          wg_key key, const struct wg_value_process_instance *value) {
-    struct wg_reader items;
-    int64_t count = read_collection(step, model, element, key, value, &items);
+    int64_t count = count_items(step, model, element, key, value);
     wg_status status = begin_output(step, model, element, key, value, count);
     if (status != WG_OK) {
         return status;
@@ -140,18 +150,12 @@ wg_status wg_handle_batch_activate(struct wg_step *step) {
 wg_status wg_multi_enter(struct wg_step *step, const struct wg_model *model, wg_key key,
                          const struct wg_value_process_instance *value) {
     struct wg_element_row body;
-    struct wg_reader items;
     struct wg_bytes item = wg_bytes_of("\xc0", 1); /* nil, should the collection have shrunk */
     if (!wg_element_get(step->state, value->flow_scope_key, &body)) {
         return WG_CORRUPT;
     }
     int64_t counter = body.job_key; /* of this instance, beginning with 1 */
-    int64_t count = read_collection(step, model, body.element, key, value, &items);
-    for (int64_t i = 0; i < counter && counter <= count; i++) {
-        if (!wg_mp_skip(&items, &item)) {
-            return WG_CORRUPT;
-        }
-    }
+    (void)read_item(step, model, body.element, value->flow_scope_key, value, counter, &item);
     item = wg_step_keep(step, item);
     const struct wg_bytes counter_name = wg_bytes_str(LOOP_COUNTER);
     struct wg_bytes name = wg_model_second(model, body.element);
@@ -229,6 +233,7 @@ wg_status wg_multi_hand_over(struct wg_step *step, const struct wg_element *body
     struct wg_bytes name = wg_model_output(&body->model, body->row.element);
     struct wg_scope scope = wg_element_scope(body->key, &body->value);
     struct wg_bytes array;
+    wg_input_collection_forget(step->results, body->key);
     if (name.len == 0 || !wg_variable_find(step->state, &scope, name, &array)) {
         return WG_OK;
     }
@@ -262,10 +267,11 @@ wg_status wg_multi_is_enough(struct wg_step *step, const struct wg_element *inst
 }
 
 wg_status wg_multi_left(struct wg_step *step, struct wg_element *body) {
-    struct wg_reader items;
-    int64_t count = read_collection(step, &body->model, body->row.element, body->key, &body->value,
-                                    &items);
     bool sequential = (wg_element_of(body).flags & WG_MODEL_SEQUENTIAL) != 0;
+    if (!sequential && body->row.children > 0) {
+        return WG_OK;
+    }
+    int64_t count = count_items(step, &body->model, body->row.element, body->key, &body->value);
     if (sequential && body->row.job_key < count) {
         return activate_next(step, &body->model, body->row.element, body->key, &body->value);
     }

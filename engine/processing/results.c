@@ -2,6 +2,8 @@
  * the record array and the oldest chunk are reused from command to command. */
 #include "processing/results.h"
 
+#include "processing/input_collection.h"
+
 #include "base/assert.h"
 #include "codec/values.h"
 
@@ -32,6 +34,7 @@ static struct chunk *drop_newest(struct wg_results *results) {
 }
 
 void wg_results_done(struct wg_results *results) {
+    wg_input_collections_free(results);
     while (results->chunks != NULL) {
         drop_newest(results);
     }

@@ -17,6 +17,7 @@ enum { SITE_JITTER = 1, LEGS = 3 };
 struct sim_exchange {
     struct sim_service *service;
     struct sim_exchange_caller caller; /* ended == NULL: it has heard of the end, or is gone */
+    uint32_t period; /* of the calling instance */
     struct sim_http_request request;
     struct sim_http_response response;
     uint64_t number;
@@ -159,6 +160,7 @@ static void ask_service(struct sim_exchange *x, struct sim_service_answer *answe
     struct sim_service_request request = {.method = x->request.method,
                                           .path = *path == '\0' ? "/" : path,
                                           .query = query,
+                                          .period = x->period,
                                           .headers = x->request.headers,
                                           .body = x->request.body,
                                           .body_bytes = x->request.body_bytes,
@@ -297,6 +299,8 @@ struct sim_exchange *sim_exchange_begin(struct sim_services *services,
     x->service = sim_service_of(services, caller->exporter);
     x->caller = *caller;
     x->request = request;
+    x->period =
+        sim_writer_of(services, caller->exporter, caller->partition)->period_on[caller->node];
     x->number = services->first_exchange + services->exchanges.count;
     x->deadline = caller->leaves_at + request.timeout;
     *(struct sim_exchange **)judge_deque_push(&services->exchanges) = x;

@@ -32,6 +32,11 @@ struct sim_service {
 /* One exporter on one partition. */
 struct sim_writer {
     wg_position acknowledged;
+    /* numbering.c */
+    struct judge_deque periods;
+    uint32_t *period_on; /* by broker: that of its current instance */
+    uint64_t version;    /* of the newest setting under which an instance was opened */
+    bool has_one_origin; /* under that setting, the counters have started only once */
     char refusal[SIM_REASON_MAX + 32];
 };
 
@@ -49,6 +54,11 @@ struct sim_services {
 struct sim_service *sim_service_of(const struct sim_services *services, uint32_t exporter);
 struct sim_writer *sim_writer_of(const struct sim_services *services, uint32_t exporter,
                                  wg_partition_id partition);
+void sim_numbering_init(struct sim_writer *writer, uint32_t brokers);
+void sim_numbering_done(struct sim_writer *writer);
+void sim_numbering_opened(struct sim_services *services, const struct sim_fact *fact);
+void sim_numbering_acknowledged(struct sim_writer *writer, wg_node_id node, wg_position position);
+void sim_numbering_restored(struct sim_writer *writer, wg_position last);
 void sim_exchange_due(struct sim_services *services, uint32_t what, uint64_t number);
 void sim_exchanges_free(struct sim_services *services);
 

@@ -2,10 +2,19 @@
 #include "sim/judges/models/models.h"
 #include "sim/services/internal.h"
 
-bool sim_service_was_owed_all(const struct sim_service *service, uint32_t exporter,
-                              wg_partition_id partition) {
+wg_position sim_service_owed_after(const struct sim_service *service, uint32_t exporter,
+                                   wg_partition_id partition) {
     const struct sim_judges *judges = service->all->ports.judges;
-    const struct judge_ledger *ledger = judge_ledger(judges, partition, exporter);
-    return ledger->excused == 0 && ledger->restored == 0 && !judges->setup->budget_exceeded &&
-           sim_judges_owes(judges, partition, exporter);
+    return sim_judges_owes(judges, partition, exporter)
+               ? judge_ledger(judges, partition, exporter)->excused
+               : WG_POSITION_MAX;
+}
+
+bool sim_service_exceeds_budget(const struct sim_service *service) {
+    return service->all->ports.judges->setup->budget_exceeded;
+}
+
+void sim_service_not_checked(struct sim_service *service, const char *invariant, uint32_t exporter,
+                             const char *reason, uint64_t count) {
+    sim_judges_not_checked(service->all->ports.judges, invariant, (int32_t)exporter, reason, count);
 }

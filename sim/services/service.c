@@ -31,6 +31,7 @@ struct sim_services *sim_services_new(const struct sim_services_ports *ports) {
     services->writers = judge_alloc((writers + 1) * sizeof *services->writers);
     for (size_t i = 0; i < writers; i++) {
         services->writers[i].acknowledged = WG_POSITION_NONE;
+        sim_numbering_init(&services->writers[i], scenario->cluster.brokers);
     }
     services->list = judge_alloc((scenario->service_count + 1) * sizeof *services->list);
     for (uint32_t i = 0; i <= scenario->service_count; i++) {
@@ -52,6 +53,10 @@ void sim_services_free(struct sim_services *services) {
     for (struct sim_service *service = services->list; service->type != NULL; service++) {
         service->type->destroy(service->self);
         judge_deque_free(&service->figures);
+    }
+    const struct sim_scenario *scenario = services->ports.scenario;
+    for (size_t i = 0; i < (size_t)scenario->exporter_count * scenario->cluster.partitions; i++) {
+        sim_numbering_done(&services->writers[i]);
     }
     free(services->list);
     free(services->writers);
@@ -111,6 +116,20 @@ static void enter_phase(struct sim_services *services, uint64_t phase) {
     }
 }
 
+static void restore_partition(struct sim_services *services, wg_partition_id p) {
+    wg_position last = sim_judges_last_position(services->ports.judges, p);
+    for (uint32_t e = 0; e < services->ports.scenario->exporter_count; e++) {
+        struct sim_writer *writer = sim_writer_of(services, e, p);
+        writer->acknowledged = last < writer->acknowledged ? last : writer->acknowledged;
+        sim_numbering_restored(writer, last);
+    }
+    for (struct sim_service *service = services->list; service->type != NULL; service++) {
+        if (service->type->restored != NULL) {
+            service->type->restored(service->self, p, last);
+        }
+    }
+}
+
 void sim_services_fact(struct sim_services *services, const struct sim_fact *fact) {
     uint32_t exporter = (uint32_t)fact->b;
     if (fact->kind == SIM_FACT_PHASE) {
@@ -119,6 +138,13 @@ void sim_services_fact(struct sim_services *services, const struct sim_fact *fac
         struct sim_writer *writer = sim_writer_of(services, exporter, fact->partition);
         if ((wg_position)fact->c > writer->acknowledged) {
             writer->acknowledged = (wg_position)fact->c;
+        }
+        sim_numbering_acknowledged(writer, fact->node, (wg_position)fact->c);
+    } else if (fact->kind == SIM_FACT_PLUGIN_CALL && fact->c == WG_PLUGIN_OPEN) {
+        sim_numbering_opened(services, fact);
+    } else if (fact->kind == SIM_FACT_RESTORED) {
+        for (wg_partition_id p = 1; p <= services->ports.scenario->cluster.partitions; p++) {
+            restore_partition(services, p);
         }
     } else if (fact->kind == SIM_FACT_PLUGIN_CALL && fact->c == WG_PLUGIN_EXPORT) {
         const struct sim_service *service = sim_service_of(services, exporter);

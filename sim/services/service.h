@@ -29,6 +29,7 @@ struct sim_service_request {
     size_t position_count;
     /* Of sink_flush: the body is the documents of `positions`, each of that size. Else NULL. */
     const size_t *document_bytes;
+    uint32_t period; /* of the instance that sent it, for sim_service_origin */
 };
 
 #define SIM_REASON_MAX 200
@@ -102,6 +103,8 @@ struct sim_service_type {
     void (*start)(void *self); /* warm-up is over */
     /* All else has converged; whether the run is to wait for something that goes on here. */
     bool (*is_settling)(void *self);
+    /* The cluster was restored: the log of that partition continues after `last`. */
+    void (*restored)(void *self, wg_partition_id partition, wg_position last);
 };
 
 extern const struct sim_service_type sim_search_service, sim_table_service, sim_topic_service,
@@ -122,9 +125,15 @@ uint32_t sim_service_choose(struct sim_service *service, uint32_t bound);
  * on their way when the run ends. */
 wg_position sim_service_acknowledged(const struct sim_service *service, uint32_t exporter,
                                      wg_partition_id partition);
-/* Whether it had to store the whole log: it was never disabled, and no record was taken back. */
-bool sim_service_was_owed_all(const struct sim_service *service, uint32_t exporter,
-                              wg_partition_id partition);
+/* The exporter must store every record after this position: 0 unless it was disabled,
+ * WG_POSITION_MAX while it is. */
+wg_position sim_service_owed_after(const struct sim_service *service, uint32_t exporter,
+                                   wg_partition_id partition);
+/* Whether the scenario may lose committed records on purpose. */
+bool sim_service_exceeds_budget(const struct sim_service *service);
+/* As sim_judges_not_checked. */
+void sim_service_not_checked(struct sim_service *service, const char *invariant, uint32_t exporter,
+                             const char *reason, uint64_t count);
 
 /* Whether that fault strikes here and now; it is counted as felt then. Cheap while none holds. */
 bool sim_service_suffers(struct sim_service *service, enum sim_trouble trouble);
@@ -139,6 +148,19 @@ struct sim_held_record {
     wg_position position;
     uint64_t hash; /* of its document; 0 = it has none of its own, as when records are merged */
 };
+/* What is known about the writer of a document. */
+struct sim_origin {
+    uint32_t numbering; /* equal if the writers' counters continue each other */
+    bool is_acknowledged; /* by a writer with that numbering */
+    bool is_discarded;    /* a restore has since removed its record from the log */
+};
+/* `period`: that of the request that wrote it. */
+struct sim_origin sim_service_origin(const struct sim_service *service,
+                                     const struct sim_held_record *record, uint32_t period);
+/* Notes a write of a document with a sequence number. Returns whether every earlier write of that
+ * record must have had the same number. */
+bool sim_service_note_numbered(struct sim_service *service, const struct sim_held_record *record,
+                               uint32_t period);
 /* Tells the judges. Records of partitions that do not exist are passed over. */
 void sim_service_holds(struct sim_service *service, const struct sim_held_record *record,
                        enum sim_holding how);

@@ -34,9 +34,10 @@ bool sim_service_is_poison(struct sim_service *service, uint64_t identity) {
     return service->troubles[SIM_TROUBLE_MAPPING];
 }
 
-bool sim_service_was_owed_all(const struct sim_service *service, uint32_t exporter,
-                              wg_partition_id partition) {
-    return exporter < service->engine.exporters && partition <= service->engine.partitions;
+bool sim_service_note_numbered(struct sim_service *service, const struct sim_held_record *record,
+                               uint32_t period) {
+    (void)period;
+    return record->exporter < service->engine.exporters;
 }
 
 void sim_service_holds(struct sim_service *service, const struct sim_held_record *record,

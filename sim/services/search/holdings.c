@@ -41,10 +41,10 @@ void search_identify(const struct search_call *call, const text_view *marks,
     version->record = (struct sim_held_record){call->request->exporter, (wg_partition_id)partition,
                                                position, content_hash(version->source)};
     version->sequence = scan_int_or(marks[SEARCH_MARK_SEQUENCE], 0);
+    version->period = call->request->period;
     /* An exporter that was enabled anew has lost its counters, by no fault of its own. */
     if (version->sequence != 0 &&
-        !sim_service_was_owed_all(call->engine->service, version->record.exporter,
-                                  version->record.partition)) {
+        !sim_service_note_numbered(call->engine->service, &version->record, version->period)) {
         version->record.hash = 0;
     }
     version->value_type = (uint32_t)wg_hash_bytes(type.ptr, type.len, 0);

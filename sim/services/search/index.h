@@ -15,6 +15,7 @@ struct search_version {
     struct sim_held_record record; /* position 0 = the document is no record */
     int64_t sequence;              /* of the record, 0 = it has none */
     uint32_t value_type;           /* a hash of its name */
+    uint32_t period;               /* of the request that wrote the record */
     wg_partition_id writer;
 };
 

@@ -13,6 +13,8 @@ struct operator_view *operator_view_new(struct search_engine *engine, uint32_t e
 void operator_view_free(struct operator_view *view);
 void operator_view_witness(struct operator_view *view, uint32_t exporter, wg_partition_id partition,
                            const struct wg_record *record);
+void operator_view_restored(struct operator_view *view, wg_partition_id partition,
+                            wg_position last);
 /* All else has converged: whether something is wrong that tasks in the background may still mend.
  */
 bool operator_view_is_settling(struct operator_view *view);

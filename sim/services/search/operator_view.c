@@ -3,9 +3,10 @@
  *
  * Marks of incidents and the archive follow later than the records, so a case (an instance with all
  * its documents) has some minutes after the last acknowledgement to be right, once and as a whole.
- * Not judged: cases with records that are not acknowledged or not owed, and finished instances
- * whose archive retention has deleted. */
+ * Not judged: cases with records that are not acknowledged or not owed, those that a restore has
+ * disturbed, and finished instances whose archive retention has deleted. */
 #include "exporters/common/dates.h"
+#include "sim/judges/judge.h"
 #include "sim/services/search/judges.h"
 #include "sim/services/search/query.h"
 #include "sim/services/search/truth.h"
@@ -26,11 +27,17 @@ static const char *const index_names[TRUTH_FAMILIES] = {
     "operate-job-8.6.0_",       "tasklist-task-8.8.0_",
     "operate-process-8.3.0_"};
 
+struct partition_view {
+    wg_position heard;
+    wg_key highest_key;
+    wg_key reused_to; /* documents of a discarded log may have keys up to this one */
+};
+
 struct operator_view {
     struct search_engine *engine;
     uint32_t exporter;
     struct truth truth;
-    wg_position *heard; /* by partition */
+    struct partition_view *partitions;
     struct text aliases[TRUTH_FAMILIES];
     wg_time next_look, patient_until; /* 0 = the run has not converged */
     bool tells, knows_all;
@@ -60,7 +67,7 @@ struct operator_view *operator_view_new(struct search_engine *engine, uint32_t e
     const char *prefix = engine->options->index_prefix == NULL ? "" : engine->options->index_prefix;
     view->engine = engine;
     view->exporter = exporter;
-    view->heard = exporter_zeros((engine->partitions + 1) * sizeof *view->heard);
+    view->partitions = exporter_zeros((engine->partitions + 1) * sizeof *view->partitions);
     truth_init(&view->truth);
     for (size_t i = 0; i < TRUTH_FAMILIES; i++) {
         text_format(&view->aliases[i], "%s%s%salias", prefix, prefix[0] == 0 ? "" : "-",
@@ -76,15 +83,41 @@ void operator_view_free(struct operator_view *view) {
         text_free(&view->aliases[i]);
     }
     truth_done(&view->truth);
-    free(view->heard);
+    free(view->partitions);
     free(view);
 }
 
 void operator_view_witness(struct operator_view *view, uint32_t exporter, wg_partition_id partition,
                            const struct wg_record *record) {
-    if (exporter == view->exporter && record->position > view->heard[partition]) {
-        view->heard[partition] = record->position;
-        truth_hear(&view->truth, partition, record);
+    struct partition_view *own = &view->partitions[partition];
+    if (exporter != view->exporter || record->position <= own->heard) {
+        return;
+    }
+    own->heard = record->position;
+    if (record->record_type == WG_EVENT && record->key > own->highest_key &&
+        wg_key_partition(record->key) == partition) {
+        own->highest_key = record->key;
+    }
+    struct truth_entity *whole = truth_hear(&view->truth, partition, record);
+    if (whole != NULL && own->reused_to > 0 && scan_int_or(whole->id, 0) <= own->reused_to) {
+        whole->is_disturbed = true;
+    }
+}
+
+void operator_view_restored(struct operator_view *view, wg_partition_id partition,
+                            wg_position last) {
+    struct partition_view *own = &view->partitions[partition];
+    if (own->heard <= last) {
+        return; /* nothing that was discarded has reached the exporter */
+    }
+    own->heard = last;
+    own->reused_to = own->highest_key;
+    for (size_t i = 0; i < view->truth.count; i++) {
+        struct truth_entity *whole = &view->truth.entities[i];
+        if (whole->family == TRUTH_CASE && whole->partition == partition &&
+            (!whole->has_ended || whole->last_position > last)) {
+            whole->is_disturbed = true;
+        }
     }
 }
 
@@ -219,16 +252,43 @@ static void look(struct operator_view *view) {
     }
 }
 
+/* Why the documents of a case may rightly differ from what was heard of it, or NULL. */
+static const char *why_not_comparable(const struct operator_view *view,
+                                      const struct truth_entity *whole) {
+    const struct sim_service *service = view->engine->service;
+    if (view->knows_all) {
+        return NULL;
+    }
+    if (sim_service_exceeds_budget(service)) {
+        return SIM_BUDGET_EXCEEDED;
+    }
+    wg_position owed_after = sim_service_owed_after(service, view->exporter, whole->partition);
+    if (owed_after > 0 && (!whole->has_start || whole->first_position <= owed_after)) {
+        return "the exporter was disabled after the process or instance began";
+    }
+    return whole->is_disturbed || !whole->has_start
+               ? "the search engine kept documents of records that a restore discarded"
+               : NULL;
+}
+
 static void choose_cases(struct operator_view *view) {
     struct sim_service *service = view->engine->service;
     uint64_t chosen = 0;
-    view->knows_all = true;
+    view->knows_all = !sim_service_exceeds_budget(service);
     for (wg_partition_id p = 1; p <= view->engine->partitions; p++) {
-        view->knows_all = view->knows_all && sim_service_was_owed_all(service, view->exporter, p);
+        view->knows_all = view->knows_all && view->partitions[p].reused_to == 0 &&
+                          sim_service_owed_after(service, view->exporter, p) == 0;
     }
-    for (size_t i = 0; view->knows_all && i < view->truth.count; i++) {
+    for (size_t i = 0; i < view->truth.count; i++) {
         struct truth_entity *whole = &view->truth.entities[i];
-        whole->is_awaited = whole->family == TRUTH_CASE &&
+        if (whole->family != TRUTH_CASE) {
+            continue;
+        }
+        const char *reason = why_not_comparable(view, whole);
+        if (reason != NULL) {
+            sim_service_not_checked(service, INVARIANT, view->exporter, reason, 1);
+        }
+        whole->is_awaited = reason == NULL &&
                             whole->last_position <=
                                 sim_service_acknowledged(service, view->exporter, whole->partition);
         chosen += is_in_question(whole);

@@ -1,15 +1,20 @@
 /* Judge record-sequence. Importers read each value type by `sequence`: they pass over a record
  * whose number they have had, and wait at a gap. Only acknowledged records are judged, for others
- * may be missing still; and gaps only while nothing has left the search engine. */
+ * may be missing still; and gaps only while nothing has left the search engine.
+ * Documents of records that a restore has discarded are left out. */
+#include "sim/judges/judge.h"
 #include "sim/services/search/judges.h"
 #include "sim/services/search/sort.h"
 
 #include <stdlib.h>
 
+#define INVARIANT "record-sequence"
+
 struct numbered {
     wg_position position;
     int64_t sequence;
     uint32_t value_type;
+    struct sim_origin origin;
 };
 
 struct stream {
@@ -34,18 +39,22 @@ static void collect(const struct search_engine *engine, const struct search_inde
             version->record.exporter >= engine->exporters) {
             continue;
         }
+        struct sim_origin origin =
+            sim_service_origin(engine->service, &version->record, version->period);
+        if (origin.is_discarded) {
+            continue;
+        }
         struct stream *stream =
             &streams[version->record.exporter * engine->partitions + version->record.partition - 1];
         stream->items = exporter_grow(stream->items, &stream->capacity, stream->count + 1,
                                       sizeof *stream->items);
-        stream->items[stream->count++] =
-            (struct numbered){version->record.position, version->sequence, version->value_type};
+        stream->items[stream->count++] = (struct numbered){
+            version->record.position, version->sequence, version->value_type, origin};
     }
 }
 
 static void judge(const struct search_engine *engine, struct stream *stream, uint32_t exporter,
                   wg_partition_id partition) {
-    wg_position acknowledged = sim_service_acknowledged(engine->service, exporter, partition);
     bool is_whole = !engine->has_lost && engine->expired_indices == 0;
     search_sort(stream->items, stream->count, sizeof *stream->items, order_of, NULL);
     for (size_t i = 1; i < stream->count; i++) {
@@ -55,10 +64,18 @@ static void judge(const struct search_engine *engine, struct stream *stream, uin
         bool is_comparable = before->value_type == next->value_type &&
                              before->position < next->position &&
                              wg_key_partition(next->sequence) == partition;
-        if (is_comparable && next->position <= acknowledged &&
-            (step < 1 || (step > 1 && is_whole))) {
+        if (!is_comparable) {
+            continue;
+        }
+        if (before->origin.numbering != next->origin.numbering) {
+            sim_service_not_checked(engine->service, INVARIANT, exporter,
+                                    "counters may restart where the exporter was enabled again", 1);
+        } else if (next->origin.is_acknowledged && step > 1 && !is_whole) {
+            sim_service_not_checked(engine->service, INVARIANT, exporter,
+                                    "a gap may come from documents that were lost or expired", 1);
+        } else if (next->origin.is_acknowledged && step != 1) {
             sim_service_violate(
-                engine->service, "record-sequence", SIM_BLAME_PLUGIN, partition, (int32_t)exporter,
+                engine->service, INVARIANT, SIM_BLAME_PLUGIN, partition, (int32_t)exporter,
                 "record %lld has the sequence %lld, and the next of its value type, record %lld, "
                 "has %lld: an importer would %s",
                 (long long)before->position, (long long)before->sequence, (long long)next->position,
@@ -77,8 +94,10 @@ void search_judge_sequences(const struct search_engine *engine) {
     for (uint32_t i = 0; i < count; i++) {
         uint32_t exporter = i / engine->partitions;
         wg_partition_id partition = i % engine->partitions + 1;
-        if (streams[i].count > 0 &&
-            sim_service_was_owed_all(engine->service, exporter, partition)) {
+        if (sim_service_exceeds_budget(engine->service)) {
+            sim_service_not_checked(engine->service, INVARIANT, exporter, SIM_BUDGET_EXCEEDED,
+                                    streams[i].count);
+        } else if (streams[i].count > 0) {
             judge(engine, &streams[i], exporter, partition);
         }
         free(streams[i].items);

@@ -49,6 +49,13 @@ static void witness(void *self, uint32_t exporter, wg_partition_id partition,
     }
 }
 
+static void restored(void *self, wg_partition_id partition, wg_position last) {
+    struct search *search = self;
+    if (search->view != NULL) {
+        operator_view_restored(search->view, partition, last);
+    }
+}
+
 static bool is_settling(void *self) {
     struct search *search = self;
     return search->view != NULL && operator_view_is_settling(search->view);
@@ -85,5 +92,6 @@ const struct sim_service_type sim_search_service = {.create = create,
                                                     .serve = serve,
                                                     .strike = strike,
                                                     .witness = witness,
+                                                    .restored = restored,
                                                     .is_settling = is_settling,
                                                     .finish = finish};

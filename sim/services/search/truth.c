@@ -112,6 +112,7 @@ static void hear_element(const struct hearing *hearing) {
         demand_property(hearing, &entity->changing, "bpmnProcessId", "bpmnProcessId");
         demand_property(hearing, &entity->changing, "processVersion", "version");
         hearing->truth->entities[hearing->of_case].has_ended = entity->has_ended;
+        hearing->truth->entities[hearing->of_case].has_start |= !entity->has_ended;
     } else {
         entity = change(hearing, TRUTH_LIST_VIEW, "activity", hearing->key);
         hear_life(hearing, entity, "activityState", "TERMINATED");
@@ -215,11 +216,12 @@ static listener listener_of(const struct wg_record *record) {
     }
 }
 
-void truth_hear(struct truth *truth, wg_partition_id partition, const struct wg_record *record) {
+struct truth_entity *truth_hear(struct truth *truth, wg_partition_id partition,
+                                const struct wg_record *record) {
     listener listen = listener_of(record);
     truth->json.len = 0;
     if (listen == NULL || wg_record_json(record, partition, &truth->json) != WG_OK) {
-        return;
+        return NULL;
     }
     struct hearing hearing = {.truth = truth, .record = record, .of_case = truth->count};
     struct scan member = scan_members((text_view){truth->json.ptr, truth->json.len});
@@ -231,8 +233,10 @@ void truth_hear(struct truth *truth, wg_partition_id partition, const struct wg_
         listen == hear_process ? hearing.key : scan_get(hearing.value, "processInstanceKey");
     struct truth_entity *whole = change(&hearing, TRUTH_CASE, "", hearing.instance);
     whole->partition = partition;
+    whole->first_position = whole->first_position == 0 ? record->position : whole->first_position;
     whole->last_position = record->position;
     whole->is_awaited = false; /* it has moved on since it was to be compared */
     hearing.of_case = whole->of_case;
     listen(&hearing);
+    return &truth->entities[hearing.of_case];
 }

@@ -30,7 +30,9 @@ struct truth_entity {
     int32_t open_incidents;
     /* Of a case. */
     wg_partition_id partition;
-    wg_position last_position;
+    wg_position first_position, last_position;
+    bool has_start;    /* the start of its instance was heard */
+    bool is_disturbed; /* a restore has discarded some of its records, or reuses its keys */
     /* For who compares. */
     bool is_awaited, is_wrong, has_expired;
     const struct search_index *found_in;
@@ -48,8 +50,9 @@ struct truth {
 
 void truth_init(struct truth *truth);
 void truth_done(struct truth *truth);
-/* Each committed record once, in the order of its partition. */
-void truth_hear(struct truth *truth, wg_partition_id partition, const struct wg_record *record);
+/* Each committed record once, in the order of its partition. Returns its case, or NULL. */
+struct truth_entity *truth_hear(struct truth *truth, wg_partition_id partition,
+                                const struct wg_record *record);
 /* NULL = the log knows none. */
 struct truth_entity *truth_find(const struct truth *truth, enum truth_family family, text_view id);
 

@@ -25,19 +25,42 @@ static uint64_t times_met(const struct kit_mark *mark, const struct kit_target *
     return times;
 }
 
-static enum wg_verdict weigh_clean_run(const struct kit_mark *mark, const struct kit_target *target,
+/* Of the exporter under test, over all partitions. */
+struct totals {
+    uint64_t delivered, duplicates, stored_twice;
+    bool is_external, is_unseen; /* its storage */
+};
+
+static struct totals totals_of(const struct wg_run_result *run, const struct kit_target *target) {
+    struct totals totals = {0};
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        const struct wg_result_export *row = &run->exports[i];
+        if (strcmp(row->exporter, target->exporter->id) == 0) {
+            totals.delivered += row->delivered;
+            totals.duplicates += row->duplicates;
+            totals.stored_twice += row->stored_again;
+            totals.is_external = totals.is_external || row->sink != WG_SINK_SIMULATED;
+            totals.is_unseen = totals.is_unseen || row->sink == WG_SINK_UNSEEN;
+        }
+    }
+    return totals;
+}
+
+static enum wg_verdict weigh_clean_run(struct kit_mark *mark, const struct kit_target *target,
                                        FILE *out) {
-    uint64_t delivered = 0, duplicates = 0;
-    for (uint32_t i = 0; i < mark->run->export_count; i++) {
-        const struct wg_result_export *row = &mark->run->exports[i];
-        bool own = strcmp(row->exporter, target->exporter->id) == 0;
-        delivered += own ? row->delivered : 0;
-        duplicates += own ? row->duplicates : 0;
+    struct totals totals = totals_of(mark->run, target);
+    uint64_t delivered = totals.delivered, duplicates = totals.duplicates;
+    if ((totals.stored_twice > 0 || totals.is_unseen) &&
+        mark->situation->without_duplicate_check != NULL) {
+        mark->shown = mark->situation->without_duplicate_check;
     }
     if (delivered == 0) {
         fputs("its filter takes no record of this load", out);
     } else if (mark->situation->checks_leaks && !target->checks_leaks) {
         fputs("needs LeakSanitizer, and a shared object that is not isolated", out);
+    } else if (mark->situation->needs_simulated_sink && totals.is_external) {
+        fputs("not checked: external storage keeps even unsynced data in a simulated power loss",
+              out);
     } else if (times_met(mark, target) == 0) {
         fputs(mark->situation->proof.otherwise, out);
     } else if (mark->situation->records != NULL) {
@@ -45,6 +68,9 @@ static enum wg_verdict weigh_clean_run(const struct kit_mark *mark, const struct
         return WG_PASSED;
     } else {
         fprintf(out, "%" PRIu64 " records, %" PRIu64 " again", delivered - duplicates, duplicates);
+        if (totals.stored_twice > 0) {
+            fprintf(out, ", %" PRIu64 " stored twice", totals.stored_twice);
+        }
         return WG_PASSED;
     }
     return WG_SKIPPED;
@@ -52,7 +78,8 @@ static enum wg_verdict weigh_clean_run(const struct kit_mark *mark, const struct
 
 struct kit_mark kit_mark_of(const struct kit_situation *situation, const struct kit_target *target,
                             const struct wg_run_result *run) {
-    struct kit_mark mark = {.situation = situation, .run = run, .verdict = run->verdict};
+    struct kit_mark mark = {
+        .situation = situation, .run = run, .verdict = run->verdict, .shown = situation->expected};
     struct kit_text text;
     FILE *out = kit_text_open(&text);
     mark.violation = kit_main_violation(run);
@@ -110,7 +137,7 @@ void kit_card_print(const struct kit_mark *marks, uint32_t count, FILE *out) {
         totals[mark->verdict]++;
         fprintf(out, "%-*s", INDENT, words[mark->verdict]);
         if (mark->verdict == WG_PASSED) {
-            fprintf(out, "%-21s %s (%s)\n", situation->name, situation->expected, mark->happened);
+            fprintf(out, "%-21s %s (%s)\n", situation->name, mark->shown, mark->happened);
         } else if (mark->verdict == WG_SKIPPED) {
             fprintf(out, "%-21s %s\n", situation->name, mark->happened);
         } else if (fails_as_without_faults(mark, marks)) {
@@ -130,8 +157,8 @@ json_t *kit_card_json(const struct kit_mark *marks, uint32_t count) {
     json_t *list = json_array();
     for (const struct kit_mark *mark = marks; mark < marks + count; mark++) {
         json_t *one = json_pack("{sssssssoso}", "name", mark->situation->name, "verdict",
-                                wg_verdict_name(mark->verdict), "expected",
-                                mark->situation->expected, "happened", wg_json_text(mark->happened),
+                                wg_verdict_name(mark->verdict), "expected", mark->shown,
+                                "happened", wg_json_text(mark->happened),
                                 "repeat", wg_json_text(mark->repeat));
         if (mark->violation != NULL) {
             json_object_update_new(

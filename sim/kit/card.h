@@ -12,6 +12,7 @@ struct kit_mark {
     const struct wg_run_result *run;
     enum wg_verdict verdict;                     /* SKIPPED: the situation did not come about */
     const struct wg_result_violation *violation; /* FAILED */
+    const char *shown;                           /* PASSED: the claim that was checked */
     char *happened;
     char *repeat; /* the line to paste; set by the caller, freed here */
 };

@@ -80,7 +80,8 @@ const struct kit_situation kit_situations[] = {
      .advice = "Sync files before you acknowledge.",
      .yaml = "faults:\n"
              "  - { at: 10s, fault: cluster.powerLoss, for: 2s }\n",
-     .proof = {RESTARTED}},
+     .proof = {RESTARTED},
+     .needs_simulated_sink = true},
     {.name = "failover",
      .expected = "goes on at another broker",
      .advice = "The next leader has the acknowledged position and metadata, and nothing of this "
@@ -107,6 +108,7 @@ const struct kit_situation kit_situations[] = {
      .proof = {FIRED("broker.pause")}},
     {.name = "re-delivery",
      .expected = "takes records again that it has acknowledged, and stores the same",
+     .without_duplicate_check = "takes records again that it has acknowledged",
      .advice = "Positions are kept in snapshots only. Upsert by partition and position, and put no "
                "time or counter into a document.",
      .yaml = "faults:\n"

@@ -18,6 +18,9 @@ struct kit_situation {
     const char *neighbour;
     json_t *(*records)(const struct wg_record_filter *filter);
     struct kit_proof proof;
+    /* What a pass shows unless the sink is seen to hold each record once; NULL = `expected`. */
+    const char *without_duplicate_check;
+    bool needs_simulated_sink; /* skipped with external storage, which a power loss cannot reach */
     bool checks_leaks;
     bool needs_service; /* played only if the exporter writes to a simulated one */
 };

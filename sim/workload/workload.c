@@ -97,6 +97,7 @@ void sim_workload_free(struct sim_workload *w) {
     workload_done_processes(w);
     workload_clients_done(w);
     workload_messages_done(w);
+    free(w->types);
     free(w->pollers);
     free(w->clients);
     free(w->requests);
@@ -129,14 +130,24 @@ static void on_deploy_timer(struct sim_workload *w, wg_partition_id p, wg_time n
     }
 }
 
-/* A worker that was refused for want of room did not hear whether there is a job. */
-static bool is_refused(const struct sim_workload *w) {
-    for (uint32_t i = 0; i < w->worker_count * (w->cluster->partitions + 1); i++) {
-        if (w->pollers[i].refused) {
-            return true;
+/* Whether each partition has told a worker that it has no job of any type, after the last timeout,
+ * timer and back-off was due. A worker that was refused for want of room has not heard it. */
+static bool found_no_job(const struct sim_workload *w) {
+    wg_time last_due = w->last_work + w->longest_timeout + w->longest_wait + w->longest_backoff;
+    for (wg_partition_id p = 1; p <= w->cluster->partitions; p++) {
+        bool is_empty = false;
+        for (uint32_t i = 0; i < w->worker_count; i++) {
+            const struct poller *poller = workload_poller(w, i, p);
+            if (poller->refused) {
+                return false;
+            }
+            is_empty = is_empty || poller->empty_since >= last_due + 2 * WG_SECOND;
+        }
+        if (!is_empty) {
+            return false;
         }
     }
-    return false;
+    return true;
 }
 
 /* Nothing came for longer than a job's timeout: nothing can come any more. */
@@ -144,7 +155,7 @@ static bool all_quiet(const struct sim_workload *w, wg_time now) {
     return w->quiesced && w->jobs_used == 0 && w->messages_used == 0 &&
            !workload_distributes(w, now) &&
            now - w->last_work >= QUIET_FOR(w) + w->longest_wait + w->longest_backoff &&
-           !is_refused(w); /* last: it looks at every worker */
+           found_no_job(w); /* last: it looks at every worker */
 }
 
 static void on_poll_timer(struct sim_workload *w, uint32_t slot, wg_time now) {
@@ -207,7 +218,8 @@ static void poll_answered(struct sim_workload *w, const struct request_slot *r,
     if (reply == NULL && !refused) {
         w->last_work = now; /* nobody said that there is none */
     }
-    poll_at(w, r->job, r->partition, now + (reply != NULL ? poller->delay : wait));
+    wg_time delay = poller->empty_polls > 0 ? NEXT_TYPE_DELAY : poller->delay;
+    poll_at(w, r->job, r->partition, now + (reply != NULL ? delay : wait));
     if (w->guide != NULL && reply != NULL) {
         workload_job_offered(w, r->partition, now);
     }
@@ -457,7 +469,8 @@ bool sim_workload_idle(const struct sim_workload *w) {
 bool sim_workload_lingers(const struct sim_workload *w, wg_time now) {
     wg_time beyond = now - w->last_work - QUIET_FOR(w);
     return w->quiesced && !w->stopped && w->jobs_used == 0 && w->messages_used == 0 &&
-           beyond >= 0 && beyond <= w->longest_wait + w->longest_backoff + 2 * LONG_POLL_DELAY;
+           ((beyond >= 0 && beyond <= w->longest_wait + w->longest_backoff + 2 * LONG_POLL_DELAY) ||
+            (w->restarted_at > 0 && now < w->restarted_at + QUIET_FOR(w) + 2 * LONG_POLL_DELAY));
 }
 
 struct sim_workload_counters sim_workload_counters(const struct sim_workload *w) {

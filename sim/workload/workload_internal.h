@@ -14,8 +14,8 @@
  * for a waiting worker, when there has been none for long. */
 #define POLL_DELAY_MOST (2 * WG_SECOND)
 #define LONG_POLL_DELAY (10 * WG_SECOND)
+#define NEXT_TYPE_DELAY (5 * WG_MS) /* after an empty poll, until all job types were tried */
 #define NO_SLOT UINT32_MAX
-#define JOB_TYPES_MAX 64u
 #define PROCESS_CHOICES_MAX 32u
 #define ERROR_CODES_MAX 32u
 #define RESULTS_MAX 16u
@@ -150,6 +150,9 @@ struct poller {
     bool polling;
     bool refused; /* its last poll was, RESOURCE_EXHAUSTED */
     wg_time at, delay;
+    uint32_t empty_polls; /* in the current round through the job types */
+    wg_time round_began;
+    wg_time empty_since; /* when the last round began that found no job of any type */
     wg_time down_until; /* it crashed */
 };
 
@@ -198,7 +201,7 @@ struct sim_workload {
     struct guide *guide; /* NULL unless a process is a general one */
     struct workload_process *processes;
     uint32_t process_count;
-    const char *types[JOB_TYPES_MAX]; /* of jobs, one worker for each */
+    const char **types; /* of jobs; each worker polls for all of them in turn */
     uint32_t type_count;
     const char *codes[ERROR_CODES_MAX]; /* of errors that processes catch */
     uint32_t code_count;
@@ -231,6 +234,7 @@ struct sim_workload {
     wg_time redeployed; /* when a new version was answered last */
     wg_time chaos_over; /* 0 = not yet */
     bool trickle, quiesced, stopped;
+    wg_time restarted_at; /* when the worker that crashed last is back */
     wg_time last_work; /* when something was there to do last */
     struct sim_workload_counters counters;
     uint8_t *scratch;

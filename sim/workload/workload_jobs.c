@@ -68,8 +68,8 @@ static void crash(struct sim_workload *w, uint32_t worker, wg_partition_id parti
             w->counters.lost_jobs++;
         }
     }
-    workload_poller(w, worker, partition)->down_until =
-        now + workload_workers(w, now)->restart_after;
+    w->restarted_at = now + workload_workers(w, now)->restart_after;
+    workload_poller(w, worker, partition)->down_until = w->restarted_at;
     w->last_work = now;
 }
 
@@ -130,13 +130,22 @@ uint32_t workload_job_add(struct sim_workload *w, enum request_purpose purpose,
     return slot;
 }
 
+/* A worker backs off only after a whole round through the job types has found nothing. With general
+ * processes it is told which type has a job, so a single poll is a round. */
 static void poll_again(struct sim_workload *w, struct poller *poller, bool found, wg_time now) {
     poller->type = (poller->type + 1) % w->type_count;
     if (found) {
         w->last_work = now;
         poller->delay = 20 * WG_MS;
+        poller->empty_polls = 0;
         return;
     }
+    poller->round_began = poller->empty_polls == 0 ? now : poller->round_began;
+    if (++poller->empty_polls < w->type_count && w->guide == NULL) {
+        return;
+    }
+    poller->empty_polls = 0;
+    poller->empty_since = poller->round_began;
     wg_time most = now - w->last_work > QUIET_FOR(w) ? LONG_POLL_DELAY : POLL_DELAY_MOST;
     poller->delay = poller->delay < 200 * WG_MS ? 200 * WG_MS : poller->delay * 2;
     poller->delay = poller->delay > most ? most : poller->delay;

@@ -92,7 +92,7 @@ static void note_step(void *ctx, const struct sim_process_step *step) {
 }
 
 static void note_type(struct sim_workload *w, const char *type) {
-    if (!is_known(w->types, w->type_count, type) && w->type_count < JOB_TYPES_MAX) {
+    if (!is_known(w->types, w->type_count, type)) {
         w->types[w->type_count++] = type;
     }
 }
@@ -246,6 +246,7 @@ static void use_all(struct sim_workload *w, const struct sim_process *processes,
 void workload_use_processes(struct sim_workload *w, const struct sim_process *processes,
                             uint32_t count, struct sim_choices *choices) {
     w->processes = workload_alloc((count + 1) * sizeof *w->processes);
+    w->types = workload_alloc((size_t)(count + 1) * WG_MODEL_ELEMENTS_MAX * sizeof *w->types);
     for (uint32_t i = 0; i < w->generator_count; i++) {
         const struct sim_workload_options *options = w->generators[i].options;
         use(w, processes, options->process);

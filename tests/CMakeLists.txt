@@ -75,6 +75,9 @@ if(NOT WG_SANITIZE)
   add_test(NAME backup_pace COMMAND Python3::Interpreter
                                     ${CMAKE_CURRENT_SOURCE_DIR}/integration/backup_pace.py $<TARGET_FILE:waggle>)
   set_tests_properties(backup_pace PROPERTIES TIMEOUT 120 LABELS integration)
+  add_test(NAME verdicts COMMAND Python3::Interpreter
+                                 ${CMAKE_CURRENT_SOURCE_DIR}/integration/verdicts_suite.py $<TARGET_FILE:waggle>)
+  set_tests_properties(verdicts PROPERTIES TIMEOUT 300 LABELS integration)
   add_test(NAME behaviour COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/behaviour_suite.py
                                   $<TARGET_FILE:waggle> ${PROJECT_SOURCE_DIR})
   set_tests_properties(behaviour PROPERTIES TIMEOUT 900 LABELS integration)

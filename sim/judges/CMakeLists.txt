@@ -33,6 +33,7 @@ wg_library(sim_judges
           models/replicas.c
           models/scopes.c
           models/sink_tally.c
+          models/stale_rows.c
           models/stored_backups.c
           models/subjects.c
           models/unannounced_snapshots.c

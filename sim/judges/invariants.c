@@ -10,13 +10,15 @@
 static const struct sim_invariant found_by_run[] = {
     {"liveness",
      "After warm-up, and again after everything has healed, every partition has a leader, all "
-     "replicas agree, all clients are done, and every exporter has everything durable in its sink "
+     "replicas agree, all clients are done, no job is left waiting for a worker, "
+     "and every exporter has everything durable in its sink "
      "and has acknowledged it: within 60 s and 5 min of virtual time. The message names who is "
      "waiting for what.",
      NULL,
      "engine; plugin if it was handed everything or blocks the others; configuration if exporters "
      "are still working off their backlog, if disks are full and the engine could not have made "
-     "room (docs/INVARIANTS.md says when), or if commits lag more than 5 s behind the load"},
+     "room (docs/INVARIANTS.md says when), if commits lag more than 5 s behind the load, or if "
+     "one exporter call takes longer than the run waits"},
     {"plugin-hang", "Every plugin call returns.", NULL, "plugin"},
     {"plugin-crash", "No plugin call ends its process.", NULL, "plugin"},
     {"plugin-memory",
@@ -33,13 +35,14 @@ static const struct sim_invariant found_by_run[] = {
      "once and as the log has it. An instance is archived whole or not at all, and a deleted "
      "process never shows as active again.",
      "The exporter `camunda` on a simulated search engine, within 3 minutes after all was "
-     "acknowledged. Not what retention has deleted, nor after the exporter was disabled or the "
-     "cluster restored.",
+     "acknowledged. Not what retention has deleted, instances that began before the exporter "
+     "was last enabled, or those whose records or keys a restore has taken back.",
      "plugin; configuration for a wrong index prefix; sink once that has lost something"},
     {"record-sequence",
      "The `sequence` of records rises by one within a partition and value type.",
      "Acknowledged records in a simulated search engine; gaps only while it has lost none and "
-     "retention has deleted none. Not after the exporter was disabled or the cluster restored.",
+     "retention has deleted none. Not where counters restart because the exporter was enabled "
+     "again, and not records that a restore has discarded.",
      "plugin"},
     {"fault-target",
      "Every fault of the scenario finds its target, and the event it waits for happens.", NULL,

@@ -16,6 +16,7 @@ struct sim_violation {
     wg_partition_id partition;
     int32_t exporter;      /* index or -1 */
     char message[400];     /* one sentence with the evidence */
+    bool stands_for_unlisted; /* it only counts further violations of its invariant */
 };
 
 /* A multi-instance body of a process; variables are empty where it has none. */
@@ -190,6 +191,11 @@ void sim_judges_request_lost(struct sim_judges *judges);
 /* A call of an exporter for that replica lasts until then. */
 void sim_judges_exporter_works(struct sim_judges *judges, wg_node_id node,
                                wg_partition_id partition, wg_time until);
+/* When the last exporter call on that broker ends that takes at least 30 s; 0 = there was none. */
+wg_time sim_judges_stalled_until(const struct sim_judges *judges, wg_node_id node);
+/* Jobs of that partition that no worker has activated, although workers polled 30 s after they
+ * became available. Not counted if the only process is the built-in one. */
+uint64_t sim_judges_abandoned_jobs(const struct sim_judges *judges, wg_partition_id partition);
 /* A job of that broker begins, and keeps its thread until then. Shorter ones need not be told. */
 #define SIM_LONG_JOB (100 * WG_MS)
 void sim_judges_long_job(struct sim_judges *judges, wg_node_id node, wg_time until);
@@ -207,6 +213,7 @@ struct sim_not_checked {
     const char *reason; /* a clause without a full stop: "the exporter was disabled" */
     uint64_t count;     /* how many times, such as once per record */
 };
+#define SIM_BUDGET_EXCEEDED "the scenario may exceed the fault budget"
 /* Adds `count` to the entry with this check, exporter and reason; a count of 0 adds no entry. Both
  * strings are borrowed for the life of the judges. */
 void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_t exporter,

@@ -75,6 +75,7 @@ static void tell_unkept(struct sim_judges *b) {
         violation->at = b->now;
         violation->partition = filed->partition;
         violation->exporter = filed->exporter;
+        violation->stands_for_unlisted = true;
         snprintf(violation->message, sizeof violation->message,
                  "%u further violations of this invariant are not listed",
                  filed->count - KEPT_PER_RULE);
@@ -352,6 +353,15 @@ void sim_judges_old_claim(struct sim_judges *judges, wg_time at, wg_node_id node
     judge_tell_old_claim(judges, node, claim);
 }
 
+/* These checkers report nothing when more replicas may fail than the cluster can survive. */
+static void note_exceeded_budget(struct sim_judges *b) {
+    static const enum judge_rule_number rules[] = {RULE_COMMITTED_DURABLE, RULE_COMMITTED_STABLE,
+                                                   RULE_DURABLE_LOG, RULE_EXPORT_AT_LEAST_ONCE};
+    for (size_t i = 0; b->setup->budget_exceeded && i < sizeof rules / sizeof rules[0]; i++) {
+        sim_judges_not_checked(b, judge_rules[rules[i]]->id, -1, SIM_BUDGET_EXCEEDED, 1);
+    }
+}
+
 void sim_judges_finish(struct sim_judges *judges, wg_time at) {
     if (judges->finished) {
         return;
@@ -361,6 +371,7 @@ void sim_judges_finish(struct sim_judges *judges, wg_time at) {
     judges->now = at;
     judge_tell_finish(judges);
     tell_unkept(judges);
+    note_exceeded_budget(judges);
 }
 
 /* --- answers --------------------------------------------------------------------------------- */

@@ -83,6 +83,18 @@ bool judge_map_remove(struct judge_map *map, uint64_t key) {
     return true;
 }
 
+bool judge_map_next(const struct judge_map *map, uint32_t *at, uint64_t *ret_key,
+                    uint64_t *ret_value) {
+    for (; *at < map->cap; ++*at) {
+        if (map->used[*at]) {
+            *ret_key = map->slots[2 * (size_t)*at];
+            *ret_value = map->slots[2 * (size_t)(*at)++ + 1];
+            return true;
+        }
+    }
+    return false;
+}
+
 void judge_map_free(struct judge_map *map) {
     free(map->slots);
     free(map->used);

@@ -1,4 +1,4 @@
-/* Two small dictionaries of the judges. Neither is ever iterated in hash order. */
+/* Two small dictionaries of the judges. Hash order never decides anything. */
 #ifndef SIM_JUDGES_LOOKUP_H
 #define SIM_JUDGES_LOOKUP_H
 
@@ -14,6 +14,9 @@ struct judge_map {
 void judge_map_put(struct judge_map *map, uint64_t key, uint64_t value);
 bool judge_map_get(const struct judge_map *map, uint64_t key, uint64_t *ret_value);
 bool judge_map_remove(struct judge_map *map, uint64_t key);
+/* Visits the entries, from *at = 0, in an order that must decide nothing. False after the last. */
+bool judge_map_next(const struct judge_map *map, uint32_t *at, uint64_t *ret_key,
+                    uint64_t *ret_value);
 void judge_map_free(struct judge_map *map);
 
 /* Terms and what was first seen in each, in term order; nearly always appended at the end. 16 bytes

@@ -168,6 +168,18 @@ static bool not_exported(const struct sim_cluster *c, wg_partition_id p,
     return false;
 }
 
+static bool has_abandoned_jobs(const struct sim_cluster *c, wg_partition_id p,
+                               struct sim_wait_reason *why) {
+    uint64_t jobs = sim_judges_abandoned_jobs(c->judges, p);
+    if (jobs > 0) {
+        *why = (struct sim_wait_reason){.blame = SIM_BLAME_ENGINE, .partition = p, .exporter = -1};
+        snprintf(why->text, sizeof why->text,
+                 "%llu job(s) of partition %u were not given to the workers that polled for them",
+                 (unsigned long long)jobs, p);
+    }
+    return jobs > 0;
+}
+
 bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *why) {
     *why = (struct sim_wait_reason){.blame = SIM_BLAME_ENGINE, .exporter = -1};
     if (sim_cluster_is_unsettled(c, why)) {
@@ -187,7 +199,8 @@ bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *
         return true;
     }
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
-        if (replicas_differ(c, p, why) || not_exported(c, p, why)) {
+        if (replicas_differ(c, p, why) || not_exported(c, p, why) ||
+            has_abandoned_jobs(c, p, why)) {
             return true;
         }
     }
@@ -297,9 +310,23 @@ struct excuse {
     char story[240]; /* empty = nothing */
     bool slow;       /* exporters get on, but slower than their load */
     bool unfit;      /* its disks are too small or too slow */
+    bool stalled;    /* an exporter call outlasts the wait, or has only just ended */
     bool held;       /* a disk is full because of an exporter */
     struct sim_log_holder holder;
 };
+
+static bool is_stalled(const struct sim_cluster *c, wg_partition_id p, char *story, size_t size) {
+    const struct wg_partition_options *o = &c->partitions[p - 1];
+    for (uint32_t m = 0; m < o->member_count; m++) {
+        wg_time until = sim_judges_stalled_until(c->judges, o->members[m]);
+        if (until > c->now - 2 * BACKLOG_LOOK) {
+            snprintf(story, size, "a slow exporter call blocks broker %u until %lld s into the run",
+                     o->members[m], (long long)((until - c->t0) / WG_SECOND));
+            return true;
+        }
+    }
+    return false;
+}
 
 static struct excuse excuse_of(const struct sim_cluster *c, wg_partition_id p, bool slow) {
     struct excuse excuse = {.slow = slow};
@@ -307,6 +334,8 @@ static struct excuse excuse_of(const struct sim_cluster *c, wg_partition_id p, b
     bool full = sim_overload_is_full(c, p, story, sizeof excuse.story);
     excuse.held = full && sim_overload_is_held(c, p, story, sizeof excuse.story, &excuse.holder);
     excuse.unfit = !excuse.held && (full || sim_overload_is_slow(c, p, story, sizeof excuse.story));
+    excuse.stalled = !excuse.held && !excuse.unfit && sim_judges_refuser(c->judges, p) < 0 &&
+                     is_stalled(c, p, story, sizeof excuse.story);
     return excuse;
 }
 
@@ -318,7 +347,7 @@ static void find_excuse(struct sim_cluster *c, struct sim_wait_reason *why,
     bool found = false;
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         struct excuse excuse = excuse_of(c, p, patience->partitions[p - 1].shrinks);
-        if (excuse.slow || excuse.unfit || excuse.held) {
+        if (excuse.slow || excuse.unfit || excuse.stalled || excuse.held) {
             sim_judges_excuse_backlog(c->judges, p,
                                       excuse.held ? excuse.holder.blame : SIM_BLAME_CONFIGURATION);
         }
@@ -333,7 +362,8 @@ static void find_excuse(struct sim_cluster *c, struct sim_wait_reason *why,
             why->blame = excuse.holder.blame;
             why->exporter = excuse.holder.exporter;
             found = true;
-        } else if ((excuse.slow && why->exporter >= 0) || (excuse.unfit && !blameless)) {
+        } else if (((excuse.slow || excuse.stalled) && why->exporter >= 0) ||
+                   ((excuse.unfit || excuse.stalled) && !blameless)) {
             why->blame = SIM_BLAME_CONFIGURATION;
             found = true;
         }

@@ -7,6 +7,7 @@
 #include "sim/operator/operator.h"
 #include "sim/run/expectations.h"
 #include "sim/run/refusals.h"
+#include "sim/run/repeats.h"
 #include "sim/scenario/verdict_rules.h"
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
@@ -352,6 +353,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
         r->stopped = copy_text(c->until.reached); /* expectations are about whole runs */
     }
     sim_tolerations_check(c, r);
+    sim_tolerate_repeats(c->judges, r);
     for (uint32_t i = judged; i < r->violation_count; i++) {
         r->violations[i].at_ns = c->now - c->t0; /* what is missing is missing at the end */
     }

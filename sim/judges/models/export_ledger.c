@@ -39,6 +39,7 @@ void judge_ledger_free(struct judge_ledger *ledger) {
     judge_bits_free(&ledger->passed_over);
     judge_bits_free(&ledger->owed);
     judge_tally_free(&ledger->tally);
+    judge_deque_free(&ledger->stale_rows.positions);
     for (uint32_t i = 0; i < ledger->brokers; i++) {
         judge_bits_free(&ledger->slots[i].offered);
     }
@@ -74,6 +75,8 @@ void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t ex
         wg_position kept = last + 1 > ledger->first_digest ? last + 1 - ledger->first_digest : 0;
         judge_deque_pop_back(&ledger->digests, ledger->digests.count - (uint32_t)kept);
     }
+    judge_bits_cut(&ledger->owed, (uint64_t)last + 1);
+    judge_stale_rows_restored(&ledger->stale_rows, last);
     judge_holdings_cut(&ledger->holdings, last);
     judge_tally_log_restored(&ledger->tally, last, ledger->repeats.delivered);
     ledger->repeats.restored = true;

@@ -20,6 +20,7 @@
 #include "sim/judges/models/holdings.h"
 #include "sim/judges/models/repeat_causes.h"
 #include "sim/judges/models/sink_tally.h"
+#include "sim/judges/models/stale_rows.h"
 
 #define JUDGE_NO_INSTANCE UINT64_MAX
 
@@ -68,6 +69,7 @@ struct judge_ledger {
     /* If its own storage is told: acknowledged by an instance that had been handed them, so that
      * the storage must have them whoever dies. Never forgotten. */
     struct judge_bits owed;
+    struct judge_stale_rows stale_rows;
     struct judge_bits vouched; /* acknowledged by who vouched for it, and not durable then */
     wg_position ahead_from, ahead_to; /* the same of records that were not committed then; 0 = none */
     wg_position unsound; /* the first such record of the last acknowledgement, 0 = none */

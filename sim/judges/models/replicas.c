@@ -39,12 +39,23 @@ static void on_partition_failed(struct sim_judges *b, wg_node_id node,
     judge_replica(b, node, claim->partition)->given_up = true;
 }
 
+static void update_stall(struct sim_judges *b) {
+    b->calm.stalled_until = 0;
+    for (wg_node_id node = 0; node < b->setup->brokers; node++) {
+        if (b->brokers[node].stalled_until > b->calm.stalled_until) {
+            b->calm.stalled_until = b->brokers[node].stalled_until;
+        }
+    }
+}
+
 void judge_replica_end(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->node >= b->setup->brokers) {
         return;
     }
     struct judge_broker *broker = &b->brokers[fact->node];
     broker->up = false;
+    broker->long_call_ends = broker->stalled_until = 0;
+    update_stall(b);
     broker->last_end = (uint32_t)fact->b;
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         struct judge_replica *replica = judge_replica(b, fact->node, p);
@@ -138,9 +149,23 @@ void judge_replica_claim(struct sim_judges *b, wg_node_id node, const struct wg_
     }
 }
 
+#define STALLING_CALL (30 * WG_SECOND)
+
 void sim_judges_exporter_works(struct sim_judges *judges, wg_node_id node,
                                wg_partition_id partition, wg_time until) {
     judge_replica(judges, node, partition)->exporter_works = until;
+    if (until - judges->now >= JUDGE_LONG_CALL) {
+        struct judge_broker *broker = &judges->brokers[node];
+        broker->long_call_ends = until > broker->long_call_ends ? until : broker->long_call_ends;
+        if (until - judges->now >= STALLING_CALL && until > broker->stalled_until) {
+            broker->stalled_until = until;
+            update_stall(judges);
+        }
+    }
+}
+
+wg_time sim_judges_stalled_until(const struct sim_judges *judges, wg_node_id node) {
+    return judges->brokers[node].stalled_until;
 }
 
 static void on_old_position(struct sim_judges *b, const struct wg_claim *claim) {

@@ -50,6 +50,9 @@ struct judge_replica {
 
 struct judge_broker {
     bool up;
+    /* When the last exporter call of this process ends that takes JUDGE_LONG_CALL, and 30 s. A call
+     * is observed at its start, and takes effect at its end. */
+    wg_time long_call_ends, stalled_until;
     uint64_t incarnation;
     wg_time started_at;
     uint32_t last_end; /* enum sim_end */

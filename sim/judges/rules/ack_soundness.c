@@ -72,7 +72,10 @@ static void on_storage(struct sim_judges *b, const struct sim_fact *fact) {
     wg_position last = judge_canon(b, fact->partition)->last_position, first = 0;
     judge_weigh(b, RULE_ACK_SOUNDNESS);
     ledger->stats.stored = fact->b;
-    ledger->stats.stored_again = count_again(fact);
+    if (b->setup->restores) {
+        judge_stale_rows_listed(&ledger->stale_rows, entries, fact->b, last);
+    }
+    ledger->stats.stored_again = count_again(fact) - judge_stale_rows_distinct(&ledger->stale_rows);
     uint64_t lost = count_lost(ledger, fact, last, &first);
     if (lost != 0) {
         judge_violate(b, RULE_ACK_SOUNDNESS, SIM_BLAME_PLUGIN, fact->partition, (int32_t)exporter,
@@ -81,12 +84,24 @@ static void on_storage(struct sim_judges *b, const struct sim_fact *fact) {
                       (long long)ledger->max_ack, (long long)first, (unsigned long long)lost);
     }
     wg_position highest = fact->b == 0 ? 0 : entries[fact->b - 1].position;
-    if (highest > last && !b->setup->restores) {
+    if (highest > last && ledger->restored == 0) {
         judge_violate(b, RULE_ACK_SOUNDNESS, SIM_BLAME_CONFIGURATION, fact->partition,
                       (int32_t)exporter,
                       "the storage of exporter %s holds record %lld, but there are only %lld: was "
                       "it empty at the start of the run?", judge_exporter_id(b, exporter),
                       (long long)highest, (long long)last);
+    }
+}
+
+static void on_finish(struct sim_judges *b) {
+    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+        for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
+            const struct judge_ledger *ledger = judge_ledger(b, p, e);
+            sim_judges_not_checked(b, judge_ack_soundness_rule.id, (int32_t)e,
+                                   "positions were reused after a restore, and sink.contents "
+                                   "cannot tell a new record from the discarded one",
+                                   judge_stale_rows_undecided(&ledger->stale_rows, &ledger->owed));
+        }
     }
 }
 
@@ -99,9 +114,11 @@ const struct judge_rule judge_ack_soundness_rule = {
         "Every acknowledgement. Records that the exporter itself has skipped need not be in its "
         "sink; those that the engine skipped are a matter for export-at-least-once. Of an exporter "
         "with storage of its own nobody sees whether it keeps what it accepts, unless "
-        "`sink: { contents }` tells it.",
+        "`sink: { contents }` tells it. After a restore, a reused position is checked only if "
+        "its number of rows has changed.",
     .blame = "plugin; configuration for a storage that was not empty at the start",
     .on = {.fact[SIM_FACT_PLUGIN_ACK] = on_ack,
            .unsound = on_unsound,
-           .fact[SIM_FACT_STORAGE] = on_storage},
+           .fact[SIM_FACT_STORAGE] = on_storage,
+           .finish = on_finish},
 };

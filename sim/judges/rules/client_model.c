@@ -51,6 +51,8 @@ struct client_model {
     struct judge_map instances; /* open ones -> INSTANCE_JOB_DONE + ONE_OPEN * jobs and timers */
     struct judge_map jobs;      /* open ones, timers too -> instance */
     struct judge_map banned;    /* instances */
+    struct judge_map available; /* jobs that wait for a worker -> since when */
+    wg_time polled_at;          /* when a worker's poll was last committed */
     uint64_t creations, created;
     uint64_t stuck;             /* open instances that wait for nothing */
     wg_position last_followed; /* highest command with a committed outcome */
@@ -64,6 +66,7 @@ static void release(void *state) {
     judge_map_free(&model->instances);
     judge_map_free(&model->jobs);
     judge_map_free(&model->banned);
+    judge_map_free(&model->available);
 }
 
 static struct client_model *model_of(const struct sim_judges *b, wg_partition_id p) {
@@ -416,6 +419,46 @@ static void on_record(struct sim_judges *b, wg_partition_id p,
     }
 }
 
+/* --- jobs that wait for a worker ------------------------------------------------------------- */
+
+#define ABANDONED_AFTER (30 * WG_SECOND)
+
+static void follow_jobs(const struct sim_judges *b, struct client_model *model,
+                        const struct judge_entry *entry, const struct judge_record *record) {
+    if (record->value_type == WG_VT_JOB_BATCH) {
+        model->polled_at = b->now;
+        for (uint32_t j = 0; j < record->jobs; j++) {
+            judge_map_remove(&model->available, (uint64_t)entry->jobs[record->first_job + j]);
+        }
+    } else if (record->value_type == WG_VT_INCIDENT) { /* the job is too large to activate */
+        judge_map_remove(&model->available, (uint64_t)record->job);
+    } else if (record->value_type != WG_VT_JOB || record->intent == WG_JOB_RETRIES_UPDATED) {
+        return;
+    } else if (record->intent == WG_JOB_CREATED || record->intent == WG_JOB_TIMED_OUT) {
+        judge_map_put(&model->available, (uint64_t)record->key, (uint64_t)b->now);
+    } else {
+        judge_map_remove(&model->available, (uint64_t)record->key);
+    }
+}
+
+static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+    for (uint32_t i = 0; !b->setup->only_one_task && i < entry->count; i++) {
+        if (entry->records[i].record_type == WG_EVENT) {
+            follow_jobs(b, model_of(b, p), entry, &entry->records[i]);
+        }
+    }
+}
+
+uint64_t sim_judges_abandoned_jobs(const struct sim_judges *judges, wg_partition_id partition) {
+    const struct client_model *model = model_of(judges, partition);
+    uint64_t count = 0, job, since, instance;
+    for (uint32_t at = 0; judge_map_next(&model->available, &at, &job, &since);) {
+        count += (wg_time)since + ABANDONED_AFTER <= model->polled_at &&
+                 judge_map_get(&model->jobs, job, &instance) && !is_banned(model, instance);
+    }
+    return count;
+}
+
 /* --- the end --------------------------------------------------------------------------------- */
 
 static void finish_partition(struct sim_judges *b, wg_partition_id p) {
@@ -467,5 +510,6 @@ const struct judge_rule judge_client_model_rule = {
            .fact[SIM_FACT_REPLY] = on_reply,
            .fact[SIM_FACT_REQUEST_TIMEOUT] = on_timeout,
            .record = on_record,
+           .entry = on_entry,
            .finish = on_finish},
 };

@@ -24,11 +24,12 @@ struct claimed {
     bool told;
 };
 
-/* Whether the leader's director has begun another job since then, or nobody has been called for
- * longer than a call lasts. What a call acknowledges counts when its job ends. */
+/* Whether the leader's director has begun another job since then, or has been idle for a minute.
+ * What a call acknowledges counts when its job ends, and a long call of any partition may hold the
+ * thread that the job needs. */
 static bool has_gone_on(const struct sim_judges *b, wg_partition_id p, wg_node_id leader,
                         wg_time since) {
-    wg_time begun = 0, last = 0;
+    wg_time begun = 0, last = b->brokers[leader].long_call_ends;
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
         const struct judge_ledger *ledger = judge_ledger(b, p, e);
         wg_time own = ledger->slots[leader].called;
@@ -126,7 +127,7 @@ const struct judge_rule judge_position_progress_rule = {
         "behind that, within 10 s.",
     .scope =
         "Every exporter on the leader, while exporting is not paused and no exporter fails or "
-        "hangs.",
+        "hangs. An acknowledgement takes effect when its call ends.",
     .copies = JUDGE_PER_STREAM,
     .bytes = sizeof(struct claimed),
     .on = {.fact[SIM_FACT_MESSAGE_DELIVERED] = on_fact,

@@ -1,0 +1,29 @@
+/* Rows in an exporter's external storage that belong to a log which a restore has discarded.
+ *
+ * `sink.contents` lists positions only, and the new log uses the discarded positions again. A row at
+ * such a position proves that the new record is stored only if the number of rows there has grown.
+ * Memory: 12 bytes per position, in scenarios that restore. */
+#ifndef SIM_JUDGES_MODELS_STALE_ROWS_H
+#define SIM_JUDGES_MODELS_STALE_ROWS_H
+
+#include "sim/judges/grow.h"
+#include "sim/world/facts.h"
+
+/* Of one exporter and partition. All-zero is empty. */
+struct judge_stale_rows {
+    struct judge_deque positions; /* from position 1 */
+};
+
+/* The storage was listed; `entries` are sorted. Rows after position `last` are not followed unless
+ * they were before. */
+void judge_stale_rows_listed(struct judge_stale_rows *rows, const struct sim_stored *entries,
+                             uint64_t count, wg_position last);
+/* The rows that were last listed after position `last` are stale from now on. */
+void judge_stale_rows_restored(struct judge_stale_rows *rows, wg_position last);
+/* Rows that repeat a position but are of another log, and therefore no duplicates. */
+uint64_t judge_stale_rows_distinct(const struct judge_stale_rows *rows);
+/* Positions in `owed` whose rows may all be stale. */
+uint64_t judge_stale_rows_undecided(const struct judge_stale_rows *rows,
+                                    const struct judge_bits *owed);
+
+#endif

@@ -44,7 +44,8 @@ void sim_numbering_opened(struct sim_services *services, const struct sim_fact *
     struct sim_writer *writer = sim_writer_of(services, exporter, fact->partition);
     if (judge_enabled_changed(judges, fact->partition, exporter)) {
         uint64_t version = judge_enabled_on(judges, fact->node, fact->partition, exporter)->version;
-        bool restarts = judge_ledger(judges, fact->partition, exporter)->slots[fact->node].start < 0;
+        bool restarts =
+            judge_ledger(judges, fact->partition, exporter)->slots[fact->node].start < 0;
         if (restarts || version != writer->version || !writer->has_one_origin) {
             writer->has_one_origin = restarts && version > writer->version;
             writer->version = version > writer->version ? version : writer->version;

@@ -211,9 +211,12 @@ static void poll_answered(struct sim_workload *w, const struct request_slot *r,
     struct poller *poller = workload_poller(w, r->job, r->partition);
     poller->polling = false;
     poller->refused = refused;
-    if (reply != NULL && reply->record_type == WG_EVENT && reply->value != NULL) {
+    if (reply != NULL) {
+        bool has_jobs = reply->record_type == WG_EVENT && reply->value != NULL;
         workload_jobs_activated(w, r->job, r->partition,
-                                (struct wg_bytes){reply->value->bytes, reply->value->len}, now);
+                                has_jobs ? (struct wg_bytes){reply->value->bytes, reply->value->len}
+                                         : wg_bytes_str(""),
+                                now);
     }
     if (reply == NULL && !refused) {
         w->last_work = now; /* nobody said that there is none */

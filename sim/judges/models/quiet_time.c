@@ -39,7 +39,6 @@ wg_time judge_calm_since(const struct sim_judges *b, wg_partition_id p) {
         return WG_TIME_NEVER;
     }
     wg_time own = b->calm.partitions[p - 1];
-    own = own > b->calm.stalled_until ? own : b->calm.stalled_until;
     return own > b->calm.since ? own : b->calm.since;
 }
 

@@ -31,8 +31,6 @@ struct judge_calm_broker {
 struct judge_calm {
     wg_time since;   /* all partitions */
     uint32_t faults; /* begun and not ended */
-    /* The latest `stalled_until` of any broker. Such a call holds up snapshots and role changes. */
-    wg_time stalled_until;
     wg_time *partitions;             /* by partition - 1: anything */
     wg_time *elections;              /* same: a change of role, a lost install message */
     struct judge_calm_broker *brokers;

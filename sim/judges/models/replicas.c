@@ -39,15 +39,6 @@ static void on_partition_failed(struct sim_judges *b, wg_node_id node,
     judge_replica(b, node, claim->partition)->given_up = true;
 }
 
-static void update_stall(struct sim_judges *b) {
-    b->calm.stalled_until = 0;
-    for (wg_node_id node = 0; node < b->setup->brokers; node++) {
-        if (b->brokers[node].stalled_until > b->calm.stalled_until) {
-            b->calm.stalled_until = b->brokers[node].stalled_until;
-        }
-    }
-}
-
 void judge_replica_end(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->node >= b->setup->brokers) {
         return;
@@ -55,7 +46,6 @@ void judge_replica_end(struct sim_judges *b, const struct sim_fact *fact) {
     struct judge_broker *broker = &b->brokers[fact->node];
     broker->up = false;
     broker->long_call_ends = broker->stalled_until = 0;
-    update_stall(b);
     broker->last_end = (uint32_t)fact->b;
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         struct judge_replica *replica = judge_replica(b, fact->node, p);
@@ -159,7 +149,6 @@ void sim_judges_exporter_works(struct sim_judges *judges, wg_node_id node,
         broker->long_call_ends = until > broker->long_call_ends ? until : broker->long_call_ends;
         if (until - judges->now >= STALLING_CALL && until > broker->stalled_until) {
             broker->stalled_until = until;
-            update_stall(judges);
         }
     }
 }

@@ -1,7 +1,7 @@
 /* Rows in an exporter's external storage that belong to a log which a restore has discarded.
  *
- * `sink.contents` lists positions only, and the new log uses the discarded positions again. A row at
- * such a position proves that the new record is stored only if the number of rows there has grown.
+ * `sink.contents` lists positions only, and the new log uses the discarded positions again. A row
+ * there proves that the new record is stored only if the number of rows has grown.
  * Memory: 12 bytes per position, in scenarios that restore. */
 #ifndef SIM_JUDGES_MODELS_STALE_ROWS_H
 #define SIM_JUDGES_MODELS_STALE_ROWS_H

@@ -64,6 +64,12 @@ static bool waits_for_exporter(const struct sim_judges *b, wg_node_id leader, wg
     return replica->processing_term != replica->term && replica->exporter_works >= made;
 }
 
+/* A former leader answers nothing until the last call of its exporters has ended. */
+static bool is_still_closing(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                             wg_time made) {
+    return judge_replica(b, node, p)->exporter_works >= made;
+}
+
 /* Whether the partition could have answered everything that was asked since `made`. */
 static bool is_able(const struct sim_judges *b, wg_partition_id p, wg_time made) {
     wg_node_id leader = judge_leader(b, p);
@@ -71,7 +77,8 @@ static bool is_able(const struct sim_judges *b, wg_partition_id p, wg_time made)
     const struct wg_partition_options *members = judge_members(b, p);
     for (uint32_t i = 0; i < members->member_count; i++) {
         wg_node_id node = members->members[i];
-        if (node >= b->setup->brokers || b->calm.brokers[node].space != 0) {
+        if (node >= b->setup->brokers || b->calm.brokers[node].space != 0 ||
+            (node != leader && is_still_closing(b, node, p, made))) {
             return false;
         }
     }

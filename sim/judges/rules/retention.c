@@ -77,12 +77,24 @@ static void note_behind(const struct sim_judges *b, wg_partition_id p, struct re
     }
 }
 
+/* Snapshots and the distribution of positions wait for an exporter call that holds their thread. */
+static bool was_stalled(const struct sim_judges *b, wg_partition_id p, wg_time since) {
+    for (uint32_t i = 0; i < judge_members(b, p)->member_count; i++) {
+        wg_node_id node = judge_members(b, p)->members[i];
+        if (node < b->setup->brokers && b->brokers[node].stalled_until > since) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void look(struct sim_judges *b, wg_partition_id p, struct retention *r) {
     const struct judge_finished_sample *sample = judge_finished_due(b, p);
     wg_time calm = judge_calm_since(b, p), busy_since = b->finished_logs[p - 1].busy_since;
     calm = calm > busy_since ? calm : busy_since;
     calm = calm > judge_pace_late(b, p) ? calm : judge_pace_late(b, p);
-    if (sample == NULL || sample->index == 0 || calm > sample->at) {
+    if (sample == NULL || sample->index == 0 || calm > sample->at ||
+        was_stalled(b, p, sample->at)) {
         return;
     }
     for (uint32_t i = 0; i < judge_members(b, p)->member_count; i++) {
@@ -115,7 +127,8 @@ const struct judge_rule judge_retention_rule = {
         "last 100 of those entries, and the segment in which they begin, may remain.",
     .scope =
         "Every replica, if nothing has disturbed the partition for that long and commits keep up "
-        "with the load. Disabled exporters hold nothing back; a backup does while it is taken.",
+        "with the load. Disabled exporters hold nothing back; a backup does while it is taken, and "
+        "so does an exporter call of 30 s or more.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct retention),
     .on = {.entry = on_entry},

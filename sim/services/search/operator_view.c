@@ -6,7 +6,6 @@
  * Not judged: cases with records that are not acknowledged or not owed, those that a restore has
  * disturbed, and finished instances whose archive retention has deleted. */
 #include "exporters/common/dates.h"
-#include "sim/judges/judge.h"
 #include "sim/services/search/judges.h"
 #include "sim/services/search/query.h"
 #include "sim/services/search/truth.h"

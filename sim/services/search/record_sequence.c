@@ -2,7 +2,6 @@
  * whose number they have had, and wait at a gap. Only acknowledged records are judged, for others
  * may be missing still; and gaps only while nothing has left the search engine.
  * Documents of records that a restore has discarded are left out. */
-#include "sim/judges/judge.h"
 #include "sim/services/search/judges.h"
 #include "sim/services/search/sort.h"
 

@@ -1,6 +1,7 @@
 /* Marks each situation. One that did not come about is skipped, never passed. */
 #include "sim/kit/card.h"
 
+#include "reports/figures.h"
 #include "reports/logs.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
@@ -27,8 +28,9 @@ static uint64_t times_met(const struct kit_mark *mark, const struct kit_target *
 
 /* Of the exporter under test, over all partitions. */
 struct totals {
-    uint64_t delivered, duplicates, stored_twice;
-    bool is_external, is_unseen; /* its storage */
+    uint64_t delivered, duplicates;
+    struct wg_figure stored_twice;
+    bool is_external; /* its storage */
 };
 
 static struct totals totals_of(const struct wg_run_result *run, const struct kit_target *target) {
@@ -38,11 +40,10 @@ static struct totals totals_of(const struct wg_run_result *run, const struct kit
         if (strcmp(row->exporter, target->exporter->id) == 0) {
             totals.delivered += row->delivered;
             totals.duplicates += row->duplicates;
-            totals.stored_twice += row->stored_again;
             totals.is_external = totals.is_external || row->sink != WG_SINK_SIMULATED;
-            totals.is_unseen = totals.is_unseen || row->sink == WG_SINK_UNSEEN;
         }
     }
+    totals.stored_twice = wg_run_figures(run, target->exporter->id).of[WG_FIGURE_STORED_TWICE];
     return totals;
 }
 
@@ -50,7 +51,7 @@ static enum wg_verdict weigh_clean_run(struct kit_mark *mark, const struct kit_t
                                        FILE *out) {
     struct totals totals = totals_of(mark->run, target);
     uint64_t delivered = totals.delivered, duplicates = totals.duplicates;
-    if ((totals.stored_twice > 0 || totals.is_unseen) &&
+    if ((totals.stored_twice.value > 0 || !totals.stored_twice.known) &&
         mark->situation->without_duplicate_check != NULL) {
         mark->shown = mark->situation->without_duplicate_check;
     }
@@ -68,8 +69,8 @@ static enum wg_verdict weigh_clean_run(struct kit_mark *mark, const struct kit_t
         return WG_PASSED;
     } else {
         fprintf(out, "%" PRIu64 " records, %" PRIu64 " again", delivered - duplicates, duplicates);
-        if (totals.stored_twice > 0) {
-            fprintf(out, ", %" PRIu64 " stored twice", totals.stored_twice);
+        if (totals.stored_twice.value > 0) {
+            fprintf(out, ", %" PRIu64 " stored twice", totals.stored_twice.value);
         }
         return WG_PASSED;
     }

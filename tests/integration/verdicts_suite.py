@@ -155,7 +155,8 @@ class ChecksResume(Case):
             + load("40s")
             + "services: [{ id: es, type: search }]\n"
             + "exporters: [{ id: records, type: camunda, sink: { service: es } }]\n"
-            + f"expect: [{{ that: service, service: es, figure: comparedWithLog, min: {compared} }}]\n"
+            + "expect: [{ that: service, service: es,"
+            + f" figure: comparedWithLog, min: {compared} }}]\n"
             + more
         )
         self.assertEqual(failures(run), set())
@@ -242,7 +243,9 @@ class Repeats(Case):
 
 
 def model(elements, flows):
-    arrows = "".join(f'<sequenceFlow id="{a}-{b}" sourceRef="{a}" targetRef="{b}"/>' for a, b in flows)
+    arrows = "".join(
+        f'<sequenceFlow id="{a}-{b}" sourceRef="{a}" targetRef="{b}"/>' for a, b in flows
+    )
     return (
         '<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id="d"'
         ' xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" targetNamespace="urn:example">'

@@ -114,14 +114,26 @@ static struct wg_curve held_by(const struct wg_run_view *view, const json_t *rep
     return held;
 }
 
-static void put_logs_heading(const struct wg_run_view *view, const json_t *replicas) {
+/* The curves are sampled; the result has the exact peak. */
+static uint64_t peak_of(const struct wg_run_result *run, int64_t partition) {
+    uint64_t peak = 0;
+    for (uint32_t i = 0; i < run->retention_count; i++) {
+        const struct wg_result_retention *log = &run->retention[i];
+        peak = log->partition == partition && log->log_bytes_peak > peak ? log->log_bytes_peak
+                                                                         : peak;
+    }
+    return peak;
+}
+
+static void put_logs_heading(const struct wg_run_view *view, const json_t *replicas,
+                             int64_t partition) {
     const json_t *replica = wg_view_highest(view, replicas, "held_kib");
     struct wg_curve held = wg_view_curve(view, replica, "held_kib");
     struct wg_curve holders = wg_view_curve(view, replica, "holder");
     double holder = holders.values[wg_curve_peak(&held)];
     double used = scale_of(view, replicas, "used_kib").high;
     wg_html(view->out, "<h3>The log grew to %s, of which entries used %s. ",
-            size(scale_of(view, replicas, "allocated_kib").high).text, size(used).text);
+            wg_size(peak_of(view->run, partition)).text, size(used).text);
     if (replica == NULL || holder > view->summary.exporter_count) {
         fputs("No exporter was late.</h3>\n", view->out);
         return;
@@ -176,12 +188,12 @@ static void put_holds(const struct wg_run_view *view, const json_t *replica, uin
     }
 }
 
-static void put_logs(const struct wg_run_view *view, const json_t *replicas) {
+static void put_logs(const struct wg_run_view *view, const json_t *replicas, int64_t partition) {
     struct wg_scale whole = scale_of(view, replicas, "allocated_kib");
     struct wg_scale scale = scale_of(view, replicas, "used_kib");
     bool segments = whole.high <= 3 * scale.high; /* large ones would flatten all that is in them */
     scale = segments ? whole : scale;
-    put_logs_heading(view, replicas);
+    put_logs_heading(view, replicas, partition);
     put_logs_key(view, replicas, segments);
     for (uint32_t r = 0; r < json_array_size(replicas); r++) {
         const json_t *replica = json_array_get(replicas, r);
@@ -312,6 +324,6 @@ void wg_run_effects(const struct wg_run_view *view, const json_t *partition) {
     for (size_t e = 0; e < json_array_size(exporters); e++) {
         put_unstored(view, json_array_get(exporters, e));
     }
-    put_logs(view, json_object_get(partition, "replicas"));
+    put_logs(view, json_object_get(partition, "replicas"), wg_int_field(partition, "partition"));
     put_repeats(view, wg_int_field(partition, "partition"), json_array_size(exporters));
 }

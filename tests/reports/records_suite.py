@@ -294,6 +294,19 @@ class Records(Case):
             line = f"record-sequence for exporter mine, {3 * seeds} times in {seeds} run"
             self.assertIn(line, words(self.page(self.text("r.html"))))
 
+    def test_a_disabled_exporter_qualifies_a_pass(self):
+        exporters = [{"id": name, "type": "recorder"} for name in ("mine", "other")]
+        steps = [{"at": "2s", "do": "disableExporter", "exporter": "mine"}]
+        said = self.play({"workload": LOAD, "exporters": exporters, "steps": steps}, codes=(0,))
+        junit = ElementTree.parse(self.folder / "r.junit").findtext(".//system-out")
+        for text in (said, junit, self.text("r.md"), self.text("r.html")):
+            self.assertIn("export-at-least-once for exporter mine, 1 time in 1 run", text)
+        for headline in (self.headline(), self.text("r.md").splitlines()[0]):
+            self.assertIn("export-at-least-once was not fully checked", headline)
+        results = self.read_json("r.json")
+        for part in (results["runs"][0], results["summary"][0]):
+            self.assertEqual([entry["exporter"] for entry in part["not_checked"]], ["mine"])
+
     def test_results_of_an_earlier_version_claim_no_zero(self):
         results = json.loads((STORED / "results.json").read_text())
         passed = results["runs"][0] | {"verdict": "passed", "violations": []}

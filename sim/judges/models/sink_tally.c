@@ -144,10 +144,13 @@ static uint64_t bits_in_word(const struct judge_bits *bits, wg_position at) {
     return word == NULL ? 0 : (uint64_t)__builtin_popcountll(*word);
 }
 
-/* The fast path: the default sink has all 64 records from `at` on. */
+/* The fast path: of the 64 records from `at` on, none is skipped or lost in the default sink. */
 static bool is_plain_word(const struct judge_ledger *ledger, wg_position at) {
-    return !ledger->tally.listed && ledger->holdings.records.count == 0 &&
-           bits_in_word(&ledger->tally.stored, at) == 64;
+    const struct judge_tally *tally = &ledger->tally;
+    return !tally->listed && ledger->holdings.records.count == 0 && at + 63 <= ledger->prefix &&
+           bits_in_word(&tally->skipped, at) + bits_in_word(&tally->acknowledged, at) +
+                   bits_in_word(&tally->missed_alerts, at) + bits_in_word(&ledger->owed, at) ==
+               0;
 }
 
 static uint64_t copies_after_the_second(const struct judge_ledger *ledger) {
@@ -181,7 +184,7 @@ struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id
                                                  !tally->late_sink && !b->setup->budget_exceeded};
     wg_position last = judge_canon(b, p)->last_position;
     for (wg_position at = 1; at <= last; at++) {
-        if (at % 64 == 0 && at + 63 <= last && is_plain_word(ledger, at)) {
+        if (at % 64 == 0 && is_plain_word(ledger, at)) {
             count.stored_twice += bits_in_word(&tally->twice, at);
             at += 63;
         } else {

@@ -157,6 +157,10 @@ static void on_finish(struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
             judge_weigh(b, RULE_EXPORT_AT_LEAST_ONCE);
+            sim_judges_not_checked(b, judge_export_at_least_once_rule.id, (int32_t)e,
+                                   "records committed while the exporter was disabled or not "
+                                   "configured are not expected in its sink",
+                                   judge_enabled_changed(b, p, e));
             wg_position missing = missing_at_end(b, p, e);
             if (missing != 0) {
                 tell_missing(b, p, e, missing);

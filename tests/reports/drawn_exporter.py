@@ -1,8 +1,10 @@
 """An exporter of jobs that loses, skips and duplicates the records that its plan names.
 
-usage: drawn_exporter.py put|file PLAN. PLAN is a word: the letter at a record's position, modulo
-its length, says to store the record (1), to store it twice or three times (2, 3), to skip it (s),
-or to drop it silently (0). `file` appends to a file, `put` uses the sink of the scenario."""
+usage: drawn_exporter.py put|file|upsert PLAN
+PLAN is a word: the letter at a record's position, modulo its length, says to store the record (1),
+to store it twice or three times (2, 3), to skip it (s),
+or to drop it silently (0). `file` appends to a file, `put` uses the sink of the scenario.
+`upsert` appends a row only if the file does not have it."""
 
 import json
 import os
@@ -18,9 +20,12 @@ for line in sys.stdin:
         fate = PLAN[position % len(PLAN)]
         if fate == "s":
             actions.append({"do": "skip", "position": position})
-        elif WAY == "file":
-            with open(os.environ["WAGGLE_RUN_FOLDER"] + "/rows", "a") as rows:
-                rows.write(f"{partition} {position}\n" * int(fate))
+        elif WAY != "put":
+            with open(os.environ["WAGGLE_RUN_FOLDER"] + "/rows", "a+") as rows:
+                row = f"{partition} {position}\n"
+                rows.seek(0)
+                if WAY == "file" or row not in list(rows):
+                    rows.write(row * int(fate))
         else:
             put = {"do": "put", "position": position, "document": json.dumps(call["record"])}
             actions += [put, {"do": "flush"}] * int(fate)

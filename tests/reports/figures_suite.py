@@ -149,7 +149,8 @@ class Figures(Case):
             most = list(map(max, most, files))
         self.assertEqual([peak for peak, _ in self.peaks()], [count << 16 for count in most])
         page = words(self.page(self.waggle("report", "out", "--out", "-")))
-        self.assertEqual(*re.search(r"Largest log([\d.]+).*The log grew to ([\d.]+)", page).groups())
+        shown = re.search(r"Largest log([\d.]+).*The log grew to ([\d.]+)", page)
+        self.assertEqual(shown[1], shown[2])
 
     def test_causes_name_the_event_that_lost_the_position(self):
         load = LOAD.replace("40s", "60s")

@@ -225,17 +225,21 @@ class Records(Case):
         stopped = self.waggle("replay", "s.yaml", "--seed", 1, "--until", "record:50")
         self.assertEqual(in_lines(stopped), [None] * 4)
 
-    def test_reused_positions_in_external_storage_are_unknown(self):
+    def test_reused_positions_in_external_storage(self):
         steps = [
             {"at": "2s", "do": "takeBackup", "backup": 1},
             {"at": "15s", "do": "restoreBackup", "backup": 1},
         ]
         more = {"cluster": {"backup": {"store": "simulated"}}, "steps": steps}
-        self.play(scenario("contents", "1", **more))
-        row = self.read_json("r.json")["runs"][0]["duplicates"][0]
-        self.assertEqual(in_json(row), [row["causes"]["restore"], None, 0, None])
-        self.assertGreater(row["causes"]["restore"], 0)
-        self.assertNotIn("nothing was lost", self.headline())
+        keys = scenario("contents", "1", **more)
+        for way, lost in (("file", 0), ("upsert", None)):
+            keys["exporters"][0]["command"][-2] = way
+            self.play(keys, codes=(0,))
+            row = self.read_json("r.json")["runs"][0]["duplicates"][0]
+            again = row["causes"]["restore"]
+            self.assertGreater(again, 0)
+            self.assertEqual(in_json(row), [again, again if way == "file" else 0, 0, lost])
+            self.assertEqual("nothing was lost" in self.headline(), lost == 0)
 
     def test_alerts_that_never_came_are_lost(self):
         shutil.copy(ROOT / "scenarios/services/webhook-once.yaml", self.folder)
@@ -306,6 +310,20 @@ class Records(Case):
         results = self.read_json("r.json")
         for part in (results["runs"][0], results["summary"][0]):
             self.assertEqual([entry["exporter"] for entry in part["not_checked"]], ["mine"])
+
+    def test_shards_of_an_earlier_version_merge(self):
+        mine = {"id": "mine", "type": "recorder"}
+        keys = {"workload": LOAD, "exporters": [mine], "faults": [KILL]}
+        for shard in (1, 2):
+            self.play(keys, "--seeds", 6, "--shard", f"{shard}/2", "--out", shard)
+        again = in_lines(self.waggle("merge", 1, 2, "--out", "new"))[0]
+        for path in self.folder.glob("2/*.*json"):
+            path.write_text(re.sub(r'"figures": ?\{[^}]*\}', '"x": 0', path.read_text()))
+        merged = self.waggle("merge", 1, 2, "--out", "mixed")
+        self.assertRegex(merged, rf"again: mine {again:,};.*\nstored twice: mine at least \d")
+        self.assertIn("\nlost: mine unknown\n", merged)
+        summary = self.read_json("mixed/results.json")["summary"][0]
+        self.assertEqual(in_json(summary), [again, None, None, None])
 
     def test_results_of_an_earlier_version_claim_no_zero(self):
         results = json.loads((STORED / "results.json").read_text())

@@ -78,7 +78,7 @@ void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t ex
     judge_bits_cut(&ledger->owed, (uint64_t)last + 1);
     judge_stale_rows_restored(&ledger->stale_rows, last);
     judge_holdings_cut(&ledger->holdings, last);
-    judge_tally_log_restored(&ledger->tally, last, ledger->repeats.delivered);
+    judge_tally_log_restored(&ledger->tally, last);
     ledger->repeats.restored = true;
     cap(&ledger->repeats.delivered, last);
     ledger->restored = last;

@@ -41,29 +41,26 @@ void judge_tally_sink_restored(struct judge_tally *tally, uint64_t next) {
     judge_deque_pop_back(&tally->more_copies, tally->more_copies.count - kept);
 }
 
-void judge_tally_log_restored(struct judge_tally *tally, wg_position last, wg_position delivered) {
+void judge_tally_log_restored(struct judge_tally *tally, wg_position last) {
     judge_tally_sink_restored(tally, (uint64_t)last + 1);
     judge_bits_cut(&tally->skipped, (uint64_t)last + 1);
     judge_bits_cut(&tally->acknowledged, (uint64_t)last + 1);
-    if (delivered > last) {
-        bool first = tally->reused_to == 0;
-        tally->reused_from = first || last < tally->reused_from ? last : tally->reused_from;
-        tally->reused_to = delivered > tally->reused_to ? delivered : tally->reused_to;
-    }
 }
 
 void judge_tally_storage(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->node != WG_NODE_NONE) {
         return; /* a listing after a process died, not the final one */
     }
-    struct judge_tally *tally = &judge_ledger(b, fact->partition, (uint32_t)fact->a)->tally;
+    struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->a);
     const struct sim_stored *rows = fact->ptr;
     wg_position last = judge_canon(b, fact->partition)->last_position;
-    judge_tally_sink_restored(tally, 0);
-    tally->listed = true;
-    for (uint64_t i = 0; i < fact->b; i++) {
-        if (rows[i].position >= 1 && rows[i].position <= last) {
-            judge_tally_store(tally, rows[i].position);
+    judge_tally_sink_restored(&ledger->tally, 0);
+    ledger->tally.listed = true;
+    for (uint64_t i = 0, earlier = 0; i < fact->b; i++) {
+        wg_position at = rows[i].position;
+        earlier = i > 0 && rows[i - 1].position == at ? earlier + 1 : 0;
+        if (at >= 1 && at <= last && earlier >= judge_stale_rows_at(&ledger->stale_rows, at)) {
+            judge_tally_store(&ledger->tally, at);
         }
     }
 }
@@ -126,13 +123,12 @@ static void count_record(const struct stream *stream, wg_position at,
                          struct sim_sink_count *count) {
     const struct judge_ledger *ledger = stream->ledger;
     const struct judge_tally *tally = &ledger->tally;
-    if (is_stored_twice(ledger, at)) {
-        bool ambiguous = tally->listed && at > tally->reused_from && at <= tally->reused_to;
-        count->stored_twice += !ambiguous;
-        count->stored_twice_known = count->stored_twice_known && !ambiguous;
-    }
+    count->stored_twice += is_stored_twice(ledger, at);
     count->skipped += has(&tally->skipped, at) && !has(&tally->stored, at);
-    if (has(&tally->missed_alerts, at) || is_lost(stream, at)) {
+    bool lost = is_lost(stream, at);
+    if (lost && judge_stale_rows_at(&ledger->stale_rows, at) > 0) {
+        count->lost_known = false; /* the record may have replaced a row of a discarded log */
+    } else if (lost || has(&tally->missed_alerts, at)) {
         count->first_lost = count->lost++ == 0 ? at : count->first_lost;
         count->last_lost = at;
         count->lost_acknowledged += was_acknowledged(ledger, at);
@@ -178,10 +174,9 @@ struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id
                                                      : 0,
         .unseen = judge_ledger_is_opaque(b, p, exporter) && !tally->listed &&
                   ledger->stats.delivered > 0};
-    bool rows_ambiguous = tally->listed && tally->reused_to > 0;
-    struct sim_sink_count count = {.stored_twice_known = !stream.unseen,
-                                   .lost_known = !stream.unseen && !rows_ambiguous &&
-                                                 !tally->late_sink && !b->setup->budget_exceeded};
+    struct sim_sink_count count = {
+        .stored_twice_known = !stream.unseen,
+        .lost_known = !stream.unseen && !tally->late_sink && !b->setup->budget_exceeded};
     wg_position last = judge_canon(b, p)->last_position;
     for (wg_position at = 1; at <= last; at++) {
         if (at % 64 == 0 && is_plain_word(ledger, at)) {

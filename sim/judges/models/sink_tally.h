@@ -19,9 +19,6 @@ struct judge_tally {
     struct judge_bits missed_alerts; /* incidents of which a webhook's receiver never heard */
     bool listed;                     /* `stored` and `twice` come from the final `sink.contents` */
     bool late_sink; /* first used when earlier deliveries were forgotten: their fate is unknown */
-    /* Positions in (from, to] were delivered from a log that a restore discarded. A row of external
-     * storage at such a position may be of either log. */
-    wg_position reused_from, reused_to;
 };
 
 void judge_tally_init(struct judge_tally *tally);
@@ -34,8 +31,8 @@ static inline void judge_tally_store(struct judge_tally *tally, wg_position posi
     }
 }
 
-/* The log was restored up to `last`; records up to `delivered` had been delivered. */
-void judge_tally_log_restored(struct judge_tally *tally, wg_position last, wg_position delivered);
+/* The log was restored up to `last`. */
+void judge_tally_log_restored(struct judge_tally *tally, wg_position last);
 /* The sink was restored and has no record from `next` on. */
 void judge_tally_sink_restored(struct judge_tally *tally, uint64_t next);
 /* Handler of STORAGE. */

@@ -9,11 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-void wg_replay_line_relocate(struct wg_run_result *run, const char *run_dir) {
+char *wg_replay_line_in(const struct wg_run_result *run, const char *run_dir) {
     const char *option = run->replay == NULL ? NULL : strstr(run->replay, WG_ANSWERS_OPTION);
     char *path, *line;
     if (option == NULL || run->scenario == NULL) {
-        return;
+        return run->replay == NULL ? NULL : strdup(run->replay);
     }
     if (asprintf(&path, "%s/runs/%s/%" PRIu64 "/" WG_ANSWERS_FILE, run_dir, run->scenario,
                  run->seed) < 0) {
@@ -24,8 +24,7 @@ void wg_replay_line_relocate(struct wg_run_result *run, const char *run_dir) {
     if (asprintf(&line, "%.*s" WG_ANSWERS_OPTION "%s", kept, run->replay, word) < 0) {
         abort();
     }
-    free(run->replay);
-    run->replay = line;
     free(word);
     free(path);
+    return line;
 }

@@ -1,5 +1,7 @@
-/* The command that reproduces a run. Its paths are relative to the working directory, so that it
- * can be pasted from any report. */
+/* The command that reproduces a run.
+ *
+ * Stored results name a recording relative to their run directory, so that they do not depend on
+ * where that is. Reports name it relative to the working directory, so that it can be pasted. */
 #ifndef WG_REPORTS_REPLAY_LINE_H
 #define WG_REPORTS_REPLAY_LINE_H
 
@@ -8,9 +10,10 @@
 /* The last option of the command, if the run needs a recording. */
 #define WG_ANSWERS_OPTION " --answers "
 #define WG_ANSWERS_FILE "answers.bin"
+/* How the path of a recording begins in stored results. */
+#define WG_STORED_ANSWERS "runs/"
 
-/* Makes `run->replay` name the recording in `run_dir`, which may have been moved or merged since
- * the run. A command without a recording is left unchanged. */
-void wg_replay_line_relocate(struct wg_run_result *run, const char *run_dir);
+/* `run->replay` with the recording in `run_dir`; NULL if that is NULL. The caller frees it. */
+char *wg_replay_line_in(const struct wg_run_result *run, const char *run_dir);
 
 #endif

@@ -82,18 +82,19 @@ static bool write_variable(void *missing, const char *name, FILE *out) {
     return value != NULL && fputs(value, out) >= 0;
 }
 
-/* Adds a variable, or a word of the command if `name` is NULL, with each ${env.NAME} expanded. */
+/* Adds a variable, or a word of the command if `name` is NULL, with each ${env.NAME} expanded. In
+ * the command, a reference to a variable that is not set stays as it is. */
 static bool add_expanded(char ***list, const char *name, const char *value, char *message,
                          size_t size) {
     char missing[NAME_BYTES] = "";
     char *text = wg_references_expand(value, WG_ENV_REFERENCE, write_variable, missing);
     add(list, "%s%s%s", name == NULL ? "" : name, name == NULL ? "" : "=", text);
     free(text);
-    if (missing[0] != '\0') {
-        snprintf(message, size, "%s%s: the variable %s is not set",
-                 name == NULL ? "command" : "environment.", name == NULL ? "" : name, missing);
+    if (name != NULL && missing[0] != '\0') {
+        snprintf(message, size, "environment.%s: the variable %s is not set", name, missing);
+        return false;
     }
-    return missing[0] == '\0';
+    return true;
 }
 
 static void add_inherited(char ***list, const json_t *declared, bool is_jar) {
@@ -122,9 +123,7 @@ bool wg_launch_init(struct wg_launch *launch, const json_t *program, char *messa
     add_inherited(&launch->variables, declared, jar != NULL);
     for (size_t i = 0; i < json_array_size(command); i++) {
         const char *word = json_string_value(json_array_get(command, i));
-        if (!add_expanded(&launch->argv, NULL, word, message, size)) {
-            return false;
-        }
+        add_expanded(&launch->argv, NULL, word, message, size);
     }
     return jar == NULL || add_java(&launch->argv, jar, message, size);
 }

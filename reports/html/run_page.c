@@ -4,6 +4,7 @@
 #include "reports/headline.h"
 #include "reports/html/kinds.h"
 #include "reports/html/tables.h"
+#include "reports/replay_line.h"
 #include "reports/report.h"
 #include "reports/wording.h"
 
@@ -70,6 +71,9 @@ static void put_verdict(const struct wg_run_view *view, const char *tag) {
 static void put_replay(const struct wg_run_view *view) {
     const char *line = view->run->replay == NULL ? "" : view->run->replay;
     wg_html_copy(view->out, line);
+    if (strstr(line, WG_ANSWERS_OPTION WG_STORED_ANSWERS) != NULL) {
+        fputs("<p><small>The recording is in the run directory.</small></p>\n", view->out);
+    }
 }
 
 static void put_partitions(const struct wg_run_view *view) {

@@ -9,6 +9,7 @@
 #include "sim/cli/sweep_ledger.h"
 #include "sim/cli/sweep_report.h"
 #include "sim/cli/sweep_shrink.h"
+#include "sim/scenario/move_copy.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -102,6 +103,19 @@ static bool copy(const char *from, const char *to) {
     return true;
 }
 
+/* Its relative paths would otherwise show how deep the folder of its shard was. */
+static bool adapt_paths(const char *folder, const char *name, const char *extension) {
+    char *path = cli_text("%s/%s%s", folder, name, extension);
+    char *text = sim_moved_copy_text(path);
+    bool good = text == NULL || cli_replace_file(path, text, strlen(text));
+    if (!good) {
+        fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
+    }
+    free(text);
+    free(path);
+    return good;
+}
+
 static bool copy_run(const struct merge *merge, struct wg_run_result *run, bool first) {
     const struct cli_shard_dir *dir = merge->shards.dirs;
     while (!cli_in_shard(dir->shard, run->scenario, run->seed)) {
@@ -111,6 +125,7 @@ static bool copy_run(const struct merge *merge, struct wg_run_result *run, bool 
     char *to = cli_run_dir_of_run(merge->run_dir, run);
     bool good = copy(from, to);
     keep_shrunk(to, run, first);
+    good = good && (!run->shrunk || adapt_paths(to, WG_SHRUNK_FILE, ""));
     free(from);
     free(to);
     return good;
@@ -124,6 +139,9 @@ static bool fill_run_dir(struct merge *merge) {
     char *from = cli_text("%s/scenarios", merge->shards.dirs[0].path);
     char *to = cli_text("%s/scenarios", merge->run_dir);
     bool good = cli_plan_write(plan, merge->run_dir) && copy(from, to);
+    for (uint32_t i = 0; good && i < merge->selection.count; i++) {
+        good = adapt_paths(to, merge->selection.scenarios[i]->name, ".yaml");
+    }
     for (uint32_t i = 0; good && i < merge->sweep.job_count; i++) {
         struct wg_run_result *run = &merge->sweep.jobs[i].result;
         run->wall_ns = 0;

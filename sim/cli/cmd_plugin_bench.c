@@ -200,6 +200,7 @@ int cli_bench_open(struct cli_bench *bench) {
     if ((bench->junit != NULL && !cli_can_write_file(bench->junit)) || !make_folder(bench)) {
         return CLI_USAGE;
     }
+    kit_target_set_folder(&bench->target, bench->folder);
     set_defaults(bench);
     return try_target(bench);
 }

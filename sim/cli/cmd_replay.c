@@ -1,5 +1,7 @@
 /* `waggle replay`: one run again, with everything that is known about it. */
+#include "reports/replay_line.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/files.h"
 #include "sim/cli/outcome.h"
 #include "sim/cli/progress.h"
 #include "sim/cli/provenance.h"
@@ -10,6 +12,7 @@
 #include "sim/run/until.h"
 #include "sim/world/shortcuts.h"
 
+#include <glob.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -189,6 +192,29 @@ static int check_answers(const struct arguments *arguments, const struct sim_sce
     return CLI_OK;
 }
 
+/* A command from results.json names its recording relative to the run directory. Looks for that
+ * one and two levels below the working directory. `found` then holds the path. */
+static int find_answers(struct arguments *arguments, glob_t *found) {
+    const char *given = arguments->answers;
+    if (given == NULL || strncmp(given, WG_STORED_ANSWERS, strlen(WG_STORED_ANSWERS)) != 0 ||
+        access(given, F_OK) == 0) {
+        return CLI_OK;
+    }
+    char *pattern = cli_text("{*,*/*}/%s", given);
+    size_t count = glob(pattern, GLOB_BRACE, NULL, found) == 0 ? found->gl_pathc : 0;
+    free(pattern);
+    if (count == 1) {
+        arguments->answers = found->gl_pathv[0];
+        fprintf(stderr, "waggle: using the recording %s\n", arguments->answers);
+        return CLI_OK;
+    }
+    for (size_t i = 0; i < count; i++) {
+        fprintf(stderr, "waggle: found %s\n", found->gl_pathv[i]);
+    }
+    return cli_usage_error("%s is relative to a run directory: write --answers RUN_DIRECTORY/%s",
+                           given, given);
+}
+
 static void warn_about_origin(const struct arguments *arguments,
                               const struct sim_scenario *scenario) {
     if (arguments->choices != NULL) {
@@ -205,7 +231,11 @@ static int run(const struct cli *cli, int argc, char **argv) {
     if (!cli_parse(&cli_command_replay, argc, argv, take, &arguments, &status)) {
         return status;
     }
+    glob_t found = {0};
     status = check_arguments(&arguments);
+    if (status == CLI_OK) {
+        status = find_answers(&arguments, &found);
+    }
     if (status == CLI_OK) {
         status = cli_select(&arguments.scenario, 1, &selection);
     }
@@ -227,6 +257,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
         status = replay(cli, &arguments, &selection);
     }
     cli_selection_done(&selection);
+    globfree(&found);
     return status;
 }
 

@@ -5,10 +5,26 @@
 #include "sim/cli/refused_args.h"
 #include "sim/cli/version.h"
 #include "sim/run/run.h"
-#include "sim/secrets/secrets.h"
+#include "sim/secrets/environment.h"
 
 #include <signal.h>
 #include <stdlib.h>
+
+/* A simulated service needs no real credentials, so then the args may keep their references. */
+static void warn_about_variables(const struct sim_scenario *scenario,
+                                 const struct sim_exporter_options *exporter) {
+    const char *const texts[] = {exporter->service == 0 ? exporter->args_json : NULL,
+                                 exporter->program_json};
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        char name[SIM_SECRET_NAME_BYTES];
+        if (texts[i] != NULL && sim_env_find_unset(texts[i], name)) {
+            fprintf(stderr,
+                    "waggle: warning: %s: exporter %s: the environment variable %s is not set, so "
+                    "${env.%s} is not expanded\n",
+                    scenario->path, exporter->id, name, name);
+        }
+    }
+}
 
 int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
     int status = refuse ? CLI_OK : cli_preload_sanitizer(selection);
@@ -28,6 +44,7 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
                         scenario->path, exporter->id, command);
                 free(command);
             }
+            warn_about_variables(scenario, exporter);
             status = refuse ? CLI_FOREIGN : status;
         }
     }

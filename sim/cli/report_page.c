@@ -9,6 +9,7 @@
 #include "sim/cli/files.h"
 #include "sim/cli/run_dir.h"
 #include "sim/cli/run_files.h"
+#include "sim/cli/shards.h"
 #include "sim/run/situations.h"
 
 #include <dirent.h>
@@ -152,6 +153,8 @@ static struct wg_run_files files_of(void *run_dir, const struct wg_run_result *r
 /* Drops the runs that were not asked for, and marks those that were shrunk. */
 static void select_runs(const struct cli_page_request *request, const char *run_dir,
                         struct wg_result_file *file) {
+    /* The files of a merged run directory do not depend on its name. */
+    bool names_run_dir = request->out != NULL || !cli_is_merged(run_dir);
     uint32_t kept = 0;
     for (uint32_t i = 0; i < file->run_count; i++) {
         struct wg_run_result run = file->runs[i];
@@ -160,7 +163,11 @@ static void select_runs(const struct cli_page_request *request, const char *run_
             wg_run_result_done(&run);
             continue;
         }
-        wg_replay_line_relocate(&run, run_dir);
+        if (names_run_dir) {
+            char *line = wg_replay_line_in(&run, run_dir);
+            free(run.replay);
+            run.replay = line;
+        }
         char *folder = cli_run_dir_of_run(run_dir, &run);
         run.shrunk = wg_run_is_red(&run) && exists(folder, WG_SHRUNK_FILE);
         free(folder);

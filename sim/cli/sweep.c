@@ -140,7 +140,10 @@ static char *replay_line(const struct cli_sweep *sweep, const struct cli_job *jo
         line = add_option(add_option(line, WG_ANSWERS_OPTION), word);
         free(word);
     } else if (isolated && kept) {
-        line = add_option(line, WG_ANSWERS_OPTION); /* complete_result adds the path */
+        char *option = cli_text(WG_ANSWERS_OPTION WG_STORED_ANSWERS "%s/%" PRIu64
+                                "/" WG_ANSWERS_FILE, job->scenario->name, job->seed);
+        line = add_option(line, option);
+        free(option);
     }
     return line;
 }
@@ -155,9 +158,6 @@ static void complete_result(const struct cli_sweep *sweep, struct cli_job *job) 
     result->scenario = copy_text(job->scenario->name);
     result->scenario_path = copy_text(job->scenario->path);
     result->replay = replay_line(sweep, job);
-    if (sweep->worker.run_dir != NULL && sweep->worker.answers_path == NULL) {
-        wg_replay_line_relocate(result, sweep->worker.run_dir);
-    }
 }
 
 void cli_sweep_count(struct cli_sweep *sweep, struct cli_job *job) {
@@ -545,7 +545,6 @@ static const char *limit_reached(const struct state *state) {
 void cli_sweep_count_rest(struct cli_sweep *sweep) {
     for (uint32_t i = 0; i < sweep->job_count; i++) {
         if (sweep->jobs[i].earlier) {
-            wg_replay_line_relocate(&sweep->jobs[i].result, sweep->worker.run_dir);
             wg_reached_add(&sweep->reached, &sweep->jobs[i].result);
             sweep->jobs[i].done = true;
         } else if (!sweep->jobs[i].done) {

@@ -1,9 +1,12 @@
 /* Writes the reports of a sweep and works out its exit code. */
 #include "sim/cli/sweep_report.h"
 
+#include "reports/replay_line.h"
 #include "sim/cli/report_page.h"
 #include "sim/cli/reporters.h"
 #include "sim/cli/run_dir.h"
+
+#include <stdlib.h>
 
 bool cli_can_report(const struct cli_run_arguments *arguments) {
     for (uint32_t i = 0; i < arguments->reporter_count; i++) {
@@ -14,10 +17,8 @@ bool cli_can_report(const struct cli_run_arguments *arguments) {
     return true;
 }
 
-static int write_reports(const struct cli_run_arguments *arguments,
-                         const struct wg_report *report) {
-    bool kept = cli_run_dir_write(report->run_dir, report) && cli_page_of_sweep(report);
-    int status = kept ? CLI_OK : CLI_INTERNAL;
+static int publish(const struct cli_run_arguments *arguments, const struct wg_report *report) {
+    int status = CLI_OK;
     for (uint32_t i = 0; i < arguments->reporter_count; i++) {
         if (!cli_write_reporter(&arguments->reporters[i], report)) {
             status = CLI_INTERNAL;
@@ -31,6 +32,28 @@ static int write_reports(const struct cli_run_arguments *arguments,
         wg_report_human(report, stdout);
     }
     return status;
+}
+
+/* Only what is written outside of the run directory names it in replay commands. */
+static int write_reports(const struct cli_run_arguments *arguments,
+                         const struct wg_report *report) {
+    bool kept = cli_run_dir_write(report->run_dir, report) && cli_page_of_sweep(report);
+    struct wg_run_result *runs = calloc(report->run_count + 1, sizeof *runs);
+    if (runs == NULL) {
+        abort();
+    }
+    for (uint32_t i = 0; i < report->run_count; i++) {
+        runs[i] = report->runs[i];
+        runs[i].replay = wg_replay_line_in(&runs[i], report->run_dir);
+    }
+    struct wg_report located = *report;
+    located.runs = runs;
+    int status = publish(arguments, &located);
+    for (uint32_t i = 0; i < report->run_count; i++) {
+        free(runs[i].replay);
+    }
+    free(runs);
+    return kept ? status : CLI_INTERNAL;
 }
 
 /* For --require-reached: names them all, the report may not. */

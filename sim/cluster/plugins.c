@@ -214,20 +214,6 @@ static char *expanded_args(const struct sim_cluster *c, const struct sim_exporte
     return expanded;
 }
 
-/* A simulated service needs no real credentials, and a replay sends nothing. */
-static bool has_variables(const struct sim_cluster *c, char *message, size_t size) {
-    char name[SIM_SECRET_NAME_BYTES];
-    for (uint32_t i = 0; i < c->scenario->exporter_count && c->run->answers_path == NULL; i++) {
-        const struct sim_exporter_options *e = &c->scenario->exporters[i];
-        if (e->path != NULL && e->service == 0 && sim_env_find_unset(args_of(e), name)) {
-            snprintf(message, size, "exporter \"%s\": args: the environment variable %s is not set",
-                     e->id, name);
-            return false;
-        }
-    }
-    return true;
-}
-
 void sim_plugins_done(struct sim_cluster *c) {
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
         free((char *)(uintptr_t)c->plugins.exporters[i].args_json);
@@ -316,9 +302,6 @@ static int status_of_loader(enum wg_loader_code code) {
 }
 
 int sim_plugins_validate(struct sim_cluster *c, char *message, size_t size) {
-    if (!has_variables(c, message, size)) {
-        return SIM_RUN_BAD_INPUT;
-    }
     enum wg_loader_code code =
         sim_plugin_port_start_broker(c->port, 0, 1, sim_cluster_wall_ms(c), message, size);
     sim_plugin_port_end_broker(c->port, 0);

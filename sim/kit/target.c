@@ -5,6 +5,7 @@
 #include "reports/result_json.h"
 #include "sim/kit/text_stream.h"
 #include "sim/scenario/exporter_table.h"
+#include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"
@@ -14,6 +15,7 @@
 #include <limits.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 static bool ends_with(const char *text, const char *end) {
@@ -139,17 +141,20 @@ static void copy_block(const char *dump, const char *head, FILE *out) {
     fwrite(start + 1, 1, (size_t)(end - start), out);
 }
 
-static char *yaml_of(const struct sim_scenario *source, struct sim_exporter_options *exporter) {
+static char *yaml_of(const struct sim_scenario *source, const struct sim_exporter_options *picked,
+                     const char *folder) {
+    struct sim_exporter_options exporter = *picked;
     struct sim_scenario alone = {.name = source->name,
                                  .cluster = source->cluster,
                                  .origin = source->origin,
+                                 .project = source->project,
                                  .secrets = source->secrets,
-                                 .exporters = exporter,
+                                 .exporters = &exporter,
                                  .exporter_count = 1,
                                  .services = source->services,
                                  .service_count = source->service_count};
     struct kit_text text;
-    sim_scenario_dump(&alone, kit_text_open(&text));
+    sim_scenario_dump_into(&alone, folder, kit_text_open(&text));
     char *dump = kit_text_close(&text);
     FILE *out = kit_text_open(&text);
     copy_block(dump, "\norigin:", out);
@@ -157,6 +162,20 @@ static char *yaml_of(const struct sim_scenario *source, struct sim_exporter_opti
     copy_block(dump, "\nexporters:", out);
     free(dump);
     return kit_text_close(&text);
+}
+
+/* Without a scenario file, the exporter's own file identifies the checkout (origin.h). NULL if no
+ * word names a file below the working directory. */
+static char *file_in_project(const struct kit_target_words *given, const char *project) {
+    for (uint32_t i = 0; i < given->count; i++) {
+        struct stat info;
+        char *path = sim_path_join(project, given->words[i]);
+        if (sim_path_is_within(path, project) && stat(path, &info) == 0 && S_ISREG(info.st_mode)) {
+            return path;
+        }
+        free(path);
+    }
+    return NULL;
 }
 
 bool kit_target_load(const struct kit_target_words *given, struct kit_target *ret_target) {
@@ -170,13 +189,19 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
     }
     if (ret_target->source->origin == NULL) { /* no file for workers to read its secrets from */
         sim_secrets_export(ret_target->source->secrets);
+        ret_target->source->origin = file_in_project(given, ret_target->source->project);
     }
     ret_target->exporter = exporter;
-    ret_target->yaml = yaml_of(ret_target->source, exporter);
+    ret_target->yaml = yaml_of(ret_target->source, exporter, NULL);
     /* What `camunda` stores is compared with the log, so it has to get the log. */
     ret_target->log_only =
         given->log_only || (exporter->type != NULL && strcmp(exporter->type, "camunda") == 0);
     return true;
+}
+
+void kit_target_set_folder(struct kit_target *target, const char *folder) {
+    free(target->yaml);
+    target->yaml = yaml_of(target->source, target->exporter, folder);
 }
 
 void kit_target_done(struct kit_target *target) {

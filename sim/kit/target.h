@@ -23,7 +23,7 @@ struct kit_traits {
 struct kit_target {
     struct sim_scenario *source;
     const struct sim_exporter_options *exporter; /* one of the source's */
-    char *yaml; /* `services:`, then `exporters:` with this one, for a scenario in any folder */
+    char *yaml; /* `services:`, then `exporters:` with this one */
     bool checks_leaks;
     bool log_only;            /* it gets no made-up records */
     struct kit_traits traits; /* after kit_probe */
@@ -31,6 +31,8 @@ struct kit_target {
 
 /* false after a message on stderr. To be done in both cases. */
 bool kit_target_load(const struct kit_target_words *given, struct kit_target *ret_target);
+/* Makes the paths in `yaml` relative, for scenarios in `folder`. */
+void kit_target_set_folder(struct kit_target *target, const char *folder);
 void kit_target_done(struct kit_target *target);
 /* Whether it is a shared object in the simulator's own process. */
 bool kit_target_is_in_process(const struct kit_target *target);

@@ -14,7 +14,7 @@ wg_library(sim_scenario
           load_program.c load_exporters_from.c
           load_faults.c load_services.c load_expect.c load_tolerate.c load_steps.c scenario_check.c scenario_load.c
           scenario_dump.c scenario_locate.c load_records.c exporter_table.c search_args.c
-          load_secrets.c origin.c paths.c yaml_write.c
+          load_secrets.c move_copy.c origin.c paths.c yaml_write.c
   DEPS sim_scenario_data sim_secrets sim_spring sim_run sim_judges wg_feel wg_codec wg_import PkgConfig::YAML PkgConfig::XML PkgConfig::JANSSON)
 # Rows of fields may leave out what a default is right for.
 target_compile_options(sim_scenario PRIVATE -Wno-missing-field-initializers)

@@ -107,8 +107,19 @@ static void collect_json(const struct collector *collector, const char *json) {
     sim_diagnostics_done(&document);
 }
 
+static void collect_placeholders(struct sim_secrets *secrets, const char *path) {
+    struct sim_diagnostics file = {0};
+    if (sim_scenario_read(path, &file) == 0) {
+        sim_secrets_add_placeholders(secrets, file.source);
+    }
+    sim_diagnostics_done(&file);
+}
+
 void sim_load_outside_secrets(struct sim_scenario *scenario) {
     bool reaches_outside = false;
+    if (scenario->exporters_from != NULL) {
+        collect_placeholders(scenario->secrets, scenario->exporters_from);
+    }
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         const struct sim_exporter_options *exporter = &scenario->exporters[i];
         if (exporter->from_file && exporter->bound_args_json != NULL) {

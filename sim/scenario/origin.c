@@ -12,8 +12,9 @@
 /* Both are read by sim_load_origin. */
 static const struct sim_field origin_rows[] = {
     {"scenario", sim_read_nothing, 0, 0, 0, true, NULL,
-     "The original file, relative to `workingDirectory`. It supplies each `${secret.NAME}`.", NULL,
-     NULL, SIM_SHAPE_TEXT},
+     "The original file, relative to `workingDirectory`. It supplies each `${secret.NAME}`."
+     " If `waggle plugin` was given no scenario, the file of the exporter.",
+     NULL, NULL, SIM_SHAPE_TEXT},
     {"workingDirectory", sim_read_nothing, 0, 0, 0, false, NULL,
      "Where Waggle was started, relative to this file.", ".", NULL, SIM_SHAPE_TEXT},
 };
@@ -31,6 +32,11 @@ static struct sim_yaml_node *value_of(const struct sim_yaml_node *mapping, const
 
 static bool is_text(const struct sim_yaml_node *node) {
     return node != NULL && node->kind == SIM_YAML_SCALAR && node->len > 0;
+}
+
+struct sim_yaml_node *sim_working_directory_of(const struct sim_yaml_node *root) {
+    struct sim_yaml_node *named = value_of(value_of(root, "origin"), "workingDirectory");
+    return is_text(named) ? named : NULL;
 }
 
 void sim_each_path(const struct sim_yaml_node *root,
@@ -125,10 +131,10 @@ void sim_load_origin(struct sim_loader *loader) {
     struct sim_scenario *scenario = loader->scenario;
     const struct sim_yaml_node *origin = value_of(loader->root, "origin");
     const struct sim_yaml_node *original = value_of(origin, "scenario");
-    const struct sim_yaml_node *named = value_of(origin, "workingDirectory");
+    const struct sim_yaml_node *named = sim_working_directory_of(loader->root);
     struct resolver resolver = {scenario, sim_path_folder_of(scenario->path), NULL, NULL};
     if (is_text(original)) {
-        resolver.named = is_text(named) ? named->text : ".";
+        resolver.named = named != NULL ? named->text : ".";
         resolver.checkout = find_checkout(resolver.folder, resolver.named, original->text);
         scenario->origin = sim_path_join(resolver.checkout, original->text);
     } else if (access(scenario->path, F_OK) == 0) {

@@ -13,6 +13,8 @@ extern const struct sim_table sim_origin_keys;
 /* Calls `visit` for each scalar of a scenario document that names an exporter's file or folder. */
 void sim_each_path(const struct sim_yaml_node *root,
                    void (*visit)(void *ctx, struct sim_yaml_node *node), void *ctx);
+/* The `origin.workingDirectory` of a scenario document, or NULL. */
+struct sim_yaml_node *sim_working_directory_of(const struct sim_yaml_node *root);
 /* Before the keys are read: sets `origin` and `project` of the scenario, and resolves the paths of
  * a copy. */
 void sim_load_origin(struct sim_loader *loader);

@@ -34,6 +34,19 @@ static bool ends_in_word(const char *name, size_t len, const char *word) {
                                    isupper((unsigned char)name[at]))));
 }
 
+/* Keys that identify data. Their values are names of fields, which also occur in records. */
+static bool names_data_key(const char *name, size_t len) {
+    static const char *const words[] = {
+        "partitionkey", "primarykey",     "primarykeys",    "foreignkey", "sortkey",  "shardkey",
+        "messagekey",   "correlationkey", "idempotencykey", "recordkey",  "objectkey", "publickey"};
+    for (size_t i = 0; i < COUNT_OF(words); i++) {
+        if (ends_in_word(name, len, words[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool sim_names_secret(const char *name, size_t name_len, size_t value_len) {
     static const char *const endings[] = {
         "password", "passwords", "passwd",     "passphrase",  "token",         "secret",
@@ -45,7 +58,7 @@ bool sim_names_secret(const char *name, size_t name_len, size_t value_len) {
         found = find_ending(name, name_len, endings[i]) >= 0;
     }
     for (size_t i = 0; i < COUNT_OF(ambiguous) && !found && value_len >= LONG_VALUE_BYTES; i++) {
-        found = ends_in_word(name, name_len, ambiguous[i]);
+        found = ends_in_word(name, name_len, ambiguous[i]) && !names_data_key(name, name_len);
     }
     return found;
 }

@@ -26,10 +26,12 @@ enum {
     ESCAPE_STYLES = sizeof escape_styles / sizeof escape_styles[0],
     /* Each style once, then inside a JSON string of each of the first two styles. */
     FIRST_URL = SIM_ENCODING_JSON + 3 * ESCAPE_STYLES,
-    FIRST_BASE64 = FIRST_URL + sizeof url_styles / sizeof url_styles[0]
+    FIRST_BASE64 = FIRST_URL + sizeof url_styles / sizeof url_styles[0],
+    PYTHON_BYTES = FIRST_BASE64 + 2 * 3, /* two alphabets at three offsets */
+    PYTHON_BYTES_IN_JSON
 };
 _Static_assert(FIRST_URL == (int)SIM_ENCODING_URL, "the first style encodes all that is reserved");
-_Static_assert(FIRST_BASE64 + 2 * 3 == (int)SIM_ENCODINGS, "two alphabets at three offsets");
+_Static_assert(PYTHON_BYTES_IN_JSON + 1 == (int)SIM_ENCODINGS, "every encoding is counted");
 
 /* Returns the length of the UTF-8 character at `text`; 1 for an invalid byte. */
 static size_t read_character(const unsigned char *text, uint32_t *ret_code) {
@@ -96,6 +98,13 @@ static void write_base64(const char *value, size_t offset, bool for_urls, FILE *
     }
 }
 
+static void write_python_bytes(const char *value, FILE *out) {
+    for (; *value != '\0'; value++) {
+        unsigned char byte = (unsigned char)*value;
+        fprintf(out, byte >= 0x7f ? "\\x%02x" : byte == '\\' ? "\\%c" : "%c", byte);
+    }
+}
+
 char *sim_encode(const char *value, uint32_t encoding) {
     char *text = NULL;
     size_t len = 0;
@@ -114,6 +123,12 @@ char *sim_encode(const char *value, uint32_t encoding) {
         free(inner);
     } else if (encoding < FIRST_BASE64) {
         write_percent_encoded(value, &url_styles[encoding - FIRST_URL], out);
+    } else if (encoding == PYTHON_BYTES) {
+        write_python_bytes(value, out);
+    } else if (encoding == PYTHON_BYTES_IN_JSON) {
+        char *inner = sim_encode(value, PYTHON_BYTES);
+        write_escaped(inner, &escape_styles[0], out);
+        free(inner);
     } else {
         write_base64(value, (encoding - FIRST_BASE64) % 3, encoding - FIRST_BASE64 >= 3, out);
     }
@@ -123,4 +138,6 @@ char *sim_encode(const char *value, uint32_t encoding) {
     return text;
 }
 
-bool sim_encoding_is_base64(uint32_t encoding) { return encoding >= FIRST_BASE64; }
+bool sim_encoding_is_base64(uint32_t encoding) {
+    return encoding >= FIRST_BASE64 && encoding < PYTHON_BYTES;
+}

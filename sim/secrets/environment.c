@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
 
 /* Nobody has named an inherited variable as a secret, so a short value is likely a setting. */
@@ -27,6 +28,26 @@ void sim_secrets_add_referenced(struct sim_secrets *secrets, const char *text) {
     if (strstr(text, WG_ENV_REFERENCE) != NULL) {
         free(wg_references_expand(text, WG_ENV_REFERENCE, add_variable, secrets));
     }
+}
+
+static bool add_placeholder(void *secrets, const char *placeholder, FILE *out) {
+    char variable[SIM_SECRET_NAME_BYTES], name[SIM_SECRET_NAME_BYTES];
+    size_t len = strcspn(placeholder, ":");
+    (void)out;
+    snprintf(variable, sizeof variable, "%.*s", (int)len, placeholder);
+    snprintf(name, sizeof name, "env.%.100s", variable);
+    const char *value = getenv(variable);
+    value = value != NULL ? value : placeholder + len + (placeholder[len] == ':');
+    bool is_switch = strcasecmp(value, "true") == 0 || strcasecmp(value, "false") == 0;
+    if (sim_names_secret(placeholder, len, strlen(value)) && !is_switch &&
+        strstr(value, "${") == NULL) {
+        sim_secrets_add_with_parts(secrets, name, value, false);
+    }
+    return false;
+}
+
+void sim_secrets_add_placeholders(struct sim_secrets *secrets, const char *text) {
+    free(wg_references_expand(text, "${", add_placeholder, secrets));
 }
 
 void sim_secrets_add_inherited(struct sim_secrets *secrets) {

@@ -9,6 +9,8 @@
 
 /* Adds the value of each ${env.NAME} in `text` that is set. */
 void sim_secrets_add_referenced(struct sim_secrets *secrets, const char *text);
+/* Adds the value of each Spring placeholder, ${NAME} or ${NAME:default}, that has a secret name. */
+void sim_secrets_add_placeholders(struct sim_secrets *secrets, const char *text);
 /* Adds the variables that look like secrets: user-supplied code inherits them without a mention. */
 void sim_secrets_add_inherited(struct sim_secrets *secrets);
 

@@ -16,7 +16,7 @@ class ReplayCommands(Project):
     def check_all_formats(self, verb):
         self.printed = ""
         run = self.run_it(1, out="run dir")
-        texts = [(self.root / name).read_text() for name in ("report.md", "run dir/results.json")]
+        texts = [(self.root / name).read_text() for name in ("report.md", "report.json")]
         texts += [html.unescape(re.sub("</?span>", "", (self.root / "page.html").read_text()))]
         texts += ["".join(ElementTree.parse(self.root / "junit.xml").getroot().itertext())]
         texts += [line for line in self.printed.splitlines() if "waggle " + verb in line]
@@ -44,6 +44,22 @@ class ReplayCommands(Project):
         for kind in ("elasticsearch", "camunda", "webhook"):
             self.scenario({"id": "e", "type": kind, "sink": {"url": url}}, expect=FAILS)
             self.check_all_formats("replay")
+
+    def test_stored_results_do_not_depend_on_the_run_directory(self):
+        self.scenario(self.program("raise OSError()"))
+        sweep = "run tests/s.yaml --seed 1 -j 1 --shrink off"
+        self.waggle(f"{sweep} --out whole", 1)
+        stored = (self.root / "whole/results.json").read_text()
+        replay = json.loads(stored)["runs"][0]["replay"].removeprefix("waggle ")
+        self.assertTrue(replay.endswith(" --answers runs/s/1/answers.bin"), replay)
+        self.assertIn("using the recording whole/runs/", self.waggle(replay, 1).stderr)
+        for shard in (1, 2):
+            self.shell(f"waggle {sweep} --shard {shard}/2 --out shards/{shard}")
+        self.waggle("merge whole --out one", 1)
+        self.waggle("merge shards --out two", 1)
+        self.assertEqual((self.root / "two/results.json").read_text(), stored)
+        self.assertEqual(self.shell("diff -r one two").stdout, "")
+        self.assertIn("found two/runs/", self.waggle(replay, 2).stderr)
 
     def test_after_a_merge(self):
         self.scenario(self.program("raise OSError()"))
@@ -73,6 +89,8 @@ class AnotherCheckout(Project):
             self.assertEqual(again["hash"], run["hash"])
             self.waggle(f"replay {folder}/runs/s/1/shrunk.yaml --seed 1", 1)
             self.waggle(f"report {folder}", 0)
+        kept = (self.root / "a/b/merged/runs/s/1/shrunk.yaml").read_text()
+        self.assertIn('"../../../../../../build/leaky.so"', kept)
         self.waggle("shrink a/b/merged", 0)
         self.assertEqual(
             self.shell(
@@ -80,6 +98,21 @@ class AnotherCheckout(Project):
             ).returncode,
             1,
         )
+
+    def test_scenarios_of_the_plugin_commands(self):
+        self.scenario(self.library())
+        options = "-j 1 --leaks ignore"
+        self.waggle(f"plugin test tests/s.yaml {options} --only steady --out out/test", 1)
+        self.waggle(f"plugin fuzz build/leaky.so {options} --runs 2 --out out/fuzz", 1)
+        self.move_checkout()
+        written = list((self.root / "out").glob("*/*.yaml"))
+        self.assertGreaterEqual(len(written), 4)
+        for path in written:
+            copy = shutil.copy(path, self.root / "tests/copy.yaml")
+            for scenario in (path, copy):
+                done = self.shell(f"waggle replay {scenario} --seed 1")
+                self.assertIn(done.returncode, (0, 1), done.stderr)
+                self.assertIn(str(self.root / "build/leaky.so"), done.stderr)
 
     def test_directory_and_contents(self):
         (self.root / "tests/stored").write_text("")

@@ -12,7 +12,7 @@ WORD = "mrk7"
 AWKWARD = f'{WORD} "é/+\\&<{WORD}'
 SPELLINGS = (
     "[s for v in values for s in (v, json.dumps(v), urllib.parse.quote(v), "
-    "urllib.parse.quote_plus(v), *(base64.b64encode((p + v).encode()).decode() "
+    "repr(v.encode()), urllib.parse.quote_plus(v), *(base64.b64encode((p + v).encode()).decode() "
     "for p in ('', 'u:', 'us:', 'use:')))]"
 )
 LEAK = (
@@ -138,7 +138,9 @@ class Secrets(Project):
     def test_the_file_of_exporters_from(self):
         self.env["FROM_ENV"] = marker("placeholder")
         args = {"connect": {"password": marker("file")}, "token": "${FROM_ENV}"}
-        on_open = "values = [args['connect']['password'], args['token']]; " + LEAK
+        self.env["DB_PASSWORD"] = WORD + "x"
+        args |= {"a": "${DB_PASSWORD}", "b": "${UNSET_TOKEN:" + marker("default") + "}"}
+        on_open = "values = [args.pop('connect')['password'], *args.values()]; " + LEAK
         self.scenario(expect=FAILS, **self.broker_file(args, on_open))
         self.run_it(1)
         self.assert_clean()
@@ -254,7 +256,21 @@ class Behaviour(Project):
             self.program(args={"useToken": False, "password": "${env.P}"}, sink={"url": url})
         )
         self.waggle("check tests/s.yaml", 0)
-        self.assertIn("variable P is not set", self.waggle("run tests/s.yaml --seed 1", 2).stderr)
+        self.assertIn("variable P is not set", self.waggle("run tests/s.yaml --seed 1", 0).stderr)
+
+    def test_a_reference_to_a_missing_variable_stays(self):
+        keep = "json.dump([args['a'], sys.argv[1]], open('seen', 'w'))"
+        self.scenario(self.program(keep, words=["${env.B}"], args={"a": "${env.A}"}))
+        self.run_it(0)
+        seen = json.loads((self.root / "tests/seen").read_text())
+        self.assertEqual(seen, ["${env.A}", "${env.B}"])
+        self.assertRegex(self.printed, "(?s)variable A is not set.*variable B is not set")
+
+    def test_the_name_of_a_field_is_not_a_secret(self):
+        given = "build/leaky.so --args 'partitionKey: processInstanceKey'"
+        self.library()
+        self.waggle(f"plugin test {given} -j 1 --only steady --leaks ignore --out out", 1)
+        self.assertIn("processInstanceKey", (self.root / "out/target.yaml").read_text())
 
     def test_a_kept_scenario_without_its_original(self):
         self.scenario(self.library(args={"password": marker("a")}), faults=KILL)

@@ -4,6 +4,7 @@ with libFuzzer in them."""
 import re
 import subprocess
 import unittest
+from pathlib import Path
 
 from bench import BUGGY, ROOT, SCRATCH, WAGGLE, Bench, full_tier
 
@@ -53,6 +54,15 @@ class Installed(Bench):
 
     def test_libfuzzer_finds_a_lost_record(self):
         self.assertIn("ack-soundness", self.finding(self.by_pkg_config(), "put_unchecked"))
+
+    def test_secrets_are_masked_in_the_log_of_libfuzzer(self):
+        flags = "$(pkg-config --cflags --libs waggle-fuzz)"
+        self.shell(0, f"clang-14 -fPIC -shared '{ROOT}/tests/artifacts/leaky.c' {flags} -o a.so")
+        words = ["--args", "password: made-up-marker", "--runs", "4", "--shrink", "off"]
+        self.waggle(1, "plugin", "fuzz", "a.so", *words, "--out", "out")
+        self.assertIn('"password":"****', (self.folder / "out/libfuzzer.txt").read_text())
+        for path in filter(Path.is_file, self.folder.glob("out/**/*")):
+            self.assertNotIn(b"made-up-marker", path.read_bytes(), path)
 
     @full_tier
     def test_inputs_that_reach_more_of_the_plugin_join_the_corpus(self):

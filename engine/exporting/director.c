@@ -348,7 +348,6 @@ static void end_step(struct wg_director *director) {
     wg_emit_timer(director->env, director->partition->id, WG_ACTOR_EXPORTER, TIMER_SLOT, due);
 }
 
-__attribute__((flatten, noinline))
 /* For throttling. Records that a filter drops count as handled; without exporters, all do. */
 static void publish_progress(struct wg_director *director) {
     wg_position handled = director->in_record ? director->record.position - 1 : director->read_to;
@@ -358,6 +357,7 @@ static void publish_progress(struct wg_director *director) {
     *director->exported = director->count == 0 ? WG_POSITION_MAX : handled;
 }
 
+__attribute__((flatten, noinline))
 wg_status wg_director_step(struct wg_director *director, const struct wg_event *event) {
     /* After each record whoever waits goes first: a request to close, other directors (Zeebe: the
      * next read is submitted to the end of the queue). */

@@ -370,9 +370,17 @@ static wg_status sync_folders(const struct wg_restore *restore) {
     return status;
 }
 
+static wg_status check_fetched(const struct wg_restore *restore, const char **ret_reason) {
+    const struct wg_restore_options *o = &restore->options;
+    struct wg_path folder = folder_of(restore, FETCHED);
+    return o->check == NULL ? WG_OK : o->check(o->ctx, restore->chosen, folder.text, ret_reason);
+}
+
 static void put_in_place(struct wg_restore *restore) {
     const struct wg_backup_manifest *m = restore->chosen;
     struct wg_log_cut cut;
+    const char *finding = "";
+    wg_status checked = check_fetched(restore, &finding); /* before files are moved and cut */
     wg_status status = move_files(restore, &m->snapshot, true);
     if (status == WG_OK) {
         status = move_files(restore, &m->segments, false);
@@ -383,11 +391,13 @@ static void put_in_place(struct wg_restore *restore) {
         reject_copy(restore, status, "the snapshot does not fit its checksums");
     } else if ((status = cut_log(restore, &cut)) != WG_OK) {
         reject_copy(restore, status,
-                       status == WG_NOT_FOUND || status == WG_INVALID
-                           ? "the log does not contain the checkpoint"
-                           : "the log cannot be read up to the checkpoint");
+                    status == WG_NOT_FOUND || status == WG_INVALID
+                        ? "the log does not contain the checkpoint"
+                        : "the log cannot be read up to the checkpoint");
     } else if (!joins(restore, &cut)) {
         reject_copy(restore, WG_GAP, "the log begins behind the snapshot");
+    } else if (checked != WG_OK) {
+        reject_copy(restore, checked, finding);
     } else if ((status = sync_folders(restore)) != WG_OK) {
         reject_copy(restore, status, "its files could not be stored");
     } else {

@@ -25,6 +25,10 @@ struct wg_restore_options {
     /* Optional, borrowed: the copies to choose from, in that order. NULL: they are looked up. */
     const struct wg_restore_copy *copies;
     uint32_t copy_count;
+    /* Optional: further checks of a copy, whose files have been fetched into `folder`. CORRUPT: it
+     * is damaged. After any error *ret_reason is valid until the next call. */
+    wg_status (*check)(void *ctx, const struct wg_backup_manifest *manifest, const char *folder,
+                       const char **ret_reason);
     /* Optional: a copy is damaged, and the next one of its partition is tried. */
     void (*on_damaged)(void *ctx, const struct wg_backup_manifest *manifest, const char *reason);
     void *ctx;

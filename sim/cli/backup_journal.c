@@ -59,8 +59,14 @@ static void on_entry(void *ctx, const struct wg_verify_entry *entry) {
     int64_t cut = reading->check->manifest->checkpoint_position;
     bool has_records = entry->frame.kind == 0;
     reading->behind_cut = reading->behind_cut || (has_records && entry->frame.lowest > cut);
-    reading->check->has_cut =
-        reading->check->has_cut || (has_records && entry->frame.lowest == cut);
+    if (has_records && entry->frame.lowest == cut) {
+        reading->check->has_cut = true;
+        if (entry->frame.highest != cut) {
+            cli_backup_found(reading->check, wg_bytes_of(NULL, 0),
+                             "the entry at the checkpoint, %" PRId64 ", also holds later records",
+                             cut);
+        }
+    }
     cli_scratch_forget(reading->check->scratch, entry->offset);
 }
 

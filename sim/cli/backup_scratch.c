@@ -4,6 +4,7 @@
 
 #include "sim/cli/cli.h"
 #include "sim/cli/file_disk.h"
+#include "sim/cli/files.h"
 #include "sim/store/run_task.h"
 
 #include <errno.h>
@@ -17,6 +18,7 @@
 
 enum { FORGET_BYTES = 4 << 20 };
 static const struct wg_disk_ops *file_ops; /* of file_disk.c */
+static struct cli_scratch *open_scratch;
 static int temporary = -1;
 static const char *temporary_dir;
 static int write_error; /* errno of the last write that failed */
@@ -36,13 +38,16 @@ static wg_status write_or_skip(struct wg_disk *disk, wg_file file, uint64_t offs
     return status;
 }
 
-/* On a tmpfs, reading a hole of a mapped file takes space as well. */
+/* On a tmpfs, reading a hole of a mapped file takes space as well. The file is then replaced by
+ * zeros, so that its reader can finish; findings in them are dropped because of `failure`. */
 static void on_bus_error(int number) {
-    static const char message[] = "waggle: verification stopped: cannot read the temporary file; "
-                                  "TMPDIR is probably full\n";
-    ssize_t written = write(STDERR_FILENO, message, sizeof message - 1);
-    (void)number, (void)written;
-    _exit(CLI_USAGE);
+    static const char message[] = "cannot read the temporary file; TMPDIR is probably full";
+    struct cli_scratch *scratch = open_scratch;
+    signal(number, SIG_DFL); /* for a fault that has another cause, and therefore recurs */
+    /* NOLINTNEXTLINE(bugprone-signal-handler,cert-sig30-c): a plain system call on Linux */
+    (void)mmap((void *)(uintptr_t)scratch->mapped, scratch->mapped_bytes, PROT_READ,
+               MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0);
+    memcpy(scratch->failure, message, sizeof message);
 }
 
 /* Nothing here has to outlive the process. */
@@ -89,6 +94,7 @@ bool cli_scratch_open(struct cli_scratch *scratch, struct wg_env *env) {
         return false;
     }
     temporary_dir = dir;
+    open_scratch = scratch;
     signal(SIGXFSZ, SIG_IGN);
     signal(SIGBUS, on_bus_error);
     file_ops = env->disk_ops;
@@ -103,7 +109,7 @@ bool cli_scratch_open(struct cli_scratch *scratch, struct wg_env *env) {
     return true;
 }
 
-static void unmap(struct cli_scratch *scratch) {
+void cli_scratch_unmap(struct cli_scratch *scratch) {
     if (scratch->mapped_bytes > 0) {
         munmap((void *)(uintptr_t)scratch->mapped, scratch->mapped_bytes);
     }
@@ -112,7 +118,7 @@ static void unmap(struct cli_scratch *scratch) {
 }
 
 void cli_scratch_close(struct cli_scratch *scratch) {
-    unmap(scratch);
+    cli_scratch_unmap(scratch);
     signal(SIGBUS, SIG_DFL);
     close(scratch->file);
     cli_file_disk_close(scratch->env);
@@ -126,21 +132,37 @@ static const char *fail_locally(struct cli_scratch *scratch, int error) {
     return scratch->failure;
 }
 
-static const char *map(struct cli_scratch *scratch) {
+/* False: errno says why. */
+static bool map(struct cli_scratch *scratch, int file) {
     struct stat info;
-    if (fstat(scratch->file, &info) != 0) {
-        return fail_locally(scratch, errno);
+    if (fstat(file, &info) != 0) {
+        return false;
     }
     if (info.st_size > 0) {
         size_t bytes = (size_t)info.st_size;
-        void *mapped = mmap(NULL, bytes, PROT_READ, MAP_SHARED, scratch->file, 0);
+        void *mapped = mmap(NULL, bytes, PROT_READ, MAP_SHARED, file, 0);
         if (mapped == MAP_FAILED) {
-            return fail_locally(scratch, errno);
+            return false;
         }
         scratch->mapped = mapped;
         scratch->mapped_bytes = bytes;
     }
-    return NULL;
+    return true;
+}
+
+static const char *map_from_folder(struct cli_scratch *scratch, struct wg_bytes name) {
+    char *path = cli_text("%s%.*s", scratch->folder, (int)name.len, (const char *)name.ptr);
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    bool good = file >= 0 && map(scratch, file);
+    if (!good) {
+        snprintf(scratch->failure, sizeof scratch->failure, "cannot read %.300s: %s", path,
+                 strerror(errno));
+    }
+    if (file >= 0) {
+        close(file);
+    }
+    free(path);
+    return good ? NULL : scratch->failure;
 }
 
 const char *cli_scratch_fetch(struct cli_scratch *scratch, const struct wg_backup_manifest *backup,
@@ -149,9 +171,12 @@ const char *cli_scratch_fetch(struct cli_scratch *scratch, const struct wg_backu
     const char *why;
     one.snapshot = (struct wg_backup_files){true, file, of_snapshot ? 1 : 0};
     one.segments = (struct wg_backup_files){true, file, of_snapshot ? 0 : 1};
-    unmap(scratch);
+    cli_scratch_unmap(scratch);
     if (scratch->failure[0] != 0) {
         return scratch->failure;
+    }
+    if (scratch->folder != NULL) {
+        return map_from_folder(scratch, file->name);
     }
     struct wg_backup_task *task =
         wg_backup_fetch(scratch->env, &scratch->layout, &one, "temporary");
@@ -164,7 +189,10 @@ const char *cli_scratch_fetch(struct cli_scratch *scratch, const struct wg_backu
     if (status == WG_IO) {
         snprintf(scratch->failure, sizeof scratch->failure, "the store cannot be read: %s", reason);
     }
-    return status == WG_OK ? map(scratch) : reason;
+    if (status != WG_OK) {
+        return reason;
+    }
+    return map(scratch, scratch->file) ? NULL : fail_locally(scratch, errno);
 }
 
 void cli_scratch_forget(struct cli_scratch *scratch, size_t offset) {

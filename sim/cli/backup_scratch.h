@@ -12,6 +12,7 @@ struct cli_scratch {
     struct wg_env *env; /* whose disk has that file alone */
     struct store *store;
     struct wg_backup_layout layout;
+    const char *folder; /* not NULL: the files are read from there, and the store is not used */
     int file;
     const uint8_t *mapped;
     size_t mapped_bytes, forgotten;
@@ -27,6 +28,8 @@ void cli_scratch_close(struct cli_scratch *scratch);
  * there is none; valid until the next call. */
 const char *cli_scratch_fetch(struct cli_scratch *scratch, const struct wg_backup_manifest *backup,
                               const struct wg_backup_file *file, bool of_snapshot);
+/* Releases the file that is mapped, if any. */
+void cli_scratch_unmap(struct cli_scratch *scratch);
 /* What is before this offset is not needed in memory any more; it can still be read. */
 void cli_scratch_forget(struct cli_scratch *scratch, size_t offset);
 

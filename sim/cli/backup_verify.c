@@ -77,3 +77,28 @@ void cli_backup_verify(struct cli_backup_check *check) {
                          check->manifest->checkpoint_position);
     }
 }
+
+static void keep_first_finding(void *ctx, const struct wg_backup_manifest *manifest,
+                               struct wg_bytes file, const char *what) {
+    char *why = ctx;
+    (void)manifest;
+    if (why[0] == 0) {
+        snprintf(why, STORE_REASON_BYTES, "%.*s%s%s", (int)file.len,
+                 file.len > 0 ? (const char *)file.ptr : "", file.len > 0 ? ": " : "", what);
+    }
+}
+
+wg_status cli_backup_verify_fetched(const struct wg_backup_manifest *manifest, const char *folder,
+                                    char why[static STORE_REASON_BYTES]) {
+    struct cli_scratch scratch = {.folder = folder};
+    struct cli_backup_check check = {
+        .scratch = &scratch, .manifest = manifest, .finding = keep_first_finding, .ctx = why};
+    why[0] = 0;
+    cli_backup_verify(&check);
+    cli_scratch_unmap(&scratch);
+    if (check.findings > 0) {
+        return WG_CORRUPT;
+    }
+    snprintf(why, STORE_REASON_BYTES, "%.500s", scratch.failure);
+    return why[0] == 0 ? WG_OK : WG_IO;
+}

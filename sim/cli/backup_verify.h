@@ -20,6 +20,10 @@ struct cli_backup_check {
 };
 
 void cli_backup_verify(struct cli_backup_check *check);
+/* The same checks on files that were fetched into `folder`, which ends with a slash. CORRUPT: `why`
+ * is the first finding. IO: a file could not be read. */
+wg_status cli_backup_verify_fetched(const struct wg_backup_manifest *manifest, const char *folder,
+                                    char why[static STORE_REASON_BYTES]);
 
 /* Pieces of it. */
 void cli_backup_found(struct cli_backup_check *check, struct wg_bytes file, const char *format, ...)

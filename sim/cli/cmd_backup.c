@@ -89,6 +89,10 @@ static int list(const struct source *source, bool json) {
         puts("no readable backups");
         return status;
     }
+    if (!json && source->catalog.survey.elsewhere[0] != 0 && source->backups.count == 0) {
+        puts("no backups at this base path, but the store has some under another one");
+        return status;
+    }
     if (!json) {
         cli_backup_print_list(&source->backups, stdout);
         return status;

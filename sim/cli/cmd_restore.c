@@ -1,6 +1,8 @@
 /* `waggle restore`: what Zeebe's restore app does on each node, with the broker's own settings.
  * Nothing is written before the settings, the directory and the manifests have been checked. */
+#include "sim/cli/backup_verify.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/files.h"
 #include "sim/cli/host_env.h"
 #include "sim/cli/restore_plan.h"
 #include "sim/cli/restore_stage.h"
@@ -112,9 +114,26 @@ static void on_damaged(void *ctx, const struct wg_backup_manifest *copy, const c
     print_reason(reason);
 }
 
+struct verification {
+    const char *stage;
+    char why[STORE_REASON_BYTES];
+};
+
+/* A copy that `waggle backup verify` would call damaged is not restored. */
+static wg_status verify_copy(void *ctx, const struct wg_backup_manifest *copy, const char *folder,
+                             const char **ret_reason) {
+    struct verification *verification = ctx;
+    char *path = cli_text("%s/%s", verification->stage, folder);
+    wg_status status = cli_backup_verify_fetched(copy, path, verification->why);
+    free(path);
+    *ret_reason = verification->why;
+    return status;
+}
+
 /* Restores into the folder `stage`, which no broker looks at. */
 static wg_status restore_into(struct job *job, const char *stage) {
     struct wg_env *env = &job->env;
+    struct verification verification = {.stage = stage};
     char root[64];
     snprintf(root, sizeof root, "%s/partitions", job->selection.root);
     struct wg_restore_options restore_options = {
@@ -126,7 +145,9 @@ static wg_status restore_into(struct job *job, const char *stage) {
         .root = root,
         .copies = job->selection.copies,
         .copy_count = job->selection.count,
-        .on_damaged = on_damaged};
+        .check = verify_copy,
+        .on_damaged = on_damaged,
+        .ctx = &verification};
     if (!cli_tree_disk_open(env, stage)) {
         return WG_IO;
     }

@@ -82,6 +82,7 @@ static wg_status add_layout(struct store_catalog *catalog, enum wg_manifest_dial
 }
 
 wg_status store_catalog_add(struct store_catalog *catalog, struct wg_backup_key key) {
+    catalog->survey.is_folder = catalog->layout.dialect == WG_MANIFEST_STORE;
     wg_status split = add_layout(catalog, WG_MANIFEST_STORE, key);
     wg_status flat = split == WG_IO ? WG_OK : add_layout(catalog, WG_MANIFEST_S3, key);
     return flat != WG_OK ? flat : split;

@@ -14,7 +14,7 @@
 struct store_catalog {
     struct store *store;
     struct wg_env *env;
-    struct wg_backup_layout layout; /* its dialect is not used */
+    struct wg_backup_layout layout; /* its dialect only tells a folder from a bucket */
     /* One for each copy. Of a copy that is in both layouts, the split one counts. */
     struct wg_backup_manifest *manifests;
     uint32_t count;

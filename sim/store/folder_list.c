@@ -61,7 +61,8 @@ static int by_bytes(const void *a, const void *b) {
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* Files and folders in `dir`, sorted. Links are left out. Closes `dir`. */
+/* Files and folders in `dir`, sorted. A link is listed like a file, which cannot be read: leaving
+ * it out would hide the backups behind it. Closes `dir`. */
 static bool read_folder(int dir, struct entries *entries) {
     DIR *stream = fdopendir(dir);
     bool good = stream != NULL;
@@ -75,7 +76,7 @@ static bool read_folder(int dir, struct entries *entries) {
         struct stat info;
         if (strcmp(name, ".") != 0 && strcmp(name, "..") != 0 && !folder_is_unfinished(name) &&
             fstatat(dir, name, &info, AT_SYMLINK_NOFOLLOW) == 0 &&
-            (S_ISREG(info.st_mode) || S_ISDIR(info.st_mode))) {
+            (S_ISREG(info.st_mode) || S_ISDIR(info.st_mode) || S_ISLNK(info.st_mode))) {
             good = add(entries, name, S_ISDIR(info.st_mode) ? "/" : "");
         }
         errno = 0;

@@ -71,7 +71,11 @@ void store_survey_add(struct store_survey *survey, const char *name) {
         return;
     }
     keep_first(survey->foreign, name);
-    if (in_manifests ? is_manifest || strstr(file, ".json") != NULL : in_partition && is_manifest) {
+    /* A link, where there should be a folder of manifests */
+    bool is_link = survey->is_folder && (strcmp(name, "manifests") == 0 ||
+                                         (!in_contents && at[strspn(at, "0123456789/")] == 0));
+    if (is_link || (in_manifests ? is_manifest || strstr(file, ".json") != NULL
+                                 : in_partition && is_manifest)) {
         keep_first(survey->unknown, name);
     } else if (is_manifest) {
         keep_first(survey->elsewhere, name);

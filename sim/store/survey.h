@@ -7,6 +7,7 @@
 
 /* Each string is the first name of its kind, or "". */
 struct store_survey {
+    bool is_folder; /* set by the caller: the store is no bucket, so a name may be a link */
     bool has_manifests;              /* in a known layout */
     char unknown[STORE_KEY_BYTES];   /* a manifest where ours are, but in another layout */
     char elsewhere[STORE_KEY_BYTES]; /* a manifest in some other folder */

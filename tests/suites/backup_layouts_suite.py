@@ -9,7 +9,8 @@ import ssl
 import subprocess
 import unittest
 
-from store_fixture import LAYOUTS, StoreTest
+from store_fixture import LAYOUTS, WAGGLE, StoreTest
+from wire_suite import RECORD, crc32c
 
 CLUSTER = {"ZEEBE_BROKER_CLUSTER_PARTITIONSCOUNT": "3"}
 FOLDER = {
@@ -125,6 +126,15 @@ class LayoutTest(BackupTest):
         self.waggle("backup", "verify", expect=2, **FOLDER)
         self.assertIn("warning", self.waggle("backup", "verify", "7", **FOLDER))
 
+    def test_backups_behind_a_link_are_not_absent(self):
+        for name in ("manifests", "manifests/2", "manifests/2/7/0/manifest.json"):
+            with self.subTest(name):
+                self.remove("store")
+                self.back_up()
+                path = self.folder / "store" / name
+                path.symlink_to(path.rename(self.folder / f"moved-{path.name}"))
+                self.assertIn(name, self.waggle("backup", "list", expect=2, **FOLDER))
+
     def test_what_deletion_leaves_is_no_unknown_layout(self):
         self.back_up()
         self.remove("store/manifests")
@@ -134,7 +144,9 @@ class LayoutTest(BackupTest):
 
     def test_another_base_path_is_pointed_out(self):
         self.write("store/prod/1/7/0/manifest.json", "{}")
-        self.assertIn("prod/1/7/0", self.waggle("backup", "list", **FOLDER))
+        output = self.waggle("backup", "list", **FOLDER)
+        self.assertIn("prod/1/7/0", output)
+        self.assertIn("no backups at this base path", output)
         self.assert_nothing_restored("check the base path")
 
     def test_an_unreadable_manifest_is_not_an_absent_backup(self):
@@ -182,6 +194,45 @@ class DamageTest(BackupTest):
             self.damage("bytes", 3, node)
         self.assert_nothing_restored("partition 3: the log cannot be read")
 
+    def add_snapshot(self, node, name="0-1-0-0", followup=0, unlisted=()):
+        """To that broker's copy of partition 2, with correct checksums."""
+        self.back_up(node=node, partitions=[2], snapshotId=name)
+        positions = {"processedPosition": 0, "lastFollowupEventPosition": followup}
+        files = {"zeebe.metadata": json.dumps(positions).encode(), "CURRENT": b"%d" % node}
+        listed = [f"{each} {crc32c(files[each]):x}\n" for each in files if each not in unlisted]
+        files[f"{name}.checksum"] = "".join(listed)
+        for each, content in files.items():
+            self.write(f"store/contents/2/7/{node}/snapshot/{each}", content)
+        path = self.folder / f"store/manifests/2/7/{node}/manifest.json"
+        snapshot = {"files": [{"name": each} for each in files]}
+        path.write_text(json.dumps({**json.loads(path.read_text()), "snapshot": snapshot}))
+
+    def test_a_copy_that_verify_rejects_is_not_restored(self):
+        for words, damage in (
+            ("not older than the checkpoint", {"name": "1-1-5-0"}),
+            ("what came after the checkpoint", {"followup": 5}),
+            ("no checksum for it", {"unlisted": ["CURRENT"]}),
+        ):
+            with self.subTest(words):
+                self.remove("store")
+                self.back_up()
+                self.add_snapshot(0, **damage)
+                self.assertIn(words, self.waggle("backup", "verify", expect=1, **FOLDER))
+                self.assert_nothing_restored(words)
+                self.add_snapshot(1)
+                self.assertIn("skipping the damaged copy of broker 0", self.restore())
+                restored = self.folder.glob("data/**/CURRENT")
+                self.assertEqual([path.read_text() for path in restored], ["1"])
+
+    def test_verify_rejects_a_checkpoint_after_which_the_log_cannot_be_cut(self):
+        records = [dict(RECORD, position=i, recordType="COMMAND", intent="CREATE") for i in (1, 2)]
+        self.write("dump", json.dumps([{"index": 1, "term": 1, "entries": records}]))
+        self.waggle("journal", "import", "dump", "j", "--segment-bytes", "4096")
+        self.segment = next(self.folder.glob("j/*.log")).read_bytes()
+        self.back_up()
+        self.assert_nothing_restored("does not contain the checkpoint")
+        self.assertIn("later records", self.waggle("backup", "verify", expect=1, **FOLDER))
+
     def test_a_snapshot_id_is_no_path(self):
         self.back_up(snapshotId="../../../../../../store/x")
         self.assert_nothing_restored("too long or invalid")
@@ -196,6 +247,30 @@ class DamageTest(BackupTest):
             command = ["backup", "verify", "--format", form]
             output = self.waggle(*command, expect=2, preexec_fn=small_files, **FOLDER)
             self.assertRegex(output, r"\Awaggle: verification stopped: .*TMPDIR.*\n\Z")
+
+    def test_a_tmpfs_that_fills_up_while_a_file_is_read(self):
+        """Zeros are stored as holes, for which a tmpfs needs space only when they are read."""
+        mount = ["unshare", "-rm", "sh", "-c", 'mount -t tmpfs -o size=64k none "$0" && exec "$@"']
+        mount.append(str(self.folder / "tmp"))
+        (self.folder / "tmp").mkdir()
+        probe = shutil.which("unshare") and subprocess.run(
+            [*mount, "true"], capture_output=True, check=False
+        )
+        if not probe or probe.returncode != 0:
+            self.skipTest("needs user namespaces")
+        self.back_up()
+        self.add_snapshot(0)
+        self.write("store/contents/2/7/0/snapshot/CURRENT", bytes(1 << 20))
+        command = [*mount, "env", "TMPDIR=tmp", WAGGLE, "backup", "verify", "--store", "store"]
+        for damaged in (False, True):
+            if damaged:
+                self.damage("missing", 1, 0)
+            done = subprocess.run(
+                command, cwd=self.folder, capture_output=True, text=True, check=False
+            )
+            self.assertRegex(done.stderr, "verification stopped: .*TMPDIR")
+            self.assertEqual(done.returncode, 1 if damaged else 2)
+            self.assertEqual("is missing" in done.stdout, damaged)
 
 
 class S3Test(BackupTest):

@@ -170,6 +170,9 @@ void cli_exporter_files(const struct sim_scenario *scenario,
             add_contents_command(&search, exporter->place, exporter->contents);
         }
     }
+    for (uint32_t i = 0; i < scenario->broker_file_count; i++) {
+        visit(ctx, scenario->broker_files[i]);
+    }
     json_decref(search.seen);
 }
 

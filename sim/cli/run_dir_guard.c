@@ -10,6 +10,7 @@
 #include <fnmatch.h>
 #include <ftw.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -66,17 +67,37 @@ static bool may_replace(const char *folder, bool ours, char *path) {
 }
 
 bool cli_run_dir_may_use(const char *folder, const struct cli_selection *selection) {
-    bool ours = was_written_by_a_sweep(folder);
-    bool good = may_replace(folder, ours, cli_text("%s/" WG_PAGE_FILE, folder));
+    char *top = sim_output_path(folder);
+    bool ours = was_written_by_a_sweep(top);
+    bool good = may_replace(folder, ours, cli_text("%s/" WG_PAGE_FILE, top));
     for (size_t i = 0; good && i < DATA_NAMES; i++) {
-        good = may_replace(folder, ours, cli_text("%s/%s", folder, data_names[i]));
+        good = may_replace(folder, ours, cli_text("%s/%s", top, data_names[i]));
     }
     for (uint32_t i = 0; good && i < selection->count; i++) {
         const char *name = selection->scenarios[i]->name;
         /* `plugin test` leaves folders of runs too, so only inputs are protected there. */
-        good = may_replace(folder, true, cli_text("%s/runs/%s", folder, name)) &&
-               may_replace(folder, ours, cli_text("%s/scenarios/%s.yaml", folder, name));
+        good = may_replace(folder, true, cli_text("%s/runs/%s", top, name)) &&
+               may_replace(folder, ours, cli_text("%s/scenarios/%s.yaml", top, name));
     }
+    free(top);
+    return good;
+}
+
+bool cli_run_dir_allows_report(const char *folder, const char *path, bool is_json) {
+    char *top = sim_output_path(folder), *report = sim_output_path(path);
+    bool good = true;
+    for (size_t i = 0; good && i < DATA_NAMES; i++) {
+        char *data = cli_text("%s/%s", top, data_names[i]);
+        good = strcmp(data, report) != 0 || (is_json && strcmp(data_names[i], "results.json") == 0);
+        free(data);
+    }
+    if (!good) {
+        cli_usage_error("the report %s would overwrite a file of the run directory; choose another "
+                        "name",
+                        path);
+    }
+    free(top);
+    free(report);
     return good;
 }
 

@@ -5,12 +5,19 @@
 #include "sim/cli/report_page.h"
 #include "sim/cli/reporters.h"
 #include "sim/cli/run_dir.h"
+#include "sim/cli/run_dir_guard.h"
 
 #include <stdlib.h>
 
 bool cli_can_report(const struct cli_run_arguments *arguments) {
     for (uint32_t i = 0; i < arguments->reporter_count; i++) {
-        if (!cli_can_write_reporter(&arguments->reporters[i])) {
+        const struct cli_reporter *reporter = &arguments->reporters[i];
+        if (arguments->out != NULL && reporter->path != NULL &&
+            !cli_run_dir_allows_report(arguments->out, reporter->path,
+                                       reporter->kind == CLI_JSON_FILE)) {
+            return false;
+        }
+        if (!cli_can_write_reporter(reporter)) {
             return false;
         }
     }

@@ -77,9 +77,49 @@ void sim_input_add_descriptor(int descriptor) {
     }
 }
 
+/* Appends one component to an absolute path without links; the root is "". Frees `path`. */
+static char *descend(char *path, const char *name) {
+    char *joined;
+    if (strcmp(name, "..") == 0 && path[0] != '\0') {
+        *strrchr(path, '/') = '\0';
+    }
+    if (strcmp(name, "..") == 0 || strcmp(name, ".") == 0 || name[0] == '\0') {
+        return path;
+    }
+    if (asprintf(&joined, "%s/%s", path, name) < 0) {
+        abort();
+    }
+    free(path);
+    char *real = realpath(joined, NULL);
+    if (real == NULL || strcmp(real, "/") == 0) {
+        free(real);
+        return joined;
+    }
+    free(joined);
+    return real;
+}
+
+char *sim_output_path(const char *path) {
+    char *resolved = path[0] == '/' ? NULL : realpath(".", NULL), *copy = strdup(path);
+    resolved = resolved != NULL ? resolved : strdup("");
+    if (resolved == NULL || copy == NULL) {
+        abort();
+    }
+    if (strcmp(resolved, "/") == 0) {
+        resolved[0] = '\0';
+    }
+    for (char *rest = copy; rest != NULL;) {
+        resolved = descend(resolved, strsep(&rest, "/"));
+    }
+    free(copy);
+    return resolved;
+}
+
 bool sim_input_is(const char *path) {
     struct stat info;
-    const struct input *input = stat(path, &info) == 0 ? find(&info) : NULL;
+    char *resolved = stat(path, &info) == 0 ? NULL : sim_output_path(path);
+    const struct input *input = resolved == NULL || stat(resolved, &info) == 0 ? find(&info) : NULL;
+    free(resolved);
     return input != NULL && still_exists(input);
 }
 

@@ -10,7 +10,10 @@
 void sim_input_add(const char *path);
 /* The same for an open file, such as a redirected standard input. */
 void sim_input_add_descriptor(int descriptor);
-/* Whether `path` is a registered file. */
+/* The absolute path, without links, that `path` will have once its missing folders are created:
+ * `new/../x` is `x`. To be freed. */
+char *sim_output_path(const char *path);
+/* Whether `path` is a registered file, or will be once its missing folders are created. */
 bool sim_input_is(const char *path);
 /* The path of a registered file below `folder`, or NULL. */
 const char *sim_input_below(const char *folder);

@@ -35,6 +35,17 @@ static void warn_of_omissions(struct sim_loader *loader, const struct sim_yaml_n
     free(type);
 }
 
+static void keep_files(struct sim_scenario *scenario, const json_t *files) {
+    scenario->broker_files = calloc(json_array_size(files) + 1, sizeof(char *));
+    if (scenario->broker_files == NULL) {
+        abort();
+    }
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        scenario->broker_files[scenario->broker_file_count++] =
+            sim_copy_text(json_string_value(json_array_get(files, i)));
+    }
+}
+
 static json_t *read_exporters(struct sim_loader *loader, const struct sim_yaml_node *node,
                               const struct sim_diagnostics *file) {
     const char *path = loader->scenario->exporters_from;
@@ -46,6 +57,7 @@ static json_t *read_exporters(struct sim_loader *loader, const struct sim_yaml_n
         sim_load_error(loader, node, SIM_WG_SYNTAX, "%.60s, %s", node->text, why);
     } else {
         warn_of_omissions(loader, node, config, exporters);
+        keep_files(loader->scenario, config->files);
     }
     if (exporters != NULL && json_object_size(exporters) == 0) {
         sim_load_error(loader, node, SIM_WG_MISSING,

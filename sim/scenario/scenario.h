@@ -274,6 +274,8 @@ struct sim_scenario {
     struct sim_exporter_options *exporters;
     uint32_t exporter_count;
     char *exporters_from; /* configuration of a broker, absolute, or NULL */
+    char **broker_files;  /* that file, its imports and its files for profiles */
+    uint32_t broker_file_count;
     char *origin;  /* the file that the user wrote, absolute (origin.h); NULL if there is none */
     char *project; /* the folder whose files a copy of the scenario names relatively */
     struct sim_secrets *secrets; /* a run adds the credentials that it sees; may be NULL */

@@ -157,6 +157,10 @@ void sim_scenario_free(struct sim_scenario *scenario) {
     free(scenario->workloads);
     free(scenario->exporters);
     free(scenario->exporters_from);
+    for (uint32_t i = 0; i < scenario->broker_file_count; i++) {
+        free(scenario->broker_files[i]);
+    }
+    free(scenario->broker_files);
     free(scenario->origin);
     free(scenario->project);
     sim_secrets_free(scenario->secrets);

@@ -29,6 +29,7 @@ struct sim_spring_source {
 struct sim_spring_config {
     struct sim_spring_source *sources; /* lowest precedence first */
     size_t count;
+    json_t *files;    /* list of the paths that were read */
     json_t *profiles; /* list of the active ones */
     /* Not among them, but active in some ways of starting a broker; may be NULL. */
     const char *doubtful_profile;

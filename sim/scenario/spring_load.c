@@ -299,6 +299,11 @@ static struct sim_spring_config *load(struct loader *loader, const char *path, c
         drop_documents(loader);
         good = add_all_files(loader, path);
     }
+    config->files = json_array();
+    for (void *file = json_object_iter(loader->parsed); file != NULL;
+         file = json_object_iter_next(loader->parsed, file)) {
+        json_array_append_new(config->files, json_string_nocheck(json_object_iter_key(file)));
+    }
     json_decref(loader->parsed);
     json_decref(loader->seen);
     if (!good) {

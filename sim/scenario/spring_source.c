@@ -87,6 +87,7 @@ void sim_spring_free(struct sim_spring_config *config) {
     for (size_t i = 0; i < config->count; i++) {
         sim_spring_source_free(&config->sources[i]);
     }
+    json_decref(config->files);
     json_decref(config->profiles);
     free(config->sources);
     free(config);

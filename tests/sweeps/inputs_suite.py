@@ -42,6 +42,34 @@ class Inputs(Case):
         self.rejected("run scenarios --reporter html=scenarios/helper.py")
         self.rejected("run --bpmn model.bpmn --reporter md=model.bpmn")
 
+    def test_files_of_exporters_from(self):
+        exporter = "zeebe.broker.exporters.mine.className: A\n"
+        self.scenario("mine", GREEN + "exportersFrom: ../config/application.yaml\n")
+        self.write("config/application.yaml", "spring.config.import: more.yaml\n")
+        self.write("config/more.yaml", exporter)
+        self.write("config/application-broker.yaml", exporter)
+        line = "run scenarios --seed 1 --out o --resume"
+        self.waggle(line)
+        for name in ("application.yaml", "more.yaml", "application-broker.yaml"):
+            self.rejected(f"run scenarios --reporter md=config/{name}")
+            before = self.read(f"config/{name}")
+            self.write(f"config/{name}", before + "zeebe.broker.exporters.mine.args.size: 2\n")
+            self.waggle(line, 2, "cannot resume")
+            self.write(f"config/{name}", before)
+        self.waggle(line)
+
+    def test_paths_through_a_folder_that_would_be_created(self):
+        self.scenario("mine", GREEN + "# my comment\n")
+        self.rejected("run scenarios --reporter md=new/../scenarios/mine.yaml")
+        self.rejected("run scenarios --out new/..", "an input of this command")
+
+    def test_reports_spare_the_data_of_the_run_directory(self):
+        self.scenario("mine")
+        self.waggle("run scenarios --seed 1 --out o --reporter json=o/results.json")
+        for name in ("results.json", "ledger.ndjson", "waggle-run.json"):
+            line = f"run scenarios --seed 1 --out o --resume --reporter md=./o/{name}"
+            self.rejected(line, "a file of the run directory")
+
     def test_reports_may_lie_in_new_folders(self):
         self.scenario("mine")
         self.waggle("run scenarios --seed 1 --out o --reporter junit=o/x.xml --reporter md=a/b/c")

@@ -10,9 +10,7 @@
 #include "sim/cluster/second_process.h"
 #include "sim/cluster/store_line.h"
 #include "sim/cluster/transport.h"
-#include "sim/operator/operator.h"
 #include "sim/run/situations.h"
-#include "sim/story/delays.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -289,7 +287,7 @@ await_return(struct sim_actor *actor, struct sim_plugin_outcome *outcome) {
     }
     actor->call_waits = outcome->waits;
     if (!outcome->waits && outcome->call != NULL) {
-        sim_delays_call(c->delays, actor->partition, outcome->call->exporter, outcome->spent);
+        c->hooks->delays_call(c->delays, actor->partition, outcome->call->exporter, outcome->spent);
     }
     if (!outcome->waits) {
         sim_cluster_push(c, c->now + outcome->spent, SIM_ITEM_PLUGIN_RETURN, actor->number,
@@ -447,7 +445,7 @@ static bool __attribute__((noinline)) release_other(struct sim_actor *actor,
         sim_transport_reply(c, actor->broker, &effect->u.reply);
         return false;
     case WG_EFFECT_ADMIN_REPLY:
-        sim_operator_replied(c, actor->broker, effect);
+        c->hooks->admin_replied(c, actor->broker, effect);
         return false;
     case WG_EFFECT_STORE_CALL:
         sim_store_line_call(actor, effect->u.store);
@@ -571,7 +569,7 @@ static void run_job(struct sim_actor *actor, struct wg_event *event) {
     }
     c->steps++;
     if (actor->outbox->room.claim != actor->outbox->claims) {
-        sim_work_begins(actor);
+        c->hooks->work_begins(actor);
     }
     wg_time cost = c->zero_costs ? 0 : env->cost;
     if (broker->altered) {

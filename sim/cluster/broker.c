@@ -4,7 +4,6 @@
 #include "sim/cluster/cluster.h"
 
 #include "sim/cluster/second_process.h"
-#include "sim/operator/operator.h"
 #include "sim/world/shortcuts.h"
 
 #include <stdlib.h>
@@ -291,7 +290,7 @@ static void note_configuration(struct sim_broker *broker) {
     struct sim_cluster *c = broker->cluster;
     broker->unconfigured = 0;
     for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
-        bool absent = !sim_operator_has_exporter(c, e);
+        bool absent = !c->hooks->has_exporter(c, e);
         c->exporters[e].absent = absent;
         broker->unconfigured |= absent ? 1u << e : 0;
         c->felt.unconfigured += absent;
@@ -382,7 +381,7 @@ void sim_broker_kill(struct sim_broker *broker, uint32_t how) {
     if (broker->node != NULL) {
         end_process(broker, how);
     } else if (broker->cluster->restoring) {
-        sim_operator_restore_dies(broker->cluster, broker->id);
+        broker->cluster->hooks->restore_dies(broker->cluster, broker->id);
     }
     if (how == SIM_END_POWER_LOSS) {
         sim_broker_kill_older(broker, how);

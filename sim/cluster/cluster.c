@@ -6,10 +6,6 @@
 #include "sim/cluster/service_line.h"
 #include "sim/cluster/store_line.h"
 #include "sim/cluster/transport.h"
-#include "sim/operator/operator.h"
-#include "sim/story/delays.h"
-#include "sim/story/log_sizes.h"
-#include "sim/story/story.h"
 #include "sim/world/epoch.h"
 #include "sim/world/shortcuts.h"
 #include "sim/world/sim_store.h"
@@ -111,11 +107,6 @@ static void make_clients(struct sim_cluster *c) {
                                    &c->scenario->cluster, c->choices, &ports);
 }
 
-static void make_faults(struct sim_cluster *c) {
-    c->fault_ports = sim_cluster_fault_ports(c);
-    c->faults = sim_fault_plan_new(c->scenario, c->choices, &c->fault_ports);
-}
-
 static void make_brokers(struct sim_cluster *c) {
     sim_actors_init(&c->actors, c->partition_count * c->scenario->cluster.replication_factor);
     c->committed = sim_must_zeros(c->partition_count * sizeof *c->committed);
@@ -127,11 +118,8 @@ static void make_brokers(struct sim_cluster *c) {
 }
 
 static void make_stories(struct sim_cluster *c) {
-    c->timeline = c->run->timeline ? sim_timeline_new() : NULL;
     c->history = c->run->history ? sim_history_new() : NULL;
     c->coverage = c->run->coverage ? sim_coverage_new() : NULL;
-    c->delays = sim_delays_new(c);
-    c->log_sizes = sim_log_sizes_new(c);
     sim_triggers_init(&c->triggers, c->scenario->exporter_count);
 }
 
@@ -154,9 +142,11 @@ static void make_kernel(struct sim_cluster *c) {
     }
 }
 
-struct sim_cluster *sim_cluster_new(const struct sim_run_options *run) {
+struct sim_cluster *sim_cluster_new(const struct sim_run_options *run,
+                                    const struct sim_cluster_hooks *hooks) {
     struct sim_cluster *c = sim_must_zeros(sizeof *c);
     c->run = run;
+    c->hooks = hooks;
     c->scenario = run->scenario;
     c->broker_count = c->scenario->cluster.brokers;
     c->partition_count = c->scenario->cluster.partitions;
@@ -166,7 +156,7 @@ struct sim_cluster *sim_cluster_new(const struct sim_run_options *run) {
     make_stories(c);
     distribute_partitions(c);
     name_exporters(c);
-    c->story = c->timeline != NULL ? sim_story_new(c) : NULL;
+    hooks->open(c);
     c->situations = sim_situations_new(c->broker_count, c->partitions, c->partition_count,
                                        c->scenario->exporter_count);
     c->judges = sim_judge_inputs_init(c);
@@ -174,10 +164,8 @@ struct sim_cluster *sim_cluster_new(const struct sim_run_options *run) {
     sim_service_line_open(c);
     c->port = sim_plugins_init(c);
     make_clients(c);
-    make_faults(c);
     make_brokers(c);
     sim_store_line_open(c);
-    c->operator = sim_operator_new(c);
     sim_listeners_init(c);
     return c;
 }
@@ -211,10 +199,8 @@ static void free_brokers(struct sim_cluster *c) {
 void sim_cluster_free(struct sim_cluster *c) {
     sim_plugin_port_cut_off(c->port, WG_NODE_NONE);
     drop_items(c);
-    sim_operator_free(c);
+    c->hooks->stop(c);
     free_brokers(c);
-    free(c->active);
-    sim_fault_plan_free(c->faults);
     sim_workload_free(c->workload);
     sim_client_view_free(c->client_view);
     sim_plugin_port_free(c->port);
@@ -224,13 +210,10 @@ void sim_cluster_free(struct sim_cluster *c) {
     sim_judges_free(c->judges);
     sim_judge_inputs_done(&c->judge_inputs);
     sim_triggers_done(&c->triggers);
-    sim_timeline_free(c->timeline);
-    sim_story_free(c->story);
     sim_history_free(c->history);
     sim_coverage_free(c->coverage);
     sim_situations_free(c->situations);
-    sim_delays_free(c->delays);
-    sim_log_sizes_free(c->log_sizes);
+    c->hooks->close(c);
     free(c->exporters);
     free(c->partitions);
     sim_choices_free(c->choices);

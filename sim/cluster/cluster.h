@@ -7,14 +7,16 @@
 #define SIM_CLUSTER_CLUSTER_H
 
 #include "sim/cluster/broker.h"
+#include "sim/cluster/conditions.h"
 #include "sim/cluster/held_items.h"
+#include "sim/cluster/hooks.h"
 #include "sim/cluster/judge_inputs.h"
 #include "sim/cluster/listeners.h"
 #include "sim/cluster/loop.h"
 #include "sim/cluster/memory.h"
 #include "sim/cluster/plugins.h"
+#include "sim/cluster/run_options.h"
 #include "sim/cluster/triggers.h"
-#include "sim/faults/active.h"
 #include "sim/judges/judge.h"
 #include "sim/kernel/assert.h"
 #include "sim/kernel/pool.h"
@@ -22,9 +24,7 @@
 #include "sim/kernel/run_hash.h"
 #include "sim/run/coverage.h"
 #include "sim/run/history.h"
-#include "sim/run/run.h"
 #include "sim/run/situations.h"
-#include "sim/run/timeline.h"
 #include "sim/run/until.h"
 #include "sim/workload/workload.h"
 #include "sim/world/sim_net.h"
@@ -34,6 +34,7 @@ struct sim_cluster {
     /* what the run was asked for */
     const struct sim_scenario *scenario;
     const struct sim_run_options *run;
+    const struct sim_cluster_hooks *hooks;
     struct sim_asserted_run asserted;
     uint32_t broker_count, partition_count;
     struct wg_partition_options *partitions; /* all; id i + 1 at [i] */
@@ -63,7 +64,7 @@ struct sim_cluster {
     bool restoring;          /* the operator fills new disks; no broker runs */
 
     struct sim_fault_plan *faults;
-    struct sim_fault_ports fault_ports;
+    struct sim_fault_ports *fault_ports;
     struct sim_active_fault *active; /* those that hold, in order of beginning */
     uint32_t active_count, active_capacity;
     struct sim_felt felt;
@@ -95,7 +96,8 @@ struct sim_cluster {
     uint64_t assertions; /* of the engine that did not hold and were only reported */
 };
 
-struct sim_cluster *sim_cluster_new(const struct sim_run_options *run);
+struct sim_cluster *sim_cluster_new(const struct sim_run_options *run,
+                                    const struct sim_cluster_hooks *hooks);
 void sim_cluster_free(struct sim_cluster *c);
 int64_t sim_cluster_wall_ms(const struct sim_cluster *c);
 /* Bits of wg_quirk_bit that are on, by name or by behaviour. */
@@ -105,9 +107,5 @@ bool sim_cluster_documents_backups(const struct sim_cluster *c);
 /* The broker that leads `partition` by its own word with the highest term; WG_NODE_NONE =
  * nobody. */
 wg_node_id sim_cluster_leader(const struct sim_cluster *c, wg_partition_id partition);
-
-/* faults/work.c: a job has run its step and goes on until its end; its claims are those it will
- * make. */
-void sim_work_begins(const struct sim_actor *actor);
 
 #endif

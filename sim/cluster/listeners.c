@@ -8,10 +8,6 @@
 #include "sim/cluster/service_line.h"
 #include "sim/cluster/triggers.h"
 #include "sim/run/trace_text.h"
-#include "sim/story/delays.h"
-#include "sim/story/log_sizes.h"
-#include "sim/story/sentences.h"
-#include "sim/story/story.h"
 #include "sim/world/fact_hash.h"
 #include "sim/world/shortcuts.h"
 
@@ -48,9 +44,9 @@ static inline bool is_told(const struct sim_cluster *c, uint64_t everyday, uint3
 
 static void keep_for_reports(struct sim_cluster *c, const struct sim_fact *fact) {
     if ((SIM_BOXED_FACTS >> fact->kind & 1) != 0) {
-        sim_box_fact(c, fact);
+        c->hooks->box_fact(c, fact);
     } else {
-        sim_delays_fact(c->delays, fact);
+        c->hooks->delays_fact(c->delays, fact);
     }
 }
 
@@ -63,13 +59,12 @@ static void __attribute__((noinline)) tell_all(struct sim_cluster *c, const stru
             keep_for_reports(c, fact);
         }
         if ((SIM_LOG_SIZES_FACTS >> fact->kind & 1) != 0) {
-            sim_log_sizes_fact(c->log_sizes, fact);
+            c->hooks->log_sizes_fact(c->log_sizes, fact);
         }
         sim_judges_fact(c->judges, fact);
     }
     if (is_told(c, EVERYDAY_FACTS, fact->kind)) {
-        sim_timeline_fact(c->timeline, fact);
-        sim_story_fact(c->story, fact);
+        c->hooks->timeline_fact(c, fact);
     }
     if (c->history != NULL) {
         sim_history_fact(c->history, fact);
@@ -98,7 +93,7 @@ __attribute__((noinline)) void sim_cluster_fact(void *ctx, const struct sim_fact
 static inline void tell_of_export(struct sim_cluster *c, const struct sim_fact *fact,
                                   uint32_t kind) {
     if ((SIM_DELAYS_FACTS >> kind & 1) != 0) {
-        sim_delays_fact(c->delays, fact);
+        c->hooks->delays_fact(c->delays, fact);
     }
     SIM_ASSERT(fact->kind == kind);
     sim_judges_fact(c->judges, fact);
@@ -162,7 +157,7 @@ static void note_commit(struct sim_cluster *c, const struct wg_claim *claim) {
     SIM_ASSERT(claim->partition > 0);
     wg_index *committed = &c->committed[claim->partition - 1];
     *committed = claim->a > *committed ? claim->a : *committed;
-    sim_delays_commit(c->delays, claim->partition);
+    c->hooks->delays_commit(c->delays, claim->partition);
 }
 
 static void __attribute__((noinline))
@@ -177,7 +172,7 @@ tell_all_of_claim(struct sim_cluster *c, const struct sim_broker *from,
         sim_judges_claim(c->judges, c->now, node, claim);
         sim_situations_claim(c->situations, c->now, node, claim);
         if (claim->kind == WG_CLAIM_SNAPSHOT || claim->kind == WG_CLAIM_SNAPSHOT_RECEIVED) {
-            sim_log_sizes_snapshot(c->log_sizes, node, claim);
+            c->hooks->log_sizes_snapshot(c->log_sizes, node, claim);
         }
     } else {
         sim_judges_old_claim(c->judges, c->now, node, claim);
@@ -185,11 +180,10 @@ tell_all_of_claim(struct sim_cluster *c, const struct sim_broker *from,
     if (claim->kind == WG_CLAIM_COMMIT) {
         note_commit(c, claim);
     } else if ((SIM_BOXED_CLAIMS >> claim->kind & 1) != 0) {
-        sim_box_claim(c, node, claim);
+        c->hooks->box_claim(c, node, claim);
     }
     if (is_told(c, EVERYDAY_CLAIMS, claim->kind)) {
-        sim_timeline_claim(c->timeline, c->now, node, claim);
-        sim_story_claim(c->story, node, claim);
+        c->hooks->timeline_claim(c, node, claim);
     }
     sim_triggers_claim(c, node, claim);
 }

@@ -9,20 +9,15 @@
 #include "sim/cluster/service_line.h"
 #include "sim/cluster/store_line.h"
 #include "sim/cluster/transport.h"
-#include "sim/operator/operator.h"
 
 #include <stdlib.h>
 
-typedef void item_handler(struct sim_cluster *c, const struct sim_item *item);
-
-static item_handler job_ends, timer_fires, plugin_returns, broker_starts, broker_has_stopped,
-    client_is_due, fault_is_due, fault_ticks, trigger_strikes, second_process_starts, step_is_due,
-    requests_are_repeated, backup_is_looked_at, exporter_change_is_looked_at, phase_is_looked_at,
-    note_comes;
+static sim_item_handler job_ends, timer_fires, plugin_returns, broker_starts, broker_has_stopped,
+    client_is_due, phase_is_looked_at, note_comes;
 
 /* All that can happen in a run, and who sees to it. */
 static const struct {
-    item_handler *happens;
+    sim_item_handler *happens; /* NULL = one of the hooks */
     void (*drop)(void *ptr); /* of an item that never happens; NULL = it owns nothing */
 } kinds[SIM_ITEM_KIND_COUNT] = {
     [SIM_ITEM_JOB_END] = {job_ends, NULL},
@@ -34,20 +29,12 @@ static const struct {
     [SIM_ITEM_BROKER_START] = {broker_starts, NULL},
     [SIM_ITEM_BROKER_STOPPED] = {broker_has_stopped, NULL},
     [SIM_ITEM_WORKLOAD_TIMER] = {client_is_due, NULL},
-    [SIM_ITEM_FAULT_TIMER] = {fault_is_due, NULL},
-    [SIM_ITEM_FAULT_TICK] = {fault_ticks, NULL},
-    [SIM_ITEM_TRIGGER] = {trigger_strikes, free},
-    [SIM_ITEM_DUPLICATE] = {second_process_starts, NULL},
-    [SIM_ITEM_STEP] = {step_is_due, NULL},
-    [SIM_ITEM_REQUESTS] = {requests_are_repeated, NULL},
-    [SIM_ITEM_EXPORTER_CHANGE] = {exporter_change_is_looked_at, NULL},
+    [SIM_ITEM_TRIGGER] = {NULL, free},
     [SIM_ITEM_CHECK] = {phase_is_looked_at, NULL},
     [SIM_ITEM_LATE_NOTE] = {note_comes, NULL},
     [SIM_ITEM_STORE] = {sim_store_line_arrives, sim_store_line_drop},
     [SIM_ITEM_SERVICE] = {sim_service_line_due, NULL},
-    [SIM_ITEM_BACKUP] = {backup_is_looked_at, NULL},
-    [SIM_ITEM_RESTORE] = {sim_operator_restore_goes_on, sim_store_line_drop},
-    [SIM_ITEM_SCHEDULE] = {sim_operator_keeps_schedule, NULL}};
+    [SIM_ITEM_RESTORE] = {NULL, sim_store_line_drop}};
 
 /* Most items are of three kinds, and a branch is foreseen better than a call through the table. */
 static inline void happen(struct sim_cluster *c, const struct sim_item *item) {
@@ -98,7 +85,8 @@ void sim_cluster_push(struct sim_cluster *c, wg_time at, enum sim_item_kind kind
 
 void sim_cluster_handle(struct sim_cluster *c, const struct sim_item *item) {
     SIM_ASSERT(item->kind < SIM_ITEM_KIND_COUNT);
-    kinds[item->kind].happens(c, item);
+    sim_item_handler *own = kinds[item->kind].happens;
+    (own != NULL ? own : c->hooks->items[item->kind])(c, item);
 }
 
 void sim_cluster_drop(const struct sim_item *item) {
@@ -143,7 +131,7 @@ static void timer_fires(struct sim_cluster *c, const struct sim_item *item) {
 
 static void broker_starts(struct sim_cluster *c, const struct sim_item *item) {
     if (c->restoring) {
-        sim_operator_restore_again(c, item->target);
+        c->hooks->restore_again(c, item->target);
         return;
     }
     sim_broker_start(c->brokers[item->target]);
@@ -156,53 +144,10 @@ static void broker_has_stopped(struct sim_cluster *c, const struct sim_item *ite
     }
 }
 
-/* --- clients and faults ----------------------------------------------------------------------- */
+/* --- clients and the run ---------------------------------------------------------------------- */
 
 static void client_is_due(struct sim_cluster *c, const struct sim_item *item) {
     sim_workload_on_timer(c->workload, item->target, c->now);
-}
-
-static void fault_is_due(struct sim_cluster *c, const struct sim_item *item) {
-    sim_fault_plan_on_timer(c->faults, item->target, c->now);
-}
-
-static void fault_ticks(struct sim_cluster *c, const struct sim_item *item) {
-    sim_fault_tick(c, item->target);
-}
-
-static void trigger_strikes(struct sim_cluster *c, const struct sim_item *item) {
-    struct sim_trigger_hit *hit = item->ptr;
-    sim_fault_plan_on_trigger(c->faults, hit->event, hit->exporter, hit->node, hit->partition,
-                              c->now);
-    free(hit);
-}
-
-static void second_process_starts(struct sim_cluster *c, const struct sim_item *item) {
-    sim_duplicate_try(c, item->target);
-}
-
-/* --- the operator and the run ----------------------------------------------------------------- */
-
-static void step_is_due(struct sim_cluster *c, const struct sim_item *item) {
-    if (item->a != 0) {
-        sim_operator_request_is_over(c, item->target);
-        return;
-    }
-    sim_operator_step(c, item->target);
-}
-
-static void requests_are_repeated(struct sim_cluster *c, const struct sim_item *item) {
-    (void)item;
-    sim_operator_repeat_requests(c);
-}
-
-static void exporter_change_is_looked_at(struct sim_cluster *c, const struct sim_item *item) {
-    (void)item;
-    sim_operator_look_at_change(c);
-}
-
-static void backup_is_looked_at(struct sim_cluster *c, const struct sim_item *item) {
-    sim_operator_look_at_backup(c, item->target);
 }
 
 static void phase_is_looked_at(struct sim_cluster *c, const struct sim_item *item) {

@@ -58,24 +58,21 @@ static void start_beside(struct sim_cluster *c, struct sim_broker *old, bool hea
     }
 }
 
-void sim_duplicate_try(struct sim_cluster *c, uint32_t number) {
-    const struct sim_active_fault *fault = sim_active_find(c, number);
-    if (fault == NULL) {
-        return;
-    }
-    struct sim_broker *broker = c->brokers[fault->action.node];
-    if (broker->node == NULL || broker->incarnation != fault->incarnation) {
+void sim_duplicate_try(struct sim_cluster *c, uint32_t number, wg_node_id node,
+                       uint64_t incarnation, bool hears_answers) {
+    struct sim_broker *broker = c->brokers[node];
+    if (broker->node == NULL || broker->incarnation != incarnation) {
         return; /* the old process has ended, or a new one runs already */
     }
     sim_cluster_push(c, c->now + TRY_EVERY, SIM_ITEM_DUPLICATE, number, 0, NULL);
     if (sim_broker_older(broker) == NULL) {
-        start_beside(c, broker, fault->action.params[0] != 0);
+        start_beside(c, broker, hears_answers);
     }
 }
 
-void sim_duplicate_ends(struct sim_cluster *c, const struct sim_active_fault *fault) {
-    struct sim_broker *broker = c->brokers[fault->action.node];
-    struct sim_broker *old = sim_duplicate_find(broker, fault->incarnation);
+void sim_duplicate_ends(struct sim_cluster *c, wg_node_id node, uint64_t incarnation) {
+    struct sim_broker *broker = c->brokers[node];
+    struct sim_broker *old = sim_duplicate_find(broker, incarnation);
     if (old == NULL) {
         return;
     }

@@ -7,14 +7,15 @@
 
 #include <stdbool.h>
 
-struct sim_active_fault;
 struct sim_actor;
 struct sim_broker;
 struct sim_cluster;
 
-void sim_duplicate_ends(struct sim_cluster *c, const struct sim_active_fault *fault);
-/* SIM_ITEM_DUPLICATE. */
-void sim_duplicate_try(struct sim_cluster *c, uint32_t number);
+/* The fault on that process of the node is over. */
+void sim_duplicate_ends(struct sim_cluster *c, wg_node_id node, uint64_t incarnation);
+/* Starts a process beside that one, and queues SIM_ITEM_DUPLICATE with the fault's `number`. */
+void sim_duplicate_try(struct sim_cluster *c, uint32_t number, wg_node_id node,
+                       uint64_t incarnation, bool hears_answers);
 /* A process that has a twin is about to run a job. */
 void sim_duplicate_note_job(struct sim_broker *broker);
 /* The process that a message to `to`, sent by a job of `from`, is meant for: its incarnation. */

@@ -1,6 +1,7 @@
 /* Begins and ends faults by the functions of their rows, and keeps in force what those that hold
  * come to together. When a fault begins, and on whom, the plan says (plan.c). */
 #include "sim/cluster/cluster.h"
+#include "sim/faults/active.h"
 #include "sim/world/sim_store.h"
 
 /* Time never stands still or runs back, however many drifts come together. */

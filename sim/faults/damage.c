@@ -2,6 +2,7 @@
  * elsewhere. Usually the process dies first, and its files suffer when the fault ends, just before
  * it starts again. */
 #include "sim/cluster/cluster.h"
+#include "sim/faults/active.h"
 
 /* --- what can be done without ----------------------------------------------------------------- */
 

@@ -1,6 +1,7 @@
 /* Faults of a broker's disk while they last: slow, full, failing, tearing more than usual. What
  * they do to a call is in sim/world/disk_faults.c; lasting damage is in damage.c. */
 #include "sim/cluster/cluster.h"
+#include "sim/faults/active.h"
 
 #define MILLION 1000000
 

@@ -1,6 +1,7 @@
 /* Faults of exporters and their sinks. Calls fail and sinks are down while any such fault holds;
  * latencies of sinks add up. */
 #include "sim/cluster/cluster.h"
+#include "sim/faults/active.h"
 
 static void add_error(struct sim_conditions *sum, const struct sim_active_fault *fault) {
     (void)fault;

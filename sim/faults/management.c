@@ -1,11 +1,11 @@
 /* Faults that an operator makes: pauses, rebalancing, exporters disabled or taken out of the
  * configuration. How requests reach replicas, and what becomes of them, is in sim/operator. */
 #include "sim/cluster/cluster.h"
-#include "sim/operator/operator.h"
+#include "sim/faults/active.h"
 
 static void ask(struct sim_cluster *c, wg_node_id node, uint32_t kind) {
     for (wg_partition_id partition = 1; partition <= c->partition_count; partition++) {
-        sim_operator_request(c, node, partition, kind);
+        c->hooks->request(c, node, partition, kind);
     }
 }
 
@@ -88,7 +88,7 @@ static bool is_meant(const struct sim_active_fault *fault, uint32_t exporter) {
 static void disable(struct sim_cluster *c, struct sim_active_fault *fault) {
     for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
         if (is_meant(fault, e) && sim_conditions_of_exporter(c, e).disabled == 1) {
-            sim_operator_change_exporter(c, WG_ADMIN_DISABLE_EXPORTER, (int32_t)e, -1, SIM_NO_STEP);
+            c->hooks->change_exporter(c, WG_ADMIN_DISABLE_EXPORTER, (int32_t)e);
         }
     }
 }
@@ -96,7 +96,7 @@ static void disable(struct sim_cluster *c, struct sim_active_fault *fault) {
 static void enable(struct sim_cluster *c, const struct sim_active_fault *fault) {
     for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
         if (is_meant(fault, e) && sim_conditions_of_exporter(c, e).disabled == 0) {
-            sim_operator_change_exporter(c, WG_ADMIN_ENABLE_EXPORTER, (int32_t)e, -1, SIM_NO_STEP);
+            c->hooks->change_exporter(c, WG_ADMIN_ENABLE_EXPORTER, (int32_t)e);
         }
     }
 }

@@ -1,6 +1,7 @@
 /* Faults of the links between brokers and to clients. Those that overlap combine in
  * sim/world/sim_net.c, which keeps the effect of each fault under its number. */
 #include "sim/cluster/cluster.h"
+#include "sim/faults/active.h"
 
 #define MILLION 1000000
 

@@ -1,5 +1,6 @@
 /* What the fault plan wants to know of the cluster and asks of it. */
 #include "sim/cluster/cluster.h"
+#include "sim/faults/active.h"
 
 static void set_timer(void *ctx, uint32_t id, wg_time at) {
     sim_cluster_push(ctx, at, SIM_ITEM_FAULT_TIMER, id, 0, NULL);

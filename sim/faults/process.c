@@ -1,6 +1,7 @@
 /* Faults of a broker's process: it dies, stops, stands still, is slow or is started twice. */
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/second_process.h"
+#include "sim/faults/active.h"
 
 #define LATE_STREAM ((uint64_t)4 << 40)
 
@@ -28,43 +29,6 @@ static uint64_t felt_power_loss(const struct sim_cluster *c) {
 
 /* --- standing still --------------------------------------------------------------------------- */
 
-static void process_fact(struct sim_broker *broker, enum sim_fact_kind kind) {
-    struct sim_fact fact = {.kind = (uint32_t)kind,
-                            .node = broker->id,
-                            .at = broker->cluster->now,
-                            .a = broker->incarnation};
-    sim_cluster_fact(broker->cluster, &fact);
-}
-
-static void pause(struct sim_broker *broker) {
-    broker->paused = true;
-    broker->paused_at = broker->cluster->now;
-    sim_hold_begins(broker->cluster);
-    process_fact(broker, SIM_FACT_BROKER_PAUSED);
-}
-
-void sim_broker_resume(struct sim_broker *broker) {
-    if (!broker->paused) {
-        return;
-    }
-    broker->paused = false;
-    if (broker->node != NULL) {
-        process_fact(broker, SIM_FACT_BROKER_RESUMED);
-    }
-    sim_hold_release(broker->cluster);
-    if (broker->node != NULL) {
-        sim_broker_wake(broker);
-    }
-}
-
-void sim_broker_stand_still(struct sim_broker *broker, bool still) {
-    if (still && !broker->paused) {
-        pause(broker);
-    } else if (!still) {
-        sim_broker_resume(broker);
-    }
-}
-
 /* It goes for the process that ran when it began, not for the next one of the node. */
 static void add_pause(struct sim_conditions *sum, const struct sim_active_fault *fault) {
     sum->stands_still |=
@@ -74,24 +38,6 @@ static void add_pause(struct sim_conditions *sum, const struct sim_active_fault 
 static uint64_t felt_pause(const struct sim_cluster *c) { return c->felt.waited; }
 
 /* --- slowness --------------------------------------------------------------------------------- */
-
-void sim_broker_alter_job(struct sim_broker *broker) {
-    struct sim_felt *felt = &broker->cluster->felt;
-    broker->env.now = sim_broker_now(broker);
-    broker->env.wall_ms = sim_broker_wall_ms(broker);
-    felt->jumped_jobs += broker->clock.jumped != 0;
-    felt->drifted_jobs += broker->clock.ppm != 0;
-    felt->slow_jobs += broker->slow_factor != 1;
-}
-
-/* A job that is still at work when the slowness ends does the rest at the usual pace: its time may
- * hold waits for a slow disk, and a multiple of those would last for minutes. */
-__attribute__((noinline))
-wg_time sim_broker_alter_cost(struct sim_broker *broker, wg_time cost) {
-    wg_time left = broker->slow_until - broker->cluster->now;
-    wg_time done = left / broker->slow_factor;
-    return cost <= done ? cost * broker->slow_factor : left + cost - done;
-}
 
 /* The slowest counts. */
 static void add_slowness(struct sim_conditions *sum, const struct sim_active_fault *fault) {
@@ -124,7 +70,19 @@ static uint64_t felt_lateness(const struct sim_cluster *c) { return c->felt.late
 static const char *const old_hears[] = {"nothing", "answers"};
 
 static void start_second(struct sim_cluster *c, struct sim_active_fault *fault) {
-    sim_duplicate_try(c, fault->action.number);
+    sim_duplicate_try(c, fault->action.number, fault->action.node, fault->incarnation,
+                      fault->action.params[0] != 0);
+}
+
+void sim_fault_second_process_is_due(struct sim_cluster *c, const struct sim_item *item) {
+    struct sim_active_fault *fault = sim_active_find(c, item->target);
+    if (fault != NULL) {
+        start_second(c, fault);
+    }
+}
+
+static void end_second_process(struct sim_cluster *c, const struct sim_active_fault *fault) {
+    sim_duplicate_ends(c, fault->action.node, fault->incarnation);
 }
 
 static uint64_t felt_second(const struct sim_cluster *c) { return c->felt.doubles; }
@@ -189,7 +147,7 @@ const struct sim_fault_row sim_faults_of_process[] = {
      .targets = SIM_TARGETS_BROKER,
      .params = {SIM_PARAM_WORD("oldHears", old_hears)},
      .begin = start_second,
-     .end = sim_duplicate_ends,
+     .end = end_second_process,
      .felt = felt_second},
     {.kind = 36,
      .name = "broker.lateNotes",

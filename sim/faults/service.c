@@ -2,6 +2,7 @@
  * limits the lowest holds, of statuses the latest. What they do on the way is in
  * sim/services/exchange.c, the rest in each service. */
 #include "sim/cluster/cluster.h"
+#include "sim/faults/active.h"
 #include "sim/services/services.h"
 
 #define CERTAIN 1000000u

@@ -1,6 +1,7 @@
 /* Faults of the store of backups. Chances of the same kind add up, up to certainty; what they do to
  * a call is in sim/world/store_faults.c. */
 #include "sim/cluster/cluster.h"
+#include "sim/faults/active.h"
 #include "sim/world/sim_store.h"
 
 #define MILLION 1000000u

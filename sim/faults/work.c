@@ -3,6 +3,7 @@
  * moment for power to fail in the middle (broker.powerLossAtWork). What the disk then makes of the
  * syncs of a job under way is decided in sim/world/disk_crash.c. */
 #include "sim/cluster/cluster.h"
+#include "sim/faults/active.h"
 
 enum work { SNAPSHOT, INSTALL, COMPACTION, WORK_COUNT };
 static const char *const works[] = {"snapshot", "install", "compaction"};

@@ -3,6 +3,7 @@
 #include "sim/kit/target.h"
 
 #include "sim/cluster/cluster.h"
+#include "sim/run/assembly.h"
 #include "sim/run/run_folder.h"
 #include "sim/secrets/masked_pipe.h"
 #include "sim/world/plugin_internal.h"
@@ -30,7 +31,7 @@ static void ask(struct sim_cluster *c, struct kit_traits *traits) {
 
 static bool load_and_ask(const struct sim_run_options *run, struct kit_traits *traits) {
     char message[512];
-    struct sim_cluster *c = sim_cluster_new(run);
+    struct sim_cluster *c = sim_assemble_cluster(run);
     bool loaded = sim_plugin_port_start_broker(c->port, 0, 1, sim_cluster_wall_ms(c), message,
                                                sizeof message) == WG_LOADER_OK;
     if (loaded) {

@@ -9,6 +9,7 @@
  * Invariants: at most one change is under way; its number is in the request id that broker 0
  * answered. It has one request at a time to answer. */
 #include "sim/operator/parts.h"
+#include "sim/faults/active.h"
 
 #include <stdlib.h>
 #include <string.h>

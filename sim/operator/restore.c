@@ -11,6 +11,7 @@
 
 #include "sim/cluster/client_view.h"
 #include "sim/cluster/store_line.h"
+#include "sim/faults/active.h"
 #include "sim/operator/parts.h"
 #include "sim/scenario/step_table.h"
 #include "sim/world/sim_store.h"

@@ -1,6 +1,6 @@
 # The simulated cluster and the run around it are one library: their parts call each other.
 wg_library(sim_run
-  SOURCES convergence.c coverage.c history.c memory_watch.c overload.c phases.c plugin_guard.c result.c run.c run_folder.c situations.c timeline.c trace_text.c
+  SOURCES assembly.c ../cluster/broker_clock.c convergence.c coverage.c history.c memory_watch.c overload.c phases.c plugin_guard.c result.c run.c run_folder.c situations.c timeline.c trace_text.c
           expectations.c exporter_log.c refusals.c repeats.c sanitizer.c stand_ins.c until.c
           ../cluster/actor.c ../cluster/broker.c ../cluster/client_view.c ../cluster/cluster.c ../cluster/held_items.c
           ../cluster/general_processes.c ../cluster/judge_inputs.c ../cluster/listeners.c ../cluster/loop.c ../cluster/memory.c ../cluster/plugins.c

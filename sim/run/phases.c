@@ -8,6 +8,7 @@
  * warm-up. */
 #include "sim/run/phases.h"
 
+#include "sim/faults/active.h"
 #include "sim/operator/operator.h"
 #include "sim/run/convergence.h"
 #include "sim/run/sanitizer.h"

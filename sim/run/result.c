@@ -3,6 +3,7 @@
 #include "sim/run/result.h"
 
 #include "codec/values.h"
+#include "sim/faults/active.h"
 #include "sim/judges/gauges.h"
 #include "sim/operator/operator.h"
 #include "sim/run/expectations.h"

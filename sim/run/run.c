@@ -2,9 +2,11 @@
 #include "sim/run/run.h"
 
 #include "sim/cluster/plugins.h"
+#include "sim/run/assembly.h"
 #include "sim/run/phases.h"
 #include "sim/run/result.h"
 #include "sim/run/run_folder.h"
+#include "sim/run/timeline.h"
 #include "sim/story/story.h"
 
 #include <inttypes.h>
@@ -16,7 +18,7 @@ int sim_run_validate(const struct sim_scenario *scenario, struct sim_black_box *
     struct sim_run_options options = {.scenario = scenario, .black_box = box, .folder = &folder};
     int status = SIM_RUN_INTERNAL;
     if (sim_run_folder_open(&folder, &options, message, size)) {
-        struct sim_cluster *c = sim_cluster_new(&options);
+        struct sim_cluster *c = sim_assemble_cluster(&options);
         status = sim_plugins_validate(c, message, size);
         sim_cluster_free(c);
     }
@@ -78,7 +80,7 @@ static int simulate(struct sim_cluster *c, char *message, size_t size) {
 }
 
 static int run_in_folder(const struct sim_run_options *options, struct wg_run_result *ret_result) {
-    struct sim_cluster *c = sim_cluster_new(options);
+    struct sim_cluster *c = sim_assemble_cluster(options);
     char message[512] = "";
     int status = simulate(c, message, sizeof message);
     sim_outcome_fill(c, status, message, ret_result);

@@ -2,7 +2,7 @@
 #include "sim/run/run_folder.h"
 
 #include "sim/os/scratch.h"
-#include "sim/run/run.h"
+#include "sim/cluster/run_options.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -10,8 +10,6 @@
 struct sim_cluster;
 struct sim_delays;
 
-/* The kinds of facts that sim_delays_fact wants, as bits. */
-#define SIM_DELAYS_FACTS (1ULL << SIM_FACT_PLUGIN_ACK | 1ULL << SIM_FACT_SINK_DURABLE)
 _Static_assert(SIM_FACT_COUNT <= 64, "kinds of facts are bits of a word");
 
 struct sim_delays *sim_delays_new(const struct sim_cluster *c);

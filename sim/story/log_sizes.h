@@ -25,7 +25,6 @@ void sim_log_sizes_free(struct sim_log_sizes *sizes);
 void sim_log_sizes_tick(struct sim_log_sizes *sizes);
 /* DISK_RENAMED, with which the deletion of a segment begins, and BROKER_END; before the judges hear
  * of them. */
-#define SIM_LOG_SIZES_FACTS (1ULL << SIM_FACT_DISK_RENAMED | 1ULL << SIM_FACT_BROKER_END)
 void sim_log_sizes_fact(struct sim_log_sizes *sizes, const struct sim_fact *fact);
 /* The claims SNAPSHOT and SNAPSHOT_RECEIVED. */
 void sim_log_sizes_snapshot(struct sim_log_sizes *sizes, wg_node_id node,

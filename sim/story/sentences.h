@@ -3,16 +3,11 @@
 #define SIM_STORY_SENTENCES_H
 
 #include "sim/story/moments.h"
+#include "sim/cluster/hooks.h"
 #include "sim/world/facts.h"
 #include "waggle/trace.h"
 
-/* Kinds as bits: those that the black box keeps in every run, and all that have a sentence. */
-#define SIM_BOXED_FACTS                                                                            \
-    (1ULL << SIM_FACT_PHASE | 1ULL << SIM_FACT_BROKER_START | 1ULL << SIM_FACT_BROKER_END |        \
-     1ULL << SIM_FACT_FAULT_BEGIN | 1ULL << SIM_FACT_FAULT_END | 1ULL << SIM_FACT_RESTORED)
-#define SIM_BOXED_CLAIMS                                                                           \
-    (1ULL << WG_CLAIM_ROLE | 1ULL << WG_CLAIM_TRUNCATE | 1ULL << WG_CLAIM_SNAPSHOT_RECEIVED |      \
-     1ULL << WG_CLAIM_PARTITION_FAILED)
+/* Kinds as bits: all that have a sentence. */
 #define SIM_WORDED_FACTS                                                                           \
     (SIM_BOXED_FACTS | 1ULL << SIM_FACT_ADMIN | 1ULL << SIM_FACT_DISK_ERROR |                      \
      1ULL << SIM_FACT_DISK_SPACE)

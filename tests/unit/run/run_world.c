@@ -1,6 +1,8 @@
 /* See run_world.h. */
 #include "run_world.h"
 
+#include "sim/faults/active.h"
+#include "sim/run/assembly.h"
 #include "sim/scenario/scenario_load.h"
 
 #include <stdlib.h>
@@ -20,7 +22,7 @@ struct run_world *run_world_of(const char *text) {
     assert_int_equal(sim_scenario_parse("run-world.yaml", text, strlen(text), &w->scenario, &diagnostics), 0);
     sim_diagnostics_done(&diagnostics);
     w->options = (struct sim_run_options){.scenario = w->scenario, .seed = 7, .black_box = &w->box};
-    w->c = sim_cluster_new(&w->options);
+    w->c = sim_assemble_cluster(&w->options);
     return w;
 }
 
@@ -76,11 +78,11 @@ static struct sim_fault_action action_of(uint32_t number, uint32_t kind, wg_node
 void run_world_fault(struct run_world *w, uint32_t number, uint32_t kind, wg_node_id node,
                      uint64_t param0, uint64_t param1) {
     struct sim_fault_action action = action_of(number, kind, node, param0, param1);
-    w->c->fault_ports.apply(w->c, &action, w->c->now);
+    w->c->fault_ports->apply(w->c, &action, w->c->now);
 }
 
 void run_world_heal(struct run_world *w, uint32_t number, uint32_t kind, wg_node_id node,
                     uint64_t param0, uint64_t param1) {
     struct sim_fault_action action = action_of(number, kind, node, param0, param1);
-    w->c->fault_ports.heal(w->c, &action, w->c->now);
+    w->c->fault_ports->heal(w->c, &action, w->c->now);
 }

@@ -1,5 +1,6 @@
 /* Jobs that store something: an event at their beginning, and power that fails in the middle (work.c). */
 #include "run_world.h"
+#include "sim/faults/active.h"
 
 #include <string.h>
 
@@ -16,11 +17,11 @@ static struct sim_fault_action power_loss(wg_node_id node, uint64_t work) {
 }
 
 static void begin(struct run_world *w, const struct sim_fault_action *action) {
-    w->c->fault_ports.apply(w->c, action, w->c->now);
+    w->c->fault_ports->apply(w->c, action, w->c->now);
 }
 
 static void end(struct run_world *w, const struct sim_fault_action *action) {
-    w->c->fault_ports.heal(w->c, action, w->c->now);
+    w->c->fault_ports->heal(w->c, action, w->c->now);
 }
 
 static uint64_t struck(const struct run_world *w) {

@@ -1,5 +1,5 @@
 wg_library(sim_cli
-  SOURCES cli.c options.c selection.c run_arguments.c worker_process.c sweep.c run_here.c progress.c run_dir.c divergence.c
+  SOURCES exit_codes.c units.c cli.c options.c selection.c run_arguments.c worker_process.c sweep.c run_here.c progress.c run_dir.c divergence.c
           outcome.c reached_names.c reporters.c refused_args.c schema_fields.c schema_json.c schema_page.c invariants_page.c explain_errors.c
           cmd_run.c cmd_live_api.c cmd_replay.c cmd_check.c cmd_list.c cmd_explain.c cmd_schema.c cmd_init.c
           cmd_shrink.c shrinking.c sweep_shrink.c cmd_merge.c shards.c shard_auto.c files.c fingerprint.c

@@ -2,7 +2,7 @@
  */
 #include "sim/cli/backup_scratch.h"
 
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/cli/file_disk.h"
 #include "sim/cli/files.h"
 #include "sim/store/run_task.h"

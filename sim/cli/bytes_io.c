@@ -3,7 +3,7 @@
  * text is taken for the bytes themselves. */
 #include "sim/cli/bytes_io.h"
 
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/cli/hex_dump.h"
 #include "sim/cli/utf16.h"
 

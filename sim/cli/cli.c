@@ -33,17 +33,6 @@ const struct cli_command *cli_command_shown(size_t index) {
     return NULL;
 }
 
-int cli_worse(int a, int b) {
-    static const int order[] = {CLI_INTERNAL, CLI_INTERRUPTED, CLI_TERMINATED, CLI_FAILED,
-                                CLI_FOREIGN,  CLI_USAGE,       CLI_NOTHING,    CLI_OK};
-    for (size_t i = 0; i < sizeof order / sizeof order[0]; i++) {
-        if (a == order[i] || b == order[i]) {
-            return order[i];
-        }
-    }
-    return CLI_INTERNAL;
-}
-
 static const struct cli_command *find(const char *name) {
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
         if (strcmp(commands[i]->name, name) == 0) {

@@ -2,29 +2,13 @@
 #ifndef SIM_CLI_CLI_H
 #define SIM_CLI_CLI_H
 
+#include "sim/cli/exit_codes.h"
+#include "sim/cli/units.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
-
-/* Stable. Where several apply the first of 3, 130/143, 1, 5, 2, 4, 0 counts. */
-enum cli_exit {
-    CLI_OK = 0,        /* all held; an empty shard too */
-    CLI_FAILED = 1,    /* an invariant or expectation failed */
-    CLI_USAGE = 2,     /* usage or invalid input; nothing ran */
-    CLI_INTERNAL = 3,  /* internal error or non-determinism */
-    CLI_NOTHING = 4,   /* nothing selected */
-    CLI_FOREIGN = 5,   /* foreign code could not be loaded */
-    CLI_INTERRUPTED = 130,
-    CLI_TERMINATED = 143
-};
-
-/* The one of the two that counts. */
-int cli_worse(int a, int b);
-
-struct cli {
-    const char *program; /* argv[0]: how lines to paste must begin */
-};
 
 struct cli_option {
     const char *name;     /* without the dashes */
@@ -58,8 +42,6 @@ extern const char cli_about[], cli_exit_codes[];
 /* Runs what the arguments say; the process's exit code. */
 int cli_main(int argc, char **argv);
 
-/* `waggle: ` and a message on stderr, and CLI_USAGE. */
-int cli_usage_error(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void cli_print_help(const struct cli_command *command, FILE *out);
 
 /* Reads argv by the table. `take` gets each option with its value (NULL for a flag) and each other
@@ -68,9 +50,5 @@ void cli_print_help(const struct cli_command *command, FILE *out);
 typedef bool (*cli_take)(void *ctx, const struct cli_option *option, const char *value);
 bool cli_parse(const struct cli_command *command, int argc, char **argv, cli_take take, void *ctx,
                int *ret_exit);
-
-/* Whole numbers and durations ("90s") as option values; false when they are not. */
-bool cli_parse_u64(const char *text, uint64_t max, uint64_t *ret_value);
-bool cli_parse_duration(const char *text, int64_t *ret_ns);
 
 #endif

@@ -1,6 +1,7 @@
 /* `waggle merge`: the shards of a sweep to one run directory and its reports. Nothing of the split
  * shows in them, so they have no wall times. It runs nothing and loads no foreign code. */
 #include "sim/cli/files.h"
+#include "sim/cli/cmd_run.h"
 #include "sim/cli/outcome.h"
 #include "sim/cli/reached_names.h"
 #include "sim/cli/run_dir.h"

@@ -1,6 +1,7 @@
 /* `waggle plugin`: its words and options. */
 #include "sim/cli/cmd_plugin.h"
 
+#include "sim/cli/cli.h"
 #include "sim/cluster/memory.h"
 
 #include <stdlib.h>
@@ -197,3 +198,6 @@ const struct cli_command cli_command_plugin = {
     options,
     KIT_COUNT(options),
     run};
+
+const struct cli_command cli_command_libfuzzer = {.name = CLI_LIBFUZZER_COMMAND,
+                                                  .run = cli_libfuzzer_main};

@@ -2,7 +2,7 @@
 #ifndef SIM_CLI_CMD_PLUGIN_H
 #define SIM_CLI_CMD_PLUGIN_H
 
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/cli/sweep.h"
 #include "sim/kit/plan.h"
 
@@ -51,5 +51,9 @@ int cli_plugin_fuzz(struct cli_bench *bench);
 /* Lets libFuzzer search for that long. true: *ret_plan is what it has stopped at. */
 bool cli_plugin_libfuzzer(struct cli_bench *bench, int64_t ns, uint64_t *ret_runs,
                           struct kit_plan *ret_plan);
+
+/* The internal command in whose process libFuzzer runs. */
+#define CLI_LIBFUZZER_COMMAND "__libfuzzer"
+int cli_libfuzzer_main(const struct cli *cli, int argc, char **argv);
 
 #endif

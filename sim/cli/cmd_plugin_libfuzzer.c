@@ -65,7 +65,7 @@ static int run_input(const uint8_t *bytes, size_t len) {
 }
 
 /* __libfuzzer SCENARIO FLAG... */
-static int run(const struct cli *cli, int argc, char **argv) {
+int cli_libfuzzer_main(const struct cli *cli, int argc, char **argv) {
     const char *path = argc < 2 ? NULL : argv[1];
     (void)cli;
     unsetenv("LD_PRELOAD"); /* not for the symbolizer */
@@ -78,8 +78,6 @@ static int run(const struct cli *cli, int argc, char **argv) {
     argv++;
     return cli_libfuzzer_drive(&argc, &argv, run_input);
 }
-
-const struct cli_command cli_command_libfuzzer = {"__libfuzzer", "", NULL, NULL, 0, run};
 
 /* --- in the command's own --------------------------------------------------------------------- */
 
@@ -118,7 +116,7 @@ static void become_libfuzzer(const struct cli_bench *bench, int64_t ns, const ch
     snprintf(artifact, sizeof artifact, "-exact_artifact_path=%s/" INPUT_FILE, bench->folder);
     cli_bench_path(bench, CLI_BENCH_TARGET ".yaml", path);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    execl("/proc/self/exe", "waggle", cli_command_libfuzzer.name, path, artifact,
+    execl("/proc/self/exe", "waggle", CLI_LIBFUZZER_COMMAND, path, artifact,
           "-print_final_stats=1", "-print_funcs=0", "-reload=0", flag("max_len", KIT_INPUT_MAX),
           flag("seed", (int64_t)(bench->seed % INT32_MAX) + 1),
           flag("runs", bench->runs == 0 ? -1 : (int64_t)(bench->runs - bench->runs / 4)),

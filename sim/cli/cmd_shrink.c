@@ -2,6 +2,7 @@
 #include "reports/result_file.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
+#include "sim/cli/cmd_run.h"
 #include "sim/cli/files.h"
 #include "sim/cli/outcome.h"
 #include "sim/cli/provenance.h"

@@ -1,7 +1,7 @@
 /* See file_disk.h. A file's handle is its descriptor. */
 #include "sim/cli/file_disk.h"
 
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 
 #include <dirent.h>
 #include <errno.h>

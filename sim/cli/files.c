@@ -1,13 +1,14 @@
 /* Reads, replaces, copies and removes files. Links are never followed into other folders. */
 #include "sim/cli/files.h"
 
-#include "sim/cli/run_dir.h"
 #include "sim/os/input_files.h"
 
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
+#include <limits.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -34,6 +35,32 @@ void *cli_file_bytes(const char *path, size_t *ret_len) {
         fclose(in);
     }
     return bytes;
+}
+
+bool cli_make_folders(const char *path) {
+    char part[PATH_MAX];
+    size_t len = strlen(path);
+    if (len == 0 || len >= sizeof part) {
+        errno = ENAMETOOLONG;
+        return false;
+    }
+    memcpy(part, path, len + 1);
+    for (size_t i = 1; i <= len; i++) {
+        if (part[i] == '/' || part[i] == '\0') {
+            char kept = part[i];
+            part[i] = '\0';
+            if (mkdir(part, 0777) != 0 && errno != EEXIST) {
+                return false;
+            }
+            part[i] = kept;
+        }
+    }
+    struct stat info;
+    if (stat(path, &info) == 0 && !S_ISDIR(info.st_mode)) {
+        errno = ENOTDIR;
+        return false;
+    }
+    return true;
 }
 
 static bool has_bytes(const char *path, const void *bytes, size_t len) {

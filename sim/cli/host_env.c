@@ -1,7 +1,7 @@
 /* See host_env.h. */
 #include "sim/cli/host_env.h"
 
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 
 #include <stdlib.h>
 

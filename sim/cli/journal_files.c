@@ -4,7 +4,8 @@
 #include "sim/cli/journal_files.h"
 
 #include "base/bytes.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
+#include "sim/cli/units.h"
 
 #include <dirent.h>
 #include <errno.h>

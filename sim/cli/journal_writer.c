@@ -4,7 +4,7 @@
 
 #include "codec/frame.h"
 #include "seams/meta_store.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/cli/file_disk.h"
 
 #include <errno.h>

@@ -6,7 +6,7 @@
 #include "sim/cli/json_stream.h"
 
 #include "sim/cli/bytes_io.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/cli/json_value.h"
 #include "sim/cli/utf16.h"
 

@@ -3,7 +3,7 @@
 #define SIM_CLI_OUTCOME_H
 
 #include "reports/report.h"
-#include "sim/cli/cmd_run.h"
+#include "sim/cli/sweep_options.h"
 
 /* Checks the exporters of all scenarios in worker processes before anything runs. CLI_OK, or what
  * went wrong after saying so on stderr. With `only_built_in` no foreign code is loaded. */

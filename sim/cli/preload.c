@@ -4,7 +4,7 @@
 
 #include "exporters/loader/private_copy.h"
 #include "reports/text.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/cluster/memory.h"
 #include "sim/run/sanitizer.h"
 

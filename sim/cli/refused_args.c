@@ -4,7 +4,7 @@
  * The exporter itself decides what is right; here is only found where it stands. */
 #include "sim/cli/refused_args.h"
 
-#include "sim/cli/schema.h"
+#include "sim/cli/schema_fields.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/scenario_errors.h"
 #include "sim/scenario/scenario_locate.h"

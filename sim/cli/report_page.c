@@ -5,7 +5,7 @@
 #include "reports/report_table.h"
 #include "reports/replay_line.h"
 #include "reports/result_file.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/cli/files.h"
 #include "sim/cli/run_dir.h"
 #include "sim/cli/run_files.h"

@@ -3,7 +3,7 @@
 #define SIM_CLI_REPORTERS_H
 
 #include "reports/report.h"
-#include "sim/cli/cmd_run.h"
+#include "sim/cli/sweep_options.h"
 
 /* Writes one; false after a message on stderr. GITHUB writes annotations to stderr (stdout may hold
  * JSON) and, if GITHUB_STEP_SUMMARY names a file, appends the Markdown report to it. */

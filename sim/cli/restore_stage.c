@@ -1,7 +1,7 @@
 /* See restore_stage.h. */
 #include "sim/cli/restore_stage.h"
 
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/store/selection.h"
 
 #include "seams/restore_marker.h"

@@ -13,32 +13,6 @@
 
 #define PATH_ROOM 4096
 
-bool cli_make_folders(const char *path) {
-    char part[PATH_ROOM];
-    size_t len = strlen(path);
-    if (len == 0 || len >= sizeof part) {
-        errno = ENAMETOOLONG;
-        return false;
-    }
-    memcpy(part, path, len + 1);
-    for (size_t i = 1; i <= len; i++) {
-        if (part[i] == '/' || part[i] == '\0') {
-            char kept = part[i];
-            part[i] = '\0';
-            if (mkdir(part, 0777) != 0 && errno != EEXIST) {
-                return false;
-            }
-            part[i] = kept;
-        }
-    }
-    struct stat info;
-    if (stat(path, &info) == 0 && !S_ISDIR(info.st_mode)) {
-        errno = ENOTDIR;
-        return false;
-    }
-    return true;
-}
-
 void cli_utc_now(bool compact, char *out, size_t size) {
     time_t now = time(NULL);
     struct tm parts;

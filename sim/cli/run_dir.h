@@ -3,13 +3,12 @@
 #define SIM_CLI_RUN_DIR_H
 
 #include "reports/report.h"
+#include "sim/cli/files.h"
 #include "sim/cli/selection.h"
 
 /* Names the version and what went in; its presence makes a folder a run directory. */
 #define CLI_RUN_DIR_MARK "waggle-run.json"
 
-/* mkdir -p */
-bool cli_make_folders(const char *path);
 /* UTC, "2024-05-01T12:00:00Z" or, for folder names, "20240501T120000Z". */
 void cli_utc_now(bool compact, char *out, size_t size);
 bool cli_is_run_dir(const char *folder);

@@ -1,5 +1,5 @@
 /* Walks the tables of the format and puts fields into words. */
-#include "sim/cli/schema.h"
+#include "sim/cli/schema_fields.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* Finds, loads and checks scenario files. */
 #include "sim/cli/selection.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/cli/exporter_files.h"
 #include "sim/cli/run_dir.h"
 #include "sim/scenario/scenario_load.h"

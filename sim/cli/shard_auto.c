@@ -1,7 +1,8 @@
 /* Reads the variables of schedulers. Never a guess: a wrong one would leave seeds out unseen. */
 #include "sim/cli/shard_auto.h"
 
-#include "sim/cli/cmd_run.h"
+#include "sim/cli/sweep_options.h"
+#include "sim/cli/units.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 
 #include "reports/failure.h"
 #include "reports/text.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/cli/files.h"
 #include "sim/cli/progress.h"
 #include "sim/cli/run_dir.h"

@@ -10,7 +10,7 @@
 #include "reports/report.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/cli/files.h"
 #include "sim/cli/progress.h"
 #include "sim/cli/run_dir.h"

@@ -3,7 +3,7 @@
 #ifndef SIM_CLI_SWEEP_PLAN_H
 #define SIM_CLI_SWEEP_PLAN_H
 
-#include "sim/cli/cmd_run.h"
+#include "sim/cli/sweep_options.h"
 
 #include <jansson.h>
 

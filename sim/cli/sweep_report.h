@@ -3,7 +3,7 @@
 #define SIM_CLI_SWEEP_REPORT_H
 
 #include "reports/report.h"
-#include "sim/cli/cmd_run.h"
+#include "sim/cli/sweep_options.h"
 
 /* Before anything runs; false after a message. */
 bool cli_can_report(const struct cli_run_arguments *arguments);

@@ -2,7 +2,7 @@
 #include "sim/cli/sweep_shrink.h"
 
 #include "reports/failure.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/cli/files.h"
 #include "sim/cli/progress.h"
 #include "sim/cli/run_dir.h"

@@ -1,7 +1,7 @@
 /* What concerns open files is file_disk.c's; here are the names. */
 #include "sim/cli/tree_disk.h"
 
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 #include "sim/cli/file_disk.h"
 
 #include <dirent.h>

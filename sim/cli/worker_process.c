@@ -1,7 +1,7 @@
 /* Starts, feeds and buries workers. The parent never loads plugins nor starts threads, so that
  * fork and exec are safe and nothing of a plugin can reach it. */
 #include "sim/cli/worker_process.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/exit_codes.h"
 
 #include <errno.h>
 #include <fcntl.h>

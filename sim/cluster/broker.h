@@ -107,10 +107,5 @@ void sim_broker_tell_clock(struct sim_broker *broker);
 void sim_broker_mend_clock(struct sim_broker *broker);
 /* Ends a pause. */
 void sim_broker_resume(struct sim_broker *broker);
-/* Whether its disk holds what it should, as far as the fault budget is concerned. */
-bool sim_broker_intact(struct sim_broker *broker);
-/* Whether enough other replicas of the partition hold all that was committed when this broker's
- * process ended, so that its own can be done without. */
-bool sim_broker_can_be_spared(const struct sim_broker *broker, wg_partition_id partition);
 
 #endif

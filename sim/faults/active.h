@@ -34,6 +34,13 @@ void sim_fault_tick(struct sim_cluster *c, uint32_t number);
 /* The entry of that action, NULL = it is over. Valid until the next begins or ends. */
 struct sim_active_fault *sim_active_find(struct sim_cluster *c, uint32_t number);
 
+/* damage.c */
+/* Whether its disk holds what it should, as far as the fault budget is concerned. */
+bool sim_broker_intact(struct sim_broker *broker);
+/* Whether enough other replicas of the partition hold all that was committed when this broker's
+ * process ended, so that its own can be done without. */
+bool sim_broker_can_be_spared(const struct sim_broker *broker, wg_partition_id partition);
+
 /* Puts the end of slowness, a true time, into the clock of the process. */
 void sim_disk_slow_by_clock(struct sim_disk_faults *faults, const struct sim_broker *broker);
 /* What the brokers' disks have counted together of what faults do to them. */

@@ -10,7 +10,7 @@
  * Always: at most one request is open; c->visited until the last one is answered. */
 #include "sim/operator/parts.h"
 
-#include "sim/run/run.h"
+#include "sim/cluster/run_options.h"
 #include "sim/scenario/step_table.h"
 
 #include <stdlib.h>

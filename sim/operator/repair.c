@@ -4,6 +4,7 @@
  * everything from the others. Nobody is wiped while the others do not hold what it has: then the
  * run does not converge, and says so. Clocks are put right at once. */
 #include "sim/operator/parts.h"
+#include "sim/faults/active.h"
 
 #include <stdlib.h>
 

@@ -7,10 +7,10 @@
 #define SIM_SCENARIO_LOADER_H
 
 #include "sim/scenario/scenario.h"
+#include "sim/scenario/word_list.h"
 #include "sim/scenario/yaml_tree.h"
 
 #define SIM_PATH_MAX 120
-#define SIM_COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
 struct sim_loader {
     struct sim_diagnostics *diagnostics;
@@ -27,11 +27,6 @@ typedef void (*sim_reader)(struct sim_loader *loader, const struct sim_yaml_node
 #define SIM_READER(name)                                                                           \
     void name(struct sim_loader *loader, const struct sim_yaml_node *node,                         \
               const struct sim_field *field, void *target)
-
-struct sim_words {
-    const char *const *names; /* names[i] stands for i */
-    size_t count;
-};
 
 /* What a value looks like, where the reader alone does not tell; schema and reference are written
  * from this. */

@@ -1,7 +1,7 @@
 /* The names of step_table.h. */
 #include "sim/scenario/step_table.h"
 
-#include "sim/scenario/loader.h"
+#include "sim/scenario/word_list.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* Whose fault a violation is, in words; matches violations with `expect:` and `tolerate:`. */
 #include "sim/scenario/verdict_rules.h"
 
-#include "sim/scenario/loader.h"
+#include "sim/scenario/word_list.h"
 
 #include <string.h>
 

@@ -1,6 +1,7 @@
 /* What the operator does about replicas that have given up (sim/operator/repair.c). */
 #include "run_world.h"
 
+#include "sim/faults/active.h"
 #include "sim/operator/parts.h"
 
 #define LOG_FILE "partitions/1/raft-1.log"

@@ -67,7 +67,7 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
 pkg_check_modules(XML REQUIRED IMPORTED_TARGET libxml-2.0)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
-# Headers only: these are loaded when a store on S3 first needs them (sim/store/late.h).
+# Headers only: these are loaded when a store on S3 first needs them (sim/os/late.h).
 pkg_check_modules(CURL REQUIRED libcurl>=7.85)
 pkg_check_modules(CRYPTO REQUIRED libcrypto>=3)
 pkg_check_modules(ZSTD REQUIRED libzstd)
@@ -86,6 +86,15 @@ function(wg_library name)
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/engine
                              ${PROJECT_SOURCE_DIR}/engine/include)
   target_link_libraries(${name} PUBLIC ${ARG_DEPS})
+endfunction()
+
+# wg_folder_library(name [SUBFOLDERS f ...] [EXCEPT f.c ...] [DEPS target ...]): all sources of this folder.
+function(wg_folder_library name)
+  cmake_parse_arguments(ARG "" "" "SUBFOLDERS;EXCEPT;DEPS" ${ARGN})
+  list(TRANSFORM ARG_SUBFOLDERS APPEND "/*.c")
+  file(GLOB sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.c ${ARG_SUBFOLDERS})
+  list(REMOVE_ITEM sources "" ${ARG_EXCEPT})
+  wg_library(${name} SOURCES ${sources} DEPS ${ARG_DEPS})
 endfunction()
 
 # wg_link_as_is(target): links without link-time optimisation. For programs whose speed does not matter.

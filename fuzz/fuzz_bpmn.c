@@ -2,7 +2,7 @@
  * whichever ways its gateways and events take: played through a few times with tokens. */
 #include "fuzz/fuzz.h"
 
-#include "sim/scenario/bpmn.h"
+#include "sim/scenario/bpmn/bpmn.h"
 
 #define PLAYS 8u
 

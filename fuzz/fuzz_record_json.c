@@ -4,8 +4,8 @@
 #include "fuzz/fuzz.h"
 
 #include "codec/record_json.h"
-#include "reports/import_exact.h"
-#include "reports/import_record.h"
+#include "reports/import/import_exact.h"
+#include "reports/import/import_record.h"
 
 /* The JSON as a tree; NULL for the one thing in it that jansson has no place for. */
 static json_t *parse(const struct wg_text *text) {

@@ -3,7 +3,7 @@
  * settings itself. A placement that is accepted has only partitions that exist. */
 #include "fuzz/fuzz.h"
 
-#include "sim/scenario/spring.h"
+#include "sim/spring/spring.h"
 #include "sim/store/placement.h"
 
 static void check_no_lists(json_t *tree) {

@@ -2,7 +2,7 @@
  * back as the same records. */
 #include "fuzz/fuzz.h"
 
-#include "reports/import_zdb.h"
+#include "reports/import/import_zdb.h"
 
 static void check_records(const struct wg_zdb_entry *entry) {
     struct wg_env *env = test_env_new();

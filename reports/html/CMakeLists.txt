@@ -6,8 +6,5 @@ foreach(name page.css page.js)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${name})
 endforeach()
 
-wg_library(wg_html
-  SOURCES chart.c html.c kinds.c page.c run_causes.c run_effects.c run_moments.c run_page.c run_view.c
-          sweep_page.c sweep_reached.c sweep_spread.c tables.c
-  DEPS wg_reports)
+wg_folder_library(wg_html DEPS wg_reports)
 target_include_directories(wg_html PRIVATE ${CMAKE_CURRENT_BINARY_DIR})

@@ -2,8 +2,8 @@
 #ifndef SIM_CLI_CLI_H
 #define SIM_CLI_CLI_H
 
-#include "sim/cli/exit_codes.h"
-#include "sim/cli/units.h"
+#include "sim/base/exit_codes.h"
+#include "sim/base/units.h"
 
 #include <stdbool.h>
 #include <stddef.h>

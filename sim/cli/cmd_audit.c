@@ -1,11 +1,11 @@
 /* `waggle audit`: duplicates, gaps and disorder in the records of a real cluster. */
 #include "reports/audit/audit_report.h"
-#include "sim/cli/audit_files.h"
+#include "sim/base/version.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/report_page.h"
-#include "sim/cli/version.h"
 #include "sim/os/input_files.h"
 #include "sim/os/scratch.h"
+#include "sim/sweep/report_page.h"
+#include "sim/tools/formats/audit_files.h"
 
 #include <stdlib.h>
 #include <string.h>

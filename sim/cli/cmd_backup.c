@@ -1,12 +1,12 @@
 /* `waggle backup list|status|verify`: reads the backups in a store, also those of real brokers, and
  * changes nothing in it. */
-#include "sim/cli/backup_states.h"
-#include "sim/cli/backup_verify.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/host_env.h"
+#include "sim/os/host_env.h"
 #include "sim/store/catalog.h"
 #include "sim/store/settings.h"
 #include "sim/store/unpack.h"
+#include "sim/tools/backup/backup_states.h"
+#include "sim/tools/backup/backup_verify.h"
 
 #include "reports/text.h"
 

@@ -1,8 +1,8 @@
 /* `waggle check`: reads scenarios and says what is wrong with them. Built-in exporters are asked
  * about their args; no foreign code is loaded. */
 #include "sim/cli/cli.h"
-#include "sim/cli/outcome.h"
-#include "sim/cli/selection.h"
+#include "sim/sweep/outcome.h"
+#include "sim/sweep/selection.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* `waggle diff`: what changed between two calls of `waggle run`. */
 #include "reports/result_diff.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/provenance.h"
+#include "sim/sweep/provenance.h"
 
 #include <string.h>
 

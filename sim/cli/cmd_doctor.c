@@ -1,6 +1,6 @@
 /* `waggle doctor`: is this machine fit to run? One line per check; a failed one gives 1. */
+#include "sim/base/version.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/version.h"
 
 #include <errno.h>
 #include <fcntl.h>

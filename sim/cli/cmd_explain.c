@@ -1,12 +1,12 @@
 /* `waggle explain`: one word of waggle's vocabulary, whatever kind it is of. */
 #include "sim/cli/cli.h"
-#include "sim/cli/explain_errors.h"
-#include "sim/cli/schema.h"
+#include "sim/cli/reference/explain_errors.h"
+#include "sim/cli/reference/schema.h"
 #include "sim/cli/words.h"
-#include "sim/scenario/exporter_table.h"
 #include "sim/judges/invariants.h"
-#include "sim/run/situations.h"
-#include "sim/scenario/trigger_table.h"
+#include "sim/observers/situations.h"
+#include "sim/scenario/exporter_table.h"
+#include "sim/spec/trigger_table.h"
 #include "waggle/quirks.h"
 
 #include <stdlib.h>

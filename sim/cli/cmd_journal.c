@@ -3,13 +3,13 @@
 #include "base/bytes.h"
 #include "codec/batch.h"
 #include "codec/frame.h"
-#include "reports/import_zdb.h"
+#include "reports/import/import_zdb.h"
 #include "seams/log_storage.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/host_env.h"
-#include "sim/cli/journal_print.h"
-#include "sim/cli/journal_writer.h"
-#include "sim/cli/json_stream.h"
+#include "sim/os/host_env.h"
+#include "sim/tools/formats/journal_print.h"
+#include "sim/tools/formats/journal_writer.h"
+#include "sim/tools/formats/json_stream.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

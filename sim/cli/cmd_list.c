@@ -1,14 +1,14 @@
 /* `waggle list`: what there is to choose from. */
 #include "reports/text.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/schema.h"
-#include "sim/cli/selection.h"
+#include "sim/cli/reference/schema.h"
 #include "sim/faults/fault.h"
-#include "sim/scenario/exporter_table.h"
 #include "sim/judges/invariants.h"
-#include "sim/run/situations.h"
+#include "sim/observers/situations.h"
+#include "sim/scenario/exporter_table.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/scenario/trigger_table.h"
+#include "sim/spec/trigger_table.h"
+#include "sim/sweep/selection.h"
 #include "waggle/quirks.h"
 
 #include <string.h>

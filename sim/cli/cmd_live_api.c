@@ -1,7 +1,7 @@
 /* `waggle live-api`: one run whose management API answers over HTTP. The socket is opened here, so
  * that clients may come at once; who serves it is the worker that runs the scenario. */
 #include "sim/cli/cmd_run.h"
-#include "sim/live/http_door.h"
+#include "sim/os/http_door.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

@@ -1,16 +1,16 @@
 /* `waggle merge`: the shards of a sweep to one run directory and its reports. Nothing of the split
  * shows in them, so they have no wall times. It runs nothing and loads no foreign code. */
-#include "sim/cli/files.h"
 #include "sim/cli/cmd_run.h"
-#include "sim/cli/outcome.h"
-#include "sim/cli/reached_names.h"
-#include "sim/cli/run_dir.h"
-#include "sim/cli/run_dir_guard.h"
-#include "sim/cli/shards.h"
-#include "sim/cli/sweep_ledger.h"
-#include "sim/cli/sweep_report.h"
-#include "sim/cli/sweep_shrink.h"
+#include "sim/os/files.h"
 #include "sim/scenario/move_copy.h"
+#include "sim/shrink/sweep_shrink.h"
+#include "sim/sweep/outcome.h"
+#include "sim/sweep/reached_names.h"
+#include "sim/sweep/run_dir.h"
+#include "sim/sweep/run_dir_guard.h"
+#include "sim/sweep/shards.h"
+#include "sim/sweep/sweep_ledger.h"
+#include "sim/sweep/sweep_report.h"
 
 #include <errno.h>
 #include <inttypes.h>

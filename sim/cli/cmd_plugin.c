@@ -1,8 +1,8 @@
 /* `waggle plugin`: its words and options. */
-#include "sim/cli/cmd_plugin.h"
+#include "sim/kit/plugin.h"
 
+#include "sim/base/memory.h"
 #include "sim/cli/cli.h"
-#include "sim/cluster/memory.h"
 
 #include <stdlib.h>
 #include <unistd.h>

@@ -5,13 +5,13 @@
 #include "codec/frame.h"
 #include "codec/record_json.h"
 #include "codec/values.h"
-#include "reports/import_exact.h"
-#include "reports/import_record.h"
-#include "sim/cli/bytes_io.h"
+#include "reports/import/import_exact.h"
+#include "reports/import/import_record.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/host_env.h"
-#include "sim/cli/json_stream.h"
-#include "sim/cli/record_raft.h"
+#include "sim/os/host_env.h"
+#include "sim/tools/formats/bytes_io.h"
+#include "sim/tools/formats/json_stream.h"
+#include "sim/tools/formats/record_raft.h"
 
 #include <stdlib.h>
 #include <string.h>

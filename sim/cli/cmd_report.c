@@ -1,8 +1,8 @@
 /* `waggle report`: one HTML file from run directories. */
 #include "sim/cli/cli.h"
-#include "sim/cli/report_page.h"
-#include "sim/cli/run_dir_guard.h"
 #include "sim/os/input_files.h"
+#include "sim/sweep/report_page.h"
+#include "sim/sweep/run_dir_guard.h"
 
 #include <stdlib.h>
 #include <string.h>

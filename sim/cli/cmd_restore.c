@@ -1,13 +1,13 @@
 /* `waggle restore`: what Zeebe's restore app does on each node, with the broker's own settings.
  * Nothing is written before the settings, the directory and the manifests have been checked. */
-#include "sim/cli/backup_verify.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/files.h"
-#include "sim/cli/host_env.h"
-#include "sim/cli/restore_plan.h"
-#include "sim/cli/restore_stage.h"
-#include "sim/cli/tree_disk.h"
+#include "sim/os/files.h"
+#include "sim/os/host_env.h"
+#include "sim/os/tree_disk.h"
 #include "sim/store/run_task.h"
+#include "sim/tools/backup/backup_verify.h"
+#include "sim/tools/backup/restore_plan.h"
+#include "sim/tools/backup/restore_stage.h"
 
 #include "reports/text.h"
 

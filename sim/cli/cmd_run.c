@@ -1,16 +1,16 @@
 /* `waggle run`: scenarios and seeds through workers to reports. */
 #include "sim/cli/cmd_run.h"
-#include "sim/cli/outcome.h"
-#include "sim/cli/progress.h"
-#include "sim/cli/provenance.h"
-#include "sim/cli/reached_names.h"
-#include "sim/cli/report_page.h"
-#include "sim/cli/run_dir.h"
-#include "sim/cli/run_dir_guard.h"
-#include "sim/cli/sweep_ledger.h"
-#include "sim/cli/sweep_report.h"
-#include "sim/cli/sweep_shrink.h"
 #include "sim/run/run.h"
+#include "sim/shrink/sweep_shrink.h"
+#include "sim/sweep/outcome.h"
+#include "sim/sweep/progress.h"
+#include "sim/sweep/provenance.h"
+#include "sim/sweep/reached_names.h"
+#include "sim/sweep/report_page.h"
+#include "sim/sweep/run_dir.h"
+#include "sim/sweep/run_dir_guard.h"
+#include "sim/sweep/sweep_ledger.h"
+#include "sim/sweep/sweep_report.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #define SIM_CLI_CMD_RUN_H
 
 #include "sim/cli/cli.h"
-#include "sim/cli/sweep_options.h"
+#include "sim/sweep/sweep_options.h"
 
 #define CLI_RUN_OPTIONS 28
 extern const struct cli_option cli_run_options[CLI_RUN_OPTIONS];

@@ -1,7 +1,7 @@
 /* `waggle schema`: the scenario format, written from the tables that the reader uses, and the
  * invariants, from the judges. */
 #include "sim/cli/cli.h"
-#include "sim/cli/schema.h"
+#include "sim/cli/reference/schema.h"
 
 #include <string.h>
 

@@ -3,13 +3,13 @@
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "sim/cli/cmd_run.h"
-#include "sim/cli/files.h"
-#include "sim/cli/outcome.h"
-#include "sim/cli/provenance.h"
-#include "sim/cli/run_dir.h"
-#include "sim/cli/shrinking.h"
-#include "sim/cli/sweep_shrink.h"
+#include "sim/os/files.h"
 #include "sim/os/input_files.h"
+#include "sim/shrink/shrinking.h"
+#include "sim/shrink/sweep_shrink.h"
+#include "sim/sweep/outcome.h"
+#include "sim/sweep/provenance.h"
+#include "sim/sweep/run_dir.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* `waggle version` */
+#include "sim/base/version.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/fingerprint.h"
-#include "sim/cli/version.h"
+#include "sim/sweep/fingerprint.h"
 #include "waggle/exporter.h"
 
 #include <inttypes.h>

@@ -3,19 +3,19 @@
  * descriptor 3. Descriptor 4 is the black box. Anything may kill it at any time; the parent then
  * reads the black box. In place of "run", "twice" repeats also a run that passes, and "retry" keeps
  * no files. */
-#include "waggle/env.h"
 #include "reports/result_json.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/divergence.h"
-#include "sim/cli/provenance.h"
-#include "sim/cli/run_dir.h"
-#include "sim/cli/selection.h"
-#include "sim/cli/worker_process.h"
+#include "sim/cluster/run_folder.h"
 #include "sim/live/live_session.h"
 #include "sim/run/run.h"
-#include "sim/run/run_folder.h"
 #include "sim/run/sanitizer.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/sweep/divergence.h"
+#include "sim/sweep/provenance.h"
+#include "sim/sweep/run_dir.h"
+#include "sim/sweep/selection.h"
+#include "sim/sweep/worker_process.h"
+#include "waggle/env.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* waggle(1), from the tables that `waggle help` prints. */
+#include "sim/base/version.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/pages.h"
-#include "sim/cli/version.h"
 
 #include <string.h>
 

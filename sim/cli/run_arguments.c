@@ -1,6 +1,6 @@
 /* Options of `waggle run`. */
 #include "sim/cli/cmd_run.h"
-#include "sim/cli/shard_auto.h"
+#include "sim/sweep/shard_auto.h"
 #include "sim/world/shortcuts.h"
 
 #include <sched.h>

@@ -1,11 +1,11 @@
 /* Goes through the tables that name things: judges, faults, situations, quirks, events, exporters
  * and the keys of a scenario. */
 #include "sim/cli/words.h"
-#include "sim/cli/schema.h"
+#include "sim/cli/reference/schema.h"
 #include "sim/judges/invariants.h"
-#include "sim/run/situations.h"
+#include "sim/observers/situations.h"
 #include "sim/scenario/exporter_table.h"
-#include "sim/scenario/trigger_table.h"
+#include "sim/spec/trigger_table.h"
 #include "waggle/quirks.h"
 
 struct walk {

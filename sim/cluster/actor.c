@@ -10,7 +10,7 @@
 #include "sim/cluster/second_process.h"
 #include "sim/cluster/store_line.h"
 #include "sim/cluster/transport.h"
-#include "sim/run/situations.h"
+#include "sim/observers/situations.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* The clocks of a broker's machine and the pace of its process, which faults can alter. */
 #include "sim/cluster/cluster.h"
 
+#include "sim/base/epoch.h"
 #include "sim/cluster/conditions.h"
-#include "sim/world/epoch.h"
 
 #define MILLION 1000000
 #define SITE_SKEW 1u

@@ -1,12 +1,12 @@
 /* Setting up the cluster of a run, and taking it down. What happens in between begins in loop.c. */
 #include "sim/cluster/cluster.h"
 
+#include "sim/base/epoch.h"
 #include "sim/cluster/client_view.h"
 #include "sim/cluster/general_processes.h"
 #include "sim/cluster/service_line.h"
 #include "sim/cluster/store_line.h"
 #include "sim/cluster/transport.h"
-#include "sim/world/epoch.h"
 #include "sim/world/shortcuts.h"
 #include "sim/world/sim_store.h"
 

@@ -3,8 +3,8 @@
 #ifndef SIM_CLUSTER_HOOKS_H
 #define SIM_CLUSTER_HOOKS_H
 
+#include "sim/base/facts.h"
 #include "sim/cluster/loop.h"
-#include "sim/world/facts.h"
 #include "waggle/node.h"
 #include "waggle/trace.h"
 

@@ -2,9 +2,9 @@
 #include "sim/cluster/judge_inputs.h"
 
 #include "sim/cluster/cluster.h"
-#include "sim/scenario/step_table.h"
-#include "sim/world/sim_store.h"
 #include "sim/cluster/general_processes.h"
+#include "sim/spec/step_table.h"
+#include "sim/world/sim_store.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@
 #include "sim/cluster/second_process.h"
 #include "sim/cluster/service_line.h"
 #include "sim/cluster/triggers.h"
-#include "sim/run/trace_text.h"
+#include "sim/observers/trace_text.h"
 #include "sim/world/fact_hash.h"
 #include "sim/world/shortcuts.h"
 

@@ -2,7 +2,7 @@
 #ifndef SIM_CLUSTER_LISTENERS_H
 #define SIM_CLUSTER_LISTENERS_H
 
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 #include "waggle/trace.h"
 
 struct sim_broker;

@@ -3,10 +3,10 @@
 #include "sim/cluster/plugins.h"
 
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/run_folder.h"
 #include "sim/cluster/service_line.h"
-#include "sim/run/refusals.h"
-#include "sim/run/run_folder.h"
-#include "sim/run/trace_text.h"
+#include "sim/exporter_host/refusals.h"
+#include "sim/observers/trace_text.h"
 #include "sim/secrets/environment.h"
 #include "sim/world/shortcuts.h"
 

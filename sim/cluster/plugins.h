@@ -2,9 +2,9 @@
 #ifndef SIM_CLUSTER_PLUGINS_H
 #define SIM_CLUSTER_PLUGINS_H
 
-#include "sim/run/plugin_guard.h"
-#include "sim/run/stand_ins.h"
-#include "sim/world/plugin_port.h"
+#include "sim/exporter_host/plugin_guard.h"
+#include "sim/exporter_host/plugin_port.h"
+#include "sim/exporter_host/stand_ins.h"
 
 struct sim_broker;
 struct sim_cluster;

@@ -3,8 +3,8 @@
 #define SIM_CLUSTER_RUN_OPTIONS_H
 
 #include "reports/result.h"
-#include "sim/run/black_box.h"
-#include "sim/scenario/scenario.h"
+#include "sim/exporter_host/black_box.h"
+#include "sim/spec/scenario.h"
 
 #include <stdio.h>
 

@@ -2,7 +2,7 @@
 #ifndef SIM_CLUSTER_SECOND_PROCESS_H
 #define SIM_CLUSTER_SECOND_PROCESS_H
 
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 #include "waggle/node.h"
 
 #include <stdbool.h>

@@ -7,9 +7,9 @@
 
 #include "base/hash.h"
 #include "sim/cluster/cluster.h"
-#include "sim/run/run_folder.h"
-#include "sim/store/real_sink.h"
-#include "sim/world/plugin_tape.h"
+#include "sim/cluster/run_folder.h"
+#include "sim/exporter_host/plugin_tape.h"
+#include "sim/real_sink/real_sink.h"
 
 #include <stdlib.h>
 #include <string.h>

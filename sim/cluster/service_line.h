@@ -2,8 +2,8 @@
 #ifndef SIM_CLUSTER_SERVICE_LINE_H
 #define SIM_CLUSTER_SERVICE_LINE_H
 
+#include "sim/base/facts.h"
 #include "sim/kernel/queue.h"
-#include "sim/world/facts.h"
 #include "waggle/node.h"
 
 struct sim_cluster;

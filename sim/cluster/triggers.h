@@ -2,8 +2,8 @@
 #ifndef SIM_CLUSTER_TRIGGERS_H
 #define SIM_CLUSTER_TRIGGERS_H
 
-#include "sim/scenario/trigger_table.h"
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
+#include "sim/spec/trigger_table.h"
 #include "waggle/trace.h"
 
 struct sim_cluster;

@@ -5,7 +5,7 @@
 #ifndef SIM_FAULTS_FAULT_H
 #define SIM_FAULTS_FAULT_H
 
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 struct sim_cluster;
 struct sim_active_fault;

@@ -28,7 +28,7 @@
 
 #include "sim/faults/plan_internal.h"
 #include "sim/kernel/assert.h"
-#include "sim/scenario/trigger_table.h"
+#include "sim/spec/trigger_table.h"
 
 #include <stdlib.h>
 #include <string.h>

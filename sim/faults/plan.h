@@ -6,7 +6,7 @@
 
 #include "sim/kernel/choice.h"
 #include "sim/kernel/node_set.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 /* Directed links: from every node of one set to every node of the other. */
 struct sim_fault_links {

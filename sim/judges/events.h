@@ -4,10 +4,10 @@
 #ifndef SIM_JUDGES_EVENTS_H
 #define SIM_JUDGES_EVENTS_H
 
+#include "sim/base/facts.h"
 #include "sim/judges/models/export_ledger.h"
 #include "sim/judges/snapfile.h"
 #include "sim/judges/wire.h"
-#include "sim/world/facts.h"
 #include "waggle/trace.h"
 
 struct judge_manifest; /* models/stored_backups.h */

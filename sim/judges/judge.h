@@ -3,7 +3,7 @@
 #ifndef SIM_JUDGES_JUDGE_H
 #define SIM_JUDGES_JUDGE_H
 
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 #include "waggle/node.h"
 #include "waggle/trace.h"
 

@@ -1,7 +1,7 @@
 /* A hash map and a sorted list of terms (see lookup.h). */
 #include "sim/judges/lookup.h"
 
-#include "sim/judges/grow.h"
+#include "sim/base/grow.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* The independent journal reader (see scan.h). */
 #include "sim/judges/scan.h"
 
-#include "sim/judges/grow.h"
+#include "sim/base/grow.h"
 #include "sim/judges/paths.h"
 
 #include <stdlib.h>

@@ -1,1 +1,1 @@
-wg_library(sim_kernel SOURCES queue.c wheel.c choice.c pool.c assert.c DEPS wg_base)
+wg_folder_library(sim_kernel DEPS wg_base)

@@ -3,9 +3,9 @@
 #include "sim/kit/hostile.h"
 
 #include "codec/value_tables.h"
-#include "reports/import_value.h"
-#include "sim/cluster/memory.h"
-#include "sim/run/stand_ins.h"
+#include "reports/import/import_value.h"
+#include "sim/base/memory.h"
+#include "sim/exporter_host/stand_ins.h"
 
 #include <stdlib.h>
 

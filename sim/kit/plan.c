@@ -5,7 +5,7 @@
 #include "sim/kit/hostile.h"
 #include "sim/kit/text_stream.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/scenario/stand_in.h"
+#include "sim/spec/stand_in.h"
 
 #define FAULTS_MAX 5u
 #define SETTING_BYTES 32u

@@ -3,10 +3,10 @@
 #include "sim/kit/target.h"
 
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/run_folder.h"
+#include "sim/exporter_host/plugin_internal.h"
 #include "sim/run/assembly.h"
-#include "sim/run/run_folder.h"
 #include "sim/secrets/masked_pipe.h"
-#include "sim/world/plugin_internal.h"
 
 #include <string.h>
 #include <sys/mman.h>

@@ -5,10 +5,10 @@
  * dies of it can be repeated. What is carried out is what the file says, not what came in. */
 #include "sim/live/live_session.h"
 
-#include "sim/live/http_door.h"
+#include "sim/os/http_door.h"
 #include "sim/scenario/scenario_dump.h"
-#include "sim/scenario/step_table.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/spec/step_table.h"
 
 #include <stdlib.h>
 #include <string.h>

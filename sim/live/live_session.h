@@ -2,7 +2,7 @@
 #ifndef SIM_LIVE_LIVE_SESSION_H
 #define SIM_LIVE_LIVE_SESSION_H
 
-#include "sim/run/black_box.h"
+#include "sim/exporter_host/black_box.h"
 #include "sim/run/run.h"
 
 struct live_options {

@@ -9,7 +9,7 @@
  * Invariants: the requests of a call have consecutive numbers; a call is answered once. */
 #include "sim/operator/parts.h"
 
-#include "sim/scenario/step_table.h"
+#include "sim/spec/step_table.h"
 
 #include "waggle/management.h"
 

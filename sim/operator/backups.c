@@ -5,7 +5,7 @@
  * that has answered is not asked again. */
 #include "sim/operator/parts.h"
 
-#include "sim/scenario/step_table.h"
+#include "sim/spec/step_table.h"
 #include "waggle/management.h"
 
 #include <stdlib.h>

@@ -6,8 +6,8 @@
  * higher: between the two lies what is not for its sink. */
 #include "sim/operator/parts.h"
 
+#include "sim/exporter_host/plugin_port.h"
 #include "sim/judges/snapfile.h"
-#include "sim/world/plugin_port.h"
 #include "sim/world/sim_store.h"
 
 #include <inttypes.h>

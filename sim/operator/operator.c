@@ -1,7 +1,7 @@
 /* The operator as a whole: what it does in each phase of a run, and the scenario's steps. */
 #include "sim/operator/parts.h"
 
-#include "sim/scenario/step_table.h"
+#include "sim/spec/step_table.h"
 
 #include <stdlib.h>
 

@@ -11,7 +11,7 @@
 #include "sim/operator/parts.h"
 
 #include "sim/cluster/run_options.h"
-#include "sim/scenario/step_table.h"
+#include "sim/spec/step_table.h"
 
 #include <stdlib.h>
 

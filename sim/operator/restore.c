@@ -13,7 +13,7 @@
 #include "sim/cluster/store_line.h"
 #include "sim/faults/active.h"
 #include "sim/operator/parts.h"
-#include "sim/scenario/step_table.h"
+#include "sim/spec/step_table.h"
 #include "sim/world/sim_store.h"
 
 #include <stdlib.h>

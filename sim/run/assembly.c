@@ -3,11 +3,11 @@
 
 #include "sim/faults/active.h"
 #include "sim/operator/operator.h"
-#include "sim/run/timeline.h"
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
 #include "sim/story/sentences.h"
 #include "sim/story/story.h"
+#include "sim/story/timeline.h"
 
 #include <stdlib.h>
 

@@ -6,9 +6,9 @@
 #include "reports/figures.h"
 #include "reports/text.h"
 #include "sim/operator/operator.h"
-#include "sim/scenario/step_table.h"
-#include "sim/scenario/verdict_rules.h"
 #include "sim/services/services.h"
+#include "sim/spec/step_table.h"
+#include "sim/spec/verdict_rules.h"
 
 #include <stdarg.h>
 #include <string.h>

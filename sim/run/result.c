@@ -3,17 +3,17 @@
 #include "sim/run/result.h"
 
 #include "codec/values.h"
+#include "sim/exporter_host/plugin_metrics.h"
+#include "sim/exporter_host/refusals.h"
 #include "sim/faults/active.h"
 #include "sim/judges/gauges.h"
 #include "sim/operator/operator.h"
 #include "sim/run/expectations.h"
-#include "sim/run/refusals.h"
 #include "sim/run/repeats.h"
-#include "sim/scenario/verdict_rules.h"
+#include "sim/services/services.h"
+#include "sim/spec/verdict_rules.h"
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
-#include "sim/services/services.h"
-#include "sim/world/plugin_metrics.h"
 
 #include <stdarg.h>
 #include <stdlib.h>

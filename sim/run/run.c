@@ -2,12 +2,12 @@
 #include "sim/run/run.h"
 
 #include "sim/cluster/plugins.h"
+#include "sim/cluster/run_folder.h"
 #include "sim/run/assembly.h"
 #include "sim/run/phases.h"
 #include "sim/run/result.h"
-#include "sim/run/run_folder.h"
-#include "sim/run/timeline.h"
 #include "sim/story/story.h"
+#include "sim/story/timeline.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #ifndef SIM_SCENARIO_BPMN_LOADING_H
 #define SIM_SCENARIO_BPMN_LOADING_H
 
-#include "sim/scenario/bpmn.h"
+#include "sim/scenario/bpmn/bpmn.h"
 #include "sim/scenario/loader.h"
 
 static inline struct wg_model sim_process_model(const struct sim_process *process) {

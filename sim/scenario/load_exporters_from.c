@@ -6,7 +6,7 @@
 #define _GNU_SOURCE /* environ */
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/scenario/spring.h"
+#include "sim/spring/spring.h"
 
 #include <stdlib.h>
 #include <string.h>

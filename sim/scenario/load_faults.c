@@ -2,7 +2,7 @@
 #include "sim/faults/fault.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
-#include "sim/scenario/trigger_table.h"
+#include "sim/spec/trigger_table.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 /* See load_program.h. */
 #include "sim/scenario/load_program.h"
 
-#include "sim/scenario/spring.h"
 #include "sim/scenario/yaml_write.h"
+#include "sim/spring/spring.h"
 
 #include <limits.h>
 #include <stdlib.h>

@@ -1,11 +1,11 @@
 /* `records:` from JSON as exporters write it to bytes as a broker writes them. A broker writes
  * every property, so those that are left out get their defaults. */
 #include "sim/scenario/loader.h"
-#include "sim/scenario/stand_in.h"
+#include "sim/spec/stand_in.h"
 
 #include "codec/value_tables.h"
-#include "reports/import_record.h"
-#include "reports/import_value.h"
+#include "reports/import/import_record.h"
+#include "reports/import/import_value.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* `steps:` what an operator asks of the brokers at given times. */
 #include "sim/scenario/loader.h"
-#include "sim/scenario/step_table.h"
+#include "sim/spec/step_table.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* Readers of single values: names, counts, and quantities, which all need a unit. */
 #include "sim/scenario/loader.h"
-#include "sim/scenario/trigger_table.h"
+#include "sim/spec/trigger_table.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -6,9 +6,9 @@
 #ifndef SIM_SCENARIO_LOADER_H
 #define SIM_SCENARIO_LOADER_H
 
-#include "sim/scenario/scenario.h"
-#include "sim/scenario/word_list.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/spec/scenario.h"
+#include "sim/spec/word_list.h"
 
 #define SIM_PATH_MAX 120
 

@@ -2,7 +2,7 @@
  * that one mistake gives one message. */
 #include "sim/faults/fault.h"
 #include "sim/scenario/loader.h"
-#include "sim/scenario/step_table.h"
+#include "sim/spec/step_table.h"
 
 #include <inttypes.h>
 #include <string.h>

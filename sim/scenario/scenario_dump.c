@@ -7,11 +7,11 @@
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/scenario/stand_in.h"
-#include "sim/scenario/step_table.h"
-#include "sim/scenario/trigger_table.h"
-#include "sim/scenario/verdict_rules.h"
 #include "sim/scenario/yaml_write.h"
+#include "sim/spec/stand_in.h"
+#include "sim/spec/step_table.h"
+#include "sim/spec/trigger_table.h"
+#include "sim/spec/verdict_rules.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,14 +1,14 @@
 /* A scenario file from text to struct sim_scenario: the top level, reading and freeing. */
 #include "sim/scenario/scenario_load.h"
 #include "sim/os/input_files.h"
+#include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_secrets.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/origin.h"
-#include "sim/scenario/stand_in.h"
-#include "sim/scenario/bpmn_loading.h"
 #include "sim/secrets/secrets.h"
+#include "sim/spec/stand_in.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,4 +1,2 @@
-wg_library(sim_services
-  SOURCES answer.c service.c numbering.c owed.c exchange.c documents.c record_list.c table.c topic.c ring.c receiver.c
-  DEPS sim_kernel sim_judges wg_codec PkgConfig::JANSSON)
+wg_folder_library(sim_services DEPS sim_judges sim_spec wg_codec wg_exporter_common)
 add_subdirectory(search)

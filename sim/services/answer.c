@@ -1,5 +1,5 @@
 /* Writes the bodies of answers. */
-#include "sim/judges/grow.h"
+#include "sim/base/grow.h"
 #include "sim/services/services.h"
 
 #include <stdarg.h>

@@ -2,7 +2,7 @@
 #ifndef SIM_SERVICES_DOCUMENTS_H
 #define SIM_SERVICES_DOCUMENTS_H
 
-#include "sim/judges/grow.h"
+#include "sim/base/grow.h"
 #include "sim/services/service.h"
 
 struct sim_document {

@@ -2,7 +2,7 @@
 #ifndef SIM_SERVICES_INTERNAL_H
 #define SIM_SERVICES_INTERNAL_H
 
-#include "sim/judges/grow.h"
+#include "sim/base/grow.h"
 #include "sim/services/services.h"
 
 /* What a timer is for. */

@@ -7,9 +7,9 @@
 #ifndef SIM_SERVICES_SERVICE_H
 #define SIM_SERVICES_SERVICE_H
 
+#include "sim/base/facts.h"
 #include "sim/judges/judge.h"
-#include "sim/scenario/scenario.h"
-#include "sim/world/facts.h"
+#include "sim/spec/scenario.h"
 
 #include <stddef.h>
 

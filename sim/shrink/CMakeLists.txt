@@ -1,4 +1,1 @@
-wg_library(sim_shrink
-  SOURCES amounts.c document.c parts.c quantity.c search.c shrink.c
-  DEPS sim_scenario wg_reports)
-target_compile_definitions(sim_shrink PRIVATE _GNU_SOURCE)
+wg_folder_library(sim_shrink DEPS sim_sweep)

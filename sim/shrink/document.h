@@ -3,8 +3,8 @@
 #ifndef SIM_SHRINK_DOCUMENT_H
 #define SIM_SHRINK_DOCUMENT_H
 
-#include "sim/scenario/scenario.h"
 #include "sim/shrink/quantity.h"
+#include "sim/spec/scenario.h"
 
 struct shrink_node {
     uint32_t kind; /* enum sim_yaml_kind */

@@ -1,7 +1,7 @@
 /* Reads and writes numbers with units. What is written reads back as the same number. */
 #include "sim/shrink/quantity.h"
 
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 #include <inttypes.h>
 #include <stdio.h>

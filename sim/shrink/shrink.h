@@ -3,7 +3,7 @@
 #define SIM_SHRINK_SHRINK_H
 
 #include "reports/result.h"
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 /* Who runs the candidates. */
 struct shrink_runner {

@@ -6,7 +6,7 @@
  */
 #include "sim/store/aws_sign.h"
 
-#include "sim/store/late.h"
+#include "sim/os/late.h"
 
 #include <stdio.h>
 #include <stdlib.h>

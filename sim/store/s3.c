@@ -1,8 +1,8 @@
 /* S3 and what speaks like it, over HTTP with signed requests. A listing continues after the last
  * name; only after an empty page is the continuation token needed. Conditions of a PUT are headers;
  * a server that says it does not implement them gets none from then on. */
+#include "sim/os/http.h"
 #include "sim/store/aws_sign.h"
-#include "sim/store/http.h"
 #include "sim/store/s3_xml.h"
 #include "sim/store/settings.h"
 #include "sim/store/store.h"

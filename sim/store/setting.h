@@ -2,7 +2,7 @@
 #ifndef SIM_STORE_SETTING_H
 #define SIM_STORE_SETTING_H
 
-#include "sim/scenario/spring_config.h"
+#include "sim/spring/spring_config.h"
 #include "sim/store/store.h"
 
 enum { STORE_ORIGIN_BYTES = 640, STORE_PLACE_BYTES = 280 };

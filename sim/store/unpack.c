@@ -1,7 +1,7 @@
 /* See unpack.h. Zeebe names the algorithms as Commons Compress does, in either case. */
 #include "sim/store/unpack.h"
 
-#include "sim/store/late.h"
+#include "sim/os/late.h"
 
 #include <stdlib.h>
 #include <string.h>

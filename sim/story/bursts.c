@@ -3,9 +3,9 @@
 
 #include "reports/result_json.h"
 #include "reports/text.h"
+#include "sim/base/grow.h"
 #include "sim/cluster/cluster.h"
 #include "sim/judges/gauges.h"
-#include "sim/judges/grow.h"
 
 #include <jansson.h>
 #include <stdlib.h>

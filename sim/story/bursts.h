@@ -3,7 +3,7 @@
 #ifndef SIM_STORY_BURSTS_H
 #define SIM_STORY_BURSTS_H
 
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 
 struct json_t;
 struct sim_cluster;

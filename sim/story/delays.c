@@ -3,9 +3,9 @@
 #include "sim/story/delays.h"
 
 #include "reports/latency.h"
+#include "sim/base/grow.h"
 #include "sim/cluster/cluster.h"
 #include "sim/judges/gauges.h"
-#include "sim/judges/grow.h"
 
 #include <stdlib.h>
 #include <string.h>

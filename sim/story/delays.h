@@ -5,7 +5,7 @@
 #define SIM_STORY_DELAYS_H
 
 #include "reports/result.h"
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 
 struct sim_cluster;
 struct sim_delays;

@@ -7,7 +7,7 @@
 #define SIM_STORY_LOG_SIZES_H
 
 #include "reports/result.h"
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 #include "waggle/trace.h"
 
 struct sim_cluster;

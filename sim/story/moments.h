@@ -6,7 +6,7 @@
 
 #include "reports/phrase.h"
 #include "reports/result.h"
-#include "sim/judges/grow.h"
+#include "sim/base/grow.h"
 #include "sim/story/focus.h"
 
 struct json_t;

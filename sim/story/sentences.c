@@ -4,7 +4,7 @@
 #include "reports/wording.h"
 #include "sim/cluster/cluster.h"
 #include "sim/faults/active.h"
-#include "sim/scenario/step_table.h"
+#include "sim/spec/step_table.h"
 
 #include <inttypes.h>
 #include <string.h>

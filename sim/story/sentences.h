@@ -2,9 +2,9 @@
 #ifndef SIM_STORY_SENTENCES_H
 #define SIM_STORY_SENTENCES_H
 
-#include "sim/story/moments.h"
+#include "sim/base/facts.h"
 #include "sim/cluster/hooks.h"
-#include "sim/world/facts.h"
+#include "sim/story/moments.h"
 #include "waggle/trace.h"
 
 /* Kinds as bits: all that have a sentence. */

@@ -5,7 +5,7 @@
 #define SIM_STORY_STORY_H
 
 #include "reports/result.h"
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 #include "waggle/trace.h"
 
 struct sim_cluster;

@@ -3,9 +3,9 @@
 #ifndef SIM_STORY_TRAIL_H
 #define SIM_STORY_TRAIL_H
 
-#include "sim/scenario/scenario.h"
+#include "sim/base/facts.h"
+#include "sim/spec/scenario.h"
 #include "sim/story/moments.h"
-#include "sim/world/facts.h"
 #include "waggle/trace.h"
 
 /* What has been told of one broker. */

@@ -2,7 +2,7 @@
 #ifndef SIM_WORKLOAD_BODIES_H
 #define SIM_WORKLOAD_BODIES_H
 
-#include "sim/scenario/scenario.h"
+#include "sim/spec/scenario.h"
 
 #define SIM_BODY_NAME_ROOM 64
 

@@ -3,8 +3,8 @@
  * What would go on for ever is ended: a process that a timer starts is deleted, and instances that
  * still wait for somebody or something after many leaps or two minutes are cancelled. One that
  * waits for nothing is left for the judges. */
+#include "sim/base/epoch.h"
 #include "sim/workload/guide.h"
-#include "sim/world/epoch.h"
 
 #define LOOK_EVERY WG_SECOND
 #define STILL_FOR (3 * WG_SECOND)

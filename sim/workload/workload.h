@@ -11,9 +11,9 @@
 #ifndef SIM_WORKLOAD_WORKLOAD_H
 #define SIM_WORKLOAD_WORKLOAD_H
 
+#include "sim/base/facts.h"
 #include "sim/kernel/choice.h"
-#include "sim/scenario/scenario.h"
-#include "sim/world/facts.h"
+#include "sim/spec/scenario.h"
 #include "waggle/node.h"
 
 struct sim_workload_ports {

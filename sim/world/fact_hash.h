@@ -3,8 +3,8 @@
 #ifndef SIM_WORLD_FACT_HASH_H
 #define SIM_WORLD_FACT_HASH_H
 
+#include "sim/base/facts.h"
 #include "sim/kernel/run_hash.h"
-#include "sim/world/facts.h"
 #include "waggle/trace.h"
 
 #define SIM_FACT_HASH_HEAD 48u

@@ -4,9 +4,9 @@
 #ifndef SIM_WORLD_SIM_DISK_H
 #define SIM_WORLD_SIM_DISK_H
 
+#include "sim/base/facts.h"
 #include "sim/kernel/choice.h"
 #include "sim/kernel/pool.h"
-#include "sim/world/facts.h"
 #include "waggle/env.h"
 
 /* Virtual time that operations cost the job that makes them, ns; all 0 is allowed. */

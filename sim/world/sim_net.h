@@ -5,9 +5,9 @@
 #ifndef SIM_WORLD_SIM_NET_H
 #define SIM_WORLD_SIM_NET_H
 
+#include "sim/base/facts.h"
 #include "sim/kernel/choice.h"
 #include "sim/kernel/node_set.h"
-#include "sim/world/facts.h"
 #include "waggle/node.h"
 
 #define SIM_NET_DELIVERIES 2u

@@ -4,9 +4,9 @@
 #ifndef SIM_WORLD_SIM_STORE_H
 #define SIM_WORLD_SIM_STORE_H
 
+#include "sim/base/facts.h"
 #include "sim/kernel/choice.h"
-#include "sim/scenario/scenario.h"
-#include "sim/world/facts.h"
+#include "sim/spec/scenario.h"
 #include "sim/world/store_faults.h"
 
 struct sim_store;

@@ -1,4 +1,4 @@
-/* See store_faults.h. Times are those after which HTTP clients give up (sim/store/http.c). */
+/* See store_faults.h. Times are those after which HTTP clients give up (sim/os/http.c). */
 #include "sim/world/store_faults.h"
 
 #define SITE_BUSY 1u

@@ -29,7 +29,7 @@ set_target_properties(fixture_recorder PROPERTIES
                       LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/fixtures
                       INTERPROCEDURAL_OPTIMIZATION OFF)
 wg_test(conf_port SOURCES test_port.c ${PROJECT_SOURCE_DIR}/tests/unit/exporting/port_harness.c
-        DEPS sim_plugin_port LABELS unit)
+        DEPS sim_exporter_host LABELS unit)
 target_compile_definitions(test_conf_port PRIVATE
                            FIXTURE_DIR="${CMAKE_CURRENT_BINARY_DIR}/fixtures")
 add_dependencies(test_conf_port fixture_context fixture_recorder)

@@ -8,11 +8,11 @@
 #include <cmocka.h>
 
 #include "codec/values.h"
+#include "sim/exporter_host/stand_ins.h"
 #include "sim/kit/hostile.h"
 #include "sim/kit/situations.h"
-#include "sim/run/stand_ins.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/scenario/stand_in.h"
+#include "sim/spec/stand_in.h"
 
 #include <stdlib.h>
 

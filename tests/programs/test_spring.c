@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "sim/scenario/spring.h"
+#include "sim/spring/spring.h"
 
 #define HEAD "zeebe.broker.exporters.a.args:"
 

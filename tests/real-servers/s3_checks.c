@@ -3,8 +3,8 @@
  * usage: s3_checks ENDPOINT KEY SECRET [conditions] [region]
  *
  * The words say what the server cares for: conditions of a PUT, the region in a signature. */
+#include "sim/os/http.h"
 #include "sim/store/aws_sign.h"
-#include "sim/store/http.h"
 #include "sim/store/settings.h"
 #include "tests/lib/store_checks.h"
 #include "tests/lib/test_env.h"

@@ -30,7 +30,7 @@ LOAD = [{"process": "one-task", "rate": "1/s", "until": "4s", "trickle": "4s"}]
 KILL = {"at": "3s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
 FIGURES = "dl[@class='figures']"
 FACT = re.compile(r"! (?:n\d+ )?p(\d+) (PLUGIN_RETURN|SINK_DURABLE|SINK_HOLDS) (.*)")
-EXPORT_OK, ADDED, REPLACED = 768, 0, 1  # as in sim/world/facts.h
+EXPORT_OK, ADDED, REPLACED = 768, 0, 1  # as in sim/base/facts.h
 
 
 def scenario(sink, plan, **more):

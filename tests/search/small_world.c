@@ -1,7 +1,7 @@
 /* What the search engine asks of its world, as plain values that a test sets and reads. */
 #include "tests/search/small_world.h"
 
-#include "sim/world/epoch.h"
+#include "sim/base/epoch.h"
 
 #include <stdlib.h>
 

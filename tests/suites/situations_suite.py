@@ -40,7 +40,7 @@ def unmarked(numbers: set[str], folder: Path, prefix: str) -> list[str]:
 def check_tables(root: Path) -> list[str]:
     """Complaints about the source."""
     engine = rows(root / "engine/include/waggle/situations.h")
-    world = rows(root / "sim/run/situation_table.h")
+    world = rows(root / "sim/observers/situation_table.h")
     names = [*engine.values(), *world.values()]
     found = [f"no mark for {n}" for n in unmarked(set(engine), root / "engine", "WG_MET_")]
     found += [f"no mark for {n}" for n in unmarked(set(world), root / "sim/run", "SIM_MET_")]

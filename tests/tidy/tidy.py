@@ -40,27 +40,27 @@ MAY_INCLUDE = {
     "sim/secrets": ["sim/secrets/"],
     "sim/kernel": ["base/hash.h", "waggle/ids.h", "waggle/spare_blocks.h", "sim/kernel/"],
     "sim/world": ["base/", "waggle/", "sim/kernel/", "sim/world/", "exporters/loader/", "exporters/stdio/",
-                  "exporters/process/", "codec/record_json.h", "codec/values.h", "sim/scenario/scenario.h"],
+                  "exporters/process/", "codec/record_json.h", "codec/values.h", "sim/spec/scenario.h"],
     # stores for real use: no simulated run sees them
     "sim/store": ["waggle/", "sim/store/", "backup/backup_task.h"],
-    "sim/store/setting.*": ["sim/store/", "sim/scenario/spring_config.h"],
+    "sim/store/setting.*": ["sim/store/", "sim/spring/spring_config.h"],
     "sim/store/selection.*": ["sim/store/", "backup/restore.h"],
     "sim/services": ["base/", "waggle/", "codec/", "sim/kernel/", "sim/services/",
-                     "sim/world/facts.h", "sim/world/epoch.h", "sim/scenario/scenario.h",
+                     "sim/base/facts.h", "sim/base/epoch.h", "sim/spec/scenario.h",
                      "sim/judges/"],
     # the search engine reads and writes JSON as its exporters do, but knows none of their rules
     "sim/services/search": ["base/hash.h", "codec/record_json.h", "sim/services/", "exporters/common/text.h",
                             "exporters/common/json_scan.h", "exporters/common/dates.h"],
-    "sim/world/plugin_http*": ["waggle/", "sim/world/", "sim/services/", "sim/judges/grow.h"],
-    "sim/world/plugin_door*": ["waggle/", "sim/world/", "sim/services/", "sim/judges/grow.h",
-                               "sim/live/http_door.h", "exporters/process/"],
-    "sim/store/real_sink*": ["sim/store/", "sim/services/services.h", "sim/judges/grow.h"],
+    "sim/world/plugin_http*": ["waggle/", "sim/world/", "sim/services/", "sim/base/grow.h"],
+    "sim/world/plugin_door*": ["waggle/", "sim/world/", "sim/services/", "sim/base/grow.h",
+                               "sim/os/http_door.h", "exporters/process/"],
+    "sim/store/real_sink*": ["sim/store/", "sim/services/services.h", "sim/base/grow.h"],
     "sim/live": ["waggle/", "sim/"],
     "sim/faults": ["waggle/", "sim/"],
     "sim/workload": ["feel/feel.h", "waggle/", "base/", "codec/", "sim/kernel/", "sim/world/", "sim/workload/",
-                     "sim/scenario/scenario.h"],
+                     "sim/spec/scenario.h"],
     # judges share no code with the engine
-    "sim/judges": ["waggle/", "sim/world/facts.h", "sim/world/epoch.h", "sim/judges/"],
+    "sim/judges": ["waggle/", "sim/base/facts.h", "sim/base/epoch.h", "sim/judges/"],
     "sim/scenario": ["waggle/node.h", "waggle/ids.h", "sim/faults/fault.h",
                      "sim/kernel/node_set.h", "sim/scenario/",
                      "sim/judges/judge.h", "sim/judges/invariants.h"],
@@ -111,7 +111,7 @@ BAN_EXEMPT = ["sim/cli/", "sim/os/",
               "sim/secrets/environment.c"]
 ENGINE_BANNED = BANNED + ["malloc", "calloc", "realloc", "free", "fopen", "open", "printf", "fprintf",
                           "snprintf", "abort", "exit"]
-DLOPEN_HOME = ("exporters/loader/", "sim/store/late.c", "sim/live/http_door.c")
+DLOPEN_HOME = ("exporters/loader/", "sim/os/late.c", "sim/os/http_door.c")
 MAX_LINE = 100
 MAX_FUNCTION = 70
 

@@ -15,10 +15,10 @@
 #ifndef SIM_JUDGES_MODELS_COMMITTED_LOG_H
 #define SIM_JUDGES_MODELS_COMMITTED_LOG_H
 
+#include "sim/base/facts.h"
+#include "sim/base/grow.h"
 #include "sim/judges/detail.h"
-#include "sim/judges/grow.h"
 #include "sim/judges/wire.h"
-#include "sim/world/facts.h"
 #include "waggle/trace.h"
 
 struct sim_judges;

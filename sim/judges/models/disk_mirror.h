@@ -6,9 +6,9 @@
 #ifndef SIM_JUDGES_MODELS_DISK_MIRROR_H
 #define SIM_JUDGES_MODELS_DISK_MIRROR_H
 
-#include "sim/judges/grow.h"
+#include "sim/base/facts.h"
+#include "sim/base/grow.h"
 #include "sim/judges/wire.h"
-#include "sim/world/facts.h"
 
 struct sim_judges;
 struct sim_disk_reader;

@@ -7,8 +7,8 @@
 #ifndef SIM_JUDGES_MODELS_DISK_ROOM_H
 #define SIM_JUDGES_MODELS_DISK_ROOM_H
 
-#include "sim/judges/grow.h"
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
+#include "sim/base/grow.h"
 #include "waggle/trace.h"
 
 struct sim_judges;

@@ -15,7 +15,7 @@
 #ifndef SIM_JUDGES_MODELS_EXPORT_LEDGER_H
 #define SIM_JUDGES_MODELS_EXPORT_LEDGER_H
 
-#include "sim/judges/grow.h"
+#include "sim/base/grow.h"
 #include "sim/judges/judge.h"
 #include "sim/judges/models/holdings.h"
 #include "sim/judges/models/repeat_causes.h"

@@ -2,7 +2,7 @@
 #ifndef SIM_JUDGES_MODELS_EXPORTER_INSTANCES_H
 #define SIM_JUDGES_MODELS_EXPORTER_INSTANCES_H
 
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 #include "waggle/trace.h"
 
 #include <stdbool.h>

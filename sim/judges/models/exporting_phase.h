@@ -3,7 +3,7 @@
 #ifndef SIM_JUDGES_MODELS_EXPORTING_PHASE_H
 #define SIM_JUDGES_MODELS_EXPORTING_PHASE_H
 
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 #include "waggle/trace.h"
 
 #include <stdbool.h>

@@ -6,7 +6,7 @@
 #ifndef SIM_JUDGES_MODELS_FINISHED_LOG_H
 #define SIM_JUDGES_MODELS_FINISHED_LOG_H
 
-#include "sim/judges/grow.h"
+#include "sim/base/grow.h"
 #include "waggle/trace.h"
 
 struct judge_entry;

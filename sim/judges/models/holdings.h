@@ -4,7 +4,7 @@
 #ifndef SIM_JUDGES_MODELS_HOLDINGS_H
 #define SIM_JUDGES_MODELS_HOLDINGS_H
 
-#include "sim/judges/grow.h"
+#include "sim/base/grow.h"
 #include "sim/judges/judge.h"
 
 struct judge_holding {

@@ -6,7 +6,7 @@
 #ifndef SIM_JUDGES_MODELS_KEPT_LOGS_H
 #define SIM_JUDGES_MODELS_KEPT_LOGS_H
 
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 #include "waggle/trace.h"
 
 struct sim_judges;

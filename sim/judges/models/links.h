@@ -6,7 +6,7 @@
 #ifndef SIM_JUDGES_MODELS_LINKS_H
 #define SIM_JUDGES_MODELS_LINKS_H
 
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 
 struct sim_judges;
 

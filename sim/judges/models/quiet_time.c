@@ -1,8 +1,8 @@
 /* Calm, and what brokers are kept from (see quiet_time.h). */
 #include "sim/judges/models/quiet_time.h"
 
+#include "sim/base/epoch.h"
 #include "sim/judges/models/models.h"
-#include "sim/world/epoch.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 #ifndef SIM_JUDGES_MODELS_QUIET_TIME_H
 #define SIM_JUDGES_MODELS_QUIET_TIME_H
 
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 #include "waggle/trace.h"
 
 #include <stdbool.h>

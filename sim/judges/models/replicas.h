@@ -3,8 +3,8 @@
 #ifndef SIM_JUDGES_MODELS_REPLICAS_H
 #define SIM_JUDGES_MODELS_REPLICAS_H
 
-#include "sim/judges/grow.h"
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
+#include "sim/base/grow.h"
 #include "waggle/trace.h"
 
 #include <stdbool.h>

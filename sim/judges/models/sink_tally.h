@@ -8,7 +8,7 @@
 #ifndef SIM_JUDGES_MODELS_SINK_TALLY_H
 #define SIM_JUDGES_MODELS_SINK_TALLY_H
 
-#include "sim/judges/grow.h"
+#include "sim/base/grow.h"
 #include "sim/judges/judge.h"
 
 struct judge_tally {

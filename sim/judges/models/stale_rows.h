@@ -6,8 +6,8 @@
 #ifndef SIM_JUDGES_MODELS_STALE_ROWS_H
 #define SIM_JUDGES_MODELS_STALE_ROWS_H
 
-#include "sim/judges/grow.h"
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
+#include "sim/base/grow.h"
 
 /* Of one exporter and partition. All-zero is empty. */
 struct judge_stale_rows {

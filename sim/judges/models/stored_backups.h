@@ -5,9 +5,9 @@
 #ifndef SIM_JUDGES_MODELS_STORED_BACKUPS_H
 #define SIM_JUDGES_MODELS_STORED_BACKUPS_H
 
+#include "sim/base/facts.h"
 #include "sim/judges/paths.h"
 #include "sim/judges/wire.h"
-#include "sim/world/facts.h"
 #include "waggle/backup.h"
 
 struct sim_judges;

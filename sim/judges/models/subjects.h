@@ -3,9 +3,9 @@
 #ifndef SIM_JUDGES_MODELS_SUBJECTS_H
 #define SIM_JUDGES_MODELS_SUBJECTS_H
 
-#include "sim/judges/grow.h"
-#include "sim/judges/lookup.h"
+#include "sim/base/grow.h"
 #include "sim/judges/judge.h"
+#include "sim/judges/lookup.h"
 
 /* A subscription, or a message. */
 struct judge_subject_item {

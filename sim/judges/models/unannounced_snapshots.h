@@ -9,7 +9,7 @@
 #ifndef SIM_JUDGES_MODELS_UNANNOUNCED_SNAPSHOTS_H
 #define SIM_JUDGES_MODELS_UNANNOUNCED_SNAPSHOTS_H
 
-#include "sim/world/facts.h"
+#include "sim/base/facts.h"
 #include "waggle/trace.h"
 
 #include <stdbool.h>

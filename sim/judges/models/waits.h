@@ -3,9 +3,9 @@
 #ifndef SIM_JUDGES_MODELS_WAITS_H
 #define SIM_JUDGES_MODELS_WAITS_H
 
-#include "sim/judges/grow.h"
-#include "sim/judges/lookup.h"
+#include "sim/base/grow.h"
 #include "sim/judges/judge.h"
+#include "sim/judges/lookup.h"
 
 #define JUDGE_WAITS_REMEMBERED (90 * WG_SECOND)
 

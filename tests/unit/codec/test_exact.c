@@ -6,8 +6,8 @@
 #include "codec/msgpack.h"
 #include "codec/record_json.h"
 #include "codec/values.h"
-#include "reports/import_exact.h"
-#include "reports/import_record.h"
+#include "reports/import/import_exact.h"
+#include "reports/import/import_record.h"
 
 struct fixture {
     struct wg_env *env;

@@ -39,7 +39,7 @@ add_custom_command(OUTPUT ${fixture_dir}/torn.so
 add_custom_target(fixture_torn DEPENDS ${fixture_dir}/torn.so)
 
 foreach(name loader plugin_port plugin_contract)
-  wg_test(exporting_${name} SOURCES test_${name}.c port_harness.c DEPS sim_plugin_port LABELS unit)
+  wg_test(exporting_${name} SOURCES test_${name}.c port_harness.c DEPS sim_exporter_host LABELS unit)
   target_compile_definitions(test_exporting_${name} PRIVATE FIXTURE_DIR="${fixture_dir}")
   add_dependencies(test_exporting_${name} fixture_good fixture_twin fixture_wrong_abi
                    fixture_small_table fixture_newer fixture_no_export fixture_refuses fixture_create_fails

@@ -1,7 +1,7 @@
 /* `number` of a call is the position to export, or the timer. Instance = exporter + 1. */
 #include "port_harness.h"
 
-#include "sim/world/epoch.h"
+#include "sim/base/epoch.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

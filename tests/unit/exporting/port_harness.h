@@ -2,7 +2,7 @@
 #ifndef TESTS_EXPORTING_PORT_HARNESS_H
 #define TESTS_EXPORTING_PORT_HARNESS_H
 
-#include "sim/world/plugin_port.h"
+#include "sim/exporter_host/plugin_port.h"
 
 struct port_harness {
     struct sim_choices *choices;

@@ -2,8 +2,8 @@
 #include "port_harness.h"
 
 #include "exporters/faulty/faulty.h"
-#include "sim/world/epoch.h"
-#include "sim/world/plugin_file.h"
+#include "sim/base/epoch.h"
+#include "sim/exporter_host/plugin_file.h"
 
 #include <setjmp.h>
 #include <signal.h>

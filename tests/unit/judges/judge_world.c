@@ -3,8 +3,8 @@
 
 #include "base/hash.h"
 
+#include "sim/base/epoch.h"
 #include "sim/judges/wire.h"
-#include "sim/world/epoch.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 /* Judges of snapshots, recovery, retention, operators, clocks and disks. */
 #include "judge_world.h"
 
+#include "sim/base/epoch.h"
 #include "sim/judges/rule.h"
 #include "sim/judges/wire.h"
-#include "sim/world/epoch.h"
 
 #include <stdio.h>
 

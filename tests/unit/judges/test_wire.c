@@ -1,8 +1,8 @@
 /* The judges' own readers: checksums, frames, MessagePack, paths, and the dictionaries. */
 #include "judge_world.h"
 
+#include "sim/base/grow.h"
 #include "sim/judges/detail.h"
-#include "sim/judges/grow.h"
 #include "sim/judges/lookup.h"
 #include "sim/judges/paths.h"
 #include "sim/judges/wire.h"

@@ -1,7 +1,7 @@
 /* Clocks of a broker that jump, drift, overlap and are put right (sim/faults/clock.c). */
 #include "run_world.h"
 
-#include "sim/world/epoch.h"
+#include "sim/base/epoch.h"
 
 #define B 1u /* the broker of these tests */
 enum { RETURNS, STAYS }; /* the words of clock.jump's parameter `then` */

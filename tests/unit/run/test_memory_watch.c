@@ -1,5 +1,5 @@
 /* Who has taken the memory, by the heap and by asking the kernel each time. Nothing is touched. */
-#include "sim/run/memory_watch.h"
+#include "sim/exporter_host/memory_watch.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* BPMN files: what is read from them, and whose paths could get stuck. */
-#include "sim/scenario/bpmn.h"
+#include "sim/scenario/bpmn/bpmn.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "sim/run/history.h"
+#include "sim/observers/history.h"
 #include "waggle/node.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
-/* The quick reader of JSON values (sim/cli/json_value.c) against the library that it spares: each
+/* The quick reader of JSON values (sim/tools/formats/json_value.c) against the library that it spares: each
  * text gives the same tree, in the same order, or the same complaint. */
-#include "sim/cli/json_value.h"
+#include "sim/tools/formats/json_value.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

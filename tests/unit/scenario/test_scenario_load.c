@@ -9,8 +9,8 @@
 #include "lib/fault_kinds.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/scenario/trigger_table.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/spec/trigger_table.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -6,13 +6,13 @@
 
 #include <cmocka.h>
 
+#include "sim/judges/invariants.h"
 #include "sim/judges/rule.h"
 #include "sim/scenario/exporter_table.h"
-#include "sim/judges/invariants.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/scenario_locate.h"
-#include "sim/scenario/verdict_rules.h"
+#include "sim/spec/verdict_rules.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,0 +1,1 @@
+wg_folder_library(sim_cli_reference DEPS sim_scenario)

@@ -1,0 +1,43 @@
+/* What a worker was doing, readable from outside after it died or fell silent. A plain struct in
+ * memory shared with the parent: the runner writes it as it goes, the parent reads. */
+#ifndef SIM_RUN_BLACK_BOX_H
+#define SIM_RUN_BLACK_BOX_H
+
+#include "sim/exporter_host/exporter_log.h"
+
+#include <stdint.h>
+
+#define SIM_BLACK_BOX_EXPORTER 96
+#define SIM_BLACK_BOX_ASSERTION 320
+#define SIM_BLACK_BOX_MOMENTS 24u
+
+struct sim_boxed_moment {
+    int64_t at;
+    uint32_t broker, partition; /* the subject of the text, and where; either may be none */
+    char text[112];             /* without a NUL if it is that long */
+};
+
+struct sim_black_box {
+    uint64_t seed;
+    int64_t sim_ns;     /* virtual time of the event being handled; must move for a run to live */
+    uint32_t waits;     /* 1 while a request from outside is waited for: time may stand still */
+    uint32_t stop;      /* set by the parent: nobody is to be waited for any more */
+    uint32_t in_call;   /* 1 while foreign or exporter code runs; written last on entry */
+    uint32_t call_kind; /* enum wg_plugin_call_kind */
+    uint32_t trial;     /* 1: on an instance that a starting broker made to try the configuration */
+    int64_t position;   /* of the record being exported, -1 = none */
+    char exporter[SIM_BLACK_BOX_EXPORTER]; /* its id, NUL-terminated, cut if longer */
+    uint64_t memory_bytes; /* not 0: the process was ended because plugins had taken so much */
+    char last_words[240];  /* of a program that has died, or ... */
+    uint32_t is_breach;    /* ... 1: how it has broken its protocol */
+    /* The engine's assertion that ended the process: "file:line: what"; empty = none did. */
+    char assertion[SIM_BLACK_BOX_ASSERTION];
+    int64_t assertion_at; /* virtual ns since the end of warm-up */
+    uint32_t assertion_partition; /* 0 = outside of any job */
+    char own_assertion[SIM_BLACK_BOX_ASSERTION]; /* the same for one of the simulator itself */
+    struct sim_exporter_log log;
+    struct sim_boxed_moment moments[SIM_BLACK_BOX_MOMENTS]; /* a ring */
+    uint32_t moment_count;
+};
+
+#endif

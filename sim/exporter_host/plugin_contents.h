@@ -1,0 +1,26 @@
+/* Asks a program what the storage of an exporter holds: the truth about sinks that nobody can see.
+ */
+#ifndef SIM_WORLD_PLUGIN_CONTENTS_H
+#define SIM_WORLD_PLUGIN_CONTENTS_H
+
+#include "sim/base/facts.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#define SIM_CONTENTS_LIMIT_S 20 /* real seconds; then it is killed */
+
+struct sim_contents_options {
+    const char *command; /* for the shell */
+    const char *place;   /* where it is run; NULL = here */
+    const char *folder;  /* of the run, told to it; NULL = none */
+    uint32_t partitions;
+    const struct sim_secrets *secrets; /* masked in `message`; may be NULL */
+};
+
+/* In order of partition and position, each as often as the program has printed it. The caller frees
+ * *ret_list. false: `message` says which line is wrong, or what became of the program. */
+bool sim_contents_read(const struct sim_contents_options *options, struct sim_stored **ret_list,
+                       size_t *ret_count, char *message, size_t size);
+
+#endif

@@ -1,0 +1,145 @@
+/* The loopback port of an isolated exporter (plugin_door.h).
+ *
+ * Invariants
+ *  1. A request is on the tape before it has an effect, and a replayed run opens no port.
+ *  2. The number of the port reaches no fact, and a header for a real sink no file. */
+#include "sim/exporter_host/plugin_door.h"
+
+#include "exporters/process/http_parcel.h"
+#include "sim/exporter_host/plugin_http.h"
+#include "sim/exporter_host/plugin_internal.h"
+#include "sim/exporter_host/plugin_tape.h"
+#include "sim/os/http_door.h"
+#include "sim/secrets/masked_pipe.h"
+#include "sim/services/services.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define NAME "${sink.url}"
+
+/* The server takes a step at each look: accept, read the head, read the body. */
+enum { LOOKS = 3, BODY_MAX = 256 << 20 };
+
+static bool has_name(const char *text) { return text != NULL && strstr(text, NAME) != NULL; }
+
+static char *with_url(const char *text, const char *url) {
+    struct sim_service_answer out = {0};
+    if (text == NULL) {
+        return NULL;
+    }
+    for (const char *at; (at = strstr(text, NAME)) != NULL; text = at + strlen(NAME)) {
+        sim_answer_printf(&out, "%.*s%s", (int)(at - text), text, url);
+    }
+    sim_answer_append(&out, text, strlen(text));
+    return out.body;
+}
+
+bool sim_door_open(struct sim_plugin_door *door, const struct sim_plugin_port_options *port,
+                   uint32_t exporter, char *message, size_t size) {
+    const struct sim_plugin_exporter *options = &port->exporters[exporter];
+    *door = (struct sim_plugin_door){.url = SIM_SINK_URL};
+    if (options->isolated && !sim_plugin_tape_replays(port->tape) &&
+        (has_name(options->args_json) || has_name(options->program_json))) {
+        const char *why = NULL;
+        uint16_t number = 0;
+        if (http_door_is_there(&why)) {
+            door->server = http_door_open_loopback(BODY_MAX, &number);
+            why = strerror(errno);
+        }
+        if (door->server == NULL) {
+            snprintf(message, size, "exporter \"%s\": no port for " NAME ": %s", options->id, why);
+            return false;
+        }
+        snprintf(door->url, sizeof door->url, "http://127.0.0.1:%u", number);
+    }
+    door->args_json = with_url(options->args_json, door->url);
+    door->program_json = with_url(options->program_json, door->url);
+    return true;
+}
+
+void sim_door_close(struct sim_plugin_door *door) {
+    if (door->server != NULL) {
+        http_door_close(door->server);
+    }
+    free(door->args_json);
+    free(door->program_json);
+    *door = (struct sim_plugin_door){.server = NULL};
+}
+
+struct sim_plugin_door *sim_door_of(const struct wg_exporter_ctx *ctx) {
+    return &ctx->port->brokers[ctx->broker].doors[ctx->exporter];
+}
+
+/* --- requests --------------------------------------------------------------------------------- */
+
+static struct wg_exporter_str text_of(const char *text) {
+    return (struct wg_exporter_str){text, strlen(text)};
+}
+
+static void record(const struct wg_exporter_ctx *ctx, struct wg_exporter_http_request request) {
+    const struct sim_plugin_port_options *port = &ctx->port->options;
+    uint64_t len;
+    if (port->exporters[ctx->exporter].sink == SIM_SINK_REAL) {
+        request.headers = request.url = text_of(""); /* its answer is recorded anyway */
+    }
+    char *packed = wg_pack_request(&request, UINT32_MAX, &len);
+    sim_plugin_tape_put(port->tape, SIM_TAPE_REQUEST, packed, len);
+    free(packed);
+}
+
+/* Without an answer the connection is closed: a client's own timeout would count real time. */
+static void pass_on(struct wg_exporter_ctx *ctx, struct http_door *server,
+                    const struct http_request *came) {
+    struct wg_exporter_http_response response = {.struct_size = sizeof response};
+    struct wg_exporter_http_request request = {
+        .struct_size = sizeof request,
+        .method = text_of(came->method),
+        .url = text_of(strcmp(came->uri, "/") == 0 ? "" : came->uri),
+        .headers = text_of(came->headers),
+        .body = {came->body, came->body_bytes}};
+    record(ctx, request);
+    sim_plugin_http(ctx, &request, &response);
+    if (!ctx->wait.is_cut_off) {
+        http_door_answer_with(server, (uint32_t)response.status, response.headers.ptr,
+                              response.body.ptr, response.body.len);
+    }
+}
+
+static void serve_live(struct wg_exporter_ctx *ctx, struct http_door *server) {
+    for (int in_vain = 0; in_vain < LOOKS && !ctx->wait.is_cut_off;) {
+        const struct http_request *came = http_door_next(server, 0);
+        in_vain = came == NULL ? in_vain + 1 : 0;
+        if (came != NULL && (ctx->phase & SIM_IN_RUNNING) != 0) {
+            pass_on(ctx, server, came);
+        } else if (came != NULL) {
+            http_door_answer(server, 503, "{\"message\":\"the sink answers from open to close\"}");
+        }
+    }
+}
+
+static void serve_recorded(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *tape) {
+    struct wg_exporter_http_response response = {.struct_size = sizeof response};
+    struct wg_exporter_http_request request;
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    while (!ctx->wait.is_cut_off && sim_plugin_tape_next_is(tape, SIM_TAPE_REQUEST) &&
+           sim_plugin_tape_take(tape, &kind, &bytes, &len) &&
+           wg_unpack_request((struct wg_exporter_str){(const char *)bytes, len}, &request)) {
+        sim_plugin_http(ctx, &request, &response);
+    }
+}
+
+bool sim_door_serve(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_tape *tape = ctx->port->options.tape;
+    sim_masked_pipe_drain(ctx->port->options.masked);
+    if (sim_plugin_tape_replays(tape)) {
+        serve_recorded(ctx, tape);
+    } else if (sim_door_of(ctx)->server != NULL) {
+        serve_live(ctx, sim_door_of(ctx)->server);
+    }
+    return !ctx->wait.is_cut_off;
+}

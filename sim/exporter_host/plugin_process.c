@@ -1,0 +1,432 @@
+/* The host's side of exporters in a process of their own (exporters/process/messages.h).
+ *
+ * One call is on its way at a time, and virtual time stands still until it has returned or waits
+ * for its sink. If the process dies in a call, so does the simulator, in the same way: whoever runs
+ * that finds the exporter and its call in the black box, as with a plugin that crashes in here.
+ *
+ * Invariant: what the exporters tell is the only thing that a run learns of them. So the same words
+ * from a tape give the same run. */
+#include "sim/exporter_host/plugin_process.h"
+
+#include "exporters/process/channel.h"
+#include "exporters/process/http_parcel.h"
+#include "exporters/process/messages.h"
+#include "sim/exporter_host/plugin_internal.h"
+#include "sim/os/child_process.h"
+#include "sim/secrets/masked_pipe.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+struct sim_plugin_process {
+    const struct sim_plugin_port_options *port;
+    struct sim_programs *programs;
+    pid_t pid; /* 0 = none: replayed, or ended */
+    bool over;
+    bool is_astray; /* the tape is of another run */
+    struct wg_channel *channel;
+    struct wg_parcel out;               /* to the exporters */
+    struct wg_exporter_plugin *plugins; /* by exporter */
+    uint32_t instances;                 /* made so far */
+    struct wg_exporter_ctx *caller;     /* of the call on its way; NULL = a library is loaded */
+    char *response;                     /* the last one of an exchange, packed */
+};
+
+/* What create() returns here: an instance over there. */
+struct remote {
+    struct wg_exporter_ctx *ctx;
+    struct sim_plugin_process *process;
+    uint32_t number;
+    bool wants_json; /* it asked for that of its last record */
+};
+
+static void *checked(void *memory) {
+    if (memory == NULL) {
+        abort();
+    }
+    return memory;
+}
+
+/* --- turns ----------------------------------------------------------------------------------- */
+
+static bool is_cut_off(const struct sim_plugin_process *process) {
+    return process->caller != NULL && process->caller->wait.is_cut_off;
+}
+
+static bool serve_door(const struct sim_plugin_process *process) {
+    return process->caller == NULL || sim_door_serve(process->caller);
+}
+
+static bool is_gone(void *ctx) {
+    const struct sim_plugin_process *process = ctx;
+    sim_masked_pipe_drain(process->port->masked); /* also while a library is loaded */
+    return !serve_door(process) || sim_child_is_dead(process->pid);
+}
+
+/* Whatever is asked from now on fails, until the run has ended. */
+static void go_astray(struct sim_plugin_process *process) {
+    struct wg_parcel out = {.bytes = process->channel->to_host, .room = WG_CHANNEL_ROOM};
+    const struct wg_ask refusal = {.kind = WG_ASK_RETURN, .a = WG_EXPORTER_RETRY};
+    wg_pack_ask(&out, &refusal);
+    process->channel->to_host_len = (uint32_t)out.len;
+    if (!process->is_astray) {
+        process->port->fail(process->port->ctx, SIM_TAPE_STRAY);
+    }
+    process->is_astray = true;
+}
+
+static void take_recorded(struct sim_plugin_process *process) {
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (process->is_astray ||
+        !sim_plugin_tape_take(process->port->tape, &kind, &bytes, &len) ||
+        kind > SIM_TAPE_DEATH || len > WG_CHANNEL_ROOM) {
+        go_astray(process);
+        return;
+    }
+    if (kind == SIM_TAPE_DEATH) {
+        int status;
+        memcpy(&status, bytes, sizeof status);
+        sim_child_die_like(status);
+    }
+    memcpy(process->channel->to_host, bytes, len);
+    process->channel->to_host_len = (uint32_t)len;
+}
+
+/* Gives the turn away and has it back; with nothing if the broker has died. */
+static struct wg_parcel exchange(struct sim_plugin_process *process) {
+    struct wg_channel *channel = process->channel;
+    struct sim_plugin_tape *tape = process->port->tape;
+    if (!serve_door(process)) {
+        return (struct wg_parcel){.bytes = NULL};
+    }
+    if (sim_plugin_tape_replays(tape)) {
+        take_recorded(process);
+    } else {
+        channel->to_exporters_len = (uint32_t)process->out.len;
+        wg_channel_give(channel, WG_TURN_EXPORTERS);
+        bool is_back = wg_channel_wait(channel, WG_TURN_HOST, is_gone, process);
+        if (is_cut_off(process)) {
+            return (struct wg_parcel){.bytes = NULL};
+        }
+        if (!is_back) {
+            int status = sim_child_end(process->pid);
+            sim_plugin_tape_put(tape, SIM_TAPE_DEATH, &status, sizeof status);
+            sim_plugin_tape_flush(tape);
+            sim_masked_pipe_flush(process->port->masked);
+            sim_child_die_like(status);
+        }
+        sim_plugin_tape_put(tape, SIM_TAPE_ANSWER, channel->to_host, channel->to_host_len);
+    }
+    uint32_t len = channel->to_host_len;
+    return (struct wg_parcel){.bytes = channel->to_host,
+                              .room = len < WG_CHANNEL_ROOM ? len : WG_CHANNEL_ROOM};
+}
+
+/* --- the host, as the exporters see it -------------------------------------------------------- */
+
+struct answer {
+    int64_t number;
+    struct wg_exporter_str text;
+};
+
+static int32_t set_filter(struct wg_exporter_ctx *ctx, const struct wg_ask *ask) {
+    struct wg_exporter_filter filter = {0};
+    if (ask->x.ptr == NULL) {
+        return sim_plugin_host()->set_filter(ctx, NULL);
+    }
+    memcpy(&filter, ask->x.ptr, ask->x.len < sizeof filter ? ask->x.len : sizeof filter);
+    return sim_plugin_host()->set_filter(ctx, &filter);
+}
+
+static struct wg_exporter_str record_json(struct remote *remote, bool own) {
+    struct wg_exporter_record record = {0};
+    remote->wants_json = own;
+    record.host_record = own && remote->ctx->call != NULL ? remote->ctx->call->record : NULL;
+    return sim_plugin_host()->record_json(remote->ctx, own ? &record : NULL);
+}
+
+static struct answer use_http(struct remote *remote, const struct wg_ask *ask) {
+    const struct wg_exporter_host *host = sim_plugin_host();
+    struct wg_exporter_http_request unpacked;
+    const struct wg_exporter_http_request *request =
+        wg_unpack_request(ask->x, &unpacked) ? &unpacked : NULL;
+    struct wg_exporter_http_response response = {.struct_size = ask->b != 0 ? sizeof response : 0};
+    struct answer answer = {0};
+    if (ask->kind == WG_ASK_HTTP_START) {
+        answer.number = host->http_start(remote->ctx, request, (uint32_t)ask->a);
+        return answer;
+    }
+    answer.number = ask->kind == WG_ASK_HTTP
+                        ? host->http(remote->ctx, request, &response)
+                        : host->http_take(remote->ctx, (uint32_t)ask->a, &response);
+    free(remote->process->response);
+    remote->process->response = wg_pack_response(&response, WG_CHANNEL_ROOM, &answer.text.len);
+    answer.text.ptr = remote->process->response;
+    return answer;
+}
+
+static struct answer answer_to(struct remote *remote, const struct wg_ask *ask) {
+    const struct wg_exporter_host *host = sim_plugin_host();
+    struct wg_exporter_ctx *ctx = remote->ctx;
+    struct wg_exporter_str none = {NULL, 0};
+    switch (ask->kind) {
+    case WG_ASK_SET_FILTER:
+        return (struct answer){set_filter(ctx, ask), none};
+    case WG_ASK_ACKNOWLEDGE:
+        return (struct answer){host->acknowledge(ctx, ask->a, ask->x), none};
+    case WG_ASK_METADATA:
+        return (struct answer){0, host->metadata(ctx)};
+    case WG_ASK_SCHEDULE:
+        return (struct answer){host->schedule(ctx, (uint32_t)ask->a, ask->b), none};
+    case WG_ASK_CANCEL:
+        return (struct answer){host->cancel(ctx, (uint32_t)ask->a), none};
+    case WG_ASK_NOW:
+        return (struct answer){host->now_ms(ctx), none};
+    case WG_ASK_SPEND:
+        host->spend(ctx, ask->a);
+        return (struct answer){0, none};
+    case WG_ASK_METRIC:
+        host->metric(ctx, ask->x, ask->a);
+        return (struct answer){0, none};
+    case WG_ASK_LOG:
+        host->log(ctx, (int32_t)ask->a, ask->x);
+        return (struct answer){0, none};
+    case WG_ASK_JSON:
+        return (struct answer){0, record_json(remote, ask->a != 0)};
+    case WG_ASK_CHOOSE:
+        return (struct answer){host->choose(ctx, ask->x, (uint32_t)ask->a), none};
+    case WG_ASK_PUT:
+        return (struct answer){host->sink_put(ctx, ask->a, ask->x), none};
+    case WG_ASK_FLUSH:
+        return (struct answer){host->sink_flush(ctx), none};
+    case WG_ASK_APPEND:
+        return (struct answer){host->file_append(ctx, ask->x, ask->a, ask->y), none};
+    case WG_ASK_SYNC:
+        return (struct answer){host->file_sync(ctx, ask->x), none};
+    case WG_ASK_COMPLETE:
+        return (struct answer){host->complete(ctx, ask->a, (int32_t)ask->b), none};
+    case WG_ASK_SKIP:
+        return (struct answer){host->skip(ctx, ask->a), none};
+    case WG_ASK_HTTP:
+    case WG_ASK_HTTP_START:
+    case WG_ASK_HTTP_TAKE:
+        return use_http(remote, ask);
+    default:
+        go_astray(remote->process);
+        return (struct answer){WG_EXPORTER_RETRY, none};
+    }
+}
+
+/* --- calls ----------------------------------------------------------------------------------- */
+
+static void begin(struct sim_plugin_process *process, const struct wg_call_head *head) {
+    struct wg_exporter_str bytes = {(const char *)head, sizeof *head};
+    process->out = (struct wg_parcel){.bytes = process->channel->to_exporters,
+                                      .room = WG_CHANNEL_ROOM};
+    wg_pack_text(&process->out, bytes);
+}
+
+static void pack_answer(struct wg_parcel *out, const struct answer *answer) {
+    size_t before = out->len;
+    wg_pack_number(out, answer->number);
+    wg_pack_text(out, answer->text);
+    if (out->broken) { /* no room left in this call */
+        out->len = before;
+        out->broken = false;
+        wg_pack_number(out, WG_EXPORTER_RETRY);
+        wg_pack_text(out, (struct wg_exporter_str){NULL, 0});
+    }
+}
+
+/* Hands the call over that was packed, and answers until it has returned. */
+static struct wg_ask converse(struct sim_plugin_process *process, struct remote *remote) {
+    process->caller = remote == NULL ? NULL : remote->ctx;
+    for (;;) {
+        struct wg_parcel in = exchange(process);
+        while (!in.broken) {
+            struct wg_ask ask = wg_unpack_ask(&in);
+            if (in.broken || ask.kind == WG_ASK_RETURN) {
+                return ask;
+            }
+            if (remote == NULL) { /* nobody asks while a library is loaded */
+                go_astray(process);
+                break;
+            }
+            struct answer answer = answer_to(remote, &ask);
+            if (ask.wants) {
+                pack_answer(&process->out, &answer);
+                break;
+            }
+        }
+    }
+}
+
+static int32_t call(struct remote *remote, enum wg_call_kind kind, int32_t detail) {
+    const struct wg_exporter_ctx *ctx = remote->ctx;
+    struct wg_call_head head = {.kind = (uint32_t)kind,
+                                .exporter = ctx->exporter,
+                                .instance = remote->number,
+                                .detail = detail,
+                                .now_ms = ctx->wall_ms,
+                                .last_position = ctx->call == NULL ? WG_POSITION_NONE
+                                                                   : ctx->call->last_position};
+    begin(remote->process, &head);
+    return (int32_t)converse(remote->process, remote).a;
+}
+
+static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
+    struct remote *remote = checked(calloc(1, sizeof *remote));
+    struct sim_plugin_process *process = ctx->process;
+    *remote = (struct remote){.ctx = ctx, .process = process, .number = process->instances++};
+    struct wg_call_head head = {.kind = WG_CALL_CREATE,
+                                .exporter = ctx->exporter,
+                                .instance = remote->number,
+                                .detail = ctx->partition};
+    begin(process, &head);
+    wg_pack_text(&process->out, host->id(ctx));
+    wg_pack_text(&process->out, host->args_json(ctx));
+    if (converse(process, remote).a == 0) {
+        free(remote);
+        return NULL;
+    }
+    return remote;
+}
+
+static void destroy(void *self) {
+    struct remote *remote = self;
+    if (!remote->process->over) {
+        call(remote, WG_CALL_DESTROY, 0);
+    }
+    free(remote);
+}
+
+static int32_t configure(void *self) { return call(self, WG_CALL_CONFIGURE, 0); }
+static int32_t open_it(void *self) { return call(self, WG_CALL_OPEN, 0); }
+static int32_t close_it(void *self) { return call(self, WG_CALL_CLOSE, 0); }
+static int32_t on_timer(void *self, uint32_t timer) {
+    return call(self, WG_CALL_TIMER, (int32_t)timer);
+}
+
+static int32_t export_record(void *self, const struct wg_exporter_record *record) {
+    struct remote *remote = self;
+    struct sim_plugin_process *process = remote->process;
+    struct wg_exporter_ctx *ctx = remote->ctx;
+    struct wg_exporter_str none = {NULL, 0};
+    struct wg_call_head head = {.kind = WG_CALL_EXPORT,
+                                .exporter = ctx->exporter,
+                                .instance = remote->number,
+                                .now_ms = ctx->wall_ms,
+                                .last_position = ctx->call->last_position};
+    begin(process, &head);
+    wg_pack_text(&process->out,
+                 (struct wg_exporter_str){(const char *)record, sizeof *record});
+    wg_pack_text(&process->out, record->rejection_reason);
+    wg_pack_text(&process->out, record->value);
+    wg_pack_text(&process->out,
+                 remote->wants_json ? sim_plugin_host()->record_json(ctx, record) : none);
+    return (int32_t)converse(process, remote).a;
+}
+
+/* --- the process ------------------------------------------------------------------------------ */
+
+static bool start(struct sim_plugin_process *process) {
+    static const char *const argv[] = {"waggle", "__exporters", NULL};
+    int fd;
+    process->channel = wg_channel_new(&fd);
+    if (process->channel == NULL) {
+        return false;
+    }
+    int printed = sim_masked_pipe_input(process->port->masked, process->port->printed);
+    struct sim_child_options options = {.program = "/proc/self/exe",
+                                        .argv = argv,
+                                        .extra = fd,
+                                        .out = printed,
+                                        .err = printed,
+                                        .folder = process->port->folder};
+    bool replays = sim_plugin_tape_replays(process->port->tape);
+    process->pid = replays ? 0 : sim_child_start(&options);
+    close(fd);
+    return replays || process->pid > 0;
+}
+
+struct sim_plugin_process *sim_plugin_process_new(const struct sim_plugin_port_options *port) {
+    struct sim_plugin_process *process = checked(calloc(1, sizeof *process));
+    process->port = port;
+    process->plugins = checked(calloc(port->exporter_count + 1u, sizeof *process->plugins));
+    process->programs = sim_programs_new(port);
+    return process;
+}
+
+struct sim_programs *sim_plugin_process_programs(const struct sim_plugin_process *process) {
+    return process->programs;
+}
+
+void sim_plugin_process_kill(struct sim_plugin_process *process) {
+    sim_programs_kill(process->programs);
+    if (process->pid != 0) {
+        sim_child_end(process->pid);
+        process->pid = 0;
+    }
+    process->over = true;
+}
+
+void sim_plugin_process_free(struct sim_plugin_process *process) {
+    if (process != NULL) {
+        sim_plugin_process_kill(process);
+        sim_programs_free(process->programs);
+        wg_channel_unmap(process->channel);
+        free(process->response);
+        free(process->plugins);
+        free(process);
+    }
+}
+
+enum wg_loader_code sim_plugin_process_find(struct sim_plugin_process *process, uint32_t exporter,
+                                            const char *program_json,
+                                            const struct wg_exporter_spec *spec,
+                                            const struct wg_exporter_plugin **ret_plugin,
+                                            char *message, size_t size) {
+    if (program_json != NULL) {
+        return sim_programs_find(process->programs, exporter, program_json, ret_plugin, message,
+                                 size);
+    }
+    if (process->channel == NULL && !start(process)) {
+        process->pid = 0;
+        snprintf(message, size, "exporter \"%s\": cannot start a process for it: %s", spec->id,
+                 strerror(errno));
+        return WG_LOADER_MISSING;
+    }
+    struct wg_call_head head = {.kind = WG_CALL_LOAD, .exporter = exporter};
+    begin(process, &head);
+    wg_pack_text(&process->out, (struct wg_exporter_str){spec->id, strlen(spec->id)});
+    wg_pack_text(&process->out, (struct wg_exporter_str){spec->path, strlen(spec->path)});
+    struct wg_ask found = converse(process, NULL);
+    if (process->is_astray) {
+        snprintf(message, size, SIM_TAPE_STRAY);
+        return WG_LOADER_CONFIGURE_FAILED;
+    }
+    if (found.a != WG_LOADER_OK) {
+        snprintf(message, size, "%.*s", (int)found.x.len, found.x.ptr == NULL ? "" : found.x.ptr);
+        return (enum wg_loader_code)found.a;
+    }
+    process->plugins[exporter] =
+        (struct wg_exporter_plugin){.struct_size = sizeof *process->plugins,
+                                    .abi_major = WG_EXPORTER_ABI_MAJOR,
+                                    .abi_minor = (uint32_t)found.b,
+                                    .name = spec->id,
+                                    .version = "",
+                                    .create = create,
+                                    .destroy = destroy,
+                                    .configure = configure,
+                                    .open = open_it,
+                                    .export_record = export_record,
+                                    .on_timer = on_timer,
+                                    .close = close_it};
+    *ret_plugin = &process->plugins[exporter];
+    return WG_LOADER_OK;
+}

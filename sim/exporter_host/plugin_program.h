@@ -1,0 +1,21 @@
+/* The exporters of one broker process that are programs or JARs (docs/PROGRAMS.md). To the port
+ * they are plugins like any others. */
+#ifndef SIM_WORLD_PLUGIN_PROGRAM_H
+#define SIM_WORLD_PLUGIN_PROGRAM_H
+
+#include "sim/exporter_host/plugin_port.h"
+
+struct sim_programs;
+
+struct sim_programs *sim_programs_new(const struct sim_plugin_port_options *port);
+/* Ends all their processes at once. Instances may still be destroyed, which they do not hear of. */
+void sim_programs_kill(struct sim_programs *programs);
+void sim_programs_free(struct sim_programs *programs);
+
+/* As wg_loader_find, of the exporter with that number. Starts its program. */
+enum wg_loader_code sim_programs_find(struct sim_programs *programs, uint32_t exporter,
+                                      const char *program_json,
+                                      const struct wg_exporter_plugin **ret_plugin, char *message,
+                                      size_t size);
+
+#endif

@@ -1,0 +1,81 @@
+/* What exporters with storage of their own have stored, as facts: after each death of their
+ * process, and at the end of the run. A replayed run takes it from its tape. */
+#include "base/hash.h"
+#include "sim/exporter_host/plugin_contents.h"
+#include "sim/exporter_host/plugin_internal.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static bool read_contents(struct sim_plugin_port *port, const struct sim_plugin_exporter *exporter,
+                          struct sim_stored **ret_list, size_t *ret_count, char *message,
+                          size_t size) {
+    const struct sim_contents_options options = {.command = exporter->contents,
+                                                 .place = exporter->place,
+                                                 .folder = port->options.folder,
+                                                 .partitions = port->options.partition_count,
+                                                 .secrets = port->options.secrets};
+    struct sim_plugin_tape *tape = port->options.tape;
+    if (!sim_plugin_tape_replays(tape)) {
+        bool good = sim_contents_read(&options, ret_list, ret_count, message, size);
+        if (good) {
+            sim_plugin_tape_put(tape, SIM_TAPE_CONTENTS, *ret_list, *ret_count * sizeof **ret_list);
+        }
+        return good;
+    }
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (!sim_plugin_tape_take(tape, &kind, &bytes, &len) || kind != SIM_TAPE_CONTENTS) {
+        snprintf(message, size, SIM_TAPE_STRAY);
+        return false;
+    }
+    *ret_list = malloc(len + 1);
+    if (*ret_list == NULL) {
+        abort();
+    }
+    memcpy(*ret_list, bytes, len);
+    *ret_count = len / sizeof **ret_list;
+    return true;
+}
+
+static void tell(const struct sim_plugin_port *port, wg_node_id node, uint32_t exporter,
+                 const struct sim_stored *list, size_t count) {
+    size_t at = 0;
+    for (wg_partition_id p = 1; p <= port->options.partition_count; p++) {
+        size_t from = at;
+        while (at < count && list[at].partition == (int64_t)p) {
+            at++;
+        }
+        uint32_t len = (uint32_t)((at - from) * sizeof *list);
+        struct sim_fact fact = {.kind = SIM_FACT_STORAGE,
+                                .node = node,
+                                .partition = p,
+                                .a = exporter,
+                                .b = at - from,
+                                .c = wg_hash_bytes(list + from, len, 0),
+                                .ptr = list + from};
+        port->options.fact(port->options.ctx, &fact);
+    }
+}
+
+void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
+    char message[512];
+    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
+        const struct sim_plugin_exporter *exporter = &port->options.exporters[i];
+        struct sim_stored *list = NULL;
+        size_t count = 0;
+        /* Before its first record there may be no storage to look at. */
+        if (exporter->contents == NULL || !port->accepted[i] || port->over) {
+            continue;
+        }
+        if (read_contents(port, exporter, &list, &count, message, sizeof message)) {
+            tell(port, node, i, list, count);
+        } else {
+            port->over = true;
+            port->options.fail(port->options.ctx, message);
+        }
+        free(list);
+    }
+}

@@ -1,0 +1,59 @@
+/* What the parts of `waggle plugin` share: the bench on which one exporter is tried. */
+#ifndef SIM_CLI_CMD_PLUGIN_H
+#define SIM_CLI_CMD_PLUGIN_H
+
+#include "sim/base/exit_codes.h"
+#include "sim/kit/plan.h"
+#include "sim/sweep/sweep.h"
+
+#include <limits.h>
+
+#define CLI_BENCH_TARGET "target"      /* the scenario that only names the exporter */
+#define CLI_BENCH_OUTPUT "printed.txt" /* by the exporter and by sanitizers, in the last runs */
+
+struct cli_bench {
+    /* as asked for */
+    const struct cli *cli;
+    struct kit_target_words given;
+    const char *out, *only, *corpus, *junit;
+    uint64_t seed, runs, workers; /* runs 0 = as many as time allows */
+    int64_t time_ns, shrink_ns, run_timeout_ns;
+    bool json, ignores_leaks;
+    bool is_scratch; /* its folder is a temporary one */
+    /* once it is open */
+    struct kit_target target;
+    char folder[PATH_MAX - 128];
+    bool has_libfuzzer, was_probed;
+    int stopped; /* exit code after a signal, or when workers or files cannot be made; else 0 */
+};
+
+/* Loads and checks the target, and makes the folder. An exit code. */
+int cli_bench_open(struct cli_bench *bench);
+void cli_bench_path(const struct cli_bench *bench, const char *name, char path[PATH_MAX]);
+/* Writes the plan as NAME.yaml and loads it. false: it is no valid scenario (said on stderr if
+ * `complain`), or the bench has stopped. */
+bool cli_bench_job(struct cli_bench *bench, const struct kit_plan *plan, const char *name,
+                   bool complain, struct cli_job *ret_job);
+void cli_bench_job_done(struct cli_job *job, bool keep_file);
+/* Runs the sweep's jobs with the bench's settings. */
+void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep);
+/* From now on standard error goes to CLI_BENCH_OUTPUT, until `unmute` gets what `mute` gave. */
+int cli_bench_mute(const struct cli_bench *bench);
+void cli_bench_unmute(int saved);
+/* The command that does the job again with the exporter as it is then. To be freed. */
+char *cli_bench_repeat_line(const struct cli_bench *bench, const struct cli_job *job);
+/* To stdout; takes `object` over. */
+void cli_bench_print_json(json_t *object);
+
+int cli_plugin_info(struct cli_bench *bench);
+int cli_plugin_test(struct cli_bench *bench);
+int cli_plugin_fuzz(struct cli_bench *bench);
+/* Lets libFuzzer search for that long. true: *ret_plan is what it has stopped at. */
+bool cli_plugin_libfuzzer(struct cli_bench *bench, int64_t ns, uint64_t *ret_runs,
+                          struct kit_plan *ret_plan);
+
+/* The internal command in whose process libFuzzer runs. */
+#define CLI_LIBFUZZER_COMMAND "__libfuzzer"
+int cli_libfuzzer_main(const struct cli *cli, int argc, char **argv);
+
+#endif

@@ -1,0 +1,206 @@
+/* Runs plans for `waggle plugin`: as files in its folder, on the workers of an ordinary sweep. */
+#include "sim/kit/plugin.h"
+
+#include "reports/text.h"
+#include "sim/kit/text_stream.h"
+#include "sim/os/files.h"
+#include "sim/os/input_files.h"
+#include "sim/scenario/scenario_load.h"
+#include "sim/sweep/exporter_files.h"
+#include "sim/sweep/outcome.h"
+#include "sim/sweep/preload.h"
+#include "sim/sweep/reporters.h"
+#include "sim/sweep/run_dir.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <unistd.h>
+
+void cli_bench_path(const struct cli_bench *bench, const char *name, char path[PATH_MAX]) {
+    snprintf(path, PATH_MAX, "%s/%.100s", bench->folder, name);
+}
+
+static bool write_file(const char *path, const char *text) {
+    FILE *out = fopen(path, "w");
+    bool good = out != NULL && fputs(text, out) >= 0;
+    if (out == NULL || fclose(out) != 0 || !good) {
+        fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
+        return false;
+    }
+    return true;
+}
+
+bool cli_bench_job(struct cli_bench *bench, const struct kit_plan *plan, const char *name,
+                   bool complain, struct cli_job *ret_job) {
+    char path[PATH_MAX];
+    struct sim_diagnostics diagnostics = {0};
+    struct sim_scenario *scenario = NULL;
+    snprintf(path, sizeof path, "%s/%.100s.yaml", bench->folder, name);
+    if (!sim_input_allows_writing(path)) {
+        bench->stopped = CLI_USAGE;
+        *ret_job = (struct cli_job){0};
+        return false;
+    }
+    char *text = kit_plan_scenario(plan, &bench->target, name);
+    if (sim_scenario_parse(path, text, strlen(text), &scenario, &diagnostics) != 0 && complain) {
+        sim_diagnostics_print(&diagnostics, stderr);
+        bench->stopped = CLI_INTERNAL;
+    }
+    if (scenario != NULL && !write_file(path, text)) {
+        bench->stopped = CLI_INTERNAL;
+    }
+    sim_diagnostics_done(&diagnostics);
+    free(text);
+    *ret_job = (struct cli_job){
+        .scenario = scenario, .seed = plan->seed, .foreign = bench->target.exporter->path != NULL};
+    return scenario != NULL && bench->stopped == 0;
+}
+
+void cli_bench_job_done(struct cli_job *job, bool keep_file) {
+    if (job->scenario != NULL && !keep_file) {
+        remove(job->scenario->path);
+    }
+    sim_scenario_free((struct sim_scenario *)job->scenario);
+    cli_jobs_done(job, 1);
+    job->scenario = NULL;
+}
+
+int cli_bench_mute(const struct cli_bench *bench) {
+    char path[PATH_MAX];
+    cli_bench_path(bench, CLI_BENCH_OUTPUT, path);
+    int saved = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
+    int file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND, 0666);
+    if (file >= 0) {
+        dup2(file, STDERR_FILENO);
+        close(file);
+    }
+    return saved;
+}
+
+void cli_bench_unmute(int saved) {
+    dup2(saved, STDERR_FILENO);
+    close(saved);
+}
+
+void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep) {
+    sweep->workers = (uint32_t)bench->workers;
+    sweep->run_timeout_ns = bench->run_timeout_ns;
+    sweep->quiet = true;
+    int saved = cli_bench_mute(bench);
+    cli_sweep_run(sweep);
+    cli_bench_unmute(saved);
+    if (sweep->broken) {
+        fprintf(stderr, "waggle: no worker starts: see %s/" CLI_BENCH_OUTPUT "\n", bench->folder);
+        bench->stopped = CLI_INTERNAL;
+    } else if (sweep->interrupted != 0) {
+        bench->stopped = sweep->interrupted == SIGINT ? CLI_INTERRUPTED : CLI_TERMINATED;
+    }
+}
+
+char *cli_bench_repeat_line(const struct cli_bench *bench, const struct cli_job *job) {
+    struct kit_text text;
+    char *program = wg_shell_word(bench->cli->program), *path = wg_shell_word(job->scenario->path);
+    /* A replay would not call an isolated exporter again. */
+    fprintf(kit_text_open(&text), "%s %s %s --seed %" PRIu64, program,
+            bench->target.exporter->isolated != 0 ? "run" : "replay", path, job->seed);
+    free(program);
+    free(path);
+    return kit_text_close(&text);
+}
+
+void cli_bench_print_json(json_t *object) {
+    json_dumpf(object, stdout, JSON_INDENT(2));
+    fputc('\n', stdout);
+    json_decref(object);
+}
+
+static bool make_folder(struct cli_bench *bench) {
+    char now[32];
+    if (bench->is_scratch) {
+        char *scratch = cli_scratch_folder();
+        if (scratch == NULL) {
+            cli_usage_error("cannot make a folder in %s (TMPDIR): %s", sim_scratch_root(),
+                            strerror(errno));
+            return false;
+        }
+        snprintf(bench->folder, sizeof bench->folder, "%s", scratch);
+        free(scratch);
+        return true;
+    }
+    cli_utc_now(true, now, sizeof now);
+    snprintf(bench->folder, sizeof bench->folder, "waggle-out/%s-%ld", now, (long)getpid());
+    if (bench->out != NULL) {
+        snprintf(bench->folder, sizeof bench->folder, "%s", bench->out);
+    }
+    bool made = cli_make_folders(bench->folder);
+    if (!made) {
+        cli_usage_error("cannot make %s: %s", bench->folder, strerror(errno));
+    }
+    return made;
+}
+
+/* May start the command anew: nothing must have been done before. */
+static int bring_sanitizer(struct cli_bench *bench) {
+    struct kit_target *target = &bench->target;
+    struct sim_exporter_options exporter = *target->exporter;
+    bool leaks = kit_target_is_in_process(target) && !bench->ignores_leaks;
+    struct sim_scenario alone = {.path = target->source->path,
+                                 .secrets = target->source->secrets,
+                                 .exporters = &exporter,
+                                 .exporter_count = 1,
+                                 .checks_leaks = leaks};
+    struct sim_scenario *list = &alone;
+    int status =
+        cli_announce_foreign(&(struct cli_selection){.scenarios = &list, .count = 1}, false);
+    target->checks_leaks = leaks && cli_can_find_leaks();
+    bench->has_libfuzzer = !target->log_only && kit_target_is_in_process(target) &&
+                           cli_plugin_names(exporter.path, "LLVMFuzzerRunDriver");
+    return status;
+}
+
+/* An isolated exporter may be slow to start, and may have one server for all runs. */
+static void set_defaults(struct cli_bench *bench) {
+    bool isolated = bench->target.exporter->isolated != 0 || bench->target.exporter->url != NULL;
+    long processors = sysconf(_SC_NPROCESSORS_ONLN);
+    if (bench->workers == 0) {
+        bench->workers = isolated || processors < 1 ? 1 : (uint64_t)processors;
+    }
+    if (bench->run_timeout_ns == 0) {
+        bench->run_timeout_ns = (isolated ? 30 : 10) * WG_SECOND;
+    }
+}
+
+static int try_target(struct cli_bench *bench) {
+    char yaml[] = "duration: 1s\n";
+    struct cli_job job;
+    int status = CLI_INTERNAL;
+    if (cli_bench_job(bench, &(struct kit_plan){.yaml = yaml}, CLI_BENCH_TARGET, true, &job)) {
+        struct sim_scenario *list = (struct sim_scenario *)job.scenario;
+        struct cli_selection selection = {.scenarios = &list, .count = 1};
+        status = cli_validate_exporters(&selection, 1, bench->run_timeout_ns, false);
+    }
+    status = bench->stopped == CLI_USAGE ? CLI_USAGE : status;
+    unsigned seconds = (unsigned)(bench->run_timeout_ns / WG_SECOND) + 1;
+    bench->was_probed = status == CLI_OK && kit_probe(job.scenario, seconds, &bench->target.traits);
+    cli_bench_job_done(&job, true);
+    return status;
+}
+
+int cli_bench_open(struct cli_bench *bench) {
+    if (!kit_target_load(&bench->given, &bench->target)) {
+        return CLI_USAGE;
+    }
+    cli_exporter_files_add_as_input(bench->target.source);
+    int status = bring_sanitizer(bench);
+    if (status != CLI_OK) {
+        return status;
+    }
+    if ((bench->junit != NULL && !cli_can_write_file(bench->junit)) || !make_folder(bench)) {
+        return CLI_USAGE;
+    }
+    kit_target_set_folder(&bench->target, bench->folder);
+    set_defaults(bench);
+    return try_target(bench);
+}

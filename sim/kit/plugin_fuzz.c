@@ -1,0 +1,320 @@
+/* `waggle plugin fuzz`: searches until the first finding, shrinks it, and leaves it as a scenario.
+ *
+ * A plugin with libFuzzer in it is first searched in one process, guided by coverage; what stops
+ * that counts only if it fails as an ordinary run too. Seeds follow, as they alone have several
+ * brokers. */
+#include "sim/kit/plugin.h"
+
+#include "reports/logs.h"
+#include "reports/result_json.h"
+#include "reports/text.h"
+#include "sim/base/memory.h"
+#include "sim/kit/advice.h"
+#include "sim/kit/card.h"
+#include "sim/run/run.h"
+#include "sim/scenario/scenario_load.h"
+#include "sim/shrink/shrinking.h"
+#include "sim/sweep/progress.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define RUNS_PER_WORKER 8u /* of one batch */
+#define PRINTED_SHOWN 12u
+#define LOGS_SHOWN 3u
+#define NEWS_EVERY (10 * WG_SECOND)
+
+struct fuzz {
+    struct cli_bench *bench;
+    int64_t ends_ns; /* the search, and later the shrinking */
+    uint64_t guided_runs, seeded_runs, unfit_runs, records;
+    bool found, sink_unseen;
+    struct kit_plan plan;        /* if found */
+    struct wg_run_result result; /* of that plan */
+};
+
+/* What a generated scenario is to blame for says nothing about the exporter. */
+static const struct wg_result_violation *finding_in(const struct wg_run_result *run) {
+    const struct wg_result_violation *violation = kit_main_violation(run);
+    return violation != NULL && strcmp(violation->blame, "configuration") != 0 ? violation : NULL;
+}
+
+static void keep_result(struct fuzz *fuzz, struct cli_job *job) {
+    wg_run_result_done(&fuzz->result);
+    fuzz->result = job->result;
+    job->result = (struct wg_run_result){0};
+    fuzz->found = true;
+}
+
+/* Whether the job fails: once there is a finding, in the way of that one. */
+static bool job_fails(struct fuzz *fuzz, struct cli_job *job) {
+    cli_bench_run(fuzz->bench, &(struct cli_sweep){.jobs = job, .job_count = 1});
+    const struct wg_result_violation *now = finding_in(&job->result);
+    const struct wg_result_violation *known = finding_in(&fuzz->result);
+    bool fails = now != NULL && (known == NULL || (strcmp(now->invariant, known->invariant) == 0 &&
+                                                   strcmp(now->blame, known->blame) == 0));
+    if (fails) {
+        keep_result(fuzz, job);
+    }
+    return fails;
+}
+
+static bool plan_fails(void *ctx, const struct kit_plan *plan) {
+    struct fuzz *fuzz = ctx;
+    struct cli_job job;
+    bool fails = cli_bench_job(fuzz->bench, plan, "trial", false, &job) && job_fails(fuzz, &job);
+    cli_bench_job_done(&job, false);
+    return fails;
+}
+
+static bool is_time_up(void *ctx) {
+    const struct fuzz *fuzz = ctx;
+    return fuzz->bench->stopped != 0 || cli_monotonic_ns() >= fuzz->ends_ns;
+}
+
+/* --- searching -------------------------------------------------------------------------------- */
+
+static void search_guided(struct fuzz *fuzz) {
+    struct cli_bench *bench = fuzz->bench;
+    if (cli_plugin_libfuzzer(bench, bench->time_ns / 4 * 3, &fuzz->guided_runs, &fuzz->plan) &&
+        !plan_fails(fuzz, &fuzz->plan)) {
+        fprintf(stderr,
+                "waggle: libFuzzer stopped at an input that passes in a fresh process (globals "
+                "outlive its runs): see %s/libfuzzer.txt. Going on by seeds.\n",
+                bench->folder);
+        kit_plan_done(&fuzz->plan);
+    }
+}
+
+static struct kit_plan plan_of_run(const struct cli_bench *bench, uint64_t number) {
+    return kit_plan_of_seed(&bench->target, wg_hash_mix(bench->seed, number));
+}
+
+static void weigh(struct fuzz *fuzz, struct cli_job *job) {
+    uint64_t number = fuzz->seeded_runs++;
+    fuzz->records += job->result.exported;
+    fuzz->sink_unseen = fuzz->sink_unseen || kit_sink_is_unseen(&job->result);
+    if (job->status == SIM_RUN_BAD_INPUT) {
+        fuzz->bench->stopped = cli_usage_error("%s", job->result.error);
+    } else if (finding_in(&job->result) != NULL || job->result.verdict == WG_ERROR) {
+        fuzz->plan = plan_of_run(fuzz->bench, number);
+        keep_result(fuzz, job);
+    } else {
+        fuzz->unfit_runs += kit_main_violation(&job->result) != NULL;
+    }
+}
+
+static void end_at_finding(void *ctx, const struct cli_job *job) {
+    struct cli_sweep *sweep = ctx;
+    sweep->max_fail |= finding_in(&job->result) != NULL || job->result.verdict == WG_ERROR;
+}
+
+/* Weighed in their order, so the finding does not depend on the number of workers. */
+static void search_batch(struct fuzz *fuzz, uint32_t count) {
+    struct cli_bench *bench = fuzz->bench;
+    struct cli_sweep sweep = {.job_count = count, .finished = end_at_finding, .ctx = &sweep};
+    sweep.jobs = sim_must_zeros(count * sizeof *sweep.jobs);
+    for (uint32_t i = 0; i < count && bench->stopped == 0; i++) {
+        char name[32];
+        snprintf(name, sizeof name, "trial-%u", i);
+        struct kit_plan plan = plan_of_run(bench, fuzz->seeded_runs + i);
+        cli_bench_job(bench, &plan, name, true, &sweep.jobs[i]);
+        kit_plan_done(&plan);
+    }
+    if (bench->stopped == 0) {
+        cli_bench_run(bench, &sweep);
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        if (sweep.jobs[i].done && !fuzz->found && bench->stopped == 0) {
+            weigh(fuzz, &sweep.jobs[i]);
+        }
+        cli_bench_job_done(&sweep.jobs[i], false);
+    }
+    free(sweep.jobs);
+}
+
+/* A run that has begun is waited for, or a hang would be missed: slow ones go one by one. */
+static void search_by_seeds(struct fuzz *fuzz) {
+    const struct cli_bench *bench = fuzz->bench;
+    uint64_t most = bench->runs == 0 ? UINT64_MAX : bench->runs;
+    uint64_t batch = bench->workers * (bench->target.exporter->isolated ? 1 : RUNS_PER_WORKER);
+    int64_t told_ns = cli_monotonic_ns();
+    while (!fuzz->found && !is_time_up(fuzz) && fuzz->guided_runs + fuzz->seeded_runs < most) {
+        uint64_t left = most - fuzz->guided_runs - fuzz->seeded_runs;
+        search_batch(fuzz, (uint32_t)(left < batch ? left : batch));
+        if (cli_monotonic_ns() - told_ns >= NEWS_EVERY) {
+            told_ns = cli_monotonic_ns();
+            fprintf(stderr, "waggle: %" PRIu64 " runs by seeds so far\n", fuzz->seeded_runs);
+        }
+    }
+}
+
+/* --- the finding ------------------------------------------------------------------------------ */
+
+/* Puts the smaller scenario in the place of the job's, if it fails alike. */
+static bool shrink_scenario(struct fuzz *fuzz, struct cli_job *job) {
+    char path[PATH_MAX];
+    cli_bench_path(fuzz->bench, "shrunk.yaml", path);
+    struct cli_shrink shrink = {.scenario = job->scenario,
+                                .seed = job->seed,
+                                .file = path,
+                                .budget_ns = fuzz->ends_ns - cli_monotonic_ns(),
+                                .run_timeout_ns = fuzz->bench->run_timeout_ns};
+    int saved = cli_bench_mute(fuzz->bench);
+    int status = cli_shrink(&shrink);
+    cli_bench_unmute(saved);
+    if (status == CLI_INTERRUPTED || status == CLI_TERMINATED) {
+        fuzz->bench->stopped = status;
+    }
+    struct sim_diagnostics diagnostics = {0};
+    struct sim_scenario *scenario = NULL;
+    bool good = status == CLI_OK && sim_scenario_load(path, &scenario, &diagnostics) == 0;
+    sim_diagnostics_done(&diagnostics);
+    struct cli_job small = {.scenario = scenario, .seed = shrink.shrunk_seed, .foreign = true};
+    good = good && job_fails(fuzz, &small);
+    cli_bench_job_done(good ? job : &small, good);
+    *job = good ? small : *job;
+    return good;
+}
+
+/* Whether the scenario that is left in *ret_job was run last, and failed: then what was printed is
+ * about it. */
+static bool write_finding(struct fuzz *fuzz, struct cli_job *ret_job) {
+    struct cli_bench *bench = fuzz->bench;
+    const struct wg_result_violation *violation = finding_in(&fuzz->result);
+    bool hangs = fuzz->result.wall_ns >= bench->run_timeout_ns; /* each trial would take as long */
+    if (violation != NULL && strcmp(violation->invariant, "plugin-memory") != 0) {
+        fuzz->plan.checks_leaks = false;
+    }
+    fuzz->ends_ns = cli_monotonic_ns() + (violation == NULL ? 0 : bench->shrink_ns);
+    kit_cut_records(&fuzz->plan, &(struct kit_cutter){plan_fails, is_time_up, fuzz});
+    if (!cli_bench_job(bench, &fuzz->plan, "finding", true, ret_job) || violation == NULL) {
+        return false;
+    }
+    if (hangs && fuzz->ends_ns - cli_monotonic_ns() < 4 * bench->run_timeout_ns) {
+        return false;
+    }
+    if (!is_time_up(fuzz) && shrink_scenario(fuzz, ret_job)) {
+        return true;
+    }
+    bool again = bench->stopped == 0 && job_fails(fuzz, ret_job);
+    if (!again && bench->stopped == 0) {
+        fputs("waggle: the finding does not come each time: the exporter is not deterministic\n",
+              stderr);
+    }
+    return again;
+}
+
+/* From the beginning of a sanitizer's report, if there is one; else the last lines. */
+static void show_printed(const struct cli_bench *bench) {
+    char path[PATH_MAX], line[400];
+    uint64_t count = 0, report = UINT64_MAX;
+    cli_bench_path(bench, CLI_BENCH_OUTPUT, path);
+    FILE *in = fopen(path, "r");
+    if (in == NULL) {
+        return;
+    }
+    for (; report == UINT64_MAX && fgets(line, sizeof line, in) != NULL; count++) {
+        bool begins = strstr(line, "==ERROR: ") != NULL || strstr(line, "runtime error: ") != NULL;
+        report = begins ? count : report;
+    }
+    uint64_t tail = count > PRINTED_SHOWN ? count - PRINTED_SHOWN : 0;
+    uint64_t first = report == UINT64_MAX ? tail : report;
+    rewind(in);
+    for (uint64_t i = 0; i < first + PRINTED_SHOWN && fgets(line, sizeof line, in) != NULL; i++) {
+        line[strcspn(line, "\n")] = '\0';
+        if (i >= first) {
+            fputs("  | ", stdout);
+            wg_print_safe(line, stdout);
+            fputc('\n', stdout);
+        }
+    }
+    fclose(in);
+}
+
+static json_t *describe_finding(const struct fuzz *fuzz, const struct cli_job *job) {
+    const struct wg_result_violation *v = finding_in(&fuzz->result);
+    char *repeat = cli_bench_repeat_line(fuzz->bench, job);
+    json_t *finding = json_pack(
+        "{sssssosssosIso}", "invariant", v == NULL ? "error" : v->invariant, "blame",
+        v == NULL ? "unknown" : v->blame, "happened",
+        wg_json_text(v == NULL ? fuzz->result.error : v->message), "advice",
+        v == NULL ? "A plugin may have damaged the process: build it with AddressSanitizer."
+                  : kit_advice(v),
+        "scenario", wg_json_text(job->scenario->path), "seed", (json_int_t)job->seed, "repeat",
+        wg_json_text(repeat));
+    free(repeat);
+    return finding;
+}
+
+static const char *text_in(const json_t *finding, const char *key) {
+    const char *text = json_string_value(json_object_get(finding, key));
+    return text == NULL ? "" : text;
+}
+
+static void print_human(const struct fuzz *fuzz, const json_t *finding, bool ran_last) {
+    if (finding != NULL) {
+        printf("FOUND %s (blame: %s): ", text_in(finding, "invariant"), text_in(finding, "blame"));
+        wg_print_safe(text_in(finding, "happened"), stdout);
+        fputc('\n', stdout);
+        wg_logs_print(&fuzz->result, LOGS_SHOWN, 2, stdout);
+        if (ran_last) {
+            show_printed(fuzz->bench);
+        }
+        printf("  advice: %s\n  repeat: %s\n", text_in(finding, "advice"),
+               text_in(finding, "repeat"));
+    }
+    fputs(fuzz->sink_unseen ? KIT_SINK_NOT_SEEN "\n" : "", stdout);
+    const char *without = fuzz->bench->stopped != 0 ? "stopped after " : "nothing found in ";
+    fputs(fuzz->found ? "found after " : without, stdout);
+    if (fuzz->bench->has_libfuzzer) {
+        printf("%" PRIu64 " runs by libFuzzer and ", fuzz->guided_runs);
+    }
+    printf("%" PRIu64 " runs by seeds", fuzz->seeded_runs);
+    if (fuzz->unfit_runs > 0) {
+        printf("; %" PRIu64 " of them failed with blame: configuration", fuzz->unfit_runs);
+    }
+    puts(fuzz->bench->target.checks_leaks ? "" : "; small leaks were not looked for");
+}
+
+static int exit_of(const struct fuzz *fuzz) {
+    if (fuzz->found) {
+        return finding_in(&fuzz->result) == NULL ? CLI_INTERNAL : CLI_FAILED;
+    }
+    bool tried = fuzz->seeded_runs == 0 ? fuzz->guided_runs > 0
+                                        : fuzz->records > 0 && fuzz->unfit_runs < fuzz->seeded_runs;
+    if (!tried && fuzz->bench->stopped == 0) {
+        fputs("waggle: no run could judge the exporter; `waggle plugin test` tells why\n", stderr);
+    }
+    return tried ? CLI_OK : CLI_NOTHING;
+}
+
+int cli_plugin_fuzz(struct cli_bench *bench) {
+    struct fuzz fuzz = {.bench = bench, .ends_ns = cli_monotonic_ns() + bench->time_ns};
+    struct cli_job job = {0};
+    if (bench->corpus != NULL && !bench->has_libfuzzer) {
+        return cli_usage_error(
+            "--corpus needs a plugin that is built with libFuzzer, not isolated");
+    }
+    if (bench->has_libfuzzer) {
+        search_guided(&fuzz);
+    }
+    search_by_seeds(&fuzz);
+    bool ran_last = fuzz.found && write_finding(&fuzz, &job);
+    json_t *finding = job.scenario == NULL ? NULL : describe_finding(&fuzz, &job);
+    if (bench->json) {
+        cli_bench_print_json(json_pack(
+            "{sssIsIsIsIsbsbsO?}", "schema", "waggle.plugin-fuzz/1", "libfuzzer_runs",
+            (json_int_t)fuzz.guided_runs, "seeded_runs", (json_int_t)fuzz.seeded_runs, "unfit_runs",
+            (json_int_t)fuzz.unfit_runs, "records", (json_int_t)fuzz.records, "sink_seen",
+            !fuzz.sink_unseen, "leaks_checked", bench->target.checks_leaks, "finding", finding));
+    } else {
+        print_human(&fuzz, finding, ran_last);
+    }
+    int status = exit_of(&fuzz);
+    json_decref(finding);
+    cli_bench_job_done(&job, true);
+    wg_run_result_done(&fuzz.result);
+    kit_plan_done(&fuzz.plan);
+    return status;
+}

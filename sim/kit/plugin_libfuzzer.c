@@ -1,0 +1,195 @@
+/* The search that coverage guides. libFuzzer is linked into the plugin by its author's compiler, so
+ * Waggle needs no build of its own for it: `__libfuzzer` is our program started with that plugin
+ * preloaded, and each input is a whole short run in that process. Only the plugin is instrumented.
+ */
+#include "sim/kit/plugin.h"
+
+#include "exporters/loader/private_copy.h"
+#include "sim/kit/advice.h"
+#include "sim/run/run.h"
+#include "sim/scenario/scenario_load.h"
+#include "sim/secrets/masked_pipe.h"
+#include "sim/sweep/preload.h"
+#include "sim/sweep/run_dir.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define LOG_FILE "libfuzzer.txt"
+#define INPUT_FILE "libfuzzer-input"
+#define FIRST_INPUTS 16u
+#define FIRST_INPUT_BYTES 256u
+#define PROBE_SECONDS 30u
+
+int cli_libfuzzer_drive(int *argc, char ***argv,
+                        int (*test)(const uint8_t *, size_t)) __asm__("LLVMFuzzerRunDriver")
+    __attribute__((weak, visibility("default")));
+
+/* --- in the process of libFuzzer -------------------------------------------------------------- */
+
+static struct kit_target fuzzed; /* its callback has no context */
+
+static void run_scenario(const struct sim_scenario *scenario, uint64_t seed) {
+    struct sim_black_box box = {0};
+    struct wg_run_result result;
+    struct sim_run_options run = {
+        .scenario = scenario, .seed = seed, .black_box = &box, .brief = true};
+    sim_run(&run, &result);
+    const struct wg_result_violation *violation = kit_main_violation(&result);
+    if (violation != NULL && strcmp(violation->blame, "plugin") == 0) {
+        fprintf(stderr, "%s: %s\n", violation->invariant, violation->message);
+        abort();
+    }
+    wg_run_result_done(&result);
+}
+
+static int run_input(const uint8_t *bytes, size_t len) {
+    struct kit_plan plan = kit_plan_of_input(&fuzzed, (struct kit_input){bytes, len}, true);
+    char *text = kit_plan_scenario(&plan, &fuzzed, "trial");
+    struct sim_diagnostics diagnostics = {0};
+    struct sim_scenario *scenario = NULL;
+    if (sim_scenario_parse("trial", text, strlen(text), &scenario, &diagnostics) == 0) {
+        run_scenario(scenario, plan.seed);
+    }
+    sim_scenario_free(scenario);
+    sim_diagnostics_done(&diagnostics);
+    free(text);
+    kit_plan_done(&plan);
+    return 0;
+}
+
+/* __libfuzzer SCENARIO FLAG... */
+int cli_libfuzzer_main(const struct cli *cli, int argc, char **argv) {
+    const char *path = argc < 2 ? NULL : argv[1];
+    (void)cli;
+    unsetenv("LD_PRELOAD"); /* not for the symbolizer */
+    if (path == NULL || cli_libfuzzer_drive == NULL ||
+        !kit_target_load(&(struct kit_target_words){.words = &path, .count = 1}, &fuzzed)) {
+        return cli_usage_error("__libfuzzer needs a plugin that exports LLVMFuzzerRunDriver");
+    }
+    kit_probe(fuzzed.source, PROBE_SECONDS, &fuzzed.traits);
+    argc--;
+    argv++;
+    return cli_libfuzzer_drive(&argc, &argv, run_input);
+}
+
+/* --- in the command's own --------------------------------------------------------------------- */
+
+/* Runs are too dear to grow inputs from nothing. */
+static bool start_corpus(const char *corpus) {
+    bool good = cli_make_folders(corpus);
+    for (uint32_t i = 0; good && i < FIRST_INPUTS; i++) {
+        char path[PATH_MAX + 32];
+        uint8_t bytes[FIRST_INPUT_BYTES];
+        kit_input_of_seed(i, bytes, sizeof bytes);
+        snprintf(path, sizeof path, "%s/first-%u", corpus, i);
+        FILE *out = fopen(path, "wb");
+        good = out != NULL && fwrite(bytes, sizeof bytes, 1, out) == 1;
+        good = out != NULL && fclose(out) == 0 && good;
+    }
+    return good;
+}
+
+static char *flag(const char *name, int64_t value) {
+    char *text;
+    return asprintf(&text, "-%s=%" PRId64, name, value) < 0 ? NULL : text;
+}
+
+static void become_libfuzzer(const struct cli_bench *bench, int64_t ns, const char *corpus,
+                             int log) {
+    char path[PATH_MAX], artifact[PATH_MAX + 32];
+    dup2(log, STDOUT_FILENO);
+    dup2(log, STDERR_FILENO);
+    /* By descriptor, as LD_PRELOAD has no way to write a space. */
+    snprintf(path, sizeof path, "/proc/%ld/fd/%d", (long)getpid(),
+             open(bench->target.exporter->path, O_RDONLY));
+    cli_prepend_variable("LD_PRELOAD", path);
+    setenv(WG_COPIES_VARIABLE, WG_COPIES_NONE, 1);
+    /* Stacks are for the run that confirms a finding; here they would take most of the time. */
+    cli_prepend_variable("ASAN_OPTIONS", "malloc_context_size=2:quarantine_size_mb=16");
+    snprintf(artifact, sizeof artifact, "-exact_artifact_path=%s/" INPUT_FILE, bench->folder);
+    cli_bench_path(bench, CLI_BENCH_TARGET ".yaml", path);
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    execl("/proc/self/exe", "waggle", CLI_LIBFUZZER_COMMAND, path, artifact,
+          "-print_final_stats=1", "-print_funcs=0", "-reload=0", flag("max_len", KIT_INPUT_MAX),
+          flag("seed", (int64_t)(bench->seed % INT32_MAX) + 1),
+          flag("runs", bench->runs == 0 ? -1 : (int64_t)(bench->runs - bench->runs / 4)),
+          flag("max_total_time", ns < 2 * WG_SECOND ? 1 : ns / WG_SECOND - 1),
+          flag("timeout", bench->run_timeout_ns / WG_SECOND + 1),
+          flag("detect_leaks", bench->target.checks_leaks), corpus, (char *)NULL);
+    _exit(127);
+}
+
+/* Returns its wait status. */
+static int run_libfuzzer(const struct cli_bench *bench, int64_t ns, const char *corpus) {
+    char path[PATH_MAX];
+    cli_bench_path(bench, LOG_FILE, path);
+    int log = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+    struct sim_masked_pipe *output = sim_masked_pipe_new(bench->target.source->secrets, log);
+    pid_t child = fork();
+    if (child == 0) {
+        become_libfuzzer(bench, ns, corpus, sim_masked_pipe_input(output, log));
+    }
+    int status = child > 0 ? sim_masked_pipe_wait(output, child) : -1;
+    sim_masked_pipe_free(output);
+    if (log >= 0) {
+        close(log);
+    }
+    return status;
+}
+
+static uint64_t runs_in_log(const struct cli_bench *bench) {
+    static const char key[] = "stat::number_of_executed_units:";
+    char text[PATH_MAX];
+    uint64_t runs = 0;
+    cli_bench_path(bench, LOG_FILE, text);
+    FILE *in = fopen(text, "r");
+    while (in != NULL && fgets(text, sizeof text, in) != NULL) {
+        if (strncmp(text, key, sizeof key - 1) == 0) {
+            runs = strtoull(text + sizeof key - 1, NULL, 10);
+        }
+    }
+    if (in != NULL) {
+        fclose(in);
+    }
+    return runs;
+}
+
+static bool read_plan(const struct cli_bench *bench, const char *path, struct kit_plan *ret_plan) {
+    uint8_t bytes[KIT_INPUT_MAX];
+    FILE *in = fopen(path, "rb");
+    if (in == NULL) {
+        return false;
+    }
+    struct kit_input input = {bytes, fread(bytes, 1, sizeof bytes, in)};
+    fclose(in);
+    *ret_plan = kit_plan_of_input(&bench->target, input, true);
+    return true;
+}
+
+bool cli_plugin_libfuzzer(struct cli_bench *bench, int64_t ns, uint64_t *ret_runs,
+                          struct kit_plan *ret_plan) {
+    char own_corpus[PATH_MAX], input[PATH_MAX];
+    cli_bench_path(bench, "corpus", own_corpus);
+    cli_bench_path(bench, INPUT_FILE, input);
+    const char *corpus = bench->corpus == NULL ? own_corpus : bench->corpus;
+    if (!start_corpus(corpus)) {
+        bench->stopped = cli_usage_error("cannot write to %s: %s", corpus, strerror(errno));
+        return false;
+    }
+    remove(input);
+    fprintf(stderr, "waggle: libFuzzer searches; it writes to %s/" LOG_FILE "\n", bench->folder);
+    bool clean = run_libfuzzer(bench, ns, corpus) == 0;
+    *ret_runs = runs_in_log(bench);
+    bool found = !clean && read_plan(bench, input, ret_plan);
+    if (!clean && !found) {
+        fputs("waggle: libFuzzer has failed without an input. Going on by seeds.\n", stderr);
+    }
+    return found;
+}

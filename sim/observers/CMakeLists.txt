@@ -1,0 +1,1 @@
+wg_folder_library(sim_observers DEPS sim_exporter_host)

@@ -1,0 +1,1 @@
+wg_folder_library(sim_operator DEPS sim_faults wg_backup)

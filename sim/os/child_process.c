@@ -1,0 +1,119 @@
+/* Starts programs without copying the simulator's memory first: that would take longer than many of
+ * them run. */
+#define _GNU_SOURCE /* addclosefrom_np, environ */
+#include "sim/os/child_process.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define EXTRA_FD 3
+
+/* An environment with one more entry, which replaces one of that name. The caller frees the array
+ * and its last entry, *ret_own. */
+static char **environment(char *const *given, const char *folder, char **ret_own) {
+    size_t count = 0;
+    while (given[count] != NULL) {
+        count++;
+    }
+    size_t room = sizeof SIM_CHILD_FOLDER + 1 + (folder == NULL ? 0 : strlen(folder));
+    char **list = calloc(count + 2, sizeof(char *));
+    *ret_own = malloc(room);
+    if (list == NULL || *ret_own == NULL) {
+        abort();
+    }
+    size_t used = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (strncmp(given[i], SIM_CHILD_FOLDER "=", sizeof SIM_CHILD_FOLDER) != 0) {
+            list[used++] = given[i];
+        }
+    }
+    if (folder != NULL) {
+        snprintf(*ret_own, room, SIM_CHILD_FOLDER "=%s", folder);
+        list[used] = *ret_own;
+    }
+    return list;
+}
+
+static void place_descriptors(const struct sim_child_options *options,
+                              posix_spawn_file_actions_t *actions) {
+    int out = options->out >= 0 ? options->out : STDERR_FILENO;
+    int err = options->err >= 0 ? options->err : STDERR_FILENO;
+    posix_spawn_file_actions_init(actions);
+    posix_spawn_file_actions_adddup2(actions, out, STDOUT_FILENO);
+    posix_spawn_file_actions_adddup2(actions, err, STDERR_FILENO);
+    if (options->in > 0) {
+        posix_spawn_file_actions_adddup2(actions, options->in, STDIN_FILENO);
+    } else {
+        posix_spawn_file_actions_addopen(actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    }
+    if (options->extra >= 0) {
+        posix_spawn_file_actions_adddup2(actions, options->extra, EXTRA_FD);
+    }
+    if (options->place != NULL) {
+        posix_spawn_file_actions_addchdir_np(actions, options->place);
+    }
+    posix_spawn_file_actions_addclosefrom_np(actions,
+                                             options->extra >= 0 ? EXTRA_FD + 1 : EXTRA_FD);
+}
+
+pid_t sim_child_start(const struct sim_child_options *options) {
+    posix_spawn_file_actions_t actions;
+    posix_spawnattr_t attributes;
+    sigset_t usual;
+    char *own;
+    pid_t pid;
+    char *const *given = options->variables != NULL ? options->variables : environ;
+    char **list = environment(given, options->folder, &own);
+    place_descriptors(options, &actions);
+    posix_spawnattr_init(&attributes);
+    sigemptyset(&usual);
+    sigaddset(&usual, SIGPIPE);
+    sigaddset(&usual, SIGINT);
+    posix_spawnattr_setsigdefault(&attributes, &usual);
+    posix_spawnattr_setpgroup(&attributes, 0);
+    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF);
+    int error = posix_spawnp(&pid, options->program, &actions, &attributes,
+                             (char *const *)(uintptr_t)options->argv, list);
+    posix_spawnattr_destroy(&attributes);
+    posix_spawn_file_actions_destroy(&actions);
+    free(own);
+    free(list);
+    errno = error;
+    return error == 0 ? pid : -1;
+}
+
+bool sim_child_is_dead(pid_t pid) {
+    siginfo_t info = {.si_pid = 0};
+    return waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid == pid;
+}
+
+int sim_child_wait(pid_t pid) {
+    siginfo_t info;
+    while (waitid(P_PID, (id_t)pid, &info, WEXITED | WNOWAIT) < 0 && errno == EINTR) {
+    }
+    return sim_child_end(pid);
+}
+
+int sim_child_end(pid_t pid) {
+    int status = 0;
+    kill(-pid, SIGKILL); /* not reaped yet, so nobody else has the number */
+    while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+    }
+    return status;
+}
+
+void sim_child_die_like(int status) {
+    if (WIFSIGNALED(status)) {
+        signal(WTERMSIG(status), SIG_DFL);
+        raise(WTERMSIG(status));
+    }
+    _exit(WIFEXITED(status) ? WEXITSTATUS(status) : 1);
+}

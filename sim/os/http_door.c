@@ -1,0 +1,289 @@
+/* The server of http_door.h, on libmicrohttpd, which is loaded when it is first needed: it brings
+ * TLS libraries that would slow down every start of the command.
+ *
+ * The library calls back from within serve(). A request that is there in whole is suspended and put
+ * into the line; its answer resumes it, and the next serve() sends it.
+ *
+ * Always: what is in the line is suspended. A connection that breaks frees its request only when
+ * the library says so, and of suspended ones it says nothing. */
+#include "sim/os/http_door.h"
+
+#include <dlfcn.h>
+#include <microhttpd.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#define CONNECTIONS_MAX 64u
+#define JSON_TYPE "Content-Type: application/json"
+#define IDLE_SECONDS 300u
+/* How long a client who is slow to take his answer can hold up the others. */
+#define SENDING_ROUNDS 100
+#define SENDING_MS 10
+
+#define LATE(X)                                                                                    \
+    X(MHD_start_daemon)                                                                            \
+    X(MHD_stop_daemon)                                                                             \
+    X(MHD_run_wait)                                                                                \
+    X(MHD_suspend_connection)                                                                      \
+    X(MHD_resume_connection)                                                                       \
+    X(MHD_lookup_connection_value)                                                                 \
+    X(MHD_get_connection_values)                                                                   \
+    X(MHD_create_response_from_buffer)                                                             \
+    X(MHD_add_response_header)                                                                     \
+    X(MHD_queue_response)                                                                          \
+    X(MHD_destroy_response)
+
+static struct {
+#define LATE_MEMBER(name) __typeof__(name) *name;
+    LATE(LATE_MEMBER)
+#undef LATE_MEMBER
+} http;
+
+enum state { NEW, READING, WAITING, ANSWERED };
+
+struct visit {
+    struct http_request request; /* first: what is handed out */
+    struct http_door *door;
+    struct MHD_Connection *connection;
+    enum state state;
+    uint32_t status;
+    char *answer, *answer_headers;
+    size_t answer_bytes;
+    struct visit *next; /* in the line */
+};
+
+struct http_door {
+    struct MHD_Daemon *daemon;
+    int socket;
+    size_t body_max;
+    struct visit *first, *last; /* the line; the first one may have been handed out */
+    uint32_t unsent;            /* answers */
+};
+
+static void *must(void *memory) {
+    if (memory == NULL) {
+        abort();
+    }
+    return memory;
+}
+
+bool http_door_is_there(const char **ret_why) {
+    void *library = dlopen("libmicrohttpd.so.12", RTLD_NOW | RTLD_LOCAL);
+    bool good = library != NULL;
+    void *symbol;
+    *ret_why = "libmicrohttpd.so.12 is missing (Debian: libmicrohttpd12)";
+    /* POSIX lets a pointer to an object be one to a function; C does not say so. */
+#define LATE_FIND(name)                                                                            \
+    symbol = good ? dlsym(library, #name) : NULL;                                                  \
+    memcpy(&http.name, &symbol, sizeof symbol);                                                    \
+    good = symbol != NULL;
+    LATE(LATE_FIND)
+#undef LATE_FIND
+    return good;
+}
+
+/* --- what the library calls ------------------------------------------------------------------- */
+
+/* Such headers hold for one connection only; and nobody here would unpack an answer. */
+static bool is_about_connection(const char *name) {
+    static const char *const names[] = {"host",    "connection",     "keep-alive",
+                                        "expect",  "content-length", "transfer-encoding",
+                                        "upgrade", "http2-settings", "accept-encoding"};
+    bool found = false;
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        found = found || strcasecmp(name, names[i]) == 0;
+    }
+    return found;
+}
+
+static enum MHD_Result print_header(void *out, enum MHD_ValueKind kind, const char *name,
+                                    const char *value) {
+    (void)kind;
+    if (!is_about_connection(name)) {
+        fprintf(out, "%s: %s\n", name, value == NULL ? "" : value);
+    }
+    return MHD_YES;
+}
+
+static void add_headers(struct MHD_Response *response, const char *headers) {
+    char *copy = must(strdup(headers)), *rest = copy;
+    for (char *line; (line = strsep(&rest, "\n")) != NULL;) {
+        const char *name = strsep(&line, ":");
+        if (line != NULL && !is_about_connection(name)) {
+            http.MHD_add_response_header(response, name, line + strspn(line, " "));
+        }
+    }
+    free(copy);
+}
+
+static enum MHD_Result respond(struct MHD_Connection *connection, uint32_t status,
+                               const char *headers, const char *body, size_t body_bytes) {
+    struct MHD_Response *response = must(http.MHD_create_response_from_buffer(
+        body_bytes, (void *)(uintptr_t)body, MHD_RESPMEM_MUST_COPY));
+    add_headers(response, headers);
+    enum MHD_Result result = http.MHD_queue_response(connection, status, response);
+    http.MHD_destroy_response(response);
+    return result;
+}
+
+static void *begin(void *ctx, const char *uri, struct MHD_Connection *connection) {
+    struct visit *visit = must(calloc(1, sizeof *visit));
+    visit->door = ctx;
+    visit->connection = connection;
+    visit->request.uri = must(strdup(uri));
+    visit->request.body = must(strdup(""));
+    return visit;
+}
+
+static void end(void *ctx, struct MHD_Connection *connection, void **visit_ptr,
+                enum MHD_RequestTerminationCode why) {
+    struct visit *visit = *visit_ptr;
+    (void)ctx;
+    (void)connection;
+    (void)why;
+    if (visit == NULL) {
+        return;
+    }
+    visit->door->unsent -= visit->state == ANSWERED ? 1 : 0;
+    free(visit->request.method);
+    free(visit->request.uri);
+    free(visit->request.body);
+    free(visit->request.headers);
+    free(visit->answer_headers);
+    free(visit->answer);
+    free(visit);
+    *visit_ptr = NULL;
+}
+
+/* The head is there, the body is not: the time to refuse a large one. */
+static enum MHD_Result receive_head(struct visit *visit, const char *method) {
+    const char *length = http.MHD_lookup_connection_value(visit->connection, MHD_HEADER_KIND,
+                                                          "Content-Length");
+    visit->request.method = must(strdup(method));
+    size_t header_bytes;
+    FILE *out = must(open_memstream(&visit->request.headers, &header_bytes));
+    http.MHD_get_connection_values(visit->connection, MHD_HEADER_KIND, print_header, out);
+    fclose(out);
+    visit->state = READING;
+    if (length != NULL && strtoull(length, NULL, 10) > visit->door->body_max) {
+        static const char body[] = "{\"message\":\"the body is too large\"}";
+        return respond(visit->connection, 413, JSON_TYPE, body, sizeof body - 1);
+    }
+    return MHD_YES;
+}
+
+static enum MHD_Result receive(void *ctx, struct MHD_Connection *connection, const char *url,
+                               const char *method, const char *version, const char *data,
+                               size_t *size, void **visit_ptr) {
+    struct visit *visit = *visit_ptr;
+    struct http_door *door = ctx;
+    (void)url;
+    (void)version;
+    if (visit->state == NEW) {
+        return receive_head(visit, method);
+    }
+    if (*size > 0) {
+        struct http_request *request = &visit->request;
+        if (*size > door->body_max - request->body_bytes) {
+            return MHD_NO; /* in chunks, without saying how many */
+        }
+        request->body = must(realloc(request->body, request->body_bytes + *size + 1));
+        memcpy(request->body + request->body_bytes, data, *size);
+        request->body_bytes += *size;
+        request->body[request->body_bytes] = '\0';
+        *size = 0;
+        return MHD_YES;
+    }
+    if (visit->state == ANSWERED) {
+        return visit->status == 0 ? MHD_NO
+                                  : respond(connection, visit->status, visit->answer_headers,
+                                            visit->answer, visit->answer_bytes);
+    }
+    http.MHD_suspend_connection(connection);
+    visit->state = WAITING;
+    *(door->first == NULL ? &door->first : &door->last->next) = visit;
+    door->last = visit;
+    return MHD_YES;
+}
+
+/* --- the door --------------------------------------------------------------------------------- */
+
+struct http_door *http_door_open(int socket) {
+    struct http_door *door = must(calloc(1, sizeof *door));
+    door->socket = socket;
+    door->body_max = HTTP_BODY_MAX;
+    door->daemon = http.MHD_start_daemon(
+        MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, receive, door, MHD_OPTION_LISTEN_SOCKET, socket,
+        MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, IDLE_SECONDS,
+        MHD_OPTION_URI_LOG_CALLBACK, begin, door, MHD_OPTION_NOTIFY_COMPLETED, end, door,
+        MHD_OPTION_END);
+    if (door->daemon == NULL) {
+        free(door);
+        return NULL;
+    }
+    return door;
+}
+
+struct http_door *http_door_open_loopback(size_t body_max, uint16_t *ret_port) {
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    socklen_t len = sizeof address;
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    if (fd < 0) {
+        return NULL;
+    }
+    if (bind(fd, (struct sockaddr *)&address, len) != 0 || listen(fd, SOMAXCONN) != 0 ||
+        getsockname(fd, (struct sockaddr *)&address, &len) != 0) {
+        close(fd);
+        return NULL;
+    }
+    struct http_door *door = http_door_open(fd);
+    if (door != NULL) {
+        door->body_max = body_max;
+        *ret_port = ntohs(address.sin_port);
+    }
+    return door;
+}
+
+const struct http_request *http_door_next(struct http_door *door, int32_t wait_ms) {
+    for (int i = 0; i < SENDING_ROUNDS && door->unsent > 0; i++) {
+        http.MHD_run_wait(door->daemon, SENDING_MS);
+    }
+    if (door->first == NULL) {
+        http.MHD_run_wait(door->daemon, wait_ms);
+    }
+    return door->first == NULL ? NULL : &door->first->request;
+}
+
+void http_door_answer(struct http_door *door, uint32_t status, const char *body) {
+    http_door_answer_with(door, status, body[0] == '\0' ? "" : JSON_TYPE, body, strlen(body));
+}
+
+void http_door_answer_with(struct http_door *door, uint32_t status, const char *headers,
+                           const char *body, size_t body_bytes) {
+    struct visit *visit = door->first;
+    door->first = visit->next;
+    visit->state = ANSWERED;
+    visit->status = status;
+    visit->answer = memcpy(must(malloc(body_bytes + 1)), body, body_bytes);
+    visit->answer_bytes = body_bytes;
+    visit->answer_headers = must(strdup(headers));
+    door->unsent++;
+    http.MHD_resume_connection(visit->connection);
+}
+
+void http_door_close(struct http_door *door) {
+    /* The socket may be open in other processes too: nobody is to wait there in vain. */
+    shutdown(door->socket, SHUT_RDWR);
+    while (door->first != NULL) {
+        http_door_answer(door, 503, "{\"message\":\"the run ends\"}");
+    }
+    for (int i = 0; i < SENDING_ROUNDS && door->unsent > 0; i++) {
+        http.MHD_run_wait(door->daemon, SENDING_MS);
+    }
+    http.MHD_stop_daemon(door->daemon);
+    free(door);
+}

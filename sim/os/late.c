@@ -1,0 +1,57 @@
+/* See late.h. */
+#include "sim/os/late.h"
+
+#include <dlfcn.h>
+#include <string.h>
+
+struct late late;
+
+/* POSIX lets a pointer to an object be one to a function; C does not say so. */
+static bool find(void *library, const char *name, void *member) {
+    void *symbol = library == NULL ? NULL : dlsym(library, name);
+    memcpy(member, &symbol, sizeof symbol);
+    return symbol != NULL;
+}
+
+bool late_load(const char **ret_why) {
+    static bool loaded;
+    if (loaded) {
+        return true;
+    }
+    void *curl = dlopen("libcurl.so.4", RTLD_NOW | RTLD_LOCAL);
+    void *crypto = dlopen("libcrypto.so.3", RTLD_NOW | RTLD_LOCAL);
+    bool good = true;
+#define LATE_FIND(name) good = good && find(curl, #name, &late.name);
+    LATE_CURL(LATE_FIND)
+#undef LATE_FIND
+    *ret_why = "S3 needs libcurl.so.4 (Debian: libcurl4)";
+    if (!good) {
+        return false;
+    }
+#define LATE_FIND(name) good = good && find(crypto, #name, &late.name);
+    LATE_CRYPTO(LATE_FIND)
+#undef LATE_FIND
+    *ret_why = "S3 needs libcrypto.so.3 (Debian: libssl3)";
+    loaded = good && late.curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK;
+    return loaded;
+}
+
+bool late_load_zstd(void) {
+    static void *zstd;
+    zstd = zstd == NULL ? dlopen("libzstd.so.1", RTLD_NOW | RTLD_LOCAL) : zstd;
+    bool good = true;
+#define LATE_FIND(name) good = good && find(zstd, #name, &late.name);
+    LATE_ZSTD(LATE_FIND)
+#undef LATE_FIND
+    return good;
+}
+
+bool late_load_zlib(void) {
+    static void *zlib;
+    zlib = zlib == NULL ? dlopen("libz.so.1", RTLD_NOW | RTLD_LOCAL) : zlib;
+    bool good = true;
+#define LATE_FIND(name) good = good && find(zlib, #name, &late.name);
+    LATE_ZLIB(LATE_FIND)
+#undef LATE_FIND
+    return good;
+}

@@ -1,0 +1,43 @@
+/* In place of http_door.c where libmicrohttpd's header was missing. */
+#include "sim/os/http_door.h"
+
+#include <stddef.h>
+
+bool http_door_is_there(const char **ret_why) {
+    *ret_why =
+        "this waggle was built without an HTTP server; build it again where libmicrohttpd is "
+        "installed (Debian: libmicrohttpd-dev)";
+    return false;
+}
+
+struct http_door *http_door_open(int socket) {
+    (void)socket;
+    return NULL;
+}
+
+const struct http_request *http_door_next(struct http_door *door, int32_t wait_ms) {
+    (void)door;
+    (void)wait_ms;
+    return NULL;
+}
+
+void http_door_answer(struct http_door *door, uint32_t status, const char *body) {
+    (void)door;
+    (void)status;
+    (void)body;
+}
+
+struct http_door *http_door_open_loopback(size_t body_max, uint16_t *ret_port) {
+    (void)body_max;
+    *ret_port = 0;
+    return NULL;
+}
+
+void http_door_answer_with(struct http_door *door, uint32_t status, const char *headers,
+                           const char *body, size_t body_bytes) {
+    (void)headers;
+    (void)body_bytes;
+    http_door_answer(door, status, body);
+}
+
+void http_door_close(struct http_door *door) { (void)door; }

@@ -1,0 +1,303 @@
+/* Reading BPMN 2.0: libxml2 parses, without network, entities or document types, and what is known
+ * here becomes elements of the compact form, with the ids of the file. Everything else is a problem
+ * with its line: a process that means more than is run would be judged by what it does not say.
+ * Order of building: a container, then its nodes, then events that stand at them, then the flows of
+ * each node, one node after the other, which is what the compact form asks for. */
+#include "sim/scenario/bpmn/bpmn_reader.h"
+
+#include <libxml/parser.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define PARSE_OPTIONS                                                                              \
+    (XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_BIG_LINES)
+
+static void note(struct sim_bpmn *bpmn, enum sim_bpmn_fault fault,
+                 const struct sim_bpmn_problem *problem) {
+    bpmn->fault = fault;
+    for (uint32_t i = 0; i < bpmn->problem_count; i++) {
+        if (bpmn->problems[i].line == problem->line &&
+            strcmp(bpmn->problems[i].message, problem->message) == 0) {
+            return; /* of a message that several events refer to */
+        }
+    }
+    if (bpmn->problem_count < SIM_BPMN_PROBLEMS_MAX) {
+        uint32_t at = bpmn->problem_count++;
+        for (; at > 0 && bpmn->problems[at - 1].line > problem->line; at--) {
+            bpmn->problems[at] = bpmn->problems[at - 1];
+        }
+        bpmn->problems[at] = *problem;
+    }
+}
+
+void bpmn_problem(struct bpmn_reader *r, const xmlNode *node, const char *format, ...) {
+    struct sim_bpmn_problem problem = {.line = sim_bpmn_line(node)};
+    if (r->model->failed) {
+        return; /* elements are missing, of which one problem speaks */
+    }
+    va_list args;
+    va_start(args, format);
+    vsnprintf(problem.message, sizeof problem.message, format, args);
+    va_end(args);
+    note(r->out, SIM_BPMN_NOT_SUPPORTED, &problem);
+}
+
+static void refuse_listeners(struct bpmn_reader *r, const xmlNode *node) {
+    BPMN_EACH(extension, sim_bpmn_child(node, "extensionElements")) {
+        BPMN_EACH(child, extension) {
+            if (sim_bpmn_is_zeebe(child, "executionListener") ||
+                sim_bpmn_is_zeebe(child, "taskListener")) {
+                bpmn_problem(r, child, "`%s` is not supported", (const char *)child->name);
+            }
+        }
+    }
+}
+
+uint32_t bpmn_add(struct bpmn_reader *r, const xmlNode *node, enum wg_model_kind kind) {
+    const char *id = sim_bpmn_attribute(node, "id");
+    if (*id == '\0' || strlen(id) > WG_MODEL_GENERAL_NAME_MAX) {
+        bpmn_problem(r, node, "`%s` needs an id of up to %u characters", (const char *)node->name,
+                     WG_MODEL_GENERAL_NAME_MAX);
+        return 0;
+    }
+    for (uint32_t i = 0; i < r->model->count && !r->model->failed; i++) {
+        if (r->nodes[i] != node && strcmp(bpmn_id(r, i), id) == 0) {
+            bpmn_problem(r, node, "a second element with the id `%s`; the first is in line %u", id,
+                         sim_bpmn_line(r->nodes[i]));
+            return 0;
+        }
+    }
+    if (r->model->failed || r->model->count == WG_MODEL_ELEMENTS_MAX) {
+        r->model->failed = true;
+        return 0;
+    }
+    uint32_t element = wg_model_add(r->model, kind, wg_bytes_str(id), wg_bytes_str(""), 0);
+    r->nodes[element] = node;
+    r->names[element] = "";
+    refuse_listeners(r, node);
+    return element;
+}
+
+uint32_t bpmn_find(const struct bpmn_reader *r, const xmlNode *node, const char *attribute) {
+    const char *id = sim_bpmn_attribute(node, attribute);
+    for (uint32_t i = 1; i < r->model->count; i++) {
+        if (r->elements[i].kind != WG_MODEL_FLOW && r->elements[i].scope == r->model->scope &&
+            strcmp(bpmn_id(r, i), id) == 0) {
+            return i;
+        }
+    }
+    return 0;
+}
+
+/* --- containers -------------------------------------------------------------------------------- */
+
+/* It says nothing, or is read at another time. */
+static bool is_passed_over(const xmlNode *node) {
+    static const char *const names[] = {"documentation",
+                                        "extensionElements",
+                                        "incoming",
+                                        "outgoing",
+                                        "textAnnotation",
+                                        "association",
+                                        "group",
+                                        "laneSet",
+                                        "dataObject",
+                                        "dataObjectReference",
+                                        "dataStoreReference",
+                                        "dataInputAssociation",
+                                        "dataOutputAssociation",
+                                        "property",
+                                        "ioSpecification",
+                                        "multiInstanceLoopCharacteristics",
+                                        "standardLoopCharacteristics",
+                                        "boundaryEvent",
+                                        "sequenceFlow"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if (sim_bpmn_is(node, names[i])) {
+            return true;
+        }
+    }
+    return node->type != XML_ELEMENT_NODE;
+}
+
+static void read_node(struct bpmn_reader *r, const xmlNode *node) {
+    static const struct {
+        const char *name;
+        enum wg_model_kind kind;
+    } gateways[] = {{"exclusiveGateway", WG_MODEL_EXCLUSIVE},
+                    {"parallelGateway", WG_MODEL_PARALLEL},
+                    {"inclusiveGateway", WG_MODEL_INCLUSIVE},
+                    {"eventBasedGateway", WG_MODEL_EVENT_GATEWAY}};
+    if (is_passed_over(node) || bpmn_read_activity(r, node) || bpmn_read_event(r, node)) {
+        return;
+    }
+    for (size_t i = 0; i < sizeof gateways / sizeof *gateways; i++) {
+        if (sim_bpmn_is(node, gateways[i].name)) {
+            bpmn_add(r, node, gateways[i].kind);
+            return;
+        }
+    }
+    bpmn_problem(r, node, "`%s` is not supported", (const char *)node->name);
+    if (*sim_bpmn_attribute(node, "id") != '\0') {
+        bpmn_add(r, node, WG_MODEL_PASS);
+    }
+}
+
+static void check_starts(struct bpmn_reader *r, uint32_t scope) {
+    uint32_t all = 0, plain = 0, first_plain = 0;
+    for (uint32_t i = scope + 1; i < r->model->count; i++) {
+        const struct wg_model_element *e = &r->elements[i];
+        if (e->kind == WG_MODEL_START && e->scope == scope) {
+            all++;
+            first_plain = e->event == WG_ON_NONE && plain++ == 0 ? i : first_plain;
+        }
+    }
+    if (scope == 0) {
+        r->elements[0].first_out = (uint8_t)first_plain;
+    }
+    if (all == 0 || plain > 1 || (scope != 0 && all > 1)) {
+        bpmn_problem(r, r->nodes[scope], "`%s` needs one start event%s", bpmn_id(r, scope),
+                     scope == 0 && all > 0 ? "; further ones have a timer, message or signal" : "");
+    }
+}
+
+void bpmn_read_container(struct bpmn_reader *r, uint32_t scope) {
+    uint32_t around = r->model->scope;
+    r->model->scope = scope;
+    BPMN_EACH(child, r->nodes[scope]) {
+        read_node(r, child);
+    }
+    BPMN_EACH(child, r->nodes[scope]) {
+        if (sim_bpmn_is(child, "boundaryEvent")) {
+            bpmn_read_event(r, child);
+        }
+    }
+    bpmn_read_flows(r);
+    check_starts(r, scope);
+    r->model->scope = around;
+}
+
+/* --- documents --------------------------------------------------------------------------------- */
+
+/* If none is executable, the first one all the same: what else it lacks is said at once. */
+static const xmlNode *find_process(struct bpmn_reader *r, const xmlNode *root, const char *wanted) {
+    struct sim_bpmn *out = r->out;
+    const xmlNode *found = NULL;
+    BPMN_EACH(child, root) {
+        if (!sim_bpmn_is(child, "process") || !sim_bpmn_flag(child, "isExecutable", false)) {
+            continue;
+        }
+        if (out->process_count == SIM_BPMN_PROCESSES_MAX) {
+            bpmn_problem(r, child, "more than %u executable processes", SIM_BPMN_PROCESSES_MAX);
+            break;
+        }
+        const char *id = sim_bpmn_attribute(child, "id");
+        snprintf(out->processes[out->process_count++], sizeof *out->processes, "%s", id);
+        found = found == NULL && (wanted == NULL || strcmp(id, wanted) == 0) ? child : found;
+    }
+    if (out->process_count == 0) {
+        found = sim_bpmn_child(root, "process");
+        bpmn_problem(r, found != NULL ? found : root, "no process with isExecutable=\"true\"");
+    } else if (found == NULL) {
+        bpmn_problem(r, root, "no executable process has the id `%s`", wanted);
+    }
+    return found;
+}
+
+static void read_document(struct bpmn_reader *r, const xmlNode *root, const char *wanted) {
+    if (root == NULL || !sim_bpmn_is(root, "definitions")) {
+        bpmn_problem(r, root, "the file has no BPMN 2.0 `definitions`");
+        return;
+    }
+    const xmlNode *process = find_process(r, root, wanted);
+    if (process != NULL) {
+        bpmn_add(r, process, WG_MODEL_PROCESS);
+    }
+    if (r->model->count > 0) {
+        bpmn_read_container(r, 0);
+        bpmn_check_circles(r);
+    }
+    if (r->model->failed) {
+        r->model->failed = false;
+        bpmn_problem(r, process,
+                     "the process has more than %u nodes and flows, %u KiB of ids or %u KiB of "
+                     "expressions and headers",
+                     WG_MODEL_ELEMENTS_MAX, WG_MODEL_TEXTS_MAX >> 10,
+                     WG_MODEL_PROPERTIES_MAX >> 10);
+    }
+}
+
+static void ignore(void *ctx, const char *format, ...) {
+    (void)ctx, (void)format;
+}
+
+static xmlDoc *parse(const char *bytes, size_t len, struct sim_bpmn_problem *ret_problem) {
+    *ret_problem = (struct sim_bpmn_problem){.message = "no XML"};
+    if (len > SIM_BPMN_SIZE_MAX) {
+        snprintf(ret_problem->message, sizeof ret_problem->message,
+                 "the file is larger than %u KiB", SIM_BPMN_SIZE_MAX >> 10);
+        return NULL;
+    }
+    xmlParserCtxt *parser = xmlNewParserCtxt();
+    if (parser == NULL) {
+        abort();
+    }
+    /* An editor that saves as UTF-16 leaves the declaration as it was. */
+    int options = PARSE_OPTIONS | (memchr(bytes, 0, len < 4 ? len : 4) ? XML_PARSE_IGNORE_ENC : 0);
+    xmlSetGenericErrorFunc(NULL, ignore); /* encodings complain past the options */
+    xmlDoc *document = xmlCtxtReadMemory(parser, bytes, (int)len, NULL, NULL, options);
+    xmlSetGenericErrorFunc(NULL, NULL);
+    const xmlError *error = xmlCtxtGetLastError(parser);
+    if (document == NULL && error != NULL && error->message != NULL) {
+        const char *why = error->message;
+        const char *advice = strstr(why, " use XML_PARSE_HUGE"); /* for whoever calls the library */
+        int length = advice == NULL ? (int)strcspn(why, "\n") : (int)(advice - why);
+        ret_problem->line = (uint32_t)error->line;
+        snprintf(ret_problem->message, sizeof ret_problem->message, "%.*s", length, why);
+    }
+    xmlFreeParserCtxt(parser);
+    if (document != NULL && document->intSubset != NULL) {
+        *ret_problem = (struct sim_bpmn_problem){1, "document types are not allowed"};
+        xmlFreeDoc(document);
+        return NULL;
+    }
+    return document;
+}
+
+bool sim_bpmn_compile(const char *bytes, size_t len, const char *process,
+                      struct sim_bpmn *ret_bpmn) {
+    struct sim_bpmn_problem problem;
+    memset(ret_bpmn, 0, sizeof *ret_bpmn);
+    xmlDoc *document = parse(bytes, len, &problem);
+    if (document == NULL) {
+        note(ret_bpmn, SIM_BPMN_NO_XML, &problem);
+        return false;
+    }
+    struct bpmn_reader *r = malloc(sizeof *r);
+    if (r == NULL) {
+        abort();
+    }
+    r->out = ret_bpmn;
+    r->model = &ret_bpmn->model;
+    r->elements = r->model->elements;
+    r->model->properties = wg_writer_on(ret_bpmn->properties, sizeof ret_bpmn->properties);
+    read_document(r, xmlDocGetRootElement(document), process);
+    free(r);
+    xmlFreeDoc(document);
+    return ret_bpmn->fault == SIM_BPMN_FINE;
+}
+
+char *sim_bpmn_as_utf8(const char *bytes, size_t len) {
+    struct sim_bpmn_problem ignored;
+    xmlDoc *document = parse(bytes, len, &ignored);
+    xmlChar *dump = NULL;
+    int size;
+    if (document != NULL) {
+        xmlDocDumpMemoryEnc(document, &dump, &size, "UTF-8");
+        xmlFreeDoc(document);
+    }
+    char *text = dump == NULL ? NULL : strdup((const char *)dump);
+    xmlFree(dump);
+    return text;
+}

@@ -1,0 +1,182 @@
+/* Sequence flows and links of a BPMN file. */
+#include "sim/scenario/bpmn/bpmn_reader.h"
+
+static bool decides(const struct wg_model_element *e) {
+    return e->kind == WG_MODEL_EXCLUSIVE || e->kind == WG_MODEL_INCLUSIVE;
+}
+
+static bool is_link_catch(const struct wg_model_element *e) {
+    return e->kind == WG_MODEL_CATCH && e->event == WG_ON_LINK;
+}
+
+static uint32_t add_flow(struct bpmn_reader *r, const xmlNode *node, uint32_t source) {
+    uint32_t target = bpmn_find(r, node, "targetRef");
+    struct wg_model_element *from = &r->elements[source], *to = &r->elements[target];
+    const char *id = sim_bpmn_attribute(node, "id");
+    if (target == 0) {
+        bpmn_problem(r, node, "targetRef of the flow `%s` has to name an element beside it", id);
+        return 0;
+    }
+    if (to->kind == WG_MODEL_START || to->kind == WG_MODEL_EVENT_SUBPROCESS || is_link_catch(to) ||
+        sim_bpmn_is(r->nodes[target], "boundaryEvent")) {
+        bpmn_problem(r, node, "the flow `%s` leads into `%s`, which begins a way", id,
+                     bpmn_id(r, target));
+    }
+    if (sim_bpmn_is(r->nodes[source], "endEvent") || from->kind == WG_MODEL_EVENT_SUBPROCESS ||
+        wg_model_leads_on(from)) {
+        bpmn_problem(r, node, "the flow `%s` leaves `%s`, which ends a way", id,
+                     bpmn_id(r, source));
+    }
+    uint32_t flow = bpmn_add(r, node, WG_MODEL_FLOW);
+    if (flow != 0) {
+        r->elements[flow].source = (uint8_t)source;
+        r->elements[flow].target = (uint8_t)target;
+        to->in_count++;
+        from->first_out = from->out_count++ == 0 ? (uint8_t)flow : from->first_out;
+    }
+    return flow;
+}
+
+/* As in Zeebe, a condition counts only behind a gateway that decides, and not on its default. */
+static void read_conditions(struct bpmn_reader *r, uint32_t gateway) {
+    const struct wg_model_element *e = &r->elements[gateway];
+    for (uint32_t flow = e->first_out; flow < (uint32_t)e->first_out + e->out_count; flow++) {
+        const xmlNode *condition = sim_bpmn_child(r->nodes[flow], "conditionExpression");
+        if ((r->elements[flow].flags & WG_MODEL_DEFAULT) == 0 &&
+            !bpmn_property(r, flow, WG_PROP_CONDITION, condition, NULL) && e->out_count > 1) {
+            bpmn_problem(r, r->nodes[flow],
+                         "the flow `%s` needs a condition, or to be the default flow of `%s`",
+                         bpmn_id(r, flow), bpmn_id(r, gateway));
+        }
+    }
+}
+
+/* The flows of one node; the default one last. */
+static void connect_node(struct bpmn_reader *r, uint32_t source) {
+    const char *standard = sim_bpmn_attribute(r->nodes[source], "default");
+    const xmlNode *last = NULL;
+    BPMN_EACH(node, r->nodes[r->model->scope]) {
+        if (!sim_bpmn_is(node, "sequenceFlow") ||
+            strcmp(sim_bpmn_attribute(node, "sourceRef"), bpmn_id(r, source)) != 0) {
+            continue;
+        }
+        if (last == NULL && strcmp(sim_bpmn_attribute(node, "id"), standard) == 0) {
+            last = node;
+        } else {
+            add_flow(r, node, source);
+        }
+    }
+    uint32_t flow = last == NULL ? 0 : add_flow(r, last, source);
+    if (!decides(&r->elements[source])) {
+        return;
+    }
+    if (flow != 0) {
+        r->elements[flow].flags = WG_MODEL_DEFAULT;
+    } else if (last == NULL && *standard != '\0') {
+        bpmn_problem(r, r->nodes[source], "the default flow of `%s` has to be one of its own",
+                     bpmn_id(r, source));
+    }
+    read_conditions(r, source);
+}
+
+static void connect_link(struct bpmn_reader *r, uint32_t link) {
+    uint32_t found = 0;
+    for (uint32_t i = 1; i < r->model->count; i++) {
+        if (is_link_catch(&r->elements[i]) && r->elements[i].scope == r->model->scope &&
+            strcmp(r->names[i], r->names[link]) == 0) {
+            r->elements[link].target = (uint8_t)i;
+            r->elements[i].in_count++;
+            found++;
+        }
+    }
+    if (found != 1) {
+        bpmn_problem(r, r->nodes[link], "the link `%s` needs one catch event beside it, not %u",
+                     r->names[link], found);
+    }
+}
+
+static void attach_events(struct bpmn_reader *r, uint32_t gateway) {
+    const struct wg_model_element *e = &r->elements[gateway];
+    if (e->out_count < 2) {
+        bpmn_problem(r, r->nodes[gateway],
+                     "an event-based gateway needs two or more outgoing flows");
+    }
+    for (uint32_t i = 0; i < e->out_count; i++) {
+        uint32_t event = r->elements[e->first_out + i].target;
+        if (!sim_bpmn_is(r->nodes[event], "intermediateCatchEvent") ||
+            r->elements[event].in_count > 1) {
+            bpmn_problem(r, r->nodes[event],
+                         "behind an event-based gateway, `%s` has to be a catch "
+                         "event with no other incoming flow",
+                         bpmn_id(r, event));
+        } else {
+            bpmn_attach(r, event, gateway);
+        }
+    }
+}
+
+void bpmn_read_flows(struct bpmn_reader *r) {
+    uint32_t scope = r->model->scope;
+    BPMN_EACH(node, r->nodes[scope]) {
+        if (sim_bpmn_is(node, "sequenceFlow") && bpmn_find(r, node, "sourceRef") == 0) {
+            bpmn_problem(r, node, "sourceRef of a flow has to name an element beside it");
+        }
+        uint32_t source = node->type == XML_ELEMENT_NODE ? bpmn_find(r, node, "id") : 0;
+        if (source != 0 && r->nodes[source] == node) {
+            connect_node(r, source);
+        }
+    }
+    for (uint32_t i = scope + 1; i < r->model->count; i++) {
+        const struct wg_model_element *e = &r->elements[i];
+        if (e->scope != scope) {
+            continue;
+        }
+        if (e->kind == WG_MODEL_THROW && e->event == WG_ON_LINK) {
+            connect_link(r, i);
+        } else if (e->kind == WG_MODEL_EVENT_GATEWAY) {
+            attach_events(r, i);
+        } else if (e->kind == WG_MODEL_INCLUSIVE && wg_model_is_join(e)) {
+            r->elements[0].flags |= WG_MODEL_INCLUSIVE_JOINS;
+        }
+    }
+}
+
+/* It neither waits nor sets a variable. */
+static bool changes_nothing(const struct bpmn_reader *r, uint32_t element) {
+    const struct wg_model_element *e = &r->elements[element];
+    const xmlNode *node = r->nodes[element];
+    return (decides(e) || e->kind == WG_MODEL_THROW || is_link_catch(e) ||
+            e->kind == WG_MODEL_FLOW || (e->kind == WG_MODEL_PARALLEL && e->in_count < 2) ||
+            sim_bpmn_is(node, "task") || sim_bpmn_is(node, "manualTask")) &&
+           sim_bpmn_extension(node, "ioMapping") == NULL;
+}
+
+enum visit { UNSEEN, ON_THE_WAY, DONE };
+
+static void follow(struct bpmn_reader *r, uint32_t element, uint8_t *visits) {
+    const struct wg_model_element *e = &r->elements[element];
+    if (visits[element] == ON_THE_WAY) {
+        bpmn_problem(r, r->nodes[element],
+                     "`%s` is part of a circle in which nothing waits or "
+                     "changes: it would never end",
+                     bpmn_id(r, element));
+    }
+    if (visits[element] != UNSEEN || !changes_nothing(r, element)) {
+        return;
+    }
+    visits[element] = ON_THE_WAY;
+    if (wg_model_leads_on(e)) {
+        follow(r, e->target, visits);
+    }
+    for (uint32_t i = 0; i < e->out_count; i++) {
+        follow(r, e->first_out + i, visits);
+    }
+    visits[element] = DONE;
+}
+
+void bpmn_check_circles(struct bpmn_reader *r) {
+    uint8_t visits[WG_MODEL_ELEMENTS_MAX] = {UNSEEN};
+    for (uint32_t i = 1; i < r->model->count; i++) {
+        follow(r, i, visits);
+    }
+}

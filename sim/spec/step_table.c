@@ -1,0 +1,31 @@
+/* The names of step_table.h. */
+#include "sim/spec/step_table.h"
+
+#include "sim/spec/word_list.h"
+
+#include <string.h>
+
+/* In the order of enum wg_admin_kind and enum sim_step_action. */
+static const char *const names[] = {"pauseExporting",  "softPauseExporting", "resumeExporting",
+                                    "pauseProcessing", "resumeProcessing",   "takeSnapshot",
+                                    "rebalance",       "enableExporter",     "disableExporter",
+                                    "takeBackup", "backupStatus", "listBackups", "deleteBackup",
+                                    "prepareUpgrade",  "partitionStatus",    "exporterStatus",
+                                    "restoreBackup",   "dumpSinks",          "request"};
+_Static_assert(SIM_COUNT_OF(names) == SIM_STEP_ACTION_COUNT, "a name for each action");
+const struct sim_words sim_step_words = {names, SIM_COUNT_OF(names)};
+
+const char *sim_step_name(uint32_t action) {
+    return names[action];
+}
+
+bool sim_step_is_request(const char *text) {
+    size_t method = strspn(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+    return method > 0 && method <= SIM_METHOD_MAX && text[method] == ' ' &&
+           text[method + 1] == '/' && strlen(text) <= SIM_REQUEST_MAX;
+}
+
+bool sim_step_has_answer(const struct sim_step_options *step) {
+    return step->partition == 0 &&
+           (step->action != WG_ADMIN_REBALANCE || step->target_kind == SIM_TARGET_ALL);
+}

@@ -1,0 +1,1 @@
+wg_folder_library(sim_story DEPS sim_faults)

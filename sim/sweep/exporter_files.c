@@ -1,0 +1,186 @@
+/* Modules are found without knowing the language: a file with the script's extension, or a folder,
+ * that lies beside a script and whose name occurs in it as a word. That finds more than is
+ * imported, which is harmless, and misses installed packages and names that are computed. */
+#include "sim/sweep/exporter_files.h"
+
+#include "sim/os/files.h"
+#include "sim/os/input_files.h"
+
+#include <ctype.h>
+#include <dirent.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define FOLDER_DEPTH_MAX 6
+#define MODULES_MAX 2000
+
+struct search {
+    void (*visit)(void *ctx, const char *path);
+    void *ctx;
+    json_t *seen; /* real paths */
+};
+
+static bool is_new(struct search *search, const char *path) {
+    char *real = realpath(path, NULL);
+    bool fresh = real != NULL && json_object_get(search->seen, real) == NULL;
+    if (fresh) {
+        json_object_set_new_nocheck(search->seen, real, json_true());
+    }
+    free(real);
+    return fresh;
+}
+
+static bool is_word_character(char c) {
+    return isalnum((unsigned char)c) || c == '_';
+}
+
+static bool has_word(const char *text, const char *word, size_t len) {
+    const char *end = text + strlen(text);
+    for (const char *at = text; (at = memmem(at, (size_t)(end - at), word, len)) != NULL; at++) {
+        if ((at == text || !is_word_character(at[-1])) && !is_word_character(at[len])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const char *extension_of(const char *path) {
+    const char *dot = strrchr(basename(path), '.');
+    return dot == NULL ? "" : dot;
+}
+
+/* To be freed; NULL for a binary file, or one without an extension. */
+static char *script_text(const char *path) {
+    size_t len = 0;
+    char *text = extension_of(path)[0] == '\0' ? NULL : cli_file_bytes(path, &len);
+    if (text == NULL || memchr(text, '\0', len) != NULL) {
+        free(text);
+        return NULL;
+    }
+    text[len] = '\0';
+    return text;
+}
+
+static int is_candidate(const struct dirent *entry) {
+    const char *name = entry->d_name;
+    return name[0] != '.' && strcmp(name, "node_modules") != 0 && strcmp(name, "waggle-out") != 0;
+}
+
+static int compare_names(const struct dirent **a, const struct dirent **b) {
+    return strcmp((*a)->d_name, (*b)->d_name);
+}
+
+/* Appends the modules in `folder` that `text` mentions, or all of them if it is NULL. */
+static void list_modules(const char *folder, const char *extension, const char *text, int depth,
+                         json_t *found) {
+    struct dirent **entries = NULL;
+    int count = scandir(folder, &entries, is_candidate, compare_names);
+    for (int i = 0; i < count; free(entries[i++])) {
+        const char *name = entries[i]->d_name;
+        if (json_array_size(found) >= MODULES_MAX ||
+            (text != NULL && !has_word(text, name, strcspn(name, ".")))) {
+            continue;
+        }
+        char *path = cli_text("%s/%s", folder, name);
+        struct stat info;
+        if (stat(path, &info) == 0 && S_ISDIR(info.st_mode) && depth < FOLDER_DEPTH_MAX) {
+            list_modules(path, extension, NULL, depth + 1, found);
+        } else if (strcmp(extension_of(name), extension) == 0) {
+            json_array_append_new(found, json_string_nocheck(path));
+        }
+        free(path);
+    }
+    free(entries);
+}
+
+static void add_with_modules(struct search *search, const char *first) {
+    json_t *queue = json_array();
+    json_array_append_new(queue, json_string_nocheck(first));
+    for (size_t i = 0; i < json_array_size(queue); i++) {
+        const char *path = json_string_value(json_array_get(queue, i));
+        struct stat info;
+        if (stat(path, &info) != 0 || !S_ISREG(info.st_mode) || !is_new(search, path)) {
+            continue;
+        }
+        search->visit(search->ctx, path);
+        char *text = script_text(path);
+        if (text != NULL) {
+            char *folder = cli_text("%.*s.", (int)(basename(path) - path), path);
+            list_modules(folder, extension_of(path), text, 0, queue);
+            free(folder);
+        }
+        free(text);
+    }
+    json_decref(queue);
+}
+
+static void add_word(struct search *search, const char *folder, const char *word, size_t len) {
+    char *path = cli_text("%s/%.*s", word[0] == '/' ? "" : folder, (int)len, word);
+    add_with_modules(search, path);
+    free(path);
+}
+
+static void add_program(struct search *search, const char *program_json) {
+    json_t *program = json_loads(program_json, 0, NULL);
+    const json_t *command = json_object_get(program, "command");
+    const char *folder = json_string_value(json_object_get(program, "directory"));
+    const char *jar = json_string_value(json_object_get(program, "jarPath"));
+    for (size_t i = 0; folder != NULL && i < json_array_size(command); i++) {
+        const char *word = json_string_value(json_array_get(command, i));
+        add_word(search, folder, word, strlen(word));
+    }
+    if (jar != NULL) {
+        add_with_modules(search, jar);
+    }
+    json_decref(program);
+}
+
+/* Only words that look like code: the command also names the data that it lists. */
+static void add_contents_command(struct search *search, const char *folder, const char *command) {
+    static const char separators[] = " \t\n\"';|&()<>";
+    static const char *const extensions[] = {".py", ".sh", ".js", ".mjs", ".rb", ".pl", ".jar"};
+    for (const char *at = command + strspn(command, separators); *at != '\0';
+         at += strspn(at, separators)) {
+        char *word = cli_text("%.*s", (int)strcspn(at, separators), at);
+        bool is_code = at == command;
+        for (size_t i = 0; i < sizeof extensions / sizeof extensions[0]; i++) {
+            is_code = is_code || strcmp(extension_of(word), extensions[i]) == 0;
+        }
+        if (is_code) {
+            add_word(search, folder, word, strlen(word));
+        }
+        at += strlen(word);
+        free(word);
+    }
+}
+
+void cli_exporter_files(const struct sim_scenario *scenario,
+                        void (*visit)(void *ctx, const char *path), void *ctx) {
+    struct search search = {visit, ctx, json_object()};
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        const struct sim_exporter_options *exporter = &scenario->exporters[i];
+        if (exporter->program_json != NULL) {
+            add_program(&search, exporter->program_json);
+        } else if (exporter->path != NULL) {
+            add_with_modules(&search, exporter->path);
+        }
+        if (exporter->contents != NULL && exporter->place != NULL) {
+            add_contents_command(&search, exporter->place, exporter->contents);
+        }
+    }
+    for (uint32_t i = 0; i < scenario->broker_file_count; i++) {
+        visit(ctx, scenario->broker_files[i]);
+    }
+    json_decref(search.seen);
+}
+
+static void add_input(void *ctx, const char *path) {
+    (void)ctx;
+    sim_input_add(path);
+}
+
+void cli_exporter_files_add_as_input(const struct sim_scenario *scenario) {
+    cli_exporter_files(scenario, add_input, NULL);
+}

@@ -1,0 +1,76 @@
+/* FNV-1a: against mistakes, not against anybody's will. */
+#include "sim/sweep/fingerprint.h"
+
+#include "sim/os/files.h"
+#include "sim/sweep/exporter_files.h"
+#include "sim/sweep/reached_names.h"
+
+#include <link.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define EMPTY UINT64_C(0xcbf29ce484222325)
+
+static uint64_t add(uint64_t hash, const void *bytes, size_t len) {
+    for (size_t i = 0; i < len; i++) {
+        hash = (hash ^ ((const unsigned char *)bytes)[i]) * UINT64_C(0x100000001b3);
+    }
+    return hash;
+}
+
+static uint64_t add_file(uint64_t hash, const char *path) {
+    size_t len = 0;
+    void *bytes = cli_file_bytes(path, &len);
+    hash = add(hash, bytes, len);
+    free(bytes);
+    return hash;
+}
+
+uint64_t cli_fingerprint_file(const char *path) {
+    return add_file(EMPTY, path);
+}
+
+static void add_exporter_file(void *hash, const char *path) {
+    *(uint64_t *)hash = add_file(*(uint64_t *)hash, path);
+}
+
+uint64_t cli_fingerprint_inputs(const struct sim_scenario *scenario) {
+    uint64_t hash = EMPTY;
+    for (uint32_t i = 0; i < scenario->process_count; i++) {
+        hash = add(hash, scenario->processes[i].text, strlen(scenario->processes[i].text));
+    }
+    cli_exporter_files(scenario, add_exporter_file, &hash);
+    return hash;
+}
+
+/* The linker's build ID is among the notes of the first object, the program itself. */
+static int add_notes(struct dl_phdr_info *info, size_t size, void *ctx) {
+    uint64_t *hash = ctx;
+    (void)size;
+    for (size_t i = 0; i < info->dlpi_phnum; i++) {
+        const ElfW(Phdr) *header = &info->dlpi_phdr[i];
+        if (header->p_type == PT_NOTE) {
+            *hash = add(*hash, (const void *)(info->dlpi_addr + header->p_vaddr), header->p_memsz);
+        }
+    }
+    return 1;
+}
+
+uint64_t cli_fingerprint_build(void) {
+    uint64_t hash = EMPTY;
+    dl_iterate_phdr(add_notes, &hash);
+    return hash;
+}
+
+uint64_t cli_fingerprint_tables(void) {
+    uint64_t hash = EMPTY;
+    struct wg_reached all;
+    cli_reached_init(&all);
+    for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
+        for (uint32_t i = 0; i < all.counts[kind]; i++) {
+            hash = add(hash, all.rows[kind][i].name, strlen(all.rows[kind][i].name) + 1);
+        }
+    }
+    wg_reached_done(&all);
+    return hash;
+}

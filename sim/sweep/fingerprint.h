@@ -1,0 +1,15 @@
+/* Hashes by which it can be told later whether something is still what was run. */
+#ifndef SIM_CLI_FINGERPRINT_H
+#define SIM_CLI_FINGERPRINT_H
+
+#include "sim/spec/scenario.h"
+
+uint64_t cli_fingerprint_file(const char *path);
+/* Of the files that a scenario names: models and the code of exporters. */
+uint64_t cli_fingerprint_inputs(const struct sim_scenario *scenario);
+/* Of this program. */
+uint64_t cli_fingerprint_build(void);
+/* Of the faults, situations and judges, which runs count by number. */
+uint64_t cli_fingerprint_tables(void);
+
+#endif

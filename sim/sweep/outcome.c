@@ -1,0 +1,124 @@
+/* What `run` and `replay` share. */
+#include "sim/sweep/outcome.h"
+#include "sim/base/version.h"
+#include "sim/os/files.h"
+#include "sim/run/run.h"
+#include "sim/secrets/environment.h"
+#include "sim/sweep/preload.h"
+#include "sim/sweep/refused_args.h"
+
+#include <signal.h>
+#include <stdlib.h>
+
+/* A simulated service needs no real credentials, so then the args may keep their references. */
+static void warn_about_variables(const struct sim_scenario *scenario,
+                                 const struct sim_exporter_options *exporter) {
+    const char *const texts[] = {exporter->service == 0 ? exporter->args_json : NULL,
+                                 exporter->program_json};
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        char name[SIM_SECRET_NAME_BYTES];
+        if (texts[i] != NULL && sim_env_find_unset(texts[i], name)) {
+            fprintf(stderr,
+                    "waggle: warning: %s: exporter %s: the environment variable %s is not set, so "
+                    "${env.%s} is not expanded\n",
+                    scenario->path, exporter->id, name, name);
+        }
+    }
+}
+
+int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
+    int status = refuse ? CLI_OK : cli_preload_sanitizer(selection);
+    for (uint32_t i = 0; i < selection->count; i++) {
+        const struct sim_scenario *scenario = selection->scenarios[i];
+        for (uint32_t j = 0; j < scenario->exporter_count; j++) {
+            const struct sim_exporter_options *exporter = &scenario->exporters[j];
+            if (exporter->path == NULL) {
+                continue;
+            }
+            fprintf(stderr, "waggle: %s: exporter %s %s foreign code: %s\n", scenario->path,
+                    exporter->id, refuse ? "is refused as" : "runs", exporter->path);
+            if (exporter->contents != NULL && !refuse) {
+                char *command = cli_text("%s", exporter->contents);
+                sim_secrets_mask_text(scenario->secrets, command);
+                fprintf(stderr, "waggle: %s: exporter %s: what it has stored is told by: %s\n",
+                        scenario->path, exporter->id, command);
+                free(command);
+            }
+            warn_about_variables(scenario, exporter);
+            status = refuse ? CLI_FOREIGN : status;
+        }
+    }
+    return status;
+}
+
+static int explain(const struct cli_job *job) {
+    if (!job->done || job->status == SIM_RUN_OK) {
+        /* A crash or hang while the exporter was being looked at. */
+        if (job->done && job->result.violation_count > 0) {
+            fprintf(stderr, "waggle: %s: %s\n", job->scenario->path,
+                    job->result.violations[0].message);
+            return CLI_FOREIGN;
+        }
+        return CLI_OK;
+    }
+    if (job->status == SIM_RUN_BAD_INPUT &&
+        cli_explain_refusal(job->scenario, job->result.error, stderr)) {
+        return CLI_USAGE;
+    }
+    fprintf(stderr, "waggle: %s: %s\n", job->scenario->path,
+            job->result.error == NULL ? "the exporters cannot be used" : job->result.error);
+    switch (job->status) {
+    case SIM_RUN_FOREIGN_CODE:
+        return CLI_FOREIGN;
+    case SIM_RUN_BAD_INPUT:
+        return CLI_USAGE;
+    default:
+        return CLI_INTERNAL;
+    }
+}
+
+int cli_validate_exporters(const struct cli_selection *selection, uint32_t workers,
+                           int64_t run_timeout_ns, bool only_built_in) {
+    struct cli_sweep sweep = {.job_count = selection->count,
+                              .workers = workers,
+                              .run_timeout_ns = run_timeout_ns,
+                              .quiet = true};
+    sweep.jobs = calloc(selection->count, sizeof *sweep.jobs);
+    if (sweep.jobs == NULL) {
+        abort();
+    }
+    for (uint32_t i = 0; i < selection->count; i++) {
+        sweep.jobs[i] = (struct cli_job){.scenario = selection->scenarios[i],
+                                         .foreign = !only_built_in &&
+                                                    cli_is_foreign(selection->scenarios[i]),
+                                         .validate = true,
+                                         .only_built_in = only_built_in};
+    }
+    cli_sweep_run(&sweep);
+    int status = sweep.broken ? CLI_INTERNAL : CLI_OK;
+    if (sweep.interrupted != 0) {
+        status = sweep.interrupted == SIGINT ? CLI_INTERRUPTED : CLI_TERMINATED;
+    }
+    for (uint32_t i = 0; i < sweep.job_count; i++) {
+        status = cli_worse(status, explain(&sweep.jobs[i]));
+    }
+    cli_jobs_done(sweep.jobs, sweep.job_count);
+    free(sweep.jobs);
+    return status;
+}
+
+struct wg_report cli_report_of(const struct cli *cli, const struct cli_sweep *sweep) {
+    struct wg_run_result *runs = calloc(sweep->job_count + 1, sizeof *runs);
+    if (runs == NULL) {
+        abort();
+    }
+    for (uint32_t i = 0; i < sweep->job_count; i++) {
+        runs[i] = sweep->jobs[i].result;
+    }
+    return (struct wg_report){.version = CLI_VERSION,
+                              .program = cli->program,
+                              .runs = runs,
+                              .run_count = sweep->job_count,
+                              .jobs = sweep->workers,
+                              .reached = &sweep->reached};
+}

@@ -1,0 +1,17 @@
+/* The runtime of a sanitizer has to be in a process from its start. */
+#ifndef SIM_CLI_PRELOAD_H
+#define SIM_CLI_PRELOAD_H
+
+#include "sim/sweep/selection.h"
+
+/* Starts the command anew with the runtime that its plugins were built for, or with LeakSanitizer
+ * for `leaks: check`. Returns if there is no need, or after a message with the exit code. */
+int cli_preload_sanitizer(const struct cli_selection *selection);
+/* Whether LeakSanitizer is there and works: it needs ptrace, which some containers forbid. */
+bool cli_can_find_leaks(void);
+/* Whether the shared object has that name among its symbols. */
+bool cli_plugin_names(const char *path, const char *symbol);
+/* Puts `value` in front of a list with colons in the environment. */
+void cli_prepend_variable(const char *name, const char *value);
+
+#endif

@@ -1,0 +1,264 @@
+/* Loads results, finds those to compare them with, and writes the page as a whole. */
+#include "sim/sweep/report_page.h"
+
+#include "reports/finding.h"
+#include "reports/replay_line.h"
+#include "reports/report_table.h"
+#include "reports/result_file.h"
+#include "sim/base/exit_codes.h"
+#include "sim/observers/situations.h"
+#include "sim/os/files.h"
+#include "sim/sweep/run_dir.h"
+#include "sim/sweep/run_files.h"
+#include "sim/sweep/shards.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <jansson.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define EARLIER_FILE "earlier.json" /* names of neighbours, the oldest first */
+
+/* Runs that belong to others. */
+struct borrowed {
+    struct wg_run_result *all;
+    uint32_t count;
+};
+
+static void borrow(struct borrowed *list, struct wg_runs runs) {
+    struct wg_run_result *grown =
+        realloc(list->all, (list->count + runs.count + 1) * sizeof *grown);
+    if (grown == NULL) {
+        abort();
+    }
+    list->all = grown;
+    for (uint32_t i = 0; i < runs.count; i++) {
+        grown[list->count++] = runs.all[i];
+    }
+}
+
+static bool exists(const char *folder, const char *name) {
+    char *path = cli_text("%s/%s", folder, name);
+    bool found = access(path, F_OK) == 0;
+    free(path);
+    return found;
+}
+
+/* --- the runs before -------------------------------------------------------------------------- */
+
+static bool has_run(const char *run_dir, const char *neighbour, const char *scenario) {
+    char *folder = cli_text("%s/../%s", run_dir, neighbour), path[PATH_MAX];
+    cli_run_dir_scenario(folder, scenario, path, sizeof path);
+    bool found = access(path, F_OK) == 0 && exists(folder, "results.json");
+    free(folder);
+    return found;
+}
+
+void cli_page_note_earlier(const struct wg_report *report) {
+    const char *own = strrchr(report->run_dir, '/') + 1;
+    char *path = cli_text("%s/..", report->run_dir);
+    struct dirent **entries = NULL;
+    json_t *names = json_array(), *found = json_object();
+    for (int n = scandir(path, &entries, NULL, versionsort); n > 0; free(entries[--n])) {
+        const char *name = entries[n - 1]->d_name;
+        size_t known = json_object_size(found);
+        for (uint32_t i = 0;
+             i < report->run_count && name[0] == own[0] && strverscmp(name, own) < 0;
+             i += wg_table_part(report, i)) {
+            const char *scenario = report->runs[i].scenario;
+            if (json_object_get(found, scenario) == NULL &&
+                has_run(report->run_dir, name, scenario)) {
+                json_object_set_new(found, scenario, json_true());
+            }
+        }
+        if (json_object_size(found) > known) {
+            json_array_insert_new(names, 0, json_string(name));
+        }
+    }
+    free(entries);
+    free(path);
+    path = cli_text("%s/" EARLIER_FILE, report->run_dir);
+    if (json_array_size(names) > 0 && json_dump_file(names, path, 0) != 0) {
+        cli_run_dir_complain(report->run_dir);
+    }
+    free(path);
+    json_decref(names);
+    json_decref(found);
+}
+
+struct earlier {
+    struct wg_result_file *files;
+    size_t count;
+};
+
+/* Those that were asked for must be there; those that were noted may have been cleared away. */
+static int read_earlier(const struct cli_page_request *request, const char *run_dir,
+                        struct earlier *earlier) {
+    char *path = cli_text("%s/" EARLIER_FILE, run_dir), message[PATH_MAX + 300];
+    json_t *names = request->earlier_count > 0 ? NULL : json_load_file(path, 0, NULL);
+    int status = CLI_OK;
+    earlier->count = request->earlier_count + json_array_size(names);
+    earlier->files = calloc(earlier->count + 1, sizeof *earlier->files);
+    if (earlier->files == NULL) {
+        abort();
+    }
+    for (size_t i = 0; i < earlier->count; i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        free(path);
+        path = names == NULL ? cli_text("%s", request->earlier[i])
+                             : cli_text("%s/../%s", run_dir, name == NULL ? "" : name);
+        if (!wg_result_file_read(path, &earlier->files[i], message, sizeof message) &&
+            names == NULL) {
+            status = cli_usage_error("%s", message);
+        }
+    }
+    free(path);
+    json_decref(names);
+    return status;
+}
+
+/* For each scenario, its runs in the newest file that has any. */
+static struct borrowed runs_before(struct wg_runs now, const struct earlier *earlier) {
+    struct borrowed before = {0};
+    for (uint32_t i = 0; i < now.count; i += wg_runs_of(now, now.all[i].scenario).count) {
+        for (size_t k = earlier->count; k > 0; k--) {
+            const struct wg_result_file *file = &earlier->files[k - 1];
+            struct wg_runs own =
+                wg_runs_of((struct wg_runs){file->runs, file->run_count}, now.all[i].scenario);
+            if (wg_runs_made(own) > 0) {
+                borrow(&before, own);
+                break;
+            }
+        }
+    }
+    return before;
+}
+
+/* --- the page --------------------------------------------------------------------------------- */
+
+static const char *situation(const char *name) {
+    int number = sim_situation_find(name);
+    return number < 0 ? NULL : sim_situation_row((uint32_t)number)->what;
+}
+
+static struct wg_run_files files_of(void *run_dir, const struct wg_run_result *run) {
+    return cli_run_files(run_dir, run);
+}
+
+/* Drops the runs that were not asked for, and marks those that were shrunk. */
+static void select_runs(const struct cli_page_request *request, const char *run_dir,
+                        struct wg_result_file *file) {
+    /* The files of a merged run directory do not depend on its name. */
+    bool names_run_dir = request->out != NULL || !cli_is_merged(run_dir);
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < file->run_count; i++) {
+        struct wg_run_result run = file->runs[i];
+        if ((request->scenario != NULL && strcmp(request->scenario, run.scenario) != 0) ||
+            (request->seed != NULL && *request->seed != run.seed)) {
+            wg_run_result_done(&run);
+            continue;
+        }
+        if (names_run_dir) {
+            char *line = wg_replay_line_in(&run, run_dir);
+            free(run.replay);
+            run.replay = line;
+        }
+        char *folder = cli_run_dir_of_run(run_dir, &run);
+        run.shrunk = wg_run_is_red(&run) && exists(folder, WG_SHRUNK_FILE);
+        free(folder);
+        file->runs[kept++] = run;
+    }
+    if (kept < file->run_count) { /* it is the sum of all */
+        json_decref(file->reached);
+        file->reached = NULL;
+    }
+    file->run_count = kept;
+}
+
+/* Also into a pipe or a device, which must not be replaced. */
+static bool put_bytes(const char *path, const char *text, size_t len) {
+    struct stat info;
+    if (strcmp(path, "-") == 0) {
+        return fwrite(text, 1, len, stdout) == len && fflush(stdout) == 0;
+    }
+    if (lstat(path, &info) != 0 || S_ISREG(info.st_mode)) {
+        return cli_make_parent_folders(path) && cli_replace_file(path, text, len);
+    }
+    FILE *out = fopen(path, "w");
+    bool good = out != NULL && fwrite(text, 1, len, out) == len;
+    return out != NULL && fclose(out) == 0 && good;
+}
+
+int cli_page_put(const char *path, const char *text, size_t len) {
+    return put_bytes(path, text, len)
+               ? CLI_OK
+               : cli_usage_error("cannot write %s: %s", path, strerror(errno));
+}
+
+static int render(const struct cli_page_request *request, const struct wg_page *page,
+                  const char *run_dir) {
+    char *text = NULL;
+    size_t len = 0;
+    FILE *memory = open_memstream(&text, &len);
+    if (memory == NULL) {
+        abort();
+    }
+    wg_page_write(page, memory);
+    fclose(memory);
+    char *path =
+        request->out != NULL ? cli_text("%s", request->out) : cli_text("%s/" WG_PAGE_FILE, run_dir);
+    int status = cli_page_put(path, text, len);
+    if (status == CLI_OK && request->says_where && strcmp(path, "-") != 0) {
+        puts(path);
+    }
+    free(path);
+    free(text);
+    return status;
+}
+
+int cli_page_write(const struct cli_page_request *request) {
+    struct wg_result_file file;
+    char message[PATH_MAX + 300];
+    if (!wg_result_file_read(request->run, &file, message, sizeof message)) {
+        return cli_usage_error("%s", message);
+    }
+    char *copy = cli_text("%s", request->run);
+    char *run_dir = exists(copy, ".") ? copy : dirname(copy);
+    struct earlier earlier;
+    int status = read_earlier(request, run_dir, &earlier);
+    select_runs(request, run_dir, &file);
+    if (status == CLI_OK && file.run_count == 0 && (request->scenario || request->seed)) {
+        fprintf(stderr, "waggle: %s has no such run\n", request->run);
+        status = CLI_NOTHING;
+    }
+    if (status == CLI_OK) {
+        struct wg_runs runs = {file.runs, file.run_count};
+        struct borrowed before = runs_before(runs, &earlier);
+        struct wg_page page = {file.version, runs,      {before.all, before.count},
+                               file.reached, situation, files_of,
+                               run_dir};
+        status = render(request, &page, run_dir);
+        free(before.all);
+    }
+    for (size_t i = 0; i < earlier.count; i++) {
+        wg_result_file_done(&earlier.files[i]);
+    }
+    free(earlier.files);
+    free(copy);
+    wg_result_file_done(&file);
+    return status;
+}
+
+bool cli_page_of_sweep(const struct wg_report *report) {
+    struct wg_report_totals totals = wg_report_count(report);
+    if (totals.failed + totals.errors == 0) {
+        cli_remove_files(report->run_dir, WG_PAGE_FILE);
+        return true;
+    }
+    return cli_page_write(&(struct cli_page_request){.run = report->run_dir}) == CLI_OK;
+}

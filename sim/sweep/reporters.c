@@ -1,0 +1,129 @@
+/* Sends reports to where they were asked for. */
+#include "sim/sweep/reporters.h"
+#include "sim/os/files.h"
+#include "sim/os/input_files.h"
+#include "sim/sweep/report_page.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* GitHub drops a step summary of more than 1 MiB as a whole. */
+#define SUMMARY_MAX 900000u
+
+static void render(uint32_t kind, const struct wg_report *report, FILE *out) {
+    switch (kind) {
+    case CLI_JUNIT:
+        wg_report_junit(report, out);
+        break;
+    case CLI_JSON_FILE:
+        wg_report_json(report, true, out);
+        break;
+    default:
+        wg_report_markdown(report, out);
+        break;
+    }
+}
+
+static bool complain(const char *path) {
+    fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
+    return false;
+}
+
+static bool write_file(const struct cli_reporter *reporter, const struct wg_report *report) {
+    FILE *out = fopen(reporter->path, "w");
+    if (out == NULL) {
+        return complain(reporter->path);
+    }
+    render(reporter->kind, report, out);
+    bool good = !ferror(out);
+    return (fclose(out) == 0 && good) || complain(reporter->path);
+}
+
+bool cli_can_write_file(const char *path) {
+    if (!sim_input_allows_writing(path)) {
+        return false;
+    }
+    FILE *out = cli_make_parent_folders(path) ? fopen(path, "a") : NULL;
+    return (out != NULL && fclose(out) == 0) || complain(path);
+}
+
+bool cli_can_write_reporter(const struct cli_reporter *reporter) {
+    return reporter->kind == CLI_GITHUB || cli_can_write_file(reporter->path);
+}
+
+/* At most SUMMARY_MAX bytes, cut after a line. */
+static size_t cut(const char *text, size_t len) {
+    if (len <= SUMMARY_MAX) {
+        return len;
+    }
+    size_t kept = SUMMARY_MAX;
+    while (kept > 0 && text[kept - 1] != '\n') {
+        kept--;
+    }
+    return kept;
+}
+
+static bool append_summary(const struct wg_report *report) {
+    const char *path = getenv("GITHUB_STEP_SUMMARY");
+    if (path == NULL || path[0] == '\0') {
+        return true;
+    }
+    char *text = NULL;
+    size_t len = 0;
+    FILE *memory = open_memstream(&text, &len);
+    if (memory == NULL) {
+        abort();
+    }
+    wg_report_markdown(report, memory);
+    fclose(memory);
+    FILE *out = fopen(path, "a");
+    bool good = out != NULL;
+    if (good) {
+        size_t kept = cut(text, len);
+        fwrite(text, 1, kept, out);
+        fputs(kept < len ? "\n(cut off here)\n" : "", out);
+        good = !ferror(out);
+        good = fclose(out) == 0 && good;
+    }
+    free(text);
+    return good || complain(path);
+}
+
+/* GitHub takes paths from the top of the repository, wherever the step runs and wherever that is
+ * checked out. To be freed; NULL if the file lies in none. */
+static char *path_in_repository(const char *path) {
+    const char *variable = getenv("GITHUB_WORKSPACE");
+    char *workspace = variable == NULL ? NULL : realpath(variable, NULL);
+    char *whole = realpath(path, NULL);
+    char *found = NULL;
+    for (size_t i = whole == NULL ? 0 : strlen(whole); i > 0 && found == NULL; i--) {
+        if (whole[i] != '/') {
+            continue;
+        }
+        char *git = cli_text("%.*s/.git", (int)i, whole);
+        if (access(git, F_OK) == 0 ||
+            (workspace != NULL && strlen(workspace) == i && memcmp(workspace, whole, i) == 0)) {
+            found = cli_text("%s", whole + i + 1);
+        }
+        free(git);
+    }
+    free(whole);
+    free(workspace);
+    return found;
+}
+
+bool cli_write_reporter(const struct cli_reporter *reporter, const struct wg_report *report) {
+    if (reporter->kind == CLI_HTML) {
+        struct cli_page_request request = {.run = report->run_dir, .out = reporter->path};
+        return cli_page_write(&request) == CLI_OK;
+    }
+    if (reporter->kind != CLI_GITHUB) {
+        return write_file(reporter, report);
+    }
+    struct wg_report located = *report;
+    located.locate = path_in_repository;
+    wg_report_github(&located, stderr);
+    return append_summary(report);
+}

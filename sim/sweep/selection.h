@@ -1,0 +1,28 @@
+/* Which scenarios a command is about: files and folders on the command line, loaded and checked. */
+#ifndef SIM_CLI_SELECTION_H
+#define SIM_CLI_SELECTION_H
+
+#include "reports/result.h"
+#include "sim/spec/scenario.h"
+
+struct cli_selection {
+    struct sim_scenario **scenarios; /* in the order given; folders in byte order of the paths */
+    uint32_t count;
+};
+
+/* Loads everything below `paths`. CLI_OK; CLI_USAGE after all errors were printed on stderr;
+ * CLI_NOTHING when there is no scenario. The selection is freed by the caller in any case. */
+int cli_select(const char *const *paths, uint32_t path_count, struct cli_selection *ret_selection);
+void cli_selection_done(struct cli_selection *selection);
+
+/* Has it exporters that are somebody else's native code? */
+bool cli_is_foreign(const struct sim_scenario *scenario);
+/* Has it exporters that write to a real address? */
+bool cli_has_real_sink(const struct sim_scenario *scenario);
+/* Is it known that this run has left nothing outside of the simulation, so that more runs than were
+ * asked for do no harm? */
+bool cli_stayed_inside(const struct sim_scenario *scenario, const struct wg_run_result *run);
+/* For names that come from results and go into paths. */
+bool cli_is_scenario_name(const char *name);
+
+#endif

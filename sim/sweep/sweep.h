@@ -1,0 +1,57 @@
+/* Many runs on a few workers. Which worker does what has no influence on any result; a worker that
+ * dies or hangs costs the run it was at, and a fresh one goes on. */
+#ifndef SIM_CLI_SWEEP_H
+#define SIM_CLI_SWEEP_H
+
+#include "reports/reached.h"
+#include "sim/spec/scenario.h"
+#include "sim/sweep/worker_process.h"
+
+struct cli_job {
+    const struct sim_scenario *scenario;
+    uint64_t seed;
+    bool foreign;     /* needs a process of its own */
+    bool validate;    /* only look at the exporters */
+    bool only_built_in; /* ... and of these at no foreign ones */
+    bool twice;       /* if it passes and has stayed inside, it is repeated and compared */
+    bool earlier;     /* has its result from another process, and is not run */
+    bool done;
+    int status;       /* enum sim_run_status */
+    struct wg_run_result result; /* SKIPPED until done */
+};
+
+struct cli_sweep {
+    struct cli_job *jobs;
+    uint32_t job_count;
+    /* In place of `jobs`: yields the `pending` jobs one by one, which stay with the caller. */
+    struct cli_job *(*next_job)(void *source);
+    void *source;
+    uint32_t pending;
+    uint32_t workers;
+    uint32_t max_fail;      /* 0 = no limit */
+    uint32_t retries;       /* of each red run, each in a fresh process */
+    int64_t time_budget_ns; /* 0 = none; nothing starts after it, all ends a little later */
+    int64_t run_timeout_ns; /* without any progress of virtual time */
+    bool quiet;
+    struct cli_worker_options worker;
+    /* Told of each run as it ends, in that order; NULL = nobody. */
+    void (*finished)(void *ctx, const struct cli_job *job);
+    void *ctx;
+    /* results */
+    struct wg_reached reached; /* by all runs; needs its names before (reached_names.h) */
+    int interrupted; /* 0, SIGINT or SIGTERM */
+    const char *stopped_by; /* the option that left jobs undone, or NULL */
+    bool broken;     /* workers cannot be started */
+};
+
+void cli_sweep_run(struct cli_sweep *sweep);
+/* Completes the result of a job that was done elsewhere, and counts what it has reached. */
+void cli_sweep_count(struct cli_sweep *sweep, struct cli_job *job);
+/* Counts the jobs that are `earlier`; the others that are not done are skipped. */
+void cli_sweep_count_rest(struct cli_sweep *sweep);
+/* Frees the results in the jobs, not the array. */
+void cli_jobs_done(struct cli_job *jobs, uint32_t count);
+/* The exit code that the results ask for. */
+int cli_sweep_exit(const struct cli_sweep *sweep);
+
+#endif

@@ -1,0 +1,106 @@
+/* Writes the reports of a sweep and works out its exit code. */
+#include "sim/sweep/sweep_report.h"
+
+#include "reports/replay_line.h"
+#include "sim/sweep/report_page.h"
+#include "sim/sweep/reporters.h"
+#include "sim/sweep/run_dir.h"
+#include "sim/sweep/run_dir_guard.h"
+
+#include <stdlib.h>
+
+bool cli_can_report(const struct cli_run_arguments *arguments) {
+    for (uint32_t i = 0; i < arguments->reporter_count; i++) {
+        const struct cli_reporter *reporter = &arguments->reporters[i];
+        if (arguments->out != NULL && reporter->path != NULL &&
+            !cli_run_dir_allows_report(arguments->out, reporter->path,
+                                       reporter->kind == CLI_JSON_FILE)) {
+            return false;
+        }
+        if (!cli_can_write_reporter(reporter)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static int publish(const struct cli_run_arguments *arguments, const struct wg_report *report) {
+    int status = CLI_OK;
+    for (uint32_t i = 0; i < arguments->reporter_count; i++) {
+        if (!cli_write_reporter(&arguments->reporters[i], report)) {
+            status = CLI_INTERNAL;
+        }
+    }
+    if (arguments->format == CLI_JSON) {
+        wg_report_json(report, true, stdout);
+    } else if (arguments->format == CLI_NDJSON) {
+        wg_report_ndjson(report, stdout);
+    } else {
+        wg_report_human(report, stdout);
+    }
+    return status;
+}
+
+/* Only what is written outside of the run directory names it in replay commands. */
+static int write_reports(const struct cli_run_arguments *arguments,
+                         const struct wg_report *report) {
+    bool kept = cli_run_dir_write(report->run_dir, report) && cli_page_of_sweep(report);
+    struct wg_run_result *runs = calloc(report->run_count + 1, sizeof *runs);
+    if (runs == NULL) {
+        abort();
+    }
+    for (uint32_t i = 0; i < report->run_count; i++) {
+        runs[i] = report->runs[i];
+        runs[i].replay = wg_replay_line_in(&runs[i], report->run_dir);
+    }
+    struct wg_report located = *report;
+    located.runs = runs;
+    int status = publish(arguments, &located);
+    for (uint32_t i = 0; i < report->run_count; i++) {
+        free(runs[i].replay);
+    }
+    free(runs);
+    return kept ? status : CLI_INTERNAL;
+}
+
+/* For --require-reached: names them all, the report may not. */
+static int check_reached(const struct wg_reached *reached) {
+    int status = CLI_OK;
+    for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
+        for (uint32_t i = 0; i < reached->counts[kind]; i++) {
+            if (reached->rows[kind][i].count == 0) {
+                fprintf(stderr, "waggle: never reached (%s): %s\n", wg_reached_kind_name(kind),
+                        reached->rows[kind][i].name);
+                status = CLI_FAILED;
+            }
+        }
+    }
+    return status;
+}
+
+/* A sweep that completed no run has checked nothing. An empty shard had nothing to check. */
+static int check_skipped(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,
+                         const struct wg_report *report) {
+    struct wg_report_totals totals = wg_report_count(report);
+    uint32_t completed = totals.passed + totals.failed + totals.errors;
+    if (totals.skipped == 0) {
+        return CLI_OK;
+    }
+    fprintf(stderr, "waggle: the sweep is not complete: %u of %u runs were skipped%s%s\n",
+            totals.skipped, totals.skipped + completed,
+            sweep->stopped_by == NULL ? "" : " because of ",
+            sweep->stopped_by == NULL ? "" : sweep->stopped_by);
+    if (completed == 0) {
+        fputs("waggle: no run was completed, so nothing was tested\n", stderr);
+    }
+    return completed == 0 || arguments->require_complete ? CLI_FAILED : CLI_OK;
+}
+
+int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,
+                     const struct wg_report *report) {
+    int status = cli_worse(write_reports(arguments, report), cli_sweep_exit(sweep));
+    if (arguments->require_reached) {
+        status = cli_worse(status, check_reached(&sweep->reached));
+    }
+    return cli_worse(status, check_skipped(arguments, sweep, report));
+}

@@ -1,0 +1,230 @@
+/* See bytes_io.h. Text is taken for hexadecimal if it holds nothing but an even number of such
+ * digits, plain or as a dump with offsets, else for base64 if it holds nothing but that. What is no
+ * text is taken for the bytes themselves. */
+#include "sim/tools/formats/bytes_io.h"
+
+#include "sim/base/exit_codes.h"
+#include "sim/os/utf16.h"
+#include "sim/tools/formats/hex_dump.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define INPUT_MAX ((size_t)1 << 30)
+
+enum cli_form cli_form_of(const char *name) {
+    static const char *const names[] = {"auto", "hex", "base64", "binary"};
+    int form = 0;
+    while (form < CLI_FORM_UNKNOWN && strcmp(names[form], name) != 0) {
+        form++;
+    }
+    return (enum cli_form)form;
+}
+
+static bool read_all(FILE *in, struct cli_bytes *bytes) {
+    size_t capacity = 0;
+    for (;;) {
+        if (bytes->len == capacity) {
+            capacity = capacity == 0 ? 65536 : 2 * capacity;
+            uint8_t *grown = capacity > INPUT_MAX ? NULL : realloc(bytes->ptr, capacity);
+            if (grown == NULL) {
+                errno = EFBIG;
+                return false;
+            }
+            bytes->ptr = grown;
+        }
+        size_t got = fread(bytes->ptr + bytes->len, 1, capacity - bytes->len, in);
+        bytes->len += got;
+        if (got == 0) {
+            return !ferror(in);
+        }
+    }
+}
+
+bool cli_read_input(const char *path, struct cli_bytes *ret_bytes) {
+    bool standard = strcmp(path, "-") == 0;
+    struct cli_bytes bytes = {NULL, 0};
+    FILE *in = standard ? stdin : fopen(path, "rb");
+    bool good = in != NULL && read_all(in, &bytes);
+    if (!good) {
+        cli_usage_error("%s: %s", path, strerror(errno));
+        free(bytes.ptr);
+    } else {
+        *ret_bytes = bytes;
+    }
+    if (in != NULL && !standard) {
+        fclose(in);
+    }
+    return good;
+}
+
+static int hex_digit(uint8_t c) {
+    if (c >= '0' && c <= '9') {
+        return c - '0';
+    }
+    c |= 0x20;
+    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
+}
+
+static int base64_digit(uint8_t c) {
+    static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+                                  "0123456789+/";
+    const char *found = c == '\0' ? NULL : strchr(letters, c);
+    return found == NULL ? -1 : (int)(found - letters);
+}
+
+static bool is_space(uint8_t c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t'; }
+
+/* Both write to `out`, which may be the input itself, unless it is NULL. */
+static bool decode_hex(const struct cli_bytes *text, uint8_t *out, size_t *ret_len) {
+    size_t digits = 0;
+    int high = 0;
+    for (size_t i = 0; i < text->len; i++) {
+        int value = is_space(text->ptr[i]) ? -2 : hex_digit(text->ptr[i]);
+        if (value == -1) {
+            return false;
+        }
+        if (value >= 0 && digits++ % 2 == 0) {
+            high = value;
+        } else if (value >= 0 && out != NULL) {
+            out[digits / 2 - 1] = (uint8_t)(high << 4 | value);
+        }
+    }
+    *ret_len = digits / 2;
+    return digits > 0 && digits % 2 == 0;
+}
+
+/* Groups of four digits. A group may end in padding wherever it stands: each record is a text of
+ * its own, one behind the other. */
+static bool decode_base64(const struct cli_bytes *text, uint8_t *out, size_t *ret_len) {
+    uint32_t bits = 0;
+    unsigned have = 0;
+    unsigned padding = 0;
+    size_t len = 0;
+    for (size_t i = 0; i < text->len; i++) {
+        uint8_t c = text->ptr[i];
+        if (is_space(c)) {
+            continue;
+        }
+        int value = c == '=' && have >= 2 ? 0 : base64_digit(c);
+        padding += c == '=';
+        if (value < 0 || (padding > 0 && c != '=')) {
+            return false;
+        }
+        bits = bits << 6 | (uint32_t)value;
+        if (++have == 4) {
+            for (unsigned byte = 0; byte < 3 - padding; byte++, len++) {
+                if (out != NULL) {
+                    out[len] = (uint8_t)(bits >> (16 - 8 * byte));
+                }
+            }
+            have = padding = 0;
+        }
+    }
+    *ret_len = len;
+    return len > 0 && have == 0;
+}
+
+/* The bytes of a log are never all printable. */
+static bool is_text(const struct cli_bytes *bytes) {
+    size_t i = 0;
+    while (i < bytes->len && (is_space(bytes->ptr[i]) || bytes->ptr[i] >= ' ')) {
+        i++;
+    }
+    return bytes->len > 0 && i == bytes->len;
+}
+
+const char *cli_packing_of(const void *bytes, size_t len) {
+    static const char *const packings[][2] = {
+        {"\x1f\x8b\x08", "this is compressed with gzip; pipe it through zcat"},
+        {"\x28\xb5\x2f\xfd", "this is compressed with zstd; pipe it through zstdcat"},
+        {"PK\x03\x04", "this is a ZIP archive; unpack it first"}};
+    for (size_t i = 0; i < sizeof packings / sizeof packings[0]; i++) {
+        size_t magic = strlen(packings[i][0]);
+        if (len >= magic && memcmp(bytes, packings[i][0], magic) == 0) {
+            return packings[i][1];
+        }
+    }
+    return NULL;
+}
+
+/* Text as Windows saves it: with a byte-order mark, or ASCII in UTF-16. All of it is looked at,
+ * since the length of a log entry may begin like either. */
+static void make_plain_text(struct cli_bytes *bytes) {
+    struct cli_utf16 utf16 = {0};
+    size_t mark = cli_utf16_detect(&utf16, (const char *)bytes->ptr, bytes->len);
+    size_t width = utf16.on ? 2 : 1, low = utf16.on && utf16.big;
+    size_t count = (bytes->len - mark) / width;
+    for (size_t i = 0; i < count; i++) {
+        const uint8_t *unit = bytes->ptr + mark + i * width;
+        if ((unit[low] < ' ' && !is_space(unit[low])) || (utf16.on && unit[1 - low] != 0)) {
+            return;
+        }
+    }
+    for (size_t i = 0; i < count; i++) {
+        bytes->ptr[i] = bytes->ptr[mark + i * width + low];
+    }
+    bytes->len = count;
+}
+
+bool cli_decode_form(struct cli_bytes *bytes, enum cli_form form) {
+    size_t len;
+    bool hex = form == CLI_FORM_HEX || form == CLI_FORM_AUTO;
+    bool base64 = form == CLI_FORM_BASE64 || form == CLI_FORM_AUTO;
+    if (hex || base64) {
+        make_plain_text(bytes);
+    }
+    if (hex) {
+        cli_strip_hex_dump(bytes);
+    }
+    if (hex && decode_hex(bytes, NULL, &len)) {
+        return decode_hex(bytes, bytes->ptr, &bytes->len);
+    }
+    if (base64 && decode_base64(bytes, NULL, &len)) {
+        return decode_base64(bytes, bytes->ptr, &bytes->len);
+    }
+    return form == CLI_FORM_BINARY || (form == CLI_FORM_AUTO && !is_text(bytes));
+}
+
+static size_t put_base64(const uint8_t *bytes, size_t len, char *out) {
+    static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+                                  "0123456789+/";
+    char *at = out;
+    for (size_t i = 0; i < len; i += 3) {
+        size_t left = len - i;
+        uint32_t bits = (uint32_t)bytes[i] << 16;
+        bits |= left > 1 ? (uint32_t)bytes[i + 1] << 8 : 0;
+        bits |= left > 2 ? bytes[i + 2] : 0u;
+        *at++ = letters[bits >> 18 & 63];
+        *at++ = letters[bits >> 12 & 63];
+        *at++ = left > 1 ? letters[bits >> 6 & 63] : '=';
+        *at++ = left > 2 ? letters[bits & 63] : '=';
+    }
+    return (size_t)(at - out);
+}
+
+static size_t put_hex(const uint8_t *bytes, size_t len, char *out) {
+    static const char digits[] = "0123456789abcdef";
+    for (size_t i = 0; i < len; i++) {
+        out[2 * i] = digits[bytes[i] >> 4];
+        out[2 * i + 1] = digits[bytes[i] & 15];
+    }
+    return 2 * len;
+}
+
+void cli_print_form(const uint8_t *bytes, size_t len, enum cli_form form, FILE *out) {
+    enum { PIECE = 3 << 10 }; /* of whole groups of three */
+    char text[2 * PIECE];
+    if (form == CLI_FORM_BINARY) {
+        fwrite(bytes, 1, len, out);
+        return;
+    }
+    for (size_t at = 0; at < len; at += PIECE) {
+        size_t piece = len - at < PIECE ? len - at : PIECE;
+        size_t used = form == CLI_FORM_BASE64 ? put_base64(bytes + at, piece, text)
+                                              : put_hex(bytes + at, piece, text);
+        fwrite(text, 1, used, out);
+    }
+    fputc('\n', out);
+}

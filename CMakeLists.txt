@@ -83,8 +83,7 @@ endif()
 function(wg_library name)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
-  target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/engine
-                             ${PROJECT_SOURCE_DIR}/engine/include)
+  target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/engine/include)
   target_link_libraries(${name} PUBLIC ${ARG_DEPS})
 endfunction()
 
@@ -154,6 +153,7 @@ add_subdirectory(sim)
 add_subdirectory(packaging)
 if(PROJECT_IS_TOP_LEVEL)
   enable_testing()
+  include_directories(engine) # tests may use internal headers
   add_subdirectory(tests)
   add_subdirectory(bench)
   add_subdirectory(fuzz)

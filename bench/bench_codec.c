@@ -2,12 +2,12 @@
  * (frame, CRC32C, metadata, MessagePack of the value well-formed), encode of typed values to
  * frames, and JSON. Beside it memcpy of the same bytes and msgpack-c's decode of the same values.
  * Wall clock on purpose; the best of several rounds counts. */
-#include "codec/batch.h"
-#include "codec/frame.h"
-#include "codec/msgpack.h"
-#include "codec/record_json.h"
-#include "codec/values.h"
 #include "tests/lib/test_env.h"
+#include "waggle/codec/batch.h"
+#include "waggle/codec/frame.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/record_json.h"
+#include "waggle/codec/values.h"
 
 #ifdef WG_MSGPACK_C
 #include <msgpack.h>

@@ -1,7 +1,6 @@
 #include "bench/raft_only.h"
 
 #include "raft/raft.h"
-#include "seams/log_writer.h"
 #include "sim/judges/judge.h"
 #include "sim/kernel/pool.h"
 #include "sim/kernel/queue.h"
@@ -9,6 +8,7 @@
 #include "sim/world/fact_hash.h"
 #include "sim/world/sim_disk.h"
 #include "sim/world/sim_net.h"
+#include "waggle/seams/log_writer.h"
 
 #include <stdio.h>
 #include <stdlib.h>

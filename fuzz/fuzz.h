@@ -3,9 +3,9 @@
 #ifndef FUZZ_FUZZ_H
 #define FUZZ_FUZZ_H
 
-#include "base/bytes.h"
-#include "codec/batch.h"
 #include "tests/lib/test_env.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/batch.h"
 
 #include <stdio.h>
 #include <stdlib.h>

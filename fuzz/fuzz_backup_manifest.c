@@ -3,7 +3,7 @@
  * reason and a place inside the text. */
 #include "fuzz/fuzz.h"
 
-#include "codec/backup_manifest.h"
+#include "waggle/codec/backup_manifest.h"
 
 #include <jansson.h>
 

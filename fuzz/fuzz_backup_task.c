@@ -4,9 +4,9 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "backup/backup_task.h"
 #include "sim/store/unpack.h"
 #include "tests/lib/mem_disk.h"
+#include "waggle/backup/backup_task.h"
 
 enum { MOST_OUT = 4, MOST_CALLS = 100000, NAMES = 8, NAME_BYTES = 64 };
 

@@ -2,8 +2,8 @@
  * MessagePack value, a failure has a message, and a goal that the solver calls met is met. */
 #include "fuzz/fuzz.h"
 
-#include "codec/msgpack.h"
-#include "feel/feel.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/feel/feel.h"
 
 static uint8_t room[1 << 20];
 

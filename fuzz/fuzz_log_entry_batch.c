@@ -2,7 +2,7 @@
  * they accept can be written, read and written again without a change. */
 #include "fuzz/fuzz.h"
 
-#include "codec/frame.h"
+#include "waggle/codec/frame.h"
 
 enum { RECORDS_MAX = 64 };
 

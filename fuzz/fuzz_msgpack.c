@@ -2,8 +2,8 @@
  * by token agree; a typed value that is read is written in a form that reads back, a fixpoint. */
 #include "fuzz/fuzz.h"
 
-#include "codec/msgpack.h"
-#include "codec/values.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/values.h"
 
 enum { ROOM_BESIDES = 4096 }; /* for all defaults of the largest type */
 

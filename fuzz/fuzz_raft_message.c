@@ -3,9 +3,9 @@
  * the members of a configuration entry; 0 = it is cut into the frames of an append request. */
 #include "fuzz/fuzz.h"
 
-#include "codec/configuration.h"
-#include "codec/frame.h"
-#include "codec/raft_wire.h"
+#include "waggle/codec/configuration.h"
+#include "waggle/codec/frame.h"
+#include "waggle/codec/raft_wire.h"
 
 static bool same(const struct wg_raft_wire *a, const struct wg_raft_wire *b) {
     return a->kind == b->kind && a->from == b->from && a->to == b->to &&

@@ -3,9 +3,9 @@
  * importer takes back gives the same JSON from then on; the exact form gives back the record. */
 #include "fuzz/fuzz.h"
 
-#include "codec/record_json.h"
 #include "reports/import/import_exact.h"
 #include "reports/import/import_record.h"
+#include "waggle/codec/record_json.h"
 
 /* The JSON as a tree; NULL for the one thing in it that jansson has no place for. */
 static json_t *parse(const struct wg_text *text) {

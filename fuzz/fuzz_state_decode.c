@@ -2,8 +2,8 @@
  * the rows are reached. What is accepted is written back byte for byte. */
 #include "fuzz/fuzz.h"
 
-#include "base/crc32c.h"
 #include "seams/state_store.h"
+#include "waggle/base/crc32c.h"
 
 enum { HEAD_BYTES = 24, CRC_BYTES = 4 };
 

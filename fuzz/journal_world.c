@@ -2,7 +2,7 @@
  * right again after the damage; bits 2 to 5: the last flushed index. */
 #include "fuzz/journal_world.h"
 
-#include "base/crc32c.h"
+#include "waggle/base/crc32c.h"
 
 enum {
     PATH_BYTES = 64,

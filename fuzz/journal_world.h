@@ -4,9 +4,9 @@
 #define FUZZ_JOURNAL_WORLD_H
 
 #include "fuzz/fuzz.h"
-#include "journal/journal_verify.h"
-#include "seams/log_storage.h"
 #include "tests/lib/mem_disk.h"
+#include "waggle/journal/journal_verify.h"
+#include "waggle/seams/log_storage.h"
 
 enum { WORLD_FILES = 20, WORLD_ENTRIES = 16, WORLD_SEGMENT_BYTES = 512 };
 #define WORLD_DIR "partitions/1"

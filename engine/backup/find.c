@@ -2,7 +2,7 @@
  * others are found all the same. */
 #include "backup/search.h"
 
-#include "base/assert.h"
+#include "waggle/base/assert.h"
 
 struct find {
     struct wg_backup_task task;

@@ -6,7 +6,7 @@
  * commands that it has yet to process, or skip records that exporters never got. */
 #include "backup/work.h"
 
-#include "base/assert.h"
+#include "waggle/base/assert.h"
 
 static struct backup_hold *slot_of(const struct wg_backups *backups, int64_t id) {
     for (uint32_t i = 0; i < BACKUP_HOLDS; i++) {

@@ -1,7 +1,7 @@
 /* Frames are read a piece at a time, so that a log of any size takes little memory. */
 #include "backup/log_cut.h"
 
-#include "codec/frame.h"
+#include "waggle/codec/frame.h"
 
 #define PIECE_BYTES (1u << 20)
 #define LARGEST_FRAME (64u << 20)

@@ -1,8 +1,8 @@
 /* See names.h. */
 #include "backup/names.h"
 
-#include "base/paths.h"
-#include "codec/json.h"
+#include "waggle/base/paths.h"
+#include "waggle/codec/json.h"
 
 static void put(struct wg_text *key, const char *text) { wg_text_put(key, text, strlen(text)); }
 

@@ -5,7 +5,7 @@
 #ifndef WG_BACKUP_NAMES_H
 #define WG_BACKUP_NAMES_H
 
-#include "backup/backup_task.h"
+#include "waggle/backup/backup_task.h"
 
 struct backup_names {
     enum wg_manifest_dialect dialect;

@@ -2,7 +2,7 @@
  * it, the best counts. */
 #include "backup/work.h"
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 
 #include <string.h>
 

@@ -1,12 +1,12 @@
 /* Partition after partition: find its backups, fetch a completed one beside the place of its files,
  * move them there, check the snapshot, cut the log behind the checkpoint. If that copy turns out to
  * be damaged, its files are removed and the next completed one is tried. */
-#include "backup/restore.h"
+#include "waggle/backup/restore.h"
 
 #include "backup/log_cut.h"
 #include "backup/snapshot_check.h"
-#include "base/paths.h"
-#include "seams/restore_marker.h"
+#include "waggle/base/paths.h"
+#include "waggle/seams/restore_marker.h"
 
 #define FETCHED "/restoring/"
 

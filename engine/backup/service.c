@@ -5,7 +5,7 @@
  * the process has, so that late answers of former ones find nobody. */
 #include "backup/work.h"
 
-#include "base/assert.h"
+#include "waggle/base/assert.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 #include "backup/snapshot_check.h"
 
-#include "base/crc32c.h"
-#include "base/paths.h"
+#include "waggle/base/crc32c.h"
+#include "waggle/base/paths.h"
 
 #define PIECE_BYTES (1u << 20)
 #define LARGEST_TEXT (1u << 20)

@@ -5,7 +5,7 @@
  * unfinished is failed; what is kept on disk for the backup is let go when the outcome is known. */
 #include "backup/work.h"
 
-#include "base/paths.h"
+#include "waggle/base/paths.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* See task.h. */
 #include "backup/task.h"
 
-#include "base/assert.h"
+#include "waggle/base/assert.h"
 
 enum { MOST_TRIES = 10, MOST_TEXT = 4096 };
 static const wg_time first_pause = 200 * WG_MS;

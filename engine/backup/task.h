@@ -6,9 +6,9 @@
 #ifndef WG_BACKUP_TASK_H
 #define WG_BACKUP_TASK_H
 
-#include "backup/backup_task.h"
 #include "backup/names.h"
-#include "codec/json.h"
+#include "waggle/backup/backup_task.h"
+#include "waggle/codec/json.h"
 
 enum { BACKUP_CALLS = 4, BACKUP_PART_BYTES = 8 << 20 };
 

@@ -3,8 +3,8 @@
 #ifndef WG_BACKUP_WORK_H
 #define WG_BACKUP_WORK_H
 
-#include "backup/backup_task.h"
 #include "backup/service.h"
+#include "waggle/backup/backup_task.h"
 
 struct backup_work;
 

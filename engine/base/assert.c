@@ -1,7 +1,7 @@
 /* What a failed assertion does; see assert.h. */
-#include "base/assert.h"
+#include "waggle/base/assert.h"
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #include <string.h>
 

@@ -2,9 +2,9 @@
  *
  * Two ways to the same number: the SSE4.2 instruction, chosen at run time because the build targets
  * any x86-64, and a table of the 256 one-byte steps. There is nothing to initialise. */
-#include "base/crc32c.h"
+#include "waggle/base/crc32c.h"
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 
 #if defined(__x86_64__)
 #include <nmmintrin.h>

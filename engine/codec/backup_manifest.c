@@ -20,12 +20,12 @@
  * or a file name that comes twice, and a name that is a path (restore would write there).
  *
  * Invariants: a decoded manifest passes the check; what passes the check reads back as the same. */
-#include "codec/backup_manifest.h"
+#include "waggle/codec/backup_manifest.h"
 
-#include "base/hash.h"
-#include "codec/json.h"
 #include "codec/json_instant.h"
-#include "codec/json_reader.h"
+#include "waggle/base/hash.h"
+#include "waggle/codec/json.h"
+#include "waggle/codec/json_reader.h"
 
 enum { MAX_PARTITION = 8192, MAX_VERSION = 64, MOST_LEFTOVER = 32 };
 

@@ -16,10 +16,10 @@
  * Metadata: codec/metadata.c.
  *
  * Invariants: every byte of an encoded batch is defined; decoding borrows and never copies. */
-#include "codec/batch.h"
+#include "waggle/codec/batch.h"
 
-#include "base/bytes.h"
-#include "codec/frame.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/frame.h"
 
 enum {
     ENTRY_HEADER = 52,

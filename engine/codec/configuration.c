@@ -7,7 +7,7 @@
  *          1  type   8  updated   (block of 9, or longer)   4  length of the id, and the id
  *
  * A newer writer may have made any block longer. Nothing may follow the last group. */
-#include "codec/configuration.h"
+#include "waggle/codec/configuration.h"
 
 enum {
     HEADER = 8,

@@ -21,10 +21,10 @@
  *
  * Segment descriptor: version byte 2; header and block of 8 with the checksum of what follows;
  * header and block of 32 (20 in its first version): id, index, size, last index, last position. */
-#include "codec/frame.h"
+#include "waggle/codec/frame.h"
 
-#include "base/bytes.h"
-#include "base/crc32c.h"
+#include "waggle/base/bytes.h"
+#include "waggle/base/crc32c.h"
 
 enum {
     HEADER_BYTES = 8,

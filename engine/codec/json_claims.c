@@ -3,10 +3,10 @@
  * other format the default tenant. A token is three parts with dots, base64url each; the second one
  * is the JSON of the claims. Signatures are not checked, upstream does not either. A token that is
  * not readable, or lacks the claim, shows an empty object. */
-#include "codec/json.h"
-#include "codec/json_reader.h"
-#include "codec/metadata.h"
-#include "codec/msgpack.h"
+#include "waggle/codec/json.h"
+#include "waggle/codec/json_reader.h"
+#include "waggle/codec/metadata.h"
+#include "waggle/codec/msgpack.h"
 
 #define CLAIM "authorized_tenants"
 

@@ -4,7 +4,7 @@
  * With v = r / s, the digits are those of the shortest number strictly between the neighbours
  * (r - m_low) / s and (r + m_high) / s; for an even mantissa the borders count as inside.
  * Layout is Java's: 1.0, 0.001, 1.0E7, 1.5E-10. */
-#include "codec/json.h"
+#include "waggle/codec/json.h"
 
 #include <string.h>
 

@@ -3,8 +3,8 @@
 #ifndef WG_CODEC_JSON_INSTANT_H
 #define WG_CODEC_JSON_INSTANT_H
 
-#include "codec/backup_manifest.h"
-#include "codec/json.h"
+#include "waggle/codec/backup_manifest.h"
+#include "waggle/codec/json.h"
 
 /* False: not of that form, or outside 1970 to 9999. */
 bool wg_instant_from_iso(struct wg_bytes text, struct wg_instant *ret_instant);

@@ -1,8 +1,8 @@
 /* Any MessagePack value as JSON, as it stands: documents of variables, custom headers, the payload
  * of a variable. Depth is bounded, so is the recursion. */
-#include "codec/json.h"
+#include "waggle/codec/json.h"
 
-#include "codec/msgpack.h"
+#include "waggle/codec/msgpack.h"
 
 static bool put_array(struct wg_text *text, struct wg_reader *r, int64_t count, uint32_t depth) {
     wg_text_literal(text, "[");

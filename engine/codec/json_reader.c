@@ -1,8 +1,8 @@
 /* See json_reader.h. Strings are checked once, when they are read; whoever unescapes them later may
  * rely on that. */
-#include "codec/json_reader.h"
+#include "waggle/codec/json_reader.h"
 
-#include "codec/json.h"
+#include "waggle/codec/json.h"
 
 struct wg_json_reader wg_json_reader_on(struct wg_bytes text) {
     struct wg_json_reader r = {.start = text.ptr, .at = text.ptr};

@@ -1,9 +1,9 @@
 /* `ancestorScopeKeys` of an exported PROCESS_INSTANCE_MODIFICATION: the union of the arrays of that
  * name in its activate instructions, which the wire does not have at the top. Zeebe prints a hash
  * set; here the keys ascend. */
-#include "codec/json.h"
+#include "waggle/codec/json.h"
 
-#include "codec/msgpack.h"
+#include "waggle/codec/msgpack.h"
 
 static const char name[] = "ancestorScopeKeys";
 

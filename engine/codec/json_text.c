@@ -1,6 +1,6 @@
 /* A growable text and what JSON needs to be appended to it. Text only grows by appending, so a
  * caller that fails half way cuts it back to the length it began with. */
-#include "codec/json.h"
+#include "waggle/codec/json.h"
 
 #include <string.h>
 

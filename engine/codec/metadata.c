@@ -12,7 +12,7 @@
  * Invariants: the layout follows from the block length, never from a version; a field that does not
  * fit into the block is not there and reads as its null value; what a newer writer put behind the
  * known fields is stepped over. */
-#include "codec/metadata.h"
+#include "waggle/codec/metadata.h"
 
 enum {
     SBE_HEADER = 8,

@@ -1,7 +1,7 @@
 /* MessagePack as Zeebe writes and reads it. The writer takes the shortest form; the reader takes
  * any width, refuses 0xc1, unsigned numbers of 64 bits with the top bit set and lengths with bit 31
  * set, and never recurses. */
-#include "codec/msgpack.h"
+#include "waggle/codec/msgpack.h"
 
 #include <float.h>
 

@@ -2,7 +2,7 @@
 #ifndef WG_CODEC_PROCESS_GENERAL_H
 #define WG_CODEC_PROCESS_GENERAL_H
 
-#include "codec/process_model.h"
+#include "waggle/codec/process_model.h"
 
 /* `behind_texts`: how many bytes there are. */
 bool wg_general_is_right(const struct wg_model *model, uint32_t behind_texts);

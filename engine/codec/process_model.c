@@ -1,6 +1,6 @@
 /* Reading, checking and building the compact form of a process. Always: what wg_model_read accepts
  * has indexes, texts and flow ranges in bounds, so that the engine needs no further checks. */
-#include "codec/process_model.h"
+#include "waggle/codec/process_model.h"
 #include "codec/process_general.h"
 
 #include <string.h>

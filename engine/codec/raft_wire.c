@@ -15,10 +15,10 @@
  *   name, content.
  *
  * A newer writer may have made the block longer. Nothing may follow the last field. */
-#include "codec/raft_wire.h"
+#include "waggle/codec/raft_wire.h"
 
-#include "base/bytes.h"
-#include "codec/frame.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/frame.h"
 
 enum {
     HEADER = 8,

@@ -14,10 +14,10 @@
  * and some types get `duplicate`, `tenantId` or `ancestorScopeKeys`, which the wire
  * lacks. A number without a name is shown as it is, so that later versions' records tell what they
  * are; the importer takes it back. */
-#include "codec/record_json.h"
+#include "waggle/codec/record_json.h"
 
-#include "codec/json.h"
-#include "codec/msgpack.h"
+#include "waggle/codec/json.h"
+#include "waggle/codec/msgpack.h"
 
 /* Stands for a value type whose name is not known: a retired number, which has no names at all. */
 enum { UNNAMED_TYPE = 1 };

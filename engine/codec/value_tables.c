@@ -1,10 +1,10 @@
 /* The tables of all value types, in wire order (reference: protocol 3.2), and of the maps that
  * stand in their arrays. A row says name, struct member, kind and default; NEED rows have none.
  * The rows of nested tables (N_) have no member: such maps are checked, never stored. */
-#include "codec/value_tables.h"
+#include "waggle/codec/value_tables.h"
 
 #include "codec/value_usual.h"
-#include "codec/values.h"
+#include "waggle/codec/values.h"
 
 #include <stddef.h>
 

@@ -5,7 +5,7 @@
 #ifndef WG_CODEC_VALUE_USUAL_H
 #define WG_CODEC_VALUE_USUAL_H
 
-#include "codec/value_tables.h"
+#include "waggle/codec/value_tables.h"
 
 #define WG_UNROLLED static inline __attribute__((always_inline))
 

@@ -9,10 +9,10 @@
  * and scalars of arrays are checked by the same rules and stay raw. Unknown properties: `unknown`
  * spans from the first of them to the end of the last; declared ones in between are left out again
  * when it is written back. */
-#include "codec/values.h"
+#include "waggle/codec/values.h"
 
-#include "codec/msgpack.h"
-#include "codec/value_tables.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/value_tables.h"
 
 static struct wg_bytes *bytes_at(void *value, uint32_t offset) {
     return (struct wg_bytes *)(void *)((uint8_t *)value + offset);

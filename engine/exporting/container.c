@@ -11,8 +11,8 @@
  *     a run of moves with one cause is written once: nobody else can look in between. */
 #include "exporting/container.h"
 
-#include "base/assert.h"
-#include "base/bytes.h"
+#include "waggle/base/assert.h"
+#include "waggle/base/bytes.h"
 
 #include <string.h>
 

@@ -11,9 +11,9 @@
  *  3. PASSIVE never opens, never exports, never reads the log. */
 #include "exporting/director_internal.h"
 
-#include "base/assert.h"
 #include "exporting/distribution.h"
 #include "seams/exporter_rows.h"
+#include "waggle/base/assert.h"
 
 #include <string.h>
 

@@ -15,10 +15,10 @@
  *  3. Nothing is answered or repeated: a lost broadcast is made good by the next one. */
 #include "exporting/distribution.h"
 
-#include "base/assert.h"
-#include "base/bytes.h"
-#include "base/hash.h"
 #include "exporting/container.h"
+#include "waggle/base/assert.h"
+#include "waggle/base/bytes.h"
+#include "waggle/base/hash.h"
 
 #include <string.h>
 

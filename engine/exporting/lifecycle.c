@@ -18,8 +18,8 @@
  * it. */
 #include "exporting/director_internal.h"
 
-#include "base/assert.h"
-#include "base/hash.h"
+#include "waggle/base/assert.h"
+#include "waggle/base/hash.h"
 
 #include <string.h>
 

@@ -17,7 +17,7 @@
  *  3. When nothing is left to change, the union of the filters is that of those who run. */
 #include "exporting/director_internal.h"
 
-#include "base/assert.h"
+#include "waggle/base/assert.h"
 
 static bool has_quirk(const struct wg_director *director, enum wg_quirk quirk) {
     return wg_has_quirk(director->options, quirk);

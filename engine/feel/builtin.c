@@ -1,9 +1,9 @@
 /* Finding and calling built-in functions. */
 #include "feel/builtin.h"
 
-#include "base/hash.h"
 #include "feel/calendar.h"
 #include "feel/regex.h"
+#include "waggle/base/hash.h"
 
 enum { MAX_PARAMETERS = 4 };
 

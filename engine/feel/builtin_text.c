@@ -3,7 +3,7 @@
 #include "feel/letter_case.h"
 #include "feel/regex.h"
 
-#include "codec/json.h"
+#include "waggle/codec/json.h"
 
 enum { FRONT, BACK };
 enum { BETWEEN_MATCHES, MATCHES };

@@ -1,7 +1,7 @@
 /* Texts in UTF-8, character by character. */
 #include "feel/value.h"
 
-#include "codec/json.h"
+#include "waggle/codec/json.h"
 
 struct wg_bytes feel_trim(struct wg_bytes text) {
     uint32_t from = 0, to = text.len;

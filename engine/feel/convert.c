@@ -1,7 +1,7 @@
 /* Values from and to MessagePack, and as texts. */
 #include "feel/calendar.h"
 
-#include "codec/msgpack.h"
+#include "waggle/codec/msgpack.h"
 
 enum { SCALAR_SIZE = 96, DOUBLE_STEPS = 40 };
 

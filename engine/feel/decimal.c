@@ -1,7 +1,7 @@
 /* Decimal arithmetic as it is done on paper: exactly in a wide number, then rounded once. */
 #include "feel/decimal.h"
 
-#include "codec/json.h"
+#include "waggle/codec/json.h"
 
 enum {
     WIDE_DIGITS = 800, /* the largest double times the 5^970 that brings it down to a mantissa */

@@ -3,7 +3,7 @@
 #ifndef WG_FEEL_DECIMAL_H
 #define WG_FEEL_DECIMAL_H
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 
 enum { DECIMAL_DIGITS = 34, DECIMAL_MAX_EXPONENT = 6144, DECIMAL_TEXT_SIZE = 48 };
 

@@ -2,7 +2,7 @@
 #include "feel/builtin.h"
 #include "feel/calendar.h"
 
-#include "codec/msgpack.h"
+#include "waggle/codec/msgpack.h"
 
 static bool find_in_document(struct wg_bytes document, struct wg_bytes name,
                              struct wg_bytes *ret_value) {

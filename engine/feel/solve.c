@@ -2,8 +2,8 @@
  * spoils an earlier one, is taken back. */
 #include "feel/solver.h"
 
-#include "base/hash.h"
 #include "feel/calendar.h"
+#include "waggle/base/hash.h"
 
 enum { ATTEMPTS = 32, STEPS_PER_GOAL = 300 * 1000, MOST_ITEMS = 2000 };
 

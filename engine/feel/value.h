@@ -7,7 +7,7 @@
 #define WG_FEEL_VALUE_H
 
 #include "feel/decimal.h"
-#include "feel/feel.h"
+#include "waggle/feel/feel.h"
 
 enum feel_kind {
     FEEL_NULL,

@@ -2,9 +2,9 @@
 #ifndef WG_JOURNAL_INTERNAL_H
 #define WG_JOURNAL_INTERNAL_H
 
-#include "base/paths.h"
-#include "codec/frame.h"
-#include "seams/log_storage.h"
+#include "waggle/base/paths.h"
+#include "waggle/codec/frame.h"
+#include "waggle/seams/log_storage.h"
 
 /* One segment file. Everything behind `used` reads zero, unless cut_pending. */
 struct wg_segment {

@@ -8,11 +8,11 @@
  *
  * Beyond recovery it looks into the entries: records must decode, stand in the order of positions
  * that their entry promises, and hold one well-formed MessagePack map each. */
-#include "journal/journal_verify.h"
+#include "waggle/journal/journal_verify.h"
 
-#include "base/crc32c.h"
-#include "codec/batch.h"
-#include "codec/msgpack.h"
+#include "waggle/base/crc32c.h"
+#include "waggle/codec/batch.h"
+#include "waggle/codec/msgpack.h"
 
 enum {
     HEADER_AT = 1,         /* of the frame's metadata: template 1, schema 7 */

@@ -20,10 +20,10 @@
  * The file is one write of 256 bytes at offset 0, so it lies within one 512-byte sector, which a
  * disk writes wholly or not at all: after a power loss it is the old or the new one, never a
  * mixture, and needs no second copy. Every write is synced before it counts. */
-#include "seams/meta_store.h"
+#include "waggle/seams/meta_store.h"
 
-#include "base/crc32c.h"
-#include "base/paths.h"
+#include "waggle/base/crc32c.h"
+#include "waggle/base/paths.h"
 
 #define META_BYTES 256u
 #define META_CRC_AT (META_BYTES - 4u)

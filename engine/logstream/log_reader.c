@@ -5,8 +5,8 @@
  * reported as GAP instead of being read over. */
 #include "seams/log_reader.h"
 
-#include "base/assert.h"
-#include "codec/batch.h"
+#include "waggle/base/assert.h"
+#include "waggle/codec/batch.h"
 
 #include <string.h>
 

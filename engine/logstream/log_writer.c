@@ -2,10 +2,10 @@
  * appends as one entry. One writer per leadership; it is the only one that gives out positions, so
  * they have no holes: a batch is either handed to raft whole or takes no position at all. If raft
  * cannot append it, the leader steps down and the writer goes with it. */
-#include "seams/log_writer.h"
+#include "waggle/seams/log_writer.h"
 
-#include "base/assert.h"
-#include "codec/batch.h"
+#include "waggle/base/assert.h"
+#include "waggle/codec/batch.h"
 #include "waggle/node.h"
 
 #define ENTRY_BYTES 12u   /* per record, as the caller of canWriteEvents counts (protocol 2.1) */

@@ -13,7 +13,7 @@
  * leadership; a refused request changes nothing; requests are processed in the order of positions. */
 #include "seams/request_limiter.h"
 
-#include "base/assert.h"
+#include "waggle/base/assert.h"
 
 #include <string.h>
 

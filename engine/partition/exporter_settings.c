@@ -25,11 +25,11 @@
  *  3. Nothing is written or sent before the first request: who never asks pays nothing. */
 #include "partition/exporter_settings.h"
 
-#include "base/assert.h"
-#include "base/bytes.h"
-#include "base/crc32c.h"
-#include "base/hash.h"
-#include "base/paths.h"
+#include "waggle/base/assert.h"
+#include "waggle/base/bytes.h"
+#include "waggle/base/crc32c.h"
+#include "waggle/base/hash.h"
+#include "waggle/base/paths.h"
 
 #define DIR "configuration"
 #define FILE_NAME "configuration/exporters"

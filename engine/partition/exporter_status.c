@@ -3,8 +3,8 @@
 #include "waggle/inspect.h"
 #include "waggle/management.h"
 
-#include "base/bytes.h"
 #include "partition/exporter_settings.h"
+#include "waggle/base/bytes.h"
 
 uint32_t wg_admin_http_status(enum wg_admin_kind kind, wg_status status) {
     bool changes = kind == WG_ADMIN_ENABLE_EXPORTER || kind == WG_ADMIN_DISABLE_EXPORTER;

@@ -1,7 +1,7 @@
 /* JSON text into a room that may be too small. */
 #include "waggle/management.h"
 
-#include "base/paths.h"
+#include "waggle/base/paths.h"
 
 #include <string.h>
 

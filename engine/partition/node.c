@@ -5,8 +5,8 @@
 #include "partition/partition.h"
 #include "partition/topology.h"
 
-#include "base/assert.h"
-#include "seams/restore_marker.h"
+#include "waggle/base/assert.h"
+#include "waggle/seams/restore_marker.h"
 
 #include <string.h>
 

@@ -6,7 +6,7 @@
  * is dropped, a request is answered with an error. */
 #include "partition/partition_internal.h"
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 
 static void make_dir(char *out, wg_partition_id id) {
     char digits[12];

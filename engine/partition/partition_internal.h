@@ -3,12 +3,12 @@
 #define WG_PARTITION_INTERNAL_H
 
 #include "backup/service.h"
-#include "base/assert.h"
 #include "exporting/director.h"
 #include "partition/partition.h"
 #include "raft/raft.h"
 #include "snapshot/snapshot_director.h"
 #include "stream/processor.h"
+#include "waggle/base/assert.h"
 
 #define WG_PARTITION_DIR_MAX 32
 

@@ -8,7 +8,7 @@
  * the new one. */
 #include "partition/pause_files.h"
 
-#include "base/paths.h"
+#include "waggle/base/paths.h"
 
 #define EXPORTER_FILE "/.exporterPaused"
 #define PROCESSOR_FILE "/.processorPaused"

@@ -3,7 +3,7 @@
  * runs in a broker that knows of no cluster. */
 #include "partition/topology.h"
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 /* From ELEMENT_ACTIVATING to ELEMENT_ACTIVATED in a general process (step 6): input mappings, then
  * what the kind of element does. Always: whatever may end in trouble comes before anything is
  * created or subscribed to, so that all of it can be done again when the incident is resolved. */
-#include "base/hash.h"
 #include "processing/element.h"
+#include "waggle/base/hash.h"
 
 static wg_status create_job(struct wg_step *step, const struct wg_element *task) {
     struct wg_site site = wg_element_site(task);

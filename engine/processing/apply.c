@@ -2,14 +2,14 @@
  * leader and again when any replica replays it. An applier reads nothing but the event and the
  * state, so both give the same rows. An event without applier stops the replica (bug P04: passing
  * over it loses state silently). */
-#include "codec/msgpack.h"
 #include "processing/command_distribution.h"
 #include "processing/deletion.h"
-#include "processing/message.h"
 #include "processing/element.h"
-#include "processing/timer.h"
 #include "processing/listener.h"
+#include "processing/message.h"
 #include "processing/start_event.h"
+#include "processing/timer.h"
+#include "waggle/codec/msgpack.h"
 
 #include <string.h>
 

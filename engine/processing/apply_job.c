@@ -1,8 +1,8 @@
 /* Job events change the state (step 6). A job is activatable, activated until its deadline, failed
  * and waiting for its incident, or failed and waiting for the end of its back-off; rows.c keeps the
  * indexes in step. */
-#include "codec/msgpack.h"
 #include "processing/step.h"
+#include "waggle/codec/msgpack.h"
 
 #include <string.h>
 

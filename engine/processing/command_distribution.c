@@ -8,7 +8,7 @@
  * DISTRIBUTION_PENDING  key, partition  empty */
 #include "processing/command_distribution.h"
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 static struct wg_bytes pending_key(uint8_t *out, wg_key key, wg_partition_id partition) {
     wg_state_key_u64(out, (uint64_t)key);

@@ -3,11 +3,11 @@
  * that equals the latest version's is a duplicate: the deployment is answered, no process is
  * created. Partition 1 hands the deployment on to all others, if the cluster is told to; they take its
  * keys and versions as they are, in whatever order deployments come. */
-#include "base/hash.h"
-#include "codec/msgpack.h"
 #include "processing/command_distribution.h"
-#include "processing/step.h"
 #include "processing/start_event.h"
+#include "processing/step.h"
+#include "waggle/base/hash.h"
+#include "waggle/codec/msgpack.h"
 
 #define META_BYTES 320u
 #define DEPLOYMENT_PARTITION 1u

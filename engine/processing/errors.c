@@ -1,7 +1,7 @@
 /* When handling a command fails unexpectedly (engine 4.4): a rejection, and for a command of a
  * process instance an ERROR event, whose applier bans the instance. */
-#include "base/assert.h"
 #include "processing/errors.h"
+#include "waggle/base/assert.h"
 
 /* As Zeebe's intents say: the engine's own commands for instances ban, those of clients and time-outs
  * do not. */

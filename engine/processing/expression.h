@@ -2,9 +2,9 @@
 #ifndef WG_PROCESSING_EXPRESSION_H
 #define WG_PROCESSING_EXPRESSION_H
 
-#include "codec/msgpack.h"
-#include "feel/feel.h"
 #include "processing/step.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/feel/feel.h"
 #include "waggle/intents.h"
 
 #define WG_EXTRACT_VALUE_ERROR "EXTRACT_VALUE_ERROR"

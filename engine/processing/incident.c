@@ -2,8 +2,8 @@
  * INCIDENT RESOLVE -> { E INCIDENT RESOLVED }, and the job is activatable again, or the element goes on
  * from where it stopped, in the same batch. A rejection tells the client NOT_FOUND even when the log
  * says INVALID_STATE, as Zeebe does. */
-#include "codec/msgpack.h"
 #include "processing/element.h"
+#include "waggle/codec/msgpack.h"
 
 #include <string.h>
 

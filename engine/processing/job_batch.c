@@ -1,7 +1,7 @@
 /* JOB_BATCH ACTIVATE (step 6): { E JOB_BATCH ACTIVATED } with the jobs, lowest keys first, and the
  * variables they see. A batch that would not fit into one log batch is cut and says `truncated`. */
-#include "codec/msgpack.h"
 #include "processing/step.h"
+#include "waggle/codec/msgpack.h"
 
 #define JOBS_MAX 256u
 /* Room in the log batch for the record around the jobs. */

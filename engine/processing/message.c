@@ -5,8 +5,8 @@
  * a message at a time. */
 #include "processing/message.h"
 
-#include "codec/msgpack.h"
 #include "processing/start_event.h"
+#include "waggle/codec/msgpack.h"
 
 #define FRAMING_BYTES 32u  /* that the log counts for each record */
 #define EXPIRED_BYTES 512u /* metadata and value of an EXPIRED event, and the batch's own */

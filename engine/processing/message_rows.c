@@ -2,8 +2,8 @@
  * functions of it and are changed nowhere else. */
 #include "processing/message_rows.h"
 
-#include "base/bytes.h"
-#include "base/hash.h"
+#include "waggle/base/bytes.h"
+#include "waggle/base/hash.h"
 
 #include <string.h>
 

@@ -8,9 +8,9 @@
  * nil, behind ELEMENT_ACTIVATED(body); the result's variable is nil in each instance at first, and what
  * it is between ELEMENT_COMPLETING and ELEMENT_COMPLETED replaces the instance's item in the collection;
  * that goes to the scope around the body in between the same events of the body. */
-#include "codec/msgpack.h"
 #include "processing/element.h"
 #include "processing/input_collection.h"
+#include "waggle/codec/msgpack.h"
 
 #define LOOP_COUNTER "loopCounter"
 /* Room that is left for the batch's next command and what else its end needs. */

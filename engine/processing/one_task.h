@@ -2,7 +2,7 @@
 #ifndef WG_PROCESSING_ONE_TASK_H
 #define WG_PROCESSING_ONE_TASK_H
 
-#include "codec/process_model.h"
+#include "waggle/codec/process_model.h"
 
 #define WG_ONE_TASK_ID "one-task"
 #define WG_ONE_TASK_RESOURCE "one-task.bpmn"

@@ -1,8 +1,8 @@
 /* What time does to messages, and what is asked for again because no answer came (step 6). Changes no
  * state. */
-#include "codec/msgpack.h"
 #include "processing/command_distribution.h"
 #include "processing/message.h"
+#include "waggle/codec/msgpack.h"
 
 static bool has_row(const struct wg_state *state, uint8_t family) {
     uint8_t at[WG_STATE_MAX_KEY];

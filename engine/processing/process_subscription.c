@@ -14,7 +14,7 @@
  * quirk repeated-correlate-is-refused.) */
 #include "processing/message.h"
 
-#include "codec/msgpack.h"
+#include "waggle/codec/msgpack.h"
 
 static wg_status to_value(struct wg_step *step, const struct wg_process_subscription_row *row,
                           struct wg_value_process_message_subscription *ret_value) {

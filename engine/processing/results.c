@@ -4,8 +4,8 @@
 
 #include "processing/input_collection.h"
 
-#include "base/assert.h"
-#include "codec/values.h"
+#include "waggle/base/assert.h"
+#include "waggle/codec/values.h"
 
 #include <string.h>
 

@@ -2,8 +2,8 @@
  * are changed nowhere else. */
 #include "processing/rows.h"
 
-#include "base/bytes.h"
 #include "processing/results.h"
+#include "waggle/base/bytes.h"
 
 #include <string.h>
 

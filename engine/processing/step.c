@@ -3,8 +3,8 @@
  * nowhere else but in the key counter, which replay raises from the keys it sees. */
 #include "processing/step.h"
 
-#include "base/assert.h"
-#include "codec/batch.h"
+#include "waggle/base/assert.h"
+#include "waggle/codec/batch.h"
 
 #include <string.h>
 

@@ -2,10 +2,10 @@
 #ifndef WG_PROCESSING_STEP_H
 #define WG_PROCESSING_STEP_H
 
-#include "codec/values.h"
 #include "processing/models.h"
 #include "processing/results.h"
 #include "processing/rows.h"
+#include "waggle/codec/values.h"
 
 struct wg_step {
     struct wg_env *env;

@@ -1,7 +1,7 @@
 /* Variables of a scope (step 6): documents become VARIABLE events, and variables become documents
  * for jobs. A variable whose value does not change makes no event. */
-#include "codec/msgpack.h"
 #include "processing/step.h"
+#include "waggle/codec/msgpack.h"
 
 static bool find(const struct wg_state *state, wg_key scope, struct wg_bytes name, wg_key *ret_key,
                  struct wg_bytes *ret_value) {

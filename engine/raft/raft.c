@@ -11,7 +11,7 @@
  *   any --CLOSE, storage failed--> INACTIVE */
 #include "raft/raft_internal.h"
 
-#include "seams/log_writer.h"
+#include "waggle/seams/log_writer.h"
 
 #include <string.h>
 

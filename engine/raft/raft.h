@@ -4,10 +4,10 @@
 #ifndef WG_RAFT_RAFT_H
 #define WG_RAFT_RAFT_H
 
-#include "seams/log_storage.h"
-#include "seams/meta_store.h"
 #include "seams/snapshot_store.h"
 #include "waggle/node.h"
+#include "waggle/seams/log_storage.h"
+#include "waggle/seams/meta_store.h"
 
 struct wg_raft;
 

@@ -2,10 +2,10 @@
 #ifndef WG_RAFT_RAFT_INTERNAL_H
 #define WG_RAFT_RAFT_INTERNAL_H
 
-#include "base/assert.h"
 #include "raft/raft.h"
 #include "raft/raft_message.h"
 #include "raft/raft_progress.h"
+#include "waggle/base/assert.h"
 
 #define RAFT_DIR_BYTES 96
 

@@ -5,7 +5,7 @@
  * means that the sequencer and the log have parted, and the leader steps down. */
 #include "raft/raft_internal.h"
 
-#include "seams/log_writer.h"
+#include "waggle/seams/log_writer.h"
 
 #define APPEND_RETRIES 5u
 

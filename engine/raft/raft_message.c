@@ -5,7 +5,7 @@
  * checksums rather than bytes. */
 #include "raft/raft_message.h"
 
-#include "base/assert.h"
+#include "waggle/base/assert.h"
 
 #define ENVELOPE_BYTES 64u /* addresses, terms, indexes */
 

@@ -4,9 +4,9 @@
 #ifndef WG_RAFT_RAFT_MESSAGE_H
 #define WG_RAFT_RAFT_MESSAGE_H
 
-#include "seams/log_storage.h"
 #include "seams/snapshot_store.h"
 #include "waggle/node.h"
+#include "waggle/seams/log_storage.h"
 
 struct raft_request_id {
     uint64_t number; /* counts up in one process */

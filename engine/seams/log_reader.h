@@ -4,7 +4,7 @@
 #ifndef WG_SEAMS_LOG_READER_H
 #define WG_SEAMS_LOG_READER_H
 
-#include "seams/log_storage.h"
+#include "waggle/seams/log_storage.h"
 
 struct wg_log_reader {
     struct wg_log *log;

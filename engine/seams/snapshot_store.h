@@ -3,8 +3,8 @@
 #ifndef WG_SEAMS_SNAPSHOT_STORE_H
 #define WG_SEAMS_SNAPSHOT_STORE_H
 
-#include "base/paths.h"
 #include "seams/state_store.h"
+#include "waggle/base/paths.h"
 
 /* Order: index, then processed, then exported (the term is not compared). */
 struct wg_snapshot_id {

@@ -2,8 +2,8 @@
  */
 #include "snapshot/snapshot_internal.h"
 
-#include "codec/json_reader.h"
 #include "seams/exporter_rows.h"
+#include "waggle/codec/json_reader.h"
 
 static void sort_in(struct wg_snapshot_id *ids, uint32_t count, const struct wg_snapshot_id *id) {
     while (count > 0 && wg_snapshot_id_compare(&ids[count - 1], id) < 0) {

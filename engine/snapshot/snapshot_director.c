@@ -13,7 +13,7 @@
  * - One run at a time; a tick during one is skipped. */
 #include "snapshot/snapshot_director.h"
 
-#include "base/assert.h"
+#include "waggle/base/assert.h"
 
 #define TIMER_PERIOD 0u
 

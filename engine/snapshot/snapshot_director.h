@@ -4,10 +4,10 @@
 #define WG_SNAPSHOT_SNAPSHOT_DIRECTOR_H
 
 #include "seams/exporter_rows.h"
-#include "seams/log_storage.h"
 #include "seams/snapshot_store.h"
 #include "seams/stream_positions.h"
 #include "waggle/node.h"
+#include "waggle/seams/log_storage.h"
 
 struct wg_snapshot_director;
 

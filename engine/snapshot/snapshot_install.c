@@ -9,7 +9,7 @@
  * can go on or begin again (S18). */
 #include "snapshot/snapshot_internal.h"
 
-#include "base/crc32c.h"
+#include "waggle/base/crc32c.h"
 
 /* --- sending ---------------------------------------------------------------------------------- */
 

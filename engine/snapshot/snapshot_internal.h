@@ -3,8 +3,8 @@
 #ifndef WG_SNAPSHOT_INTERNAL_H
 #define WG_SNAPSHOT_INTERNAL_H
 
-#include "base/paths.h"
 #include "seams/snapshot_store.h"
+#include "waggle/base/paths.h"
 
 #define SNAPSHOT_MAX_FILES 8u
 #define SNAPSHOT_NAME_BYTES 48u /* with NUL; as in wg_snapshot_chunk.file */

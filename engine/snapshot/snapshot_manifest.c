@@ -11,7 +11,7 @@
  * a valid snapshot (S23). */
 #include "snapshot/snapshot_internal.h"
 
-#include "base/crc32c.h"
+#include "waggle/base/crc32c.h"
 
 #define HEAD "; CRC32C of the files of a snapshot\n; combinedValue = "
 #define GAP "   "

@@ -4,7 +4,7 @@
 #include "seams/exporter_rows.h"
 
 #include "state/store.h"
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 
 #include <string.h>
 

@@ -2,10 +2,10 @@
  * gives back is still in the cache when another one asks next. */
 #include "state/tree.h"
 
-#include "base/assert.h"
-#include "base/bytes.h"
-#include "base/hash.h"
 #include "seams/state_store.h"
+#include "waggle/base/assert.h"
+#include "waggle/base/bytes.h"
+#include "waggle/base/hash.h"
 
 #include <string.h>
 

@@ -4,8 +4,8 @@
  * one that processed. Always: rows, bytes and hash describe exactly the rows in the trees. */
 #include "state/store.h"
 
-#include "base/assert.h"
-#include "base/bytes.h"
+#include "waggle/base/assert.h"
+#include "waggle/base/bytes.h"
 
 #include <string.h>
 

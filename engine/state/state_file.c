@@ -16,9 +16,9 @@
  * A reader accepts nothing else: wrong order, a repeated key, left-over bytes are CORRUPT. */
 #include "state/store.h"
 
-#include "base/assert.h"
-#include "base/bytes.h"
-#include "base/crc32c.h"
+#include "waggle/base/assert.h"
+#include "waggle/base/bytes.h"
+#include "waggle/base/crc32c.h"
 
 #define MAGIC 0x54534757u
 #define VERSION 1u

@@ -4,8 +4,8 @@
  * always, because most keys are one or two 8-byte numbers; ties look at the row itself. */
 #include "state/tree.h"
 
-#include "base/assert.h"
-#include "base/bytes.h"
+#include "waggle/base/assert.h"
+#include "waggle/base/bytes.h"
 
 #include <string.h>
 

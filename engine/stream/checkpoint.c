@@ -8,8 +8,8 @@
  * (peer.c). */
 #include "stream/internal.h"
 
-#include "codec/values.h"
 #include "processing/checkpoint.h"
+#include "waggle/codec/values.h"
 
 #define VALUE_BYTES 64u
 

@@ -4,7 +4,7 @@
  * often, lives with this processor and is never kept across roles; every look arms the next one. */
 #include "stream/internal.h"
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
  * what is on its way is forgotten with this processor, never kept across roles. */
 #include "stream/internal.h"
 
-#include "codec/batch.h"
+#include "waggle/codec/batch.h"
 
 #define COMMANDS_PER_CHECK 100u
 #define POLL_MS 1000

@@ -5,9 +5,9 @@
  * peers: the command goes to the log as it is. */
 #include "stream/peer.h"
 
-#include "base/bytes.h"
-#include "base/hash.h"
 #include "stream/internal.h"
+#include "waggle/base/bytes.h"
+#include "waggle/base/hash.h"
 
 #define ENVELOPE_BYTES 32u
 

@@ -6,7 +6,7 @@
  * produced nothing does not count as processed. */
 #include "stream/internal.h"
 
-#include "base/assert.h"
+#include "waggle/base/assert.h"
 
 #define RETRY_DELAY (250 * WG_MS)
 

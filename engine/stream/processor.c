@@ -12,7 +12,7 @@
  * is unset while a leader replays. */
 #include "stream/internal.h"
 
-#include "base/assert.h"
+#include "waggle/base/assert.h"
 
 #include <string.h>
 

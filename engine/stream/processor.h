@@ -4,12 +4,12 @@
 #define WG_STREAM_PROCESSOR_H
 
 #include "seams/log_reader.h"
-#include "seams/log_writer.h"
 #include "seams/state_store.h"
 #include "seams/stream_positions.h"
 #include "seams/topology.h"
 #include "waggle/management.h"
 #include "waggle/node.h"
+#include "waggle/seams/log_writer.h"
 
 enum wg_processor_mode { WG_PROCESSOR_REPLAY, WG_PROCESSOR_PROCESSING };
 

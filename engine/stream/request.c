@@ -5,8 +5,8 @@
  * here, none yet for one that is written. */
 #include "stream/internal.h"
 
-#include "codec/batch.h"
-#include "codec/values.h"
+#include "waggle/codec/batch.h"
+#include "waggle/codec/values.h"
 
 /* Room for the records that would reject the command. */
 #define REJECTION_BYTES 2048u

@@ -1,9 +1,9 @@
 /* What is hidden is found out by trying: the JSON is imported, and what came back is compared. */
 #include "reports/import/import_exact.h"
 
-#include "codec/json.h"
-#include "codec/metadata.h"
 #include "reports/import/import_record.h"
+#include "waggle/codec/json.h"
+#include "waggle/codec/metadata.h"
 
 /* The record that an importer makes of the JSON; one with everything unset if it cannot. */
 static struct wg_imported through_import(const struct wg_text *text, size_t start) {

@@ -3,7 +3,7 @@
 #ifndef WG_REPORTS_IMPORT_EXACT_H
 #define WG_REPORTS_IMPORT_EXACT_H
 
-#include "codec/record_json.h"
+#include "waggle/codec/record_json.h"
 
 /* Appends the object of wg_record_json. Where importing it would not give the same record, an
  * object `wire` at its end holds those fields that differ: numbers of enums, `requestId`,

@@ -4,7 +4,7 @@
 
 #include "reports/import/import_value.h"
 
-#include "codec/msgpack.h"
+#include "waggle/codec/msgpack.h"
 
 #include <stdio.h>
 #include <stdlib.h>

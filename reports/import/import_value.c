@@ -6,8 +6,8 @@
  * JSON; the first error sticks. */
 #include "reports/import/import_value.h"
 
-#include "codec/msgpack.h"
-#include "codec/value_tables.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/value_tables.h"
 
 #include <stdio.h>
 

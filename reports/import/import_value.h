@@ -2,7 +2,7 @@
 #ifndef WG_REPORTS_IMPORT_VALUE_H
 #define WG_REPORTS_IMPORT_VALUE_H
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 #include "waggle/record.h"
 
 #include <jansson.h>

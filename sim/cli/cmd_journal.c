@@ -1,15 +1,15 @@
 /* `waggle journal dump|verify|import`: real segment files. dump and verify change nothing; import
  * writes a new journal from a zdb dump of any size, entry by entry. */
-#include "base/bytes.h"
-#include "codec/batch.h"
-#include "codec/frame.h"
 #include "reports/import/import_zdb.h"
-#include "seams/log_storage.h"
 #include "sim/cli/cli.h"
 #include "sim/os/host_env.h"
 #include "sim/tools/formats/journal_print.h"
 #include "sim/tools/formats/journal_writer.h"
 #include "sim/tools/formats/json_stream.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/batch.h"
+#include "waggle/codec/frame.h"
+#include "waggle/seams/log_storage.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

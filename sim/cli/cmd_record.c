@@ -1,10 +1,6 @@
 /* `waggle record decode|encode`: records between Zeebe's bytes and the JSON of its exporters. Bytes
  * are log entries back to back (one, or a batch) or whole journal frames, told apart by their
  * headers. */
-#include "codec/batch.h"
-#include "codec/frame.h"
-#include "codec/record_json.h"
-#include "codec/values.h"
 #include "reports/import/import_exact.h"
 #include "reports/import/import_record.h"
 #include "sim/cli/cli.h"
@@ -12,6 +8,10 @@
 #include "sim/tools/formats/bytes_io.h"
 #include "sim/tools/formats/json_stream.h"
 #include "sim/tools/formats/record_raft.h"
+#include "waggle/codec/batch.h"
+#include "waggle/codec/frame.h"
+#include "waggle/codec/record_json.h"
+#include "waggle/codec/values.h"
 
 #include <stdlib.h>
 #include <string.h>

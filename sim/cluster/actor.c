@@ -5,12 +5,12 @@
  * everything that waits belongs to the present incarnation of the broker. */
 #include "sim/cluster/cluster.h"
 
-#include "seams/log_writer.h"
 #include "sim/cluster/client_view.h"
 #include "sim/cluster/second_process.h"
 #include "sim/cluster/store_line.h"
 #include "sim/cluster/transport.h"
 #include "sim/observers/situations.h"
+#include "waggle/seams/log_writer.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 
 #include "sim/cluster/cluster.h"
 
-#include "codec/values.h"
+#include "waggle/codec/values.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* See general_processes.h. */
 #include "sim/cluster/general_processes.h"
 
-#include "codec/process_model.h"
 #include "sim/judges/elements.h"
+#include "waggle/codec/process_model.h"
 
 #include <stdlib.h>
 

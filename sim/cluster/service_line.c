@@ -5,11 +5,11 @@
  * replays a tape opens no connection. */
 #include "sim/cluster/service_line.h"
 
-#include "base/hash.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/run_folder.h"
 #include "sim/exporter_host/plugin_tape.h"
 #include "sim/real_sink/real_sink.h"
+#include "waggle/base/hash.h"
 
 #include <stdlib.h>
 #include <string.h>

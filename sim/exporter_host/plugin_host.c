@@ -10,9 +10,9 @@
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/plugin_metrics.h"
 
-#include "base/hash.h"
 #include "sim/exporter_host/plugin_http.h"
 #include "sim/secrets/secrets.h"
+#include "waggle/base/hash.h"
 
 #include <stdarg.h>
 #include <stdio.h>

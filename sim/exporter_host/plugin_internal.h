@@ -2,12 +2,12 @@
 #ifndef SIM_WORLD_PLUGIN_INTERNAL_H
 #define SIM_WORLD_PLUGIN_INTERNAL_H
 
-#include "codec/record_json.h"
 #include "sim/exporter_host/plugin_door.h"
 #include "sim/exporter_host/plugin_file.h"
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/exporter_host/plugin_process.h"
 #include "sim/exporter_host/plugin_wait.h"
+#include "waggle/codec/record_json.h"
 
 #define SIM_SPARE_STACKS 16
 

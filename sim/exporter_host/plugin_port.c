@@ -13,8 +13,8 @@
  *     real clock or the output folder. */
 #include "sim/exporter_host/plugin_internal.h"
 
-#include "base/hash.h"
 #include "sim/exporter_host/plugin_http.h"
+#include "waggle/base/hash.h"
 
 #include <errno.h>
 #include <stdio.h>

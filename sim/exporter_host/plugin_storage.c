@@ -1,8 +1,8 @@
 /* What exporters with storage of their own have stored, as facts: after each death of their
  * process, and at the end of the run. A replayed run takes it from its tape. */
-#include "base/hash.h"
 #include "sim/exporter_host/plugin_contents.h"
 #include "sim/exporter_host/plugin_internal.h"
+#include "waggle/base/hash.h"
 
 #include <stdio.h>
 #include <stdlib.h>

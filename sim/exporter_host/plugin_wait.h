@@ -5,7 +5,7 @@
 #ifndef SIM_WORLD_PLUGIN_WAIT_H
 #define SIM_WORLD_PLUGIN_WAIT_H
 
-#include "codec/record_json.h"
+#include "waggle/codec/record_json.h"
 #include "waggle/exporter.h"
 #include "waggle/node.h"
 

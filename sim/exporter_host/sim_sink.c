@@ -7,7 +7,7 @@
  *  2. A failed put or flush leaves no fact and loses nothing that was pending. */
 #include "sim/exporter_host/sim_sink.h"
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #include <stdlib.h>
 

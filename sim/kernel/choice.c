@@ -13,7 +13,7 @@
  * A choice among one is no choice: it returns 0, takes nothing from the stream, is not recorded. */
 #include "sim/kernel/choice.h"
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #include <inttypes.h>
 #include <stdio.h>

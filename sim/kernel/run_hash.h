@@ -4,7 +4,7 @@
 #ifndef SIM_KERNEL_RUN_HASH_H
 #define SIM_KERNEL_RUN_HASH_H
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #define SIM_RUN_HASH_WORDS 8
 

@@ -2,10 +2,10 @@
  * A record names only what differs from the defaults, so a finding is short. */
 #include "sim/kit/hostile.h"
 
-#include "codec/value_tables.h"
 #include "reports/import/import_value.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/stand_ins.h"
+#include "waggle/codec/value_tables.h"
 
 #include <stdlib.h>
 

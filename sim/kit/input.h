@@ -3,7 +3,7 @@
 #ifndef SIM_KIT_INPUT_H
 #define SIM_KIT_INPUT_H
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #define KIT_INPUT_MAX 2048u
 #define KIT_COUNT(array) ((uint32_t)(sizeof(array) / sizeof((array)[0])))

@@ -1,7 +1,7 @@
 /* Plain arrays by number; names are made at the end. */
 #include "sim/observers/coverage.h"
 
-#include "codec/values.h"
+#include "waggle/codec/values.h"
 
 #include <stdio.h>
 #include <stdlib.h>

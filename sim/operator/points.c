@@ -6,8 +6,8 @@
  * their IDs stay used. */
 #include "sim/operator/parts.h"
 
-#include "codec/backup_manifest.h"
 #include "sim/world/sim_store.h"
+#include "waggle/codec/backup_manifest.h"
 
 #include <stdlib.h>
 #include <string.h>

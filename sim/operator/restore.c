@@ -7,7 +7,7 @@
  *
  * Always: a process does one job at a time; what it asks the store for leaves, and what it has
  * synced is durable, when the job ends. */
-#include "backup/restore.h"
+#include "waggle/backup/restore.h"
 
 #include "sim/cluster/client_view.h"
 #include "sim/cluster/store_line.h"

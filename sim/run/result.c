@@ -2,7 +2,6 @@
  * scenario's expectations. */
 #include "sim/run/result.h"
 
-#include "codec/values.h"
 #include "sim/exporter_host/plugin_metrics.h"
 #include "sim/exporter_host/refusals.h"
 #include "sim/faults/active.h"
@@ -14,6 +13,7 @@
 #include "sim/spec/verdict_rules.h"
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
+#include "waggle/codec/values.h"
 
 #include <stdarg.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* `answers:` of a BPMN process: what clients, workers, users and decisions say. */
-#include "feel/feel.h"
 #include "sim/scenario/bpmn_loading.h"
+#include "waggle/feel/feel.h"
 
 #include <stdlib.h>
 

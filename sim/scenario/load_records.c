@@ -3,9 +3,9 @@
 #include "sim/scenario/loader.h"
 #include "sim/spec/stand_in.h"
 
-#include "codec/value_tables.h"
 #include "reports/import/import_record.h"
 #include "reports/import/import_value.h"
+#include "waggle/codec/value_tables.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

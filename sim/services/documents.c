@@ -1,8 +1,8 @@
 /* Finds the documents in a request (documents.h). */
 #include "sim/services/documents.h"
 
-#include "base/hash.h"
-#include "codec/json_reader.h"
+#include "waggle/base/hash.h"
+#include "waggle/codec/json_reader.h"
 
 #include <string.h>
 

@@ -1,9 +1,9 @@
 /* The receiver of a webhook. It knows from the engine which incidents were raised, and so which
  * alerts never came and how late the others did. An alert that has come has rung: no restart takes
  * it back. With `silence` it reports when no heartbeat has come for that long. */
-#include "codec/values.h"
 #include "sim/judges/lookup.h"
 #include "sim/services/record_list.h"
+#include "waggle/codec/values.h"
 
 #include <stdlib.h>
 #include <string.h>

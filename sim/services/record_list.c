@@ -2,7 +2,7 @@
  */
 #include "sim/services/record_list.h"
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #include <stdlib.h>
 #include <string.h>

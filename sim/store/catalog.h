@@ -8,8 +8,8 @@
 #ifndef SIM_STORE_CATALOG_H
 #define SIM_STORE_CATALOG_H
 
-#include "backup/backup_task.h"
 #include "sim/store/survey.h"
+#include "waggle/backup/backup_task.h"
 
 struct store_catalog {
     struct store *store;

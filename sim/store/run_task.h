@@ -2,8 +2,8 @@
 #ifndef SIM_STORE_RUN_TASK_H
 #define SIM_STORE_RUN_TASK_H
 
-#include "backup/backup_task.h"
 #include "sim/store/store.h"
+#include "waggle/backup/backup_task.h"
 
 /* Until it is done. The env is the one that the task was made with. */
 wg_status store_run_task(struct store *store, struct wg_env *env, struct wg_backup_task *task,

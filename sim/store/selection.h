@@ -2,9 +2,9 @@
 #ifndef SIM_STORE_SELECTION_H
 #define SIM_STORE_SELECTION_H
 
-#include "backup/restore.h"
 #include "sim/store/catalog.h"
 #include "sim/store/placement.h"
+#include "waggle/backup/restore.h"
 
 /* The folder in a data directory that holds `partitions/`. The segments are named after it. */
 #define STORE_ROOT_UP_TO_8_9 "raft-partition"

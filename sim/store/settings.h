@@ -2,9 +2,9 @@
 #ifndef SIM_STORE_SETTINGS_H
 #define SIM_STORE_SETTINGS_H
 
-#include "backup/backup_task.h"
 #include "sim/store/setting.h"
 #include "sim/store/store.h"
+#include "waggle/backup/backup_task.h"
 
 /* Session tokens have no fixed size; this is the most that Linux passes in one variable. */
 enum { STORE_SETTING_BYTES = 128 << 10 };

@@ -2,7 +2,7 @@
 #ifndef SIM_STORE_UNPACK_H
 #define SIM_STORE_UNPACK_H
 
-#include "backup/backup_task.h"
+#include "waggle/backup/backup_task.h"
 
 extern const struct wg_unpack_ops store_unpack;
 

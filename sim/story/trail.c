@@ -2,10 +2,10 @@
  * the record itself is told of exporters, not their positions. */
 #include "sim/story/trail.h"
 
-#include "codec/values.h"
 #include "sim/cluster/cluster.h"
 #include "sim/judges/gauges.h"
 #include "sim/story/sentences.h"
+#include "waggle/codec/values.h"
 
 #include <inttypes.h>
 

@@ -1,7 +1,7 @@
 /* Reads bodies off the steps of a process, or off its compact form if it came compiled. */
 #include "sim/workload/bodies.h"
 
-#include "codec/process_model.h"
+#include "waggle/codec/process_model.h"
 
 #include <stdio.h>
 #include <stdlib.h>

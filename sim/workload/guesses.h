@@ -2,9 +2,9 @@
 #ifndef SIM_WORKLOAD_GUESSES_H
 #define SIM_WORKLOAD_GUESSES_H
 
-#include "codec/process_model.h"
-#include "feel/feel.h"
 #include "sim/kernel/choice.h"
+#include "waggle/codec/process_model.h"
+#include "waggle/feel/feel.h"
 
 struct workload_guess {
     const struct wg_model *models; /* that may be called */

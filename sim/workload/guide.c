@@ -2,7 +2,7 @@
  * has replied, or its thing is gone. */
 #include "sim/workload/guide.h"
 
-#include "feel/feel.h"
+#include "waggle/feel/feel.h"
 
 #include <inttypes.h>
 #include <stdio.h>

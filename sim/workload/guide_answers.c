@@ -1,7 +1,7 @@
 /* The variables of an answer: those that the scenario gives, and those that are made up. */
-#include "codec/msgpack.h"
 #include "sim/workload/guesses.h"
 #include "sim/workload/guide.h"
+#include "waggle/codec/msgpack.h"
 
 #include <stdlib.h>
 

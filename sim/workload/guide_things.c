@@ -1,7 +1,7 @@
 /* What is open in instances of general processes, and in those that they call, by the committed
  * log. */
-#include "codec/msgpack.h"
 #include "sim/workload/guide.h"
+#include "waggle/codec/msgpack.h"
 
 #include <stdlib.h>
 

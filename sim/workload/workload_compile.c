@@ -5,7 +5,7 @@
  * exclusive gateway `ID:join`, where its own way and theirs meet; a way beside it has its own end. */
 #include "sim/workload/workload_internal.h"
 
-#include "codec/process_model.h"
+#include "waggle/codec/process_model.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,8 +3,8 @@
  * a job slot: sent until it is answered. A refusal ends it: what was to be done is done, or gone. */
 #include "sim/workload/guide.h"
 
-#include "codec/msgpack.h"
-#include "codec/values.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/values.h"
 
 #define TASKS_EVERY (500 * WG_MS)
 #define TASKS_AT_ONCE 64u

@@ -2,9 +2,9 @@
 #ifndef SIM_WORKLOAD_WORKLOAD_INTERNAL_H
 #define SIM_WORKLOAD_WORKLOAD_INTERNAL_H
 
-#include "base/bytes.h"
-#include "codec/process_model.h"
 #include "sim/workload/workload.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/process_model.h"
 
 #define FIRST_SLOTS 4096u /* of each table, which doubles when they are all used */
 #define REQUEST_SLOT_BITS 16u

@@ -9,9 +9,9 @@
  * given out again, or a former leader had promised what the log does not hold. */
 #include "sim/workload/workload_internal.h"
 
-#include "base/bytes.h"
-#include "codec/msgpack.h"
-#include "codec/values.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/values.h"
 
 #define INCIDENT_ASK_EVERY WG_SECOND
 #define INCIDENT_ASK_MOST 120u /* counted only while nothing new comes */

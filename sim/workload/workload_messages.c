@@ -11,8 +11,8 @@
  * and given up then. */
 #include "sim/workload/workload_internal.h"
 
-#include "codec/msgpack.h"
-#include "codec/values.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/values.h"
 
 #include <stdio.h>
 #include <stdlib.h>

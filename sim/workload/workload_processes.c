@@ -2,8 +2,8 @@
  * deciding variables, collections, error codes, waits). */
 #include "sim/workload/workload_internal.h"
 
-#include "codec/msgpack.h"
-#include "codec/process_model.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/process_model.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,9 +2,9 @@
  * holds its slot in the low bits, so an answer finds it without a search. */
 #include "sim/workload/workload_internal.h"
 
-#include "base/bytes.h"
-#include "codec/msgpack.h"
-#include "codec/values.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/values.h"
 
 #include <stdio.h>
 #include <stdlib.h>

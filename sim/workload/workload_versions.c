@@ -1,8 +1,8 @@
 /* New versions of processes, deployed while the workload runs. One after the other for each workload:
  * a deployment is asked for until it is answered. */
-#include "codec/msgpack.h"
-#include "codec/values.h"
 #include "sim/workload/workload_internal.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/values.h"
 
 #define AGAIN (500 * WG_MS)
 #define LONGEST_PAUSE (5 * WG_MINUTE) /* between two attempts to distribute a command */

@@ -6,7 +6,7 @@
  * its old name. After any outcome a file has at most one durable name. */
 #include "sim/world/disk_model.h"
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #include <string.h>
 

@@ -7,12 +7,12 @@
 
 #include <cmocka.h>
 
-#include "codec/values.h"
 #include "sim/exporter_host/stand_ins.h"
 #include "sim/kit/hostile.h"
 #include "sim/kit/situations.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/spec/stand_in.h"
+#include "waggle/codec/values.h"
 
 #include <stdlib.h>
 

@@ -1,9 +1,9 @@
 /* See store_checks.h. */
-#include "backup/backup_task.h"
 #include "sim/store/run_task.h"
 #include "tests/lib/mem_disk.h"
 #include "tests/lib/store_checks.h"
 #include "tests/lib/test_env.h"
+#include "waggle/backup/backup_task.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,8 +3,8 @@
 #ifndef TESTS_LIB_STORE_CHECKS_H
 #define TESTS_LIB_STORE_CHECKS_H
 
-#include "codec/backup_manifest.h"
 #include "sim/store/store.h"
+#include "waggle/codec/backup_manifest.h"
 
 enum store_checks {
     STORE_KEEPS_CONDITIONS = 1u << 0, /* if_absent and if_version */

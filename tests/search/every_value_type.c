@@ -1,12 +1,12 @@
 /* Exports a record of every value type, with all properties that the codec knows and an item in
  * each list, and fails unless the strict mappings take them. With an argument it prints the
  * requests, so that they can be sent to a real OpenSearch. */
-#include "codec/msgpack.h"
-#include "codec/record_json.h"
-#include "codec/value_tables.h"
 #include "exporters/elasticsearch/elasticsearch.h"
 #include "tests/lib/test_env.h"
 #include "tests/search/small_world.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/record_json.h"
+#include "waggle/codec/value_tables.h"
 
 #include <stdio.h>
 

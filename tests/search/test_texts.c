@@ -1,7 +1,7 @@
 /* JSON read in place and dates, against jansson and the C library on seeded input. */
-#include "base/hash.h"
 #include "exporters/common/dates.h"
 #include "exporters/common/json_scan.h"
+#include "waggle/base/hash.h"
 
 #include <jansson.h>
 #include <time.h>

@@ -240,7 +240,7 @@ def self_test():
         ("engine/raft/x.c", "int f(void) {\n    return rand();\n}\n", "banned call rand"),
         ("engine/raft/x.c", "void *f(void) {\n    return malloc(1);\n}\n", "banned call malloc"),
         ("sim/world/x.c", "long f(void) {\n    return time(0);\n}\n", "banned call time"),
-        ("sim/judges/x.c", '#include "codec/frame.h"\n', "must not include"),
+        ("sim/judges/x.c", '#include "waggle/codec/frame.h"\n', "must not include"),
         ("sim/run/x.c", "void f(void) {\n    dlopen(0, 1);\n}\n", "dlopen belongs"),
         ("sim/run/x.c", "int f(int a) {\n" + "    a++;\n" * 69 + "}\n", "function of 71 lines"),
         ("sim/run/x.c", "x" * 101 + "\n", "line of 101"),

@@ -2,7 +2,7 @@
 #ifndef SIM_SCENARIO_BPMN_H
 #define SIM_SCENARIO_BPMN_H
 
-#include "codec/process_model.h"
+#include "waggle/codec/process_model.h"
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,7 +1,7 @@
 /* Attributes and texts of a BPMN file become properties of elements. What needs no variables is
  * evaluated here, so that it fails with its line rather than in a run. */
-#include "feel/feel.h"
 #include "sim/scenario/bpmn/bpmn_reader.h"
+#include "waggle/feel/feel.h"
 
 #include <ctype.h>
 

@@ -1,7 +1,7 @@
 /* Requests for documents by their ids: `_bulk`, `_doc`, `_create`, `_update`. A bulk is read whole
  * before any of it is done, and then each item succeeds or fails by itself. */
-#include "base/hash.h"
 #include "sim/services/search/engine.h"
+#include "waggle/base/hash.h"
 
 #define ILLEGAL "illegal_argument_exception"
 #define INVALID "action_request_validation_exception"

@@ -1,7 +1,7 @@
 /* Tells the judges which records the search engine holds: those that are a document each, and
  * those that an exporter has worked into the documents of a request. */
-#include "base/hash.h"
 #include "sim/services/search/engine.h"
+#include "waggle/base/hash.h"
 
 /* No run gets so far; what a request names beyond it is told, but never forgotten. */
 #define FARTHEST_POSITION (INT64_C(1) << 27)

@@ -2,7 +2,7 @@
  * which nothing iterates, finds them by id and shard. */
 #include "sim/services/search/index.h"
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #include <stdlib.h>
 

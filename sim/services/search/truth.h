@@ -3,8 +3,8 @@
 #ifndef SIM_SERVICES_SEARCH_TRUTH_H
 #define SIM_SERVICES_SEARCH_TRUTH_H
 
-#include "codec/record_json.h"
 #include "sim/services/search/index.h"
+#include "waggle/codec/record_json.h"
 
 enum truth_family {
     TRUTH_LIST_VIEW,

@@ -1,6 +1,6 @@
 /* One write to one document: its index, the faults that strike it, versions, and the mapping. */
-#include "base/hash.h"
 #include "sim/services/search/engine.h"
+#include "waggle/base/hash.h"
 
 #define TOMBSTONE_TIME WG_MINUTE /* for which a deleted document keeps its version */
 #define CONFLICT "version_conflict_engine_exception"

@@ -2,8 +2,8 @@
  * it was perhaps being written when it was saved, and a restore cuts it off. */
 #include "sim/tools/backup/backup_verify.h"
 
-#include "base/bytes.h"
-#include "journal/journal_verify.h"
+#include "waggle/base/bytes.h"
+#include "waggle/journal/journal_verify.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -3,10 +3,10 @@
 #ifndef SIM_CLI_BACKUP_SCRATCH_H
 #define SIM_CLI_BACKUP_SCRATCH_H
 
-#include "codec/backup_manifest.h"
 #include "sim/store/store.h"
+#include "waggle/codec/backup_manifest.h"
 
-#include "backup/backup_task.h"
+#include "waggle/backup/backup_task.h"
 
 struct cli_scratch {
     struct wg_env *env; /* whose disk has that file alone */

@@ -2,8 +2,8 @@
  * holds is older than the checkpoint. */
 #include "sim/tools/backup/backup_verify.h"
 
-#include "base/bytes.h"
-#include "base/crc32c.h"
+#include "waggle/base/bytes.h"
+#include "waggle/base/crc32c.h"
 
 #include <inttypes.h>
 #include <jansson.h>

@@ -2,7 +2,7 @@
 #ifndef SIM_CLI_BACKUP_STATES_H
 #define SIM_CLI_BACKUP_STATES_H
 
-#include "codec/backup_manifest.h"
+#include "waggle/codec/backup_manifest.h"
 
 #include <jansson.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* See backup_verify.h. */
 #include "sim/tools/backup/backup_verify.h"
 
-#include "base/paths.h"
+#include "waggle/base/paths.h"
 
 #include <inttypes.h>
 #include <stdarg.h>

@@ -4,7 +4,7 @@
 #include "sim/base/exit_codes.h"
 #include "sim/store/selection.h"
 
-#include "seams/restore_marker.h"
+#include "waggle/seams/restore_marker.h"
 
 #include <dirent.h>
 #include <errno.h>

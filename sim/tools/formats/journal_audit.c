@@ -1,10 +1,10 @@
 /* Reads a segment as `waggle journal verify` does; what that finds counts as a broken line. */
 #include "sim/tools/formats/journal_audit.h"
 
-#include "base/bytes.h"
-#include "codec/batch.h"
-#include "codec/values.h"
-#include "journal/journal_verify.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/batch.h"
+#include "waggle/codec/values.h"
+#include "waggle/journal/journal_verify.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>

@@ -3,9 +3,9 @@
  * index), which says what was promised. */
 #include "sim/tools/formats/journal_files.h"
 
-#include "base/bytes.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/units.h"
+#include "waggle/base/bytes.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -1,11 +1,11 @@
 /* See journal_print.h. */
 #include "sim/tools/formats/journal_print.h"
 
-#include "base/bytes.h"
-#include "codec/batch.h"
-#include "codec/configuration.h"
-#include "codec/json.h"
 #include "reports/import/import_exact.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/batch.h"
+#include "waggle/codec/configuration.h"
+#include "waggle/codec/json.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -2,9 +2,9 @@
 #ifndef SIM_CLI_JOURNAL_PRINT_H
 #define SIM_CLI_JOURNAL_PRINT_H
 
-#include "codec/record_json.h"
-#include "journal/journal_verify.h"
 #include "sim/tools/formats/journal_files.h"
+#include "waggle/codec/record_json.h"
+#include "waggle/journal/journal_verify.h"
 
 struct cli_journal_print {
     struct cli_journal_files *files;

@@ -2,10 +2,10 @@
  * zeros up to the segment's size. */
 #include "sim/tools/formats/journal_writer.h"
 
-#include "codec/frame.h"
-#include "seams/meta_store.h"
 #include "sim/base/exit_codes.h"
 #include "sim/os/file_disk.h"
+#include "waggle/codec/frame.h"
+#include "waggle/seams/meta_store.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,10 +1,10 @@
 /* See record_raft.h. */
 #include "sim/tools/formats/record_raft.h"
 
-#include "codec/batch.h"
-#include "codec/frame.h"
-#include "codec/json.h"
-#include "codec/raft_wire.h"
+#include "waggle/codec/batch.h"
+#include "waggle/codec/frame.h"
+#include "waggle/codec/json.h"
+#include "waggle/codec/raft_wire.h"
 
 static void put_number(struct wg_text *text, const char *name, int64_t number) {
     wg_text_literal(text, ",\"");

@@ -2,7 +2,7 @@
 #ifndef SIM_CLI_RECORD_RAFT_H
 #define SIM_CLI_RECORD_RAFT_H
 
-#include "codec/record_json.h"
+#include "waggle/codec/record_json.h"
 
 /* Appends one object: the message's fields; of the entries of an append request index, term, kind,
  * and how many records they hold. Statuses of wg_raft_wire_decode. */

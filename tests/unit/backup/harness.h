@@ -2,10 +2,10 @@
 #ifndef TESTS_UNIT_BACKUP_HARNESS_H
 #define TESTS_UNIT_BACKUP_HARNESS_H
 
-#include "backup/backup_task.h"
 #include "tests/lib/mem_disk.h"
 #include "tests/lib/mem_store.h"
 #include "tests/lib/test_env.h"
+#include "waggle/backup/backup_task.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

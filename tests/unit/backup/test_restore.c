@@ -2,10 +2,10 @@
  * or the power goes at any operation of the disk. */
 #include "tests/unit/backup/harness.h"
 
-#include "backup/restore.h"
-#include "base/crc32c.h"
-#include "codec/frame.h"
-#include "seams/restore_marker.h"
+#include "waggle/backup/restore.h"
+#include "waggle/base/crc32c.h"
+#include "waggle/codec/frame.h"
+#include "waggle/seams/restore_marker.h"
 
 #include <stdio.h>
 

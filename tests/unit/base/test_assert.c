@@ -1,7 +1,7 @@
 /* Assertions: end the process, or are only reported. */
 #include "tests/lib/test_env.h"
 
-#include "base/assert.h"
+#include "waggle/base/assert.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

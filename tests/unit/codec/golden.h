@@ -11,8 +11,8 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "base/bytes.h"
 #include "lib/test_env.h"
+#include "waggle/base/bytes.h"
 
 /* The vectors of the protocol reference. */
 #define GOLDEN_A                                                                                   \

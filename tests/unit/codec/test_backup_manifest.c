@@ -2,8 +2,8 @@
  * times; random manifests of both dialects. */
 #include "golden.h"
 
-#include "codec/backup_manifest.h"
 #include "codec/json_instant.h"
+#include "waggle/codec/backup_manifest.h"
 
 struct fixture {
     struct wg_env *env;

@@ -2,8 +2,8 @@
  * damage, and the decoded batch that is kept on a frame. */
 #include "golden.h"
 
-#include "codec/batch.h"
-#include "codec/frame.h"
+#include "waggle/codec/batch.h"
+#include "waggle/codec/frame.h"
 
 enum { METADATA_AT = 52 };
 

@@ -1,7 +1,7 @@
 /* CRC32C: the known check value, both ways agree, checksums can be continued. */
 #include "golden.h"
 
-#include "base/crc32c.h"
+#include "waggle/base/crc32c.h"
 
 static void known_values(void **state) {
     (void)state;

@@ -3,9 +3,9 @@
  * against schoolbook arithmetic. */
 #include "golden.h"
 
-#include "base/crc32c.h"
-#include "base/hash.h"
-#include "codec/msgpack.h"
+#include "waggle/base/crc32c.h"
+#include "waggle/base/hash.h"
+#include "waggle/codec/msgpack.h"
 
 #include <msgpack.h>
 

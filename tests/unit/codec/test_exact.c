@@ -2,12 +2,12 @@
  * it; claims of tokens are shown and come back as a token that shows the same. */
 #include "golden.h"
 
-#include "codec/json.h"
-#include "codec/msgpack.h"
-#include "codec/record_json.h"
-#include "codec/values.h"
 #include "reports/import/import_exact.h"
 #include "reports/import/import_record.h"
+#include "waggle/codec/json.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/record_json.h"
+#include "waggle/codec/values.h"
 
 struct fixture {
     struct wg_env *env;

@@ -1,8 +1,8 @@
 /* Journal frames and segment descriptors against the golden vectors, and against damage. */
 #include "golden.h"
 
-#include "base/crc32c.h"
-#include "codec/frame.h"
+#include "waggle/base/crc32c.h"
+#include "waggle/codec/frame.h"
 
 static void application_frame(void **state) {
     (void)state;

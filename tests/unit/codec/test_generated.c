@@ -5,10 +5,10 @@
  * shrunk by dropping and lowering choices before it is shown. */
 #include "golden.h"
 
-#include "codec/msgpack.h"
-#include "codec/record_json.h"
-#include "codec/value_tables.h"
-#include "codec/values.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/record_json.h"
+#include "waggle/codec/value_tables.h"
+#include "waggle/codec/values.h"
 
 #include <jansson.h>
 #include <stdio.h>

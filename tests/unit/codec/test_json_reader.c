@@ -1,7 +1,7 @@
 /* The bounded JSON reader: what RFC 8259 allows and nothing else, and agreement with jansson. */
 #include "golden.h"
 
-#include "codec/json_reader.h"
+#include "waggle/codec/json_reader.h"
 
 #include <jansson.h>
 

@@ -2,7 +2,7 @@
  * version had no place for is null afterwards, everything else survives. */
 #include "golden.h"
 
-#include "codec/batch.h"
+#include "waggle/codec/batch.h"
 
 static const enum wg_metadata_block blocks[] = {
     WG_METADATA_BLOCK_FIRST, WG_METADATA_BLOCK_8_0, WG_METADATA_BLOCK_8_3, WG_METADATA_BLOCK_8_6,

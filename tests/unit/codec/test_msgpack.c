@@ -1,7 +1,7 @@
 /* MessagePack: boundaries of every form, what the reader refuses, skipping, damage. */
 #include "golden.h"
 
-#include "codec/msgpack.h"
+#include "waggle/codec/msgpack.h"
 
 static void check_int(int64_t number, const char *hex) {
     uint8_t memory[16];

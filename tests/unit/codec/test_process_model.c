@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "codec/process_model.h"
+#include "waggle/codec/process_model.h"
 
 #include <stdio.h>
 #include <stdlib.h>

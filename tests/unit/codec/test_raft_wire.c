@@ -2,9 +2,9 @@
  * wrong number refused, longer blocks read. */
 #include "golden.h"
 
-#include "codec/configuration.h"
-#include "codec/frame.h"
-#include "codec/raft_wire.h"
+#include "waggle/codec/configuration.h"
+#include "waggle/codec/frame.h"
+#include "waggle/codec/raft_wire.h"
 
 struct fixture {
     struct wg_env *env;

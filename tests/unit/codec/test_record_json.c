@@ -2,10 +2,10 @@
  * names that change, damage. */
 #include "golden.h"
 
-#include "codec/json.h"
-#include "codec/msgpack.h"
-#include "codec/record_json.h"
-#include "codec/values.h"
+#include "waggle/codec/json.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/record_json.h"
+#include "waggle/codec/values.h"
 
 #include <jansson.h>
 

@@ -2,9 +2,9 @@
  * wider than need be is read that way, and a value that just fits its room is written so. */
 #include "unit/world/world_env.h"
 
-#include "codec/msgpack.h"
-#include "codec/value_tables.h"
-#include "codec/values.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/value_tables.h"
+#include "waggle/codec/values.h"
 
 enum { ROOM = 1 << 16, WIDE_HEAD = 5 };
 

@@ -1,8 +1,8 @@
 /* Typed values: the golden vector, defaults, order, unknown properties, strictness, damage. */
 #include "golden.h"
 
-#include "codec/msgpack.h"
-#include "codec/values.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/values.h"
 
 /* Value types in order of their numbers; how many properties each declares. */
 static const uint8_t value_types[] = {0,  4,  5,  6,  10, 11, 12, 14, 15, 16, 17, 18,

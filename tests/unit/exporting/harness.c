@@ -2,7 +2,7 @@
  * `call_time` later. */
 #include "harness.h"
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

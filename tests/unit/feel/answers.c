@@ -1,5 +1,5 @@
 /* What our engine makes of each line of standard input, in the form of cases.txt. */
-#include "feel/feel.h"
+#include "waggle/feel/feel.h"
 
 #include <stdio.h>
 

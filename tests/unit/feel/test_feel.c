@@ -1,8 +1,8 @@
 /* FEEL through its interface: refusals, incidents, timers, mappings, bounds and the solver. The
  * language itself is in cases.txt. */
-#include "codec/json.h"
-#include "feel/feel.h"
 #include "lib/test_env.h"
+#include "waggle/codec/json.h"
+#include "waggle/feel/feel.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

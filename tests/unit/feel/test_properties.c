@@ -1,6 +1,6 @@
 /* What holds for all numbers, times and amounts of room, tried on seeded ones. */
-#include "base/hash.h"
 #include "feel/calendar.h"
+#include "waggle/base/hash.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 #include "tests/unit/journal/harness.h"
 
-#include "codec/frame.h"
+#include "waggle/codec/frame.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -2,10 +2,10 @@
 #ifndef TESTS_UNIT_JOURNAL_HARNESS_H
 #define TESTS_UNIT_JOURNAL_HARNESS_H
 
-#include "seams/log_storage.h"
-#include "seams/meta_store.h"
 #include "tests/lib/mem_disk.h"
 #include "tests/lib/test_env.h"
+#include "waggle/seams/log_storage.h"
+#include "waggle/seams/meta_store.h"
 
 #define BENCH_DIR "partitions/1"
 #define BENCH_SEGMENT_BYTES 4096u

@@ -2,9 +2,9 @@
  * the journal does not open; nothing is handed out that is not what was written. */
 #include "tests/unit/journal/harness.h"
 
-#include "base/bytes.h"
-#include "base/crc32c.h"
-#include "codec/frame.h"
+#include "waggle/base/bytes.h"
+#include "waggle/base/crc32c.h"
+#include "waggle/codec/frame.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -3,8 +3,8 @@
  * front, and its values lack properties that are written today. */
 #include "tests/unit/journal/harness.h"
 
-#include "codec/batch.h"
-#include "codec/values.h"
+#include "waggle/codec/batch.h"
+#include "waggle/codec/values.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,10 +1,10 @@
 /* The offline reader: each kind of damage is named at its byte, and what recovery would keep is told
  * (that recovery does keep it is what the fuzz target journal_recover compares). */
-#include "base/bytes.h"
-#include "base/crc32c.h"
-#include "codec/batch.h"
-#include "journal/journal_verify.h"
 #include "tests/lib/test_env.h"
+#include "waggle/base/bytes.h"
+#include "waggle/base/crc32c.h"
+#include "waggle/codec/batch.h"
+#include "waggle/journal/journal_verify.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

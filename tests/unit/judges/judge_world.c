@@ -1,7 +1,7 @@
 /* See judge_world.h. */
 #include "judge_world.h"
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #include "sim/base/epoch.h"
 #include "sim/judges/wire.h"

@@ -4,7 +4,7 @@
 #include "sim/judges/rule.h"
 #include "sim/judges/snapfile.h"
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 
 #define E 0u     /* the exporter that comes and goes */
 #define OTHER 1u /* the one that stays */

@@ -2,8 +2,8 @@
  * some disks store other entries, or leave one out. */
 #include "judge_world.h"
 
-#include "base/hash.h"
 #include "sim/judges/models/models.h"
+#include "waggle/base/hash.h"
 
 #include <stdlib.h>
 

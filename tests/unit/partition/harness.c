@@ -1,9 +1,9 @@
 #include "tests/unit/partition/harness.h"
 
-#include "codec/values.h"
-#include "base/bytes.h"
-#include "codec/msgpack.h"
-#include "seams/log_writer.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/values.h"
+#include "waggle/seams/log_writer.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -4,9 +4,9 @@
 #ifndef TEST_RAFT_FAKE_DISK_H
 #define TEST_RAFT_FAKE_DISK_H
 
-#include "seams/log_storage.h"
-#include "seams/meta_store.h"
 #include "seams/snapshot_store.h"
+#include "waggle/seams/log_storage.h"
+#include "waggle/seams/meta_store.h"
 
 struct fake_disk {
     /* log */

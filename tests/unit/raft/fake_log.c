@@ -2,7 +2,7 @@
  * and positions travel in struct wg_log_entry. */
 #include "fake_disk.h"
 
-#include "base/hash.h"
+#include "waggle/base/hash.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -6,7 +6,7 @@
 
 #include "fake_disk.h"
 #include "raft/raft_internal.h"
-#include "seams/log_writer.h"
+#include "waggle/seams/log_writer.h"
 
 #define MAX_NODES 5u
 #define MAX_PACKETS 4096u

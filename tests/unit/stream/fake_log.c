@@ -1,7 +1,7 @@
 /* See fake_log.h. Entries are real frames: readers decode what a journal would give them. */
 #include "unit/stream/fake_log.h"
 
-#include "codec/frame.h"
+#include "waggle/codec/frame.h"
 
 #define ENTRIES_MAX 16384u
 

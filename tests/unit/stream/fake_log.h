@@ -2,7 +2,7 @@
 #ifndef TESTS_STREAM_FAKE_LOG_H
 #define TESTS_STREAM_FAKE_LOG_H
 
-#include "seams/log_storage.h"
+#include "waggle/seams/log_storage.h"
 
 struct wg_log *fake_log_new(struct wg_env *env);
 void fake_log_free(struct wg_log *log);

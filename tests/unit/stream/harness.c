@@ -1,9 +1,9 @@
 /* See harness.h: the test is raft (appends at once, commits when told), client and clock. */
 #include "unit/stream/harness.h"
 
-#include "codec/batch.h"
-#include "codec/msgpack.h"
 #include "lib/test_env.h"
+#include "waggle/codec/batch.h"
+#include "waggle/codec/msgpack.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -3,10 +3,10 @@
 #ifndef TESTS_STREAM_HARNESS_H
 #define TESTS_STREAM_HARNESS_H
 
-#include "codec/process_model.h"
-#include "codec/values.h"
 #include "stream/processor.h"
 #include "unit/stream/fake_log.h"
+#include "waggle/codec/process_model.h"
+#include "waggle/codec/values.h"
 
 #define HARNESS_CLAIMS_MAX 65536
 #define HARNESS_REPLIES_MAX 64

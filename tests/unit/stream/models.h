@@ -2,7 +2,7 @@
 #ifndef TESTS_STREAM_MODELS_H
 #define TESTS_STREAM_MODELS_H
 
-#include "codec/process_model.h"
+#include "waggle/codec/process_model.h"
 
 /* start -> timer of that many ms -> end */
 void model_timer(struct wg_model_builder *ret_model, int64_t ms);

@@ -1,9 +1,9 @@
 /* The log reader: what it may see, where seeking puts it, and what it says about holes. */
-#include "codec/batch.h"
 #include "lib/test_env.h"
 #include "seams/log_reader.h"
-#include "seams/log_writer.h"
 #include "unit/stream/fake_log.h"
+#include "waggle/codec/batch.h"
+#include "waggle/seams/log_writer.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -2,9 +2,9 @@
 #include "lib/test_env.h"
 #include "unit/stream/rng.h"
 
-#include "base/bytes.h"
-#include "base/crc32c.h"
 #include "seams/exporter_rows.h"
+#include "waggle/base/bytes.h"
+#include "waggle/base/crc32c.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* Creating a process instance with variables. */
-#include "codec/batch.h"
-#include "codec/msgpack.h"
 #include "harness.h"
+#include "waggle/codec/batch.h"
+#include "waggle/codec/msgpack.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

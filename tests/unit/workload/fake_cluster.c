@@ -2,10 +2,10 @@
  * that + 1000000. */
 #include "fake_cluster.h"
 
-#include "base/bytes.h"
-#include "base/hash.h"
-#include "codec/msgpack.h"
-#include "codec/values.h"
+#include "waggle/base/bytes.h"
+#include "waggle/base/hash.h"
+#include "waggle/codec/msgpack.h"
+#include "waggle/codec/values.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* Multi-instance bodies as judges hear of them: the same from steps and from a compact form. */
 #include "sim/workload/bodies.h"
 
-#include "codec/process_model.h"
 #include "sim/workload/workload_internal.h"
+#include "waggle/codec/process_model.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

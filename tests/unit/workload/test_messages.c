@@ -6,11 +6,11 @@
 #include <setjmp.h>
 #include <cmocka.h>
 
-#include "base/bytes.h"
-#include "codec/values.h"
 #include "sim/workload/workload_internal.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/values.h"
 
-#include "codec/process_model.h"
+#include "waggle/codec/process_model.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -15,8 +15,8 @@
 #ifndef WG_CODEC_PROCESS_MODEL_H
 #define WG_CODEC_PROCESS_MODEL_H
 
-#include "base/bytes.h"
-#include "codec/values.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/values.h"
 #include "waggle/status.h"
 
 #define WG_MODEL_ELEMENTS_MAX 250u

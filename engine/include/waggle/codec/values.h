@@ -6,7 +6,7 @@
 #ifndef WG_CODEC_VALUES_H
 #define WG_CODEC_VALUES_H
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 #include "waggle/record.h"
 #include "waggle/status.h"
 

@@ -9,7 +9,7 @@
 #ifndef WG_BACKUP_BACKUP_TASK_H
 #define WG_BACKUP_BACKUP_TASK_H
 
-#include "codec/backup_manifest.h"
+#include "waggle/codec/backup_manifest.h"
 #include "waggle/env.h"
 #include "waggle/store.h"
 

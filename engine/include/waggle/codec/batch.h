@@ -2,8 +2,8 @@
 #ifndef WG_CODEC_BATCH_H
 #define WG_CODEC_BATCH_H
 
-#include "codec/metadata.h"
 #include "waggle/buf.h"
+#include "waggle/codec/metadata.h"
 #include "waggle/env.h"
 #include "waggle/record.h"
 #include "waggle/status.h"

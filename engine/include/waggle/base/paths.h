@@ -3,8 +3,8 @@
 #ifndef WG_BASE_PATHS_H
 #define WG_BASE_PATHS_H
 
-#include "base/assert.h"
-#include "base/bytes.h"
+#include "waggle/base/assert.h"
+#include "waggle/base/bytes.h"
 
 #define WG_PATH_MAX 192u
 

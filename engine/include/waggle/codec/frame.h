@@ -4,7 +4,7 @@
 #ifndef WG_CODEC_FRAME_H
 #define WG_CODEC_FRAME_H
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 #include "waggle/buf.h"
 #include "waggle/env.h"
 #include "waggle/status.h"

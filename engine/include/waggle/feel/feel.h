@@ -8,7 +8,7 @@
 #ifndef WG_FEEL_FEEL_H
 #define WG_FEEL_FEEL_H
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 
 struct wg_env;
 

@@ -3,7 +3,7 @@
 #ifndef WG_CODEC_VALUE_TABLES_H
 #define WG_CODEC_VALUE_TABLES_H
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 
 enum wg_property_kind {
     WG_P_INT64,

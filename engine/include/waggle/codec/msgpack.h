@@ -2,7 +2,7 @@
 #ifndef WG_CODEC_MSGPACK_H
 #define WG_CODEC_MSGPACK_H
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 
 #define WG_MP_MAX_DEPTH 64
 

@@ -2,7 +2,7 @@
 #ifndef WG_CODEC_METADATA_H
 #define WG_CODEC_METADATA_H
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 #include "waggle/record.h"
 #include "waggle/status.h"
 

@@ -7,8 +7,8 @@
 #ifndef WG_CODEC_BACKUP_MANIFEST_H
 #define WG_CODEC_BACKUP_MANIFEST_H
 
-#include "codec/record_json.h"
 #include "waggle/backup.h"
+#include "waggle/codec/record_json.h"
 #include "waggle/env.h"
 #include "waggle/record.h"
 #include "waggle/status.h"

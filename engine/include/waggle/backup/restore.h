@@ -7,7 +7,7 @@
 #ifndef WG_BACKUP_RESTORE_H
 #define WG_BACKUP_RESTORE_H
 
-#include "backup/backup_task.h"
+#include "waggle/backup/backup_task.h"
 
 /* One broker's copy of one partition's backup. */
 struct wg_restore_copy {

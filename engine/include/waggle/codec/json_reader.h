@@ -5,7 +5,7 @@
 #ifndef WG_CODEC_JSON_READER_H
 #define WG_CODEC_JSON_READER_H
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 
 #define WG_JSON_MAX_DEPTH 64
 

@@ -3,8 +3,8 @@
 #ifndef WG_CODEC_JSON_H
 #define WG_CODEC_JSON_H
 
-#include "base/bytes.h"
-#include "codec/record_json.h"
+#include "waggle/base/bytes.h"
+#include "waggle/codec/record_json.h"
 
 /* Makes room for `needed` bytes in all. */
 void wg_text_grow(struct wg_text *text, size_t needed);

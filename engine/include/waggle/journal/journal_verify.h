@@ -4,7 +4,7 @@
 #ifndef WG_JOURNAL_JOURNAL_VERIFY_H
 #define WG_JOURNAL_JOURNAL_VERIFY_H
 
-#include "codec/frame.h"
+#include "waggle/codec/frame.h"
 
 /* A frame whose checksum is right. */
 struct wg_verify_entry {

@@ -3,7 +3,7 @@
 #ifndef WG_CODEC_CONFIGURATION_H
 #define WG_CODEC_CONFIGURATION_H
 
-#include "base/bytes.h"
+#include "waggle/base/bytes.h"
 #include "waggle/status.h"
 
 #define WG_CONFIGURATION_MAX 255u /* members: the count is one byte */

@@ -106,11 +106,9 @@ if(NOT WG_SANITIZE)
 endif()
 set_tests_properties(hundred_brokers PROPERTIES TIMEOUT 600 LABELS integration)
 add_test(NAME tidy_self_test COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tidy/tidy.py --self-test)
+get_property(libraries GLOBAL PROPERTY WG_PRODUCT_LIBRARIES)
 add_test(NAME tidy COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tidy/tidy.py ${PROJECT_SOURCE_DIR}
-         --engine-lib $<TARGET_FILE:wg_engine> $<TARGET_FILE:wg_stream> $<TARGET_FILE:wg_processing>
-         $<TARGET_FILE:wg_logstream> $<TARGET_FILE:wg_exporting> $<TARGET_FILE:wg_snapshot> $<TARGET_FILE:wg_backup>
-         $<TARGET_FILE:wg_raft> $<TARGET_FILE:wg_journal> $<TARGET_FILE:wg_state> $<TARGET_FILE:wg_codec>
-         $<TARGET_FILE:wg_feel> $<TARGET_FILE:wg_base>)
+         --libraries ${libraries})
 set_tests_properties(golden_traces faults_fire PROPERTIES TIMEOUT 600 LABELS integration)
 # Planted bugs go stale when their lines change: every patch has to apply.
 add_test(NAME planted_bugs COMMAND Python3::Interpreter ${PROJECT_SOURCE_DIR}/script/mutants --patches)

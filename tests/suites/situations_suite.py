@@ -43,7 +43,7 @@ def check_tables(root: Path) -> list[str]:
     world = rows(root / "sim/observers/situation_table.h")
     names = [*engine.values(), *world.values()]
     found = [f"no mark for {n}" for n in unmarked(set(engine), root / "engine", "WG_MET_")]
-    found += [f"no mark for {n}" for n in unmarked(set(world), root / "sim/run", "SIM_MET_")]
+    found += [f"no mark for {n}" for n in unmarked(set(world), root / "sim/observers", "SIM_MET_")]
     found += [f"two rows are called {n}" for n in set(names) if names.count(n) > 1]
     found += [
         f"{rule.name} does not say when it judges"

@@ -1,117 +1,35 @@
 #!/usr/bin/env python3
 """House rules that a machine can check: who may include whom, banned calls, line and function
-length, codes of documents that readers lack, what the engine library may ask of the outside.
+length, codes of documents that readers lack, what the engine library may ask of the outside,
+files that the product does not use.
 
-usage: tidy.py SOURCE_DIR [--engine-lib FILE...]   one line per finding; exits 1 if there is any
+usage: tidy.py SOURCE_DIR [--libraries FILE...]    one line per finding; exits 1 if there is any
        tidy.py SOURCE_DIR --prune                  forgets old lines that are gone
        tidy.py --self-test                         proves that each rule still bites
 
 Lines that broke the rules about length and codes before those rules stood are in old_lines.txt, by a
 hash of their text: they may move, and whoever changes one mends it. The list only gets shorter."""
 import hashlib
+import itertools
 import os
 import re
 import subprocess
 import sys
 import tempfile
 
-STAGES = ["logstream", "raft", "journal", "stream", "processing", "state", "snapshot", "exporting",
-          "backup"]
-
-# folder -> prefixes of quoted includes it may use (besides its own folder)
-MAY_INCLUDE = {
-    "engine/include": ["waggle/"],
-    "engine/base": ["waggle/", "base/"],
-    "engine/seams": ["waggle/", "base/", "seams/"],
-    "engine/codec": ["waggle/", "base/", "codec/"],
-    "engine/feel": ["waggle/", "base/", "codec/", "feel/"],
-    **{f"engine/{s}": ["waggle/", "base/", "seams/", "codec/", f"{s}/"] for s in STAGES},
-    "engine/processing": ["waggle/", "base/", "seams/", "codec/", "processing/", "feel/feel.h"],
-    # the stream processor drives processing: the one pair of stages that meet directly
-    "engine/stream": ["waggle/", "base/", "seams/", "codec/", "stream/", "processing/"],
-    "engine/partition": ["waggle/", "base/", "seams/", "partition/", "raft/raft.h",
-                         "stream/processor.h", "exporting/director.h",
-                         "snapshot/snapshot_director.h", "backup/service.h", "codec/json_instant.h", "codec/json_reader.h"],
-    "exporters": ["waggle/", "exporters/"],
-    "reports": ["reports/"],
-    # importers turn foreign dumps into our records
-    "reports/import*": ["reports/", "codec/", "waggle/", "base/bytes.h"],
-    "sim/os": [],
-    "sim/secrets": ["sim/secrets/"],
-    "sim/kernel": ["base/hash.h", "waggle/ids.h", "waggle/spare_blocks.h", "sim/kernel/"],
-    "sim/world": ["base/", "waggle/", "sim/kernel/", "sim/world/", "exporters/loader/", "exporters/stdio/",
-                  "exporters/process/", "codec/record_json.h", "codec/values.h", "sim/spec/scenario.h"],
-    # stores for real use: no simulated run sees them
-    "sim/store": ["waggle/", "sim/store/", "backup/backup_task.h"],
-    "sim/store/setting.*": ["sim/store/", "sim/spring/spring_config.h"],
-    "sim/store/selection.*": ["sim/store/", "backup/restore.h"],
-    "sim/services": ["base/", "waggle/", "codec/", "sim/kernel/", "sim/services/",
-                     "sim/base/facts.h", "sim/base/epoch.h", "sim/spec/scenario.h",
-                     "sim/judges/"],
-    # the search engine reads and writes JSON as its exporters do, but knows none of their rules
-    "sim/services/search": ["base/hash.h", "codec/record_json.h", "sim/services/", "exporters/common/text.h",
-                            "exporters/common/json_scan.h", "exporters/common/dates.h"],
-    "sim/world/plugin_http*": ["waggle/", "sim/world/", "sim/services/", "sim/base/grow.h"],
-    "sim/world/plugin_door*": ["waggle/", "sim/world/", "sim/services/", "sim/base/grow.h",
-                               "sim/os/http_door.h", "exporters/process/"],
-    "sim/store/real_sink*": ["sim/store/", "sim/services/services.h", "sim/base/grow.h"],
-    "sim/live": ["waggle/", "sim/"],
-    "sim/faults": ["waggle/", "sim/"],
-    "sim/workload": ["feel/feel.h", "waggle/", "base/", "codec/", "sim/kernel/", "sim/world/", "sim/workload/",
-                     "sim/spec/scenario.h"],
-    # judges share no code with the engine
-    "sim/judges": ["waggle/", "sim/base/facts.h", "sim/base/epoch.h", "sim/judges/"],
-    "sim/scenario": ["waggle/node.h", "waggle/ids.h", "sim/faults/fault.h",
-                     "sim/kernel/node_set.h", "sim/scenario/",
-                     "sim/judges/judge.h", "sim/judges/invariants.h"],
-    # a BPMN file is compiled where it is read, so that errors can name its lines
-    "sim/scenario/bpmn*": ["sim/scenario/", "codec/process_model.h", "feel/feel.h"],
-    "sim/cluster/general_processes*": ["sim/", "codec/process_model.h"],
-    "sim/kit": ["waggle/", "base/", "codec/", "sim/", "reports/"],
-    "sim/scenario/load_records*": ["sim/scenario/", "codec/", "reports/import_"],
-    "sim/run/expectations*": ["sim/", "reports/result.h", "reports/figures.h", "reports/text.h"],
-    "sim/run": ["waggle/", "reports/text.h", "base/hash.h", "codec/values.h", "seams/log_writer.h", "sim/",
-                "reports/result.h"],
-    "sim/cluster": ["waggle/", "base/hash.h", "codec/values.h", "seams/log_writer.h", "sim/",
-                    "reports/result.h"],
-    "sim/operator": ["waggle/", "base/hash.h", "codec/values.h", "seams/log_writer.h", "sim/",
-                     "reports/result.h"],
-    "sim/operator/restore*": ["sim/", "waggle/", "backup/restore.h"],
-    "sim/operator/points*": ["sim/", "waggle/", "codec/backup_manifest.h"],
-    "sim/story": ["waggle/", "codec/values.h", "sim/", "reports/"],
-    "sim/shrink": ["sim/shrink/", "sim/scenario/", "sim/faults/fault.h", "reports/"],
-    "sim/cli": ["sim/", "reports/", "waggle/"],
-    "sim/cli/preload*": ["sim/", "reports/", "exporters/loader/private_copy.h"],
-    "sim/cli/cmd_plugin_libfuzzer*": ["sim/", "reports/", "exporters/loader/private_copy.h"],
-    "sim/scenario/stand_in*": ["waggle/record.h"],
-    "sim/cli/cmd_exporters*": ["sim/cli/", "exporters/process/"],
-    # `record` and `journal` are tools over the formats themselves
-    "sim/cli/cmd_record*": ["sim/", "reports/", "waggle/", "codec/", "base/"],
-    "sim/cli/cmd_journal*": ["sim/", "reports/", "waggle/", "codec/", "base/", "seams/", "journal/"],
-    "sim/cli/journal_*": ["sim/", "reports/", "waggle/", "codec/", "base/", "seams/", "journal/"],
-    "sim/cli/cmd_backup*": ["sim/", "reports/", "waggle/", "codec/", "base/", "backup/backup_task.h"],
-    "sim/cli/restore_*": ["sim/", "reports/text.h", "waggle/", "seams/"],
-    "sim/cli/cmd_restore*": ["sim/", "reports/", "waggle/", "codec/", "base/", "backup/"],
-    "sim/cli/backup_*": ["sim/", "reports/", "waggle/", "codec/", "base/", "journal/",
-                         "backup/backup_task.h"],
-    "sim/cli/record_*": ["sim/", "reports/", "waggle/", "codec/", "base/"],
-}
-
-OS_USERS = ("sim/cli/", "sim/kit/", "sim/run/", "sim/scenario/", "sim/store/")
-
-# low enough for every folder of the simulator
-SIM_MAY_INCLUDE = ("sim/secrets/", "exporters/loader/references.h")
+import layers
+import unused
 
 BANNED = ["time", "clock_gettime", "gettimeofday", "rand", "random", "srand", "getrandom", "socket",
           "sleep", "usleep", "nanosleep", "pthread_create", "getenv", "secure_getenv", "qsort",
           "setlocale", "strtok", "gmtime", "localtime"]
 # where the outside world is the job: the command itself and what it starts
-BAN_EXEMPT = ["sim/cli/", "sim/os/",
-              "sim/store/", "sim/live/", "exporters/faulty/", "exporters/loader/", "bench/", "fuzz/", "tests/",
-              "sim/secrets/environment.c"]
+BAN_EXEMPT = ["sim/os/", "sim/secrets/", "sim/real_sink/", "sim/store/", "sim/live/", "sim/sweep/",
+              "sim/shrink/", "sim/kit/", "sim/tools/", "sim/cli/", "exporters/faulty/",
+              "exporters/loader/", "bench/", "fuzz/", "tests/"]
 ENGINE_BANNED = BANNED + ["malloc", "calloc", "realloc", "free", "fopen", "open", "printf", "fprintf",
                           "snprintf", "abort", "exit"]
-DLOPEN_HOME = ("exporters/loader/", "sim/os/late.c", "sim/os/http_door.c")
+DLOPEN_HOME = ("exporters/loader/", "sim/os/")
 MAX_LINE = 100
 MAX_FUNCTION = 70
 
@@ -129,35 +47,6 @@ ENGINE_SYMBOLS = {"memcpy", "memset", "memcmp", "memmove", "strlen", "strcmp", "
 
 COMMENT = re.compile(r"/\*.*?\*/|//[^\n]*", re.S)
 STRING = re.compile(r'"(?:\\.|[^"\\\n])*"')
-
-
-def folder_rule(path):
-    best = None
-    for folder in MAY_INCLUDE:
-        prefix = folder[:-1] if folder.endswith("*") else folder + "/"
-        if path.startswith(prefix) and (best is None or len(folder) > len(best)):
-            best = folder
-    return best
-
-
-def check_includes(path, text, out):
-    rule = folder_rule(path)
-    if rule is None:
-        return
-    own = os.path.dirname(path)
-    for number, line in enumerate(text.split("\n"), 1):
-        m = re.match(r'\s*#include "([^"]+)"', line)
-        if not m:
-            continue
-        inc = m.group(1)
-        if "/" not in inc or os.path.dirname(inc) == own:
-            continue
-        if path.startswith("sim/") and inc.startswith(SIM_MAY_INCLUDE):
-            continue
-        if inc.startswith("sim/os/") and path.startswith(OS_USERS):
-            continue
-        if not any(inc.startswith(p) for p in MAY_INCLUDE[rule]):
-            out.append(f"{path}:{number}: {rule} must not include {inc}")
 
 
 def check_bans(path, code, out):
@@ -214,7 +103,7 @@ def check_file(path, text, old=frozenset()):
         code = strip(text)
         check_functions(path, code, out)
         if not path.startswith("tests/"):
-            check_includes(path, text, out)
+            out += layers.check_includes(path, text)
             check_bans(path, code, out)
     return out
 
@@ -240,7 +129,10 @@ def self_test():
         ("engine/raft/x.c", "int f(void) {\n    return rand();\n}\n", "banned call rand"),
         ("engine/raft/x.c", "void *f(void) {\n    return malloc(1);\n}\n", "banned call malloc"),
         ("sim/world/x.c", "long f(void) {\n    return time(0);\n}\n", "banned call time"),
-        ("sim/judges/x.c", '#include "waggle/codec/frame.h"\n', "must not include"),
+        ("sim/judges/x.c", '#include "waggle/codec/frame.h"\n', "independent of engine/codec"),
+        ("sim/run/x.c", '#include "raft/raft.h"\n', "not a public header"),
+        ("sim/run/x.c", '#include "../cli/cli.h"\n', "higher layer"),
+        ("sim/new/x.c", "", "in no layer"),
         ("sim/run/x.c", "void f(void) {\n    dlopen(0, 1);\n}\n", "dlopen belongs"),
         ("sim/run/x.c", "int f(int a) {\n" + "    a++;\n" * 69 + "}\n", "function of 71 lines"),
         ("sim/run/x.c", "x" * 101 + "\n", "line of 101"),
@@ -258,6 +150,12 @@ def self_test():
         if not any(want in f for f in found):
             print(f"self-test: rule does not bite: {want!r} on {path}: {found}")
             bad += 1
+    # Of two layers that include each other, at least one is rejected: no cycle can pass.
+    include = lambda a, b: layers.objection(f"{a}/x.c", f"{b}/y.h")
+    for a, b in itertools.combinations(layers.ORDER, 2):
+        if not include(a, b) and not include(b, a):
+            print(f"self-test: a cycle between {a} and {b} passes")
+            bad += 1
     old = "x" * 101
     clean = check_file("engine/raft/x.c", '#include "raft/raft.h"\n/* time() */\nint f(void) {\n    return 0;\n}\n')
     clean += check_file("sim/run/x.c", "int f(int a) {\n" + "    a++;\n" * 68 + "}\n" + old + "\n", {hash_of(old)})
@@ -272,7 +170,10 @@ def self_test():
         if not check_engine_symbols([obj]):
             print("self-test: symbol check does not bite")
             bad += 1
-    print(f"{len(cases) + 2 - bad} passed, {bad} failed")
+        if not unused.check_unused([obj]):
+            print("self-test: an unused file is not found")
+            bad += 1
+    print(f"{len(cases) + 4 - bad} passed, {bad} failed")
     return bad
 
 
@@ -310,13 +211,14 @@ def main():
     if sys.argv[2:] == ["--prune"]:
         prune(root)
         return 0
-    libs = sys.argv[3:] if len(sys.argv) > 3 and sys.argv[2] == "--engine-lib" else []
-    findings, files, old = [], 0, read_old()
+    libs = sys.argv[3:] if len(sys.argv) > 3 and sys.argv[2] == "--libraries" else []
+    findings, files, old = layers.check_folders(root), 0, read_old()
     for path, text in texts(root):
         findings += check_file(path, text, old)
         files += 1
     if libs:
-        findings += check_engine_symbols(libs)
+        findings += check_engine_symbols([lib for lib in libs if "/engine/" in lib])
+        findings += unused.check_unused(libs)
     for finding in findings:
         print(finding)
     if any(": line of " in finding for finding in findings):

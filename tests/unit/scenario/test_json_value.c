@@ -1,5 +1,5 @@
-/* The quick reader of JSON values (sim/tools/formats/json_value.c) against the library that it spares: each
- * text gives the same tree, in the same order, or the same complaint. */
+/* The quick reader of JSON values (sim/tools/formats/json_value.c) against the library that it
+ * spares: each text gives the same tree, in the same order, or the same complaint. */
 #include "sim/tools/formats/json_value.h"
 
 #include <setjmp.h>

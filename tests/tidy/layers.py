@@ -1,0 +1,139 @@
+"""The layers of the product. A file may include only from its own layer and from earlier ones.
+
+A folder that is not listed belongs to the listed one that contains it. Public engine headers in
+engine/include/waggle/FOLDER/ belong to engine/FOLDER."""
+
+import os
+import re
+
+API = "engine/include"
+STAGE = [API, "engine/base", "engine/seams", "engine/codec"]
+EXPORTER = [API, "exporters/common"]
+
+# Each layer, and the only earlier ones that it may use if that is not all of them.
+LAYERS = {
+    API: [],
+    "engine/base": None,
+    "engine/seams": None,
+    "engine/codec": [API, "engine/base"],
+    "engine/feel": [API, "engine/base", "engine/codec"],
+    "engine/journal": STAGE,
+    "engine/raft": STAGE,
+    "engine/logstream": STAGE,
+    "engine/state": STAGE,
+    "engine/processing": [*STAGE, "engine/feel"],
+    "engine/stream": [*STAGE, "engine/processing"],
+    "engine/snapshot": STAGE,
+    "engine/exporting": STAGE,
+    "engine/backup": STAGE,
+    "engine/partition": None,
+    "exporters/common": EXPORTER,
+    "exporters/recorder": EXPORTER,
+    "exporters/ndjson": EXPORTER,
+    "exporters/faulty": EXPORTER,
+    "exporters/elasticsearch": EXPORTER,
+    "exporters/camunda": EXPORTER,
+    "exporters/webhook": EXPORTER,
+    "exporters/sqlite": [API],
+    "exporters/template": [API],
+    "exporters/stdio": EXPORTER,
+    "exporters/loader": None,
+    "exporters/process": None,
+    "reports": [],
+    "reports/import": [API, "engine/base", "engine/codec", "reports"],
+    "reports/html": ["reports"],
+    "reports/audit": ["reports", "reports/html"],
+    "sim/base": [API],
+    "sim/os": None,
+    "sim/secrets": None,
+    "sim/kernel": None,
+    "sim/judges": [API, "sim/base"],  # the checkers share no code with what they check
+    "sim/spec": None,
+    "sim/world": None,
+    "sim/services": None,
+    "sim/real_sink": None,
+    "sim/exporter_host": None,
+    "sim/workload": None,
+    "sim/observers": None,
+    "sim/cluster": None,
+    "sim/faults": None,
+    "sim/operator": None,
+    "sim/story": None,
+    "sim/run": None,
+    "sim/spring": None,
+    "sim/scenario/bpmn": None,
+    "sim/scenario": None,
+    "sim/store": None,
+    "sim/live": None,
+    "sim/sweep": None,
+    "sim/shrink": None,
+    "sim/kit": None,
+    "sim/tools/formats": None,
+    "sim/tools/backup": None,
+    "sim/cli/reference": None,
+    "sim/cli": None,
+}
+ORDER = list(LAYERS)
+PRODUCT = ("engine/", "exporters/", "reports/", "sim/")
+PUBLIC = "engine/include/waggle/"
+
+
+def layer_of(path):
+    if path.startswith(PUBLIC) and "/" in path[len(PUBLIC) :]:
+        path = "engine/" + path[len(PUBLIC) :]
+    return max((name for name in LAYERS if path.startswith(name + "/")), key=len, default=None)
+
+
+def resolve(path, include):
+    """The path from the top of the repository."""
+    if include.startswith("waggle/"):
+        return f"{API}/{include}"
+    if "/" not in include or include.startswith("."):
+        return os.path.normpath(os.path.join(os.path.dirname(path), include))
+    return include if include.startswith(PRODUCT) else f"engine/{include}"
+
+
+def objection(path, target):
+    own, other = layer_of(path), layer_of(target)
+    is_internal = target.startswith("engine/") and not target.startswith(API)
+    if is_internal and (path.startswith(API) or not path.startswith("engine/")):
+        return "it is not a public header of the engine"
+    if other == own:
+        return None
+    if other is None:
+        return "it is in no layer"
+    if ORDER.index(other) > ORDER.index(own):
+        return f"{other} is a higher layer, so this could close a cycle"
+    if LAYERS[own] is not None and other not in LAYERS[own]:
+        return f"it is independent of {other}"
+    return None
+
+
+def check_includes(path, text):
+    if not path.startswith(PRODUCT):
+        return []
+    if layer_of(path) is None:
+        return [f"{path}: its folder is in no layer; add it to tests/tidy/layers.py"]
+    findings = []
+    for number, line in enumerate(text.split("\n"), 1):
+        match = re.match(r'\s*#\s*include "([^"]+)"', line)
+        why = match and objection(path, resolve(path, match[1]))
+        if why:
+            findings.append(f"{path}:{number}: {layer_of(path)} must not include {match[1]}: {why}")
+    return findings
+
+
+def check_folders(root):
+    """Each layer exists, is described, and outside the engine and the exporters has a library."""
+    with open(os.path.join(root, "docs/ARCHITECTURE.md"), encoding="utf-8") as file:
+        table = "".join(line for line in file if line.startswith("|"))
+    findings = []
+    for name in LAYERS:
+        if not os.path.isdir(os.path.join(root, name)):
+            findings.append(f"tests/tidy/layers.py: there is no folder {name}")
+        if f"`{name}/`" not in table:
+            findings.append(f"docs/ARCHITECTURE.md: the table of folders lacks `{name}/`")
+        has_library = os.path.exists(os.path.join(root, name, "CMakeLists.txt"))
+        if name.startswith(("sim/", "reports")) and not has_library:
+            findings.append(f"{name}: it has no CMakeLists.txt")
+    return findings

@@ -96,7 +96,8 @@ struct wg_audit_file {
     uint32_t shapes; /* bits */
     uint64_t copies, broken;
     bool is_segment;
-    bool empty; /* it was given as evidence and has no record: a defect */
+    bool has_list; /* a complete JSON list, such as the hits of a search response */
+    bool empty;    /* it was given as evidence and has no record: a defect */
 };
 
 struct wg_audit_options {

@@ -266,6 +266,7 @@ static bool read_list(struct reader *reader, struct wg_cursor *cursor, bool of_l
     }
     reader->in_list = in_list;
     reader->in_log = in_log;
+    reader->audit->files[reader->audit->file_count - 1].has_list = true;
     return reader->understood = true;
 }
 

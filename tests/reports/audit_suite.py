@@ -162,14 +162,24 @@ class Audit(Case):
         log, full = self.write("log", zdb(CLEAN)), self.write("full", lines(CLEAN))
         (self.folder / "nothing").mkdir()
         self.write("folder/dump.ndjson", "")
-        for content in ("", "\ufeff\r\n", "[]", search([]), gzip.compress(b""), "error: denied"):
-            for others in ([log], [log, full]):
+        pages, error = ("[]", search([])), '{"error": {"root_cause": []}, "status": 404}'
+        failed = ("", "\ufeff\r\n", gzip.compress(b""), "error: denied", error, search([])[:-1])
+        for content in (*pages, *failed):
+            for others in ([log],) if content in pages else ([log], [log, full]):
                 self.of(content, *others)
                 self.assertEqual(self.report["empty_files"], ["dump"], content)
                 self.assertEqual(self.report["verdict"], "failed")
         for sink in ("/dev/null", "nothing", "folder"):
             self.assertIn(f": no record in {sink}", self.waggle("audit", sink, log, codes=(1,)))
         self.waggle("audit", log)
+
+    def test_an_empty_last_page_is_no_defect(self):
+        log = self.write("log", zdb(CLEAN))
+        first = self.write("page1", search([hit(one) for one in CLEAN]))
+        for last in ("[]", search([], total=len(CLEAN)), search([], indent=2)):
+            for others in ([first], [first, log]):
+                self.assertEqual(self.of(last, *others), {})
+                self.assertEqual(self.report["verdict"], "passed")
 
     def test_other_findings(self):
         self.assertEqual(self.of(lines(CLEAN[::2]), "--unfiltered"), {"missing": 14})

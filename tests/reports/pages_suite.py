@@ -131,12 +131,13 @@ class Pages(Case):
         self.assertIn("timeline.ndjson:2: ", self.stderr)
 
     def test_refusals(self):
+        self.write("file", "")
         for args, code, said in (
             ([], 2, "needs a run directory"),
             (["nowhere", STORED], 2, "nowhere: No such file"),
             ([STORED, "--seed", "5"], 4, "no such run"),
             ([STORED, "--scenario", "other"], 4, "no such run"),
-            ([STORED, "--out", "no/page.html"], 2, "cannot write no/page.html"),
+            ([STORED, "--out", "file/page.html"], 2, "cannot write file/page.html"),
         ):
             self.waggle("report", *args, codes=(code,))
             self.assertIn(said, self.stderr)

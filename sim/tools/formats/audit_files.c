@@ -136,14 +136,17 @@ static bool is_within(const char *path, const char *given) {
            (path[len] == '\0' || path[len] == '/' || given[len - 1] == '/');
 }
 
-/* A journal keeps an empty segment ready, and a folder may hold other files beside dumps. But a
- * file that was named must have records, and so must a sink. */
+/* A journal keeps an empty segment ready, a folder may hold other files beside dumps, and the last
+ * page of a scroll is an empty list. Any other file that was named must have records, and so must
+ * the sink as a whole. */
 static void mark_empty_files(struct wg_audit *audit, const char *given) {
+    bool sink_is_empty = wg_audit_sink_copies(audit) == 0;
     for (uint32_t i = 0; i < audit->file_count; i++) {
         struct wg_audit_file *file = &audit->files[i];
         if (file->copies == 0 && !file->is_segment && is_within(file->path, given)) {
-            file->empty |= strcmp(file->path, given) == 0 ||
-                           (file->broken == 0 && wg_audit_sink_copies(audit) == 0);
+            bool is_empty_page = file->has_list && file->broken == 0;
+            file->empty |= (strcmp(file->path, given) == 0 && !is_empty_page) ||
+                           (file->broken == 0 && sink_is_empty);
         }
     }
 }

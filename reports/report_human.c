@@ -282,7 +282,7 @@ static void print_retention(const struct wg_run_result *run, FILE *out) {
             fprintf(out, ", lowest exporter position %" PRId64, entry->lowest_exporter_position);
         }
         if (entry->held_by != NULL) {
-            fprintf(out, " held by %s", entry->held_by);
+            fprintf(out, " (exporter %s)", entry->held_by);
         }
         fputc('\n', out);
     }

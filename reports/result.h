@@ -78,6 +78,7 @@ struct wg_result_peak { /* the moment at which a log was largest */
     uint64_t held_bytes; /* that the last snapshot kept because an exporter was late */
     char *held_by;       /* that exporter, or NULL */
     bool paused, backup; /* exporting was paused; a backup kept the log */
+    uint64_t outdated_bytes; /* that it kept because its exporter positions were outdated */
 };
 
 struct wg_result_retention { /* per broker and partition */

@@ -198,6 +198,9 @@ static json_t *peak_moment(const struct wg_result_peak *peak) {
         set(object, "held_by", wg_json_text(peak->held_by));
         set(object, "held_bytes", number(peak->held_bytes));
     }
+    if (peak->outdated_bytes > 0) {
+        set(object, "outdated_positions_bytes", number(peak->outdated_bytes));
+    }
     if (peak->paused) {
         set(object, "paused", json_true());
     }

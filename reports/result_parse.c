@@ -132,6 +132,7 @@ static struct wg_result_peak parse_peak(const json_t *replica) {
         .used_bytes = number_of(json_object_get(replica, "used_bytes"), "peak"),
         .held_bytes = number_of(peak, "held_bytes"),
         .held_by = text_of(peak, "held_by"),
+        .outdated_bytes = number_of(peak, "outdated_positions_bytes"),
         .paused = json_is_true(json_object_get(peak, "paused")),
         .backup = json_is_true(json_object_get(peak, "backup")),
     };

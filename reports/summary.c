@@ -203,12 +203,19 @@ struct wg_phrase wg_causes_phrase(const uint64_t causes[WG_CAUSE_COUNT]) {
     return phrase;
 }
 
+static uint64_t held_bytes(const struct wg_result_peak *peak) {
+    return peak->held_by != NULL ? peak->held_bytes : peak->outdated_bytes;
+}
+
 /* An exporter that collects a bulk holds a little all the time: that explains no peak. */
 static bool is_held(const struct wg_result_peak *peak) {
-    return peak->held_by != NULL && peak->held_bytes >= peak->used_bytes / 10;
+    return held_bytes(peak) > 0 && held_bytes(peak) >= peak->used_bytes / 10;
 }
 
 static struct wg_phrase holder_of(const struct wg_result_peak *peak) {
+    if (is_held(peak) && peak->held_by == NULL) {
+        return wg_phrase("held by outdated exporter positions on a follower");
+    }
     if (is_held(peak)) {
         return wg_phrase("held by %s", peak->paused ? "a pause of exporting" : peak->held_by);
     }
@@ -217,7 +224,7 @@ static struct wg_phrase holder_of(const struct wg_result_peak *peak) {
 
 struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak) {
     return is_held(peak)
-               ? wg_phrase("up to %s %s", wg_size(peak->held_bytes).text, holder_of(peak).text)
+               ? wg_phrase("up to %s %s", wg_size(held_bytes(peak)).text, holder_of(peak).text)
                : holder_of(peak);
 }
 
@@ -237,8 +244,8 @@ static struct wg_phrase log_line(const struct wg_result_retention *log) {
         wg_phrase("log peak %s, %s (%s used", wg_size(log->log_bytes_peak).text,
                   holder_of(&log->peak).text, wg_size(log->peak.used_bytes).text);
     if (is_held(&log->peak)) {
-        wg_phrase_add(&line, ", up to %s held%s", wg_size(log->peak.held_bytes).text,
-                      log->peak.held_bytes < log->peak.used_bytes / 2
+        wg_phrase_add(&line, ", up to %s held%s", wg_size(held_bytes(&log->peak)).text,
+                      held_bytes(&log->peak) < log->peak.used_bytes / 2
                           ? ", the rest waiting for a snapshot"
                           : "");
     }

@@ -468,5 +468,10 @@ void sim_judges_export_stats(const struct sim_judges *judges, uint32_t exporter,
                                judge_ledger_is_vouched(ledger, ledger->prefix + 1);
     if (judge_enabled_owes(judges, partition, exporter)) {
         judge_ledger_count(judges, partition, exporter, ret_stats);
+        return;
+    }
+    /* A disabled exporter's count includes what it got after the first gap in its sink. */
+    for (wg_position at = ledger->prefix + 1; at <= ledger->reached; at++) {
+        ret_stats->accepted += judge_ledger_takes(judges, partition, ledger, at);
     }
 }

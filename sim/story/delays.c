@@ -24,6 +24,7 @@ struct stream {
     struct commit recent; /* looked up last: records come in order */
     wg_position acknowledged;
     wg_time busy;
+    wg_time call_ends_at; /* of its last call, whose whole duration is known when it starts */
 };
 
 struct exporter {
@@ -146,6 +147,7 @@ void sim_delays_call(struct sim_delays *delays, wg_partition_id p, uint32_t expo
                      wg_time spent) {
     struct stream *stream = stream_of(delays, p, exporter);
     stream->busy += spent;
+    stream->call_ends_at = delays->c->now + spent;
     if (delays->arrivals.count > 0) {
         settle(delays, stream, spent);
     }
@@ -213,10 +215,11 @@ void sim_delays_tick(struct sim_delays *delays) {
         for (uint32_t e = 0; e < delays->exporter_count; e++) {
             wg_position own = done_with(delays, p, e);
             done = own < done ? own : done;
-            /* Calls that wait for an answer are sampled. */
+            /* Calls that wait for a response are sampled, and so is a long call while it lasts. */
             struct stream *stream = stream_of(delays, p, e);
-            stream->busy +=
-                (sim_gauge_waits(delays->c->judges, p, e) ? WG_SECOND : 0) - stream->busy / 4;
+            bool in_call = sim_gauge_waits(delays->c->judges, p, e) ||
+                           stream->call_ends_at > delays->c->now + WG_SECOND;
+            stream->busy += (in_call ? WG_SECOND : 0) - stream->busy / 4;
         }
         judge_deque_pop_front(&partition->commits, commits_before(&partition->commits, done + 1));
     }

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #define LATE_TICKS 3u
+#define OUTDATED_TICKS 30u
 #define TICKS_KEPT 64u
 
 struct tick {
@@ -118,4 +119,10 @@ struct sim_lag_sample sim_export_lag_at(const struct sim_export_lag *lag, wg_par
         ago++;
     }
     return tick_of(lag, p, ago)->sample;
+}
+
+bool sim_export_lag_is_outdated(const struct sim_export_lag *lag, wg_partition_id p,
+                                wg_position position) {
+    return tick_of(lag, p, 0)->sample.exporter < 0 &&
+           tick_of(lag, p, OUTDATED_TICKS)->sample.lowest > position;
 }

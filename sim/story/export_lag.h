@@ -27,5 +27,9 @@ struct sim_lag_sample sim_export_lag_now(const struct sim_export_lag *lag, wg_pa
  * follower learns positions late, so its snapshots reflect an earlier moment. */
 struct sim_lag_sample sim_export_lag_at(const struct sim_export_lag *lag, wg_partition_id p,
                                         wg_position position);
+/* Whether a replica that has this exporter position has missed updates: no exporter is late now,
+ * and all were beyond that position 30 s ago, twice the default distribution interval. */
+bool sim_export_lag_is_outdated(const struct sim_export_lag *lag, wg_partition_id p,
+                                wg_position position);
 
 #endif

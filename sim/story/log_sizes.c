@@ -15,7 +15,7 @@
 
 struct hold {
     uint64_t bytes;
-    int32_t exporter;
+    int32_t exporter; /* -1: the replica's exporter positions were outdated */
     bool paused;
 };
 
@@ -145,11 +145,16 @@ void sim_log_sizes_snapshot(struct sim_log_sizes *sizes, wg_node_id node,
     wg_position processed = (wg_position)claim->c, exported = (wg_position)claim->d;
     exported = exported > 0 ? exported : 0;
     struct sim_lag_sample lag = sim_export_lag_at(sizes->lag, p, exported);
+    bool outdated = sim_export_lag_is_outdated(sizes->lag, p, exported);
+    if (outdated) {
+        lag = (struct sim_lag_sample){.exporter = -1};
+    }
     exported = lag.lowest > exported ? lag.lowest : exported;
     look_at(sizes, node, p);
     replica->snapshot_at = sizes->c->now;
     replica->next_hold = (struct hold){0};
-    if (claim->kind == WG_CLAIM_SNAPSHOT && lag.exporter >= 0 && exported < processed) {
+    if (claim->kind == WG_CLAIM_SNAPSHOT && (lag.exporter >= 0 || outdated) &&
+        exported < processed) {
         uint64_t bytes = sim_gauge_log_behind(judges, node, p, exported) -
                          sim_gauge_log_behind(judges, node, p, processed);
         replica->next_hold = (struct hold){bytes, lag.exporter, lag.paused};
@@ -163,14 +168,17 @@ uint64_t sim_log_sizes_peak(const struct sim_log_sizes *sizes) {
 void sim_log_sizes_fill(const struct sim_log_sizes *sizes, struct wg_result_retention *entry) {
     const struct sim_cluster *c = sizes->c;
     const struct peak *peak = &replica_of(sizes, entry->broker, entry->partition)->peak;
+    uint64_t held = peak->hold.bytes < peak->used ? peak->hold.bytes : peak->used;
+    bool by_exporter = held > 0 && peak->hold.exporter >= 0;
     entry->log_bytes_peak = peak->allocated;
     entry->used_bytes_final = sim_gauge_log_used(c->judges, entry->broker, entry->partition);
     entry->peak = (struct wg_result_peak){
         .known = true,
         .at_ns = peak->at - c->t0,
         .used_bytes = peak->used,
-        .held_bytes = peak->hold.bytes < peak->used ? peak->hold.bytes : peak->used,
-        .held_by = peak->hold.bytes == 0 ? NULL : strdup(c->exporters[peak->hold.exporter].id),
+        .held_bytes = by_exporter ? held : 0,
+        .held_by = by_exporter ? strdup(c->exporters[peak->hold.exporter].id) : NULL,
+        .outdated_bytes = by_exporter ? 0 : held,
         .paused = peak->hold.paused,
         .backup = peak->backup};
 }

@@ -107,6 +107,8 @@ class Figures(Case):
         for fault, holder in (
             ("sink.down, exporter: b", "held by b"),
             ("sink.slow, exporter: a", "held by a"),
+            ("sink.slow, latency: 100s, exporter: b", "held by b"),
+            ("network.messageLoss", "held by outdated exporter positions on a follower"),
             ("exporting.pause", "held by a pause of exporting"),
             ("sink.slow, latency: 1us", "waiting for a snapshot"),
         ):
@@ -132,6 +134,16 @@ class Figures(Case):
             self.run_scenario(load + (f"faults: [{{ {fault} }}]\n" if "power" in fault else ""))
             self.assertEqual(peaks[0], self.peaks()[0])  # followers learn positions late
             self.assertEqual({holder for _, holder in peaks}, {None})
+
+    def test_outdated_positions_name_no_exporter(self):
+        load = "cluster: { distributionInterval: 1h }\n" + LOAD.replace("40s", "100s")
+        self.run_scenario(load + exporter(""))
+        self.assertEqual({holder for _, holder in self.peaks()}, {None})
+        logs = self.read_json("out/results.json")["runs"][0]["retention"]
+        self.assertEqual(sum("outdated_positions_bytes" in log["peak"] for log in logs), 2)
+        said = self.waggle("replay", "s.yaml", "--seed", 1)
+        self.assertRegex(said, r"lowest exporter position \d+ \(exporter mine\)")
+        self.assertNotIn("held by mine", said)
 
     def test_an_exporter_that_never_acknowledges_holds_the_log(self):
         faults = "faults: [{ at: 0s, fault: sink.down, for: 150s }]\n"

@@ -311,6 +311,13 @@ class Records(Case):
         for part in (results["runs"][0], results["summary"][0]):
             self.assertEqual([entry["exporter"] for entry in part["not_checked"]], ["mine"])
 
+    def test_losses_of_a_disabled_exporter_are_a_share_of_all_it_got(self):
+        mine = {"id": "mine", "type": "faulty", "args": {"mode": "loses", "nth": 5, "times": 7}}
+        steps = [{"at": "3s", "do": "disableExporter", "exporter": "mine"}]
+        said = self.play({"workload": LOAD, "exporters": [mine], "steps": steps}, codes=(1,))
+        delivered = self.read_json("r.json")["summary"][0]["exporters"][0]["delivered"]
+        self.assertIn(f"lost: mine 7 of {delivered:,} records", said)
+
     def test_shards_of_an_earlier_version_merge(self):
         mine = {"id": "mine", "type": "recorder"}
         keys = {"workload": LOAD, "exporters": [mine], "faults": [KILL]}

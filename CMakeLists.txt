@@ -148,6 +148,7 @@ function(wg_test name)
 endfunction()
 
 add_subdirectory(engine)
+add_subdirectory(sim/base) # exporters and reports use it too
 add_subdirectory(exporters)
 add_subdirectory(reports)
 add_subdirectory(sim)

@@ -1,4 +1,4 @@
-wg_folder_library(wg_reports DEPS PkgConfig::JANSSON)
+wg_folder_library(wg_reports DEPS sim_base PkgConfig::JANSSON)
 add_subdirectory(import)
 add_subdirectory(html)
 add_subdirectory(audit)

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
+
 #define STEP_BITS 4u
 #define STEPS (1u << STEP_BITS)
 
@@ -45,10 +47,7 @@ void wg_latency_store(const struct wg_latency *latency, struct wg_result_latency
         first++;
     }
     size_t len;
-    FILE *out = open_memstream(&result->histogram, &len);
-    if (out == NULL) {
-        abort();
-    }
+    FILE *out = sim_must(open_memstream(&result->histogram, &len));
     fprintf(out, "%u:", first);
     for (uint32_t bucket = first; bucket <= last; bucket++) {
         fprintf(out, " %" PRIu64, latency->buckets[bucket]);

@@ -2,6 +2,7 @@
 #include "reports/not_checked.h"
 
 #include "reports/result_json.h"
+#include "sim/base/memory.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -35,10 +36,7 @@ static void add(struct sums *sums, const char *scenario,
             return;
         }
     }
-    struct sum *grown = realloc(sums->all, (sums->count + 1) * sizeof *grown);
-    if (grown == NULL) {
-        abort();
-    }
+    struct sum *grown = sim_must_realloc(sums->all, (sums->count + 1) * sizeof *grown);
     grown[sums->count++] = (struct sum){scenario, *entry, 1};
     sums->all = grown;
 }

@@ -4,15 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 #define ZEROS_SHOWN 6u
 #define FAULT_PREFIX "fault.effect."
 
 void wg_reached_make(struct wg_reached *reached, enum wg_reached_kind kind, uint32_t count) {
     reached->counts[kind] = count;
-    reached->rows[kind] = calloc(count + 1, sizeof **reached->rows);
-    if (reached->rows[kind] == NULL) {
-        abort();
-    }
+    reached->rows[kind] = sim_must(calloc(count + 1, sizeof **reached->rows));
 }
 
 void wg_reached_done(struct wg_reached *reached) {

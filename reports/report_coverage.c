@@ -6,16 +6,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 /* Summed by name. The caller frees the array; the names belong to the runs. */
 static struct wg_result_counter *merge(const struct wg_report *report, uint32_t *ret_count) {
     uint32_t most = 0, count = 0;
     for (uint32_t i = 0; i < report->run_count; i++) {
         most += report->runs[i].coverage_count;
     }
-    struct wg_result_counter *merged = calloc(most > 0 ? most : 1, sizeof *merged);
-    if (merged == NULL) {
-        abort();
-    }
+    struct wg_result_counter *merged = sim_must(calloc(most > 0 ? most : 1, sizeof *merged));
     for (uint32_t i = 0; i < report->run_count; i++) {
         const struct wg_run_result *run = &report->runs[i];
         for (uint32_t j = 0; j < run->coverage_count; j++) {

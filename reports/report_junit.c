@@ -7,6 +7,7 @@
 #include "reports/sinks.h"
 #include "reports/summary.h"
 #include "reports/text.h"
+#include "sim/base/memory.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -89,10 +90,7 @@ static void print_red(const struct wg_run_result *run, FILE *out) {
     const char *element = run->verdict == WG_ERROR ? "error" : "failure";
     char *text = NULL;
     size_t len = 0;
-    FILE *memory = open_memstream(&text, &len);
-    if (memory == NULL) {
-        abort();
-    }
+    FILE *memory = sim_must(open_memstream(&text, &len));
     describe(run, memory);
     fclose(memory);
     fprintf(out, "      <%s type=\"", element);

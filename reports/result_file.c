@@ -2,6 +2,7 @@
 #include "reports/result_file.h"
 
 #include "reports/result_json.h"
+#include "sim/base/memory.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -56,10 +57,7 @@ static void merge(const struct wg_run_result *from, size_t middle, size_t count,
 /* Sorted by scenario and seed; each once. */
 static bool sort_runs(struct wg_result_file *file) {
     size_t count = file->run_count;
-    struct wg_run_result *spare = calloc(count + 1, sizeof *spare);
-    if (spare == NULL) {
-        abort();
-    }
+    struct wg_run_result *spare = sim_must(calloc(count + 1, sizeof *spare));
     for (size_t width = 1; width < count; width *= 2) {
         for (size_t at = 0; at < count; at += 2 * width) {
             size_t part = count - at < 2 * width ? count - at : 2 * width;
@@ -79,10 +77,7 @@ static bool sort_runs(struct wg_result_file *file) {
 }
 
 static bool read_runs(const json_t *list, struct wg_result_file *file) {
-    file->runs = calloc(json_array_size(list) + 1, sizeof *file->runs);
-    if (file->runs == NULL) {
-        abort();
-    }
+    file->runs = sim_must(calloc(json_array_size(list) + 1, sizeof *file->runs));
     for (size_t i = 0; i < json_array_size(list); i++) {
         if (!read_run(json_array_get(list, i), &file->runs[i])) {
             return false;
@@ -138,10 +133,7 @@ static size_t blanks(const char *text, size_t len) {
 static bool add_run(const json_t *object, struct wg_result_file *file) {
     size_t count = file->run_count;
     if ((count & (count - 1)) == 0) { /* room doubles */
-        file->runs = realloc(file->runs, (2 * count + 1) * sizeof *file->runs);
-        if (file->runs == NULL) {
-            abort();
-        }
+        file->runs = sim_must_realloc(file->runs, (2 * count + 1) * sizeof *file->runs);
     }
     bool good = read_run(object, &file->runs[count]);
     file->run_count += good;

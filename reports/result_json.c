@@ -3,6 +3,7 @@
 #include "reports/result_json.h"
 #include "reports/figures.h"
 #include "reports/text.h"
+#include "sim/base/memory.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -43,10 +44,7 @@ json_t *wg_json_text(const char *text) {
         return json_null();
     }
     size_t len = strlen(text);
-    char *clean = malloc(len * 3 + 1);
-    if (clean == NULL) {
-        abort();
-    }
+    char *clean = sim_must_alloc(len * 3 + 1);
     size_t used = 0;
     for (size_t i = 0; i < len;) {
         size_t n = wg_utf8_length(text + i, len - i);

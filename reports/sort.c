@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 static void sort_with(char *all, size_t count, size_t size, char *spare,
                       bool (*comes_before)(const void *, const void *)) {
     if (count < 2) {
@@ -26,10 +28,7 @@ static void sort_with(char *all, size_t count, size_t size, char *spare,
 
 void wg_sort(void *elements, size_t count, size_t size,
              bool (*comes_before)(const void *a, const void *b)) {
-    char *spare = malloc(count / 2 * size + 1);
-    if (spare == NULL) {
-        abort();
-    }
+    char *spare = sim_must_alloc(count / 2 * size + 1);
     sort_with(elements, count, size, spare, comes_before);
     free(spare);
 }

@@ -2,6 +2,7 @@
 #include "reports/summary.h"
 
 #include "reports/result_json.h"
+#include "sim/base/memory.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -17,10 +18,8 @@ static struct wg_exporter_sum *exporter_of(struct wg_summary *summary, const cha
         i++;
     }
     if (i == summary->exporter_count) {
-        struct wg_exporter_sum *grown = realloc(summary->exporters, (i + 1) * sizeof *grown);
-        if (grown == NULL) {
-            abort();
-        }
+        struct wg_exporter_sum *grown =
+            sim_must_realloc(summary->exporters, (i + 1) * sizeof *grown);
         grown[summary->exporter_count++] =
             (struct wg_exporter_sum){.id = id, .figures = wg_figures_zero()};
         summary->exporters = grown;

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 static const char *const verdict_names[] = {"passed", "failed", "error", "skipped"};
 static const char *const cause_names[WG_CAUSE_COUNT] = {
     "failover",         "restart",          "power_loss",  "retry",
@@ -132,10 +134,7 @@ char *wg_shell_word(const char *text) {
     static const char harmless[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./,:@%+=";
     size_t len = strlen(text), used = 0;
-    char *word = malloc(len * 4 + 3);
-    if (word == NULL) {
-        abort();
-    }
+    char *word = sim_must_alloc(len * 4 + 3);
     bool quote = len == 0 || strspn(text, harmless) != len || text[0] == '-';
     used += (size_t)sprintf(word, "%s", quote ? "'" : "");
     for (size_t i = 0; i < len; i++) {

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 static struct wg_tolerated *find(struct wg_tolerated_list *list, const char *scenario,
                                  const struct wg_result_violation *violation) {
     for (uint32_t i = list->count; i > 0; i--) {
@@ -15,10 +17,7 @@ static struct wg_tolerated *find(struct wg_tolerated_list *list, const char *sce
             return entry;
         }
     }
-    list->entries = realloc(list->entries, (list->count + 1) * sizeof *list->entries);
-    if (list->entries == NULL) {
-        abort();
-    }
+    list->entries = sim_must_realloc(list->entries, (list->count + 1) * sizeof *list->entries);
     list->entries[list->count] = (struct wg_tolerated){.scenario = scenario,
                                                        .invariant = violation->invariant,
                                                        .reason = violation->tolerated,

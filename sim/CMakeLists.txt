@@ -1,6 +1,5 @@
 # One library for each folder, from the lowest layer up (tests/tidy/layers.py).
 add_compile_definitions(_GNU_SOURCE=)
-add_subdirectory(base)
 add_subdirectory(os)
 add_subdirectory(secrets)
 add_subdirectory(kernel)

@@ -5,22 +5,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
+
 enum { LEAST_ITEMS = 16, USUAL_LINE = 256 };
 
-static void *granted(void *memory) {
-    if (memory == NULL) {
-        fputs("waggle: out of memory\n", stderr);
-        abort();
-    }
-    return memory;
-}
-
 void *exporter_alloc(size_t bytes) {
-    return granted(malloc(bytes));
+    return sim_must(malloc(bytes));
 }
 
 void *exporter_zeros(size_t bytes) {
-    return granted(calloc(1, bytes));
+    return sim_must(calloc(1, bytes));
 }
 
 void *exporter_grow(void *items, size_t *capacity, size_t count, size_t item_bytes) {
@@ -29,7 +23,7 @@ void *exporter_grow(void *items, size_t *capacity, size_t count, size_t item_byt
     }
     size_t doubled = *capacity < LEAST_ITEMS ? LEAST_ITEMS : 2 * *capacity;
     *capacity = count > doubled ? count : doubled;
-    return granted(realloc(items, *capacity * item_bytes));
+    return sim_must(realloc(items, *capacity * item_bytes));
 }
 
 text_view text_cut(text_view *rest, char mark) {

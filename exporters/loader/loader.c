@@ -11,6 +11,7 @@
 
 #include "exporters/loader/builtin.h"
 #include "exporters/loader/private_copy.h"
+#include "sim/base/memory.h"
 
 #include <stddef.h>
 #include <stdio.h>
@@ -60,10 +61,7 @@ enum wg_loader_code wg_loader_refuse(const struct wg_exporter_spec *spec,
 /* --- libraries ----------------------------------------------------------------------------- */
 
 struct wg_loader *wg_loader_new(void) {
-    struct wg_loader *loader = calloc(1, sizeof *loader);
-    if (loader == NULL) {
-        abort();
-    }
+    struct wg_loader *loader = sim_must_zeros(sizeof *loader);
     return loader;
 }
 

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 char *wg_references_expand(const char *text, const char *opening, wg_reference_writer *write_value,
                            void *ctx) {
     char *expanded = NULL;
@@ -15,10 +17,7 @@ char *wg_references_expand(const char *text, const char *opening, wg_reference_w
     }
     while ((start = strstr(text, opening)) != NULL && (end = strchr(start, '}')) != NULL) {
         const char *from = start + strlen(opening);
-        char *name = strndup(from, (size_t)(end - from));
-        if (name == NULL) {
-            abort();
-        }
+        char *name = sim_must(strndup(from, (size_t)(end - from)));
         fwrite(text, 1, (size_t)(start - text), out);
         if (write_value(ctx, name, out)) {
             text = end + 1;

@@ -11,6 +11,7 @@
 #include "exporters/process/channel.h"
 #include "exporters/process/http_parcel.h"
 #include "exporters/process/messages.h"
+#include "sim/base/memory.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -69,13 +70,6 @@ struct answer {
 
 /* Threads that an exporter has made may not call the host. */
 static _Thread_local bool serves;
-
-static void *checked(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
 
 static bool host_is_gone(void *ctx) {
     const struct server *server = ctx;
@@ -333,7 +327,7 @@ static const struct wg_exporter_host host_table = {.struct_size = sizeof host_ta
 /* --- calls ---------------------------------------------------------------------------------- */
 
 static char *copy_text(struct wg_exporter_str text) {
-    char *copy = checked(malloc(text.len + 1));
+    char *copy = sim_must(malloc(text.len + 1));
     memcpy(copy, text.ptr == NULL ? "" : text.ptr, text.len);
     copy[text.len] = '\0';
     return copy;
@@ -345,7 +339,7 @@ static struct wg_ask load(struct server *server, const struct wg_call_head *head
     char *path = copy_text(wg_unpack_text(&server->in));
     struct wg_exporter_spec spec = {.id = id_text, .path = path};
     if (head->exporter >= server->loaded_count) {
-        server->loaded = checked(
+        server->loaded = sim_must(
             realloc(server->loaded, (head->exporter + 1) * sizeof *server->loaded));
         server->loaded_count = head->exporter + 1;
     }
@@ -364,12 +358,12 @@ static int64_t create(struct server *server, const struct wg_call_head *head) {
     if (head->instance >= server->instance_count) {
         uint32_t count = head->instance + 32;
         server->instances =
-            checked(realloc(server->instances, count * sizeof(struct wg_exporter_ctx *)));
+            sim_must(realloc(server->instances, count * sizeof(struct wg_exporter_ctx *)));
         memset(server->instances + server->instance_count, 0,
                (count - server->instance_count) * sizeof(struct wg_exporter_ctx *));
         server->instance_count = count;
     }
-    struct wg_exporter_ctx *ctx = checked(calloc(1, sizeof *ctx));
+    struct wg_exporter_ctx *ctx = sim_must(calloc(1, sizeof *ctx));
     server->instances[head->instance] = ctx;
     ctx->server = server;
     ctx->plugin = server->loaded[head->exporter].plugin;

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 static int value_of(char digit) {
@@ -20,10 +22,7 @@ static uint64_t without_padding(struct wg_exporter_str text) {
 }
 
 static char *zeroed(uint64_t len) {
-    char *memory = calloc(len + 1, 1);
-    if (memory == NULL) {
-        abort();
-    }
+    char *memory = sim_must(calloc(len + 1, 1));
     return memory;
 }
 

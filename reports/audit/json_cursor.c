@@ -4,16 +4,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 #define WINDOW (128u << 10)
 #define DEEPEST 1000u
 #define LONGEST_TEXT (32u << 20)
 #define EACH_BYTE UINT64_C(0x0101010101010101)
 
 struct wg_cursor wg_cursor_of_source(struct wg_byte_source source) {
-    char *window = malloc(WINDOW + WG_CURSOR_PADDING);
-    if (window == NULL) {
-        abort();
-    }
+    char *window = sim_must_alloc(WINDOW + WG_CURSOR_PADDING);
     memset(window, 0, WG_CURSOR_PADDING);
     return (struct wg_cursor){window, window, window, source, 1, false, NULL};
 }
@@ -100,10 +99,7 @@ static bool make_room(struct wg_cursor *cursor, struct wg_cursor_text *text, siz
     }
     if (text->len + more + WG_CURSOR_PADDING > text->room) {
         text->room = 2 * (text->len + more + WG_CURSOR_PADDING);
-        char *grown = realloc(text->bytes, text->room);
-        if (grown == NULL) {
-            abort();
-        }
+        char *grown = sim_must_realloc(text->bytes, text->room);
         text->bytes = grown;
     }
     return true;

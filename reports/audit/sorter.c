@@ -3,6 +3,7 @@
 #include "reports/audit/sorter.h"
 
 #include "reports/sort.h"
+#include "sim/base/memory.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -114,10 +115,7 @@ static void sift_down(struct wg_sorter *sorter, size_t i) {
 }
 
 static void begin_merge(struct wg_sorter *sorter) {
-    sorter->heap = calloc(sorter->runs + 1, sizeof *sorter->heap);
-    if (sorter->heap == NULL) {
-        abort();
-    }
+    sorter->heap = sim_must(calloc(sorter->runs + 1, sizeof *sorter->heap));
     if (sorter->runs == 0) {
         wg_sort(sorter->memory, sorter->used / sorter->item, sorter->item, sorter->comes_before);
         sorter->heap[0] = (struct run){.at = sorter->memory, .end = sorter->memory + sorter->used};

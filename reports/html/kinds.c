@@ -5,6 +5,7 @@
 #include "reports/html/html.h"
 #include "reports/sort.h"
 #include "reports/wording.h"
+#include "sim/base/memory.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -47,10 +48,7 @@ static struct wg_kind *kind_of(const struct wg_page *page, struct wg_kinds *kind
             return kind;
         }
     }
-    struct wg_kind *grown = realloc(kinds->all, (kinds->count + 1) * sizeof *grown);
-    if (grown == NULL) {
-        abort();
-    }
+    struct wg_kind *grown = sim_must_realloc(kinds->all, (kinds->count + 1) * sizeof *grown);
     kinds->all = grown;
     grown[kinds->count] =
         (struct wg_kind){.run = run,

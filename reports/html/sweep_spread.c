@@ -4,6 +4,7 @@
 #include "reports/finding.h"
 #include "reports/html/chart.h"
 #include "reports/sort.h"
+#include "sim/base/memory.h"
 
 #include <stdlib.h>
 
@@ -98,10 +99,7 @@ static void put_histogram(const struct measure *measure, const struct sample *so
 }
 
 void wg_sweep_spread(struct wg_runs runs, FILE *out) {
-    struct sample *samples = calloc(runs.count + 1, sizeof *samples);
-    if (samples == NULL) {
-        abort();
-    }
+    struct sample *samples = sim_must(calloc(runs.count + 1, sizeof *samples));
     for (size_t m = 0, shown = 0; m < sizeof measures / sizeof *measures; m++) {
         uint32_t count = 0;
         for (uint32_t i = 0; i < runs.count; i++) {

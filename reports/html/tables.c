@@ -8,6 +8,7 @@
 #include "reports/not_checked.h"
 #include "reports/sort.h"
 #include "reports/wording.h"
+#include "sim/base/memory.h"
 
 #include <stdlib.h>
 
@@ -187,10 +188,7 @@ void wg_put_replicas(const struct wg_run_result *run, FILE *out) {
     if (run->retention_count == 0) {
         return;
     }
-    struct wg_result_retention *logs = malloc(run->retention_count * sizeof *logs);
-    if (logs == NULL) {
-        abort();
-    }
+    struct wg_result_retention *logs = sim_must_alloc(run->retention_count * sizeof *logs);
     memcpy(logs, run->retention, run->retention_count * sizeof *logs);
     wg_sort(logs, run->retention_count, sizeof *logs, is_larger);
     wg_html(out, "<h2>In the end no log was larger than %s</h2>\n",

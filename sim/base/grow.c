@@ -4,23 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 #define FIRST_CAPACITY 16u
-
-void *judge_alloc(size_t bytes) {
-    void *ptr = calloc(1, bytes == 0 ? 1 : bytes);
-    if (ptr == NULL) {
-        abort();
-    }
-    return ptr;
-}
-
-void *judge_realloc(void *ptr, size_t bytes) {
-    void *grown = realloc(ptr, bytes);
-    if (grown == NULL) {
-        abort();
-    }
-    return grown;
-}
 
 /* Room for one more: move down when half of the array is forgotten, so that a deque of steady
  * length never grows; double otherwise. */
@@ -32,7 +18,7 @@ void judge_deque_make_room(struct judge_deque *deque) {
         return;
     }
     deque->cap = deque->cap == 0 ? FIRST_CAPACITY : deque->cap * 2;
-    deque->data = judge_realloc(deque->data, (size_t)deque->cap * deque->elem);
+    deque->data = sim_must_realloc(deque->data, (size_t)deque->cap * deque->elem);
 }
 
 void *judge_deque_push(struct judge_deque *deque) {

@@ -8,8 +8,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-void *judge_alloc(size_t bytes); /* zeroed */
-void *judge_realloc(void *ptr, size_t bytes);
 
 /* Elements of equal size; cheap push at the back and drop at both ends. All-zero is empty once
  * `elem` is set. Pointers are valid until the next push. */

@@ -1,19 +1,21 @@
-/* Allocation that cannot fail: a run without memory has nothing to say. */
+/* Allocation that aborts the program when memory runs out. */
 #include "sim/base/memory.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-void *sim_must_alloc(size_t size) { return sim_must_realloc(NULL, size); }
+void sim_out_of_memory(void) {
+    fputs("waggle: out of memory\n", stderr);
+    abort();
+}
 
-void *sim_must_zeros(size_t size) { return memset(sim_must_alloc(size), 0, size); }
+void *sim_must_alloc(size_t size) { return sim_must(malloc(size > 0 ? size : 1)); }
+
+void *sim_must_zeros(size_t size) { return sim_must(calloc(1, size > 0 ? size : 1)); }
 
 void *sim_must_realloc(void *ptr, size_t size) {
-    void *memory = realloc(ptr, size > 0 ? size : 1);
-    if (memory == NULL) {
-        fputs("waggle: out of memory\n", stderr);
-        abort();
-    }
-    return memory;
+    return sim_must(realloc(ptr, size > 0 ? size : 1));
 }
+
+char *sim_must_copy(const char *text) { return sim_must(strdup(text)); }

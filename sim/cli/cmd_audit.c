@@ -1,5 +1,6 @@
 /* `waggle audit`: duplicates, gaps and disorder in the records of a real cluster. */
 #include "reports/audit/audit_report.h"
+#include "sim/base/memory.h"
 #include "sim/base/version.h"
 #include "sim/cli/cli.h"
 #include "sim/os/input_files.h"
@@ -83,10 +84,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
 static int put(const struct wg_audit *audit, enum format format, const char *path) {
     char *text = NULL;
     size_t len = 0;
-    FILE *memory = open_memstream(&text, &len);
-    if (memory == NULL) {
-        abort();
-    }
+    FILE *memory = sim_must(open_memstream(&text, &len));
     if (format == HUMAN) {
         wg_audit_text(audit, memory);
     } else {

@@ -1,4 +1,5 @@
 /* `waggle explain`: one word of waggle's vocabulary, whatever kind it is of. */
+#include "sim/base/memory.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/reference/explain_errors.h"
 #include "sim/cli/reference/schema.h"
@@ -176,7 +177,7 @@ struct vocabulary {
 static void add_word(void *ctx, const char *word) {
     struct vocabulary *vocabulary = ctx;
     if (vocabulary->count < WORDS_MAX) {
-        vocabulary->words[vocabulary->count++] = sim_copy_text(word);
+        vocabulary->words[vocabulary->count++] = sim_must_copy(word);
     }
 }
 

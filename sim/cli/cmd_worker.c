@@ -4,6 +4,7 @@
  * reads the black box. In place of "run", "twice" repeats also a run that passes, and "retry" keeps
  * no files. */
 #include "reports/result_json.h"
+#include "sim/base/memory.h"
 #include "sim/cli/cli.h"
 #include "sim/cluster/run_folder.h"
 #include "sim/live/live_session.h"
@@ -327,10 +328,7 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
 /* The scenario without the exporters that are somebody else's code. */
 static int validate_built_in(const struct sim_scenario *scenario, char *message, size_t size) {
     struct sim_scenario only = *scenario;
-    only.exporters = calloc(scenario->exporter_count + 1, sizeof *only.exporters);
-    if (only.exporters == NULL) {
-        abort();
-    }
+    only.exporters = sim_must(calloc(scenario->exporter_count + 1, sizeof *only.exporters));
     only.exporter_count = 0;
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         if (scenario->exporters[i].path == NULL) {

@@ -3,6 +3,7 @@
 #define _GNU_SOURCE /* pipe2 */
 #include "sim/exporter_host/plugin_contents.h"
 
+#include "sim/base/memory.h"
 #include "sim/os/child_process.h"
 #include "sim/secrets/environment.h"
 
@@ -26,18 +27,11 @@ struct output {
     size_t len, room;
 };
 
-static void *checked(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 /* false = its end. Always leaves room for a NUL. */
 static bool read_more(int fd, struct output *output) {
     if (output->room - output->len < BLOCK + 1) {
         output->room = output->room * 2 + BLOCK + 1;
-        output->text = checked(realloc(output->text, output->room));
+        output->text = sim_must(realloc(output->text, output->room));
     }
     ssize_t got = read(fd, output->text + output->len, BLOCK);
     output->len += got > 0 ? (size_t)got : 0;
@@ -186,7 +180,7 @@ static void merge(const struct sim_stored *in, struct sim_stored *out, size_t fr
 }
 
 static void sort(struct sim_stored **list, size_t count) {
-    struct sim_stored *other = checked(malloc((count + 1) * sizeof *other));
+    struct sim_stored *other = sim_must(malloc((count + 1) * sizeof *other));
     for (size_t width = 1; width < count; width *= 2) {
         for (size_t from = 0; from < count; from += 2 * width) {
             merge(*list, other, from, width, count);
@@ -203,7 +197,7 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
     struct output out = {0};
     char why[COMPLAINT + 100];
     size_t room = 1024, number = 0;
-    *ret_list = checked(malloc(room * sizeof **ret_list));
+    *ret_list = sim_must(malloc(room * sizeof **ret_list));
     *ret_count = 0;
     bool good = run(options, &out, why, sizeof why);
     for (char *line = out.text, *end; good && line != NULL && *line != '\0'; line = end + 1) {
@@ -212,7 +206,7 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
         number++;
         if (*ret_count == room) {
             room *= 2;
-            *ret_list = checked(realloc(*ret_list, room * sizeof **ret_list));
+            *ret_list = sim_must(realloc(*ret_list, room * sizeof **ret_list));
         }
         const char *wrong = read_line(line, end, options->partitions, &entry);
         (*ret_list)[(*ret_count)++] = entry;
@@ -233,7 +227,7 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
     }
     free(*ret_list);
     *ret_list = NULL;
-    char *command = checked(strdup(options->command));
+    char *command = sim_must(strdup(options->command));
     sim_secrets_mask_text(options->secrets, command);
     snprintf(message, size, "`%.100s`%s%s", command, why[0] == ':' ? "" : " ", why);
     free(command);

@@ -14,12 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static void *checked(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
+#include "sim/base/memory.h"
 
 bool sim_plugin_file_name_ok(const char *name, size_t len) {
     size_t start = 0;
@@ -51,8 +46,8 @@ struct sim_plugin_file *sim_plugin_file_get(struct sim_plugin_file **list, const
             return file;
         }
     }
-    struct sim_plugin_file *file = checked(calloc(1, sizeof *file));
-    file->name = checked(strndup(name, len));
+    struct sim_plugin_file *file = sim_must(calloc(1, sizeof *file));
+    file->name = sim_must(strndup(name, len));
     file->fd = -1;
     sim_sink_session_init(&file->session, like->sink, like->node, like->partition,
                           like->instance);
@@ -71,7 +66,7 @@ bool sim_plugin_file_append(struct sim_plugin_file *file, const char *dir, wg_ti
     }
     if (file->capacity - file->len < len) {
         file->capacity = (file->len + len) * 2;
-        file->bytes = checked(realloc(file->bytes, file->capacity));
+        file->bytes = sim_must(realloc(file->bytes, file->capacity));
     }
     memcpy(file->bytes + file->len, bytes, len);
     file->len += len;

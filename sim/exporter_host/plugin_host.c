@@ -10,6 +10,7 @@
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/plugin_metrics.h"
 
+#include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_http.h"
 #include "sim/secrets/secrets.h"
 #include "waggle/base/hash.h"
@@ -21,13 +22,6 @@
 
 /* A plugin that asks for more in one call is refused: it must not eat the simulator's memory. */
 enum { ACTIONS_MAX = 4096, METADATA_MAX = 1 << 20 };
-
-static void *checked(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
 
 void sim_plugin_fact(const struct wg_exporter_ctx *ctx, enum sim_fact_kind kind, uint64_t c,
                      uint64_t d, const void *ptr, uint32_t len) {
@@ -101,7 +95,7 @@ static struct wg_plugin_action *add_action(struct wg_exporter_ctx *ctx,
     }
     if (ctx->action_count == ctx->action_capacity) {
         ctx->action_capacity = ctx->action_capacity == 0 ? 4 : ctx->action_capacity * 2;
-        ctx->actions = checked(realloc(ctx->actions, ctx->action_capacity * sizeof *ctx->actions));
+        ctx->actions = sim_must(realloc(ctx->actions, ctx->action_capacity * sizeof *ctx->actions));
     }
     struct wg_plugin_action *action = &ctx->actions[ctx->action_count++];
     *action = (struct wg_plugin_action){.kind = (uint8_t)kind};
@@ -151,7 +145,7 @@ static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
     action->position = position;
     action->has_metadata = metadata.ptr != NULL;
     if (action->has_metadata && metadata.len > 0) {
-        uint8_t *copy = checked(malloc(metadata.len));
+        uint8_t *copy = sim_must(malloc(metadata.len));
         memcpy(copy, metadata.ptr, metadata.len);
         action->metadata = (struct wg_bytes){copy, (uint32_t)metadata.len};
     }
@@ -322,7 +316,7 @@ static void log_text(struct wg_exporter_ctx *ctx, int32_t level, struct wg_expor
     }
     char *masked = NULL; /* before anybody truncates the line */
     if (sim_secrets_count(options->secrets) > 0 && text.ptr != NULL && text.len > 0) {
-        text.ptr = masked = memcpy(checked(malloc(text.len)), text.ptr, text.len);
+        text.ptr = masked = memcpy(sim_must(malloc(text.len)), text.ptr, text.len);
         sim_secrets_mask(options->secrets, masked, text.len);
     }
     if (level == 0) {

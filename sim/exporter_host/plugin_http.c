@@ -3,6 +3,7 @@
 #include "sim/exporter_host/plugin_http.h"
 
 #include "sim/base/grow.h"
+#include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/services/services.h"
 
@@ -38,7 +39,7 @@ struct sim_plugin_http {
 
 static struct sim_plugin_http *state_of(struct wg_exporter_ctx *ctx) {
     if (ctx->http == NULL) {
-        ctx->http = judge_alloc(sizeof *ctx->http);
+        ctx->http = sim_must_zeros(sizeof *ctx->http);
         ctx->http->blocking.ctx = ctx;
         ctx->http->puts.elem = sizeof(struct put);
     }
@@ -266,7 +267,7 @@ int32_t sim_plugin_http_start(struct wg_exporter_ctx *ctx,
     if (!can_send(ctx, request)) {
         return WG_EXPORTER_FATAL;
     }
-    *link = judge_alloc(sizeof **link);
+    *link = sim_must_zeros(sizeof **link);
     **link = (struct errand){.ctx = ctx, .timer = timer};
     ctx->http->started_count++;
     send_off(*link, copy_of(request));
@@ -328,8 +329,8 @@ static struct sim_http_request request_of_puts(const struct sim_plugin_http *htt
         .method = text_of("POST"), .body = {http->documents.body, http->documents.body_bytes}};
     struct sim_http_request request = copy_of(&post);
     request.position_count = http->puts.count;
-    request.positions = judge_realloc(request.positions, http->puts.count * sizeof(int64_t));
-    request.document_bytes = judge_alloc(http->puts.count * sizeof(size_t));
+    request.positions = sim_must_realloc(request.positions, http->puts.count * sizeof(int64_t));
+    request.document_bytes = sim_must_zeros(http->puts.count * sizeof(size_t));
     for (uint32_t i = 0; i < http->puts.count; i++) {
         request.positions[i] = put_at(http, i)->position;
         request.document_bytes[i] = put_at(http, i)->bytes;

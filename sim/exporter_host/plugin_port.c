@@ -13,6 +13,7 @@
  *     real clock or the output folder. */
 #include "sim/exporter_host/plugin_internal.h"
 
+#include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_http.h"
 #include "waggle/base/hash.h"
 
@@ -24,18 +25,11 @@
 #define OPENS_AGAIN_SINCE 3u /* exporter.h */
 #define BESIDE (1u << 30) /* tells apart in facts the instances of two processes of one node */
 
-static void *checked(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 /* --- memory of the JSON writer ------------------------------------------------------------- */
 
 static void *json_alloc(struct wg_env *env, size_t size) {
     (void)env;
-    return checked(malloc(size == 0 ? 1 : size));
+    return sim_must(malloc(size == 0 ? 1 : size));
 }
 
 static void json_free(struct wg_env *env, void *ptr, size_t size) {
@@ -63,13 +57,13 @@ void sim_plugin_port_options_init(struct sim_plugin_port_options *options) {
 }
 
 struct sim_plugin_port *sim_plugin_port_new(const struct sim_plugin_port_options *options) {
-    struct sim_plugin_port *port = checked(calloc(1, sizeof *port));
+    struct sim_plugin_port *port = sim_must(calloc(1, sizeof *port));
     uint32_t count = options->exporter_count;
     port->options = *options;
-    port->specs = checked(calloc(count + 1u, sizeof *port->specs));
-    port->sinks = checked(calloc(count + 1u, sizeof(struct sim_sink *)));
-    port->errors = checked(calloc(count + 1u, sizeof *port->errors));
-    port->accepted = checked(calloc(count + 1u, sizeof *port->accepted));
+    port->specs = sim_must(calloc(count + 1u, sizeof *port->specs));
+    port->sinks = sim_must(calloc(count + 1u, sizeof(struct sim_sink *)));
+    port->errors = sim_must(calloc(count + 1u, sizeof *port->errors));
+    port->accepted = sim_must(calloc(count + 1u, sizeof *port->accepted));
     port->json_env.ops = &json_ops;
     port->json.env = &port->json_env;
     for (uint32_t i = 0; i < count; i++) {
@@ -149,7 +143,7 @@ static struct wg_exporter_ctx *instance_new(struct sim_plugin_port *port, wg_nod
                                             uint32_t exporter, uint32_t instance,
                                             int32_t partition) {
     struct sim_plugin_broker *broker = &port->brokers[node];
-    struct wg_exporter_ctx *ctx = checked(calloc(1, sizeof *ctx));
+    struct wg_exporter_ctx *ctx = sim_must(calloc(1, sizeof *ctx));
     ctx->port = port;
     ctx->plugin = broker->plugins[exporter];
     ctx->process = port->options.exporters[exporter].isolated ? broker->process : NULL;
@@ -240,7 +234,7 @@ static void after(const struct sim_plugin_port *port, wg_node_id node,
 static struct sim_plugin_broker *broker_of(struct sim_plugin_port *port, wg_node_id node) {
     if (node >= port->broker_count) {
         size_t count = (size_t)node + 1;
-        port->brokers = checked(realloc(port->brokers, count * sizeof *port->brokers));
+        port->brokers = sim_must(realloc(port->brokers, count * sizeof *port->brokers));
         memset(&port->brokers[port->broker_count], 0,
                (count - port->broker_count) * sizeof *port->brokers);
         port->broker_count = (uint32_t)count;
@@ -334,8 +328,8 @@ enum wg_loader_code sim_plugin_port_start_broker(struct sim_plugin_port *port, w
     struct sim_plugin_broker *broker = broker_of(port, node);
     broker->incarnation = incarnation;
     broker->loader = wg_loader_new();
-    broker->plugins = checked(calloc(count + 1u, sizeof(struct wg_exporter_plugin *)));
-    broker->doors = checked(calloc(count + 1u, sizeof *broker->doors));
+    broker->plugins = sim_must(calloc(count + 1u, sizeof(struct wg_exporter_plugin *)));
+    broker->doors = sim_must(calloc(count + 1u, sizeof *broker->doors));
     broker->up = true;
     enum wg_loader_code code = wg_loader_check_ids(port->specs, count, message, size);
     for (uint32_t i = 0; i < count && code == WG_LOADER_OK; i++) {
@@ -445,7 +439,7 @@ static struct wg_exporter_ctx **slot_of(struct sim_plugin_broker *broker, uint32
     if (instance >= broker->instance_capacity) {
         uint32_t capacity = instance < 16 ? 32 : instance * 2;
         broker->instances =
-            checked(realloc(broker->instances, capacity * sizeof(struct wg_exporter_ctx *)));
+            sim_must(realloc(broker->instances, capacity * sizeof(struct wg_exporter_ctx *)));
         for (uint32_t i = broker->instance_capacity; i < capacity; i++) {
             broker->instances[i] = NULL;
         }

@@ -11,6 +11,7 @@
 #include "exporters/process/channel.h"
 #include "exporters/process/http_parcel.h"
 #include "exporters/process/messages.h"
+#include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/child_process.h"
 #include "sim/secrets/masked_pipe.h"
@@ -42,13 +43,6 @@ struct remote {
     uint32_t number;
     bool wants_json; /* it asked for that of its last record */
 };
-
-static void *checked(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
 
 /* --- turns ----------------------------------------------------------------------------------- */
 
@@ -280,7 +274,7 @@ static int32_t call(struct remote *remote, enum wg_call_kind kind, int32_t detai
 }
 
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
-    struct remote *remote = checked(calloc(1, sizeof *remote));
+    struct remote *remote = sim_must(calloc(1, sizeof *remote));
     struct sim_plugin_process *process = ctx->process;
     *remote = (struct remote){.ctx = ctx, .process = process, .number = process->instances++};
     struct wg_call_head head = {.kind = WG_CALL_CREATE,
@@ -355,9 +349,9 @@ static bool start(struct sim_plugin_process *process) {
 }
 
 struct sim_plugin_process *sim_plugin_process_new(const struct sim_plugin_port_options *port) {
-    struct sim_plugin_process *process = checked(calloc(1, sizeof *process));
+    struct sim_plugin_process *process = sim_must(calloc(1, sizeof *process));
     process->port = port;
-    process->plugins = checked(calloc(port->exporter_count + 1u, sizeof *process->plugins));
+    process->plugins = sim_must(calloc(port->exporter_count + 1u, sizeof *process->plugins));
     process->programs = sim_programs_new(port);
     return process;
 }

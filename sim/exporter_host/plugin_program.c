@@ -6,6 +6,7 @@
 
 #include "exporters/loader/launch.h"
 #include "exporters/stdio/base64.h"
+#include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/program_talk.h"
 
@@ -40,13 +41,6 @@ struct instance {
     bool wants_idle, idle_is_scheduled;
 };
 
-static void *checked(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 static struct wg_exporter_str text_of(const char *text) {
     return (struct wg_exporter_str){text, text == NULL ? 0 : strlen(text)};
 }
@@ -64,7 +58,7 @@ static struct process *process_for(struct sim_programs *programs, uint32_t expor
             return each;
         }
     }
-    struct process *process = checked(malloc(sizeof *process));
+    struct process *process = sim_must(malloc(sizeof *process));
     *process = (struct process){
         .next = programs->processes, .program = program, .talk.port = programs->port};
     if (!sim_program_talk_start(&process->talk, program, why, sizeof why)) {
@@ -182,7 +176,7 @@ static int32_t converse(struct instance *instance, struct stdio_call call) {
     struct stdio_answer answer;
     bool answered = ask(instance, call, &answer);
     while (answered && answer.goes_on) {
-        json_t *results = checked(json_array());
+        json_t *results = sim_must(json_array());
         act_on(instance, &answer, results);
         stdio_answer_done(&answer);
         answered =
@@ -219,7 +213,7 @@ static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx 
         programs->port->fail(programs->port->ctx, message);
         return NULL;
     }
-    struct instance *instance = checked(malloc(sizeof *instance));
+    struct instance *instance = sim_must(malloc(sizeof *instance));
     *instance = (struct instance){.ctx = ctx,
                                   .programs = programs,
                                   .process = process,
@@ -309,9 +303,9 @@ static int32_t close_it(void *self) {
 /* --- a broker's programs ---------------------------------------------------------------------- */
 
 struct sim_programs *sim_programs_new(const struct sim_plugin_port_options *port) {
-    struct sim_programs *programs = checked(calloc(1, sizeof *programs));
+    struct sim_programs *programs = sim_must(calloc(1, sizeof *programs));
     programs->port = port;
-    programs->described = checked(calloc(port->exporter_count + 1u, sizeof(json_t *)));
+    programs->described = sim_must(calloc(port->exporter_count + 1u, sizeof(json_t *)));
     return programs;
 }
 

@@ -1,5 +1,6 @@
 /* What exporters with storage of their own have stored, as facts: after each death of their
  * process, and at the end of the run. A replayed run takes it from its tape. */
+#include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_contents.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "waggle/base/hash.h"
@@ -31,10 +32,7 @@ static bool read_contents(struct sim_plugin_port *port, const struct sim_plugin_
         snprintf(message, size, SIM_TAPE_STRAY);
         return false;
     }
-    *ret_list = malloc(len + 1);
-    if (*ret_list == NULL) {
-        abort();
-    }
+    *ret_list = sim_must_alloc(len + 1);
     memcpy(*ret_list, bytes, len);
     *ret_count = len / sizeof **ret_list;
     return true;

@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 #define HEAD "waggle.answers/1 seed "
 #define ENTRY_MAX (UINT32_C(1) << 30)
 #define MATCHES UINT32_C(0x100) /* outside enum sim_tape_kind */
@@ -86,10 +88,7 @@ static void write_entry(FILE *file, uint32_t kind, const void *bytes, size_t len
 static void write_masked(struct sim_plugin_tape *tape, uint32_t kind, const void *bytes,
                          size_t len) {
     struct sim_secret_match *matches;
-    char *copy = malloc(len);
-    if (copy == NULL) {
-        abort();
-    }
+    char *copy = sim_must_alloc(len);
     size_t count = sim_secrets_extract(tape->secrets, memcpy(copy, bytes, len), len, &matches);
     if (count > 0) {
         write_entry(tape->file, MATCHES, matches, count * sizeof *matches);
@@ -163,10 +162,7 @@ bool sim_plugin_tape_take(struct sim_plugin_tape *tape, enum sim_tape_kind *ret_
     tape->has_head = false;
     if (head[1] > tape->room) {
         tape->room = head[1];
-        tape->bytes = realloc(tape->bytes, tape->room);
-        if (tape->bytes == NULL) {
-            abort();
-        }
+        tape->bytes = sim_must_realloc(tape->bytes, tape->room);
     }
     *ret_kind = (enum sim_tape_kind)head[0];
     *ret_bytes = tape->bytes;

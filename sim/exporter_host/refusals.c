@@ -140,10 +140,7 @@ char *sim_refusals_explain(const struct sim_refusals *refusals,
                            const struct sim_violation *violation, wg_time t0) {
     char *text = NULL;
     size_t len = 0;
-    FILE *out = open_memstream(&text, &len);
-    if (out == NULL) {
-        abort();
-    }
+    FILE *out = sim_must(open_memstream(&text, &len));
     fputs(violation->message, out);
     if (violation->exporter >= 0 && violation->partition != 0 &&
         strcmp(violation->invariant, "liveness") == 0) {

@@ -7,6 +7,7 @@
  *  2. A failed put or flush leaves no fact and loses nothing that was pending. */
 #include "sim/exporter_host/sim_sink.h"
 
+#include "sim/base/memory.h"
 #include "waggle/base/hash.h"
 
 #include <stdlib.h>
@@ -24,10 +25,7 @@ struct sim_sink {
 };
 
 struct sim_sink *sim_sink_new(const struct sim_sink_options *options) {
-    struct sim_sink *sink = calloc(1, sizeof *sink);
-    if (sink == NULL) {
-        abort();
-    }
+    struct sim_sink *sink = sim_must_zeros(sizeof *sink);
     sink->options = *options;
     sim_stream_init(&sink->stream, options->choices, SIM_CONCERN_SINK, options->exporter);
     return sink;
@@ -44,10 +42,7 @@ wg_position sim_sink_stored(const struct sim_sink *sink, wg_partition_id partiti
 
 void sim_sink_note_stored(struct sim_sink *sink, wg_partition_id partition, wg_position position) {
     if (partition > sink->partitions) {
-        wg_position *grown = realloc(sink->stored, partition * sizeof *grown);
-        if (grown == NULL) {
-            abort();
-        }
+        wg_position *grown = sim_must_realloc(sink->stored, partition * sizeof *grown);
         sink->stored = grown;
         while (sink->partitions < partition) {
             grown[sink->partitions++] = WG_POSITION_NONE;
@@ -104,10 +99,7 @@ bool sim_sink_put(struct sim_sink_session *session, wg_time now, wg_position pos
     if (session->count == session->capacity) {
         session->capacity = session->capacity == 0 ? 16 : session->capacity * 2;
         struct sim_sink_put *grown =
-            realloc(session->pending, session->capacity * sizeof *grown);
-        if (grown == NULL) {
-            abort();
-        }
+            sim_must_realloc(session->pending, session->capacity * sizeof *grown);
         session->pending = grown;
     }
     struct sim_sink_put *put = &session->pending[session->count++];

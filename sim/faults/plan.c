@@ -26,19 +26,13 @@
  * is the nemesis, fault_count + n ends action n. */
 #include "sim/faults/plan.h"
 
+#include "sim/base/memory.h"
 #include "sim/faults/plan_internal.h"
 #include "sim/kernel/assert.h"
 #include "sim/spec/trigger_table.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-static void *must(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
 
 _Static_assert(SIM_TRIGGER_COUNT <= 64, "a bit for each event");
 
@@ -68,10 +62,10 @@ struct sim_fault_plan *sim_fault_plan_new(const struct sim_scenario *scenario,
                                           struct sim_choices *choices,
                                           const struct sim_fault_ports *ports) {
     SIM_ASSERT(scenario->cluster.brokers <= SIM_BROKERS_MAX); /* sets of nodes hold no more */
-    struct sim_fault_plan *plan = must(calloc(1, sizeof *plan));
+    struct sim_fault_plan *plan = sim_must(calloc(1, sizeof *plan));
     plan->scenario = scenario;
     plan->ports = ports;
-    plan->faults = must(calloc(scenario->fault_count + 1, sizeof *plan->faults));
+    plan->faults = sim_must(calloc(scenario->fault_count + 1, sizeof *plan->faults));
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         SIM_ASSERT(scenario->faults[i].kind < sim_fault_count());
         sim_stream_init(&plan->faults[i].stream, choices, SIM_CONCERN_FAULT, i);
@@ -96,7 +90,7 @@ void sim_fault_plan_free(struct sim_fault_plan *plan) {
 static void action_add(struct sim_fault_plan *plan, const struct sim_fault_action *action) {
     if (plan->active_count == plan->active_capacity) {
         uint32_t capacity = plan->active_capacity == 0 ? 16 : plan->active_capacity * 2;
-        plan->active = must(realloc(plan->active, capacity * sizeof *plan->active));
+        plan->active = sim_must(realloc(plan->active, capacity * sizeof *plan->active));
         plan->active_capacity = capacity;
     }
     plan->active[plan->active_count++] = *action;

@@ -6,6 +6,7 @@
  * between its BROKER_START and BROKER_END (DISK_POWER_LOST may come later). */
 #include "sim/judges/judge.h"
 
+#include "sim/base/memory.h"
 #include "sim/judges/restored.h"
 #include "sim/judges/rule.h"
 
@@ -29,7 +30,7 @@ _Static_assert(RULE_COUNT <= JUDGE_MOST_RULES, "raise JUDGE_MOST_RULES");
 static struct sim_violation *new_violation(struct sim_judges *b) {
     if (b->violation_count == b->violation_cap) {
         b->violation_cap = b->violation_cap == 0 ? 8 : b->violation_cap * 2;
-        b->violations = judge_realloc(b->violations, b->violation_cap * sizeof *b->violations);
+        b->violations = sim_must_realloc(b->violations, b->violation_cap * sizeof *b->violations);
     }
     struct sim_violation *violation = &b->violations[b->violation_count++];
     memset(violation, 0, sizeof *violation);
@@ -161,9 +162,9 @@ uint32_t judge_exporter_number(const struct sim_judges *b, struct wg_bytes id) {
 static void make_models_of_logs(struct sim_judges *b) {
     uint32_t replicas = copies_of(b, JUDGE_PER_REPLICA);
     uint32_t partitions = b->setup->partition_count;
-    b->replicas = judge_alloc(replicas * sizeof *b->replicas);
-    b->mirrors = judge_alloc(replicas * sizeof *b->mirrors);
-    b->canons = judge_alloc(partitions * sizeof *b->canons);
+    b->replicas = sim_must_zeros(replicas * sizeof *b->replicas);
+    b->mirrors = sim_must_zeros(replicas * sizeof *b->mirrors);
+    b->canons = sim_must_zeros(partitions * sizeof *b->canons);
     judge_links_init(b);
     judge_pace_init(b);
     judge_room_init(b);
@@ -183,10 +184,10 @@ static void make_models_of_logs(struct sim_judges *b) {
 static void make_models(struct sim_judges *b) {
     uint32_t streams = copies_of(b, JUDGE_PER_STREAM);
     uint32_t partitions = b->setup->partition_count;
-    b->brokers = judge_alloc(b->setup->brokers * sizeof *b->brokers);
-    b->ledgers = judge_alloc(streams * sizeof *b->ledgers);
-    b->verify_from = judge_alloc(partitions * sizeof *b->verify_from);
-    b->backlog_excused = judge_alloc(partitions * sizeof *b->backlog_excused);
+    b->brokers = sim_must_zeros(b->setup->brokers * sizeof *b->brokers);
+    b->ledgers = sim_must_zeros(streams * sizeof *b->ledgers);
+    b->verify_from = sim_must_zeros(partitions * sizeof *b->verify_from);
+    b->backlog_excused = sim_must_zeros(partitions * sizeof *b->backlog_excused);
     judge_calm_init(b);
     judge_enabled_init(b);
     judge_kept_init(b);
@@ -204,7 +205,7 @@ static void make_models(struct sim_judges *b) {
 
 struct sim_judges *sim_judges_new(const struct sim_judge_setup *setup,
                                   const struct sim_disk_reader *disks) {
-    struct sim_judges *b = judge_alloc(sizeof *b);
+    struct sim_judges *b = sim_must_zeros(sizeof *b);
     b->setup = setup;
     b->broker_count = setup->brokers;
     b->partition_count = setup->partition_count;
@@ -214,7 +215,7 @@ struct sim_judges *sim_judges_new(const struct sim_judge_setup *setup,
     make_models(b);
     for (uint32_t rule = 0; rule < RULE_COUNT; rule++) {
         b->copies[rule] = copies_of(b, judge_rules[rule]->copies);
-        b->states[rule] = judge_alloc((size_t)b->copies[rule] * judge_rules[rule]->bytes);
+        b->states[rule] = sim_must_zeros((size_t)b->copies[rule] * judge_rules[rule]->bytes);
     }
     return b;
 }
@@ -257,7 +258,7 @@ static void free_models(struct sim_judges *b) {
 }
 
 void judge_models_go_back(struct sim_judges *b) {
-    uint64_t *committed = judge_alloc(b->setup->partition_count * sizeof *committed);
+    uint64_t *committed = sim_must_zeros(b->setup->partition_count * sizeof *committed);
     for (uint32_t i = 0; i < b->setup->partition_count; i++) {
         committed[i] = b->canons[i].committed;
     }

@@ -2,6 +2,7 @@
 #include "sim/judges/lookup.h"
 
 #include "sim/base/grow.h"
+#include "sim/base/memory.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -21,8 +22,8 @@ static uint32_t find(const struct judge_map *map, uint64_t key) {
 static void rehash(struct judge_map *map) {
     struct judge_map old = *map;
     map->cap = old.cap == 0 ? 16 : old.cap * 2;
-    map->slots = judge_alloc(2 * (size_t)map->cap * sizeof *map->slots);
-    map->used = judge_alloc(map->cap);
+    map->slots = sim_must_zeros(2 * (size_t)map->cap * sizeof *map->slots);
+    map->used = sim_must_zeros(map->cap);
     for (uint32_t i = 0; i < old.cap; i++) {
         if (old.used[i]) {
             uint32_t to = find(map, old.slots[2 * (size_t)i]);
@@ -111,7 +112,7 @@ uint64_t judge_terms_first(struct judge_terms *terms, uint64_t term, uint64_t va
     }
     if (terms->count == terms->cap) {
         terms->cap = terms->cap == 0 ? 8 : terms->cap * 2;
-        terms->items = judge_realloc(terms->items, terms->cap * sizeof *terms->items);
+        terms->items = sim_must_realloc(terms->items, terms->cap * sizeof *terms->items);
     }
     memmove(&terms->items[at + 1], &terms->items[at], (terms->count - at) * sizeof *terms->items);
     terms->items[at] = (struct judge_term){term, value};

@@ -1,6 +1,7 @@
 /* Going back to a checkpoint (see restored.h). */
 #include "sim/judges/restored.h"
 
+#include "sim/base/memory.h"
 #include "sim/judges/rule.h"
 
 #include <stdlib.h>
@@ -9,7 +10,7 @@
 /* --- the log as it was heard ------------------------------------------------------------------ */
 
 static void *copy_of(const void *from, size_t bytes) {
-    return bytes == 0 ? NULL : memcpy(judge_alloc(bytes), from, bytes);
+    return bytes == 0 ? NULL : memcpy(sim_must_zeros(bytes), from, bytes);
 }
 
 void judge_heard_keep(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
@@ -58,7 +59,7 @@ static bool makes_checkpoint(const struct judge_entry *entry, int64_t backup) {
 /* Forgets what came behind the first command of each partition that asked for the checkpoint. A
  * partition without one keeps its log: judge restored-log says so. */
 static void forget_behind(struct sim_judges *b, int64_t backup) {
-    bool *behind = judge_alloc(b->setup->partition_count * sizeof *behind);
+    bool *behind = sim_must_zeros(b->setup->partition_count * sizeof *behind);
     uint32_t kept = 0;
     for (uint32_t i = 0; i < b->heard.count; i++) {
         struct judge_heard heard = *(struct judge_heard *)judge_deque_at(&b->heard, i);
@@ -78,7 +79,7 @@ static void forget_behind(struct sim_judges *b, int64_t backup) {
 static void **renew_states(struct sim_judges *b) {
     void **old = copy_of(b->states, sizeof b->states);
     for (uint32_t rule = 0; rule < RULE_COUNT; rule++) {
-        b->states[rule] = judge_alloc((size_t)b->copies[rule] * judge_rules[rule]->bytes);
+        b->states[rule] = sim_must_zeros((size_t)b->copies[rule] * judge_rules[rule]->bytes);
     }
     b->open_cases = 0;
     return old;

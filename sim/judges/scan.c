@@ -2,6 +2,7 @@
 #include "sim/judges/scan.h"
 
 #include "sim/base/grow.h"
+#include "sim/base/memory.h"
 #include "sim/judges/paths.h"
 
 #include <stdlib.h>
@@ -62,7 +63,7 @@ static struct wg_bytes window_at(struct window *window, uint64_t offset, uint64_
     if (offset < window->from || offset + want > window->from + window->len) {
         if (want > window->cap) {
             window->cap = want;
-            window->bytes = judge_realloc(window->bytes, (size_t)want);
+            window->bytes = sim_must_realloc(window->bytes, (size_t)want);
         }
         window->from = offset;
         window->len = window->disks->read(window->disks->ctx, window->node, window->file->path,
@@ -117,7 +118,7 @@ void judge_scan_log(const struct sim_disk_reader *disks, wg_node_id node, wg_par
     uint32_t count = listing.files.count;
     sort_by_number(&listing.files);
     struct window window = {.disks = disks, .node = node, .cap = WINDOW_BYTES};
-    window.bytes = judge_realloc(NULL, WINDOW_BYTES);
+    window.bytes = sim_must_realloc(NULL, WINDOW_BYTES);
     wg_index last = 0;
     bool more = true;
     for (uint32_t i = 0; i < count && more; i++) {
@@ -139,7 +140,7 @@ bool judge_scan_frame_at(const struct sim_disk_reader *disks, wg_node_id node, w
                          struct judge_frame *ret_frame) {
     char path[96];
     segment_path(path, p, segment);
-    uint8_t *bytes = judge_alloc(len);
+    uint8_t *bytes = sim_must_zeros(len);
     struct wg_bytes found = {bytes, (uint32_t)disks->read(disks->ctx, node, path, offset, bytes, len)};
     bool whole = judge_frame_read(found, ret_frame) == JUDGE_FRAME_OK && ret_frame->total == len &&
                  judge_frame_checksum_ok(ret_frame);

@@ -1,1 +1,1 @@
-wg_folder_library(sim_kernel DEPS wg_base)
+wg_folder_library(sim_kernel DEPS sim_base wg_base)

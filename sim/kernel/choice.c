@@ -13,6 +13,7 @@
  * A choice among one is no choice: it returns 0, takes nothing from the stream, is not recorded. */
 #include "sim/kernel/choice.h"
 
+#include "sim/base/memory.h"
 #include "waggle/base/hash.h"
 
 #include <inttypes.h>
@@ -59,24 +60,17 @@ static const char *const concern_names[] = {
     [SIM_CONCERN_WORKLOAD] = "workload", [SIM_CONCERN_FAULT] = "fault"};
 #define CONCERNS ((uint32_t)(sizeof concern_names / sizeof concern_names[0]))
 
-static void *must(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 static void table_clear(struct sim_choices *choices) {
     size_t bytes = choices->table_size * sizeof *choices->table;
     memset(choices->table, 0xFF, bytes); /* NO_KEY everywhere */
 }
 
 struct sim_choices *sim_choices_new(uint64_t seed) {
-    struct sim_choices *choices = must(calloc(1, sizeof *choices));
+    struct sim_choices *choices = sim_must(calloc(1, sizeof *choices));
     choices->seed = seed;
     choices->table_size = FIRST_KEYS * 2;
-    choices->keys = must(malloc(FIRST_KEYS * sizeof *choices->keys));
-    choices->table = must(malloc(choices->table_size * sizeof *choices->table));
+    choices->keys = sim_must(malloc(FIRST_KEYS * sizeof *choices->keys));
+    choices->table = sim_must(malloc(choices->table_size * sizeof *choices->table));
     table_clear(choices);
     return choices;
 }
@@ -109,8 +103,8 @@ static uint32_t *table_slot(struct sim_choices *choices, uint32_t concern, uint6
 
 static void table_double(struct sim_choices *choices) {
     uint32_t size = choices->table_size * 2;
-    choices->keys = must(realloc(choices->keys, size / 2 * sizeof *choices->keys));
-    choices->table = must(realloc(choices->table, size * sizeof *choices->table));
+    choices->keys = sim_must(realloc(choices->keys, size / 2 * sizeof *choices->keys));
+    choices->table = sim_must(realloc(choices->table, size * sizeof *choices->table));
     choices->table_size = size;
     table_clear(choices);
     for (uint32_t i = 0; i < choices->key_count; i++) {
@@ -156,7 +150,7 @@ static void record(struct sim_choices *choices, struct choice choice) {
     if (choices->recorded_count == choices->recorded_capacity) {
         size_t capacity = choices->recorded_capacity == 0 ? 4096 : choices->recorded_capacity * 2;
         choices->recorded =
-            must(realloc(choices->recorded, capacity * sizeof *choices->recorded));
+            sim_must(realloc(choices->recorded, capacity * sizeof *choices->recorded));
         choices->recorded_capacity = capacity;
     }
     choices->recorded[choices->recorded_count++] = choice;
@@ -277,7 +271,7 @@ static uint32_t concern_find(const char *name) {
 static void key_append(struct key *key, uint32_t value) {
     if (key->count == key->capacity) {
         key->capacity = key->capacity == 0 ? 16 : key->capacity * 2;
-        key->values = must(realloc(key->values, key->capacity * sizeof *key->values));
+        key->values = sim_must(realloc(key->values, key->capacity * sizeof *key->values));
     }
     key->values[key->count++] = value;
 }

@@ -13,6 +13,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 #define CHUNK_BYTES ((size_t)1 << 20)
 #define GRAIN WG_SPARE_GRAIN
 #define FINE_MAX WG_SPARE_MAX
@@ -50,13 +52,6 @@ struct sim_pool {
     int pattern;
 };
 
-static void *must(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 static inline size_t class_of(size_t size) {
     if (size <= FINE_MAX) {
         return (size + GRAIN - 1 + (size == 0)) / GRAIN;
@@ -85,7 +80,7 @@ static inline void keep_free(struct sim_pool *pool, size_t class, struct wg_spar
 }
 
 struct sim_pool *sim_pool_new(void) {
-    struct sim_pool *pool = must(calloc(1, sizeof *pool));
+    struct sim_pool *pool = sim_must(calloc(1, sizeof *pool));
     pool->bigs.next = &pool->bigs;
     pool->bigs.prev = &pool->bigs;
     sim_pool_set_pattern(pool, -1);
@@ -144,8 +139,8 @@ static void *carve_next_chunk(struct sim_pool *pool, size_t bytes) {
     carve_rest(pool);
     if (pool->chunk_in_use == pool->chunk_count) {
         size_t table = (pool->chunk_count + 1) * sizeof *pool->chunks;
-        pool->chunks = must(realloc(pool->chunks, table));
-        pool->chunks[pool->chunk_count++] = must(malloc(CHUNK_BYTES));
+        pool->chunks = sim_must(realloc(pool->chunks, table));
+        pool->chunks[pool->chunk_count++] = sim_must(malloc(CHUNK_BYTES));
     }
     uint8_t *chunk = pool->chunks[pool->chunk_in_use++];
     pool->at = chunk + bytes;
@@ -164,7 +159,7 @@ static void *carve(struct sim_pool *pool, size_t bytes) {
 
 __attribute__((noinline))
 static void *big_alloc(struct sim_pool *pool, size_t size) {
-    struct big_block *big = must(malloc(sizeof *big + size));
+    struct big_block *big = sim_must(malloc(sizeof *big + size));
     big->size = size;
     big->next = pool->bigs.next;
     big->prev = &pool->bigs;

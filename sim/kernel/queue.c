@@ -5,6 +5,7 @@
  * `now + span` goes back only when `near` has been emptied. */
 #include "sim/kernel/queue.h"
 
+#include "sim/base/memory.h"
 #include "sim/kernel/wheel.h"
 
 #include <stdlib.h>
@@ -24,10 +25,7 @@ struct sim_queue {
 };
 
 struct sim_queue *sim_queue_new(void) {
-    struct sim_queue *queue = calloc(1, sizeof *queue);
-    if (queue == NULL) {
-        abort();
-    }
+    struct sim_queue *queue = sim_must_zeros(sizeof *queue);
     queue->far = sim_wheel_new();
     sim_queue_reset(queue);
     return queue;

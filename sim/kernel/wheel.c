@@ -21,6 +21,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 #define LEVELS 8u
 #define SLOTS 256u
 #define DIGIT_BITS 8u
@@ -55,14 +57,8 @@ struct sim_wheel {
 };
 
 struct sim_wheel *sim_wheel_new(void) {
-    struct sim_wheel *wheel = calloc(1, sizeof *wheel);
-    if (wheel == NULL) {
-        abort();
-    }
-    wheel->nodes = malloc(FIRST_CAPACITY * sizeof *wheel->nodes);
-    if (wheel->nodes == NULL) {
-        abort();
-    }
+    struct sim_wheel *wheel = sim_must_zeros(sizeof *wheel);
+    wheel->nodes = sim_must_alloc(FIRST_CAPACITY * sizeof *wheel->nodes);
     wheel->capacity = FIRST_CAPACITY;
     wheel->free_nodes = NIL;
     return wheel;

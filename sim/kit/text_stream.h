@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
+
 struct kit_text {
     FILE *stream;
     char *bytes;
@@ -13,10 +15,7 @@ struct kit_text {
 
 static inline FILE *kit_text_open(struct kit_text *text) {
     *text = (struct kit_text){0};
-    text->stream = open_memstream(&text->bytes, &text->len);
-    if (text->stream == NULL) {
-        abort();
-    }
+    text->stream = sim_must(open_memstream(&text->bytes, &text->len));
     return text->stream;
 }
 

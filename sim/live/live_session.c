@@ -5,6 +5,7 @@
  * dies of it can be repeated. What is carried out is what the file says, not what came in. */
 #include "sim/live/live_session.h"
 
+#include "sim/base/memory.h"
 #include "sim/os/http_door.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/yaml_tree.h"
@@ -60,10 +61,7 @@ static void decode(char *text) {
 /* YAML cannot hold every byte, and no call needs others than these: white space becomes blanks, the
  * rest something that is in no name. */
 static char *plain(const char *text) {
-    char *copy = strdup(text);
-    if (copy == NULL) {
-        abort();
-    }
+    char *copy = sim_must_copy(text);
     for (char *c = copy; *c != '\0'; c++) {
         if (*c == '\t' || *c == '\n' || *c == '\r') {
             *c = ' ';
@@ -97,10 +95,7 @@ static void record(struct live *live, char *request, const char *body, wg_time n
     }
     wg_time at = (now + pause + WG_MS - 1) / WG_MS * WG_MS;
     scenario->steps =
-        realloc(scenario->steps, (scenario->step_count + 1) * sizeof *scenario->steps);
-    if (scenario->steps == NULL) {
-        abort();
-    }
+        sim_must_realloc(scenario->steps, (scenario->step_count + 1) * sizeof *scenario->steps);
     struct sim_step_options *step = &scenario->steps[scenario->step_count++];
     *step = (struct sim_step_options){.at = at,
                                       .action = SIM_STEP_REQUEST,

@@ -1,6 +1,7 @@
 /* Plain arrays by number; names are made at the end. */
 #include "sim/observers/coverage.h"
 
+#include "sim/base/memory.h"
 #include "waggle/codec/values.h"
 
 #include <stdio.h>
@@ -27,10 +28,7 @@ struct sim_coverage {
 };
 
 struct sim_coverage *sim_coverage_new(void) {
-    struct sim_coverage *coverage = calloc(1, sizeof *coverage);
-    if (coverage == NULL) {
-        abort();
-    }
+    struct sim_coverage *coverage = sim_must_zeros(sizeof *coverage);
     return coverage;
 }
 

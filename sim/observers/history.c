@@ -3,6 +3,7 @@
  * since is dropped. */
 #include "sim/observers/history.h"
 
+#include "sim/base/memory.h"
 #include "waggle/node.h"
 #include "waggle/record.h"
 
@@ -34,10 +35,7 @@ struct sim_history {
 };
 
 struct sim_history *sim_history_new(void) {
-    struct sim_history *history = calloc(1, sizeof *history);
-    if (history == NULL) {
-        abort();
-    }
+    struct sim_history *history = sim_must_zeros(sizeof *history);
     return history;
 }
 

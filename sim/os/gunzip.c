@@ -1,6 +1,7 @@
 /* zlib behind a FILE, so that pipes work and readers need not know. */
 #include "sim/os/gunzip.h"
 
+#include "sim/base/memory.h"
 #include "sim/os/late.h"
 
 #include <stdlib.h>
@@ -62,10 +63,7 @@ FILE *cli_gunzip(FILE *in, bool *damaged) {
         fclose(in);
         return NULL;
     }
-    struct packed *packed = calloc(1, sizeof *packed);
-    if (packed == NULL) {
-        abort();
-    }
+    struct packed *packed = sim_must_zeros(sizeof *packed);
     packed->in = in;
     packed->damaged = damaged;
     return fopencookie(packed, "r",

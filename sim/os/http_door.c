@@ -17,6 +17,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "sim/base/memory.h"
+
 #define CONNECTIONS_MAX 64u
 #define JSON_TYPE "Content-Type: application/json"
 #define IDLE_SECONDS 300u
@@ -64,13 +66,6 @@ struct http_door {
     uint32_t unsent;            /* answers */
 };
 
-static void *must(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 bool http_door_is_there(const char **ret_why) {
     void *library = dlopen("libmicrohttpd.so.12", RTLD_NOW | RTLD_LOCAL);
     bool good = library != NULL;
@@ -110,7 +105,7 @@ static enum MHD_Result print_header(void *out, enum MHD_ValueKind kind, const ch
 }
 
 static void add_headers(struct MHD_Response *response, const char *headers) {
-    char *copy = must(strdup(headers)), *rest = copy;
+    char *copy = sim_must(strdup(headers)), *rest = copy;
     for (char *line; (line = strsep(&rest, "\n")) != NULL;) {
         const char *name = strsep(&line, ":");
         if (line != NULL && !is_about_connection(name)) {
@@ -122,7 +117,7 @@ static void add_headers(struct MHD_Response *response, const char *headers) {
 
 static enum MHD_Result respond(struct MHD_Connection *connection, uint32_t status,
                                const char *headers, const char *body, size_t body_bytes) {
-    struct MHD_Response *response = must(http.MHD_create_response_from_buffer(
+    struct MHD_Response *response = sim_must(http.MHD_create_response_from_buffer(
         body_bytes, (void *)(uintptr_t)body, MHD_RESPMEM_MUST_COPY));
     add_headers(response, headers);
     enum MHD_Result result = http.MHD_queue_response(connection, status, response);
@@ -131,11 +126,11 @@ static enum MHD_Result respond(struct MHD_Connection *connection, uint32_t statu
 }
 
 static void *begin(void *ctx, const char *uri, struct MHD_Connection *connection) {
-    struct visit *visit = must(calloc(1, sizeof *visit));
+    struct visit *visit = sim_must(calloc(1, sizeof *visit));
     visit->door = ctx;
     visit->connection = connection;
-    visit->request.uri = must(strdup(uri));
-    visit->request.body = must(strdup(""));
+    visit->request.uri = sim_must(strdup(uri));
+    visit->request.body = sim_must(strdup(""));
     return visit;
 }
 
@@ -163,9 +158,9 @@ static void end(void *ctx, struct MHD_Connection *connection, void **visit_ptr,
 static enum MHD_Result receive_head(struct visit *visit, const char *method) {
     const char *length = http.MHD_lookup_connection_value(visit->connection, MHD_HEADER_KIND,
                                                           "Content-Length");
-    visit->request.method = must(strdup(method));
+    visit->request.method = sim_must(strdup(method));
     size_t header_bytes;
-    FILE *out = must(open_memstream(&visit->request.headers, &header_bytes));
+    FILE *out = sim_must(open_memstream(&visit->request.headers, &header_bytes));
     http.MHD_get_connection_values(visit->connection, MHD_HEADER_KIND, print_header, out);
     fclose(out);
     visit->state = READING;
@@ -191,7 +186,7 @@ static enum MHD_Result receive(void *ctx, struct MHD_Connection *connection, con
         if (*size > door->body_max - request->body_bytes) {
             return MHD_NO; /* in chunks, without saying how many */
         }
-        request->body = must(realloc(request->body, request->body_bytes + *size + 1));
+        request->body = sim_must(realloc(request->body, request->body_bytes + *size + 1));
         memcpy(request->body + request->body_bytes, data, *size);
         request->body_bytes += *size;
         request->body[request->body_bytes] = '\0';
@@ -213,7 +208,7 @@ static enum MHD_Result receive(void *ctx, struct MHD_Connection *connection, con
 /* --- the door --------------------------------------------------------------------------------- */
 
 struct http_door *http_door_open(int socket) {
-    struct http_door *door = must(calloc(1, sizeof *door));
+    struct http_door *door = sim_must(calloc(1, sizeof *door));
     door->socket = socket;
     door->body_max = HTTP_BODY_MAX;
     door->daemon = http.MHD_start_daemon(
@@ -268,9 +263,9 @@ void http_door_answer_with(struct http_door *door, uint32_t status, const char *
     door->first = visit->next;
     visit->state = ANSWERED;
     visit->status = status;
-    visit->answer = memcpy(must(malloc(body_bytes + 1)), body, body_bytes);
+    visit->answer = memcpy(sim_must(malloc(body_bytes + 1)), body, body_bytes);
     visit->answer_bytes = body_bytes;
-    visit->answer_headers = must(strdup(headers));
+    visit->answer_headers = sim_must(strdup(headers));
     door->unsent++;
     http.MHD_resume_connection(visit->connection);
 }

@@ -5,6 +5,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/base/memory.h"
+
 enum { MOST_REDIRECTS = 5, SEE_OTHER = 303 };
 
 size_t http_origin_bytes(const char *url) {
@@ -32,10 +34,7 @@ static const char **headers_for(const struct http_request *first, const struct h
     while (first->headers != NULL && first->headers[count] != NULL) {
         count++;
     }
-    const char **headers = calloc(count + 1, sizeof *headers);
-    if (headers == NULL) {
-        abort();
-    }
+    const char **headers = sim_must(calloc(count + 1, sizeof *headers));
     for (size_t i = 0; i < count; i++) {
         const char *line = first->headers[i];
         bool of_origin =
@@ -60,10 +59,7 @@ void http_send_following(struct http *http, const struct http_request *request,
                                                         : "a redirect to a non-HTTP address"};
             return;
         }
-        char *url = strdup(answer->location);
-        if (url == NULL) {
-            abort();
-        }
+        char *url = sim_must_copy(answer->location);
         if (answer->status == SEE_OTHER && strcmp(next.method, "HEAD") != 0) {
             next.method = "GET";
             next.body = NULL;

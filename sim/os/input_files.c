@@ -8,6 +8,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "sim/base/memory.h"
+
 struct input {
     dev_t device;
     ino_t inode;
@@ -47,10 +49,7 @@ static void add(const struct stat *info, const char *path) {
     if (known != NULL || !S_ISREG(info->st_mode)) {
         return;
     }
-    struct input *input = malloc(sizeof *input);
-    if (input == NULL) {
-        abort();
-    }
+    struct input *input = sim_must_alloc(sizeof *input);
     *input = (struct input){.device = info->st_dev,
                             .inode = info->st_ino,
                             .real_path = path == NULL ? NULL : realpath(path, NULL),

@@ -3,6 +3,7 @@
 
 #include "exporters/loader/references.h"
 #include "sim/base/grow.h"
+#include "sim/base/memory.h"
 #include "sim/os/http_redirect.h"
 #include "sim/os/late.h"
 #include "sim/secrets/encodings.h"
@@ -24,7 +25,7 @@ struct real_sink {
 };
 
 struct real_sink *real_sink_new(struct sim_secrets *secrets) {
-    struct real_sink *sink = judge_alloc(sizeof *sink);
+    struct real_sink *sink = sim_must_zeros(sizeof *sink);
     sink->secrets = secrets;
     return sink;
 }
@@ -91,7 +92,7 @@ static void append_login(struct real_sink *sink, const struct sim_http_request *
     append_expanded((struct expansion){.sink = sink}, request->user, &login);
     sim_answer_append(&login, ":", 1);
     append_expanded((struct expansion){.sink = sink}, request->password, &login);
-    char *encoded = judge_alloc(2 * login.body_bytes + 5);
+    char *encoded = sim_must_zeros(2 * login.body_bytes + 5);
     late.EVP_EncodeBlock((uint8_t *)encoded, (const uint8_t *)login.body, (int)login.body_bytes);
     sim_answer_printf(headers, "\nAuthorization: Basic %s", encoded);
     free(encoded);
@@ -150,7 +151,7 @@ static void make_url(struct real_sink *sink, const char *address, const char *as
 
 /* Cuts `text` into its lines; NULL ends the list. */
 static const char **lines_of(char *text) {
-    const char **lines = judge_alloc((strlen(text) / 2 + 2) * sizeof *lines);
+    const char **lines = sim_must_zeros((strlen(text) / 2 + 2) * sizeof *lines);
     char *rest = NULL;
     for (size_t i = 0; (lines[i] = strtok_r(i == 0 ? text : NULL, "\r\n", &rest)) != NULL; i++) {
     }

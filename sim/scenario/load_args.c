@@ -1,5 +1,6 @@
 /* Exporter arguments: YAML to the JSON text that a plugin gets. Scalars are typed by the core
  * schema of YAML 1.2; what 1.1 would type differently has been refused before. */
+#include "sim/base/memory.h"
 #include "sim/scenario/loader.h"
 
 #include <inttypes.h>
@@ -14,10 +15,7 @@ struct json_text {
 static void append(struct json_text *json, const char *bytes, size_t len) {
     if (json->len + len + 1 > json->room) {
         json->room = (json->len + len + 1) * 2;
-        json->bytes = realloc(json->bytes, json->room);
-        if (json->bytes == NULL) {
-            abort();
-        }
+        json->bytes = sim_must_realloc(json->bytes, json->room);
     }
     memcpy(json->bytes + json->len, bytes, len);
     json->len += len;

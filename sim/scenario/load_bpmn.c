@@ -1,5 +1,6 @@
 /* A process that comes as a BPMN 2.0 file: read and compiled, as a plain one if it keeps to the
  * limits of steps. Errors stand where the scenario names the file and say file and line within. */
+#include "sim/base/memory.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/os/input_files.h"
 
@@ -13,19 +14,11 @@
 #define PATH_SHOWN 300u
 #define RECORD_ROOM 2048u
 
-static void *must_alloc(size_t size) {
-    void *memory = calloc(1, size);
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 /* Beside the scenario, unless the path is absolute. */
 static char *path_of(const char *scenario, const char *file) {
     const char *slash = scenario == NULL ? NULL : strrchr(scenario, '/');
     size_t folder = slash == NULL || file[0] == '/' ? 0 : (size_t)(slash - scenario) + 1;
-    char *path = must_alloc(folder + strlen(file) + 1);
+    char *path = sim_must_zeros(folder + strlen(file) + 1);
     memcpy(path, scenario == NULL ? "" : scenario, folder);
     memcpy(path + folder, file, strlen(file) + 1);
     return path;
@@ -40,7 +33,7 @@ char *sim_bpmn_read_file(const char *path, size_t *ret_len) {
     if (in == NULL) {
         return NULL;
     }
-    char *bytes = must_alloc(SIM_BPMN_SIZE_MAX + 2);
+    char *bytes = sim_must_zeros(SIM_BPMN_SIZE_MAX + 2);
     *ret_len = fread(bytes, 1, SIM_BPMN_SIZE_MAX + 1, in);
     bool failed = ferror(in) != 0; /* a folder, for one */
     fclose(in);
@@ -71,7 +64,7 @@ static wg_time wait_of(const struct wg_model_builder *model) {
 }
 
 static bool take_form(struct sim_process *process, const struct wg_model_builder *builder) {
-    uint8_t *form = must_alloc(WG_MODEL_BYTES_MAX);
+    uint8_t *form = sim_must_zeros(WG_MODEL_BYTES_MAX);
     struct wg_writer out = wg_writer_on(form, WG_MODEL_BYTES_MAX);
     if (wg_model_finish(builder, &out) != WG_OK) {
         free(form);
@@ -85,12 +78,12 @@ static bool take_form(struct sim_process *process, const struct wg_model_builder
 }
 
 static char *copy_of(struct wg_bytes text) {
-    return memcpy(must_alloc(text.len + (size_t)1), text.ptr, text.len);
+    return memcpy(sim_must_zeros(text.len + (size_t)1), text.ptr, text.len);
 }
 
 static void take_process(struct sim_process *process) {
     struct wg_model model = sim_process_model(process);
-    struct wg_model_builder *plain = must_alloc(sizeof *plain);
+    struct wg_model_builder *plain = sim_must_zeros(sizeof *plain);
     process->id = copy_of(wg_model_id(&model, 0));
     for (uint32_t i = 0; i < model.count; i++) {
         struct wg_model_element e = wg_model_at(&model, i);
@@ -129,7 +122,7 @@ static void check(struct sim_loader *loader, const struct sim_yaml_node *node,
     take_process(process);
     sim_check_answers(loader, sim_find_key(node, "answers"), process);
     if (process->pick == NULL && bpmn->process_count > 1) {
-        process->pick = sim_copy_text(process->id);
+        process->pick = sim_must_copy(process->id);
     }
     if (strcmp(process->id, "one-task") == 0) {
         sim_load_error(loader, node, SIM_WG_DUPLICATE_ID, "%s: the process `one-task` is built in",
@@ -155,7 +148,7 @@ static void check_size(struct sim_loader *loader, const struct sim_yaml_node *no
 
 void sim_load_bpmn(struct sim_loader *loader, const struct sim_yaml_node *node,
                    struct sim_process *process) {
-    struct sim_bpmn *bpmn = must_alloc(sizeof *bpmn);
+    struct sim_bpmn *bpmn = sim_must_zeros(sizeof *bpmn);
     size_t len = 0;
     char *path = path_of(loader->scenario->path, process->file);
     errno = 0;
@@ -166,7 +159,7 @@ void sim_load_bpmn(struct sim_loader *loader, const struct sim_yaml_node *node,
         sim_bpmn_compile(bytes, len, process->pick, bpmn);
         check(loader, node, process, bpmn);
         check_size(loader, node, process, len);
-        process->text = strlen(bytes) < len ? sim_bpmn_as_utf8(bytes, len) : sim_copy_text(bytes);
+        process->text = strlen(bytes) < len ? sim_bpmn_as_utf8(bytes, len) : sim_must_copy(bytes);
     }
     free(bytes);
     free(path);
@@ -210,13 +203,13 @@ static struct sim_process *add_process(struct sim_loader *loader, const struct s
 
 static void add_siblings(struct sim_loader *loader, const struct sim_yaml_node *node,
                          const struct sim_process *first) {
-    struct sim_bpmn *bpmn = must_alloc(sizeof *bpmn);
+    struct sim_bpmn *bpmn = sim_must_zeros(sizeof *bpmn);
     sim_bpmn_compile(first->text, strlen(first->text), NULL, bpmn);
     for (uint32_t i = 1; i < bpmn->process_count; i++) {
         struct sim_process *sibling = add_process(loader, node, wg_bytes_str(bpmn->processes[i]));
         if (sibling != NULL) {
-            sibling->file = sim_copy_text(first->file);
-            sibling->pick = sim_copy_text(bpmn->processes[i]);
+            sibling->file = sim_must_copy(first->file);
+            sibling->pick = sim_must_copy(bpmn->processes[i]);
             sim_load_bpmn(loader, node, sibling);
         }
     }
@@ -224,7 +217,7 @@ static void add_siblings(struct sim_loader *loader, const struct sim_yaml_node *
 }
 
 static void make_stand_in(struct sim_process *process, struct wg_bytes id) {
-    struct wg_model_builder *b = must_alloc(sizeof *b);
+    struct wg_model_builder *b = sim_must_zeros(sizeof *b);
     struct wg_bytes none = wg_bytes_str("");
     uint8_t properties[64];
     b->properties = wg_writer_on(properties, sizeof properties);
@@ -236,7 +229,7 @@ static void make_stand_in(struct sim_process *process, struct wg_bytes id) {
     wg_model_connect(b, wg_bytes_str("stand-in:to-task"), start, task, none, 0);
     wg_model_connect(b, wg_bytes_str("stand-in:to-end"), task, end, none, 0);
     process->id = copy_of(id);
-    process->text = sim_copy_text("# A stand-in: start, one task, end.");
+    process->text = sim_must_copy("# A stand-in: start, one task, end.");
     process->stand_in = true;
     take_form(process, b);
     free(b);
@@ -292,7 +285,7 @@ void sim_load_bpmn_others(struct sim_loader *loader, const struct sim_yaml_node 
     if (listed == 0) {
         return;
     }
-    struct sim_process *all = must_alloc(SIM_PROCESSES_MAX * sizeof *all);
+    struct sim_process *all = sim_must_zeros(SIM_PROCESSES_MAX * sizeof *all);
     memcpy(all, scenario->processes, listed * sizeof *all);
     free(scenario->processes);
     scenario->processes = all;

@@ -1,4 +1,5 @@
 /* The parts of a scenario that describe what runs: cluster, exporters (load_workload.c: workload). */
+#include "sim/base/memory.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_services.h"
@@ -406,7 +407,7 @@ static void read_type(struct sim_loader *loader, const struct sim_yaml_node *nod
         return;
     }
     if (sim_exporter_type(text) != NULL || strcmp(text, SIM_PROGRAM_TYPE) == 0) {
-        *(char **)((char *)target + field->offset) = sim_copy_text(text);
+        *(char **)((char *)target + field->offset) = sim_must_copy(text);
         return;
     }
     const char *names[SIM_EXPORTER_TYPES_MAX];
@@ -443,23 +444,20 @@ static void read_path(struct sim_loader *loader, const struct sim_yaml_node *nod
         char here[PATH_MAX];
         char full[2 * PATH_MAX];
         snprintf(full, sizeof full, "%s/%s", realpath(".", here) == NULL ? "." : here, joined);
-        absolute = sim_copy_text(full);
+        absolute = sim_must_copy(full);
     }
     *(char **)((char *)target + field->offset) =
-        absolute != NULL ? absolute : sim_copy_text(joined);
+        absolute != NULL ? absolute : sim_must_copy(joined);
 }
 
 /* The folder of the run is called as in `args`; the shell gets it as a variable. */
 static char *shell_command(const char *text) {
     static const char name[] = "${run.folder}", variable[] = "$WAGGLE_RUN_FOLDER";
-    char *command = sim_copy_text("");
+    char *command = sim_must_copy("");
     size_t used = 0;
     while (*text != '\0') {
         bool folder = strncmp(text, name, sizeof name - 1) == 0;
-        command = realloc(command, used + sizeof variable + 1);
-        if (command == NULL) {
-            abort();
-        }
+        command = sim_must_realloc(command, used + sizeof variable + 1);
         memcpy(command + used, folder ? variable : text, folder ? sizeof variable - 1 : 1);
         used += folder ? sizeof variable - 1 : 1;
         text += folder ? sizeof name - 1 : 1;
@@ -561,7 +559,7 @@ static void check_run_names(struct sim_loader *loader, const struct sim_yaml_nod
 }
 
 void sim_exporter_defaults(struct sim_exporter_options *exporter) {
-    *exporter = (struct sim_exporter_options){.args_json = sim_copy_text("{}"),
+    *exporter = (struct sim_exporter_options){.args_json = sim_must_copy("{}"),
                                               .sink_latency.base = 100 * WG_US};
 }
 

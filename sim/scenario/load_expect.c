@@ -1,4 +1,5 @@
 /* What a scenario expects besides what the judges always demand. */
+#include "sim/base/memory.h"
 #include "sim/judges/invariants.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
@@ -48,7 +49,7 @@ void sim_read_invariant(struct sim_loader *loader, const struct sim_yaml_node *n
         return;
     }
     if (sim_invariant_find(text, NULL)) {
-        *(char **)((char *)target + field->offset) = sim_copy_text(text);
+        *(char **)((char *)target + field->offset) = sim_must_copy(text);
         return;
     }
     const char *ids[SIM_INVARIANTS_MAX];

@@ -4,6 +4,7 @@
  * The args of that file stay out of args_json, and so out of run directories: they hold passwords.
  */
 #define _GNU_SOURCE /* environ */
+#include "sim/base/memory.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/spring/spring.h"
@@ -36,13 +37,10 @@ static void warn_of_omissions(struct sim_loader *loader, const struct sim_yaml_n
 }
 
 static void keep_files(struct sim_scenario *scenario, const json_t *files) {
-    scenario->broker_files = calloc(json_array_size(files) + 1, sizeof(char *));
-    if (scenario->broker_files == NULL) {
-        abort();
-    }
+    scenario->broker_files = sim_must(calloc(json_array_size(files) + 1, sizeof(char *)));
     for (size_t i = 0; i < json_array_size(files); i++) {
         scenario->broker_files[scenario->broker_file_count++] =
-            sim_copy_text(json_string_value(json_array_get(files, i)));
+            sim_must_copy(json_string_value(json_array_get(files, i)));
     }
 }
 
@@ -85,7 +83,7 @@ static json_t *read_file(struct sim_loader *loader, const struct sim_yaml_node *
 
 /* A broker's paths are relative to the folder that has its config/. */
 static json_t *broker_path(const char *file, const char *path) {
-    char *folder = sim_copy_text(file);
+    char *folder = sim_must_copy(file);
     *strrchr(folder, '/') = '\0';
     const char *name = strrchr(folder, '/');
     json_t *found = sim_path_beside(name != NULL && strcmp(name, "/config") == 0 ? folder : file,
@@ -108,17 +106,14 @@ static struct sim_exporter_options *entry_for(struct sim_loader *loader,
         return NULL;
     }
     struct sim_exporter_options *grown =
-        realloc(scenario->exporters, (scenario->exporter_count + 1) * sizeof *grown);
-    if (grown == NULL) {
-        abort();
-    }
+        sim_must_realloc(scenario->exporters, (scenario->exporter_count + 1) * sizeof *grown);
     scenario->exporters = grown;
     struct sim_exporter_options *exporter = &grown[scenario->exporter_count++];
     sim_exporter_defaults(exporter);
     exporter->from_file = true;
-    exporter->program_json = sim_copy_text("{}");
+    exporter->program_json = sim_must_copy("{}");
     struct sim_yaml_node name = {
-        .line = node->line, .column = node->column, .text = sim_copy_text(id), .len = strlen(id)};
+        .line = node->line, .column = node->column, .text = sim_must_copy(id), .len = strlen(id)};
     sim_read_name(loader, &name, &(struct sim_field){.offset = 0}, &exporter->id);
     free(name.text);
     return exporter->id != NULL ? exporter : NULL;
@@ -179,7 +174,7 @@ SIM_READER(sim_read_exporters_from) {
         json_decref(path);
         return;
     }
-    scenario->exporters_from = sim_copy_text(json_string_value(path));
+    scenario->exporters_from = sim_must_copy(json_string_value(path));
     json_decref(path);
     json_t *exporters = read_file(loader, node);
     if (json_object_size(exporters) > 0) {

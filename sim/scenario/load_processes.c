@@ -1,4 +1,5 @@
 /* `processes:` models of what clients start (docs/PROCESSES.md). */
+#include "sim/base/memory.h"
 #include "sim/scenario/bpmn_loading.h"
 
 #include <string.h>
@@ -192,7 +193,7 @@ static void read_step(struct sim_loader *loader, const struct sim_yaml_node *nod
     check_keys(loader, node, step);
     check_output(loader, node, step);
     if (step->kind == SIM_STEP_TASK) {
-        step->type = step->type == NULL ? sim_copy_text("work") : step->type;
+        step->type = step->type == NULL ? sim_must_copy("work") : step->type;
         step->retries = step->retries == 0 ? 3 : step->retries;
     }
     if (step->after % WG_MS != 0) {

@@ -1,6 +1,7 @@
 /* See load_program.h. */
 #include "sim/scenario/load_program.h"
 
+#include "sim/base/memory.h"
 #include "sim/scenario/yaml_write.h"
 #include "sim/spring/spring.h"
 
@@ -144,10 +145,7 @@ static char *name_for_people(const json_t *program) {
     const char *class_name = json_string_value(json_object_get(program, "className"));
     char *text;
     size_t len;
-    FILE *out = open_memstream(&text, &len);
-    if (out == NULL) {
-        abort();
-    }
+    FILE *out = sim_must(open_memstream(&text, &len));
     for (size_t i = 0; i < json_array_size(command); i++) {
         fprintf(out, "%s%s", i == 0 ? "" : " ", json_string_value(json_array_get(command, i)));
     }

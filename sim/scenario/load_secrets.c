@@ -3,6 +3,7 @@
 #include "sim/scenario/load_secrets.h"
 
 #include "exporters/loader/references.h"
+#include "sim/base/memory.h"
 #include "sim/scenario/scenario_errors.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"
@@ -95,10 +96,7 @@ static void collect_document(struct sim_secrets *secrets, const struct sim_yaml_
 static void collect_json(const struct collector *collector, const char *json) {
     struct sim_diagnostics document = {0};
     struct sim_yaml_tree tree;
-    FILE *out = open_memstream(&document.source, &document.source_len);
-    if (out == NULL) {
-        abort();
-    }
+    FILE *out = sim_must(open_memstream(&document.source, &document.source_len));
     sim_yaml_write_json(json, NULL, out);
     fclose(out);
     sim_yaml_parse(&document, &tree);

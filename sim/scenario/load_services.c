@@ -1,6 +1,7 @@
 /* Reads the services of a scenario and the sinks of its exporters (load_services.h). */
 #include "sim/scenario/load_services.h"
 
+#include "sim/base/memory.h"
 #include "sim/faults/fault.h"
 #include "sim/scenario/scenario_errors.h"
 #include "sim/scenario/yaml_write.h"
@@ -306,12 +307,9 @@ static uint32_t provide(struct sim_loader *loader, const struct sim_yaml_node *n
                        kinds.names[kind]);
         return 0;
     }
-    scenario->services = realloc(scenario->services, (count + 1) * sizeof standard);
-    if (scenario->services == NULL) {
-        abort();
-    }
+    scenario->services = sim_must_realloc(scenario->services, (count + 1) * sizeof standard);
     scenario->services[count] = standard;
-    scenario->services[count].id = sim_copy_text(kinds.names[kind]);
+    scenario->services[count].id = sim_must_copy(kinds.names[kind]);
     scenario->services[count].kind = kind;
     scenario->services[count].forbids_duplicates = kind == SIM_SERVICE_SEARCH;
     return ++scenario->service_count;

@@ -1,4 +1,5 @@
 /* Readers of single values: names, counts, and quantities, which all need a unit. */
+#include "sim/base/memory.h"
 #include "sim/scenario/loader.h"
 #include "sim/spec/trigger_table.h"
 
@@ -63,7 +64,7 @@ void sim_read_text(struct sim_loader *loader, const struct sim_yaml_node *node,
                    const struct sim_field *field, void *target) {
     const char *text = sim_scalar_text(loader, node);
     if (text != NULL) {
-        *(char **)member(field, target) = sim_copy_text(text);
+        *(char **)member(field, target) = sim_must_copy(text);
     }
 }
 
@@ -85,7 +86,7 @@ void sim_read_name(struct sim_loader *loader, const struct sim_yaml_node *node,
                             NAME_MAX_LENGTH);
         return;
     }
-    *(char **)member(field, target) = sim_copy_text(text);
+    *(char **)member(field, target) = sim_must_copy(text);
 }
 
 /* --- quantities ------------------------------------------------------------------------------- */

@@ -1,6 +1,7 @@
 /* Tables of fields over YAML nodes: places, unknown keys, missing keys, lists. */
 #include "sim/scenario/loader.h"
 
+#include "sim/base/memory.h"
 #include "sim/scenario/origin.h"
 
 #include <stdarg.h>
@@ -54,14 +55,6 @@ void sim_help_nearest(struct sim_diagnostic *entry, const char *word,
         used += (size_t)n;
     }
     sim_diagnostic_help(entry, "%s", list);
-}
-
-char *sim_copy_text(const char *text) {
-    char *copy = strdup(text);
-    if (copy == NULL) {
-        abort();
-    }
-    return copy;
 }
 
 bool sim_need_kind(struct sim_loader *loader, const struct sim_yaml_node *node,
@@ -151,10 +144,7 @@ void *sim_load_list(struct sim_loader *loader, const struct sim_yaml_node *node,
         sim_load_error(loader, node, SIM_WG_RANGE, "more than %u entries", max);
         return NULL;
     }
-    char *elements = calloc(node->item_count, element_size);
-    if (elements == NULL) {
-        abort();
-    }
+    char *elements = sim_must(calloc(node->item_count, element_size));
     *ret_count = node->item_count;
     for (uint32_t i = 0; i < node->item_count; i++) {
         size_t length = sim_path_push_index(loader, i);
@@ -166,6 +156,6 @@ void *sim_load_list(struct sim_loader *loader, const struct sim_yaml_node *node,
 
 void sim_yaml_set_text(struct sim_yaml_node *node, const char *text) {
     free(node->text);
-    node->text = sim_copy_text(text);
+    node->text = sim_must_copy(text);
     node->len = strlen(text);
 }

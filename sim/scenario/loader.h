@@ -98,7 +98,6 @@ bool sim_load_fields(struct sim_loader *loader, const struct sim_yaml_node *node
 /* Allocates one zeroed element per item of the list and calls `read` for each. */
 void *sim_load_list(struct sim_loader *loader, const struct sim_yaml_node *node,
                     size_t element_size, uint32_t max, sim_reader read, uint32_t *ret_count);
-char *sim_copy_text(const char *text);
 
 /* --- values (each is a sim_reader; the member's type is in the name or comment) --------------- */
 

@@ -2,6 +2,7 @@
  * every relative path in double quotes. */
 #include "sim/scenario/move_copy.h"
 
+#include "sim/base/memory.h"
 #include "sim/scenario/origin.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_load.h"
@@ -17,10 +18,7 @@ struct move {
 };
 
 static FILE *open_text(char **text, size_t *len) {
-    FILE *out = open_memstream(text, len);
-    if (out == NULL) {
-        abort();
-    }
+    FILE *out = sim_must(open_memstream(text, len));
     return out;
 }
 

@@ -2,6 +2,7 @@
 #define _GNU_SOURCE /* asprintf */
 #include "sim/scenario/origin.h"
 
+#include "sim/base/memory.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/yaml_write.h"
 
@@ -76,7 +77,7 @@ static char *find_checkout(const char *folder, const char *named, const char *or
     }
     free(candidate);
     candidate = sim_path_folder_of("");
-    for (char *above = sim_copy_text(folder); above != NULL;) {
+    for (char *above = sim_must_copy(folder); above != NULL;) {
         if (has_file(candidate, original)) {
             free(above);
             return candidate;
@@ -85,7 +86,7 @@ static char *find_checkout(const char *folder, const char *named, const char *or
         bool is_root = above[1] == '\0';
         candidate = sim_path_join(above, "..");
         free(above);
-        above = is_root ? NULL : sim_copy_text(candidate);
+        above = is_root ? NULL : sim_must_copy(candidate);
     }
     free(candidate);
     return sim_path_join(folder, named);
@@ -164,7 +165,7 @@ static bool is_inside(const char *path, const char *folder) {
 
 char *sim_copy_path(struct sim_copy *copy, const char *path) {
     if (copy->folder == NULL || copy->scenario->origin == NULL || path[0] != '/') {
-        return sim_copy_text(path);
+        return sim_must_copy(path);
     }
     char *here = sim_path_folder_of(""), *clean = sim_path_join("/", path);
     if (!is_inside(clean, here) && !is_inside(clean, copy->scenario->project)) {

@@ -5,15 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-static char *checked(char *text) {
-    if (text == NULL) {
-        abort();
-    }
-    return text;
-}
+#include "sim/base/memory.h"
 
 static char *without_dots(const char *path) {
-    char *clean = checked(malloc(strlen(path) + 2));
+    char *clean = sim_must(malloc(strlen(path) + 2));
     size_t used = 0;
     while (*(path += strspn(path, "/")) != '\0') {
         size_t len = strcspn(path, "/");
@@ -34,7 +29,7 @@ static char *without_dots(const char *path) {
 
 char *sim_path_join(const char *folder, const char *path) {
     size_t size = strlen(folder) + strlen(path) + 2;
-    char *joined = checked(malloc(size));
+    char *joined = sim_must(malloc(size));
     snprintf(joined, size, "%s/%s", path[0] == '/' ? "" : folder, path);
     char *clean = without_dots(joined);
     char *meant = realpath(joined, NULL), *found = realpath(clean, NULL);
@@ -47,7 +42,7 @@ char *sim_path_join(const char *folder, const char *path) {
 
 char *sim_path_folder_of(const char *file) {
     const char *slash = strrchr(file, '/');
-    char *given = checked(slash == NULL ? strdup(".") : strndup(file, (size_t)(slash - file) + 1));
+    char *given = sim_must(slash == NULL ? strdup(".") : strndup(file, (size_t)(slash - file) + 1));
     char *folder = realpath(given, NULL);
     if (folder == NULL) {
         char *here = realpath(".", NULL);
@@ -77,12 +72,12 @@ bool sim_path_is_within(const char *path, const char *folder) {
 
 char *sim_path_common_folder(const char *a, const char *b) {
     size_t common = common_bytes(a, b);
-    return checked(strndup(a, common == 0 ? 1 : common));
+    return sim_must(strndup(a, common == 0 ? 1 : common));
 }
 
 char *sim_path_relative(const char *path, const char *from_folder) {
     size_t common = common_bytes(path, from_folder), used = 0;
-    char *relative = checked(malloc(2 * strlen(from_folder) + strlen(path) + 2));
+    char *relative = sim_must(malloc(2 * strlen(from_folder) + strlen(path) + 2));
     for (const char *at = from_folder + common; *at != '\0'; at++) {
         if (at[0] == '/' && at[1] != '\0') {
             used += (size_t)sprintf(relative + used, "../");

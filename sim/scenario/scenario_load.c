@@ -1,5 +1,6 @@
 /* A scenario file from text to struct sim_scenario: the top level, reading and freeing. */
 #include "sim/scenario/scenario_load.h"
+#include "sim/base/memory.h"
 #include "sim/os/input_files.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/load_program.h"
@@ -170,11 +171,8 @@ void sim_scenario_free(struct sim_scenario *scenario) {
 }
 
 static struct sim_scenario *new_scenario(const char *path) {
-    struct sim_scenario *scenario = calloc(1, sizeof *scenario);
-    if (scenario == NULL) {
-        abort();
-    }
-    scenario->path = sim_copy_text(path);
+    struct sim_scenario *scenario = sim_must_zeros(sizeof *scenario);
+    scenario->path = sim_must_copy(path);
     scenario->seeds_demo = 3;
     scenario->seeds_ci = 50;
     scenario->seeds_nightly = 5000;
@@ -208,11 +206,8 @@ static int parse_source(const char *path, struct sim_scenario **ret,
 
 int sim_scenario_parse(const char *path, const char *text, size_t len, struct sim_scenario **ret,
                        struct sim_diagnostics *diagnostics) {
-    diagnostics->file = sim_copy_text(path);
-    diagnostics->source = malloc(len + 1);
-    if (diagnostics->source == NULL) {
-        abort();
-    }
+    diagnostics->file = sim_must_copy(path);
+    diagnostics->source = sim_must_alloc(len + 1);
     memcpy(diagnostics->source, text, len);
     diagnostics->source[len] = '\0';
     diagnostics->source_len = len;
@@ -222,10 +217,7 @@ int sim_scenario_parse(const char *path, const char *text, size_t len, struct si
 /* Up to one byte more than allowed, so that the limit is noticed and no more is read. */
 static char *read_all(FILE *file, size_t *ret_len) {
     size_t room = (size_t)SIM_YAML_MAX_BYTES + 1;
-    char *text = malloc(room + 1);
-    if (text == NULL) {
-        abort();
-    }
+    char *text = sim_must_alloc(room + 1);
     errno = 0;
     *ret_len = fread(text, 1, room, file);
     if (ferror(file)) {
@@ -239,7 +231,7 @@ static char *read_all(FILE *file, size_t *ret_len) {
 }
 
 int sim_scenario_read(const char *path, struct sim_diagnostics *diagnostics) {
-    diagnostics->file = sim_copy_text(path);
+    diagnostics->file = sim_must_copy(path);
     sim_input_add(path);
     FILE *file = fopen(path, "rb");
     if (file != NULL) {

@@ -1,6 +1,7 @@
 /* Builds the tree from libyaml's events; its document interface would hide aliases and styles. */
 #include "sim/scenario/yaml_tree.h"
 
+#include "sim/base/memory.h"
 #include "sim/scenario/yaml_characters.h"
 
 #include <jansson.h>
@@ -19,13 +20,6 @@ struct builder {
     bool stop; /* an error after which going on makes no sense */
 };
 
-static void *must(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 static struct sim_diagnostic *complain(struct builder *builder, uint32_t code, yaml_mark_t mark,
                                        const char *message) {
     return sim_diagnostics_add(builder->diagnostics, code, (uint32_t)mark.line + 1,
@@ -39,12 +33,12 @@ static void refuse_limit(struct builder *builder, yaml_mark_t mark, const char *
 
 static struct sim_yaml_node *new_node(struct builder *builder, enum sim_yaml_kind kind,
                                       const yaml_event_t *event, const yaml_char_t *anchor) {
-    struct sim_yaml_node *node = must(calloc(1, sizeof *node));
+    struct sim_yaml_node *node = sim_must(calloc(1, sizeof *node));
     node->kind = (uint32_t)kind;
     node->line = (uint32_t)event->start_mark.line + 1;
     node->column = (uint32_t)event->start_mark.column + 1;
     node->size = 1;
-    node->anchor = anchor == NULL ? NULL : must(strdup((const char *)anchor));
+    node->anchor = anchor == NULL ? NULL : sim_must(strdup((const char *)anchor));
     node->next = builder->tree->all;
     builder->tree->all = node;
     return node;
@@ -70,7 +64,7 @@ static void check_key(struct builder *builder, const struct sim_yaml_node *key, 
     json_t *keys = builder->keys[builder->depth - 1];
     const json_t *earlier = json_object_getn(keys, key->text, key->len);
     if (earlier == NULL) {
-        json_object_setn_new_nocheck(keys, key->text, key->len, must(json_integer(key->line)));
+        json_object_setn_new_nocheck(keys, key->text, key->len, sim_must(json_integer(key->line)));
         return;
     }
     struct sim_diagnostic *entry =
@@ -96,7 +90,7 @@ static void add_child(struct builder *builder, struct sim_yaml_node *node, yaml_
     }
     if ((parent->item_count & (parent->item_count - 1)) == 0) {
         size_t room = parent->item_count == 0 ? 1 : (size_t)parent->item_count * 2;
-        parent->items = must(realloc(parent->items, room * sizeof(struct sim_yaml_node *)));
+        parent->items = sim_must(realloc(parent->items, room * sizeof(struct sim_yaml_node *)));
     }
     parent->items[parent->item_count++] = node;
 }
@@ -108,7 +102,7 @@ static void open_collection(struct builder *builder, struct sim_yaml_node *node,
         return;
     }
     add_child(builder, node, mark);
-    builder->keys[builder->depth] = node->kind == SIM_YAML_MAPPING ? must(json_object()) : NULL;
+    builder->keys[builder->depth] = node->kind == SIM_YAML_MAPPING ? sim_must(json_object()) : NULL;
     builder->open[builder->depth++] = node;
 }
 
@@ -160,7 +154,7 @@ static void add_scalar(struct builder *builder, const yaml_event_t *event) {
         new_node(builder, SIM_YAML_SCALAR, event, event->data.scalar.anchor);
     node->plain = event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
     node->len = event->data.scalar.length;
-    node->text = must(malloc(node->len + 1));
+    node->text = sim_must(malloc(node->len + 1));
     memcpy(node->text, event->data.scalar.value, node->len);
     node->text[node->len] = '\0';
     node->finished = true;

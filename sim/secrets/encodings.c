@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 static const struct escape_style {
     const char *backslashed; /* these characters get a backslash */
     const char *numbered;    /* these are written as \u00XX */
@@ -108,10 +110,7 @@ static void write_python_bytes(const char *value, FILE *out) {
 char *sim_encode(const char *value, uint32_t encoding) {
     char *text = NULL;
     size_t len = 0;
-    FILE *out = open_memstream(&text, &len);
-    if (out == NULL) {
-        abort();
-    }
+    FILE *out = sim_must(open_memstream(&text, &len));
     if (encoding == SIM_ENCODING_NONE) {
         fputs(value, out);
     } else if (encoding < SIM_ENCODING_JSON + ESCAPE_STYLES) {

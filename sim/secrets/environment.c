@@ -2,6 +2,7 @@
 #include "sim/secrets/environment.h"
 
 #include "exporters/loader/references.h"
+#include "sim/base/memory.h"
 #include "sim/secrets/detect.h"
 #include "sim/secrets/encodings.h"
 
@@ -94,10 +95,7 @@ static bool write_variable(void *ctx, const char *name, FILE *out) {
     }
     size_t line = strcspn(value, "\r\n");
     bool is_one_line = value[line + strspn(value + line, "\r\n")] == '\0';
-    char *plain = strndup(value, is_one_line ? line : strlen(value));
-    if (plain == NULL) {
-        abort();
-    }
+    char *plain = sim_must(strndup(value, is_one_line ? line : strlen(value)));
     char *text = sim_encode(plain, syntax == SIM_ENV_JSON ? SIM_ENCODING_JSON : SIM_ENCODING_NONE);
     fputs(text, out);
     free(text);

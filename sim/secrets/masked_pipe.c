@@ -10,6 +10,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/base/memory.h"
+
 enum { READ_END, WRITE_END };
 enum { CAPACITY = 1 << 20, PIECE_BYTES = 16 << 10, WAIT_MS = 5 };
 
@@ -21,15 +23,8 @@ struct sim_masked_pipe {
     size_t written; /* bytes of `window` that have been copied */
 };
 
-static void *checked(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 struct sim_masked_pipe *sim_masked_pipe_new(const struct sim_secrets *secrets, int destination) {
-    struct sim_masked_pipe *pipe = checked(calloc(1, sizeof *pipe));
+    struct sim_masked_pipe *pipe = sim_must(calloc(1, sizeof *pipe));
     pipe->secrets = secrets;
     pipe->destination = destination;
     if (pipe2(pipe->ends, O_CLOEXEC) != 0) {
@@ -49,7 +44,7 @@ static void copy_out(struct sim_masked_pipe *pipe, size_t end) {
     if (end <= pipe->written) {
         return;
     }
-    char *masked = memcpy(checked(malloc(pipe->len)), pipe->window, pipe->len);
+    char *masked = memcpy(sim_must(malloc(pipe->len)), pipe->window, pipe->len);
     sim_secrets_mask(pipe->secrets, masked, pipe->len);
     for (size_t at = pipe->written; at < end;) {
         ssize_t sent = write(pipe->destination, masked + at, end - at);
@@ -69,7 +64,7 @@ static void copy_out(struct sim_masked_pipe *pipe, size_t end) {
 void sim_masked_pipe_drain(struct sim_masked_pipe *pipe) {
     /* Bounded, so that a writer that never stops does not hold the caller. */
     for (size_t total = 0; pipe != NULL && total <= CAPACITY;) {
-        pipe->window = checked(realloc(pipe->window, pipe->len + PIECE_BYTES));
+        pipe->window = sim_must(realloc(pipe->window, pipe->len + PIECE_BYTES));
         ssize_t got = read(pipe->ends[READ_END], pipe->window + pipe->len, PIECE_BYTES);
         if (got <= 0) {
             return;

@@ -1,6 +1,7 @@
 /* See secrets.h. Each secret is searched for in each of its distinct spellings. */
 #include "sim/secrets/secrets.h"
 
+#include "sim/base/memory.h"
 #include "sim/secrets/encodings.h"
 
 #include <stdio.h>
@@ -24,14 +25,7 @@ struct sim_secrets {
     size_t longest;
 };
 
-static void *checked(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
-struct sim_secrets *sim_secrets_new(void) { return checked(calloc(1, sizeof(struct sim_secrets))); }
+struct sim_secrets *sim_secrets_new(void) { return sim_must_zeros(sizeof(struct sim_secrets)); }
 
 void sim_secrets_free(struct sim_secrets *secrets) {
     if (secrets == NULL) {
@@ -74,7 +68,7 @@ static void add_spellings(struct sim_secrets *secrets, uint32_t index) {
     bool only_whole = value[0] == '/' || strstr(value, "://") != NULL;
     uint32_t first = secrets->spelling_count;
     secrets->spellings =
-        checked(realloc(secrets->spellings, (first + SIM_ENCODINGS) * sizeof *secrets->spellings));
+        sim_must(realloc(secrets->spellings, (first + SIM_ENCODINGS) * sizeof *secrets->spellings));
     for (uint32_t encoding = 0; encoding < SIM_ENCODINGS; encoding++) {
         char *text = sim_encode(value, encoding);
         size_t len = strlen(text);
@@ -132,9 +126,9 @@ void sim_secrets_add(struct sim_secrets *secrets, const char *name, const char *
     char unique[SIM_SECRET_NAME_BYTES];
     make_unique(secrets, name, unique);
     secrets->secrets =
-        checked(realloc(secrets->secrets, (secrets->count + 1) * sizeof *secrets->secrets));
+        sim_must(realloc(secrets->secrets, (secrets->count + 1) * sizeof *secrets->secrets));
     secrets->secrets[secrets->count] =
-        (struct sim_secret){checked(strdup(unique)), checked(strndup(value, len)), is_literal};
+        (struct sim_secret){sim_must(strdup(unique)), sim_must(strndup(value, len)), is_literal};
     add_spellings(secrets, secrets->count++);
 }
 
@@ -155,7 +149,8 @@ static void find(const struct sim_secrets *secrets, const struct spelling *spell
         }
         if (matches->count == matches->capacity) {
             matches->capacity = 2 * matches->capacity + 4;
-            matches->all = checked(realloc(matches->all, matches->capacity * sizeof *matches->all));
+            matches->all =
+                sim_must(realloc(matches->all, matches->capacity * sizeof *matches->all));
         }
         struct sim_secret_match *match = &matches->all[matches->count++];
         *match = (struct sim_secret_match){(uint32_t)(at - bytes), (uint32_t)same,

@@ -1,5 +1,6 @@
 /* Writes the bodies of answers. */
 #include "sim/base/grow.h"
+#include "sim/base/memory.h"
 #include "sim/services/services.h"
 
 #include <stdarg.h>
@@ -12,7 +13,7 @@ enum { USUAL_PIECE = 256 };
 static void make_room(struct sim_service_answer *answer, size_t bytes) {
     if (answer->body_room - answer->body_bytes <= bytes) {
         answer->body_room = 2 * (answer->body_bytes + bytes) + 1;
-        answer->body = judge_realloc(answer->body, answer->body_room);
+        answer->body = sim_must_realloc(answer->body, answer->body_room);
     }
 }
 
@@ -57,7 +58,7 @@ void sim_answer_error(struct sim_service_answer *answer, uint32_t status, const 
 }
 
 void *sim_http_copy(const void *bytes, size_t len) {
-    char *copy = judge_realloc(NULL, len + 1);
+    char *copy = sim_must_realloc(NULL, len + 1);
     if (len > 0) {
         memcpy(copy, bytes, len);
     }

@@ -6,6 +6,7 @@
  *  1. A caller that stays hears of the end once, and no later than its timeout.
  *  2. Neither a timeout nor the caller's death calls back a request that has left.
  *  3. An exchange lives as long as a timer of it is set. */
+#include "sim/base/memory.h"
 #include "sim/services/internal.h"
 
 #include <stdlib.h>
@@ -295,7 +296,7 @@ static struct sim_exchange **slot_of(const struct sim_services *services, uint64
 struct sim_exchange *sim_exchange_begin(struct sim_services *services,
                                         const struct sim_exchange_caller *caller,
                                         struct sim_http_request request) {
-    struct sim_exchange *x = judge_alloc(sizeof *x);
+    struct sim_exchange *x = sim_must_zeros(sizeof *x);
     x->service = sim_service_of(services, caller->exporter);
     x->caller = *caller;
     x->request = request;

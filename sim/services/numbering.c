@@ -4,6 +4,7 @@
  * started that way, a later one may continue either of them. Two instances therefore share a
  * numbering only where that is certain.
  * Memory: 32 bytes per restart of the counters and per restore. */
+#include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 #include "sim/services/internal.h"
 
@@ -28,7 +29,7 @@ static uint32_t add_period(struct sim_writer *writer, uint32_t numbering) {
 }
 
 void sim_numbering_init(struct sim_writer *writer, uint32_t brokers) {
-    writer->period_on = judge_alloc(brokers * sizeof *writer->period_on);
+    writer->period_on = sim_must_zeros(brokers * sizeof *writer->period_on);
     writer->has_one_origin = true;
     add_period(writer, 0);
 }

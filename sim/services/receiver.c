@@ -1,6 +1,7 @@
 /* The receiver of a webhook. It knows from the engine which incidents were raised, and so which
  * alerts never came and how late the others did. An alert that has come has rung: no restart takes
  * it back. With `silence` it reports when no heartbeat has come for that long. */
+#include "sim/base/memory.h"
 #include "sim/judges/lookup.h"
 #include "sim/services/record_list.h"
 #include "waggle/codec/values.h"
@@ -27,7 +28,7 @@ struct receiver {
 };
 
 static void *create(struct sim_service *service, const struct sim_service_options *options) {
-    struct receiver *receiver = judge_alloc(sizeof *receiver);
+    struct receiver *receiver = sim_must_zeros(sizeof *receiver);
     sim_list_init(&receiver->list, service, options);
     receiver->incidents.elem = sizeof(struct incident);
     return receiver;

@@ -1,5 +1,6 @@
 /* A ring buffer that keeps the last records, and a reader who takes a few at a time. What the
  * reader has taken is safe; what is pushed out before is lost, and no writer is told. */
+#include "sim/base/memory.h"
 #include "sim/services/record_list.h"
 
 #include <stdlib.h>
@@ -12,7 +13,7 @@ struct ring {
 };
 
 static void *create(struct sim_service *service, const struct sim_service_options *options) {
-    struct ring *ring = judge_alloc(sizeof *ring);
+    struct ring *ring = sim_must_zeros(sizeof *ring);
     sim_list_init(&ring->list, service, options);
     return ring;
 }

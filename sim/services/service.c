@@ -2,6 +2,7 @@
  *
  * Invariant: a service draws from its own stream only, and draws for a fault only while that holds.
  */
+#include "sim/base/memory.h"
 #include "sim/judges/models/holdings.h"
 #include "sim/services/internal.h"
 
@@ -25,15 +26,15 @@ static const struct sim_service_type *const types[] = {
 struct sim_services *sim_services_new(const struct sim_services_ports *ports) {
     const struct sim_scenario *scenario = ports->scenario;
     size_t writers = (size_t)scenario->exporter_count * scenario->cluster.partitions;
-    struct sim_services *services = judge_alloc(sizeof *services);
+    struct sim_services *services = sim_must_zeros(sizeof *services);
     services->ports = *ports;
     services->exchanges.elem = sizeof(struct sim_exchange *);
-    services->writers = judge_alloc((writers + 1) * sizeof *services->writers);
+    services->writers = sim_must_zeros((writers + 1) * sizeof *services->writers);
     for (size_t i = 0; i < writers; i++) {
         services->writers[i].acknowledged = WG_POSITION_NONE;
         sim_numbering_init(&services->writers[i], scenario->cluster.brokers);
     }
-    services->list = judge_alloc((scenario->service_count + 1) * sizeof *services->list);
+    services->list = sim_must_zeros((scenario->service_count + 1) * sizeof *services->list);
     for (uint32_t i = 0; i <= scenario->service_count; i++) {
         struct sim_service *service = &services->list[i];
         service->all = services;

@@ -1,5 +1,6 @@
 /* A table with a unique key, one for each exporter. A request is a transaction: if one row is
  * refused, none is inserted. */
+#include "sim/base/memory.h"
 #include "sim/judges/lookup.h"
 #include "sim/services/record_list.h"
 
@@ -13,7 +14,7 @@ struct table {
 };
 
 static void *create(struct sim_service *service, const struct sim_service_options *options) {
-    struct table *table = judge_alloc(sizeof *table);
+    struct table *table = sim_must_zeros(sizeof *table);
     sim_list_init(&table->list, service, options);
     return table;
 }

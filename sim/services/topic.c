@@ -1,6 +1,7 @@
 /* A topic: messages stay in the order in which they came, and each has a largest size. Its consumer
  * drops duplicates by the highest position it has seen of a partition, so a record that comes for
  * the first time behind a later one would never be consumed. */
+#include "sim/base/memory.h"
 #include "sim/judges/lookup.h"
 #include "sim/services/record_list.h"
 
@@ -14,7 +15,7 @@ struct topic {
 };
 
 static void *create(struct sim_service *service, const struct sim_service_options *options) {
-    struct topic *topic = judge_alloc(sizeof *topic);
+    struct topic *topic = sim_must_zeros(sizeof *topic);
     sim_list_init(&topic->list, service, options);
     return topic;
 }

@@ -1,6 +1,7 @@
 /* Makes the tree from the dump of a scenario, and short YAML from the tree. */
 #include "sim/shrink/document.h"
 
+#include "sim/base/memory.h"
 #include "sim/scenario/origin.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/yaml_tree.h"
@@ -12,17 +13,10 @@
 
 #define WORD_BEGINS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ/"
 
-void *shrink_must(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 char *shrink_dump(const struct sim_scenario *scenario) {
     char *text = NULL;
     size_t len = 0;
-    FILE *out = shrink_must(open_memstream(&text, &len));
+    FILE *out = sim_must(open_memstream(&text, &len));
     sim_scenario_dump(scenario, out);
     fclose(out);
     return text;
@@ -40,11 +34,11 @@ static bool needs_quotes(const struct sim_yaml_node *scalar) {
 
 static char *as_yaml(const struct sim_yaml_node *scalar) {
     if (scalar->plain || !needs_quotes(scalar)) {
-        return shrink_must(strdup(scalar->text));
+        return sim_must(strdup(scalar->text));
     }
     char *text = NULL;
     size_t len = 0;
-    FILE *out = shrink_must(open_memstream(&text, &len));
+    FILE *out = sim_must(open_memstream(&text, &len));
     sim_yaml_write_text(scalar->text, out);
     fclose(out);
     return text;
@@ -59,7 +53,7 @@ static void copy(const struct sim_yaml_node *from, struct shrink_node *to) {
     }
     bool has_keys = from->kind == SIM_YAML_MAPPING;
     to->child_count = has_keys ? from->item_count / 2 : from->item_count;
-    to->children = shrink_must(calloc(to->child_count + 1, sizeof *to->children));
+    to->children = sim_must(calloc(to->child_count + 1, sizeof *to->children));
     for (uint32_t i = 0; i < to->child_count; i++) {
         to->children[i].key = has_keys ? as_yaml(from->items[2 * i]) : NULL;
         copy(from->items[has_keys ? 2 * i + 1 : i], &to->children[i]);
@@ -156,7 +150,7 @@ static void put_flow(const struct shrink_node *node, FILE *out) {
 char *shrink_document_text(const struct shrink_node *root) {
     char *text = NULL;
     size_t len = 0;
-    FILE *out = shrink_must(open_memstream(&text, &len));
+    FILE *out = sim_must(open_memstream(&text, &len));
     SHRINK_EACH(part, root) {
         fprintf(out, "%s:", part->key);
         if (part->kind == SIM_YAML_SEQUENCE && shrink_count(part) > 1) {
@@ -182,7 +176,7 @@ static void make_relative(void *copy, struct sim_yaml_node *node) {
 }
 
 char *shrink_text_for(const char *text, const struct sim_scenario *scenario, const char *folder) {
-    struct sim_diagnostics diagnostics = {.source = shrink_must(strdup(text)),
+    struct sim_diagnostics diagnostics = {.source = sim_must(strdup(text)),
                                           .source_len = strlen(text)};
     struct sim_copy target = {.scenario = scenario, .folder = folder};
     struct sim_yaml_tree tree;
@@ -198,7 +192,7 @@ char *shrink_text_for(const char *text, const struct sim_scenario *scenario, con
     }
     char *body = shrink_document_text(&root), *whole = NULL;
     size_t len = 0;
-    FILE *out = shrink_must(open_memstream(&whole, &len));
+    FILE *out = sim_must(open_memstream(&whole, &len));
     fputs(body, out);
     sim_copy_write_origin(&target, out);
     fclose(out);

@@ -39,8 +39,6 @@ int64_t shrink_value(const struct shrink_node *node, const char *key);
     for (struct shrink_node *child = shrink_next(node, NULL); child != NULL;                       \
          child = shrink_next(node, child))
 
-/* Ends the process if there is no memory. */
-void *shrink_must(void *memory);
 /* `text`, a shrunk form of `scenario`, for a file in `folder`: with relative paths. */
 char *shrink_text_for(const char *text, const struct sim_scenario *scenario, const char *folder);
 

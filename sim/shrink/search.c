@@ -2,6 +2,7 @@
  * the best, or was run before, costs no run. */
 #include "sim/shrink/search.h"
 
+#include "sim/base/memory.h"
 #include "sim/scenario/scenario_load.h"
 #include "reports/failure.h"
 
@@ -18,7 +19,7 @@ static void remember(struct shrink_search *search, struct shrink_node *node) {
     if (search->edit_count == search->edit_room) {
         search->edit_room = 2 * search->edit_room + 16;
         search->edits =
-            shrink_must(realloc(search->edits, search->edit_room * sizeof *search->edits));
+            sim_must(realloc(search->edits, search->edit_room * sizeof *search->edits));
     }
     search->edits[search->edit_count++] =
         (struct shrink_edit){node, node->quantity.value, node->struck};
@@ -121,7 +122,7 @@ bool shrink_decide(struct shrink_search *search) {
 
 bool shrink_begin(struct shrink_search *search, const struct sim_scenario *scenario) {
     if (search->in_vain == NULL) {
-        search->in_vain = shrink_must(json_object());
+        search->in_vain = sim_must(json_object());
     }
     shrink_document_done(&search->root);
     if (!shrink_document_of(scenario, &search->root)) {

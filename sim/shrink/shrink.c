@@ -3,6 +3,7 @@
  * fails any more. The best candidate has always been seen to fail in the way of the first run. */
 #include "sim/shrink/shrink.h"
 
+#include "sim/base/memory.h"
 #include "sim/faults/fault.h"
 #include "reports/failure.h"
 #include "sim/shrink/search.h"
@@ -52,7 +53,7 @@ static void choose_expectations(struct sim_scenario *scenario,
                                 const struct wg_result_violation *cause) {
     const struct sim_expect_options *all = scenario->expects;
     uint32_t count = scenario->expect_count;
-    scenario->expects = shrink_must(calloc(count + 1, sizeof *all));
+    scenario->expects = sim_must(calloc(count + 1, sizeof *all));
     scenario->expect_count = 0;
     for (uint32_t i = 0; i < count; i++) {
         if (all[i].kind == SIM_EXPECT_VIOLATION || all[i].line == wg_violation_line(cause)) {
@@ -65,7 +66,7 @@ static bool begin_without_nemesis(struct shrink_search *search, struct sim_scena
                                   const struct shrink_input *input) {
     uint32_t own = scenario.fault_count;
     scenario.fault_count += input->drawn_count;
-    scenario.faults = shrink_must(calloc(scenario.fault_count + 1, sizeof *scenario.faults));
+    scenario.faults = sim_must(calloc(scenario.fault_count + 1, sizeof *scenario.faults));
     for (uint32_t i = 0; i < scenario.fault_count; i++) {
         struct sim_fault_options *fault = &scenario.faults[i];
         *fault = i < own ? input->scenario->faults[i] : input->drawn[i - own];

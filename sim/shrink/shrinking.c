@@ -5,6 +5,7 @@
 #include "reports/failure.h"
 #include "reports/text.h"
 #include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_dump.h"
@@ -139,7 +140,7 @@ static int write_result(struct bench *bench, const char *body, const struct wg_r
     struct cli_shrink *shrink = bench->shrink;
     char *text = NULL;
     size_t len = 0;
-    FILE *out = shrink_must(open_memstream(&text, &len));
+    FILE *out = sim_must(open_memstream(&text, &len));
     put_heading(shrink, wg_failure_cause(run), out);
     char *folder = sim_path_folder_of(shrink->file);
     char *portable = shrink_text_for(body, shrink->scenario, folder);

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
+
 /* --- walking --------------------------------------------------------------------------------- */
 
 void sim_process_walk(const struct sim_process_list *list,
@@ -233,10 +235,7 @@ static void put_list(const struct sim_process_list *list, FILE *out) {
 char *sim_process_text(const struct sim_process *process) {
     char *text = NULL;
     size_t len = 0;
-    FILE *out = open_memstream(&text, &len);
-    if (out == NULL) {
-        abort();
-    }
+    FILE *out = sim_must(open_memstream(&text, &len));
     fprintf(out, "{ id: \"%s\", steps: ", process->id);
     put_list(&process->steps, out);
     fputs(" }", out);

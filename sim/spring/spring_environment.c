@@ -1,6 +1,7 @@
 /* The sources of a Spring configuration that come from the environment: the variables themselves,
  * the -D options for the JVM, and SPRING_APPLICATION_JSON. */
 #define _GNU_SOURCE /* strdup */
+#include "sim/base/memory.h"
 #include "sim/spring/spring_source.h"
 
 #include <ctype.h>
@@ -35,7 +36,7 @@ static char *take_word(char **text) {
 static void add_java_options(struct sim_spring_config *config, const char *variable,
                              const char *options) {
     struct sim_spring_source source = sim_spring_source_new(variable);
-    char *copy = sim_spring_allocated(strdup(options)), *rest = copy;
+    char *copy = sim_must(strdup(options)), *rest = copy;
     for (char *word = take_word(&rest); word != NULL; word = take_word(&rest)) {
         if (word[0] == '@' || strncmp(word, "-XX:VMOptionsFile=", 18) == 0) {
             sim_spring_incomplete(config, "%s names a file of JVM options, which is not read",

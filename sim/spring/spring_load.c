@@ -1,6 +1,7 @@
 /* Finds and orders the files of a Spring configuration. As in Spring, there are two passes: the
  * documents that apply without a profile decide which profiles are active, then all are read. */
 #define _GNU_SOURCE /* realpath, strdup */
+#include "sim/base/memory.h"
 #include "sim/spring/spring_source.h"
 #include "sim/spring/spring_yaml.h"
 
@@ -39,7 +40,7 @@ static void real_path(const char *path, char out[static PATH_MAX]) {
 /* --- one file --------------------------------------------------------------------------------- */
 
 static json_t *parse_file(struct loader *loader, const char *path) {
-    char *text = sim_spring_allocated(malloc(SIM_SPRING_MAX_BYTES + 1));
+    char *text = sim_must(malloc(SIM_SPRING_MAX_BYTES + 1));
     char problem[SIM_SPRING_MESSAGE_BYTES];
     FILE *file = fopen(path, "rb");
     size_t len = file == NULL ? 0 : fread(text, 1, SIM_SPRING_MAX_BYTES + 1, file);
@@ -282,7 +283,7 @@ static void drop_documents(struct loader *loader) {
 /* `text`, if it is not NULL, is the content of `path`. */
 static struct sim_spring_config *load(struct loader *loader, const char *path, const char *text,
                                       size_t len, const char *const *environment) {
-    struct sim_spring_config *config = sim_spring_allocated(calloc(1, sizeof *config));
+    struct sim_spring_config *config = sim_must(calloc(1, sizeof *config));
     char real[PATH_MAX];
     loader->config = config;
     loader->parsed = json_object();

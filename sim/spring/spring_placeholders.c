@@ -1,6 +1,7 @@
 /* Placeholders of a Spring configuration: `${name}` and `${name:default}`, nested in the name, in
  * the default and in the value that they refer to. */
 #define _GNU_SOURCE /* open_memstream */
+#include "sim/base/memory.h"
 #include "sim/spring/spring_names.h"
 #include "sim/spring/spring_source.h"
 
@@ -83,7 +84,7 @@ static bool replace(struct sim_spring_config *config, struct sim_spring_name who
                     FILE *out) {
     char *inner;
     size_t len;
-    FILE *buffer = sim_spring_allocated(open_memstream(&inner, &len));
+    FILE *buffer = sim_must(open_memstream(&inner, &len));
     struct sim_spring_name between = {whole.ptr + 2, whole.len - 3};
     bool good = expand(config, between, nesting, buffer);
     fclose(buffer);
@@ -123,7 +124,7 @@ static bool expand(struct sim_spring_config *config, struct sim_spring_name text
 char *sim_spring_resolve(struct sim_spring_config *config, const json_t *value) {
     char *text;
     size_t len;
-    FILE *out = sim_spring_allocated(open_memstream(&text, &len));
+    FILE *out = sim_must(open_memstream(&text, &len));
     bool good = expand_value(config, value, 0, out);
     fclose(out);
     if (!good) {

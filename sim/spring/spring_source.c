@@ -3,23 +3,17 @@
 #define _GNU_SOURCE /* strdup */
 #include "sim/spring/spring_source.h"
 
+#include "sim/base/memory.h"
 #include "sim/spring/spring_names.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
-void *sim_spring_allocated(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 /* --- building --------------------------------------------------------------------------------- */
 
 struct sim_spring_source sim_spring_source_new(const char *label) {
-    return (struct sim_spring_source){.label = sim_spring_allocated(strdup(label)),
+    return (struct sim_spring_source){.label = sim_must(strdup(label)),
                                       .values = json_object(),
                                       .names = json_object()};
 }
@@ -66,7 +60,7 @@ bool sim_spring_source_add(struct sim_spring_source *source, const char *name, j
 void sim_spring_insert(struct sim_spring_config *config, size_t at,
                        struct sim_spring_source source) {
     config->sources =
-        sim_spring_allocated(realloc(config->sources, (config->count + 1) * sizeof source));
+        sim_must(realloc(config->sources, (config->count + 1) * sizeof source));
     memmove(&config->sources[at + 1], &config->sources[at], (config->count++ - at) * sizeof source);
     config->sources[at] = source;
 }

@@ -4,8 +4,6 @@
 
 #include "sim/spring/spring_config.h"
 
-/* Aborts if `memory` is NULL. */
-void *sim_spring_allocated(void *memory);
 
 struct sim_spring_source sim_spring_source_new(const char *label);
 void sim_spring_source_free(struct sim_spring_source *source);

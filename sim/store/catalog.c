@@ -1,6 +1,7 @@
 /* See catalog.h. */
 #include "sim/store/catalog.h"
 
+#include "sim/base/memory.h"
 #include "sim/store/run_task.h"
 
 #include <inttypes.h>
@@ -12,10 +13,7 @@
 enum { RETRIES = 3, FIRST_PAUSE_US = 200000 };
 
 static void *resized(void *items, size_t count, size_t size) {
-    items = realloc(items, (count + 1) * size);
-    if (items == NULL) {
-        abort();
-    }
+    items = sim_must_realloc(items, (count + 1) * size);
     return items;
 }
 

@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 static __attribute__((format(printf, 3, 4))) wg_status
 fail(struct store_catalog *catalog, wg_status status, const char *format, ...) {
     va_list values;
@@ -104,10 +106,7 @@ wg_status store_select(struct store_catalog *catalog, const struct store_placeme
                                     placement->own_count == 0 ? 1 : placement->own[i], id};
         status = find_partition(catalog, key, placement->partitions.value, ret_selection);
     }
-    ret_selection->copies = calloc(catalog->count + 1, sizeof *ret_selection->copies);
-    if (ret_selection->copies == NULL) {
-        abort();
-    }
+    ret_selection->copies = sim_must(calloc(catalog->count + 1, sizeof *ret_selection->copies));
     for (uint32_t i = 0; status == WG_OK && placement->own_count > 0 && i < catalog->count; i++) {
         const struct wg_backup_manifest *copy = &catalog->manifests[i];
         if (copy->status == WG_BACKUP_COMPLETED) {

@@ -1,6 +1,7 @@
 /* See unpack.h. Zeebe names the algorithms as Commons Compress does, in either case. */
 #include "sim/store/unpack.h"
 
+#include "sim/base/memory.h"
 #include "sim/os/late.h"
 
 #include <stdlib.h>
@@ -35,10 +36,7 @@ static const char *refuse(struct wg_bytes name) {
 }
 
 static struct wg_unpack *begin(struct wg_bytes name) {
-    struct wg_unpack *unpack = calloc(1, sizeof *unpack);
-    if (unpack == NULL) {
-        abort();
-    }
+    struct wg_unpack *unpack = sim_must_zeros(sizeof *unpack);
     unpack->algorithm = algorithm_of(name);
     bool good;
     if (unpack->algorithm == ZSTD) {

@@ -1,6 +1,7 @@
 /* Keeps the first and the last entries as numbers; text is made once, at the end. */
 #include "sim/story/timeline.h"
 
+#include "sim/base/memory.h"
 #include "sim/faults/fault.h"
 #include "sim/spec/step_table.h"
 
@@ -29,10 +30,7 @@ struct sim_timeline {
 };
 
 struct sim_timeline *sim_timeline_new(void) {
-    struct sim_timeline *timeline = calloc(1, sizeof *timeline);
-    if (timeline == NULL) {
-        abort();
-    }
+    struct sim_timeline *timeline = sim_must_zeros(sizeof *timeline);
     return timeline;
 }
 

@@ -1,5 +1,6 @@
 /* What `run` and `replay` share. */
 #include "sim/sweep/outcome.h"
+#include "sim/base/memory.h"
 #include "sim/base/version.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
@@ -83,10 +84,7 @@ int cli_validate_exporters(const struct cli_selection *selection, uint32_t worke
                               .workers = workers,
                               .run_timeout_ns = run_timeout_ns,
                               .quiet = true};
-    sweep.jobs = calloc(selection->count, sizeof *sweep.jobs);
-    if (sweep.jobs == NULL) {
-        abort();
-    }
+    sweep.jobs = sim_must(calloc(selection->count, sizeof *sweep.jobs));
     for (uint32_t i = 0; i < selection->count; i++) {
         sweep.jobs[i] = (struct cli_job){.scenario = selection->scenarios[i],
                                          .foreign = !only_built_in &&
@@ -108,10 +106,7 @@ int cli_validate_exporters(const struct cli_selection *selection, uint32_t worke
 }
 
 struct wg_report cli_report_of(const struct cli *cli, const struct cli_sweep *sweep) {
-    struct wg_run_result *runs = calloc(sweep->job_count + 1, sizeof *runs);
-    if (runs == NULL) {
-        abort();
-    }
+    struct wg_run_result *runs = sim_must(calloc(sweep->job_count + 1, sizeof *runs));
     for (uint32_t i = 0; i < sweep->job_count; i++) {
         runs[i] = sweep->jobs[i].result;
     }

@@ -6,6 +6,7 @@
 #include "reports/report_table.h"
 #include "reports/result_file.h"
 #include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
 #include "sim/observers/situations.h"
 #include "sim/os/files.h"
 #include "sim/sweep/run_dir.h"
@@ -32,10 +33,7 @@ struct borrowed {
 
 static void borrow(struct borrowed *list, struct wg_runs runs) {
     struct wg_run_result *grown =
-        realloc(list->all, (list->count + runs.count + 1) * sizeof *grown);
-    if (grown == NULL) {
-        abort();
-    }
+        sim_must_realloc(list->all, (list->count + runs.count + 1) * sizeof *grown);
     list->all = grown;
     for (uint32_t i = 0; i < runs.count; i++) {
         grown[list->count++] = runs.all[i];
@@ -103,10 +101,7 @@ static int read_earlier(const struct cli_page_request *request, const char *run_
     json_t *names = request->earlier_count > 0 ? NULL : json_load_file(path, 0, NULL);
     int status = CLI_OK;
     earlier->count = request->earlier_count + json_array_size(names);
-    earlier->files = calloc(earlier->count + 1, sizeof *earlier->files);
-    if (earlier->files == NULL) {
-        abort();
-    }
+    earlier->files = sim_must(calloc(earlier->count + 1, sizeof *earlier->files));
     for (size_t i = 0; i < earlier->count; i++) {
         const char *name = json_string_value(json_array_get(names, i));
         free(path);
@@ -204,10 +199,7 @@ static int render(const struct cli_page_request *request, const struct wg_page *
                   const char *run_dir) {
     char *text = NULL;
     size_t len = 0;
-    FILE *memory = open_memstream(&text, &len);
-    if (memory == NULL) {
-        abort();
-    }
+    FILE *memory = sim_must(open_memstream(&text, &len));
     wg_page_write(page, memory);
     fclose(memory);
     char *path =

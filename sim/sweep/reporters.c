@@ -1,5 +1,6 @@
 /* Sends reports to where they were asked for. */
 #include "sim/sweep/reporters.h"
+#include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/sweep/report_page.h"
@@ -72,10 +73,7 @@ static bool append_summary(const struct wg_report *report) {
     }
     char *text = NULL;
     size_t len = 0;
-    FILE *memory = open_memstream(&text, &len);
-    if (memory == NULL) {
-        abort();
-    }
+    FILE *memory = sim_must(open_memstream(&text, &len));
     wg_report_markdown(report, memory);
     fclose(memory);
     FILE *out = fopen(path, "a");

@@ -1,5 +1,6 @@
 /* Makes and fills the run directory. */
 #include "sim/sweep/run_dir.h"
+#include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_dump.h"
 
@@ -100,10 +101,7 @@ char *cli_run_dir_new(const char *wanted) {
         cli_run_dir_complain(path);
         return NULL;
     }
-    char *copy = strdup(path);
-    if (copy == NULL) {
-        abort();
-    }
+    char *copy = sim_must_copy(path);
     return copy;
 }
 

@@ -1,6 +1,7 @@
 /* Finds, loads and checks scenario files. */
 #include "sim/sweep/selection.h"
 #include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/exporter_files.h"
 #include "sim/sweep/run_dir.h"
@@ -23,15 +24,9 @@ struct paths {
 static void add_path(struct paths *paths, const char *path) {
     if (paths->count == paths->room) {
         paths->room = paths->room == 0 ? 16 : paths->room * 2;
-        paths->items = realloc(paths->items, paths->room * sizeof *paths->items);
-        if (paths->items == NULL) {
-            abort();
-        }
+        paths->items = sim_must_realloc(paths->items, paths->room * sizeof *paths->items);
     }
-    char *copy = strdup(path);
-    if (copy == NULL) {
-        abort();
-    }
+    char *copy = sim_must_copy(path);
     paths->items[paths->count++] = copy;
 }
 
@@ -145,10 +140,7 @@ int cli_select(const char *const *paths, uint32_t path_count,
         good = expand(paths[i], &found) && good;
     }
     if (found.count > 0) {
-        ret_selection->scenarios = calloc(found.count, sizeof *ret_selection->scenarios);
-        if (ret_selection->scenarios == NULL) {
-            abort();
-        }
+        ret_selection->scenarios = sim_must(calloc(found.count, sizeof *ret_selection->scenarios));
     }
     for (uint32_t i = 0; i < found.count; i++) {
         good = load_one(found.items[i], ret_selection) && good;

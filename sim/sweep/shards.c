@@ -1,6 +1,7 @@
 /* Finds shards and sees that they are parts of one sweep, each once. */
 #include "sim/sweep/shards.h"
 
+#include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/sweep/run_dir.h"
 
@@ -42,10 +43,8 @@ static bool add_shard(struct cli_shards *shards, const char *path) {
     json_t *plan = cli_plan_read(path);
     bool good = plan != NULL && (shards->count == 0 || belongs(shards, plan, path));
     if (good) {
-        struct cli_shard_dir *dirs = realloc(shards->dirs, (shards->count + 1) * sizeof *dirs);
-        if (dirs == NULL) {
-            abort();
-        }
+        struct cli_shard_dir *dirs =
+            sim_must_realloc(shards->dirs, (shards->count + 1) * sizeof *dirs);
         shards->dirs = dirs;
         shards->plan = shards->count == 0 ? json_incref(plan) : shards->plan;
         dirs[shards->count++] = (struct cli_shard_dir){cli_text("%s", path), cli_plan_shard(plan)};

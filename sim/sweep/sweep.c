@@ -11,6 +11,7 @@
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/run_folder.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
@@ -75,21 +76,10 @@ static void restore_signals(const struct signals *before) {
 
 /* --- turning answers and accidents into results ----------------------------------------------- */
 
-static char *copy_text(const char *text) {
-    char *copy = strdup(text);
-    if (copy == NULL) {
-        abort();
-    }
-    return copy;
-}
-
 /* The line to paste that repeats a run. */
 static char *make_replay_line(const char *command, const char *path, uint64_t seed) {
     char *word = wg_shell_word(path);
-    char *line = malloc(strlen(word) + 64);
-    if (line == NULL) {
-        abort();
-    }
+    char *line = sim_must_alloc(strlen(word) + 64);
     sprintf(line, "waggle %s %s --seed %" PRIu64, command, word, seed);
     free(word);
     return line;
@@ -97,10 +87,7 @@ static char *make_replay_line(const char *command, const char *path, uint64_t se
 
 static char *add_option(char *line, const char *option) {
     size_t len = strlen(line);
-    line = realloc(line, len + strlen(option) + 1);
-    if (line == NULL) {
-        abort();
-    }
+    line = sim_must_realloc(line, len + strlen(option) + 1);
     memcpy(line + len, option, strlen(option) + 1);
     return line;
 }
@@ -155,8 +142,8 @@ static void complete_result(const struct cli_sweep *sweep, struct cli_job *job) 
     free(result->scenario_path);
     free(result->replay);
     result->seed = job->seed;
-    result->scenario = copy_text(job->scenario->name);
-    result->scenario_path = copy_text(job->scenario->path);
+    result->scenario = sim_must_copy(job->scenario->name);
+    result->scenario_path = sim_must_copy(job->scenario->path);
     result->replay = replay_line(sweep, job);
 }
 
@@ -222,10 +209,7 @@ static const char *call_name(uint32_t kind) {
 /* Makes the result a failed one, for one reason. */
 static struct wg_result_violation *only_violation(struct wg_run_result *result) {
     result->verdict = WG_FAILED;
-    result->violations = calloc(1, sizeof *result->violations);
-    if (result->violations == NULL) {
-        abort();
-    }
+    result->violations = sim_must_zeros(sizeof *result->violations);
     result->violation_count = 1;
     return &result->violations[0];
 }
@@ -251,11 +235,11 @@ static void blame_plugin(struct wg_run_result *result, const struct sim_black_bo
         snprintf(message + len, sizeof message - len, ": %.*s", (int)sizeof box->last_words,
                  box->last_words);
     }
-    *only_violation(result) = (struct wg_result_violation){.invariant = copy_text(invariant),
-                                                           .blame = copy_text("plugin"),
-                                                           .message = copy_text(message),
+    *only_violation(result) = (struct wg_result_violation){.invariant = sim_must_copy(invariant),
+                                                           .blame = sim_must_copy("plugin"),
+                                                           .message = sim_must_copy(message),
                                                            .at_ns = box->sim_ns - box->log.t0,
-                                                           .exporter = copy_text(exporter)};
+                                                           .exporter = sim_must_copy(exporter)};
 }
 
 /* The engine ended the process itself and left its reason. */
@@ -263,9 +247,9 @@ static void blame_engine(struct wg_run_result *result, const struct sim_black_bo
     char message[SIM_BLACK_BOX_ASSERTION];
     memcpy(message, box->assertion, sizeof message);
     message[sizeof message - 1] = '\0';
-    *only_violation(result) = (struct wg_result_violation){.invariant = copy_text("assertion"),
-                                                           .blame = copy_text("engine"),
-                                                           .message = copy_text(message),
+    *only_violation(result) = (struct wg_result_violation){.invariant = sim_must_copy("assertion"),
+                                                           .blame = sim_must_copy("engine"),
+                                                           .message = sim_must_copy(message),
                                                            .at_ns = box->assertion_at,
                                                            .partition = box->assertion_partition};
 }
@@ -289,7 +273,7 @@ static void set_error(struct cli_job *job, int status, const char *what, const c
     char message[400];
     snprintf(message, sizeof message, "%s %s", what, where);
     job->result.verdict = WG_ERROR;
-    job->result.error = copy_text(message);
+    job->result.error = sim_must_copy(message);
     job->status = status;
 }
 
@@ -393,10 +377,7 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
     slot->seen_sim_ns = 0;
     memset(slot->process.box, 0, sizeof *slot->process.box);
     size_t room = strlen(job->scenario->path) + 64;
-    char *line = malloc(room);
-    if (line == NULL) {
-        abort();
-    }
+    char *line = sim_must_alloc(room);
     if (job->validate) {
         snprintf(line, room, "%s %s\n", job->only_built_in ? "check" : "validate",
                  job->scenario->path);

@@ -3,6 +3,7 @@
 #include "sim/sweep/sweep_ledger.h"
 
 #include "reports/result_json.h"
+#include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/sweep/run_dir.h"
 
@@ -28,10 +29,7 @@ bool cli_ledger_open(struct cli_ledger *ledger, const char *run_dir) {
 }
 
 static void put_line(const json_t *object, FILE *out) {
-    char *line = json_dumps(object, JSON_COMPACT);
-    if (line == NULL) {
-        abort();
-    }
+    char *line = sim_must(json_dumps(object, JSON_COMPACT));
     fprintf(out, "%s\n", line);
     fflush(out);
     free(line);

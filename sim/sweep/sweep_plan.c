@@ -2,6 +2,7 @@
  * run. */
 #include "sim/sweep/sweep_plan.h"
 
+#include "sim/base/memory.h"
 #include "sim/base/version.h"
 #include "sim/os/files.h"
 #include "sim/sweep/fingerprint.h"
@@ -62,10 +63,7 @@ json_t *cli_plan_new(const struct cli_run_arguments *arguments,
 
 bool cli_plan_write(const json_t *plan, const char *run_dir) {
     char *path = cli_text("%s/" CLI_RUN_DIR_MARK, run_dir);
-    char *json = json_dumps(plan, JSON_INDENT(2));
-    if (json == NULL) {
-        abort();
-    }
+    char *json = sim_must(json_dumps(plan, JSON_INDENT(2)));
     char *text = cli_text("%s\n", json);
     bool good = cli_replace_file(path, text, strlen(text)) || cli_run_dir_complain(run_dir);
     free(text);

@@ -2,6 +2,7 @@
 #include "sim/sweep/sweep_report.h"
 
 #include "reports/replay_line.h"
+#include "sim/base/memory.h"
 #include "sim/sweep/report_page.h"
 #include "sim/sweep/reporters.h"
 #include "sim/sweep/run_dir.h"
@@ -45,10 +46,7 @@ static int publish(const struct cli_run_arguments *arguments, const struct wg_re
 static int write_reports(const struct cli_run_arguments *arguments,
                          const struct wg_report *report) {
     bool kept = cli_run_dir_write(report->run_dir, report) && cli_page_of_sweep(report);
-    struct wg_run_result *runs = calloc(report->run_count + 1, sizeof *runs);
-    if (runs == NULL) {
-        abort();
-    }
+    struct wg_run_result *runs = sim_must(calloc(report->run_count + 1, sizeof *runs));
     for (uint32_t i = 0; i < report->run_count; i++) {
         runs[i] = report->runs[i];
         runs[i].replay = wg_replay_line_in(&runs[i], report->run_dir);

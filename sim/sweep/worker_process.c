@@ -2,6 +2,7 @@
  * fork and exec are safe and nothing of a plugin can reach it. */
 #include "sim/sweep/worker_process.h"
 #include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -227,10 +228,7 @@ enum cli_worker_read cli_worker_read(struct cli_worker_process *worker) {
             return CLI_WORKER_END; /* no answer is that long: somebody else writes into the pipe */
         }
         worker->line_room = worker->line_room * 2 + 65536;
-        worker->line = realloc(worker->line, worker->line_room);
-        if (worker->line == NULL) {
-            abort();
-        }
+        worker->line = sim_must_realloc(worker->line, worker->line_room);
     }
     ssize_t n = read(worker->answers_fd, worker->line + worker->line_len,
                      worker->line_room - worker->line_len - 1);

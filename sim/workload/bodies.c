@@ -1,6 +1,7 @@
 /* Reads bodies off the steps of a process, or off its compact form if it came compiled. */
 #include "sim/workload/bodies.h"
 
+#include "sim/base/memory.h"
 #include "waggle/codec/process_model.h"
 
 #include <stdio.h>
@@ -19,10 +20,7 @@ struct list {
 static struct sim_body *add(struct list *list) {
     if (list->count == list->capacity) {
         list->capacity = list->capacity == 0 ? 8 : 2 * list->capacity;
-        list->bodies = realloc(list->bodies, list->capacity * sizeof *list->bodies);
-        if (list->bodies == NULL) {
-            abort();
-        }
+        list->bodies = sim_must_realloc(list->bodies, list->capacity * sizeof *list->bodies);
     }
     struct sim_body *body = &list->bodies[list->count++];
     memset(body, 0, sizeof *body);

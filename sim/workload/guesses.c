@@ -4,6 +4,7 @@
  * script or a multi-instance body will make is wrapped in contexts that make the same. */
 #include "sim/workload/guesses.h"
 
+#include "sim/base/memory.h"
 #include "sim/workload/workload_internal.h"
 
 #include <stdlib.h>
@@ -346,10 +347,7 @@ static struct wg_bytes solve(struct wg_feel *feel, struct plan *plan) {
 }
 
 struct wg_bytes workload_guess(struct wg_feel *feel, const struct workload_guess *guess) {
-    struct plan *plan = malloc(sizeof *plan);
-    if (plan == NULL) {
-        abort();
-    }
+    struct plan *plan = sim_must_alloc(sizeof *plan);
     plan->guess = guess;
     plan->goal_count = plan->binding_count = plan->fixed_count = plan->calls = 0;
     plan->texts = wg_writer_on(plan->room, sizeof plan->room);

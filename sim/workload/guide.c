@@ -2,6 +2,7 @@
  * has replied, or its thing is gone. */
 #include "sim/workload/guide.h"
 
+#include "sim/base/memory.h"
 #include "waggle/feel/feel.h"
 
 #include <inttypes.h>
@@ -19,19 +20,11 @@
 
 enum { SITE_SENT = 1, SITE_DELAY, SITE_CANCEL, SITE_START };
 
-static void *must_malloc(size_t size) {
-    void *memory = malloc(size);
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 void workload_guide_init(struct sim_workload *w, struct sim_choices *choices) {
-    struct guide *g = w->guide = workload_alloc(sizeof *g);
-    g->partitions = workload_alloc((w->cluster->partitions + 1) * sizeof *g->partitions);
-    g->feel_memory = must_malloc(GUIDE_FEEL_MEMORY);
-    g->document = must_malloc(GUIDE_DOCUMENT_MAX);
+    struct guide *g = w->guide = sim_must_zeros(sizeof *g);
+    g->partitions = sim_must_zeros((w->cluster->partitions + 1) * sizeof *g->partitions);
+    g->feel_memory = sim_must_alloc(GUIDE_FEEL_MEMORY);
+    g->document = sim_must_alloc(GUIDE_DOCUMENT_MAX);
     sim_stream_init(&g->stream, choices, SIM_CONCERN_WORKLOAD, 9);
     TAILQ_INIT(&g->all);
     for (wg_partition_id p = 1; p <= w->cluster->partitions; p++) {

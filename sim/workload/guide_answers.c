@@ -1,4 +1,5 @@
 /* The variables of an answer: those that the scenario gives, and those that are made up. */
+#include "sim/base/memory.h"
 #include "sim/workload/guesses.h"
 #include "sim/workload/guide.h"
 #include "waggle/codec/msgpack.h"
@@ -26,7 +27,7 @@ static const struct sim_answer *error_of(struct sim_workload *w, struct wg_bytes
     if (w->guide->errors[i].error == NULL) {
         const char *text = i < w->code_count ? w->codes[i] : "UNKNOWN";
         w->guide->errors[i].error =
-            memcpy(workload_alloc(strlen(text) + 1), text, strlen(text) + 1);
+            memcpy(sim_must_zeros(strlen(text) + 1), text, strlen(text) + 1);
     }
     return &w->guide->errors[i];
 }
@@ -170,7 +171,7 @@ static void add_results(struct sim_workload *w, struct wg_model_builder *builder
 struct wg_bytes workload_guide_form(struct sim_workload *w, uint32_t process, uint8_t *out) {
     const struct wg_model *model = &w->guide->models[process];
     const struct sim_process *source = w->processes[process].source;
-    struct wg_model_builder *builder = workload_alloc(sizeof *builder + WG_MODEL_PROPERTIES_MAX);
+    struct wg_model_builder *builder = sim_must_zeros(sizeof *builder + WG_MODEL_PROPERTIES_MAX);
     struct wg_writer form = wg_writer_on(out, WG_MODEL_BYTES_MAX);
     builder->properties = wg_writer_on(builder + 1, WG_MODEL_PROPERTIES_MAX);
     wg_model_reopen(builder, model);

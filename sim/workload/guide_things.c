@@ -1,5 +1,6 @@
 /* What is open in instances of general processes, and in those that they call, by the committed
  * log. */
+#include "sim/base/memory.h"
 #include "sim/workload/guide.h"
 #include "waggle/codec/msgpack.h"
 
@@ -19,7 +20,7 @@ struct thing *guide_find(const struct guide *g, wg_key key) {
 static struct thing *add(struct guide *g, wg_key key, uint8_t value_type) {
     struct thing *thing = guide_find(g, key);
     if (thing == NULL) {
-        thing = workload_alloc(sizeof *thing);
+        thing = sim_must_zeros(sizeof *thing);
         thing->key = key;
         thing->value_type = value_type;
         LIST_INSERT_HEAD(&g->buckets[(uint64_t)key % GUIDE_BUCKETS], thing, in_bucket);
@@ -71,7 +72,7 @@ static void set_variable(struct thing *thing, struct wg_bytes name, struct wg_by
     while (*at != NULL && !wg_bytes_equal((*at)->name, name)) {
         at = &(*at)->next;
     }
-    struct variable *new = workload_alloc(sizeof *new + name.len + value.len);
+    struct variable *new = sim_must_zeros(sizeof *new + name.len + value.len);
     struct wg_writer out = wg_writer_on(new + 1, (size_t)name.len + value.len);
     *new = (struct variable){
         *at == NULL ? NULL : (*at)->next, {out.at, name.len}, {out.at + name.len, value.len}};

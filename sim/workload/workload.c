@@ -3,6 +3,7 @@
  *
  * Invariants: a timer that was superseded is known by its time and does nothing; idle is said only
  * after every poll for longer than a job's timeout was answered and found nothing. */
+#include "sim/base/memory.h"
 #include "sim/workload/workload_internal.h"
 
 #include <stdlib.h>
@@ -11,21 +12,10 @@
 #define DEPLOY_AGAIN (500 * WG_MS)
 #define OFFERED_POLL_DELAY (50 * WG_MS)
 
-void *workload_alloc(size_t size) {
-    void *memory = calloc(1, size > 0 ? size : 1);
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 void *workload_more_slots(void *slots, size_t each, size_t next_free, uint32_t *count,
                           uint32_t *ret_free) {
     uint32_t more = *count == 0 ? FIRST_SLOTS : *count;
-    uint8_t *all = realloc(slots, (*count + (size_t)more) * each);
-    if (all == NULL) {
-        abort();
-    }
+    uint8_t *all = sim_must_realloc(slots, (*count + (size_t)more) * each);
     memset(all + *count * each, 0, more * each);
     *ret_free = *count;
     for (uint32_t i = *count; i < *count + more; i++) {
@@ -53,7 +43,7 @@ static void make_pollers(struct sim_workload *w) {
         w->longest_timeout = o->timeout > w->longest_timeout ? o->timeout : w->longest_timeout;
     }
     size_t count = (size_t)w->worker_count * (w->cluster->partitions + 1);
-    w->pollers = workload_alloc(count * sizeof *w->pollers);
+    w->pollers = sim_must_zeros(count * sizeof *w->pollers);
     for (size_t i = 0; i < count; i++) {
         w->pollers[i].delay = 200 * WG_MS;
         w->pollers[i].at = WG_TIME_NEVER;
@@ -65,19 +55,20 @@ struct sim_workload *sim_workload_new(const struct sim_workload_options *options
                                       const struct sim_cluster_options *cluster,
                                       struct sim_choices *choices,
                                       const struct sim_workload_ports *ports) {
-    struct sim_workload *w = workload_alloc(sizeof *w);
+    struct sim_workload *w = sim_must_zeros(sizeof *w);
     uint32_t variable = largest_variable(options, count);
     w->cluster = cluster;
     w->ports = *ports;
     workload_clients_init(w, options, count);
     make_pollers(w);
-    w->clients = workload_alloc((cluster->partitions + 1) * sizeof *w->clients);
+    w->clients = sim_must_zeros((cluster->partitions + 1) * sizeof *w->clients);
     w->free_request = w->free_job = NO_SLOT;
     workload_use_processes(w, processes, process_count, choices);
     variable += w->guide != NULL ? GUIDE_DOCUMENT_MAX : 0;
     w->scratch_size = 4096 + (size_t)variable + w->longest_resource;
     /* Behind it: the variable's text and its document, see workload_send_create, or a process. */
-    w->scratch = workload_alloc(w->scratch_size + 2 * (size_t)variable + DOCUMENT_ROOM + w->longest_resource);
+    w->scratch = sim_must_zeros(w->scratch_size + 2 * (size_t)variable + DOCUMENT_ROOM +
+                                w->longest_resource);
     for (wg_partition_id p = 1; p <= cluster->partitions; p++) {
         w->clients[p].guess = (p - 1) % cluster->brokers; /* the primary */
         w->clients[p].deploy_at = WG_TIME_NEVER;

@@ -6,6 +6,7 @@
  * the same. Generators without clients, retries and a timeout of their own send and forget.
  *
  * Invariants: a client has at most one order; no order sends anything once the workload is quiesced. */
+#include "sim/base/memory.h"
 #include "sim/workload/workload_internal.h"
 
 #include <stdlib.h>
@@ -29,12 +30,12 @@ static bool needs_orders(const struct sim_workload_options *options) {
 void workload_clients_init(struct sim_workload *w, const struct sim_workload_options *options,
                            uint32_t count) {
     w->generator_count = count;
-    w->generators = workload_alloc(count * sizeof *w->generators);
+    w->generators = sim_must_zeros(count * sizeof *w->generators);
     for (uint32_t i = 0; i < count; i++) {
         w->generators[i].options = &options[i];
         w->looper_count += options[i].clients;
     }
-    w->loopers = workload_alloc(w->looper_count * sizeof *w->loopers);
+    w->loopers = sim_must_zeros(w->looper_count * sizeof *w->loopers);
     for (uint32_t i = 0, client = 0; i < count; i++) {
         for (uint32_t j = 0; j < options[i].clients; j++) {
             w->loopers[client++].generator = i;

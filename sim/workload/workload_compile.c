@@ -5,6 +5,7 @@
  * exclusive gateway `ID:join`, where its own way and theirs meet; a way beside it has its own end. */
 #include "sim/workload/workload_internal.h"
 
+#include "sim/base/memory.h"
 #include "waggle/codec/process_model.h"
 
 #include <stdio.h>
@@ -156,10 +157,7 @@ static uint32_t build_list(struct wg_model_builder *b, const struct sim_process_
 }
 
 struct wg_bytes workload_compile(const struct sim_process *process, uint8_t *out, uint32_t room) {
-    struct wg_model_builder *b = calloc(1, sizeof *b);
-    if (b == NULL) {
-        abort();
-    }
+    struct wg_model_builder *b = sim_must_zeros(sizeof *b);
     wg_model_add(b, WG_MODEL_PROCESS, name(process->id), name(""), 0);
     uint32_t end = wg_model_add(b, WG_MODEL_END, name("end"), name(""), 0);
     uint32_t first = build_list(b, &process->steps, end);

@@ -314,7 +314,6 @@ static inline struct poller *workload_poller(const struct sim_workload *w, uint3
                                              wg_partition_id partition) {
     return &w->pollers[worker * (w->cluster->partitions + 1) + partition];
 }
-void *workload_alloc(size_t size); /* zeroed; out of memory ends the program */
 /* A table of slots with none free becomes twice as long, or gets its first ones. `each` bytes a
  * slot, with the number of the next free one at `next_free`. */
 void *workload_more_slots(void *slots, size_t each, size_t next_free, uint32_t *count,

@@ -2,6 +2,7 @@
  * deciding variables, collections, error codes, waits). */
 #include "sim/workload/workload_internal.h"
 
+#include "sim/base/memory.h"
 #include "waggle/codec/msgpack.h"
 #include "waggle/codec/process_model.h"
 
@@ -23,10 +24,7 @@ static uint32_t make_resource(struct workload_process *p, const struct sim_proce
     const char *behind = process->file != NULL ? "\n-->\n" : "";
     size_t len = strlen(process->text) + strlen(before) + strlen(WG_MODEL_MARK) +
                  2 * (size_t)model.len + strlen(behind);
-    p->resource = malloc(len + 1);
-    if (p->resource == NULL) {
-        abort();
-    }
+    p->resource = sim_must_alloc(len + 1);
     char *at = p->resource + sprintf(p->resource, "%s%s%s", process->text, before, WG_MODEL_MARK);
     for (uint32_t i = 0; i < model.len; i++) {
         *at++ = digits[model.ptr[i] >> 4];
@@ -39,7 +37,7 @@ static uint32_t make_resource(struct workload_process *p, const struct sim_proce
 static void make_resources(struct sim_workload *w) {
     for (uint32_t i = 0; i < w->process_count; i++) {
         struct workload_process *p = &w->processes[i];
-        uint8_t *room = workload_is_general(p) ? workload_alloc(WG_MODEL_BYTES_MAX) : NULL;
+        uint8_t *room = workload_is_general(p) ? sim_must_zeros(WG_MODEL_BYTES_MAX) : NULL;
         if (p->source != NULL) {
             struct wg_bytes form = room != NULL ? workload_guide_form(w, i, room) : p->form;
             p->resource_len = make_resource(p, p->source, form);
@@ -201,10 +199,7 @@ static void use(struct sim_workload *w, const struct sim_process *processes, uin
     p->id = process->id;
     p->file = process->file;
     p->source = process;
-    p->texts = malloc(TEXTS_ROOM);
-    if (p->texts == NULL) {
-        abort();
-    }
+    p->texts = sim_must_alloc(TEXTS_ROOM);
     p->form = process->form != NULL ? wg_bytes_of(process->form, process->form_len)
                                     : workload_compile(process, (uint8_t *)p->texts, TEXTS_ROOM);
     sim_process_walk(&process->steps, note_step, p);
@@ -245,8 +240,8 @@ static void use_all(struct sim_workload *w, const struct sim_process *processes,
 
 void workload_use_processes(struct sim_workload *w, const struct sim_process *processes,
                             uint32_t count, struct sim_choices *choices) {
-    w->processes = workload_alloc((count + 1) * sizeof *w->processes);
-    w->types = workload_alloc((size_t)(count + 1) * WG_MODEL_ELEMENTS_MAX * sizeof *w->types);
+    w->processes = sim_must_zeros((count + 1) * sizeof *w->processes);
+    w->types = sim_must_zeros((size_t)(count + 1) * WG_MODEL_ELEMENTS_MAX * sizeof *w->types);
     for (uint32_t i = 0; i < w->generator_count; i++) {
         const struct sim_workload_options *options = w->generators[i].options;
         use(w, processes, options->process);

@@ -2,6 +2,7 @@
  * holds its slot in the low bits, so an answer finds it without a search. */
 #include "sim/workload/workload_internal.h"
 
+#include "sim/base/memory.h"
 #include "waggle/base/bytes.h"
 #include "waggle/codec/msgpack.h"
 #include "waggle/codec/values.h"
@@ -112,10 +113,7 @@ static void write_resource(struct wg_writer *out, const struct workload_process 
     size_t head_len = version == 0 ? 0 : (size_t)sprintf(head, "# version %u\n", version);
     const char *text = p->resource == NULL ? built_in : p->resource;
     size_t len = p->resource == NULL ? sizeof built_in - 1 : p->resource_len;
-    char *whole = malloc(head_len + len);
-    if (whole == NULL) {
-        abort();
-    }
+    char *whole = sim_must_alloc(head_len + len);
     memcpy(whole, head, head_len);
     memcpy(whole + head_len, text, len);
     wg_mp_write_bin(out, wg_bytes_of(whole, head_len + len));

@@ -15,6 +15,7 @@
  *    folded into per-link settings when it changes, so that sending looks at one struct. */
 #include "sim/world/sim_net.h"
 
+#include "sim/base/memory.h"
 #include "sim/kernel/assert.h"
 
 #include <stdlib.h>
@@ -54,13 +55,6 @@ struct sim_net {
     struct link *links; /* [from * nodes + to] */
 };
 
-static void *must(void *memory) {
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 static struct link *link_at(const struct sim_net *net, uint32_t from, uint32_t to) {
     SIM_ASSERT(from < net->nodes && to < net->nodes);
     return &net->links[(size_t)from * net->nodes + to];
@@ -78,13 +72,13 @@ struct sim_net *sim_net_new(uint32_t nodes, const struct sim_net_options *option
                             void (*fact)(void *ctx, const struct sim_fact *), void *fact_ctx) {
     SIM_ASSERT(nodes > 0 && nodes <= SIM_NODES_MAX);
     SIM_ASSERT(options->latency >= 0 && options->jitter >= 0);
-    struct sim_net *net = must(calloc(1, sizeof *net));
+    struct sim_net *net = sim_must(calloc(1, sizeof *net));
     net->nodes = nodes;
     net->options = *options;
     net->choices = choices;
     net->fact = fact;
     net->fact_ctx = fact_ctx;
-    net->links = must(calloc((size_t)nodes * nodes, sizeof *net->links));
+    net->links = sim_must(calloc((size_t)nodes * nodes, sizeof *net->links));
     for (size_t i = 0; i < (size_t)nodes * nodes; i++) {
         net->links[i].now = calm(options);
     }
@@ -148,7 +142,7 @@ void sim_net_add(struct sim_net *net, uint32_t fault, struct sim_node_set from,
     SIM_ASSERT(fault != 0 && effect->latency >= 0 && effect->reorder_delay >= 0);
     if (net->effect_count == net->effect_capacity) {
         uint32_t capacity = net->effect_capacity == 0 ? 16 : net->effect_capacity * 2;
-        net->effects = must(realloc(net->effects, capacity * sizeof *net->effects));
+        net->effects = sim_must(realloc(net->effects, capacity * sizeof *net->effects));
         net->effect_capacity = capacity;
     }
     net->effects[net->effect_count++] = (struct active_effect){fault, from, to, *effect};

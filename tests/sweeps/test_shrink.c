@@ -1,5 +1,6 @@
 /* The shrinker against made-up bugs, whose smallest scenario is known; no run is simulated. */
 #include "reports/failure.h"
+#include "sim/base/memory.h"
 #include "sim/faults/fault.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/shrink/document.h"
@@ -29,7 +30,7 @@ static struct sim_scenario *parse(const char *text) {
 
 static struct wg_run_result failed_by(const char *invariant, const char *message) {
     struct wg_run_result run = {.verdict = WG_FAILED, .violation_count = 1};
-    run.violations = shrink_must(calloc(1, sizeof *run.violations));
+    run.violations = sim_must(calloc(1, sizeof *run.violations));
     *run.violations = (struct wg_result_violation){.invariant = strdup(invariant),
                                                    .blame = strdup("engine"),
                                                    .message = strdup(message),

@@ -8,7 +8,7 @@ import re
 
 API = "engine/include"
 STAGE = [API, "engine/base", "engine/seams", "engine/codec"]
-EXPORTER = [API, "exporters/common"]
+EXPORTER = [API, "sim/base", "exporters/common"]
 
 # Each layer, and the only earlier ones that it may use if that is not all of them.
 LAYERS = {
@@ -27,6 +27,7 @@ LAYERS = {
     "engine/exporting": STAGE,
     "engine/backup": STAGE,
     "engine/partition": None,
+    "sim/base": [API],
     "exporters/common": EXPORTER,
     "exporters/recorder": EXPORTER,
     "exporters/ndjson": EXPORTER,
@@ -39,11 +40,10 @@ LAYERS = {
     "exporters/stdio": EXPORTER,
     "exporters/loader": None,
     "exporters/process": None,
-    "reports": [],
-    "reports/import": [API, "engine/base", "engine/codec", "reports"],
-    "reports/html": ["reports"],
-    "reports/audit": ["reports", "reports/html"],
-    "sim/base": [API],
+    "reports": ["sim/base"],
+    "reports/import": [API, "engine/base", "engine/codec", "sim/base", "reports"],
+    "reports/html": ["sim/base", "reports"],
+    "reports/audit": ["sim/base", "reports", "reports/html"],
     "sim/os": None,
     "sim/secrets": None,
     "sim/kernel": None,

@@ -1,6 +1,7 @@
 /* How far commits are behind what is written (see commit_lag.h). */
 #include "sim/judges/models/commit_lag.h"
 
+#include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 
 #include <stdlib.h>
@@ -8,7 +9,7 @@
 #define LAGS_FOR (10 * WG_SECOND) /* after it was last found late */
 
 void judge_pace_init(struct sim_judges *b) {
-    b->paces = judge_alloc(b->setup->partition_count * sizeof *b->paces);
+    b->paces = sim_must_zeros(b->setup->partition_count * sizeof *b->paces);
 }
 
 void judge_pace_free(struct sim_judges *b) { free(b->paces); }

@@ -1,6 +1,7 @@
 /* The canonical committed log (see committed_log.h). */
 #include "sim/judges/models/committed_log.h"
 
+#include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 #include "sim/judges/restored.h"
 
@@ -38,7 +39,7 @@ static void free_entries(struct judge_entry *entry) {
 static struct judge_entry *take_entry(struct judge_canon *canon) {
     struct judge_entry *entry = canon->spare;
     if (entry == NULL) {
-        return judge_alloc(sizeof *entry);
+        return sim_must_zeros(sizeof *entry);
     }
     canon->spare = entry->next;
     return entry;
@@ -69,7 +70,7 @@ static void keep_job(void *ctx, int64_t key) {
     struct judge_entry *entry = ctx;
     if (entry->job_count == entry->job_cap) {
         entry->job_cap = entry->job_cap == 0 ? 8 : entry->job_cap * 2;
-        entry->jobs = judge_realloc(entry->jobs, entry->job_cap * sizeof *entry->jobs);
+        entry->jobs = sim_must_realloc(entry->jobs, entry->job_cap * sizeof *entry->jobs);
     }
     entry->jobs[entry->job_count++] = key;
 }
@@ -87,7 +88,8 @@ static void keep_jobs(struct judge_entry *entry, struct judge_record *record) {
 static void keep_detail(struct judge_entry *entry, struct judge_record *record) {
     if (entry->detail_count == entry->detail_cap) {
         entry->detail_cap = entry->detail_cap == 0 ? 8 : entry->detail_cap * 2;
-        entry->details = judge_realloc(entry->details, entry->detail_cap * sizeof *entry->details);
+        entry->details =
+            sim_must_realloc(entry->details, entry->detail_cap * sizeof *entry->details);
     }
     entry->details[entry->detail_count++] = judge_detail_read(record);
     record->detail = entry->detail_count;
@@ -97,7 +99,7 @@ static void keep_record(void *ctx, const struct judge_record *record) {
     struct judge_entry *entry = ctx;
     if (entry->count == entry->cap) {
         entry->cap = entry->cap == 0 ? 8 : entry->cap * 2;
-        entry->records = judge_realloc(entry->records, entry->cap * sizeof *entry->records);
+        entry->records = sim_must_realloc(entry->records, entry->cap * sizeof *entry->records);
     }
     entry->records[entry->count++] = *record;
     if (record->value_type == WG_VT_JOB_BATCH && record->record_type == WG_EVENT &&
@@ -128,7 +130,7 @@ static struct judge_entry *decode(struct judge_canon *canon, const struct judge_
     if (records && entry->readable && frame->kind == JUDGE_APPLICATION) {
         struct wg_bytes batch = frame->batch;
         if (canon->keeps_values) {
-            entry->values = judge_realloc(entry->values, entry->bytes);
+            entry->values = sim_must_realloc(entry->values, entry->bytes);
             batch.ptr = memcpy(entry->values, batch.ptr, batch.len);
         }
         entry->readable = judge_batch_read(batch, keep_record, entry);

@@ -2,6 +2,7 @@
  * the judges' own account of logs, exporters and snapshots. Of the engine it believes only what would make
  * it guilty, and two things that others judge: how far a replica knows the log to be committed
  * (committed-durable, committed-stable), and when its services were installed. */
+#include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 #include "sim/judges/paths.h"
 
@@ -17,7 +18,7 @@
 
 void judge_room_init(struct sim_judges *b) {
     uint32_t replicas = b->setup->brokers * b->setup->partition_count;
-    b->rooms = judge_alloc(replicas * sizeof *b->rooms);
+    b->rooms = sim_must_zeros(replicas * sizeof *b->rooms);
     for (uint32_t i = 0; i < replicas; i++) {
         b->rooms[i].known.elem = sizeof(struct judge_room_sample);
     }

@@ -1,6 +1,7 @@
 /* The export ledger (see export_ledger.h). */
 #include "sim/judges/models/export_ledger.h"
 
+#include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 
 #include <stdlib.h>
@@ -25,7 +26,7 @@ void judge_ledger_init(struct judge_ledger *ledger, uint32_t brokers) {
     ledger->first_digest = 1;
     ledger->sink_highest = ledger->max_ack = WG_POSITION_NONE;
     ledger->stored_highest = ledger->put_highest = WG_POSITION_NONE;
-    ledger->slots = judge_alloc(brokers * sizeof *ledger->slots);
+    ledger->slots = sim_must_zeros(brokers * sizeof *ledger->slots);
     for (uint32_t i = 0; i < brokers; i++) {
         ledger->slots[i].instance = JUDGE_NO_INSTANCE;
         judge_bits_init(&ledger->slots[i].offered);

@@ -1,4 +1,5 @@
 /* Follows exporter instances from their configuration to their end (see exporter_instances.h). */
+#include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 
 #include <stdlib.h>
@@ -7,7 +8,7 @@
 
 void judge_instances_init(struct sim_judges *b) {
     size_t count = (size_t)b->setup->brokers * b->setup->partition_count * b->setup->exporter_count;
-    b->instances = judge_alloc(count * sizeof *b->instances);
+    b->instances = sim_must_zeros(count * sizeof *b->instances);
 }
 
 void judge_instances_free(struct sim_judges *b) { free(b->instances); }

@@ -1,6 +1,7 @@
 /* Which exporters are to run where (see exporter_settings.h). */
 #include "sim/judges/models/exporter_settings.h"
 
+#include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 
 #include <stdlib.h>
@@ -16,10 +17,10 @@ void judge_enabled_init(struct sim_judges *b) {
     size_t exporters = b->setup->exporter_count;
     size_t partitions = b->setup->partition_count;
     struct judge_enabled *e = &b->enabled;
-    e->settings = judge_alloc(partitions * b->setup->brokers * exporters * sizeof *e->settings);
-    e->streams = judge_alloc(partitions * exporters * sizeof *e->streams);
-    e->mail = judge_alloc(partitions * b->setup->brokers * sizeof *e->mail);
-    e->sources = judge_alloc(exporters * sizeof *e->sources);
+    e->settings = sim_must_zeros(partitions * b->setup->brokers * exporters * sizeof *e->settings);
+    e->streams = sim_must_zeros(partitions * exporters * sizeof *e->streams);
+    e->mail = sim_must_zeros(partitions * b->setup->brokers * sizeof *e->mail);
+    e->sources = sim_must_zeros(exporters * sizeof *e->sources);
     for (size_t i = 0; i < partitions * exporters; i++) {
         e->streams[i].settled_at = WG_POSITION_NONE;
     }

@@ -1,13 +1,14 @@
 /* Follows requests about exporting and their answers (see exporting_phase.h). Of several requests
  * under way the last one counts: they are carried out in order, and an answer to an earlier one
  * does not say how far the replica has come since. */
+#include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 
 #include <stdlib.h>
 
 void judge_exporting_init(struct sim_judges *b) {
     uint32_t replicas = b->setup->brokers * b->setup->partition_count;
-    b->exporting = judge_alloc(replicas * sizeof *b->exporting);
+    b->exporting = sim_must_zeros(replicas * sizeof *b->exporting);
     _Static_assert(WG_EXPORTING == 0, "zeroed: nobody ever said anything");
 }
 

@@ -1,4 +1,5 @@
 /* Takes a sample each second of how far a partition's log is done with (see finished_log.h). */
+#include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 
 #include <stdlib.h>
@@ -9,7 +10,7 @@
 #define MOST_SAMPLES 1024u
 
 void judge_finished_init(struct sim_judges *b) {
-    b->finished_logs = judge_alloc(b->setup->partition_count * sizeof *b->finished_logs);
+    b->finished_logs = sim_must_zeros(b->setup->partition_count * sizeof *b->finished_logs);
     for (uint32_t i = 0; i < b->setup->partition_count; i++) {
         b->finished_logs[i].samples.elem = sizeof(struct judge_finished_sample);
         b->finished_logs[i].moves.elem = sizeof(struct judge_finished_sample);

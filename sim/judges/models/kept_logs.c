@@ -1,8 +1,9 @@
 /* See kept_logs.h. */
+#include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 
 void judge_kept_init(struct sim_judges *b) {
-    b->kept = judge_alloc(b->setup->brokers * b->setup->partition_count * sizeof *b->kept);
+    b->kept = sim_must_zeros(b->setup->brokers * b->setup->partition_count * sizeof *b->kept);
 }
 
 wg_index judge_kept_from(const struct sim_judges *b, wg_node_id node, wg_partition_id p,

@@ -1,6 +1,7 @@
 /* Who hears whom (see links.h). */
 #include "sim/judges/models/links.h"
 
+#include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 
 #include <stdlib.h>
@@ -9,7 +10,7 @@
 
 void judge_links_init(struct sim_judges *b) {
     size_t replicas = (size_t)b->setup->brokers * b->setup->partition_count;
-    b->links = judge_alloc(replicas * WG_MAX_REPLICAS * sizeof *b->links);
+    b->links = sim_must_zeros(replicas * WG_MAX_REPLICAS * sizeof *b->links);
 }
 
 void judge_links_free(struct sim_judges *b) { free(b->links); }

@@ -2,6 +2,7 @@
 #include "sim/judges/models/quiet_time.h"
 
 #include "sim/base/epoch.h"
+#include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 
 #include <stdlib.h>
@@ -11,11 +12,11 @@
 
 void judge_calm_init(struct sim_judges *b) {
     uint32_t partitions = b->setup->partition_count, brokers = b->setup->brokers;
-    b->calm.partitions = judge_alloc(partitions * sizeof *b->calm.partitions);
-    b->calm.elections = judge_alloc(partitions * sizeof *b->calm.elections);
-    b->calm.brokers = judge_alloc(brokers * sizeof *b->calm.brokers);
+    b->calm.partitions = sim_must_zeros(partitions * sizeof *b->calm.partitions);
+    b->calm.elections = sim_must_zeros(partitions * sizeof *b->calm.elections);
+    b->calm.brokers = sim_must_zeros(brokers * sizeof *b->calm.brokers);
     b->calm.processing_paused =
-        judge_alloc((size_t)brokers * partitions * sizeof *b->calm.processing_paused);
+        sim_must_zeros((size_t)brokers * partitions * sizeof *b->calm.processing_paused);
     for (uint32_t i = 0; i < brokers; i++) {
         b->calm.brokers[i].put_back = -1;
     }

@@ -2,6 +2,7 @@
  * store does to them later is not the engine's word. */
 #include "sim/judges/rule.h"
 
+#include "sim/base/memory.h"
 #include "waggle/store.h"
 
 #include <stdio.h>
@@ -209,7 +210,7 @@ void judge_stored_fact(struct sim_judges *b, const struct sim_fact *fact) {
         drop(b, &manifest.backup);
         return;
     }
-    uint8_t *bytes = judge_alloc(MOST_BYTES);
+    uint8_t *bytes = sim_must_zeros(MOST_BYTES);
     struct wg_bytes text = {bytes, (uint32_t)b->setup->store.read(b->setup->store.ctx, fact->ptr, 0,
                                                                   bytes, MOST_BYTES)};
     if (read_manifest(text, &manifest)) {

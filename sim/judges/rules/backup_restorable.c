@@ -7,6 +7,7 @@
  * from the first one, to the checkpoint's command, and hold the entries that were committed.
  * Sound: the checkpoint's command is committed before it is processed.
  * Evidence: the objects as they were given to the store, read by readers of our own. */
+#include "sim/base/memory.h"
 #include "sim/judges/rule.h"
 #include "sim/judges/scan.h"
 
@@ -59,7 +60,7 @@ static struct wg_bytes object(const struct check *check, const char *set, const 
     if (!found.there || found.size > MOST_FILE) {
         return (struct wg_bytes){NULL, 0};
     }
-    uint8_t *bytes = judge_alloc(found.size + 1); /* ends in NUL */
+    uint8_t *bytes = sim_must_zeros(found.size + 1); /* ends in NUL */
     return (struct wg_bytes){
         bytes, (uint32_t)store->read(store->ctx, name, 0, bytes, found.size)};
 }

@@ -10,6 +10,7 @@
  * Evidence: committed records PROCESS_INSTANCE and VARIABLE (flowScopeKey, elementId, scopeKey,
  * name, value).
  * Memory: about 90 bytes per open body, and 80 per variable in the scopes named above. */
+#include "sim/base/memory.h"
 #include "sim/judges/rule.h"
 
 #include <stdlib.h>
@@ -88,7 +89,7 @@ static void judge_which(struct multi *multis, uint32_t count, uint32_t at) {
 
 static void prepare(const struct sim_judges *b, struct output_collections *all) {
     uint32_t count = b->setup->multi_count;
-    all->multis = judge_alloc(count * sizeof *all->multis);
+    all->multis = sim_must_zeros(count * sizeof *all->multis);
     all->pool.elem = sizeof(struct body);
     all->value_pool.elem = sizeof(struct value);
     for (uint32_t i = 0; i < count; i++) {

@@ -3,6 +3,7 @@
  * with its line: a process that means more than is run would be judged by what it does not say.
  * Order of building: a container, then its nodes, then events that stand at them, then the flows of
  * each node, one node after the other, which is what the compact form asks for. */
+#include "sim/base/memory.h"
 #include "sim/scenario/bpmn/bpmn_reader.h"
 
 #include <libxml/parser.h>
@@ -274,10 +275,7 @@ bool sim_bpmn_compile(const char *bytes, size_t len, const char *process,
         note(ret_bpmn, SIM_BPMN_NO_XML, &problem);
         return false;
     }
-    struct bpmn_reader *r = malloc(sizeof *r);
-    if (r == NULL) {
-        abort();
-    }
+    struct bpmn_reader *r = sim_must_alloc(sizeof *r);
     r->out = ret_bpmn;
     r->model = &ret_bpmn->model;
     r->elements = r->model->elements;

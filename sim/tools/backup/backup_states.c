@@ -12,6 +12,7 @@
 #include "sim/tools/backup/backup_states.h"
 
 #include "reports/text.h"
+#include "sim/base/memory.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -29,14 +30,6 @@ static const char *state_of_copy(const struct wg_backup_manifest *copy) {
     return copy != NULL && copy->deleted
                ? "DELETED"
                : cli_backup_status_name(copy == NULL ? WG_BACKUP_DOES_NOT_EXIST : copy->status);
-}
-
-static void *taken(void *memory) {
-    if (memory == NULL) {
-        fputs("waggle: out of memory\n", stderr);
-        exit(3);
-    }
-    return memory;
 }
 
 static uint32_t partitions_of(const struct wg_backup_manifest *manifest) {
@@ -76,7 +69,7 @@ static struct cli_backup gather(const struct wg_backup_manifest **manifests, uin
         backup.partitions = partitions > backup.partitions ? partitions : backup.partitions;
     }
     backup.partitions = known ? backup.partitions : most;
-    backup.best = taken(calloc(backup.partitions, sizeof(struct wg_backup_manifest *)));
+    backup.best = sim_must(calloc(backup.partitions, sizeof(struct wg_backup_manifest *)));
     for (uint32_t i = 0; i < count; i++) {
         const struct wg_backup_manifest **best = &backup.best[manifests[i]->partition_id - 1];
         if (*best == NULL || (*best)->status < manifests[i]->status ||
@@ -90,8 +83,8 @@ static struct cli_backup gather(const struct wg_backup_manifest **manifests, uin
 
 struct cli_backups cli_backups_of(const struct wg_backup_manifest *manifests, uint32_t count) {
     const struct wg_backup_manifest **sorted =
-        taken(calloc(count + 1, sizeof(struct wg_backup_manifest *)));
-    struct cli_backups backups = {.items = taken(calloc(count + 1, sizeof *backups.items))};
+        sim_must(calloc(count + 1, sizeof(struct wg_backup_manifest *)));
+    struct cli_backups backups = {.items = sim_must(calloc(count + 1, sizeof *backups.items))};
     uint32_t most = 1;
     for (uint32_t i = 0; i < count; i++) {
         sorted[i] = &manifests[i];
@@ -145,7 +138,7 @@ static const char *time_text(const struct wg_instant *instant, char out[TIME_BYT
 
 /* Texts of manifests are foreign: nothing in them may steer a terminal. */
 static void print_bytes(struct wg_bytes text, FILE *out) {
-    char *chars = taken(strndup(text.len > 0 ? (const char *)text.ptr : "", text.len));
+    char *chars = sim_must(strndup(text.len > 0 ? (const char *)text.ptr : "", text.len));
     wg_print_safe(chars, out);
     free(chars);
 }
@@ -246,7 +239,7 @@ static json_t *partition_json(uint32_t number, const struct wg_backup_manifest *
 static json_t *reasons_json(const struct cli_backup *backup) {
     char *text = NULL;
     size_t len = 0;
-    FILE *out = taken(open_memstream(&text, &len));
+    FILE *out = sim_must(open_memstream(&text, &len));
     for (uint32_t i = 0; i < backup->partitions; i++) {
         const struct wg_backup_manifest *best = backup->best[i];
         if (best != NULL && best->status == WG_BACKUP_FAILED) {
@@ -255,7 +248,7 @@ static json_t *reasons_json(const struct cli_backup *backup) {
         }
     }
     fclose(out);
-    json_t *json = json_stringn(taken(text), len);
+    json_t *json = json_stringn(sim_must(text), len);
     free(text);
     return json;
 }

@@ -1,6 +1,7 @@
 /* Reads a segment as `waggle journal verify` does; what that finds counts as a broken line. */
 #include "sim/tools/formats/journal_audit.h"
 
+#include "sim/base/memory.h"
 #include "waggle/base/bytes.h"
 #include "waggle/codec/batch.h"
 #include "waggle/codec/values.h"
@@ -76,10 +77,7 @@ void cli_audit_segment(struct wg_audit *audit, const char *path, struct wg_byte_
     char *bytes = NULL;
     size_t len = 0;
     for (size_t more = PIECE; more == PIECE && len <= INT32_MAX; len += more) {
-        char *grown = realloc(bytes, len + PIECE);
-        if (grown == NULL) {
-            abort();
-        }
+        char *grown = sim_must_realloc(bytes, len + PIECE);
         bytes = grown;
         more = source.read(source.ctx, bytes + len, PIECE);
     }

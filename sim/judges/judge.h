@@ -194,7 +194,7 @@ void sim_judges_exporter_works(struct sim_judges *judges, wg_node_id node,
 /* When the last exporter call on that broker ends that takes at least 30 s; 0 = there was none. */
 wg_time sim_judges_stalled_until(const struct sim_judges *judges, wg_node_id node);
 /* Jobs of that partition that no worker has activated, although workers polled 30 s after they
- * became available. Not counted if the only process is the built-in one. */
+ * became available. */
 uint64_t sim_judges_abandoned_jobs(const struct sim_judges *judges, wg_partition_id partition);
 /* A job of that broker begins, and keeps its thread until then. Shorter ones need not be told. */
 #define SIM_LONG_JOB (100 * WG_MS)

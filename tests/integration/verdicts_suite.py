@@ -149,6 +149,13 @@ class ChecksResume(Case):
         correct = self.check_sequences(self.errors("25s"), restore("5s", "10s"))
         self.assertEqual(not_checked(correct), {})
 
+    def test_sequences_after_enabling_twice(self):
+        self.check_sequences(f"{self.disable('5s')}, {self.disable('15s')}, {self.errors('25s')}")
+
+    def test_sequences_after_two_restores(self):
+        again = ", { at: 20s, do: restoreBackup, backup: 1 }]\n"
+        self.check_sequences(self.errors("28s"), restore("5s", "10s").replace("]\n", again))
+
     def check_instances(self, more, compared):
         run = self.play(
             BACKUPS

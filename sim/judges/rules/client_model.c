@@ -423,6 +423,12 @@ static void on_record(struct sim_judges *b, wg_partition_id p,
 
 #define ABANDONED_AFTER (30 * WG_SECOND)
 
+static bool makes_available(const struct judge_record *job) {
+    return job->intent == WG_JOB_CREATED || job->intent == WG_JOB_TIMED_OUT ||
+           job->intent == WG_JOB_RECURRED_AFTER_BACKOFF ||
+           (job->intent == WG_JOB_FAILED && job->has_retries && job->deadline <= 0);
+}
+
 static void follow_jobs(const struct sim_judges *b, struct client_model *model,
                         const struct judge_entry *entry, const struct judge_record *record) {
     if (record->value_type == WG_VT_JOB_BATCH) {
@@ -434,7 +440,7 @@ static void follow_jobs(const struct sim_judges *b, struct client_model *model,
         judge_map_remove(&model->available, (uint64_t)record->job);
     } else if (record->value_type != WG_VT_JOB || record->intent == WG_JOB_RETRIES_UPDATED) {
         return;
-    } else if (record->intent == WG_JOB_CREATED || record->intent == WG_JOB_TIMED_OUT) {
+    } else if (makes_available(record)) {
         judge_map_put(&model->available, (uint64_t)record->key, (uint64_t)b->now);
     } else {
         judge_map_remove(&model->available, (uint64_t)record->key);
@@ -442,7 +448,7 @@ static void follow_jobs(const struct sim_judges *b, struct client_model *model,
 }
 
 static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
-    for (uint32_t i = 0; !b->setup->only_one_task && i < entry->count; i++) {
+    for (uint32_t i = 0; i < entry->count; i++) {
         if (entry->records[i].record_type == WG_EVENT) {
             follow_jobs(b, model_of(b, p), entry, &entry->records[i]);
         }

@@ -669,7 +669,6 @@ static void judge_refused_requests_fires_when_the_limit_refuses_what_frees(void 
 static void a_job_is_abandoned_when_polls_pass_it_by(void **state) {
     (void)state;
     struct world *w = world_new();
-    w->setup.only_one_task = false;
     wg_position source = commit_one(w, command(WG_VT_JOB_BATCH, WG_JOB_BATCH_ACTIVATE));
     struct world_record poll = event(WG_VT_JOB_BATCH, WG_JOB_BATCH_ACTIVATED, key(3), source);
     commit_one(w, of_instance(event(WG_VT_JOB, WG_JOB_CREATED, key(2), source), key(1)));
@@ -683,11 +682,30 @@ static void a_job_is_abandoned_when_polls_pass_it_by(void **state) {
     world_free(w);
 }
 
+static void a_job_that_recurs_is_available_again(void **state) {
+    (void)state;
+    struct world *w = world_new();
+    wg_position source = commit_one(w, command(WG_VT_JOB_BATCH, WG_JOB_BATCH_ACTIVATE));
+    struct world_record poll = event(WG_VT_JOB_BATCH, WG_JOB_BATCH_ACTIVATED, key(3), source);
+    commit_one(w, of_instance(event(WG_VT_JOB, WG_JOB_CREATED, key(2), source), key(1)));
+    commit_one(w, of_instance(event(WG_VT_JOB, WG_JOB_FAILED, key(2), source), key(1)));
+    w->now += WG_MINUTE;
+    commit_one(w, poll);
+    assert_int_equal(sim_judges_abandoned_jobs(w->judges, 1), 0);
+    struct world_record recurred = event(WG_VT_JOB, WG_JOB_RECURRED_AFTER_BACKOFF, key(2), source);
+    commit_one(w, of_instance(recurred, key(1)));
+    w->now += WG_MINUTE;
+    commit_one(w, poll);
+    assert_int_equal(sim_judges_abandoned_jobs(w->judges, 1), 1);
+    world_free(w);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(judge_positions_fires_when_a_position_is_left_out),
         cmocka_unit_test(judge_positions_fires_when_a_batch_disagrees_with_its_entry),
         cmocka_unit_test(a_job_is_abandoned_when_polls_pass_it_by),
+        cmocka_unit_test(a_job_that_recurs_is_available_again),
         cmocka_unit_test(judge_positions_fires_when_a_record_has_another_position),
         cmocka_unit_test(judge_positions_fires_when_the_source_is_no_command),
         cmocka_unit_test(judge_positions_fires_when_the_source_lies_ahead),

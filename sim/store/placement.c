@@ -46,6 +46,49 @@ static bool check_node_id_provider(struct reading *reading) {
                     : reject(reading, type, what);
 }
 
+/* Whether a setting is one that this file reads, or belongs to one. */
+static bool is_known(const struct sim_spring_source *source, const char *name) {
+    static const char *const keys[] = {"camunda.cluster.node-id",
+                                       "camunda.cluster.partition-count",
+                                       "zeebe.broker.cluster.node-id",
+                                       "zeebe.broker.cluster.partitions-count",
+                                       NEW_PARTITIONING,
+                                       "camunda.cluster.partitioning.scheme"};
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        const char *rest = sim_spring_below(source, name, keys[i]);
+        if (rest != NULL && *rest == '\0') {
+            return true;
+        }
+    }
+    const char *in_list = sim_spring_below(source, name, NEW_PARTITIONING ".fixed");
+    return in_list != NULL ? strcasestr(in_list, "zone") == NULL
+                           : sim_spring_below(source, name, NODE_ID_PROVIDER) != NULL;
+}
+
+static bool may_affect_placement(const struct sim_spring_source *source, const char *name) {
+    const char *rest = sim_spring_below(source, name, "camunda.cluster");
+    rest = rest != NULL ? rest : sim_spring_below(source, name, "zeebe.broker.cluster");
+    return rest != NULL && (strcasestr(rest, "partition") != NULL ||
+                            strcasestr(rest, "zone") != NULL || strcasestr(rest, "node") != NULL);
+}
+
+/* Newer brokers may have keys that we do not know. Ignoring one could restore other partitions. */
+static bool check_unknown_keys(struct reading *reading) {
+    for (size_t i = 0; i < reading->config->count; i++) {
+        const struct sim_spring_source *source = &reading->config->sources[i];
+        const char *name;
+        json_t *value;
+        json_object_foreach(source->values, name, value) {
+            if (may_affect_placement(source, name) && !is_known(source, name)) {
+                return reject(reading, (struct sim_spring_property){source, name, value},
+                              "this setting is unknown and could change the node or its "
+                              "partitions; correct or remove it");
+            }
+        }
+    }
+    return true;
+}
+
 static bool check_supported(struct reading *reading) {
     return check_absent(reading, "camunda.physical-tenants",
                         "physical tenants are not supported") &&
@@ -248,7 +291,7 @@ bool store_placement_of(struct store_placement *placement, struct sim_spring_con
     reading.why = why;
     memset(placement, 0, sizeof *placement);
     if (!check_supported(&reading) || !read_cluster(&reading) || !read_directory(&reading) ||
-        !read_scheme(&reading)) {
+        !read_scheme(&reading) || !check_unknown_keys(&reading)) {
         return false;
     }
     if (placement->is_fixed) {

@@ -183,6 +183,26 @@ class ConfigTest(StoreTest):
         self.assertEqual(self.restored(), [3])
         self.assert_rejected("application-broker.yaml", "", SPRING_PROFILES_ACTIVE="restore")
 
+    def test_unknown_keys_that_could_change_the_placement_are_rejected(self):
+        for key in (
+            "camunda.cluster.partitions-count",
+            "camunda.cluster.partitioning.zone-aware.zones[0].name",
+            "camunda.cluster.partitioning.fixed[0].nodes[0].zone",
+            "camunda.cluster.availabilityZone",
+            "zeebe.broker.cluster.partitionCount",
+            "zeebe.broker.cluster.nodeIndex",
+        ):
+            with self.subTest(key):
+                self.assert_rejected(key, f"{key}: 2")
+        for name in ("CAMUNDA_CLUSTER_NODE_ID_OFFSET", "ZEEBE_BROKER_CLUSTER_ZONE"):
+            with self.subTest(name):
+                self.assert_rejected(name, "", **{name: "2"})
+
+    def test_other_unknown_keys_are_ignored(self):
+        config = "camunda.cluster: { node-id: 2, name: node-a, partitioning: {}, raft.x: 1 }\n"
+        self.restore(config + "camunda.data.node-name: a", CAMUNDA_CLUSTER_GATEWAYID="zone")
+        self.assertEqual(self.restored(), [3])
+
     def test_other_kinds_of_file_are_rejected(self):
         self.assert_rejected("Helm values", "zeebe: { clusterSize: 3 }", base="")
         self.assert_rejected("Compose", "services: { zeebe: { image: x } }", base="")

@@ -139,6 +139,10 @@ static uint64_t checks_left_out(const struct wg_run_result *run) {
 static void compare(const struct wg_run_result *before, const struct wg_run_result *after,
                     struct wg_result_diff *diff, FILE *out) {
     struct print print = {out, before, false};
+    if (before->verdict == WG_SKIPPED && after->verdict == WG_SKIPPED) {
+        diff->skipped++;
+        return;
+    }
     if (before->verdict != after->verdict) {
         begin_line(&print);
         fprintf(out, "verdict: %s -> %s\n", wg_verdict_name(before->verdict),

@@ -9,6 +9,7 @@
 struct wg_result_diff {
     uint32_t same, changed; /* runs that both have: equal in all, or not */
     uint32_t verdicts;      /* of the changed: with another verdict */
+    uint32_t skipped;       /* runs that both list as skipped, so that nothing was compared */
     uint32_t gone, added;   /* runs that only the first, only the second has */
 };
 

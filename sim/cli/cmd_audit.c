@@ -96,6 +96,24 @@ static int put(const struct wg_audit *audit, enum format format, const char *pat
     return status;
 }
 
+static bool can_write_reports(const struct arguments *arguments) {
+    for (enum format format = HUMAN; format < FORMATS; format++) {
+        const char *file = arguments->files[format];
+        if (file == NULL || strcmp(file, "-") == 0) {
+            continue;
+        }
+        for (enum format other = HUMAN; other < format; other++) {
+            if (!sim_outputs_are_distinct(file, arguments->files[other])) {
+                return false;
+            }
+        }
+        if (!sim_input_allows_writing(file)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static int report(const struct arguments *arguments, const struct wg_audit *audit) {
     if (audit->records == 0 && audit->broken > 0) {
         return cli_usage_error("no record was found; %s: %s",
@@ -107,11 +125,8 @@ static int report(const struct arguments *arguments, const struct wg_audit *audi
                 wg_counted(audit->file_count, "file").text);
         return CLI_NOTHING;
     }
-    for (enum format format = HUMAN; format < FORMATS; format++) {
-        const char *file = arguments->files[format];
-        if (file != NULL && !sim_input_allows_writing(file)) {
-            return CLI_USAGE;
-        }
+    if (!can_write_reports(arguments)) {
+        return CLI_USAGE;
     }
     int status = put(audit, arguments->format, "-");
     for (enum format format = HUMAN; format < FORMATS; format++) {

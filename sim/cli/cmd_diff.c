@@ -32,6 +32,9 @@ static int compare(const struct arguments *arguments, const struct wg_result_fil
     struct wg_result_diff diff = wg_result_diff(&files[0], &files[1], stdout);
     printf("%u same, %u changed (%u with another verdict), %u gone, %u new\n", diff.same,
            diff.changed, diff.verdicts, diff.gone, diff.added);
+    if (diff.skipped > 0) {
+        puts("runs that both sweeps skipped were not compared");
+    }
     return diff.verdicts > 0 || diff.gone > 0 ? CLI_FAILED : CLI_OK;
 }
 

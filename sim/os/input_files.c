@@ -114,6 +114,26 @@ char *sim_output_path(const char *path) {
     return resolved;
 }
 
+/* A terminal or a pipe can take several outputs. */
+static bool is_same_output(const char *path, const char *other) {
+    char *first = sim_output_path(path), *second = sim_output_path(other);
+    struct stat a, b;
+    bool same = stat(path, &a) == 0 && stat(other, &b) == 0
+                    ? S_ISREG(a.st_mode) && a.st_dev == b.st_dev && a.st_ino == b.st_ino
+                    : strcmp(first, second) == 0;
+    free(first);
+    free(second);
+    return same;
+}
+
+bool sim_outputs_are_distinct(const char *path, const char *other) {
+    if (path == NULL || other == NULL || !is_same_output(path, other)) {
+        return true;
+    }
+    fprintf(stderr, "waggle: two reporters would write to %s; give each its own file\n", path);
+    return false;
+}
+
 bool sim_input_is(const char *path) {
     struct stat info;
     char *resolved = stat(path, &info) == 0 ? NULL : sim_output_path(path);

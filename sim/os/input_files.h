@@ -13,6 +13,9 @@ void sim_input_add_descriptor(int descriptor);
 /* The absolute path, without links, that `path` will have once its missing folders are created:
  * `new/../x` is `x`. To be freed. */
 char *sim_output_path(const char *path);
+/* False, after a message on stderr, if both paths name one regular file, whether or not it exists
+ * yet. NULL names none. */
+bool sim_outputs_are_distinct(const char *path, const char *other);
 /* Whether `path` is a registered file, or will be once its missing folders are created. */
 bool sim_input_is(const char *path);
 /* The path of a registered file below `folder`, or NULL. */

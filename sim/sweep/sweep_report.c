@@ -3,12 +3,26 @@
 
 #include "reports/replay_line.h"
 #include "sim/base/memory.h"
+#include "sim/os/input_files.h"
 #include "sim/sweep/report_page.h"
 #include "sim/sweep/reporters.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_dir_guard.h"
 
 #include <stdlib.h>
+
+/* Naming the same report twice loses nothing. */
+static bool has_own_file(const struct cli_run_arguments *arguments,
+                         const struct cli_reporter *reporter) {
+    for (uint32_t i = 0; i < arguments->reporter_count; i++) {
+        const struct cli_reporter *other = &arguments->reporters[i];
+        if (other->kind != reporter->kind &&
+            !sim_outputs_are_distinct(reporter->path, other->path)) {
+            return false;
+        }
+    }
+    return true;
+}
 
 bool cli_can_report(const struct cli_run_arguments *arguments) {
     for (uint32_t i = 0; i < arguments->reporter_count; i++) {
@@ -18,7 +32,7 @@ bool cli_can_report(const struct cli_run_arguments *arguments) {
                                        reporter->kind == CLI_JSON_FILE)) {
             return false;
         }
-        if (!cli_can_write_reporter(reporter)) {
+        if (!has_own_file(arguments, reporter) || !cli_can_write_reporter(reporter)) {
             return false;
         }
     }

@@ -92,6 +92,19 @@ class Inputs(Case):
         for given in ("dump", "dump/a.ndjson", "- < dump/a.ndjson"):
             self.rejected(f"audit --reporter json=dump/a.ndjson {given}")
 
+    def test_two_reporters_cannot_share_a_file(self):
+        self.scenario("mine")
+        self.write("a.ndjson", '{"partitionId":1,"position":1}\n')
+        self.shell("echo kept > old; ln old hard; ln -s old soft")
+        run = "run scenarios --seed 1 --out o"
+        for first, second in (("new", "./sub/../new"), ("old", "hard"), ("soft", "old")):
+            for command in (run, "audit a.ndjson"):
+                line = f"{command} --reporter json={first} --reporter html={second}"
+                self.waggle(line, 2, "two reporters would write to")
+        self.assertEqual(self.read("old"), "kept\n")
+        self.assertFalse((self.folder / "new").exists())
+        self.waggle(f"{run} --reporter json=/dev/null --reporter junit=/dev/null")
+
     def test_scenarios_that_plugin_test_generates(self):
         for name in ("target", "re-delivery"):
             path = self.scenario(name)

@@ -25,6 +25,13 @@ class Skipped(Case):
         self.assertTrue(said.endswith("0 passed, 0 failed, 1 skipped\n"))
         self.waggle("merge o --out all", 1, "no run was completed")
 
+    def test_diff_does_not_count_skipped_runs_as_the_same(self):
+        self.scenario("fails")
+        self.waggle("run scenarios --seeds 1000 -j 1 --out o --max-fail 1", 1)
+        completed = sum(run["verdict"] != "skipped" for run in self.runs("o"))
+        said = self.waggle("diff o o")
+        self.assertRegex(said, f"^{completed} same, 0 changed.*\n.*skipped were not compared")
+
     def test_an_empty_shard_passes(self):
         self.scenario("good")
         ends = {self.waggle(f"run scenarios --seed 1 --shard {i}/2")[-30:] for i in (1, 2)}

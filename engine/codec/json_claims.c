@@ -3,6 +3,7 @@
  * other format the default tenant. A token is three parts with dots, base64url each; the second one
  * is the JSON of the claims. Signatures are not checked, upstream does not either. A token that is
  * not readable, or lacks the claim, shows an empty object. */
+#include "waggle/codec/base64.h"
 #include "waggle/codec/json.h"
 #include "waggle/codec/json_reader.h"
 #include "waggle/codec/metadata.h"
@@ -57,39 +58,6 @@ static bool payload_of(struct wg_bytes token, struct wg_bytes *ret_payload) {
     }
     *ret_payload = wg_bytes_of(first + 1, (size_t)(second - first) - 1);
     return true;
-}
-
-static int letter(uint8_t c) {
-    if (c >= 'A' && c <= 'Z') {
-        return c - 'A';
-    }
-    if (c >= 'a' && c <= 'z') {
-        return c - 'a' + 26;
-    }
-    if (c >= '0' && c <= '9') {
-        return c - '0' + 52;
-    }
-    return c == '-' ? 62 : c == '_' ? 63 : -1;
-}
-
-/* base64url into `out` (three bytes for each four letters suffice); the bytes, -1 if it is none. */
-static int64_t decode_base64url(struct wg_bytes letters, uint8_t *out) {
-    uint32_t bits = 0;
-    uint32_t have = 0;
-    int64_t len = 0;
-    for (uint32_t i = 0; i < letters.len; i++) {
-        int value = letter(letters.ptr[i]);
-        if (value < 0) {
-            return -1;
-        }
-        bits = bits << 6 | (uint32_t)value;
-        have += 6;
-        if (have >= 8) {
-            have -= 8;
-            out[len++] = (uint8_t)(bits >> have);
-        }
-    }
-    return letters.len % 4 == 1 ? -1 : len;
 }
 
 static bool put_value(struct wg_text *text, struct wg_json_reader *r);
@@ -193,7 +161,7 @@ static void put_claims(struct wg_text *text, struct wg_bytes token) {
         return;
     }
     uint8_t *memory = wg_alloc(text->env, (size_t)payload.len + 1);
-    int64_t len = decode_base64url(payload, memory);
+    int64_t len = wg_base64_decode(memory, payload.ptr, payload.len, WG_BASE64_URL);
     if (len >= 0) {
         put_claim(text, wg_bytes_of(memory, (size_t)len));
     }

@@ -13,13 +13,11 @@ enum {
 
 /* --- days ------------------------------------------------------------------------------------ */
 
-/* Days since 1970 of a date; years are counted from March, so that a leap day comes last. */
-static int64_t days_from_date(int64_t year, int64_t month, int64_t day) {
+/* Years are counted from March, so that a leap day comes last. */
+int64_t wg_days_from_date(int64_t year, int64_t month, int64_t day) {
     year -= month <= 2;
-    int64_t era = year / 400;
-    int64_t of_era = year - era * 400;
-    int64_t of_year = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1;
-    return era * ERA_DAYS + of_era * 365 + of_era / 4 - of_era / 100 + of_year - DAYS_TO_1970;
+    int64_t of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
+    return year * 365 + year / 4 - year / 100 + year / 400 + of_year - DAYS_TO_1970;
 }
 
 void wg_date_of_day(int64_t days, int64_t date[3]) {
@@ -84,7 +82,7 @@ static bool is_date(int64_t year, int64_t month, int64_t day) {
         return false;
     }
     int64_t again[3];
-    wg_date_of_day(days_from_date(year, month, day), again);
+    wg_date_of_day(wg_days_from_date(year, month, day), again);
     return again[0] == year && again[1] == month && again[2] == day;
 }
 
@@ -104,7 +102,7 @@ bool wg_instant_from_iso(struct wg_bytes text, struct wg_instant *ret_instant) {
         !is_date(parts[0], parts[1], parts[2]) || parts[3] > 23 || parts[4] > 59 || parts[5] > 59) {
         return false;
     }
-    instant.seconds = days_from_date(parts[0], parts[1], parts[2]) * DAY_SECONDS +
+    instant.seconds = wg_days_from_date(parts[0], parts[1], parts[2]) * DAY_SECONDS +
                       parts[3] * 3600 + parts[4] * 60 + parts[5];
     *ret_instant = instant;
     return true;

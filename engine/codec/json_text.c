@@ -2,6 +2,8 @@
  * caller that fails half way cuts it back to the length it began with. */
 #include "waggle/codec/json.h"
 
+#include "waggle/codec/base64.h"
+
 #include <string.h>
 
 enum { LEAST_CAPACITY = 1024 };
@@ -70,27 +72,29 @@ uint32_t wg_utf8_bytes(const uint8_t *p, size_t left) {
     return overlong || surrogate || too_large ? 0 : n;
 }
 
-static void put_control(struct wg_text *text, uint8_t c) {
+uint32_t wg_json_escape(uint8_t c, char out[WG_JSON_ESCAPE_MAX]) {
     static const char hex[] = "0123456789ABCDEF";
-    static const char letters[] = "btn\0fr"; /* 0x08 to 0x0d */
-    if (c >= 0x08 && c <= 0x0d && c != 0x0b) {
-        char escape[2] = {'\\', letters[c - 0x08]};
-        wg_text_put(text, escape, sizeof escape);
-    } else {
-        char escape[6] = {'\\', 'u', '0', '0', hex[c >> 4], hex[c & 15u]};
-        wg_text_put(text, escape, sizeof escape);
+    static const char letters[] = {['\b'] = 'b', ['\t'] = 't', ['\n'] = 'n', ['\f'] = 'f',
+                                   ['\r'] = 'r', ['"'] = '"',  ['\\'] = '\\'};
+    if (c < sizeof letters && letters[c] != 0) {
+        out[0] = '\\';
+        out[1] = letters[c];
+        return 2;
     }
+    if (c >= 0x20) {
+        out[0] = (char)c;
+        return 1;
+    }
+    const char escape[] = {'\\', 'u', '0', '0', hex[c >> 4], hex[c & 15u]};
+    memcpy(out, escape, sizeof escape);
+    return sizeof escape;
 }
 
 /* One character that cannot be copied as it is; the bytes it took. */
 static uint32_t put_special(struct wg_text *text, const uint8_t *p, size_t left) {
-    if (*p < 0x20) {
-        put_control(text, *p);
-        return 1;
-    }
     if (*p < 0x80) {
-        char escape[2] = {'\\', (char)*p};
-        wg_text_put(text, escape, sizeof escape);
+        char escape[WG_JSON_ESCAPE_MAX];
+        wg_text_put(text, escape, wg_json_escape(*p, escape));
         return 1;
     }
     uint32_t n = wg_utf8_bytes(p, left);
@@ -130,33 +134,11 @@ void wg_text_string(struct wg_text *text, struct wg_bytes chars) {
     wg_text_literal(text, "\"");
 }
 
-static void base64_group(char *out, uint32_t bits) {
-    static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-                                  "0123456789+/";
-    for (uint32_t i = 0; i < 4; i++) {
-        out[i] = letters[bits >> (18 - 6 * i) & 63u];
-    }
-}
-
 void wg_text_base64(struct wg_text *text, struct wg_bytes bytes) {
-    size_t groups = ((size_t)bytes.len + 2) / 3;
-    char *out = wg_text_room(text, 4 * groups + 2);
-    *out++ = '"';
-    uint32_t at = 0;
-    for (; bytes.len - at >= 3; at += 3, out += 4) {
-        const uint8_t *p = bytes.ptr + at;
-        base64_group(out, (uint32_t)p[0] << 16 | (uint32_t)p[1] << 8 | p[2]);
-    }
-    uint32_t left = bytes.len - at;
-    if (left > 0) {
-        uint32_t second = left == 2 ? bytes.ptr[at + 1] : 0u;
-        base64_group(out, (uint32_t)bytes.ptr[at] << 16 | second << 8);
-        out[3] = '=';
-        out[2] = left == 2 ? out[2] : '=';
-        out += 4;
-    }
-    *out = '"';
-    text->len += 4 * groups + 2;
+    char *out = wg_text_room(text, wg_base64_length(bytes.len, WG_BASE64_STANDARD) + 2);
+    size_t len = wg_base64_encode(out + 1, bytes.ptr, bytes.len, WG_BASE64_STANDARD);
+    out[0] = out[len + 1] = '"';
+    text->len += len + 2;
 }
 
 /* JSON text holds no control characters, so only quotes and backslashes need an escape. */

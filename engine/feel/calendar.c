@@ -16,12 +16,7 @@ struct feel_civil feel_civil_of(int64_t ticks) {
 }
 
 int64_t feel_ticks_of(int64_t year, int64_t month, int64_t day) {
-    /* In years that begin with March, the leap day comes last. */
-    enum { DAYS_TO_1970 = 719468 };
-    int64_t years = year - (month < 3);
-    int64_t in_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    return (years * 365 + years / 4 - years / 100 + years / 400 + in_year - DAYS_TO_1970) *
-           FEEL_DAY;
+    return wg_days_from_date(year, month, day) * FEEL_DAY;
 }
 
 int64_t feel_days_in_month(int64_t year, int64_t month) {

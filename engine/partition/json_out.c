@@ -2,6 +2,7 @@
 #include "waggle/management.h"
 
 #include "waggle/base/paths.h"
+#include "waggle/codec/json.h"
 
 #include <string.h>
 
@@ -29,14 +30,9 @@ void wg_json_put_string(struct wg_json_out *out, const char *text) {
 }
 
 void wg_json_put_escaped(struct wg_json_out *out, const char *text, size_t len) {
-    static const char hex[] = "0123456789abcdef";
-    for (; len > 0; text++, len--) {
-        unsigned char c = (unsigned char)*text;
-        const char escaped[6] = {'\\', 'u', '0', '0', hex[c >> 4], hex[c & 15]};
-        if (c == '"' || c == '\\') {
-            put(out, "\\", 1);
-        }
-        put(out, c < 0x20 ? escaped : text, c < 0x20 ? sizeof escaped : 1);
+    char escape[WG_JSON_ESCAPE_MAX];
+    for (size_t i = 0; i < len; i++) {
+        put(out, escape, wg_json_escape((uint8_t)text[i], escape));
     }
 }
 

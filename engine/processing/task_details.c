@@ -1,6 +1,7 @@
 /* Headers, candidates and dates of tasks (step 6). A user task that is a job carries the latter as
  * headers, lists as JSON. */
 #include "processing/element.h"
+#include "waggle/codec/json.h"
 
 #define STANDARD_RETRIES 3
 #define TEXT_HEAD 5u /* bytes before a text or in place of it, at most */
@@ -65,17 +66,10 @@ wg_status wg_user_task_details(struct wg_step *step, const struct wg_site *site,
 }
 
 static void write_quoted(struct wg_writer *out, struct wg_bytes text) {
-    static const char digits[] = "0123456789abcdef";
+    char escape[WG_JSON_ESCAPE_MAX];
     wg_write_le(out, '"', 1);
     for (uint32_t i = 0; i < text.len; i++) {
-        uint8_t c = text.ptr[i];
-        if (c < ' ') {
-            const char escape[] = {'\\', 'u', '0', '0', digits[c >> 4], digits[c & 15]};
-            wg_write_bytes(out, escape, sizeof escape);
-        } else {
-            wg_write_bytes(out, "\\", c == '"' || c == '\\');
-            wg_write_le(out, c, 1);
-        }
+        wg_write_bytes(out, escape, wg_json_escape(text.ptr[i], escape));
     }
     wg_write_le(out, '"', 1);
 }

@@ -1,4 +1,5 @@
-/* The Gregorian calendar by arithmetic: the C library's reads the time zone of the machine. */
+/* The Gregorian calendar by arithmetic: even gmtime_r and timegm depend on the machine's time zone,
+ * because they apply its leap seconds (TZ=right/UTC). */
 #include "exporters/common/dates.h"
 
 #include "exporters/common/json_scan.h"

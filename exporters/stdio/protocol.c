@@ -4,7 +4,6 @@
 #include "exporters/stdio/protocol.h"
 
 #include "exporters/common/names.h"
-#include "exporters/stdio/base64.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -360,6 +359,13 @@ static bool read_filter(const json_t *object, struct stdio_action *action,
            take_mask(object, "valueTypes", VALUE_TYPES, action->filter.value_types, error);
 }
 
+static bool is_padded_base64(struct wg_exporter_str text) {
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    size_t len = strspn(text.ptr, digits); /* jansson's strings end with a NUL */
+    size_t padding = strspn(text.ptr + len, "=");
+    return text.len % 4 == 0 && padding <= 2 && len + padding == text.len;
+}
+
 static const char *metadata_key(const struct stdio_action *action) {
     return action->is_base64 ? "metadataBase64" : "metadata";
 }
@@ -374,7 +380,7 @@ static bool read_ack(const json_t *object, struct stdio_action *action,
     }
     return take_number(object, "position", 0, &action->number, error) &&
            take_optional(object, metadata_key(action), &action->text, error) &&
-           (!action->is_base64 || stdio_is_base64(action->text) ||
+           (!action->is_base64 || is_padded_base64(action->text) ||
             fail(error, STDIO_ERROR_FIELD, "`metadataBase64` must be base64 with padding"));
 }
 

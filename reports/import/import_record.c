@@ -4,6 +4,7 @@
 
 #include "reports/import/import_value.h"
 
+#include "waggle/codec/base64.h"
 #include "waggle/codec/msgpack.h"
 
 #include <stdio.h>
@@ -224,25 +225,6 @@ static bool take_reason(const json_t *object, struct wg_record *record, struct w
     return true;
 }
 
-/* base64url without padding. */
-static void write_base64url(struct wg_writer *out, const char *text, size_t len) {
-    static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-                                  "0123456789-_";
-    const uint8_t *p = (const uint8_t *)text;
-    for (size_t at = 0; at < len; at += 3) {
-        size_t left = len - at < 3 ? len - at : 3;
-        uint32_t bits = (uint32_t)p[at] << 16 | (left > 1 ? (uint32_t)p[at + 1] << 8 : 0u) |
-                        (left > 2 ? (uint32_t)p[at + 2] : 0u);
-        char four[4];
-        for (uint32_t i = 0; i < 4; i++) {
-            four[i] = letters[bits >> (18 - 6 * i) & 63u];
-        }
-        wg_write_bytes(out, four, left + 1);
-    }
-}
-
-static size_t base64url_bytes(size_t len) { return len / 3 * 4 + (len % 3 == 0 ? 0 : len % 3 + 1); }
-
 /* The default tenant alone, which is what a record without authorization shows. */
 static bool shows_no_token(const json_t *claims) {
     const json_t *tenants = json_object_get(claims, "authorized_tenants");
@@ -278,9 +260,13 @@ static bool take_claims(const json_t *claims, struct wg_record *record, struct w
     wg_mp_write_str(out, wg_bytes_str("format"));
     wg_mp_write_str(out, wg_bytes_str("JWT"));
     wg_mp_write_str(out, wg_bytes_str("authData"));
-    write_str_head(out, 4 + base64url_bytes(len) + 1);
+    size_t encoded_len = wg_base64_length(len, WG_BASE64_URL);
+    write_str_head(out, 4 + encoded_len + 1);
     wg_write_bytes(out, "e30.", 4);
-    write_base64url(out, text, len);
+    uint8_t *encoded = wg_write_room(out, encoded_len);
+    if (encoded != NULL) {
+        wg_base64_encode((char *)encoded, text, len, WG_BASE64_URL);
+    }
     wg_write_bytes(out, ".", 1);
     record->authorization = wg_bytes_of(start, (size_t)(out->at - start));
     free(text);

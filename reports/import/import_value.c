@@ -6,6 +6,7 @@
  * JSON; the first error sticks. */
 #include "reports/import/import_value.h"
 
+#include "waggle/codec/base64.h"
 #include "waggle/codec/msgpack.h"
 #include "waggle/codec/value_tables.h"
 
@@ -47,38 +48,10 @@ int wg_import_intent(uint8_t value_type, const char *name) {
 
 /* --- base64 ----------------------------------------------------------------------------------- */
 
-static int letter(char c) {
-    if (c >= 'A' && c <= 'Z') {
-        return c - 'A';
-    }
-    if (c >= 'a' && c <= 'z') {
-        return c - 'a' + 26;
-    }
-    if (c >= '0' && c <= '9') {
-        return c - '0' + 52;
-    }
-    return c == '+' ? 62 : c == '/' ? 63 : -1;
-}
-
 bool wg_import_base64(struct wg_writer *out, const char *text, size_t len) {
-    size_t padding = len > 0 && text[len - 1] == '=' ? 1 : 0;
-    padding += len > 1 && text[len - 2] == '=' ? 1 : 0;
-    if (len % 4 != 0) {
-        return false;
-    }
-    uint32_t bits = 0;
-    for (size_t i = 0; i < len; i++) {
-        int six = i < len - padding ? letter(text[i]) : 0;
-        if (six < 0) {
-            return false;
-        }
-        bits = bits << 6 | (uint32_t)six;
-        if (i % 4 == 3) {
-            uint8_t group[3] = {(uint8_t)(bits >> 16), (uint8_t)(bits >> 8), (uint8_t)bits};
-            wg_write_bytes(out, group, 3 - (i == len - 1 ? padding : 0));
-        }
-    }
-    return true;
+    int64_t bytes = wg_base64_decode(NULL, text, len, WG_BASE64_STANDARD);
+    return bytes >= 0 && wg_base64_decode(wg_write_room(out, (size_t)bytes), text, len,
+                                          WG_BASE64_STANDARD) == bytes;
 }
 
 /* --- any value -------------------------------------------------------------------------------- */

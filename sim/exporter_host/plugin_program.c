@@ -5,10 +5,10 @@
 #include "sim/exporter_host/plugin_program.h"
 
 #include "exporters/loader/launch.h"
-#include "exporters/stdio/base64.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/program_talk.h"
+#include "waggle/codec/base64.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -84,8 +84,12 @@ static void end_process(struct sim_programs *programs, struct process *process) 
 
 static int32_t acknowledge(struct instance *instance, const struct stdio_action *action) {
     struct wg_exporter_str metadata = action->text;
-    char *decoded = action->is_base64 ? stdio_base64_decode(action->text, &metadata.len) : NULL;
-    metadata.ptr = decoded != NULL ? decoded : metadata.ptr;
+    uint8_t *decoded = NULL;
+    if (action->is_base64) { /* validated when the line was parsed */
+        decoded = sim_must_alloc(metadata.len);
+        int64_t len = wg_base64_decode(decoded, metadata.ptr, metadata.len, WG_BASE64_STANDARD);
+        metadata = (struct wg_exporter_str){(const char *)decoded, (uint64_t)len};
+    }
     int32_t result = sim_plugin_host()->acknowledge(instance->ctx, action->number, metadata);
     free(decoded);
     if (result == WG_EXPORTER_OK && action->number > instance->acknowledged) {
@@ -259,7 +263,8 @@ static int32_t configure(void *self) {
 static int32_t open_it(void *self) {
     struct instance *instance = self;
     struct wg_exporter_str metadata = sim_plugin_host()->metadata(instance->ctx);
-    char *encoded = stdio_base64_encode(metadata);
+    char *encoded = sim_must_zeros(wg_base64_length(metadata.len, WG_BASE64_STANDARD) + 1);
+    wg_base64_encode(encoded, metadata.ptr, metadata.len, WG_BASE64_STANDARD);
     struct stdio_call call = {.kind = STDIO_OPEN,
                               .position = sim_plugin_host()->last_position(instance->ctx),
                               .has_metadata = metadata.len > 0,

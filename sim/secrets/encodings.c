@@ -2,6 +2,9 @@
  * JavaScript. */
 #include "sim/secrets/encodings.h"
 
+#include "sim/base/memory.h"
+#include "waggle/codec/base64.h"
+
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -90,14 +93,13 @@ static void write_percent_encoded(const char *value, const struct url_style *sty
 /* Only the characters that depend on `value` alone, when `offset` other bytes precede it in a group
  * of three. So the password is found in "user:password", whoever the user is. */
 static void write_base64(const char *value, size_t offset, bool for_urls, FILE *out) {
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
-    const unsigned char *bytes = (const unsigned char *)value;
-    size_t bits = 8 * strlen(value);
-    for (size_t bit = 4 * offset % 6; bit + 6 <= bits; bit += 6) {
-        unsigned pair = (unsigned)bytes[bit / 8] << 8 | bytes[bit / 8 + 1];
-        unsigned digit = pair >> (10 - bit % 8) & 63;
-        fputc(digit < 62 ? digits[digit] : (for_urls ? "-_" : "+/")[digit - 62], out);
-    }
+    size_t len = offset + strlen(value), first = wg_base64_length(offset, WG_BASE64_URL);
+    char *bytes = sim_must_zeros(len + wg_base64_length(len, WG_BASE64_STANDARD));
+    char *text = bytes + len;
+    memcpy(bytes + offset, value, len - offset);
+    wg_base64_encode(text, bytes, len, for_urls ? WG_BASE64_URL : WG_BASE64_STANDARD);
+    fwrite(text + first, 1, len > offset ? len * 4 / 3 - first : 0, out);
+    free(bytes);
 }
 
 static void write_python_bytes(const char *value, FILE *out) {

@@ -6,6 +6,7 @@
 #include "sim/base/exit_codes.h"
 #include "sim/os/utf16.h"
 #include "sim/tools/formats/hex_dump.h"
+#include "waggle/codec/base64.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -67,13 +68,6 @@ static int hex_digit(uint8_t c) {
     return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
 }
 
-static int base64_digit(uint8_t c) {
-    static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-                                  "0123456789+/";
-    const char *found = c == '\0' ? NULL : strchr(letters, c);
-    return found == NULL ? -1 : (int)(found - letters);
-}
-
 static bool is_space(uint8_t c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t'; }
 
 /* Both write to `out`, which may be the input itself, unless it is NULL. */
@@ -98,28 +92,18 @@ static bool decode_hex(const struct cli_bytes *text, uint8_t *out, size_t *ret_l
 /* Groups of four digits. A group may end in padding wherever it stands: each record is a text of
  * its own, one behind the other. */
 static bool decode_base64(const struct cli_bytes *text, uint8_t *out, size_t *ret_len) {
-    uint32_t bits = 0;
-    unsigned have = 0;
-    unsigned padding = 0;
-    size_t len = 0;
+    uint8_t group[4];
+    size_t have = 0, len = 0;
     for (size_t i = 0; i < text->len; i++) {
-        uint8_t c = text->ptr[i];
-        if (is_space(c)) {
-            continue;
-        }
-        int value = c == '=' && have >= 2 ? 0 : base64_digit(c);
-        padding += c == '=';
-        if (value < 0 || (padding > 0 && c != '=')) {
-            return false;
-        }
-        bits = bits << 6 | (uint32_t)value;
-        if (++have == 4) {
-            for (unsigned byte = 0; byte < 3 - padding; byte++, len++) {
-                if (out != NULL) {
-                    out[len] = (uint8_t)(bits >> (16 - 8 * byte));
-                }
+        group[have] = text->ptr[i];
+        if (!is_space(text->ptr[i]) && ++have == sizeof group) {
+            uint8_t *to = out == NULL ? NULL : out + len;
+            int64_t bytes = wg_base64_decode(to, group, have, WG_BASE64_STANDARD);
+            if (bytes < 0) {
+                return false;
             }
-            have = padding = 0;
+            len += (size_t)bytes;
+            have = 0;
         }
     }
     *ret_len = len;
@@ -187,23 +171,6 @@ bool cli_decode_form(struct cli_bytes *bytes, enum cli_form form) {
     return form == CLI_FORM_BINARY || (form == CLI_FORM_AUTO && !is_text(bytes));
 }
 
-static size_t put_base64(const uint8_t *bytes, size_t len, char *out) {
-    static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-                                  "0123456789+/";
-    char *at = out;
-    for (size_t i = 0; i < len; i += 3) {
-        size_t left = len - i;
-        uint32_t bits = (uint32_t)bytes[i] << 16;
-        bits |= left > 1 ? (uint32_t)bytes[i + 1] << 8 : 0;
-        bits |= left > 2 ? bytes[i + 2] : 0u;
-        *at++ = letters[bits >> 18 & 63];
-        *at++ = letters[bits >> 12 & 63];
-        *at++ = left > 1 ? letters[bits >> 6 & 63] : '=';
-        *at++ = left > 2 ? letters[bits & 63] : '=';
-    }
-    return (size_t)(at - out);
-}
-
 static size_t put_hex(const uint8_t *bytes, size_t len, char *out) {
     static const char digits[] = "0123456789abcdef";
     for (size_t i = 0; i < len; i++) {
@@ -222,8 +189,9 @@ void cli_print_form(const uint8_t *bytes, size_t len, enum cli_form form, FILE *
     }
     for (size_t at = 0; at < len; at += PIECE) {
         size_t piece = len - at < PIECE ? len - at : PIECE;
-        size_t used = form == CLI_FORM_BASE64 ? put_base64(bytes + at, piece, text)
-                                              : put_hex(bytes + at, piece, text);
+        size_t used = form == CLI_FORM_BASE64
+                          ? wg_base64_encode(text, bytes + at, piece, WG_BASE64_STANDARD)
+                          : put_hex(bytes + at, piece, text);
         fwrite(text, 1, used, out);
     }
     fputc('\n', out);

@@ -1,5 +1,5 @@
 set(codec_test_env ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c)
-foreach(name backup_manifest batch crc32c frame json_reader metadata msgpack names process_model raft_wire record_json
+foreach(name backup_manifest base64 batch crc32c frame json_reader metadata msgpack names process_model raft_wire record_json
              usual_form values)
   wg_test(codec_${name} SOURCES test_${name}.c ${codec_test_env} DEPS wg_codec PkgConfig::JANSSON)
 endforeach()

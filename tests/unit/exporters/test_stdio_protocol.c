@@ -8,7 +8,6 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "exporters/stdio/base64.h"
 #include "exporters/stdio/line_reader.h"
 #include "exporters/stdio/protocol.h"
 
@@ -276,29 +275,12 @@ static void long_lines_are_refused(void **state) {
     }
 }
 
-static void base64_of_rfc_4648(void **state) {
-    (void)state;
-    static const char *const texts[] = {"", "Zg==", "Zm8=", "Zm9v", "Zm9vYg==", "Zm9vYmE="};
-    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
-        struct wg_exporter_str text = {texts[i], strlen(texts[i])};
-        uint64_t len;
-        char *encoded = stdio_base64_encode((struct wg_exporter_str){"foobar", i});
-        assert_string_equal(encoded, texts[i]);
-        assert_true(stdio_is_base64(text));
-        char *decoded = stdio_base64_decode(text, &len);
-        assert_int_equal(len, i);
-        assert_memory_equal(decoded, "foobar", i);
-        free(encoded);
-        free(decoded);
-    }
-}
-
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(calls_there_and_back), cmocka_unit_test(answers_there_and_back),
         cmocka_unit_test(actions_are_read),     cmocka_unit_test(every_call_refusal),
         cmocka_unit_test(every_answer_refusal), cmocka_unit_test(too_many_and_too_long),
         cmocka_unit_test(writer_refuses),       cmocka_unit_test(lines_out_of_a_pipe),
-        cmocka_unit_test(long_lines_are_refused), cmocka_unit_test(base64_of_rfc_4648)};
+        cmocka_unit_test(long_lines_are_refused)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

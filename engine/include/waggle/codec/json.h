@@ -23,6 +23,9 @@ static inline void wg_text_put(struct wg_text *text, const char *chars, size_t n
 void wg_text_int(struct wg_text *text, int64_t number);
 /* The shortest digits that read back as the same double, laid out as Java does. */
 void wg_text_double(struct wg_text *text, double number);
+#define WG_JSON_ESCAPE_MAX 6
+/* Writes one byte of a JSON string, escaped as Jackson does, and returns the length written. */
+uint32_t wg_json_escape(uint8_t c, char out[WG_JSON_ESCAPE_MAX]);
 /* A JSON string: escaped as Jackson does, invalid UTF-8 replaced by U+FFFD. */
 void wg_text_string(struct wg_text *text, struct wg_bytes chars);
 /* Bytes of the UTF-8 sequence of more than one byte at `p`, 0 if there is no valid one. */

@@ -23,7 +23,7 @@ static void meddle(struct wg_exporter_http_response *response) {
     lines = (text_view){lines.ptr + 2, lines.len - 2};
     text_view line = text_cut(&lines, '\n');
     free(body);
-    body = line.len == 0 ? NULL : memcpy(exporter_alloc(line.len), line.ptr, line.len);
+    body = line.len == 0 ? NULL : memcpy(sim_must_alloc(line.len), line.ptr, line.len);
     response->body = (text_view){body, line.len};
     true_answers = 0;
     lies++;

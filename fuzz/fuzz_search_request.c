@@ -21,7 +21,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         FUZZ_CHECK(status >= 200 && status < 500);
         /* A hit lies deeper in its answer than the document did in its request. */
         bool may_be_too_deep = memmem(data, size, "[[[[", 4) != NULL;
-        FUZZ_CHECK(world.answer.body_bytes == 0 || scan_whole(world_answer(&world)).len > 0 ||
+        FUZZ_CHECK(world.answer.body.len == 0 || scan_whole(world_answer(&world)).len > 0 ||
                    may_be_too_deep);
     }
     uint32_t gone = 0;

@@ -19,12 +19,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
             size -= document->bytes;
         }
     } else {
-        json_t *error = json_loadb(answer.body, answer.body_bytes, 0, NULL);
+        json_t *error = json_loadb(answer.body.ptr, answer.body.len, 0, NULL);
         FUZZ_CHECK(answer.status == 400 && error != NULL);
         json_decref(error);
     }
     judge_deque_free(&documents);
-    free(answer.body);
+    free(answer.body.ptr);
     free(body);
     return 0;
 }

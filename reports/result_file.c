@@ -3,6 +3,7 @@
 
 #include "reports/result_json.h"
 #include "sim/base/memory.h"
+#include "sim/base/sort.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -34,42 +35,18 @@ static bool read_run(const json_t *object, struct wg_run_result *ret_run) {
     return good && wg_run_result_from_json(object, ret_run);
 }
 
-static int compare_runs(const struct wg_run_result *left, const struct wg_run_result *right) {
+static bool comes_before(const void *one, const void *other) {
+    const struct wg_run_result *left = one, *right = other;
     int names = strcmp(left->scenario, right->scenario);
-    if (names != 0) {
-        return names;
-    }
-    return left->seed < right->seed ? -1 : (left->seed > right->seed ? 1 : 0);
-}
-
-/* Merges the sorted parts [0, middle) and [middle, count) of `from` into `to`. */
-static void merge(const struct wg_run_result *from, size_t middle, size_t count,
-                  struct wg_run_result *to) {
-    size_t left = 0;
-    size_t right = middle;
-    for (size_t i = 0; i < count; i++) {
-        bool take_left = right == count ||
-                         (left < middle && compare_runs(&from[left], &from[right]) <= 0);
-        to[i] = take_left ? from[left++] : from[right++];
-    }
+    return names != 0 ? names < 0 : left->seed < right->seed;
 }
 
 /* Sorted by scenario and seed; each once. */
 static bool sort_runs(struct wg_result_file *file) {
     size_t count = file->run_count;
-    struct wg_run_result *spare = sim_must(calloc(count + 1, sizeof *spare));
-    for (size_t width = 1; width < count; width *= 2) {
-        for (size_t at = 0; at < count; at += 2 * width) {
-            size_t part = count - at < 2 * width ? count - at : 2 * width;
-            merge(file->runs + at, part < width ? part : width, part, spare + at);
-        }
-        struct wg_run_result *sorted = spare;
-        spare = file->runs;
-        file->runs = sorted;
-    }
-    free(spare);
+    sim_sort(file->runs, count, sizeof *file->runs, comes_before);
     for (size_t i = 1; i < count; i++) {
-        if (compare_runs(&file->runs[i - 1], &file->runs[i]) == 0) {
+        if (!comes_before(&file->runs[i - 1], &file->runs[i])) {
             return false;
         }
     }

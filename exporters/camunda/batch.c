@@ -28,7 +28,7 @@ static struct camunda_entity *entity_of(struct camunda_batch *batch,
         }
     }
     if (batch->count == batch->made) {
-        batch->entities = exporter_grow(batch->entities, &batch->capacity, batch->made + 1,
+        batch->entities = sim_must_grow(batch->entities, &batch->capacity, batch->made + 1,
                                         sizeof *batch->entities);
         batch->entities[batch->made++] = (struct camunda_entity){.before = 0};
     }
@@ -64,7 +64,7 @@ void camunda_batch_add(struct camunda_batch *batch, const struct camunda_change 
     }
     batch->bytes += entity->document.len + entity->patch.len;
     if (batch->position_count == 0 || batch->positions[batch->position_count - 1] != position) {
-        batch->positions = exporter_grow(batch->positions, &batch->position_capacity,
+        batch->positions = sim_must_grow(batch->positions, &batch->position_capacity,
                                          batch->position_count + 1, sizeof position);
         batch->positions[batch->position_count++] = position;
     }

@@ -13,7 +13,7 @@
 enum { FLUSH_TIMER = 1, INCIDENT_TIMER, ARCHIVER_TIMER };
 
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
-    struct camunda *self = exporter_zeros(sizeof *self);
+    struct camunda *self = sim_must_zeros(sizeof *self);
     client_init(&self->client, host, ctx);
     self->incidents.task = (struct camunda_task){.failure = "incidents were not updated",
                                                  .timer = INCIDENT_TIMER,

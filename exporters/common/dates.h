@@ -2,7 +2,7 @@
 #ifndef WG_EXPORTERS_DATES_H
 #define WG_EXPORTERS_DATES_H
 
-#include "exporters/common/text.h"
+#include "sim/base/text.h"
 
 /* Appends a date by a pattern of Java's with yyyy, yy, MM, dd, HH, mm, ss, SSS and the ISO week,
  * YYYY and ww; letters between single quotes stand for themselves. False for other letters. */

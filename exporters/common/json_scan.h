@@ -5,7 +5,7 @@
 #ifndef WG_EXPORTERS_JSON_SCAN_H
 #define WG_EXPORTERS_JSON_SCAN_H
 
-#include "exporters/common/text.h"
+#include "sim/base/text.h"
 
 #define SCAN_MAX_DEPTH 200u
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 void search_bulk_end_item(struct search_bulk *bulk) {
-    bulk->ends = exporter_grow(bulk->ends, &bulk->capacity, bulk->count + 1, sizeof *bulk->ends);
+    bulk->ends = sim_must_grow(bulk->ends, &bulk->capacity, bulk->count + 1, sizeof *bulk->ends);
     bulk->ends[bulk->count++] = bulk->lines.len;
 }
 

@@ -38,7 +38,7 @@ struct elasticsearch {
 };
 
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
-    struct elasticsearch *self = exporter_zeros(sizeof *self);
+    struct elasticsearch *self = sim_must_zeros(sizeof *self);
     client_init(&self->client, host, ctx);
     self->version[0] = -1;
     self->last_position = -1;

@@ -9,31 +9,16 @@ void stdio_lines_init(struct stdio_lines *lines, size_t most) {
 }
 
 void stdio_lines_done(struct stdio_lines *lines) {
-    free(lines->ptr);
+    free(lines->buffer.ptr);
     *lines = (struct stdio_lines){.failed = true};
 }
 
-static bool make_room(struct stdio_lines *lines, size_t len) {
-    size_t kept = lines->len - lines->from;
+static void drop_consumed(struct stdio_lines *lines) {
     if (lines->from > 0) {
-        memmove(lines->ptr, lines->ptr + lines->from, kept);
+        lines->buffer.len -= lines->from;
+        memmove(lines->buffer.ptr, lines->buffer.ptr + lines->from, lines->buffer.len);
         lines->from = 0;
-        lines->len = kept;
     }
-    if (lines->capacity - kept >= len) {
-        return true;
-    }
-    size_t capacity = lines->capacity == 0 ? 4096 : lines->capacity;
-    while (capacity - kept < len) {
-        capacity *= 2;
-    }
-    char *grown = realloc(lines->ptr, capacity);
-    if (grown == NULL) {
-        return false;
-    }
-    lines->ptr = grown;
-    lines->capacity = capacity;
-    return true;
 }
 
 /* Whether every line keeps the bound with the new bytes; *open = bytes behind the last line feed. */
@@ -57,18 +42,18 @@ bool stdio_lines_feed(struct stdio_lines *lines, const char *bytes, size_t len) 
     if (lines->failed || len == 0) {
         return !lines->failed;
     }
-    if (!lines_fit(lines, bytes, len, &lines->open) || !make_room(lines, len)) {
+    if (!lines_fit(lines, bytes, len, &lines->open)) {
         lines->failed = true;
         return false;
     }
-    memcpy(lines->ptr + lines->len, bytes, len);
-    lines->len += len;
+    drop_consumed(lines);
+    text_put(&lines->buffer, (text_view){bytes, len});
     return true;
 }
 
 bool stdio_lines_next(struct stdio_lines *lines, const char **ret_line, size_t *ret_len) {
-    const char *start = lines->ptr + lines->from;
-    size_t left = lines->len - lines->from;
+    const char *start = lines->buffer.ptr + lines->from;
+    size_t left = lines->buffer.len - lines->from;
     const char *end = lines->failed || left == 0 ? NULL : memchr(start, '\n', left);
     if (end == NULL) {
         return false;
@@ -79,4 +64,4 @@ bool stdio_lines_next(struct stdio_lines *lines, const char **ret_line, size_t *
     return true;
 }
 
-bool stdio_lines_is_cut(const struct stdio_lines *lines) { return lines->len > lines->from; }
+bool stdio_lines_is_cut(const struct stdio_lines *lines) { return lines->buffer.len > lines->from; }

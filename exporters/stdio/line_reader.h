@@ -2,16 +2,17 @@
 #ifndef WG_EXPORTERS_STDIO_LINE_READER_H
 #define WG_EXPORTERS_STDIO_LINE_READER_H
 
+#include "sim/base/text.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 
 struct stdio_lines {
-    char *ptr;
-    size_t len, capacity;
+    struct text buffer;
     size_t from;  /* where the next line begins */
     size_t open;  /* bytes behind the last line feed */
     size_t most;  /* bytes of a line, its line feed included */
-    bool failed;  /* a line was too long, or there was no memory: nothing more comes */
+    bool failed;  /* a line was too long: nothing more comes */
 };
 
 void stdio_lines_init(struct stdio_lines *lines, size_t most);

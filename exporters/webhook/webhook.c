@@ -9,7 +9,7 @@
 #include "exporters/webhook/webhook.h"
 
 #include "exporters/common/args.h"
-#include "exporters/common/text.h"
+#include "sim/base/text.h"
 #include "waggle/record.h"
 
 #include <stdlib.h>

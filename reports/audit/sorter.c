@@ -2,8 +2,8 @@
  * is shared out among the runs, which a heap merges. */
 #include "reports/audit/sorter.h"
 
-#include "reports/sort.h"
 #include "sim/base/memory.h"
+#include "sim/base/sort.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -69,7 +69,7 @@ static void write_run(struct wg_sorter *sorter) {
     if (++sorter->runs > sorter->room / sorter->item) { /* each needs room for an item */
         sorter->error = EFBIG;
     }
-    wg_sort(sorter->memory, sorter->used / sorter->item, sorter->item, sorter->comes_before);
+    sim_sort(sorter->memory, sorter->used / sorter->item, sorter->item, sorter->comes_before);
     for (size_t done = 0; done < sorter->used && sorter->error == 0;) {
         ssize_t n = write(sorter->file, sorter->memory + done, sorter->used - done);
         sorter->error = n < 0 ? errno : 0;
@@ -117,7 +117,7 @@ static void sift_down(struct wg_sorter *sorter, size_t i) {
 static void begin_merge(struct wg_sorter *sorter) {
     sorter->heap = sim_must(calloc(sorter->runs + 1, sizeof *sorter->heap));
     if (sorter->runs == 0) {
-        wg_sort(sorter->memory, sorter->used / sorter->item, sorter->item, sorter->comes_before);
+        sim_sort(sorter->memory, sorter->used / sorter->item, sorter->item, sorter->comes_before);
         sorter->heap[0] = (struct run){.at = sorter->memory, .end = sorter->memory + sorter->used};
         sorter->runs = sorter->used > 0;
         return;

@@ -3,9 +3,9 @@
 
 #include "reports/finding.h"
 #include "reports/html/html.h"
-#include "reports/sort.h"
 #include "reports/wording.h"
 #include "sim/base/memory.h"
+#include "sim/base/sort.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -99,7 +99,7 @@ struct wg_kinds wg_kinds_of(const struct wg_page *page) {
     struct wg_kinds kinds = {0};
     count_runs(page, &kinds, false);
     count_runs(page, &kinds, true);
-    wg_sort(kinds.all, kinds.count, sizeof *kinds.all, comes_before);
+    sim_sort(kinds.all, kinds.count, sizeof *kinds.all, comes_before);
     return kinds;
 }
 

@@ -4,7 +4,7 @@
 
 #include "reports/fields.h"
 #include "reports/html/chart.h"
-#include "reports/sort.h"
+#include "sim/base/sort.h"
 
 #include <stdlib.h>
 
@@ -35,7 +35,7 @@ static struct rows rows_of(json_t *object) {
         rows.all[rows.count++] = (struct row){json_object_iter_key(at), seeds};
         rows.never += seeds <= 0;
     }
-    wg_sort(rows.all, rows.count, sizeof *rows.all, is_rarer);
+    sim_sort(rows.all, rows.count, sizeof *rows.all, is_rarer);
     return rows;
 }
 

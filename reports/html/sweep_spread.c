@@ -3,8 +3,8 @@
 
 #include "reports/finding.h"
 #include "reports/html/chart.h"
-#include "reports/sort.h"
 #include "sim/base/memory.h"
+#include "sim/base/sort.h"
 
 #include <stdlib.h>
 
@@ -108,7 +108,7 @@ void wg_sweep_spread(struct wg_runs runs, FILE *out) {
                 samples[count++] = (struct sample){measures[m].of(run), wg_run_is_red(run)};
             }
         }
-        wg_sort(samples, count, sizeof *samples, is_less);
+        sim_sort(samples, count, sizeof *samples, is_less);
         if (count < FEWEST_SEEDS || samples[count - 1].value == 0) {
             continue;
         }

@@ -6,9 +6,9 @@
 #include "reports/html/html.h"
 #include "reports/html/kinds.h"
 #include "reports/not_checked.h"
-#include "reports/sort.h"
 #include "reports/wording.h"
 #include "sim/base/memory.h"
+#include "sim/base/sort.h"
 
 #include <stdlib.h>
 
@@ -190,7 +190,7 @@ void wg_put_replicas(const struct wg_run_result *run, FILE *out) {
     }
     struct wg_result_retention *logs = sim_must_alloc(run->retention_count * sizeof *logs);
     memcpy(logs, run->retention, run->retention_count * sizeof *logs);
-    wg_sort(logs, run->retention_count, sizeof *logs, is_larger);
+    sim_sort(logs, run->retention_count, sizeof *logs, is_larger);
     wg_html(out, "<h2>In the end no log was larger than %s</h2>\n",
             wg_size(run->log_bytes_final).text);
     struct wg_html_table table =

@@ -5,6 +5,7 @@
  * replays a tape opens no connection. */
 #include "sim/cluster/service_line.h"
 
+#include "sim/base/text.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/run_folder.h"
 #include "sim/exporter_host/plugin_tape.h"
@@ -32,13 +33,13 @@ static void record(struct sim_plugin_tape *tape, uint64_t request,
                    const struct sim_http_response *response) {
     struct recorded head = {request, response->outcome, response->status,
                             response->headers == NULL ? 0 : strlen(response->headers)};
-    struct sim_service_answer entry = {0};
-    sim_answer_append(&entry, (const char *)&head, sizeof head);
-    sim_answer_append(&entry, response->headers, head.header_bytes);
-    sim_answer_append(&entry, response->body, response->body_bytes);
-    sim_plugin_tape_put(tape, SIM_TAPE_RESPONSE, entry.body, entry.body_bytes);
+    struct text entry = {0};
+    text_put(&entry, (text_view){(const char *)&head, sizeof head});
+    text_put(&entry, (text_view){response->headers, head.header_bytes});
+    text_put(&entry, (text_view){response->body, response->body_bytes});
+    sim_plugin_tape_put(tape, SIM_TAPE_RESPONSE, entry.ptr, entry.len);
     sim_plugin_tape_flush(tape); /* the exporter may die of it */
-    free(entry.body);
+    free(entry.ptr);
 }
 
 static bool replay(struct sim_plugin_tape *tape, uint64_t request,

@@ -4,6 +4,8 @@
 #include "sim/exporter_host/plugin_contents.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/sort.h"
+#include "sim/base/text.h"
 #include "sim/os/child_process.h"
 #include "sim/secrets/environment.h"
 
@@ -22,27 +24,18 @@
 #define COMPLAINT 200 /* the end of what it wrote to its standard error */
 #define SHOWN 60      /* of a wrong line */
 
-struct output {
-    char *text;
-    size_t len, room;
-};
-
 /* false = its end. Always leaves room for a NUL. */
-static bool read_more(int fd, struct output *output) {
-    if (output->room - output->len < BLOCK + 1) {
-        output->room = output->room * 2 + BLOCK + 1;
-        output->text = sim_must(realloc(output->text, output->room));
-    }
-    ssize_t got = read(fd, output->text + output->len, BLOCK);
+static bool read_more(int fd, struct text *output) {
+    ssize_t got = read(fd, text_room(output, BLOCK), BLOCK);
     output->len += got > 0 ? (size_t)got : 0;
-    output->text[output->len] = '\0';
+    text_terminate(output);
     return got > 0 || (got < 0 && errno == EINTR);
 }
 
 /* --- the program ------------------------------------------------------------------------------ */
 
 /* Both ends were closed by the program; false: it took too long. */
-static bool listen_to(int out, int err, struct output *ret_out, struct output *ret_err) {
+static bool listen_to(int out, int err, struct text *ret_out, struct text *ret_err) {
     struct itimerspec limit = {.it_value = {.tv_sec = SIM_CONTENTS_LIMIT_S}};
     int timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
     timerfd_settime(timer, 0, &limit, NULL);
@@ -65,7 +58,7 @@ static bool listen_to(int out, int err, struct output *ret_out, struct output *r
 }
 
 /* Why the program's answer is no answer; NULL = it is one. */
-static const char *describe_end(int status, const struct output *err, char *text, size_t size) {
+static const char *describe_end(int status, const struct text *err, char *text, size_t size) {
     int used = 0;
     if (WIFEXITED(status) && WEXITSTATUS(status) == 0) {
         return NULL;
@@ -78,16 +71,16 @@ static const char *describe_end(int status, const struct output *err, char *text
     size_t from = err->len > COMPLAINT ? err->len - COMPLAINT : 0;
     if (err->len > 0) {
         int len = (int)(err->len - from);
-        len -= err->text[err->len - 1] == '\n';
-        snprintf(text + used, size - (size_t)used, ": %.*s", len, err->text + from);
+        len -= err->ptr[err->len - 1] == '\n';
+        snprintf(text + used, size - (size_t)used, ": %.*s", len, err->ptr + from);
     }
     return text;
 }
 
-static bool run(const struct sim_contents_options *options, struct output *out, char *why,
+static bool run(const struct sim_contents_options *options, struct text *out, char *why,
                 size_t size) {
     int to_us[2], complaints[2];
-    struct output err = {0};
+    struct text err = {0};
     if (pipe2(to_us, O_CLOEXEC) != 0 || pipe2(complaints, O_CLOEXEC) != 0) {
         snprintf(why, size, "cannot be started: %s", strerror(errno));
         return false;
@@ -114,12 +107,12 @@ static bool run(const struct sim_contents_options *options, struct output *out, 
         snprintf(why, size, "has not ended within %d s", SIM_CONTENTS_LIMIT_S);
         good = false;
     } else {
-        sim_secrets_mask(options->secrets, err.text, err.len);
+        sim_secrets_mask(options->secrets, err.ptr, err.len);
         good = describe_end(sim_child_wait(pid), &err, why, size) == NULL;
     }
     close(to_us[0]);
     close(complaints[0]);
-    free(err.text);
+    free(err.ptr);
     return good;
 }
 
@@ -162,45 +155,21 @@ static const char *read_line(const char *line, const char *end, uint32_t partiti
                                      : NULL;
 }
 
-static bool is_before(const struct sim_stored *one, const struct sim_stored *other) {
+static bool is_before(const void *left, const void *right) {
+    const struct sim_stored *one = left, *other = right;
     return one->partition != other->partition ? one->partition < other->partition
                                               : one->position < other->position;
 }
 
-/* Merges two neighbours of up to `width` entries, from `from` on. */
-static void merge(const struct sim_stored *in, struct sim_stored *out, size_t from, size_t width,
-                  size_t count) {
-    size_t middle = from + width < count ? from + width : count;
-    size_t end = middle + width < count ? middle + width : count;
-    size_t left = from, right = middle;
-    for (size_t i = from; i < end; i++) {
-        bool take_right = left == middle || (right < end && is_before(&in[right], &in[left]));
-        out[i] = in[take_right ? right++ : left++];
-    }
-}
-
-static void sort(struct sim_stored **list, size_t count) {
-    struct sim_stored *other = sim_must(malloc((count + 1) * sizeof *other));
-    for (size_t width = 1; width < count; width *= 2) {
-        for (size_t from = 0; from < count; from += 2 * width) {
-            merge(*list, other, from, width, count);
-        }
-        struct sim_stored *merged = other;
-        other = *list;
-        *list = merged;
-    }
-    free(other);
-}
-
 bool sim_contents_read(const struct sim_contents_options *options, struct sim_stored **ret_list,
                        size_t *ret_count, char *message, size_t size) {
-    struct output out = {0};
+    struct text out = {0};
     char why[COMPLAINT + 100];
     size_t room = 1024, number = 0;
     *ret_list = sim_must(malloc(room * sizeof **ret_list));
     *ret_count = 0;
     bool good = run(options, &out, why, sizeof why);
-    for (char *line = out.text, *end; good && line != NULL && *line != '\0'; line = end + 1) {
+    for (char *line = out.ptr, *end; good && line != NULL && *line != '\0'; line = end + 1) {
         struct sim_stored entry = {0};
         end = line + strcspn(line, "\n");
         number++;
@@ -220,9 +189,9 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
             break;
         }
     }
-    free(out.text);
+    free(out.ptr);
     if (good) {
-        sort(ret_list, *ret_count);
+        sim_sort(*ret_list, *ret_count, sizeof **ret_list, is_before);
         return true;
     }
     free(*ret_list);

@@ -6,6 +6,7 @@
 #include "sim/exporter_host/plugin_door.h"
 
 #include "exporters/process/http_parcel.h"
+#include "sim/base/text.h"
 #include "sim/exporter_host/plugin_http.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/plugin_tape.h"
@@ -26,15 +27,15 @@ enum { LOOKS = 3, BODY_MAX = 256 << 20 };
 static bool has_name(const char *text) { return text != NULL && strstr(text, NAME) != NULL; }
 
 static char *with_url(const char *text, const char *url) {
-    struct sim_service_answer out = {0};
+    struct text out = {0};
     if (text == NULL) {
         return NULL;
     }
     for (const char *at; (at = strstr(text, NAME)) != NULL; text = at + strlen(NAME)) {
-        sim_answer_printf(&out, "%.*s%s", (int)(at - text), text, url);
+        text_format(&out, "%.*s%s", (int)(at - text), text, url);
     }
-    sim_answer_append(&out, text, strlen(text));
-    return out.body;
+    text_add(&out, text);
+    return text_terminate(&out);
 }
 
 bool sim_door_open(struct sim_plugin_door *door, const struct sim_plugin_port_options *port,
@@ -74,10 +75,6 @@ struct sim_plugin_door *sim_door_of(const struct wg_exporter_ctx *ctx) {
 }
 
 /* --- requests --------------------------------------------------------------------------------- */
-
-static struct wg_exporter_str text_of(const char *text) {
-    return (struct wg_exporter_str){text, strlen(text)};
-}
 
 static void record(const struct wg_exporter_ctx *ctx, struct wg_exporter_http_request request) {
     const struct sim_plugin_port_options *port = &ctx->port->options;

@@ -64,12 +64,7 @@ bool sim_plugin_file_append(struct sim_plugin_file *file, const char *dir, wg_ti
     if (dir == NULL || len == 0) {
         return true;
     }
-    if (file->capacity - file->len < len) {
-        file->capacity = (file->len + len) * 2;
-        file->bytes = sim_must(realloc(file->bytes, file->capacity));
-    }
-    memcpy(file->bytes + file->len, bytes, len);
-    file->len += len;
+    text_put(&file->unsynced, (text_view){bytes, len});
     return true;
 }
 
@@ -97,8 +92,9 @@ static bool write_out(struct sim_plugin_file *file, const char *dir) {
         file->fd = open_below(dir, file->name);
     }
     size_t done = 0;
-    while (file->fd >= 0 && done < file->len) {
-        ssize_t written = write(file->fd, file->bytes + done, file->len - done);
+    while (file->fd >= 0 && done < file->unsynced.len) {
+        ssize_t written =
+            write(file->fd, file->unsynced.ptr + done, file->unsynced.len - done);
         if (written < 0 && errno == EINTR) {
             continue;
         }
@@ -115,11 +111,11 @@ bool sim_plugin_file_sync(struct sim_plugin_file *file, const char *dir, wg_time
     if (!sim_sink_flush(&file->session, now, spent)) {
         return false;
     }
-    if (dir != NULL && file->len > 0) {
+    if (dir != NULL && file->unsynced.len > 0) {
         if (!write_out(file, dir)) {
             fprintf(stderr, "cannot write %s/%s: %s\n", dir, file->name, strerror(errno));
         }
-        file->len = 0;
+        file->unsynced.len = 0;
     }
     return true;
 }
@@ -132,7 +128,7 @@ void sim_plugin_files_free(struct sim_plugin_file **list) {
             close(file->fd);
         }
         sim_sink_session_done(&file->session);
-        free(file->bytes);
+        free(file->unsynced.ptr);
         free(file->name);
         free(file);
     }

@@ -3,6 +3,7 @@
 #ifndef SIM_WORLD_PLUGIN_FILE_H
 #define SIM_WORLD_PLUGIN_FILE_H
 
+#include "sim/base/text.h"
 #include "sim/exporter_host/sim_sink.h"
 
 struct sim_plugin_file {
@@ -10,8 +11,7 @@ struct sim_plugin_file {
     char *name; /* below the output folder */
     int fd;     /* -1 = not opened yet */
     struct sim_sink_session session;
-    char *bytes; /* appended, not synced; unused without an output folder */
-    size_t len, capacity;
+    struct text unsynced; /* unused without an output folder */
 };
 
 /* Whether `name` is a relative path without empty, "." and ".." parts. */

@@ -7,6 +7,7 @@
  *  3. Time in a call is virtual: it moves by `spend` and by what sinks take.
  *  4. What a plugin must not do is refused, or bent into what exporter.h says, and told as a
  *     breach: nobody has to guess why nothing happened. */
+#include "sim/base/text.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/plugin_metrics.h"
 
@@ -224,10 +225,6 @@ static int32_t skip(struct wg_exporter_ctx *ctx, int64_t position) {
 }
 
 /* --- questions ----------------------------------------------------------------------------- */
-
-static struct wg_exporter_str text_of(const char *text) {
-    return (struct wg_exporter_str){text, strlen(text)};
-}
 
 static struct wg_exporter_str id(struct wg_exporter_ctx *ctx) {
     return allowed(ctx, SIM_IN_ANY, "id")

@@ -4,6 +4,7 @@
 
 #include "sim/base/grow.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/services/services.h"
 
@@ -33,7 +34,7 @@ struct sim_plugin_http {
     struct errand *started;
     uint32_t started_count;
     struct judge_deque puts; /* struct put */
-    struct sim_service_answer documents;
+    struct text documents;
     bool flush_failed;
 };
 
@@ -168,7 +169,7 @@ static bool send_and_wait(struct wg_exporter_ctx *ctx, struct sim_http_request r
 
 /* --- responses -------------------------------------------------------------------------------- */
 
-static struct wg_exporter_str text_of(const char *text) {
+static struct wg_exporter_str view_of(const char *text) {
     return (struct wg_exporter_str){text == NULL ? "" : text, text == NULL ? 0 : strlen(text)};
 }
 
@@ -179,9 +180,9 @@ static bool prepare(struct wg_exporter_http_response *response) {
     }
     *response = (struct wg_exporter_http_response){.struct_size = response->struct_size,
                                                    .outcome = WG_EXPORTER_HTTP_NOT_SENT,
-                                                   .headers = text_of(NULL),
-                                                   .body = text_of(NULL),
-                                                   .error = text_of("refused by the host")};
+                                                   .headers = view_of(NULL),
+                                                   .body = view_of(NULL),
+                                                   .error = view_of("refused by the host")};
     return true;
 }
 
@@ -203,8 +204,8 @@ static int32_t show(const struct sim_http_response *from, struct wg_exporter_htt
     bool answered = from->outcome == WG_EXPORTER_HTTP_ANSWERED;
     to->outcome = from->outcome;
     to->status = (int32_t)from->status;
-    to->headers = text_of(from->headers);
-    to->error = text_of(answered ? NULL : from->body);
+    to->headers = view_of(from->headers);
+    to->error = view_of(answered ? NULL : from->body);
     if (answered && from->body_bytes > 0) {
         to->body = (struct wg_exporter_str){from->body, from->body_bytes};
     }
@@ -301,7 +302,7 @@ static struct put *put_at(const struct sim_plugin_http *http, uint32_t i) {
 /* Who puts again what a failed flush has left means to repeat it, not to have it twice. */
 static void take_back_from(struct sim_plugin_http *http, int64_t position) {
     while (http->puts.count > 0 && put_at(http, http->puts.count - 1)->position >= position) {
-        http->documents.body_bytes -= put_at(http, http->puts.count - 1)->bytes;
+        http->documents.len -= put_at(http, http->puts.count - 1)->bytes;
         judge_deque_pop_back(&http->puts, 1);
     }
 }
@@ -316,17 +317,17 @@ int32_t sim_plugin_http_put(struct wg_exporter_ctx *ctx, int64_t position,
         take_back_from(http, position);
         http->flush_failed = false;
     }
-    if (document.len > BODY_MAX - http->documents.body_bytes) {
+    if (document.len > BODY_MAX - http->documents.len) {
         return WG_EXPORTER_RETRY;
     }
     *(struct put *)judge_deque_push(&http->puts) = (struct put){position, document.len};
-    sim_answer_append(&http->documents, document.ptr, document.len);
+    text_put(&http->documents, document);
     return WG_EXPORTER_OK;
 }
 
 static struct sim_http_request request_of_puts(const struct sim_plugin_http *http) {
     struct wg_exporter_http_request post = {
-        .method = text_of("POST"), .body = {http->documents.body, http->documents.body_bytes}};
+        .method = view_of("POST"), .body = {http->documents.ptr, http->documents.len}};
     struct sim_http_request request = copy_of(&post);
     request.position_count = http->puts.count;
     request.positions = sim_must_realloc(request.positions, http->puts.count * sizeof(int64_t));
@@ -364,7 +365,7 @@ void sim_plugin_http_free(struct wg_exporter_ctx *ctx) {
     }
     give_up(&http->blocking);
     judge_deque_free(&http->puts);
-    free(http->documents.body);
+    free(http->documents.ptr);
     free(http);
     ctx->http = NULL;
 }

@@ -41,7 +41,7 @@ struct instance {
     bool wants_idle, idle_is_scheduled;
 };
 
-static struct wg_exporter_str text_of(const char *text) {
+static struct wg_exporter_str view_of(const char *text) {
     return (struct wg_exporter_str){text, text == NULL ? 0 : strlen(text)};
 }
 
@@ -245,14 +245,14 @@ static int32_t configure(void *self) {
     json_error_t error;
     json_t *args = json_loadb(text.ptr, text.len, JSON_ALLOW_NUL, &error);
     if (args == NULL) { /* a number beyond what a double holds */
-        sim_plugin_host()->log(ctx, 0, text_of(error.text));
+        sim_plugin_host()->log(ctx, 0, view_of(error.text));
         return WG_EXPORTER_RETRY;
     }
     struct stdio_call call = {
         .kind = STDIO_CONFIGURE,
         .exporter = sim_plugin_host()->id(ctx),
-        .jar_path = text_of(json_string_value(json_object_get(program, "jarPath"))),
-        .class_name = text_of(json_string_value(json_object_get(program, "className"))),
+        .jar_path = view_of(json_string_value(json_object_get(program, "jarPath"))),
+        .class_name = view_of(json_string_value(json_object_get(program, "className"))),
         .partition = ctx->partition,
         .args = args};
     int32_t result = converse(instance, call);
@@ -269,7 +269,7 @@ static int32_t open_it(void *self) {
                               .position = sim_plugin_host()->last_position(instance->ctx),
                               .has_metadata = metadata.len > 0,
                               .metadata = metadata,
-                              .metadata_base64 = text_of(encoded)};
+                              .metadata_base64 = view_of(encoded)};
     int32_t result = converse(instance, call);
     free(encoded);
     return result;

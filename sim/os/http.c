@@ -1,51 +1,35 @@
 /* See http.h. */
 #include "sim/os/http.h"
 
+#include "sim/base/text.h"
 #include "sim/os/late.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { MOST_HEADER_BYTES = 64 << 10, LEAST_BODY = 4096, CONNECT_SECONDS = 10, SECONDS = 180,
+enum { MOST_HEADER_BYTES = 64 << 10, CONNECT_SECONDS = 10, SECONDS = 180,
        SILENT_SECONDS = 30 };
-
-/* A lump of bytes that grows. */
-struct lump {
-    char *ptr;
-    size_t len, capacity, most;
-};
 
 struct http {
     CURL *curl;
-    struct lump body, headers; /* headers: "name\0value\0" one after another, then "" */
+    size_t most_body_bytes;
+    struct text body, headers; /* headers: "name\0value\0" one after another, then "" */
     char error[CURL_ERROR_SIZE];
 };
 
-static bool append(struct lump *lump, const char *bytes, size_t len) {
-    if (len > lump->most - lump->len) {
+/* Appends unless the text would grow beyond `most` bytes. */
+static bool append(struct text *text, size_t most, const char *bytes, size_t len) {
+    if (len > most - text->len) {
         return false;
     }
-    if (lump->capacity - lump->len < len) {
-        size_t capacity = lump->capacity == 0 ? LEAST_BODY : lump->capacity;
-        while (capacity - lump->len < len) {
-            capacity *= 2;
-        }
-        char *grown = realloc(lump->ptr, capacity);
-        if (grown == NULL) {
-            return false;
-        }
-        lump->ptr = grown;
-        lump->capacity = capacity;
-    }
-    memcpy(lump->ptr + lump->len, bytes, len);
-    lump->len += len;
+    text_put(text, (text_view){bytes, len});
     return true;
 }
 
 static size_t take_body(char *bytes, size_t one, size_t len, void *ctx) {
     struct http *http = ctx;
-    return append(&http->body, bytes, one * len) ? one * len : 0;
+    return append(&http->body, http->most_body_bytes, bytes, one * len) ? one * len : 0;
 }
 
 /* A line with its end; the first of an answer, and of each interim one before it, is its status. */
@@ -72,9 +56,10 @@ static size_t take_header(char *line, size_t one, size_t len, void *ctx) {
     while (end > value && isspace((unsigned char)end[-1])) {
         end--;
     }
-    bool good = append(&http->headers, line, name) && append(&http->headers, "", 1) &&
-                append(&http->headers, value, (size_t)(end - value)) &&
-                append(&http->headers, "", 1);
+    bool good = append(&http->headers, MOST_HEADER_BYTES, line, name) &&
+                append(&http->headers, MOST_HEADER_BYTES, "", 1) &&
+                append(&http->headers, MOST_HEADER_BYTES, value, (size_t)(end - value)) &&
+                append(&http->headers, MOST_HEADER_BYTES, "", 1);
     return good ? bytes : 0;
 }
 
@@ -109,7 +94,6 @@ struct http *http_new(const char **ret_why) {
     *ret_why = "out of memory";
     if (http != NULL) {
         http->curl = late.curl_easy_init();
-        http->headers.most = MOST_HEADER_BYTES;
     }
     if (http != NULL && http->curl == NULL) {
         free(http);
@@ -200,7 +184,7 @@ void http_send(struct http *http, const struct http_request *request, struct htt
     struct curl_slist *headers = headers_of(request);
     set_up(http, request, headers);
     http->body.len = http->headers.len = 0;
-    http->body.most = request->most_bytes;
+    http->most_body_bytes = request->most_bytes;
     http->error[0] = 0;
     CURLcode code = late.curl_easy_perform(http->curl);
     *answer = (struct http_answer){.outcome = outcome_of(http->curl, code),

@@ -31,7 +31,6 @@
 #define LATE_CRYPTO(X)                                                                             \
     X(EVP_sha256)                                                                                  \
     X(EVP_Digest)                                                                                  \
-    X(EVP_EncodeBlock)                                                                             \
     X(HMAC)
 #define LATE_ZSTD(X)                                                                               \
     X(ZSTD_createDStream)                                                                          \

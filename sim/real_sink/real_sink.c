@@ -4,10 +4,11 @@
 #include "exporters/loader/references.h"
 #include "sim/base/grow.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/os/http_redirect.h"
-#include "sim/os/late.h"
 #include "sim/secrets/encodings.h"
 #include "sim/secrets/environment.h"
+#include "waggle/codec/base64.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -76,27 +77,27 @@ static bool write_variable(void *ctx, const char *name, FILE *out) {
     return true;
 }
 
-static void append_expanded(struct expansion expansion, const char *text,
-                            struct sim_service_answer *to) {
+static void append_expanded(struct expansion expansion, const char *text, struct text *to) {
     char *expanded = wg_references_expand(text, WG_ENV_REFERENCE, write_variable, &expansion);
-    sim_answer_append(to, expanded, strlen(expanded));
+    text_add(to, expanded);
+    text_terminate(to);
     free(expanded);
 }
 
 /* Unlike a header, a login never carries values of records, so it may name any variable. */
 static void append_login(struct real_sink *sink, const struct sim_http_request *request,
-                         struct sim_service_answer *headers) {
-    struct sim_service_answer login = {0};
+                         struct text *headers) {
+    struct text login = {0};
     sim_secrets_add_referenced(sink->secrets, request->user);
     sim_secrets_add_referenced(sink->secrets, request->password);
     append_expanded((struct expansion){.sink = sink}, request->user, &login);
-    sim_answer_append(&login, ":", 1);
+    text_add(&login, ":");
     append_expanded((struct expansion){.sink = sink}, request->password, &login);
-    char *encoded = sim_must_zeros(2 * login.body_bytes + 5);
-    late.EVP_EncodeBlock((uint8_t *)encoded, (const uint8_t *)login.body, (int)login.body_bytes);
-    sim_answer_printf(headers, "\nAuthorization: Basic %s", encoded);
+    char *encoded = sim_must_zeros(wg_base64_length(login.len, WG_BASE64_STANDARD) + 1);
+    wg_base64_encode(encoded, login.ptr, login.len, WG_BASE64_STANDARD);
+    text_format(headers, "\nAuthorization: Basic %s", encoded);
     free(encoded);
-    free(login.body);
+    free(login.ptr);
 }
 
 /* A program with its own client brings its credentials itself. One that signs each request would
@@ -115,8 +116,7 @@ static void remember_authorization(struct real_sink *sink, const char *const *li
 /* --- the request ------------------------------------------------------------------------------ */
 
 /* A password in the address may contain characters that have a meaning there. */
-static void append_address(struct real_sink *sink, const char *address,
-                           struct sim_service_answer *url) {
+static void append_address(struct real_sink *sink, const char *address, struct text *url) {
     const char *at = memchr(address, '@', http_origin_bytes(address));
     char *login = sim_http_copy(address, at == NULL ? 0 : (size_t)(at - address));
     append_expanded((struct expansion){.sink = sink, .encoding = SIM_ENCODING_URL}, login, url);
@@ -125,9 +125,9 @@ static void append_address(struct real_sink *sink, const char *address,
 }
 
 static void make_url(struct real_sink *sink, const char *address, const char *asked,
-                     struct sim_service_answer *url) {
+                     struct text *url) {
     append_address(sink, address, url);
-    size_t own = http_origin_bytes(url->body), other = http_origin_bytes(asked);
+    size_t own = http_origin_bytes(url->ptr), other = http_origin_bytes(asked);
     if (sink->problem[0] != '\0') {
         return;
     }
@@ -136,17 +136,17 @@ static void make_url(struct real_sink *sink, const char *address, const char *as
                  "its sink %.100s begins with neither http:// nor https://", address);
         return;
     }
-    if (other == own && strncasecmp(asked, url->body, own) == 0) {
-        url->body_bytes = 0;
+    if (other == own && strncasecmp(asked, url->ptr, own) == 0) {
+        url->len = 0;
     } else if (other > 0) {
         snprintf(sink->problem, sizeof sink->problem,
                  "it asks another host than its sink %.100s; write ${sink.url} in its args",
                  address);
     }
-    if (asked[0] == '/' && url->body[url->body_bytes - 1] == '/') {
+    if (asked[0] == '/' && url->ptr[url->len - 1] == '/') {
         asked++;
     }
-    sim_answer_append(url, asked, strlen(asked));
+    text_add(url, asked);
 }
 
 /* Cuts `text` into its lines; NULL ends the list. */
@@ -168,7 +168,7 @@ static struct sim_http_response failure(int32_t outcome, const char *why) {
 /* A cookie may be as good as the password that it was given for. */
 static void add_header(void *lines, const char *name, const char *value) {
     if (strcmp(name, "set-cookie") != 0) {
-        sim_answer_printf(lines, "%s: %s\n", name, value);
+        text_format(lines, "%s: %s\n", name, value);
     }
 }
 
@@ -183,14 +183,14 @@ static struct sim_http_response response_of(struct real_sink *sink,
                                                        : WG_EXPORTER_HTTP_NOT_SENT;
         return failure(answer->timed_out ? WG_EXPORTER_HTTP_TIMEOUT : outcome, answer->error);
     }
-    struct sim_service_answer lines = {0};
+    struct text lines = {0};
     http_each_header(sink->http, add_header, &lines);
     struct sim_http_response response = {
         .status = answer->status,
-        .headers = sim_http_copy(lines.body, lines.body_bytes),
+        .headers = sim_http_copy(lines.ptr, lines.len),
         .body = sim_http_copy(answer->body, answer->body_bytes),
         .body_bytes = answer->body_bytes};
-    free(lines.body);
+    free(lines.ptr);
     return response;
 }
 
@@ -221,7 +221,7 @@ static struct sim_http_response send_to(struct real_sink *sink, const char *url,
 
 bool real_sink_ask(struct real_sink *sink, const struct sim_exporter_options *exporter,
                    const struct sim_http_request *request, struct sim_http_response *ret_response) {
-    struct sim_service_answer url = {0}, headers = {0};
+    struct text url = {0}, headers = {0};
     const char *missing = NULL;
     if (sink->http == NULL && (sink->http = http_new(&missing)) == NULL) {
         *ret_response = failure(WG_EXPORTER_HTTP_NOT_SENT, missing);
@@ -234,12 +234,12 @@ bool real_sink_ask(struct real_sink *sink, const struct sim_exporter_options *ex
         append_login(sink, request, &headers);
     }
     if (sink->problem[0] == '\0') {
-        *ret_response = send_to(sink, url.body, headers.body, request);
+        *ret_response = send_to(sink, text_terminate(&url), headers.ptr, request);
     }
     if (sink->problem[0] != '\0') {
         *ret_response = failure(WG_EXPORTER_HTTP_NOT_SENT, sink->problem);
     }
-    free(url.body);
-    free(headers.body);
+    free(url.ptr);
+    free(headers.ptr);
     return sink->problem[0] == '\0';
 }

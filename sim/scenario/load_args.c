@@ -1,49 +1,12 @@
 /* Exporter arguments: YAML to the JSON text that a plugin gets. Scalars are typed by the core
  * schema of YAML 1.2; what 1.1 would type differently has been refused before. */
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/scenario/loader.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-
-struct json_text {
-    char *bytes;
-    size_t len, room;
-};
-
-static void append(struct json_text *json, const char *bytes, size_t len) {
-    if (json->len + len + 1 > json->room) {
-        json->room = (json->len + len + 1) * 2;
-        json->bytes = sim_must_realloc(json->bytes, json->room);
-    }
-    memcpy(json->bytes + json->len, bytes, len);
-    json->len += len;
-    json->bytes[json->len] = '\0';
-}
-
-static void append_text(struct json_text *json, const char *text) {
-    append(json, text, strlen(text));
-}
-
-/* libyaml has checked that the text is UTF-8. */
-static void append_string(struct json_text *json, const char *text, size_t len) {
-    append_text(json, "\"");
-    for (size_t i = 0; i < len; i++) {
-        unsigned char c = (unsigned char)text[i];
-        if (c == '"' || c == '\\') {
-            char escaped[2] = {'\\', (char)c};
-            append(json, escaped, 2);
-        } else if (c < 0x20) {
-            char escaped[8];
-            int n = snprintf(escaped, sizeof escaped, "\\u%04x", c);
-            append(json, escaped, (size_t)n);
-        } else {
-            append(json, text + i, 1);
-        }
-    }
-    append_text(json, "\"");
-}
 
 static size_t span_digits(const char *text) {
     return strspn(text, "0123456789");
@@ -92,21 +55,21 @@ static bool fits_64_bits(const char *text) {
 }
 
 /* JSON wants a digit on both sides of the point and no plus sign. */
-static void append_number(struct json_text *json, const char *text) {
+static void append_number(struct text *json, const char *text) {
     if (*text == '-') {
-        append_text(json, "-");
+        text_add(json, "-");
     }
     text += *text == '-' || *text == '+' ? 1 : 0;
     size_t before = span_digits(text);
-    append(json, before == 0 ? "0" : text, before == 0 ? 1 : before);
+    text_put(json, (text_view){before == 0 ? "0" : text, before == 0 ? 1 : before});
     text += before;
     if (*text == '.') {
         size_t after = span_digits(++text);
-        append_text(json, ".");
-        append(json, after == 0 ? "0" : text, after == 0 ? 1 : after);
+        text_add(json, ".");
+        text_put(json, (text_view){after == 0 ? "0" : text, after == 0 ? 1 : after});
         text += after;
     }
-    append_text(json, text);
+    text_add(json, text);
 }
 
 static bool is_word(const char *text, const char *a, const char *b, const char *c) {
@@ -130,17 +93,17 @@ static bool check_ambiguous(struct sim_loader *loader, const struct sim_yaml_nod
 }
 
 static void append_plain(struct sim_loader *loader, const struct sim_yaml_node *node,
-                         struct json_text *json) {
+                         struct text *json) {
     bool whole = false;
     if (!check_ambiguous(loader, node)) {
         return;
     }
     if (node->len == 0 || is_word(node->text, "null", "Null", "NULL")) {
-        append_text(json, "null");
+        text_add(json, "null");
     } else if (is_word(node->text, "true", "True", "TRUE")) {
-        append_text(json, "true");
+        text_add(json, "true");
     } else if (is_word(node->text, "false", "False", "FALSE")) {
-        append_text(json, "false");
+        text_add(json, "false");
     } else if (is_not_finite(node->text)) {
         sim_load_error(loader, node, SIM_WG_JSON, "`%.20s` cannot be written as JSON",
                        node->text);
@@ -152,47 +115,47 @@ static void append_plain(struct sim_loader *loader, const struct sim_yaml_node *
         }
         append_number(json, node->text);
     } else {
-        append_string(json, node->text, node->len);
+        text_quoted(json, (text_view){node->text, node->len});
     }
 }
 
 static void append_node(struct sim_loader *loader, const struct sim_yaml_node *node,
-                        struct json_text *json);
+                        struct text *json);
 
 static void append_mapping(struct sim_loader *loader, const struct sim_yaml_node *node,
-                           struct json_text *json) {
-    append_text(json, "{");
+                           struct text *json) {
+    text_add(json, "{");
     for (uint32_t i = 0; i + 1 < node->item_count; i += 2) {
         const struct sim_yaml_node *key = node->items[i];
         size_t length = sim_path_push_key(loader, key->text);
         check_ambiguous(loader, key);
-        append_text(json, i == 0 ? "" : ",");
-        append_string(json, key->text, key->len);
-        append_text(json, ":");
+        text_add(json, i == 0 ? "" : ",");
+        text_quoted(json, (text_view){key->text, key->len});
+        text_add(json, ":");
         append_node(loader, node->items[i + 1], json);
         sim_path_pop(loader, length);
     }
-    append_text(json, "}");
+    text_add(json, "}");
 }
 
 /* Depth is bounded by the parser of the tree. */
 static void append_node(struct sim_loader *loader, const struct sim_yaml_node *node,
-                        struct json_text *json) {
+                        struct text *json) {
     if (node->kind == SIM_YAML_MAPPING) {
         append_mapping(loader, node, json);
     } else if (node->kind == SIM_YAML_SEQUENCE) {
-        append_text(json, "[");
+        text_add(json, "[");
         for (uint32_t i = 0; i < node->item_count; i++) {
             size_t length = sim_path_push_index(loader, i);
-            append_text(json, i == 0 ? "" : ",");
+            text_add(json, i == 0 ? "" : ",");
             append_node(loader, node->items[i], json);
             sim_path_pop(loader, length);
         }
-        append_text(json, "]");
+        text_add(json, "]");
     } else if (node->plain) {
         append_plain(loader, node, json);
     } else {
-        append_string(json, node->text, node->len);
+        text_quoted(json, (text_view){node->text, node->len});
     }
 }
 
@@ -201,9 +164,9 @@ void sim_read_args(struct sim_loader *loader, const struct sim_yaml_node *node,
     if (!sim_need_kind(loader, node, SIM_YAML_MAPPING)) {
         return;
     }
-    struct json_text json = {0};
+    struct text json = {0};
     append_mapping(loader, node, &json);
     char **member = (char **)((char *)target + field->offset);
     free(*member);
-    *member = json.bytes;
+    *member = text_terminate(&json);
 }

@@ -8,35 +8,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { USUAL_PIECE = 256 };
-
-static void make_room(struct sim_service_answer *answer, size_t bytes) {
-    if (answer->body_room - answer->body_bytes <= bytes) {
-        answer->body_room = 2 * (answer->body_bytes + bytes) + 1;
-        answer->body = sim_must_realloc(answer->body, answer->body_room);
-    }
-}
-
 void sim_answer_append(struct sim_service_answer *answer, const char *bytes, size_t len) {
-    make_room(answer, len);
-    if (len > 0) {
-        memcpy(answer->body + answer->body_bytes, bytes, len);
-    }
-    answer->body_bytes += len;
-    answer->body[answer->body_bytes] = '\0';
+    text_put(&answer->body, (text_view){bytes, len});
+    text_terminate(&answer->body);
 }
 
 void sim_answer_printf(struct sim_service_answer *answer, const char *format, ...) {
-    size_t len = USUAL_PIECE;
-    do {
-        make_room(answer, len);
-        va_list list;
-        va_start(list, format);
-        len = (size_t)vsnprintf(answer->body + answer->body_bytes,
-                                answer->body_room - answer->body_bytes, format, list);
-        va_end(list);
-    } while (len >= answer->body_room - answer->body_bytes);
-    answer->body_bytes += len;
+    va_list list;
+    va_start(list, format);
+    text_vformat(&answer->body, format, list);
+    va_end(list);
 }
 
 void sim_answer_error(struct sim_service_answer *answer, uint32_t status, const char *type,
@@ -52,7 +33,7 @@ void sim_answer_error(struct sim_service_answer *answer, uint32_t status, const 
         }
     }
     answer->status = status;
-    answer->body_bytes = 0;
+    answer->body.len = 0;
     sim_answer_printf(answer, "{\"error\":{\"type\":\"%s\",\"reason\":\"%s\"},\"status\":%u}", type,
                       answer->reason, status);
 }

@@ -184,8 +184,8 @@ static void take_answer(struct sim_exchange *x, const struct sim_service_answer 
     bool head = strcmp(x->request.method, "HEAD") == 0;
     x->response = (struct sim_http_response){.status = answer->status,
                                              .headers = sim_http_copy(headers, strlen(headers)),
-                                             .body = answer->body,
-                                             .body_bytes = head ? 0 : answer->body_bytes};
+                                             .body = answer->body.ptr,
+                                             .body_bytes = head ? 0 : answer->body.len};
 }
 
 /* Fills the response; how long the work takes. */

@@ -8,6 +8,7 @@
 #define SIM_SERVICES_SERVICE_H
 
 #include "sim/base/facts.h"
+#include "sim/base/text.h"
 #include "sim/judges/judge.h"
 #include "sim/spec/scenario.h"
 
@@ -37,9 +38,8 @@ struct sim_service_request {
 /* Begins as 200 without a body. */
 struct sim_service_answer {
     uint32_t status;
-    wg_time work; /* how much later than usual the answer leaves */
-    char *body;   /* JSON; written by the functions below */
-    size_t body_bytes, body_room;
+    wg_time work;     /* how much later than usual the answer leaves */
+    struct text body; /* JSON; written by the functions below */
     char reason[SIM_REASON_MAX]; /* of an error */
 };
 void sim_answer_append(struct sim_service_answer *answer, const char *bytes, size_t len);

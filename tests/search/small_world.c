@@ -58,11 +58,11 @@ void world_begin(struct sim_service *world) {
 
 void world_end(struct sim_service *world) {
     search_engine_done(&world->engine);
-    free(world->answer.body);
+    free(world->answer.body.ptr);
 }
 
 static char *copy_of(text_view text) {
-    char *copy = exporter_zeros(text.len + 1);
+    char *copy = sim_must_zeros(text.len + 1);
     return text.len == 0 ? copy : memcpy(copy, text.ptr, text.len);
 }
 
@@ -77,7 +77,7 @@ uint32_t world_ask(struct sim_service *world, text_view request, text_view body)
                                         .body = bytes,
                                         .body_bytes = body.len,
                                         .partition = 1};
-    world->answer.body_bytes = 0;
+    world->answer.body.len = 0;
     world->now += WG_US;
     search_engine_serve(&world->engine, &whole, &world->answer);
     free(method);
@@ -88,5 +88,5 @@ uint32_t world_ask(struct sim_service *world, text_view request, text_view body)
 }
 
 text_view world_answer(const struct sim_service *world) {
-    return (text_view){world->answer.body, world->answer.body_bytes};
+    return (text_view){world->answer.body.ptr, world->answer.body.len};
 }

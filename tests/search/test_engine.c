@@ -58,7 +58,7 @@ static bool answers_so(text_view body, const char *line) {
     text_view request = text_cut(&body, '\n');
     char *json = NULL;
     bool alike = world_ask(&world, request, body) == strtoul(line, &json, 10);
-    json_t *answer = json_loadb(world.answer.body, world.answer.body_bytes, 0, NULL);
+    json_t *answer = json_loadb(world.answer.body.ptr, world.answer.body.len, 0, NULL);
     json_t *wanted = json_loads(json, 0, NULL);
     alike = alike && wanted != NULL && holds(answer, wanted);
     if (!alike) {

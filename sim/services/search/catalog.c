@@ -198,7 +198,7 @@ struct search_index *search_create_index(struct search_engine *engine, text_view
                       count);
         return NULL;
     }
-    struct search_index *index = exporter_zeros(sizeof *index);
+    struct search_index *index = sim_must_zeros(sizeof *index);
     struct text mappings = {.ptr = NULL};
     text_put(&index->name, name);
     index->shards = 1;

@@ -95,7 +95,7 @@ static bool read_bulk(struct search_call *call, size_t *count) {
             continue;
         }
         engine->items =
-            exporter_grow(engine->items, &engine->item_capacity, *count + 1, sizeof *engine->items);
+            sim_must_grow(engine->items, &engine->item_capacity, *count + 1, sizeof *engine->items);
         struct search_write *write = &engine->items[(*count)++];
         *write = (struct search_write){.index = call->names[0]};
         if (!read_action(line, write)) {

@@ -16,7 +16,7 @@ void search_engine_init(struct search_engine *engine, struct sim_service *servic
                                      .exporters = scenario->exporter_count,
                                      .partitions = scenario->cluster.partitions};
     size_t streams = (size_t)engine->exporters * engine->partitions;
-    engine->streams = exporter_zeros((streams + 1) * sizeof *engine->streams);
+    engine->streams = sim_must_zeros((streams + 1) * sizeof *engine->streams);
     for (size_t i = 0; i < streams; i++) {
         const char *type = scenario->exporters[i / engine->partitions].type;
         engine->streams[i].names_positions = type != NULL && strcmp(type, "camunda") == 0;

@@ -67,7 +67,7 @@ void search_tell_change(struct search_engine *engine, const struct search_versio
 
 static void remember(struct search_stream *stream, size_t position, wg_time now) {
     stream->stored_at =
-        exporter_grow(stream->stored_at, &stream->capacity, position + 1, sizeof now);
+        sim_must_grow(stream->stored_at, &stream->capacity, position + 1, sizeof now);
     while (stream->count <= position) {
         stream->stored_at[stream->count++] = WG_TIME_NEVER;
     }

@@ -24,7 +24,7 @@ static void *take(struct search_index *index, size_t bytes) {
     bytes = (bytes + 7) & ~(size_t)7;
     if (block == NULL || block->size - block->used < bytes) {
         size_t size = bytes + (block == NULL ? LEAST_BLOCK : USUAL_BLOCK);
-        block = exporter_alloc(sizeof *block + size);
+        block = sim_must_alloc(sizeof *block + size);
         *block = (struct search_block){.older = index->block, .size = size};
         index->block = block;
         index->bytes += size;
@@ -86,7 +86,7 @@ static void grow_slots(struct search_index *index) {
     struct search_slot *old = index->slots;
     size_t old_count = index->slot_count;
     index->slot_count = old_count == 0 ? LEAST_SLOTS : 2 * old_count;
-    index->slots = exporter_zeros(index->slot_count * sizeof *old);
+    index->slots = sim_must_zeros(index->slot_count * sizeof *old);
     for (size_t i = 0; i < old_count; i++) {
         if (old[i].number != 0) {
             place(index, old[i]);
@@ -100,7 +100,7 @@ struct search_document *search_index_add(struct search_index *index, text_view i
     if (2 * index->count >= index->slot_count) {
         grow_slots(index);
     }
-    index->documents = exporter_grow(index->documents, &index->capacity, index->count + 1,
+    index->documents = sim_must_grow(index->documents, &index->capacity, index->count + 1,
                                      sizeof *index->documents);
     struct search_document *document = &index->documents[index->count++];
     document->id = keep(index, id);

@@ -59,7 +59,7 @@ enum search_mark search_mark_of(text_view name) {
 }
 
 static struct search_field *new_field(text_view name) {
-    struct search_field *field = exporter_zeros(sizeof *field + name.len + 4);
+    struct search_field *field = sim_must_zeros(sizeof *field + name.len + 4);
     field->key[0] = '"';
     memcpy(field->key + 1, name.ptr, name.len);
     memcpy(field->key + 1 + name.len, "\":", 3);
@@ -152,7 +152,7 @@ bool search_mapping_extend(struct search_mapping *mapping, text_view json,
 }
 
 struct search_mapping *search_mapping_new(text_view json, struct search_refusal *refusal) {
-    struct search_mapping *mapping = exporter_zeros(sizeof *mapping);
+    struct search_mapping *mapping = sim_must_zeros(sizeof *mapping);
     mapping->root = new_field(text_of("_doc"));
     mapping->root->type = SEARCH_OBJECT;
     mapping->root->type_name = "object";

@@ -62,11 +62,11 @@ static void on_expiry(void *ctx, const struct search_index *index) {
 }
 
 struct operator_view *operator_view_new(struct search_engine *engine, uint32_t exporter) {
-    struct operator_view *view = exporter_zeros(sizeof *view);
+    struct operator_view *view = sim_must_zeros(sizeof *view);
     const char *prefix = engine->options->index_prefix == NULL ? "" : engine->options->index_prefix;
     view->engine = engine;
     view->exporter = exporter;
-    view->partitions = exporter_zeros((engine->partitions + 1) * sizeof *view->partitions);
+    view->partitions = sim_must_zeros((engine->partitions + 1) * sizeof *view->partitions);
     truth_init(&view->truth);
     for (size_t i = 0; i < TRUTH_FAMILIES; i++) {
         text_format(&view->aliases[i], "%s%s%salias", prefix, prefix[0] == 0 ? "" : "-",

@@ -70,7 +70,7 @@ int search_term_order(const struct search_term *a, const struct search_term *b) 
 /* --- compiling -------------------------------------------------------------------------------- */
 
 static struct clause *add_part(struct clause *whole, enum test test) {
-    struct clause *part = exporter_zeros(sizeof *part);
+    struct clause *part = sim_must_zeros(sizeof *part);
     part->test = test;
     *(whole->parts == NULL ? &whole->parts : &whole->last_part->next) = part;
     whole->last_part = part;
@@ -104,7 +104,7 @@ static bool add_test(const struct compiler *compiler, struct clause *whole, enum
     for (struct scan item = scan_items(values);
          part->type != SEARCH_UNINDEXED && scan_next(&item);) {
         part->terms =
-            exporter_grow(part->terms, &part->capacity, part->count + 1, sizeof *part->terms);
+            sim_must_grow(part->terms, &part->capacity, part->count + 1, sizeof *part->terms);
         struct search_term *term = &part->terms[part->count++];
         if (!search_term_of(part->type, item.value, term) &&
             !(part->type == SEARCH_DATE &&
@@ -297,7 +297,7 @@ static bool find_in(struct search_call *call, struct search_index *index, text_v
             search_index_visible(index, document, call->engine->refreshed_at);
         if (version != NULL && matches(&root, document->id, version->source)) {
             hits->items =
-                exporter_grow(hits->items, &hits->capacity, hits->count + 1, sizeof *hits->items);
+                sim_must_grow(hits->items, &hits->capacity, hits->count + 1, sizeof *hits->items);
             hits->items[hits->count++] =
                 (struct search_hit){index, document->id, document->routing, version};
         }

@@ -2,8 +2,8 @@
  * whose number they have had, and wait at a gap. Only acknowledged records are judged, for others
  * may be missing still; and gaps only while nothing has left the search engine.
  * Documents of records that a restore has discarded are left out. */
+#include "sim/base/sort.h"
 #include "sim/services/search/judges.h"
-#include "sim/services/search/sort.h"
 
 #include <stdlib.h>
 
@@ -21,13 +21,10 @@ struct stream {
     size_t count, capacity;
 };
 
-static int order_of(const void *one, const void *other, const void *ctx) {
+static bool comes_before(const void *one, const void *other) {
     const struct numbered *a = one, *b = other;
-    (void)ctx;
-    if (a->value_type != b->value_type) {
-        return a->value_type < b->value_type ? -1 : 1;
-    }
-    return (a->position > b->position) - (a->position < b->position);
+    return a->value_type != b->value_type ? a->value_type < b->value_type
+                                          : a->position < b->position;
 }
 
 static void collect(const struct search_engine *engine, const struct search_index *index,
@@ -45,7 +42,7 @@ static void collect(const struct search_engine *engine, const struct search_inde
         }
         struct stream *stream =
             &streams[version->record.exporter * engine->partitions + version->record.partition - 1];
-        stream->items = exporter_grow(stream->items, &stream->capacity, stream->count + 1,
+        stream->items = sim_must_grow(stream->items, &stream->capacity, stream->count + 1,
                                       sizeof *stream->items);
         stream->items[stream->count++] = (struct numbered){
             version->record.position, version->sequence, version->value_type, origin};
@@ -55,7 +52,7 @@ static void collect(const struct search_engine *engine, const struct search_inde
 static void judge(const struct search_engine *engine, struct stream *stream, uint32_t exporter,
                   wg_partition_id partition) {
     bool is_whole = !engine->has_lost && engine->expired_indices == 0;
-    search_sort(stream->items, stream->count, sizeof *stream->items, order_of, NULL);
+    sim_sort(stream->items, stream->count, sizeof *stream->items, comes_before);
     for (size_t i = 1; i < stream->count; i++) {
         const struct numbered *before = &stream->items[i - 1], *next = &stream->items[i];
         int64_t step = next->sequence - before->sequence;
@@ -86,7 +83,7 @@ static void judge(const struct search_engine *engine, struct stream *stream, uin
 
 void search_judge_sequences(const struct search_engine *engine) {
     uint32_t count = engine->exporters * engine->partitions;
-    struct stream *streams = exporter_zeros((count + 1) * sizeof *streams);
+    struct stream *streams = sim_must_zeros((count + 1) * sizeof *streams);
     for (const struct search_index *index = engine->indices; index != NULL; index = index->next) {
         collect(engine, index, streams);
     }

@@ -11,7 +11,7 @@ struct search {
 
 static void *create(struct sim_service *service, const struct sim_service_options *options) {
     const struct sim_scenario *scenario = sim_service_scenario(service);
-    struct search *search = exporter_zeros(sizeof *search);
+    struct search *search = sim_must_zeros(sizeof *search);
     search_engine_init(&search->engine, service, options);
     for (uint32_t i = 0; i < scenario->exporter_count && search->view == NULL; i++) {
         const struct sim_exporter_options *exporter = &scenario->exporters[i];

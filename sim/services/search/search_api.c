@@ -1,6 +1,6 @@
 /* `_search` and `_count`: sorting, pages, and what a hit shows. */
+#include "sim/base/sort.h"
 #include "sim/services/search/query.h"
-#include "sim/services/search/sort.h"
 
 #include <stdlib.h>
 
@@ -81,6 +81,10 @@ static int order_of(const void *one, const void *other, const void *ctx) {
     return 0;
 }
 
+static bool ranks_before(const void *one, const void *other, const void *page) {
+    return order_of(one, other, page) < 0;
+}
+
 /* Of a field within an object the whole object is shown. */
 static void put_source(struct text *out, text_view source, text_view fields) {
     text_add(out, ",\"_source\":");
@@ -131,7 +135,7 @@ static void put_hit(struct text *out, const struct page *page, const struct rank
 }
 
 static void put_page(struct text *out, const struct page *page, const struct search_hits *hits) {
-    struct ranked *ranks = exporter_alloc((hits->count + 1) * sizeof *ranks);
+    struct ranked *ranks = sim_must_alloc((hits->count + 1) * sizeof *ranks);
     size_t count = 0;
     for (size_t i = 0; i < hits->count; i++) {
         ranks[count] = rank(page, &hits->items[i], TEXT_NONE);
@@ -139,7 +143,7 @@ static void put_page(struct text *out, const struct page *page, const struct sea
             page->after.len == 0 ? ranks[count] : rank(page, &hits->items[i], page->after);
         count += page->after.len == 0 || order_of(&ranks[count], &after, page) > 0;
     }
-    search_sort(ranks, count, sizeof *ranks, order_of, page);
+    sim_sort_with(ranks, count, sizeof *ranks, ranks_before, page);
     for (size_t i = (size_t)page->from; i < count && i < (size_t)(page->from + page->size); i++) {
         put_hit(out, page, &ranks[i]);
     }

@@ -65,7 +65,7 @@ static bool add_entry(struct search_call *call, struct search_entry *old) {
     if (is_template && !is_sound_template(call)) {
         return false;
     }
-    struct search_entry *entry = exporter_alloc(sizeof *entry);
+    struct search_entry *entry = sim_must_alloc(sizeof *entry);
     *entry = (struct search_entry){.older = engine->entries,
                                    .kind = (enum search_entry_kind)call->variant,
                                    .age_ms = age_ms,

@@ -13,7 +13,7 @@ struct hearing {
 
 static void *allocate(struct wg_env *env, size_t bytes) {
     (void)env;
-    return exporter_alloc(bytes);
+    return sim_must_alloc(bytes);
 }
 
 static void release(struct wg_env *env, void *memory, size_t bytes) {
@@ -26,7 +26,7 @@ void truth_init(struct truth *truth) {
     static const struct wg_env_ops memory = {.alloc = allocate, .free = release};
     *truth = (struct truth){.env = {.ops = &memory}, .json = {.env = &truth->env}};
     for (size_t i = 0; i <= TRUTH_FAMILIES; i++) {
-        truth->ids[i] = exporter_zeros(sizeof *truth->ids[i]);
+        truth->ids[i] = sim_must_zeros(sizeof *truth->ids[i]);
         truth->ids[i]->shards = 1;
     }
 }
@@ -81,7 +81,7 @@ static struct truth_entity *change(const struct hearing *hearing, enum truth_fam
         search_index_write(truth->ids[family], known,
                            &(struct search_version){.number = (int64_t)truth->count});
         truth->entities =
-            exporter_grow(truth->entities, &truth->capacity, truth->count + 1, sizeof *entity);
+            sim_must_grow(truth->entities, &truth->capacity, truth->count + 1, sizeof *entity);
         entity = &truth->entities[truth->count++];
         *entity = (struct truth_entity){
             .family = family, .kind = kind, .id = known->id, .of_case = hearing->of_case};

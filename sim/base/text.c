@@ -1,23 +1,12 @@
 /* Appending to texts. */
-#include "exporters/common/text.h"
+#include "sim/base/text.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "sim/base/memory.h"
-
 enum { LEAST_ITEMS = 16, USUAL_LINE = 256 };
 
-void *exporter_alloc(size_t bytes) {
-    return sim_must(malloc(bytes));
-}
-
-void *exporter_zeros(size_t bytes) {
-    return sim_must(calloc(1, bytes));
-}
-
-void *exporter_grow(void *items, size_t *capacity, size_t count, size_t item_bytes) {
+void *sim_must_grow(void *items, size_t *capacity, size_t count, size_t item_bytes) {
     if (count <= *capacity) {
         return items;
     }
@@ -47,10 +36,10 @@ void text_int(struct text *text, int64_t number) {
     text_put(text, text_between(at, digits + sizeof digits));
 }
 
-void text_format(struct text *text, const char *format, ...) {
+void text_vformat(struct text *text, const char *format, va_list arguments) {
     for (size_t room = USUAL_LINE;;) {
         va_list list;
-        va_start(list, format);
+        va_copy(list, arguments);
         int len = vsnprintf(text_room(text, room), room, format, list);
         va_end(list);
         if (len < 0 || (size_t)len < room) {
@@ -59,6 +48,13 @@ void text_format(struct text *text, const char *format, ...) {
         }
         room = (size_t)len + 1;
     }
+}
+
+void text_format(struct text *text, const char *format, ...) {
+    va_list list;
+    va_start(list, format);
+    text_vformat(text, format, list);
+    va_end(list);
 }
 
 void text_escaped(struct text *text, text_view chars) {
@@ -73,6 +69,12 @@ void text_escaped(struct text *text, text_view chars) {
         }
         text_put(text, (text_view){chars.ptr + i, 1});
     }
+}
+
+void text_quoted(struct text *text, text_view chars) {
+    text_add(text, "\"");
+    text_escaped(text, chars);
+    text_add(text, "\"");
 }
 
 void text_comma(struct text *text) {

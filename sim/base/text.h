@@ -1,10 +1,12 @@
-/* Growing texts for requests and answers, and borrowed pieces of them. Running out of memory ends
- * the process, as it does in the simulator around them. */
-#ifndef WG_EXPORTERS_TEXT_H
-#define WG_EXPORTERS_TEXT_H
+/* The text buffer of all code outside the engine, and views of borrowed text. Running out of memory
+ * aborts the program. */
+#ifndef SIM_BASE_TEXT_H
+#define SIM_BASE_TEXT_H
 
+#include "sim/base/memory.h"
 #include "waggle/exporter.h"
 
+#include <stdarg.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
@@ -36,15 +38,13 @@ struct text {
     size_t len, capacity;
 };
 
-void *exporter_alloc(size_t bytes) __attribute__((returns_nonnull));
-void *exporter_zeros(size_t bytes) __attribute__((returns_nonnull));
 /* Makes `items` large enough for `count` of them; *capacity says how many fit. */
-void *exporter_grow(void *items, size_t *capacity, size_t count, size_t item_bytes);
+void *sim_must_grow(void *items, size_t *capacity, size_t count, size_t item_bytes);
 
 /* Room for `n` more bytes; the caller adds to text->len what it used. */
 static inline char *text_room(struct text *text, size_t n) {
     if (text->capacity - text->len <= n) {
-        text->ptr = exporter_grow(text->ptr, &text->capacity, text->len + n + 1, 1);
+        text->ptr = sim_must_grow(text->ptr, &text->capacity, text->len + n + 1, 1);
     }
     return text->ptr + text->len;
 }
@@ -60,10 +60,19 @@ static inline void text_add(struct text *text, const char *chars) {
 static inline text_view text_all(const struct text *text) {
     return (text_view){text->ptr, text->len};
 }
+/* The text as a C string; the NUL is not counted in `len`. */
+static inline char *text_terminate(struct text *text) {
+    *text_room(text, 0) = '\0';
+    return text->ptr;
+}
 void text_int(struct text *text, int64_t number);
 void text_format(struct text *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void text_vformat(struct text *text, const char *format, va_list arguments)
+    __attribute__((format(printf, 2, 0)));
 /* What stands between the quotes of a JSON string of these characters. */
 void text_escaped(struct text *text, text_view chars);
+/* The same with the quotes. */
+void text_quoted(struct text *text, text_view chars);
 /* The comma before a JSON member or item, unless it is the first. */
 void text_comma(struct text *text);
 void text_free(struct text *text);

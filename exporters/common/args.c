@@ -3,6 +3,7 @@
 #include "exporters/common/args.h"
 
 #include "exporters/common/names.h"
+#include "sim/base/units.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -64,29 +65,6 @@ void exporter_args_int(struct exporter_args *args, json_t *object, const char *k
     json_decref(found);
 }
 
-/* Nanoseconds of "<digits><unit>", or -1. */
-static int64_t parse_duration(const char *text) {
-    static const struct {
-        const char *unit;
-        int64_t ns;
-    } units[] = {{"ns", 1},         {"us", 1000},       {"ms", 1000000},
-                 {"s", 1000000000}, {"m", 60000000000}, {"h", 3600000000000}};
-    int64_t number = 0;
-    const char *at = text;
-    for (; *at >= '0' && *at <= '9'; at++) {
-        number = number * 10 + (*at - '0');
-        if (number > 1000000000) {
-            return -1;
-        }
-    }
-    for (size_t i = 0; at != text && i < sizeof units / sizeof units[0]; i++) {
-        if (strcmp(at, units[i].unit) == 0) {
-            return number <= INT64_MAX / 2 / units[i].ns ? number * units[i].ns : -1;
-        }
-    }
-    return -1;
-}
-
 void exporter_args_duration(struct exporter_args *args, json_t *object, const char *key,
                             const char *path, int64_t *value) {
     json_t *found = take(args, object, key);
@@ -95,12 +73,12 @@ void exporter_args_duration(struct exporter_args *args, json_t *object, const ch
     }
     int64_t ns = -1;
     if (json_is_string(found)) {
-        ns = parse_duration(json_string_value(found));
+        ns = sim_quantity_value(&sim_durations, json_string_value(found));
     } else if (json_is_integer(found) && json_integer_value(found) >= 0 &&
                json_integer_value(found) <= 86400) {
         ns = json_integer_value(found) * 1000 * MS;
     }
-    if (ns < 0) {
+    if (ns < 0 || ns > INT64_MAX / 2) {
         exporter_args_fail(args, "%s: a duration such as \"50ms\" or \"1s\" is needed", path);
     } else {
         *value = ns;
@@ -189,20 +167,11 @@ json_t *exporter_args_enter(struct exporter_args *args, json_t *object, const ch
     return found;
 }
 
-/* Bytes of "<digits>[KiB|MiB|GiB]", or -1. */
+/* A number without a unit is in bytes; -1 if the text is invalid. */
 static int64_t parse_size(const char *text) {
-    static const char *const units[] = {"", "KiB", "MiB", "GiB"};
-    int64_t number = 0;
-    const char *at = text;
-    for (; *at >= '0' && *at <= '9' && number <= INT32_MAX; at++) {
-        number = number * 10 + (*at - '0');
-    }
-    for (uint32_t i = 0; at != text && number <= INT32_MAX && i < 4; i++) {
-        if (strcmp(at, units[i]) == 0) {
-            return number << (10 * i);
-        }
-    }
-    return -1;
+    uint64_t bytes;
+    return cli_parse_u64(text, INT64_MAX, &bytes) ? (int64_t)bytes
+                                                  : sim_quantity_value(&sim_sizes, text);
 }
 
 void exporter_args_size(struct exporter_args *args, json_t *object, const char *key,

@@ -23,7 +23,7 @@ void exporter_args_free(struct exporter_args *args);
  * messages. */
 void exporter_args_int(struct exporter_args *args, json_t *object, const char *key,
                        const char *path, int64_t least, int64_t *value);
-/* "50ms", "1s", "2m", or a whole number of seconds as in Zeebe; nanoseconds. */
+/* "50ms", "1.5s", "1m30s", or a whole number of seconds as in Zeebe; nanoseconds. */
 void exporter_args_duration(struct exporter_args *args, json_t *object, const char *key,
                             const char *path, int64_t *value);
 /* Index of the value in `names` (NULL ends the list). */

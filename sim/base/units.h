@@ -1,12 +1,49 @@
-/* Numbers and durations as users write them. */
+/* Numbers, durations, sizes, rates and percentages as users write them. Scenarios, the arguments
+ * of built-in exporters and flags all use this parser; docs/SCENARIOS.md describes the syntax. */
 #ifndef SIM_CLI_UNITS_H
 #define SIM_CLI_UNITS_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
-/* Whole numbers and durations ("90s") as option values; false when they are not. */
+#define SIM_QUANTITY_BYTES 64
+
+/* A kind of quantity. */
+struct sim_quantity {
+    const char *what, *example;
+    bool has_parts; /* several numbers with units are added up, as in 1m30s */
+    struct sim_quantity_unit {
+        const char *name; /* NULL ends the list */
+        uint64_t factor;  /* ascending */
+    } units[8];
+};
+
+/* Their values are in nanoseconds, bytes, events per hour and parts per million. */
+extern const struct sim_quantity sim_durations, sim_sizes, sim_rates, sim_percentages;
+
+struct sim_parsed_quantity {
+    enum {
+        SIM_QUANTITY_OK,
+        SIM_QUANTITY_NO_NUMBER,
+        SIM_QUANTITY_NO_UNIT,
+        SIM_QUANTITY_UNKNOWN_UNIT,
+        SIM_QUANTITY_OUT_OF_RANGE /* above INT64_MAX, or a fraction of the smallest value */
+    } status;
+    uint64_t value;
+    const char *error_at; /* the rest of the text, from the wrong number or unit */
+};
+
+struct sim_parsed_quantity sim_quantity_parse(const struct sim_quantity *kind, const char *text);
+/* The value, or -1 if the text is invalid. */
+int64_t sim_quantity_value(const struct sim_quantity *kind, const char *text);
+/* Uses the largest unit that gives a whole number. */
+void sim_quantity_format(const struct sim_quantity *kind, uint64_t value,
+                         char out[static SIM_QUANTITY_BYTES]);
+
+/* Digits only. Returns false for anything else, and above `max`. */
 bool cli_parse_u64(const char *text, uint64_t max, uint64_t *ret_value);
+/* The value of a flag: above 0, and small enough to be added to the current time. */
 bool cli_parse_duration(const char *text, int64_t *ret_ns);
 
 #endif

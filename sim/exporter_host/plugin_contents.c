@@ -169,10 +169,14 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
     *ret_list = sim_must(malloc(room * sizeof **ret_list));
     *ret_count = 0;
     bool good = run(options, &out, why, sizeof why);
-    for (char *line = out.ptr, *end; good && line != NULL && *line != '\0'; line = end + 1) {
+    for (char *line = out.ptr, *end; good && line != NULL && *line != '\0';
+         line = end + (*end == '\n')) {
         struct sim_stored entry = {0};
         end = line + strcspn(line, "\n");
         number++;
+        if (line + strspn(line, " \t\r") == end) {
+            continue;
+        }
         if (*ret_count == room) {
             room *= 2;
             *ret_list = sim_must(realloc(*ret_list, room * sizeof **ret_list));
@@ -184,9 +188,6 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
             snprintf(why, sizeof why, ": line %zu of its output %s: %.*s", number, wrong,
                      end - line < SHOWN ? (int)(end - line) : SHOWN, line);
             good = false;
-        }
-        if (*end == '\0') {
-            break;
         }
     }
     free(out.ptr);

@@ -1,5 +1,6 @@
 /* Readers of single values: names, counts, and quantities, which all need a unit. */
 #include "sim/base/memory.h"
+#include "sim/base/units.h"
 #include "sim/scenario/loader.h"
 #include "sim/spec/trigger_table.h"
 
@@ -7,36 +8,6 @@
 #include <string.h>
 
 #define NAME_MAX_LENGTH 80
-
-struct unit {
-    const char *name;
-    uint64_t factor;
-};
-
-struct quantity {
-    const char *what, *example;
-    const struct unit *units; /* ascending */
-    size_t unit_count;
-};
-
-static const struct unit time_units[] = {{"ns", 1},
-                                         {"us", 1000},
-                                         {"ms", 1000000},
-                                         {"s", 1000000000},
-                                         {"m", UINT64_C(60000000000)},
-                                         {"h", UINT64_C(3600000000000)},
-                                         {"d", UINT64_C(86400000000000)}};
-static const struct unit size_units[] = {
-    {"B", 1}, {"KiB", 1024}, {"MiB", 1048576}, {"GiB", 1073741824}};
-static const struct unit rate_units[] = {{"/h", 1}, {"/m", 60}, {"/s", 3600}};
-static const struct unit percent_units[] = {{"%", 10000}};
-
-static const struct quantity durations = {"a duration", "30s", time_units,
-                                          SIM_COUNT_OF(time_units)};
-static const struct quantity sizes = {"a size", "64KiB", size_units, SIM_COUNT_OF(size_units)};
-static const struct quantity rates = {"a rate", "20/s", rate_units, SIM_COUNT_OF(rate_units)};
-static const struct quantity percentages = {"a percentage", "2%", percent_units,
-                                            SIM_COUNT_OF(percent_units)};
 
 static void *member(const struct sim_field *field, void *target) {
     return (char *)target + field->offset;
@@ -91,62 +62,9 @@ void sim_read_name(struct sim_loader *loader, const struct sim_yaml_node *node,
 
 /* --- quantities ------------------------------------------------------------------------------- */
 
-/* The number in front of the unit: value = mantissa / 10^decimals. NULL if there is none. */
-static const char *parse_number(const char *text, uint64_t *ret_mantissa, uint32_t *ret_decimals) {
-    uint64_t mantissa = 0;
-    uint32_t decimals = 0;
-    bool digits = false;
-    bool point = false;
-    for (; (*text >= '0' && *text <= '9') || (*text == '.' && !point && digits); text++) {
-        if (*text == '.') {
-            point = true;
-            digits = false;
-            continue;
-        }
-        digits = true;
-        decimals += point ? 1 : 0;
-        uint64_t digit = (uint64_t)(*text - '0');
-        if (mantissa > (UINT64_MAX - digit) / 10 || decimals > 9) {
-            return NULL;
-        }
-        mantissa = mantissa * 10 + digit;
-    }
-    *ret_mantissa = mantissa;
-    *ret_decimals = decimals;
-    return digits ? text : NULL;
-}
-
-/* mantissa / 10^decimals * factor when that is whole and fits. */
-static bool scale(uint64_t mantissa, uint32_t decimals, uint64_t factor, uint64_t *ret_value) {
-    uint64_t product;
-    for (; decimals > 0 && factor % 10 == 0; decimals--) {
-        factor /= 10; /* first, or 30.123456789s would not fit on the way */
-    }
-    if (__builtin_mul_overflow(mantissa, factor, &product)) {
-        return false;
-    }
-    for (; decimals > 0; decimals--) {
-        if (product % 10 != 0) {
-            return false;
-        }
-        product /= 10;
-    }
-    *ret_value = product;
-    return product <= INT64_MAX;
-}
-
-static const struct unit *find_unit(const struct quantity *quantity, const char *name) {
-    for (size_t i = 0; i < quantity->unit_count; i++) {
-        if (strcmp(quantity->units[i].name, name) == 0) {
-            return &quantity->units[i];
-        }
-    }
-    return NULL;
-}
-
-static void help_units(struct sim_diagnostic *entry, const struct quantity *quantity) {
+static void help_units(struct sim_diagnostic *entry, const struct sim_quantity *quantity) {
     char list[80] = "";
-    for (size_t i = 0; i < quantity->unit_count; i++) {
+    for (size_t i = 0; quantity->units[i].name != NULL; i++) {
         size_t used = strlen(list);
         snprintf(list + used, sizeof list - used, " %s", quantity->units[i].name);
     }
@@ -154,122 +72,77 @@ static void help_units(struct sim_diagnostic *entry, const struct quantity *quan
                         quantity->example, list);
 }
 
-/* In the largest unit that gives a whole number. */
-static void format_quantity(const struct quantity *quantity, uint64_t value, char *out,
-                            size_t size) {
-    size_t i = quantity->unit_count - 1;
-    while (i > 0 && (value % quantity->units[i].factor != 0 || value == 0)) {
-        i--;
-    }
-    uint64_t factor = quantity->units[i].factor;
-    if (value % factor != 0) {
-        snprintf(out, size, "%" PRIu64 ".%04" PRIu64 "%s", value / factor, value % factor,
-                 quantity->units[i].name);
-        return;
-    }
-    snprintf(out, size, "%" PRIu64 "%s", value / factor, quantity->units[i].name);
-}
-
-static const struct quantity *quantity_of(sim_reader read) {
+static const struct sim_quantity *quantity_of(sim_reader read) {
     if (read == sim_read_duration) {
-        return &durations;
+        return &sim_durations;
     }
     if (read == sim_read_size || read == sim_read_size32) {
-        return &sizes;
+        return &sim_sizes;
     }
     if (read == sim_read_rate) {
-        return &rates;
+        return &sim_rates;
     }
-    return read == sim_read_percent || read == sim_read_percent64 ? &percentages : NULL;
+    return read == sim_read_percent || read == sim_read_percent64 ? &sim_percentages : NULL;
 }
 
 bool sim_quantity_describe(const struct sim_field *field, struct sim_quantity_text *ret_text) {
-    const struct quantity *quantity = quantity_of(field->read);
+    const struct sim_quantity *quantity = quantity_of(field->read);
     if (quantity == NULL) {
         return false;
     }
     *ret_text = (struct sim_quantity_text){.what = quantity->what, .example = quantity->example};
-    for (size_t i = 0; i < quantity->unit_count; i++) {
+    for (size_t i = 0; quantity->units[i].name != NULL; i++) {
         size_t used = strlen(ret_text->units);
         snprintf(ret_text->units + used, sizeof ret_text->units - used, "%s%s", i == 0 ? "" : "|",
                  quantity->units[i].name);
     }
-    format_quantity(quantity, field->min, ret_text->low, sizeof ret_text->low);
-    format_quantity(quantity, field->max, ret_text->high, sizeof ret_text->high);
+    sim_quantity_format(quantity, field->min, ret_text->low);
+    sim_quantity_format(quantity, field->max, ret_text->high);
     return true;
 }
 
 static void complain_range(struct sim_loader *loader, const struct sim_yaml_node *node,
-                           const struct quantity *quantity, const struct sim_field *field) {
-    char low[64], high[64];
-    format_quantity(quantity, field->min, low, sizeof low);
-    format_quantity(quantity, field->max, high, sizeof high);
+                           const struct sim_quantity *quantity, const struct sim_field *field) {
+    char low[SIM_QUANTITY_BYTES], high[SIM_QUANTITY_BYTES];
+    sim_quantity_format(quantity, field->min, low);
+    sim_quantity_format(quantity, field->max, high);
     sim_load_error(loader, node, SIM_WG_RANGE, "`%.60s` is not between %s and %s", node->text, low,
                    high);
 }
 
-/* Steps over all parts but the last of a duration such as 1h2m30s, and returns their sum. */
-static uint64_t take_leading_parts(const char **text) {
-    uint64_t sum = 0;
-    for (;;) {
-        uint64_t mantissa, part;
-        uint32_t decimals;
-        const char *rest = parse_number(*text, &mantissa, &decimals);
-        size_t letters = rest == NULL ? 0 : strcspn(rest, "0123456789");
-        char name[4] = "";
-        if (letters == 0 || letters >= sizeof name || rest[letters] == '\0') {
-            return sum;
-        }
-        const struct unit *unit = find_unit(&durations, memcpy(name, rest, letters));
-        if (unit == NULL || !scale(mantissa, decimals, unit->factor, &part) ||
-            part > INT64_MAX - sum) {
-            return sum;
-        }
-        sum += part;
-        *text = rest + letters;
-    }
-}
-
 static bool read_quantity(struct sim_loader *loader, const struct sim_yaml_node *node,
-                          const struct quantity *quantity, const struct sim_field *field,
+                          const struct sim_quantity *quantity, const struct sim_field *field,
                           uint64_t *ret_value) {
     const char *text = sim_scalar_text(loader, node);
     if (text == NULL) {
         return false;
     }
-    uint64_t mantissa = 0;
-    uint32_t decimals = 0;
-    uint64_t leading = quantity == &durations ? take_leading_parts(&text) : 0;
-    const char *unit_name = parse_number(text, &mantissa, &decimals);
-    if (unit_name == NULL) {
-        help_units(sim_load_error(loader, node, SIM_WG_NUMBER, "`%.60s` is not %s", text,
+    struct sim_parsed_quantity parsed = sim_quantity_parse(quantity, text);
+    const char *at = parsed.error_at;
+    if (parsed.status == SIM_QUANTITY_NO_NUMBER) {
+        help_units(sim_load_error(loader, node, SIM_WG_NUMBER, "`%.60s` is not %s", at,
                                   quantity->what),
                    quantity);
-        return false;
-    }
-    const struct unit *unit = find_unit(quantity, unit_name);
-    if (unit == NULL) {
-        help_units(*unit_name == '\0'
-                       ? sim_load_error(loader, node, SIM_WG_UNIT, "`%.60s` has no unit", text)
-                       : sim_load_error(loader, node, SIM_WG_UNIT, "`%.40s` is not a unit of %s",
-                                        unit_name, quantity->what),
+    } else if (parsed.status == SIM_QUANTITY_NO_UNIT) {
+        help_units(sim_load_error(loader, node, SIM_WG_UNIT, "`%.60s` has no unit", at), quantity);
+    } else if (parsed.status == SIM_QUANTITY_UNKNOWN_UNIT) {
+        help_units(sim_load_error(loader, node, SIM_WG_UNIT, "`%.40s` is not a unit of %s", at,
+                                  quantity->what),
                    quantity);
-        return false;
-    }
-    uint64_t value = 0;
-    if (!scale(mantissa, decimals, unit->factor, &value) || leading + value < field->min ||
-        leading + value > field->max) {
+    } else if (parsed.status == SIM_QUANTITY_OUT_OF_RANGE || parsed.value < field->min ||
+               parsed.value > field->max) {
         complain_range(loader, node, quantity, field);
-        return false;
+    } else {
+        *ret_value = parsed.value;
+        return true;
     }
-    *ret_value = leading + value;
-    return true;
+    return false;
 }
 
 void sim_read_duration(struct sim_loader *loader, const struct sim_yaml_node *node,
                        const struct sim_field *field, void *target) {
     uint64_t value;
-    if (read_quantity(loader, node, &durations, field, &value)) {
+    if (read_quantity(loader, node, &sim_durations, field, &value)) {
         *(wg_time *)member(field, target) = (wg_time)value;
     }
 }
@@ -277,7 +150,7 @@ void sim_read_duration(struct sim_loader *loader, const struct sim_yaml_node *no
 void sim_read_size(struct sim_loader *loader, const struct sim_yaml_node *node,
                    const struct sim_field *field, void *target) {
     uint64_t value;
-    if (read_quantity(loader, node, &sizes, field, &value)) {
+    if (read_quantity(loader, node, &sim_sizes, field, &value)) {
         *(uint64_t *)member(field, target) = value;
     }
 }
@@ -285,7 +158,7 @@ void sim_read_size(struct sim_loader *loader, const struct sim_yaml_node *node,
 void sim_read_size32(struct sim_loader *loader, const struct sim_yaml_node *node,
                      const struct sim_field *field, void *target) {
     uint64_t value;
-    if (read_quantity(loader, node, &sizes, field, &value)) {
+    if (read_quantity(loader, node, &sim_sizes, field, &value)) {
         *(uint32_t *)member(field, target) = (uint32_t)value;
     }
 }
@@ -293,7 +166,7 @@ void sim_read_size32(struct sim_loader *loader, const struct sim_yaml_node *node
 void sim_read_rate(struct sim_loader *loader, const struct sim_yaml_node *node,
                    const struct sim_field *field, void *target) {
     uint64_t value;
-    if (read_quantity(loader, node, &rates, field, &value)) {
+    if (read_quantity(loader, node, &sim_rates, field, &value)) {
         *(uint64_t *)member(field, target) = value;
     }
 }
@@ -301,7 +174,7 @@ void sim_read_rate(struct sim_loader *loader, const struct sim_yaml_node *node,
 void sim_read_percent64(struct sim_loader *loader, const struct sim_yaml_node *node,
                         const struct sim_field *field, void *target) {
     uint64_t value;
-    if (read_quantity(loader, node, &percentages, field, &value)) {
+    if (read_quantity(loader, node, &sim_percentages, field, &value)) {
         *(uint64_t *)member(field, target) = value;
     }
 }
@@ -309,7 +182,7 @@ void sim_read_percent64(struct sim_loader *loader, const struct sim_yaml_node *n
 void sim_read_percent(struct sim_loader *loader, const struct sim_yaml_node *node,
                       const struct sim_field *field, void *target) {
     uint64_t value;
-    if (read_quantity(loader, node, &percentages, field, &value)) {
+    if (read_quantity(loader, node, &sim_percentages, field, &value)) {
         *(uint32_t *)member(field, target) = (uint32_t)value;
     }
 }
@@ -330,10 +203,8 @@ void sim_read_count64(struct sim_loader *loader, const struct sim_yaml_node *nod
         return;
     }
     uint64_t value = 0;
-    uint32_t decimals = 0;
-    const char *rest = parse_number(text, &value, &decimals);
     bool far_off = is_far_off(text);
-    if (!far_off && (rest == NULL || *rest != '\0' || decimals > 0)) {
+    if (!far_off && !cli_parse_u64(text, UINT64_MAX, &value)) {
         sim_load_error(loader, node, SIM_WG_NUMBER, "`%.60s` is not a whole number", text);
         return;
     }

@@ -2,6 +2,7 @@
  * the same text. */
 #include "sim/scenario/scenario_dump.h"
 
+#include "sim/base/units.h"
 #include "sim/faults/fault.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_services.h"
@@ -34,13 +35,9 @@ static void put_time(wg_time ns, FILE *out) {
 }
 
 static void put_size(uint64_t bytes, FILE *out) {
-    static const char *const units[] = {"B", "KiB", "MiB", "GiB"};
-    size_t i = 0;
-    while (i < 3 && bytes != 0 && bytes % 1024 == 0) {
-        bytes /= 1024;
-        i++;
-    }
-    fprintf(out, "%" PRIu64 "%s", bytes, units[i]);
+    char text[SIM_QUANTITY_BYTES];
+    sim_quantity_format(&sim_sizes, bytes, text);
+    fputs(text, out);
 }
 
 static void put_percent(uint64_t per_million, FILE *out) {

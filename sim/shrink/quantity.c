@@ -1,14 +1,11 @@
 /* Reads and writes numbers with units. What is written reads back as the same number. */
 #include "sim/shrink/quantity.h"
 
+#include "sim/base/units.h"
 #include "sim/spec/scenario.h"
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#define DIGITS "0123456789"
 
 /* Of each measure the largest first. */
 static const struct unit {
@@ -26,30 +23,20 @@ static const struct unit {
 };
 #define UNIT_COUNT (sizeof units / sizeof units[0])
 
-static bool read_in(const struct unit *unit, const char *text, int64_t *ret_value) {
-    char *rest;
-    int64_t whole = strtoll(text, &rest, 10);
-    if (whole >= INT64_MAX / unit->size - 1) {
-        return false;
-    }
-    *ret_value = whole * unit->size;
-    if (*rest == '.' && unit->has_fractions) {
-        int64_t place = unit->size / 10;
-        for (rest++; *rest >= '0' && *rest <= '9' && place > 0; rest++, place /= 10) {
-            *ret_value += (*rest - '0') * place;
-        }
-    }
-    return strcmp(rest, unit->name) == 0;
-}
-
 bool shrink_quantity_read(const char *text, struct shrink_quantity *ret) {
-    for (size_t i = 0; i < UNIT_COUNT && strspn(text, DIGITS) > 0; i++) {
-        if (read_in(&units[i], text, &ret->value)) {
-            ret->measure = units[i].measure;
-            return true;
-        }
+    static const struct sim_quantity *const kinds[] = {
+        [SHRINK_TIME] = &sim_durations, [SHRINK_RATE] = &sim_rates,
+        [SHRINK_SHARE] = &sim_percentages};
+    uint64_t count;
+    *ret = (struct shrink_quantity){SHRINK_COUNT, -1};
+    if (cli_parse_u64(text, INT64_MAX - 2, &count)) {
+        ret->value = (int64_t)count;
     }
-    return false;
+    while (ret->value < 0 && ret->measure < SHRINK_SHARE) {
+        ret->measure++;
+        ret->value = sim_quantity_value(kinds[ret->measure], text);
+    }
+    return ret->value >= 0;
 }
 
 static const struct unit *unit_for(struct shrink_quantity quantity) {

@@ -44,6 +44,18 @@ def one_scenario_in_many_spellings(bench):
     assert "in UTF-8" in refusal(bench, "check", scenario(bench, encoding="cp1252"))
 
 
+def flags_and_exporter_arguments_have_the_syntax_of_scenarios(bench):
+    def trace(delay, limit):
+        bulk = f"{{ size: 1000, delay: {delay}, memoryLimit: {limit} }}"
+        path = scenario(bench, "type: recorder", f"type: recorder, args: {{ bulk: {bulk} }}")
+        out, _ = bench.run("replay", path, "--seed", "1", "--trace", "--run-timeout", "1.5m")
+        return [line for line in out.splitlines() if line.startswith(b"[")]
+
+    plain = trace("1500ms", "1536KiB")
+    assert trace("1s500ms", "1.5MiB") == trace("0.025m", "1572864B") == plain
+    assert trace("1s", "1536KiB") != plain
+
+
 def lookalikes_are_named_in_their_place(bench):
     for old, new, place, name in (
         ("name: ", "name:\u00a0", ":2:6:", "no-break space"),
@@ -152,6 +164,7 @@ def a_gigabyte_streams(bench):
 
 CASES = [
     one_scenario_in_many_spellings,
+    flags_and_exporter_arguments_have_the_syntax_of_scenarios,
     lookalikes_are_named_in_their_place,
     bytes_as_windows_saves_them,
     no_file_is_left_out,

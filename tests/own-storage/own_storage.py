@@ -104,6 +104,13 @@ def a_correct_exporter_of_files_passes() -> None:
     assert not run.left.exists(), list(run.left.iterdir())
 
 
+def blank_lines_in_contents_are_ignored() -> None:
+    command = r'echo; ls "${run.folder}" | sed G; printf " \t\r\n "'
+    run = Run(FOLDER, f"sink: {{ contents: '{command}' }}")
+    assert run.verdict() == "passed", run.result
+    assert run.row()["stored"] == run.row()["accepted"] > 0, run.row()
+
+
 def files_are_kept_when_asked_for() -> None:
     run = Run(FOLDER, LIST_FOLDER, exporter, "--keep-storage")
     assert len(list((run.left / "storage").iterdir())) == run.row()["stored"]
@@ -181,7 +188,7 @@ def who_blocks_is_given_up() -> None:
 def wrong_contents_are_refused() -> None:
     cases = {
         "echo 1 2; echo 1 two": "line 2 of its output is not `partition position`: 1 two",
-        "echo 9 1": "line 1 of its output names a partition that the cluster does not have: 9 1",
+        "echo; echo 9 1": "line 2 of its output names a partition that the cluster does not have: 9 1",
         "echo no database >/dev/stderr; exit 3": "ended with code 3: no database",
         "sleep 60": "has not ended within 20 s",
     }
@@ -226,6 +233,7 @@ def sqlite_passes_and_is_found_out() -> None:
 CASES = [
     wrong_contents_are_refused,  # the longest first
     a_correct_exporter_of_files_passes,
+    blank_lines_in_contents_are_ignored,
     files_are_kept_when_asked_for,
     without_contents_its_sink_is_not_seen,
     it_may_live_in_the_simulator,

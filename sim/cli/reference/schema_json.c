@@ -11,7 +11,8 @@
 #include <string.h>
 
 #define NAME_PATTERN "^[A-Za-z0-9_][A-Za-z0-9_.-]{0,79}$"
-#define ARG_DURATION_PATTERN "^[0-9]{1,10}(ns|us|ms|s|m|h)$"
+#define DURATION_PATTERN "([0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h|d))+$"
+#define ARG_SIZE_PATTERN "^[0-9]+((\\.[0-9]+)?(B|KiB|MiB|GiB))?$"
 
 static json_t *must(json_t *value) {
     if (value == NULL) {
@@ -167,7 +168,7 @@ static json_t *param_value(const struct sim_fault_param *param) {
     case SIM_UNIT_WORD:
         return param_words(param);
     case SIM_UNIT_SIGNED_DURATION:
-        return text_like("^[-+]?([0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h|d))+$");
+        return text_like("^[-+]?" DURATION_PATTERN);
     case SIM_UNIT_PPM: {
         json_t *schema = of_type("integer");
         set(schema, "minimum", json_integer(-(json_int_t)param->max));
@@ -370,10 +371,10 @@ static json_t *value_by_shape(const struct sim_field *field) {
     case SIM_SHAPE_NAMES:
         return list_of(field->words == NULL ? of_type("string") : words(field->words));
     case SIM_SHAPE_ARG_DURATION:
-        return must(json_pack("{s:[o, o]}", "anyOf", text_like(ARG_DURATION_PATTERN),
+        return must(json_pack("{s:[o, o]}", "anyOf", text_like("^" DURATION_PATTERN),
                               whole_number(0, 86400)));
     case SIM_SHAPE_ARG_SIZE:
-        return must(json_pack("{s:[o, o]}", "anyOf", text_like("^[0-9]{1,9}(KiB|MiB|GiB)?$"),
+        return must(json_pack("{s:[o, o]}", "anyOf", text_like(ARG_SIZE_PATTERN),
                               whole_number(field->min, INT64_MAX)));
     case SIM_SHAPE_ARG_COUNT:
         return whole_number(field->min, field->max);

@@ -17,6 +17,7 @@ static const char opening[] =
     "- The file is YAML. Unknown keys are errors. Duplicate keys, tags and merge keys are refused.\n"
     "- Durations (`ns us ms s m h d`), sizes (`B KiB MiB GiB`), rates (`/h /m /s`) and percentages\n"
     "  (`%`) need their units; `1.5s` is fine when it comes out whole, and so is `1m30s`.\n"
+    "  Flags and the arguments of built-in exporters use the same syntax.\n"
     "- Plain words that YAML 1.1 and 1.2 read differently (`no`, `010`, `1e3`, `12:30`) need "
     "quotes.\n"
     "- Times count from the end of warm-up, when all partitions are led.\n"

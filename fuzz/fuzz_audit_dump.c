@@ -9,13 +9,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct text {
+struct dump {
     const uint8_t *data;
     size_t size, piece;
 };
 
 static size_t read_piece(void *ctx, char *out, size_t most) {
-    struct text *text = ctx;
+    struct dump *text = ctx;
     size_t len = text->size < text->piece ? text->size : text->piece;
     len = len < most ? len : most;
     memcpy(out, text->data, len);
@@ -24,7 +24,7 @@ static size_t read_piece(void *ctx, char *out, size_t most) {
     return len;
 }
 
-static char *reports_of(struct text text, size_t sort_bytes) {
+static char *reports_of(struct dump text, size_t sort_bytes) {
     struct wg_audit *audit =
         wg_audit_new(&(struct wg_audit_options){P_tmpdir, sort_bytes, 0, text.size % 2 == 1});
     wg_audit_begin_file(audit, "dump");
@@ -50,8 +50,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     if (size == 0) {
         return 0;
     }
-    char *at_once = reports_of((struct text){data, size, size}, size * 4 + 1024);
-    char *in_pieces = reports_of((struct text){data, size, 1 + size % 13}, size / 8 + 512);
+    char *at_once = reports_of((struct dump){data, size, size}, size * 4 + 1024);
+    char *in_pieces = reports_of((struct dump){data, size, 1 + size % 13}, size / 8 + 512);
     FUZZ_CHECK(strcmp(at_once, in_pieces) == 0);
     free(at_once);
     free(in_pieces);

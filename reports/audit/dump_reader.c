@@ -89,7 +89,7 @@ struct reader {
         const struct known *known;
         size_t len;
     } slots[SLOTS];
-    struct wg_cursor_text text;
+    struct text text;
     struct object action; /* of a bulk body, for the next record */
     uint32_t depth;
     uint64_t complained_at; /* line */
@@ -278,6 +278,7 @@ static bool read_inner(struct reader *reader, struct wg_cursor *cursor, struct o
         return c == '{' ? read_object(reader, cursor, inner, &deeper)
                         : wg_cursor_skip_value(cursor);
     }
+    reader->text.len = 0;
     if (!wg_cursor_unquote(cursor, &reader->text)) {
         return false;
     }
@@ -453,5 +454,5 @@ void wg_audit_read_dump(struct wg_audit *audit, struct wg_byte_source source) {
         cursor.line++;
     }
     free(cursor.window);
-    free(reader.text.bytes);
+    free(reader.text.ptr);
 }

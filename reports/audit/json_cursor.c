@@ -6,7 +6,7 @@
 
 #include "sim/base/memory.h"
 
-#define WINDOW (128u << 10)
+#define WINDOW (64u << 10)
 #define DEEPEST 1000u
 #define LONGEST_TEXT (32u << 20)
 #define EACH_BYTE UINT64_C(0x0101010101010101)
@@ -14,12 +14,12 @@
 struct wg_cursor wg_cursor_of_source(struct wg_byte_source source) {
     char *window = sim_must_alloc(WINDOW + WG_CURSOR_PADDING);
     memset(window, 0, WG_CURSOR_PADDING);
-    return (struct wg_cursor){window, window, window, source, 1, false, NULL};
+    return (struct wg_cursor){window, window, window, source, .line = 1};
 }
 
-struct wg_cursor wg_cursor_of_text(const struct wg_cursor_text *text, uint64_t line) {
-    memset(text->bytes + text->len, 0, WG_CURSOR_PADDING);
-    return (struct wg_cursor){.at = text->bytes, .end = text->bytes + text->len, .line = line};
+struct wg_cursor wg_cursor_of_text(const struct text *text, uint64_t line) {
+    memset(text->ptr + text->len, 0, WG_CURSOR_PADDING);
+    return (struct wg_cursor){.at = text->ptr, .end = text->ptr + text->len, .line = line};
 }
 
 void wg_cursor_refill(struct wg_cursor *cursor) {
@@ -74,40 +74,54 @@ static inline const char *end_of_plain(const char *at) {
     }
 }
 
-/* Passes the escape at the cursor and gives its character; -1 if it is none. */
-static int take_escape(struct wg_cursor *cursor) {
-    static const char meant[128] = {['"'] = '"',  ['\\'] = '\\', ['/'] = '/',  ['b'] = '\b',
-                                    ['f'] = '\f', ['n'] = '\n',  ['r'] = '\r', ['t'] = '\t'};
-    unsigned char c = (unsigned char)*++cursor->at;
-    if (c < sizeof meant && meant[c] != 0) {
-        cursor->at++;
-        return meant[c];
-    }
+/* The UTF-16 code unit of the \uXXXX escape at `at`; -1 if there is none. */
+static int32_t code_unit(const char *at) {
     char digits[5] = "";
-    memcpy(digits, cursor->at + 1, 4);
-    if (c != 'u' || strspn(digits, "0123456789abcdefABCDEF") != 4) {
-        return -1;
-    }
-    cursor->at += 5;
-    long code = strtol(digits, NULL, 16);
-    return code < 0x80 ? (int)code : '?';
+    memcpy(digits, at + 2, 4);
+    bool valid = at[0] == '\\' && at[1] == 'u' && strspn(digits, "0123456789abcdefABCDEF") == 4;
+    return valid ? (int32_t)strtol(digits, NULL, 16) : -1;
 }
 
-static bool make_room(struct wg_cursor *cursor, struct wg_cursor_text *text, size_t more) {
-    if (text->len + more > LONGEST_TEXT) {
+/* Consumes the escape at the cursor and returns its code point; -1 if it is invalid. */
+static int32_t take_escape(struct wg_cursor *cursor) {
+    static const char meant[128] = {['"'] = '"',  ['\\'] = '\\', ['/'] = '/',  ['b'] = '\b',
+                                    ['f'] = '\f', ['n'] = '\n',  ['r'] = '\r', ['t'] = '\t'};
+    unsigned char c = (unsigned char)cursor->at[1];
+    if (c < sizeof meant && meant[c] != 0) {
+        cursor->at += 2;
+        return meant[c];
+    }
+    int32_t unit = code_unit(cursor->at);
+    cursor->at += unit < 0 ? 1 : 6;
+    int32_t low = unit >= 0xd800 && unit < 0xdc00 ? code_unit(cursor->at) : -1;
+    if (low < 0xdc00 || low >= 0xe000) {
+        return unit;
+    }
+    cursor->at += 6;
+    return 0x10000 + ((unit - 0xd800) << 10) + (low - 0xdc00);
+}
+
+/* make_room has reserved the space. */
+static void put_utf8(struct text *text, int32_t code) {
+    static const uint8_t first_byte[] = {0, 0xc0, 0xe0, 0xf0};
+    int more = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
+    text->ptr[text->len++] = (char)(first_byte[more] | code >> 6 * more);
+    while (more-- > 0) {
+        text->ptr[text->len++] = (char)(0x80 | (code >> 6 * more & 63));
+    }
+}
+
+static bool make_room(struct wg_cursor *cursor, struct text *text, size_t more) {
+    if (text->len + more > LONGEST_TEXT && !cursor->long_strings) {
         return wg_cursor_fail(cursor, "a record within a string has more than 32 MiB");
     }
-    if (text->len + more + WG_CURSOR_PADDING > text->room) {
-        text->room = 2 * (text->len + more + WG_CURSOR_PADDING);
-        char *grown = sim_must_realloc(text->bytes, text->room);
-        text->bytes = grown;
-    }
+    text_room(text, more + WG_CURSOR_PADDING);
     return true;
 }
 
 /* Copies plain bytes and escaped quotes, of which JSON within a string has one every few bytes. */
-static void copy_plain(struct wg_cursor *cursor, struct wg_cursor_text *text) {
-    char *to = text->bytes + text->len;
+static void copy_plain(struct wg_cursor *cursor, struct text *text) {
+    char *to = text->ptr + text->len;
     for (const char *at = cursor->at;; at += 2) {
         size_t len = (size_t)(end_of_plain(at) - at);
         for (size_t i = 0; i < len; i += 8) {
@@ -117,7 +131,7 @@ static void copy_plain(struct wg_cursor *cursor, struct wg_cursor_text *text) {
         to += len;
         if (at[0] != '\\' || at[1] != '"') {
             cursor->at = at;
-            text->len = (size_t)(to - text->bytes);
+            text->len = (size_t)(to - text->ptr);
             return;
         }
         *to++ = '"';
@@ -125,7 +139,7 @@ static void copy_plain(struct wg_cursor *cursor, struct wg_cursor_text *text) {
 }
 
 /* From within a string to behind it. `text` may be NULL. */
-static bool finish_string(struct wg_cursor *cursor, struct wg_cursor_text *text) {
+static bool finish_string(struct wg_cursor *cursor, struct text *text) {
     for (;;) {
         if (text == NULL) {
             cursor->at = end_of_plain(cursor->at);
@@ -139,12 +153,12 @@ static bool finish_string(struct wg_cursor *cursor, struct wg_cursor_text *text)
             cursor->at++;
             return true;
         }
-        int escaped = c == '\\' ? take_escape(cursor) : 0;
+        int32_t escaped = c == '\\' ? take_escape(cursor) : 0;
         if (c < ' ' || escaped < 0) {
             return wg_cursor_fail(cursor, "a string has a control character or an unknown escape");
         }
         if (c == '\\' && text != NULL) {
-            text->bytes[text->len++] = (char)escaped;
+            put_utf8(text, escaped);
         }
     }
 }
@@ -173,13 +187,12 @@ bool wg_cursor_word(struct wg_cursor *cursor, struct wg_cursor_word *ret_word) {
     return true;
 }
 
-bool wg_cursor_unquote(struct wg_cursor *cursor, struct wg_cursor_text *text) {
-    text->len = 0;
+bool wg_cursor_unquote(struct wg_cursor *cursor, struct text *text) {
     cursor->at++;
     return finish_string(cursor, text);
 }
 
-bool wg_cursor_straighten(struct wg_cursor *cursor, struct wg_cursor_text *text) {
+bool wg_cursor_straighten(struct wg_cursor *cursor, struct text *text) {
     text->len = 0;
     while (make_room(cursor, text, 1)) {
         int c = wg_cursor_look(cursor);
@@ -187,7 +200,7 @@ bool wg_cursor_straighten(struct wg_cursor *cursor, struct wg_cursor_text *text)
             return true;
         }
         bool curly = memcmp(cursor->at, "“", 3) == 0 || memcmp(cursor->at, "”", 3) == 0;
-        text->bytes[text->len++] = (char)(curly ? '"' : c);
+        text->ptr[text->len++] = (char)(curly ? '"' : c);
         cursor->at += curly ? 3 : 1;
     }
     return false;

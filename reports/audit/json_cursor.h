@@ -4,6 +4,8 @@
 #ifndef WG_REPORTS_AUDIT_JSON_CURSOR_H
 #define WG_REPORTS_AUDIT_JSON_CURSOR_H
 
+#include "sim/base/text.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -28,13 +30,8 @@ struct wg_cursor {
     /* Within a value that was begun like a line of NDJSON, a line that begins with '{' is not a
      * part of it but the next one: this one was cut off. */
     bool one_line;
+    bool long_strings; /* wg_cursor_unquote has no limit; otherwise it is 32 MiB */
     const char *error;
-};
-
-/* Text that grows, for a cursor of its own. Zeroed is empty. */
-struct wg_cursor_text {
-    char *bytes;
-    size_t len, room;
 };
 
 /* A string as it is written, escapes and all; valid until the cursor moves. */
@@ -45,7 +42,8 @@ struct wg_cursor_word {
 
 /* Its `window` is to be freed. */
 struct wg_cursor wg_cursor_of_source(struct wg_byte_source source);
-struct wg_cursor wg_cursor_of_text(const struct wg_cursor_text *text, uint64_t line);
+/* The text needs room for WG_CURSOR_PADDING more bytes. */
+struct wg_cursor wg_cursor_of_text(const struct text *text, uint64_t line);
 
 void wg_cursor_refill(struct wg_cursor *cursor);
 /* The byte at the cursor, or WG_CURSOR_END. */
@@ -74,9 +72,10 @@ bool wg_cursor_skip_value(struct wg_cursor *cursor);
 bool wg_cursor_word(struct wg_cursor *cursor, struct wg_cursor_word *ret_word);
 /* A whole number, also one in quotes. Anything else is left where it is, without an error. */
 bool wg_cursor_integer(struct wg_cursor *cursor, int64_t *ret_number);
-/* The string at the cursor without its escapes; of those beyond ASCII a '?' is left. */
-bool wg_cursor_unquote(struct wg_cursor *cursor, struct wg_cursor_text *text);
+/* Appends the string at the cursor with its escapes decoded. UTF-8 is not validated, and an
+ * unpaired surrogate gives invalid UTF-8. */
+bool wg_cursor_unquote(struct wg_cursor *cursor, struct text *text);
 /* The rest of the line, with plain quotes for the curly ones that forums put in. */
-bool wg_cursor_straighten(struct wg_cursor *cursor, struct wg_cursor_text *text);
+bool wg_cursor_straighten(struct wg_cursor *cursor, struct text *text);
 
 #endif

@@ -453,6 +453,16 @@ def errors_name_the_line(bench):
         assert words in bench.run("record", "encode", expect=2, stdin=text.encode())[1]
 
 
+@case
+def lenient_framing_is_accepted(bench):
+    good = json.dumps(RECORD)
+    expected = bench.run("record", "encode", stdin=(good * 2).encode())[0]
+    for text in (f"[{good}{good},]", f"[][{good}] {good}", json.dumps([RECORD] * 2, indent=0).replace(": {", ":\n{")):
+        assert bench.run("record", "encode", stdin=text.encode())[0] == expected, text
+    dump = json.dumps({"records": zdb_entries(1, 2)})[:-1] + r', "x": [NaN, "\q\"}"],}'
+    assert bench.run("journal", "import", bench.write("dump", dump.encode()), bench.path("lenient"))[0] == b"2 entries\n"
+
+
 def zdb_entries(first, count):
     return [{"index": first + i, "term": 3, "entries": [dict(RECORD, position=1000 + i)]} for i in range(count)]
 

@@ -1,181 +1,118 @@
-/* See json_value.h. What is rare goes to the library token by token: strings with escapes, numbers
- * that are no short integers. */
+/* See json_value.h. The scratch text is a stack: it holds the name of each open member while its
+ * value is read. */
 #include "sim/tools/formats/json_value.h"
 
-#include <stdbool.h>
-#include <stdint.h>
-#include <string.h>
+static json_t *read_value(struct wg_cursor *cursor, struct text *scratch, uint32_t depth);
 
-enum { MOST_DEPTH = 200, MOST_DIGITS = 18 };
-
-struct text {
-    const char *at, *end;
-    uint32_t depth;
-};
-
-static json_t *take_any(struct text *t);
-
-static bool is_space(char c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t'; }
-
-/* The next character that is no space, 0 at the end. */
-static char peek(struct text *t) {
-    while (t->at < t->end && is_space(*t->at)) {
-        t->at++;
-    }
-    if (t->at == t->end) {
-        return '\0';
-    }
-    return *t->at;
-}
-
-static bool eat(struct text *t, char c) {
-    bool there = peek(t) == c;
-    t->at += there;
-    return there;
-}
-
-static json_t *by_library(const char *token, const char *end) {
-    json_error_t error;
-    return json_loadb(token, (size_t)(end - token), JSON_DECODE_ANY | JSON_ALLOW_NUL, &error);
-}
-
-/* --- texts ------------------------------------------------------------------------------------ */
-
-struct quoted {
-    const char *start, *end; /* without the quotes */
-    bool ascii, escapes;
-};
-
-static bool find_quoted(struct text *t, struct quoted *ret) {
-    const char *at = t->at + 1;
-    unsigned char all = 0;
-    *ret = (struct quoted){.start = at};
-    while (at < t->end && *at != '"') {
-        unsigned char c = (unsigned char)*at++;
-        all |= c;
-        if (c == '\\') {
-            ret->escapes = true;
-            at += at < t->end;
-        } else if (c < ' ') {
-            return false;
-        }
-    }
-    if (at >= t->end) {
-        return false;
-    }
-    ret->end = at;
-    ret->ascii = all < 0x80;
-    t->at = at + 1;
-    return true;
-}
-
-static json_t *take_string(struct text *t) {
-    struct quoted q;
-    if (!find_quoted(t, &q)) {
-        return NULL;
-    }
-    if (q.escapes) {
-        return by_library(q.start - 1, q.end + 1);
-    }
-    size_t len = (size_t)(q.end - q.start);
-    return q.ascii ? json_stringn_nocheck(q.start, len) : json_stringn(q.start, len);
-}
-
-/* --- numbers and names ------------------------------------------------------------------------ */
-
-static bool is_of_number(char c) {
-    return (c >= '0' && c <= '9') || c == '-' || c == '+' || c == '.' || c == 'e' || c == 'E';
-}
-
-static json_t *take_number(struct text *t) {
-    const char *start = t->at;
-    bool negative = *start == '-';
-    const char *digits = start + negative, *at = digits;
-    json_int_t number = 0;
-    while (at < t->end && at - digits < MOST_DIGITS && *at >= '0' && *at <= '9') {
-        number = 10 * number + (*at++ - '0');
-    }
-    bool whole = at > digits && (*digits != '0' || at == digits + 1);
-    while (at < t->end && is_of_number(*at)) {
-        whole = false;
-        at++;
-    }
-    t->at = at;
-    return whole ? json_integer(negative ? -number : number) : by_library(start, at);
-}
-
-static json_t *take_name(struct text *t, const char *name, json_t *value) {
-    size_t len = strlen(name);
-    if ((size_t)(t->end - t->at) < len || memcmp(t->at, name, len) != 0) {
-        return NULL;
-    }
-    t->at += len;
+static json_t *or_fail(json_t *value, struct wg_cursor *cursor, const char *error) {
+    cursor->error = value == NULL ? error : NULL;
     return value;
 }
 
-/* --- objects and lists ------------------------------------------------------------------------ */
-
-static bool take_member(struct text *t, json_t *object) {
-    struct quoted key;
-    if (peek(t) != '"' || !find_quoted(t, &key) || key.escapes || !eat(t, ':')) {
-        return false;
-    }
-    size_t len = (size_t)(key.end - key.start);
-    json_t *value = take_any(t);
-    int result = key.ascii ? json_object_setn_new_nocheck(object, key.start, len, value)
-                           : json_object_setn_new(object, key.start, len, value);
-    return result == 0;
-}
-
-static bool take_item(struct text *t, json_t *array) {
-    return json_array_append_new(array, take_any(t)) == 0;
-}
-
-static json_t *take_all(struct text *t, json_t *whole, char close,
-                        bool (*take)(struct text *t, json_t *whole)) {
-    t->at++;
-    t->depth++;
-    bool good = whole != NULL && t->depth <= MOST_DEPTH;
-    if (good && !eat(t, close)) {
-        do {
-            good = take(t, whole);
-        } while (good && eat(t, ','));
-        good = good && eat(t, close);
-    }
-    t->depth--;
-    if (!good) {
-        json_decref(whole);
+static json_t *read_string(struct wg_cursor *cursor, struct text *scratch) {
+    size_t start = scratch->len;
+    if (!wg_cursor_unquote(cursor, scratch)) {
         return NULL;
     }
-    return whole;
+    json_t *string = json_stringn(scratch->ptr + start, scratch->len - start);
+    return or_fail(string, cursor, "a string is not valid Unicode");
 }
 
-static json_t *take_any(struct text *t) {
-    switch (peek(t)) {
-    case '{':
-        return take_all(t, json_object(), '}', take_member);
-    case '[':
-        return take_all(t, json_array(), ']', take_item);
-    case '"':
-        return take_string(t);
-    case 't':
-        return take_name(t, "true", json_true());
-    case 'f':
-        return take_name(t, "false", json_false());
-    case 'n':
-        return take_name(t, "null", json_null());
-    default:
-        return t->at < t->end && is_of_number(*t->at) ? take_number(t) : NULL;
+/* Integers are converted here; jansson converts and validates all other numbers. */
+static json_t *read_number(struct wg_cursor *cursor, struct text *scratch) {
+    const char *digits = cursor->at + (*cursor->at == '-');
+    bool leading_zero = digits[0] == '0' && digits[1] >= '0' && digits[1] <= '9';
+    int64_t integer;
+    if (!leading_zero && wg_cursor_integer(cursor, &integer)) {
+        return json_integer(integer);
     }
+    size_t start = scratch->len;
+    while (wg_cursor_look(cursor) > 0 && strchr("0123456789+-.eE", *cursor->at) != NULL) {
+        text_put(scratch, (text_view){cursor->at++, 1});
+    }
+    json_t *number = json_loadb(scratch->ptr + start, scratch->len - start, JSON_DECODE_ANY, NULL);
+    return or_fail(number, cursor, "a number is malformed or out of range");
 }
 
-json_t *cli_json_value(const char *text, size_t len, json_error_t *ret_error) {
-    struct text t = {text, text + len, 0};
-    char first = peek(&t);
-    json_t *value = first == '{' || first == '[' ? take_any(&t) : NULL;
-    if (value != NULL && t.at == t.end) {
+/* A truncated line of NDJSON is only noticed at the next record or at the end of the file. The
+ * error then names `line`, where the last token was. */
+static bool fail_after(struct wg_cursor *cursor, uint64_t line, const char *error) {
+    int next = wg_cursor_next(cursor);
+    bool truncated = next == WG_CURSOR_END || (next == '{' && cursor->line > line);
+    cursor->line = truncated ? line : cursor->line;
+    cursor->error = truncated ? "an object breaks off here" : error;
+    return false;
+}
+
+static bool read_member(struct wg_cursor *cursor, struct text *scratch, uint32_t depth,
+                        json_t *object) {
+    uint64_t line = cursor->line;
+    size_t start = scratch->len;
+    if (wg_cursor_next(cursor) != '"') {
+        return fail_after(cursor, line, "a name in quotes was expected");
+    }
+    if (!wg_cursor_unquote(cursor, scratch)) {
+        return false;
+    }
+    size_t len = scratch->len - start;
+    line = cursor->line;
+    if (!wg_cursor_take(cursor, ':')) {
+        return fail_after(cursor, line, "a colon was expected");
+    }
+    json_t *value = read_value(cursor, scratch, depth);
+    const char *name = scratch->ptr + start;
+    scratch->len = start;
+    if (value != NULL && (json_object_setn_new(object, name, len, value) != 0 ||
+                          memchr(name, '\0', len) != NULL)) {
+        cursor->error = "a name is not valid Unicode, or contains \\u0000";
+        return false;
+    }
+    return value != NULL;
+}
+
+static json_t *read_container(struct wg_cursor *cursor, struct text *scratch, uint32_t depth) {
+    bool is_object = *cursor->at++ == '{', good = true;
+    char close = is_object ? '}' : ']';
+    json_t *container = sim_must(is_object ? json_object() : json_array());
+    uint64_t line = cursor->line;
+    for (bool more = wg_cursor_next(cursor) != close; more;) {
+        good = is_object
+                   ? read_member(cursor, scratch, depth, container)
+                   : json_array_append_new(container, read_value(cursor, scratch, depth)) == 0;
+        line = cursor->line;
+        more = good && wg_cursor_take(cursor, ',');
+    }
+    if (good &&
+        (wg_cursor_take(cursor, close) || fail_after(cursor, line, "a comma was expected"))) {
+        return container;
+    }
+    json_decref(container);
+    return NULL;
+}
+
+static json_t *read_value(struct wg_cursor *cursor, struct text *scratch, uint32_t depth) {
+    int c = wg_cursor_next(cursor);
+    if (depth >= JSON_PARSER_MAX_DEPTH) {
+        return or_fail(NULL, cursor, "values are nested too deeply");
+    }
+    if (c == '{' || c == '[') {
+        return read_container(cursor, scratch, depth + 1);
+    }
+    if (c == '"' || c == '-' || (c >= '0' && c <= '9')) {
+        size_t start = scratch->len;
+        wg_cursor_look(cursor);
+        json_t *value = c == '"' ? read_string(cursor, scratch) : read_number(cursor, scratch);
+        scratch->len = start;
         return value;
     }
-    json_decref(value);
-    return json_loadb(text, len, JSON_ALLOW_NUL, ret_error);
+    if (!wg_cursor_skip_value(cursor)) { /* only true, false and null are left */
+        return NULL;
+    }
+    return c == 'n' ? json_null() : json_boolean(c == 't');
+}
+
+json_t *cli_json_value(struct wg_cursor *cursor, struct text *scratch) {
+    scratch->len = 0;
+    text_room(scratch, 0); /* so that its pointer is never NULL */
+    return read_value(cursor, scratch, 0);
 }

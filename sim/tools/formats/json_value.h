@@ -1,12 +1,14 @@
-/* One JSON value as a tree of the JSON library, which would take twice as long to read it. */
+/* Builds a jansson tree from a JSON cursor, which is much faster than jansson's own parser. */
 #ifndef SIM_CLI_JSON_VALUE_H
 #define SIM_CLI_JSON_VALUE_H
 
-#include <jansson.h>
-#include <stddef.h>
+#include "reports/audit/json_cursor.h"
 
-/* An object or a list, from its first bracket to its last. NULL and *ret_error as json_loadb with
- * JSON_ALLOW_NUL, which has the word on all that is not plain. The caller releases it. */
-json_t *cli_json_value(const char *text, size_t len, json_error_t *ret_error);
+#include <jansson.h>
+
+/* Reads the next value. It accepts what json_loadb accepts with JSON_ALLOW_NUL and JSON_DECODE_ANY.
+ * The caller releases the value. NULL: see the cursor's `error` and `line`. `scratch` is working
+ * memory that can be reused between calls. */
+json_t *cli_json_value(struct wg_cursor *cursor, struct text *scratch);
 
 #endif

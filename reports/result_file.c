@@ -4,6 +4,7 @@
 #include "reports/result_json.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
+#include "sim/base/utf16.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -145,11 +146,7 @@ static bool take_values(const char *text, size_t len, const char *path, struct w
 bool wg_result_file_parse(const char *text, size_t len, const char *path,
                           struct wg_result_file *ret_file, char *message, size_t size) {
     *ret_file = (struct wg_result_file){0};
-    if (len >= 2 && (memcmp(text, "\xff\xfe", 2) == 0 || memcmp(text, "\xfe\xff", 2) == 0)) {
-        return fail(message, size, path, "this is UTF-16; results are read as UTF-8");
-    }
-    size_t mark = len >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
-    bool good = take_values(text + mark, len - mark, path, ret_file, message, size) &&
+    bool good = take_values(text, len, path, ret_file, message, size) &&
                 (ret_file->runs != NULL || fail(message, size, path, "there is no run in it")) &&
                 (sort_runs(ret_file) ||
                  fail(message, size, path, "the same scenario and seed occurs twice"));
@@ -163,10 +160,11 @@ bool wg_result_file_parse(const char *text, size_t len, const char *path,
 
 /* Also of a pipe. It stops at a zero byte, which no JSON has. NULL with errno. */
 static char *read_all(const char *path, size_t *ret_len) {
-    FILE *in = fopen(path, "rb");
-    if (in == NULL) {
+    FILE *file = fopen(path, "rb");
+    if (file == NULL) {
         return NULL;
     }
+    FILE *in = sim_utf8_stream(file, NULL, 0, NULL);
     char *text = NULL;
     size_t room = 0;
     ssize_t len = getdelim(&text, &room, '\0', in);
@@ -176,6 +174,7 @@ static char *read_all(const char *path, size_t *ret_len) {
         text = feof(in) ? strdup("") : NULL;
     }
     fclose(in);
+    fclose(file);
     errno = error;
     *ret_len = len < 0 ? 0 : (size_t)len;
     return text;

@@ -20,7 +20,7 @@ struct wg_result_file {
 /* false with a sentence in `message`; *ret_file is empty then. */
 bool wg_result_file_read(const char *path, struct wg_result_file *ret_file, char *message,
                          size_t size);
-/* The same from memory; `path` is for the message. */
+/* The same from UTF-8 in memory; `path` is for the message. */
 bool wg_result_file_parse(const char *text, size_t len, const char *path,
                           struct wg_result_file *ret_file, char *message, size_t size);
 /* Zeroed is fine. */

@@ -3,7 +3,7 @@
 #include "exporters/loader/launch.h"
 
 #include "exporters/loader/java.h"
-#include "exporters/loader/references.h"
+#include "sim/base/references.h"
 
 #include <errno.h>
 #include <stdarg.h>

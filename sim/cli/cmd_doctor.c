@@ -1,6 +1,7 @@
 /* `waggle doctor`: is this machine fit to run? One line per check; a failed one gives 1. */
 #include "sim/base/version.h"
 #include "sim/cli/cli.h"
+#include "sim/os/child_process.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -11,7 +12,6 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/statvfs.h>
-#include <sys/wait.h>
 #include <unistd.h>
 #include <yaml.h>
 
@@ -118,17 +118,9 @@ static void check_workers(struct doctor *doctor) {
     if (box >= 0) {
         close(box);
     }
-    fflush(stdout);
-    pid_t pid = fork();
-    if (pid == 0) {
-        int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
-        dup2(null, STDOUT_FILENO);
-        execl("/proc/self/exe", "waggle", "version", (char *)NULL);
-        _exit(127);
-    }
-    int status = -1;
-    bool started = pid > 0 && waitpid(pid, &status, 0) == pid && WIFEXITED(status) &&
-                   WEXITSTATUS(status) == 0;
+    char *version = sim_child_output("/proc/self/exe", (const char *[]){"waggle", "version", NULL});
+    bool started = version != NULL;
+    free(version);
     say(doctor, started ? OK : FAIL, "workers", "%s",
         started ? "this program can start itself" : "this program cannot start /proc/self/exe");
 }

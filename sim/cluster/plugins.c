@@ -2,11 +2,13 @@
  * call in progress should the process die in it. */
 #include "sim/cluster/plugins.h"
 
+#include "sim/base/references.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/run_folder.h"
 #include "sim/cluster/service_line.h"
 #include "sim/exporter_host/refusals.h"
 #include "sim/observers/trace_text.h"
+#include "sim/secrets/encodings.h"
 #include "sim/secrets/environment.h"
 #include "sim/world/shortcuts.h"
 
@@ -174,27 +176,10 @@ static void keep_last_words(void *ctx, const char *words, bool is_breach) {
 
 /* The args with the folder of the run in them, as JSON wants it. */
 static char *args_for_run(const struct sim_cluster *c, const char *args) {
-    static const char name[] = "${run.folder}";
     const char *storage = c->run->folder == NULL ? NULL : c->run->folder->storage;
-    storage = storage == NULL ? "" : storage;
-    size_t used = 0, room = strlen(args) + 1;
-    for (const char *at = strstr(args, name); at != NULL; at = strstr(at + 1, name)) {
-        room += 2 * strlen(storage);
-    }
-    char *text = sim_must_alloc(room);
-    while (*args != '\0') {
-        if (strncmp(args, name, sizeof name - 1) != 0) {
-            text[used++] = *args++;
-            continue;
-        }
-        args += sizeof name - 1;
-        for (const char *at = storage; *at != '\0'; at++) {
-            text[used] = '\\';
-            used += *at == '"' || *at == '\\';
-            text[used++] = *at;
-        }
-    }
-    text[used] = '\0';
+    char *escaped = sim_encode(storage == NULL ? "" : storage, SIM_ENCODING_JSON);
+    char *text = wg_references_replace(args, "${run.folder}", escaped);
+    free(escaped);
     return text;
 }
 

@@ -6,6 +6,7 @@
 #include "sim/exporter_host/plugin_door.h"
 
 #include "exporters/process/http_parcel.h"
+#include "sim/base/references.h"
 #include "sim/base/text.h"
 #include "sim/exporter_host/plugin_http.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -27,15 +28,7 @@ enum { LOOKS = 3, BODY_MAX = 256 << 20 };
 static bool has_name(const char *text) { return text != NULL && strstr(text, NAME) != NULL; }
 
 static char *with_url(const char *text, const char *url) {
-    struct text out = {0};
-    if (text == NULL) {
-        return NULL;
-    }
-    for (const char *at; (at = strstr(text, NAME)) != NULL; text = at + strlen(NAME)) {
-        text_format(&out, "%.*s%s", (int)(at - text), text, url);
-    }
-    text_add(&out, text);
-    return text_terminate(&out);
+    return text == NULL ? NULL : wg_references_replace(text, NAME, url);
 }
 
 bool sim_door_open(struct sim_plugin_door *door, const struct sim_plugin_port_options *port,

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "sim/base/memory.h"
+#include "sim/os/files.h"
 
 bool sim_plugin_file_name_ok(const char *name, size_t len) {
     size_t start = 0;
@@ -76,13 +77,8 @@ static int open_below(const char *dir, const char *name) {
         errno = ENAMETOOLONG;
         return -1;
     }
-    for (char *slash = path + strlen(dir); slash != NULL; slash = strchr(slash + 1, '/')) {
-        *slash = '\0';
-        int made = mkdir(path, 0777);
-        *slash = '/';
-        if (made != 0 && errno != EEXIST) {
-            return -1;
-        }
+    if (!cli_make_parent_folders(path)) {
+        return -1;
     }
     return open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
 }

@@ -3,6 +3,9 @@
 #define _GNU_SOURCE /* addclosefrom_np, environ */
 #include "sim/os/child_process.h"
 
+#include "sim/base/memory.h"
+#include "sim/os/files.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -15,6 +18,7 @@
 #include <unistd.h>
 
 #define EXTRA_FD 3
+#define OUTPUT_MAX (1 << 20)
 
 /* An environment with one more entry, which replaces one of that name. The caller frees the array
  * and its last entry, *ret_own. */
@@ -24,11 +28,8 @@ static char **environment(char *const *given, const char *folder, char **ret_own
         count++;
     }
     size_t room = sizeof SIM_CHILD_FOLDER + 1 + (folder == NULL ? 0 : strlen(folder));
-    char **list = calloc(count + 2, sizeof(char *));
-    *ret_own = malloc(room);
-    if (list == NULL || *ret_own == NULL) {
-        abort();
-    }
+    char **list = sim_must_zeros((count + 2) * sizeof(char *));
+    *ret_own = sim_must_alloc(room);
     size_t used = 0;
     for (size_t i = 0; i < count; i++) {
         if (strncmp(given[i], SIM_CHILD_FOLDER "=", sizeof SIM_CHILD_FOLDER) != 0) {
@@ -88,6 +89,27 @@ pid_t sim_child_start(const struct sim_child_options *options) {
     free(list);
     errno = error;
     return error == 0 ? pid : -1;
+}
+
+char *sim_child_output(const char *program, const char *const *argv) {
+    int ends[2];
+    if (pipe2(ends, O_CLOEXEC) != 0) {
+        return NULL;
+    }
+    int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    pid_t pid = sim_child_start(&(struct sim_child_options){
+        .program = program, .argv = argv, .extra = -1, .out = ends[1], .err = null});
+    close(null);
+    close(ends[1]);
+    size_t len;
+    FILE *in = sim_must(fdopen(ends[0], "r"));
+    char *output = sim_read_stream(in, OUTPUT_MAX, &len);
+    fclose(in);
+    if (pid < 0 || sim_child_wait(pid) != 0) {
+        free(output);
+        return NULL;
+    }
+    return output;
 }
 
 bool sim_child_is_dead(pid_t pid) {

@@ -22,6 +22,9 @@ struct sim_child_options {
 
 /* -1 and errno when it cannot be started. */
 pid_t sim_child_start(const struct sim_child_options *options);
+/* Runs a program to its end and returns its standard output, which the caller frees. Its standard
+ * error is discarded. NULL unless it exits with code 0. */
+char *sim_child_output(const char *program, const char *const *argv);
 /* Whether it has ended; it is still to be reaped. */
 bool sim_child_is_dead(pid_t pid);
 /* Waits for its end, kills what it left running; its wait status. */

@@ -2,8 +2,8 @@
 #include "sim/os/file_disk.h"
 
 #include "sim/base/exit_codes.h"
+#include "sim/os/files.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -13,7 +13,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-enum { PATH_BYTES = 4096, FILES_MAX = 4096 };
+enum { PATH_BYTES = 4096 };
 
 struct wg_disk {
     struct wg_env *env;
@@ -112,35 +112,18 @@ static wg_status disk_remove(struct wg_disk *disk, const char *path) {
     return status_of(unlinkat(disk->dir, base_name(path), 0) == 0);
 }
 
-static int by_text(const void *a, const void *b) {
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 static void disk_list(struct wg_disk *disk, const char *prefix,
                       void (*each)(void *, const char *path), void *ctx) {
-    int fd = openat(disk->dir, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    DIR *dir = fd < 0 ? NULL : fdopendir(fd);
+    struct sim_listing listing = sim_list_folder_at(disk->dir, ".", SIM_BY_BYTES);
     const char *name = base_name(prefix);
-    char *names[FILES_MAX];
-    size_t count = 0;
-    for (struct dirent *e = dir == NULL ? NULL : readdir(dir); e != NULL && count < FILES_MAX;
-         e = readdir(dir)) {
+    for (size_t i = 0; i < listing.count; i++) {
         char path[PATH_BYTES];
-        int folder = (int)(name - prefix);
-        if (strncmp(e->d_name, name, strlen(name)) == 0) {
-            snprintf(path, sizeof path, "%.*s%s", folder, prefix, e->d_name);
-            names[count] = strdup(path);
-            count += names[count] != NULL;
+        if (strncmp(listing.names[i], name, strlen(name)) == 0) {
+            snprintf(path, sizeof path, "%.*s%s", (int)(name - prefix), prefix, listing.names[i]);
+            each(ctx, path);
         }
     }
-    if (dir != NULL) {
-        closedir(dir);
-    }
-    qsort(names, count, sizeof *names, by_text);
-    for (size_t i = 0; i < count; i++) {
-        each(ctx, names[i]);
-        free(names[i]);
-    }
+    free(listing.names);
 }
 
 static uint64_t disk_free_bytes(struct wg_disk *disk) {

@@ -1,10 +1,12 @@
 /* Reads, replaces, copies and removes files. Links are never followed into other folders. */
 #include "sim/os/files.h"
 
+#include "sim/base/memory.h"
 #include "sim/os/input_files.h"
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <fnmatch.h>
 #include <limits.h>
 #include <stdarg.h>
@@ -13,6 +15,8 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#define READ_BYTES 65536
 
 char *cli_text(const char *format, ...) {
     char *text = NULL;
@@ -26,15 +30,78 @@ char *cli_text(const char *format, ...) {
     return text;
 }
 
+static int is_not_dots(const struct dirent *entry) {
+    return strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0;
+}
+
+static int by_bytes(const struct dirent **a, const struct dirent **b) {
+    return strcmp((*a)->d_name, (*b)->d_name);
+}
+
+struct sim_listing sim_list_folder_at(int dir, const char *path, enum sim_name_order order) {
+    struct dirent **entries = NULL;
+    int found =
+        scandirat(dir, path, &entries, is_not_dots, order == SIM_BY_BYTES ? by_bytes : versionsort);
+    if (found < 0) {
+        return (struct sim_listing){NULL, 0};
+    }
+    size_t count = (size_t)found, bytes = count * sizeof(char *);
+    for (size_t i = 0; i < count; i++) {
+        bytes += strlen(entries[i]->d_name) + 1;
+    }
+    char **names = sim_must_alloc(bytes), *next = (char *)(names + count);
+    for (size_t i = 0; i < count; i++) {
+        names[i] = next;
+        next = stpcpy(next, entries[i]->d_name) + 1;
+        free(entries[i]);
+    }
+    free(entries);
+    return (struct sim_listing){names, count};
+}
+
+struct sim_listing sim_list_folder(const char *path, enum sim_name_order order) {
+    return sim_list_folder_at(AT_FDCWD, path, order);
+}
+
+char *sim_read_stream(FILE *in, size_t limit, size_t *ret_len) {
+    char *bytes = NULL;
+    size_t len = 0, capacity = 0;
+    *ret_len = 0;
+    do {
+        capacity = limit - len > len + READ_BYTES ? 2 * len + READ_BYTES : limit;
+        char *grown = realloc(bytes, capacity + 1);
+        if (grown != NULL) {
+            bytes = grown;
+            len += fread(bytes + len, 1, capacity - len, in);
+        }
+        if (grown == NULL || ferror(in)) {
+            free(bytes);
+            return NULL;
+        }
+    } while (len == capacity && len < limit);
+    bytes[len] = '\0';
+    *ret_len = len;
+    return bytes;
+}
+
+char *sim_read_file(const char *path, size_t limit, size_t *ret_len) {
+    *ret_len = 0;
+    FILE *in = fopen(path, "rbe");
+    if (in == NULL) {
+        return NULL;
+    }
+    char *bytes = sim_read_stream(in, limit, ret_len);
+    int error = errno;
+    fclose(in);
+    errno = error;
+    return bytes;
+}
+
 void *cli_file_bytes(const char *path, size_t *ret_len) {
     struct stat info;
-    FILE *in = stat(path, &info) == 0 && S_ISREG(info.st_mode) ? fopen(path, "rb") : NULL;
-    void *bytes = in == NULL ? NULL : malloc((size_t)info.st_size + 1);
-    *ret_len = bytes == NULL ? 0 : fread(bytes, 1, (size_t)info.st_size, in);
-    if (in != NULL) {
-        fclose(in);
-    }
-    return bytes;
+    *ret_len = 0;
+    bool is_regular = stat(path, &info) == 0 && S_ISREG(info.st_mode);
+    return is_regular ? sim_read_file(path, (size_t)info.st_size, ret_len) : NULL;
 }
 
 bool cli_make_folders(const char *path) {
@@ -134,29 +201,26 @@ static bool copy_entry(const char *from_folder, const char *to_folder, const cha
 }
 
 bool cli_copy_folder(const char *from, const char *to) {
-    DIR *dir = opendir(from);
-    if (dir == NULL) {
+    struct sim_listing listing = sim_list_folder(from, SIM_BY_BYTES);
+    if (listing.names == NULL) {
         return errno == ENOENT;
     }
     bool good = cli_make_folders(to);
-    for (struct dirent *entry; good && (entry = readdir(dir)) != NULL;) {
-        if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0) {
-            good = copy_entry(from, to, entry->d_name);
-        }
+    for (size_t i = 0; good && i < listing.count; i++) {
+        good = copy_entry(from, to, listing.names[i]);
     }
-    closedir(dir);
+    free(listing.names);
     return good;
 }
 
 void cli_remove_files(const char *folder, const char *pattern) {
-    DIR *dir = opendir(folder);
-    if (dir == NULL) {
-        return;
-    }
-    for (struct dirent *entry; (entry = readdir(dir)) != NULL;) {
-        if (fnmatch(pattern, entry->d_name, 0) == 0) {
-            unlinkat(dirfd(dir), entry->d_name, 0);
+    struct sim_listing listing = sim_list_folder(folder, SIM_BY_BYTES);
+    for (size_t i = 0; i < listing.count; i++) {
+        if (fnmatch(pattern, listing.names[i], 0) == 0) {
+            char *path = cli_text("%s/%s", folder, listing.names[i]);
+            unlink(path);
+            free(path);
         }
     }
-    closedir(dir);
+    free(listing.names);
 }

@@ -6,10 +6,30 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdio.h>
 
-/* By printf, of any length; to be freed. */
-char *cli_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
-/* Of a regular file; to be freed. NULL and length 0 if it cannot be read. */
+enum sim_name_order {
+    SIM_BY_BYTES,
+    SIM_BY_VERSION /* numbers in names count: log-9 comes before log-10 */
+};
+
+/* The sorted names in a folder, without "." and "..". One free(names) releases them all. If the
+ * folder cannot be read, `names` is NULL and `count` is 0. */
+struct sim_listing {
+    char **names;
+    size_t count;
+};
+
+struct sim_listing sim_list_folder(const char *path, enum sim_name_order order);
+/* The same with a path that is relative to the open folder `dir`. */
+struct sim_listing sim_list_folder_at(int dir, const char *path, enum sim_name_order order);
+
+/* Reads to the end, but at most `limit` bytes, and appends a NUL that is not counted. Pipes work
+ * too. The caller frees the result; after an error it is NULL and the length is 0. */
+char *sim_read_stream(FILE *in, size_t limit, size_t *ret_len);
+char *sim_read_file(const char *path, size_t limit, size_t *ret_len);
+
+/* The same without a limit, but only for a regular file. */
 void *cli_file_bytes(const char *path, size_t *ret_len);
 /* The file is the old one or the new one, never a part. */
 bool cli_replace_file(const char *path, const void *bytes, size_t len);
@@ -23,5 +43,7 @@ bool cli_make_parent_folders(const char *path);
 bool cli_copy_folder(const char *from, const char *to);
 /* Those in the folder whose names match as in a shell. */
 void cli_remove_files(const char *folder, const char *pattern);
+/* By printf, of any length; to be freed. */
+char *cli_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

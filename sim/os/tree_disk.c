@@ -2,9 +2,10 @@
 #include "sim/os/tree_disk.h"
 
 #include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
 #include "sim/os/file_disk.h"
+#include "sim/os/files.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -108,49 +109,39 @@ struct names {
     size_t count, room;
 };
 
-static void add_name(struct names *names, const char *folder, const char *name, const char *end) {
-    char path[PATH_BYTES];
-    int len = snprintf(path, sizeof path, "%s%s%s", folder, name, end);
+static void add_name(struct names *names, const char *path) {
     if (names->count == names->room) {
         names->room = names->room * 2 + 16;
-        names->names = realloc(names->names, names->room * sizeof *names->names);
+        names->names = sim_must_realloc(names->names, names->room * sizeof *names->names);
     }
-    char *copy = names->names == NULL || len >= (int)sizeof path ? NULL : strdup(path);
-    if (copy == NULL) {
-        abort();
-    }
-    names->names[names->count++] = copy;
+    names->names[names->count++] = sim_must_copy(path);
 }
 
-static bool is_folder(int dir, const char *name) {
+static bool is_folder(const char *path) {
     struct stat info;
-    return fstatat(dir, name, &info, AT_SYMLINK_NOFOLLOW) == 0 && S_ISDIR(info.st_mode);
+    return fstatat(root, path, &info, AT_SYMLINK_NOFOLLOW) == 0 && S_ISDIR(info.st_mode);
 }
 
 /* `folder` is "" or ends in '/'. Returns how many entries it has. */
 static size_t collect(struct names *names, const char *folder) {
-    int fd = openat(root, folder[0] == 0 ? "." : folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    DIR *dir = fd < 0 ? NULL : fdopendir(fd);
+    struct sim_listing listing =
+        sim_list_folder_at(root, folder[0] == 0 ? "." : folder, SIM_BY_BYTES);
     size_t entries = 0;
-    for (struct dirent *e = dir == NULL ? NULL : readdir(dir); e != NULL; e = readdir(dir)) {
-        if (strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0 ||
-            (folder[0] == 0 && strcmp(e->d_name, "lost+found") == 0)) {
+    for (size_t i = 0; i < listing.count; i++) {
+        if (folder[0] == 0 && strcmp(listing.names[i], "lost+found") == 0) {
             continue;
         }
         entries++;
-        if (!is_folder(fd, e->d_name)) {
-            add_name(names, folder, e->d_name, "");
-            continue;
+        char *path = cli_text("%s%s", folder, listing.names[i]), *inner = cli_text("%s/", path);
+        if (!is_folder(path)) {
+            add_name(names, path);
+        } else if (collect(names, inner) == 0) {
+            add_name(names, inner);
         }
-        char inner[PATH_BYTES];
-        snprintf(inner, sizeof inner, "%s%s/", folder, e->d_name);
-        if (collect(names, inner) == 0) {
-            add_name(names, inner, "", "");
-        }
+        free(inner);
+        free(path);
     }
-    if (dir != NULL) {
-        closedir(dir);
-    }
+    free(listing.names);
     return entries;
 }
 

@@ -1,9 +1,9 @@
 /* Turns an exporter's request into one of http.h, and its answer back (real_sink.h). */
 #include "sim/real_sink/real_sink.h"
 
-#include "exporters/loader/references.h"
 #include "sim/base/grow.h"
 #include "sim/base/memory.h"
+#include "sim/base/references.h"
 #include "sim/base/text.h"
 #include "sim/os/http_redirect.h"
 #include "sim/secrets/encodings.h"

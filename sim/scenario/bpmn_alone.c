@@ -1,10 +1,11 @@
 /* The scenario around a BPMN file that is given in the place of one. The processes that it calls
  * are looked for in the .bpmn files beside it, in the order of their names. */
+#include "sim/os/files.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/scenario_load.h"
 
 #include <ctype.h>
-#include <dirent.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -71,28 +72,22 @@ static void put_process(const char *file, const char *id, FILE *out) {
     fputs(" }\n", out);
 }
 
-static int by_bytes(const struct dirent **a, const struct dirent **b) {
-    return strcmp((*a)->d_name, (*b)->d_name);
-}
-
 static void put_called(struct search *s, const char *folder, const char *id, FILE *out) {
-    struct dirent **files = NULL;
-    int count = scandir(folder, &files, NULL, by_bytes);
+    struct sim_listing files = sim_list_folder(folder, SIM_BY_BYTES);
     bool found = false;
-    for (int i = 0; i < count; i++) {
+    for (size_t i = 0; i < files.count; i++) {
         char path[2 * PATH_MAX];
         size_t len = 0;
-        snprintf(path, sizeof path, "%s/%s", folder, files[i]->d_name);
+        snprintf(path, sizeof path, "%s/%s", folder, files.names[i]);
         char *bytes = found || !is_named_bpmn(path) ? NULL : sim_bpmn_read_file(path, &len);
         if (bytes != NULL && sim_bpmn_compile(bytes, len, id, &s->bpmn)) {
-            put_process(files[i]->d_name, id, out);
+            put_process(files.names[i], id, out);
             want_called(s);
             found = true;
         }
         free(bytes);
-        free(files[i]);
     }
-    free((void *)files);
+    free(files.names);
 }
 
 static void put_name(const char *file, FILE *out) {

@@ -1,6 +1,7 @@
 /* A process that comes as a BPMN 2.0 file: read and compiled, as a plain one if it keeps to the
  * limits of steps. Errors stand where the scenario names the file and say file and line within. */
 #include "sim/base/memory.h"
+#include "sim/os/files.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/os/input_files.h"
 
@@ -33,14 +34,8 @@ char *sim_bpmn_read_file(const char *path, size_t *ret_len) {
     if (in == NULL) {
         return NULL;
     }
-    char *bytes = sim_must_zeros(SIM_BPMN_SIZE_MAX + 2);
-    *ret_len = fread(bytes, 1, SIM_BPMN_SIZE_MAX + 1, in);
-    bool failed = ferror(in) != 0; /* a folder, for one */
+    char *bytes = sim_read_stream(in, SIM_BPMN_SIZE_MAX + 1, ret_len);
     fclose(in);
-    if (failed) {
-        free(bytes);
-        return NULL;
-    }
     return bytes;
 }
 

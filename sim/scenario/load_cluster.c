@@ -1,5 +1,6 @@
 /* The parts of a scenario that describe what runs: cluster, exporters (load_workload.c: workload). */
 #include "sim/base/memory.h"
+#include "sim/base/references.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_services.h"
@@ -450,29 +451,14 @@ static void read_path(struct sim_loader *loader, const struct sim_yaml_node *nod
         absolute != NULL ? absolute : sim_must_copy(joined);
 }
 
-/* The folder of the run is called as in `args`; the shell gets it as a variable. */
-static char *shell_command(const char *text) {
-    static const char name[] = "${run.folder}", variable[] = "$WAGGLE_RUN_FOLDER";
-    char *command = sim_must_copy("");
-    size_t used = 0;
-    while (*text != '\0') {
-        bool folder = strncmp(text, name, sizeof name - 1) == 0;
-        command = sim_must_realloc(command, used + sizeof variable + 1);
-        memcpy(command + used, folder ? variable : text, folder ? sizeof variable - 1 : 1);
-        used += folder ? sizeof variable - 1 : 1;
-        text += folder ? sizeof name - 1 : 1;
-        command[used] = '\0';
-    }
-    return command;
-}
-
 static void read_contents(struct sim_loader *loader, const struct sim_yaml_node *node,
                           const struct sim_field *field, void *target) {
     struct sim_exporter_options *exporter = target;
     const char *text = sim_scalar_text(loader, node);
     (void)field;
     if (text != NULL) {
-        exporter->contents = shell_command(text);
+        /* The shell gets the folder of the run as a variable. */
+        exporter->contents = wg_references_replace(text, "${run.folder}", "$WAGGLE_RUN_FOLDER");
         exporter->place = sim_path_folder_of(loader->scenario->path);
         exporter->isolated = 1;
     }

@@ -2,8 +2,8 @@
  * that a copy of the scenario still finds it after the original has been edited elsewhere. */
 #include "sim/scenario/load_secrets.h"
 
-#include "exporters/loader/references.h"
 #include "sim/base/memory.h"
+#include "sim/base/references.h"
 #include "sim/scenario/scenario_errors.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"

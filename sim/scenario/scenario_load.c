@@ -1,6 +1,7 @@
 /* A scenario file from text to struct sim_scenario: the top level, reading and freeing. */
 #include "sim/scenario/scenario_load.h"
 #include "sim/base/memory.h"
+#include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/load_program.h"
@@ -214,32 +215,11 @@ int sim_scenario_parse(const char *path, const char *text, size_t len, struct si
     return parse_source(path, ret, diagnostics);
 }
 
-/* Up to one byte more than allowed, so that the limit is noticed and no more is read. */
-static char *read_all(FILE *file, size_t *ret_len) {
-    size_t room = (size_t)SIM_YAML_MAX_BYTES + 1;
-    char *text = sim_must_alloc(room + 1);
-    errno = 0;
-    *ret_len = fread(text, 1, room, file);
-    if (ferror(file)) {
-        int error = errno;
-        free(text);
-        errno = error;
-        return NULL;
-    }
-    text[*ret_len] = '\0';
-    return text;
-}
-
 int sim_scenario_read(const char *path, struct sim_diagnostics *diagnostics) {
     diagnostics->file = sim_must_copy(path);
     sim_input_add(path);
-    FILE *file = fopen(path, "rb");
-    if (file != NULL) {
-        diagnostics->source = read_all(file, &diagnostics->source_len);
-        int error = errno;
-        fclose(file);
-        errno = error;
-    }
+    /* One byte more than allowed, so that the parser notices the limit. */
+    diagnostics->source = sim_read_file(path, SIM_YAML_MAX_BYTES + 1, &diagnostics->source_len);
     if (diagnostics->source == NULL) {
         sim_diagnostics_add(diagnostics, SIM_WG_UNREADABLE, 1, 1, "",
                             "the file cannot be read: %s", strerror(errno));

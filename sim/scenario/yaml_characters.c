@@ -2,7 +2,10 @@
  * since in a question they are welcome. */
 #include "sim/scenario/yaml_characters.h"
 
-#include <iconv.h>
+#include "sim/base/memory.h"
+#include "sim/base/utf16.h"
+#include "sim/os/files.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -38,31 +41,25 @@ static bool begins(const char *text, const char *start) {
     return strncmp(text, start, strlen(start)) == 0;
 }
 
-/* What cannot be converted stays, and is refused as no UTF-8. */
-static void convert_utf16(struct sim_diagnostics *diagnostics) {
-    iconv_t converter = iconv_open("UTF-8", "UTF-16");
-    if ((intptr_t)converter == -1) {
+/* Text that cannot be converted stays as it is, and is rejected later because it is not UTF-8. */
+void sim_yaml_make_utf8(struct sim_diagnostics *diagnostics) {
+    if (sim_detect_encoding(diagnostics->source, diagnostics->source_len).mark_len == 0) {
         return;
     }
-    size_t left = diagnostics->source_len, room = 2 * left;
-    char *in = diagnostics->source, *text = calloc(room + 1, 1), *out = text;
-    if (text != NULL && iconv(converter, &in, &left, &out, &room) == 0) {
-        free(diagnostics->source);
-        diagnostics->source = text;
-        diagnostics->source_len = (size_t)(out - text);
-    } else {
+    bool damaged = false;
+    size_t len;
+    FILE *bytes = sim_must(fmemopen(diagnostics->source, diagnostics->source_len, "r"));
+    FILE *in = sim_utf8_stream(bytes, NULL, 0, &damaged);
+    char *text = sim_read_stream(in, 2 * diagnostics->source_len, &len);
+    fclose(in);
+    fclose(bytes);
+    if (text == NULL || damaged) {
         free(text);
+        return;
     }
-    iconv_close(converter);
-}
-
-void sim_yaml_make_utf8(struct sim_diagnostics *diagnostics) {
-    if (begins(diagnostics->source, "\xff\xfe") || begins(diagnostics->source, "\xfe\xff")) {
-        convert_utf16(diagnostics);
-    } else if (begins(diagnostics->source, "\xef\xbb\xbf")) {
-        diagnostics->source_len -= 3;
-        memmove(diagnostics->source, diagnostics->source + 3, diagnostics->source_len + 1);
-    }
+    free(diagnostics->source);
+    diagnostics->source = text;
+    diagnostics->source_len = len;
 }
 
 static const struct lookalike *lookalike_at(const char *text) {

@@ -1,8 +1,8 @@
 /* See environment.h. */
 #include "sim/secrets/environment.h"
 
-#include "exporters/loader/references.h"
 #include "sim/base/memory.h"
+#include "sim/base/references.h"
 #include "sim/secrets/detect.h"
 #include "sim/secrets/encodings.h"
 

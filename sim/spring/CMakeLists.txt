@@ -1,1 +1,1 @@
-wg_folder_library(sim_spring DEPS sim_base PkgConfig::JANSSON PkgConfig::YAML)
+wg_folder_library(sim_spring DEPS sim_os PkgConfig::JANSSON PkgConfig::YAML)

@@ -2,6 +2,7 @@
  * documents that apply without a profile decide which profiles are active, then all are read. */
 #define _GNU_SOURCE /* realpath, strdup */
 #include "sim/base/memory.h"
+#include "sim/os/files.h"
 #include "sim/spring/spring_source.h"
 #include "sim/spring/spring_yaml.h"
 
@@ -40,21 +41,17 @@ static void real_path(const char *path, char out[static PATH_MAX]) {
 /* --- one file --------------------------------------------------------------------------------- */
 
 static json_t *parse_file(struct loader *loader, const char *path) {
-    char *text = sim_must(malloc(SIM_SPRING_MAX_BYTES + 1));
     char problem[SIM_SPRING_MESSAGE_BYTES];
-    FILE *file = fopen(path, "rb");
-    size_t len = file == NULL ? 0 : fread(text, 1, SIM_SPRING_MAX_BYTES + 1, file);
+    size_t len;
+    char *text = sim_read_file(path, SIM_SPRING_MAX_BYTES + 1, &len);
     json_t *documents = NULL;
-    if (file == NULL || ferror(file) != 0) {
+    if (text == NULL) {
         snprintf(loader->why, loader->size, "%.200s: %s", path, strerror(errno));
     } else if (len > SIM_SPRING_MAX_BYTES) {
         snprintf(loader->why, loader->size, "%.200s: the file is larger than %u MiB", path,
                  SIM_SPRING_MAX_BYTES >> 20);
     } else if ((documents = sim_spring_documents(text, len, problem, sizeof problem)) == NULL) {
         snprintf(loader->why, loader->size, "%.200s:%s", path, problem + strlen("line "));
-    }
-    if (file != NULL) {
-        fclose(file);
     }
     free(text);
     return documents;

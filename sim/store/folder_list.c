@@ -1,10 +1,10 @@
 /* See folder.h. Folders count as their name with a '/' behind it, so that names come in the byte
  * order of whole paths: "a-b/x" stands before "a/x". */
+#include "sim/os/files.h"
 #include "sim/store/folder.h"
 
 #include "sim/store/store.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -64,25 +64,18 @@ static int by_bytes(const void *a, const void *b) {
 /* Files and folders in `dir`, sorted. A link is listed like a file, which cannot be read: leaving
  * it out would hide the backups behind it. Closes `dir`. */
 static bool read_folder(int dir, struct entries *entries) {
-    DIR *stream = fdopendir(dir);
-    bool good = stream != NULL;
-    if (!good) {
-        close(dir);
-        return false;
-    }
-    errno = 0;
-    for (struct dirent *each = readdir(stream); each != NULL && good; each = readdir(stream)) {
-        const char *name = each->d_name;
+    struct sim_listing found = sim_list_folder_at(dir, ".", SIM_BY_BYTES);
+    bool good = found.names != NULL;
+    for (size_t i = 0; i < found.count && good; i++) {
+        const char *name = found.names[i];
         struct stat info;
-        if (strcmp(name, ".") != 0 && strcmp(name, "..") != 0 && !folder_is_unfinished(name) &&
-            fstatat(dir, name, &info, AT_SYMLINK_NOFOLLOW) == 0 &&
+        if (!folder_is_unfinished(name) && fstatat(dir, name, &info, AT_SYMLINK_NOFOLLOW) == 0 &&
             (S_ISREG(info.st_mode) || S_ISDIR(info.st_mode) || S_ISLNK(info.st_mode))) {
             good = add(entries, name, S_ISDIR(info.st_mode) ? "/" : "");
         }
-        errno = 0;
     }
-    good = good && errno == 0;
-    closedir(stream);
+    free(found.names);
+    close(dir);
     if (entries->count > 0) {
         qsort(entries->names, entries->count, sizeof *entries->names, by_bytes);
     }
@@ -162,19 +155,17 @@ void folder_page_free(struct folder_page *page) {
 
 void folder_drop_unfinished(int dir, const char *name) {
     int inner = openat(dir, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    DIR *stream = inner < 0 ? NULL : fdopendir(inner);
-    bool others = stream == NULL;
-    for (int round = 0; round < 2 && !others; round++) {
-        rewinddir(stream);
-        for (struct dirent *each = readdir(stream); each != NULL; each = readdir(stream)) {
-            if (folder_is_unfinished(each->d_name) && round == 1) {
-                (void)unlinkat(inner, each->d_name, 0);
-            }
-            bool self = strcmp(each->d_name, ".") == 0 || strcmp(each->d_name, "..") == 0;
-            others = others || (!self && !folder_is_unfinished(each->d_name));
-        }
+    if (inner < 0) {
+        return;
     }
-    if (stream != NULL) {
-        closedir(stream);
+    struct sim_listing found = sim_list_folder_at(inner, ".", SIM_BY_BYTES);
+    bool only_unfinished = true;
+    for (size_t i = 0; i < found.count; i++) {
+        only_unfinished = only_unfinished && folder_is_unfinished(found.names[i]);
     }
+    for (size_t i = 0; i < found.count && only_unfinished; i++) {
+        (void)unlinkat(inner, found.names[i], 0);
+    }
+    free(found.names);
+    close(inner);
 }

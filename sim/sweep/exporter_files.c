@@ -7,7 +7,6 @@
 #include "sim/os/input_files.h"
 
 #include <ctype.h>
-#include <dirent.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
@@ -59,27 +58,20 @@ static char *script_text(const char *path) {
         free(text);
         return NULL;
     }
-    text[len] = '\0';
     return text;
 }
 
-static int is_candidate(const struct dirent *entry) {
-    const char *name = entry->d_name;
+static bool is_candidate(const char *name) {
     return name[0] != '.' && strcmp(name, "node_modules") != 0 && strcmp(name, "waggle-out") != 0;
-}
-
-static int compare_names(const struct dirent **a, const struct dirent **b) {
-    return strcmp((*a)->d_name, (*b)->d_name);
 }
 
 /* Appends the modules in `folder` that `text` mentions, or all of them if it is NULL. */
 static void list_modules(const char *folder, const char *extension, const char *text, int depth,
                          json_t *found) {
-    struct dirent **entries = NULL;
-    int count = scandir(folder, &entries, is_candidate, compare_names);
-    for (int i = 0; i < count; free(entries[i++])) {
-        const char *name = entries[i]->d_name;
-        if (json_array_size(found) >= MODULES_MAX ||
+    struct sim_listing listing = sim_list_folder(folder, SIM_BY_BYTES);
+    for (size_t i = 0; i < listing.count; i++) {
+        const char *name = listing.names[i];
+        if (!is_candidate(name) || json_array_size(found) >= MODULES_MAX ||
             (text != NULL && !has_word(text, name, strcspn(name, ".")))) {
             continue;
         }
@@ -92,7 +84,7 @@ static void list_modules(const char *folder, const char *extension, const char *
         }
         free(path);
     }
-    free(entries);
+    free(listing.names);
 }
 
 static void add_with_modules(struct search *search, const char *first) {

@@ -3,9 +3,10 @@
 #include "sim/sweep/preload.h"
 
 #include "exporters/loader/private_copy.h"
-#include "reports/text.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
+#include "sim/os/child_process.h"
+#include "sim/os/files.h"
 #include "sim/run/sanitizer.h"
 
 #include <errno.h>
@@ -50,14 +51,11 @@ void cli_prepend_variable(const char *name, const char *value) {
 /* Asks the dynamic linker for a library with `part` in its name among those that it would load
  * for `object`, with `preloaded` before them; that one goes into LD_PRELOAD. */
 static bool preload_library(const char *object, const char *preloaded, const char *part) {
-    char *word = wg_shell_word(object), *command, line[PATH_MAX + 256];
-    if (asprintf(&command, "LSAN_OPTIONS=detect_leaks=0 LD_PRELOAD=%s ldd %s 2>/dev/null",
-                 preloaded, word) < 0) {
-        abort();
-    }
-    FILE *list = popen(command, "r"); /* NOLINT(cert-env33-c): the path is quoted */
+    char *preload = cli_text("LD_PRELOAD=%s", preloaded);
+    const char *argv[] = {"env", "LSAN_OPTIONS=detect_leaks=0", preload, "ldd", object, NULL};
+    char *list = sim_child_output("env", argv), *rest = list;
     bool found = false;
-    while (list != NULL && !found && fgets(line, sizeof line, list) != NULL) {
+    for (char *line; !found && (line = strsep(&rest, "\n")) != NULL;) {
         char *path = strchr(line, '/'), *end = strstr(line, " (0x");
         found = path != NULL && end != NULL && strstr(strrchr(line, '/'), part) != NULL;
         if (found) {
@@ -65,11 +63,8 @@ static bool preload_library(const char *object, const char *preloaded, const cha
             cli_prepend_variable("LD_PRELOAD", path);
         }
     }
-    if (list != NULL) {
-        pclose(list);
-    }
-    free(command);
-    free(word);
+    free(list);
+    free(preload);
     return found;
 }
 

@@ -13,7 +13,6 @@
 #include "sim/sweep/run_files.h"
 #include "sim/sweep/shards.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <jansson.h>
 #include <libgen.h>
@@ -60,10 +59,10 @@ static bool has_run(const char *run_dir, const char *neighbour, const char *scen
 void cli_page_note_earlier(const struct wg_report *report) {
     const char *own = strrchr(report->run_dir, '/') + 1;
     char *path = cli_text("%s/..", report->run_dir);
-    struct dirent **entries = NULL;
+    struct sim_listing listing = sim_list_folder(path, SIM_BY_VERSION);
     json_t *names = json_array(), *found = json_object();
-    for (int n = scandir(path, &entries, NULL, versionsort); n > 0; free(entries[--n])) {
-        const char *name = entries[n - 1]->d_name;
+    for (size_t n = listing.count; n > 0; n--) {
+        const char *name = listing.names[n - 1];
         size_t known = json_object_size(found);
         for (uint32_t i = 0;
              i < report->run_count && name[0] == own[0] && strverscmp(name, own) < 0;
@@ -78,7 +77,7 @@ void cli_page_note_earlier(const struct wg_report *report) {
             json_array_insert_new(names, 0, json_string(name));
         }
     }
-    free(entries);
+    free(listing.names);
     free(path);
     path = cli_text("%s/" EARLIER_FILE, report->run_dir);
     if (json_array_size(names) > 0 && json_dump_file(names, path, 0) != 0) {

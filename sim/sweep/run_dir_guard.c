@@ -6,7 +6,6 @@
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/sweep_ledger.h"
 
-#include <dirent.h>
 #include <fnmatch.h>
 #include <ftw.h>
 #include <stdlib.h>
@@ -23,15 +22,9 @@ static const char *const data_names[] = {
 #define DATA_NAMES (sizeof data_names / sizeof data_names[0])
 
 static bool has_entries(const char *folder) {
-    DIR *dir = opendir(folder);
-    int count = 0;
-    while (dir != NULL && count < 3 && readdir(dir) != NULL) {
-        count++;
-    }
-    if (dir != NULL) {
-        closedir(dir);
-    }
-    return count > 2; /* more than "." and ".." */
+    struct sim_listing listing = sim_list_folder(folder, SIM_BY_BYTES);
+    free(listing.names);
+    return listing.count > 0;
 }
 
 /* An empty file is nothing to lose; the shell creates one for `> DIR/results.json`. */

@@ -2,11 +2,11 @@
 #include "sim/sweep/selection.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
+#include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/exporter_files.h"
 #include "sim/sweep/run_dir.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -51,19 +51,19 @@ static bool walk(const char *folder, uint32_t depth, struct paths *paths) {
     if (depth > 0 && cli_is_run_dir(folder)) {
         return true;
     }
-    DIR *dir = opendir(folder);
-    if (dir == NULL) {
+    struct sim_listing listing = sim_list_folder(folder, SIM_BY_BYTES);
+    if (listing.names == NULL) {
         cli_usage_error("%s: %s", folder, strerror(errno));
         return false;
     }
     bool good = true;
     size_t length = strlen(folder);
     const char *joint = length > 0 && folder[length - 1] == '/' ? "" : "/";
-    for (struct dirent *entry = readdir(dir); good && entry != NULL; entry = readdir(dir)) {
+    for (size_t i = 0; good && i < listing.count; i++) {
         char path[4096];
         struct stat info;
-        int n = snprintf(path, sizeof path, "%s%s%s", folder, joint, entry->d_name);
-        if (entry->d_name[0] == '.' || n < 0 || (size_t)n >= sizeof path ||
+        int n = snprintf(path, sizeof path, "%s%s%s", folder, joint, listing.names[i]);
+        if (listing.names[i][0] == '.' || n < 0 || (size_t)n >= sizeof path ||
             stat(path, &info) != 0) {
             continue;
         }
@@ -73,7 +73,7 @@ static bool walk(const char *folder, uint32_t depth, struct paths *paths) {
             add_path(paths, path);
         }
     }
-    closedir(dir);
+    free(listing.names);
     return good;
 }
 

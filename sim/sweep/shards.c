@@ -5,7 +5,6 @@
 #include "sim/os/files.h"
 #include "sim/sweep/run_dir.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -54,24 +53,22 @@ static bool add_shard(struct cli_shards *shards, const char *path) {
 }
 
 static bool add_folder(struct cli_shards *shards, const char *folder) {
-    struct dirent **entries;
-    int count = scandir(folder, &entries, NULL, versionsort);
-    if (count < 0) {
+    struct sim_listing listing = sim_list_folder(folder, SIM_BY_VERSION);
+    if (listing.names == NULL) {
         cli_usage_error("%s: %s; merge takes the run directories (--out) of shards", folder,
                         strerror(errno));
         return false;
     }
     bool good = true, any = false;
-    for (int i = 0; i < count; i++) {
-        char *path = cli_text("%s/%s", folder, entries[i]->d_name);
-        if (entries[i]->d_name[0] != '.' && cli_is_run_dir(path)) {
+    for (size_t i = 0; i < listing.count; i++) {
+        char *path = cli_text("%s/%s", folder, listing.names[i]);
+        if (listing.names[i][0] != '.' && cli_is_run_dir(path)) {
             good = add_shard(shards, path) && good;
             any = true;
         }
         free(path);
-        free(entries[i]);
     }
-    free(entries);
+    free(listing.names);
     if (!any) {
         cli_usage_error("%s is no run directory and holds none", folder);
     }

@@ -52,11 +52,23 @@ class Faked(Case):
             (text[:-40], "lines:3: "),
             (f"{lines[0]}\n{{}}\n", "lines:2: not a run"),
             (text + text, "occurs twice"),
-            (text.encode("utf-16"), "UTF-16"),
+            (text.encode("utf-16")[:-81], "lines:3: "),
             ("", "no run"),
         ]:
             self.write("lines", form)
             self.waggle("diff o lines", 2, says)
+
+    def test_diff_and_report_read_utf16(self):
+        self.scenario("good")
+        lines = self.waggle("run scenarios --seeds 3 --out o --format ndjson")
+        for text in (lines, self.read("o/results.json")):
+            self.write("utf8", text)
+            expected = self.waggle("report utf8 --out -")
+            for mark, encoding in ("\ufeff", "le"), ("\ufeff", "be"), ("", "le"), ("", "be"):
+                windows = mark + text.replace("\n", "\r\n")
+                self.write("utf16", windows.encode(f"utf-16-{encoding}"))
+                self.assertRegex(self.waggle("diff o <(cat utf16)"), "^3 same, 0 changed")
+                self.assertEqual(self.waggle("report utf16 --out -"), expected)
 
 
 class Real(Case):

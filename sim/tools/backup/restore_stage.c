@@ -2,11 +2,11 @@
 #include "sim/tools/backup/restore_stage.h"
 
 #include "sim/base/exit_codes.h"
+#include "sim/os/files.h"
 #include "sim/store/selection.h"
 
 #include "waggle/seams/restore_marker.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
@@ -73,13 +73,15 @@ struct content {
     const char *root; /* the folder of the partitions, or NULL */
 };
 
-static void note_entry(int dir, const char *name, struct content *content) {
+static void note_entry(const char *dir, const char *name, struct content *content) {
     struct stat info;
-    if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0 || strcmp(name, "lost+found") == 0) {
+    if (strcmp(name, "lost+found") == 0) {
         return;
     }
     /* A restore empties its own folders, and must not follow a link to do so. */
-    bool is_folder = fstatat(dir, name, &info, AT_SYMLINK_NOFOLLOW) == 0 && S_ISDIR(info.st_mode);
+    char *path = cli_text("%s/%s", dir, name);
+    bool is_folder = lstat(path, &info) == 0 && S_ISDIR(info.st_mode);
+    free(path);
     const char *root = strcmp(name, STORE_ROOT_UP_TO_8_9) == 0   ? STORE_ROOT_UP_TO_8_9
                        : strcmp(name, STORE_ROOT_FROM_8_10) == 0 ? STORE_ROOT_FROM_8_10
                                                                  : NULL;
@@ -93,15 +95,15 @@ static void note_entry(int dir, const char *name, struct content *content) {
 }
 
 static bool check_empty(const char *dir, struct content *ret_content) {
-    DIR *entries = opendir(dir);
+    struct sim_listing listing = sim_list_folder(dir, SIM_BY_BYTES);
     *ret_content = (struct content){false, false, NULL};
-    if (entries == NULL) {
+    if (listing.names == NULL) {
         return complain(dir);
     }
-    for (struct dirent *e = readdir(entries); e != NULL; e = readdir(entries)) {
-        note_entry(dirfd(entries), e->d_name, ret_content);
+    for (size_t i = 0; i < listing.count; i++) {
+        note_entry(dir, listing.names[i], ret_content);
     }
-    closedir(entries);
+    free(listing.names);
     if (ret_content->other || (ret_content->root != NULL && !ret_content->stage)) {
         fprintf(stderr, "waggle: %s: the data directory is not empty\n", dir);
         return false;

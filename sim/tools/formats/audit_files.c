@@ -2,13 +2,12 @@
 #include "sim/tools/formats/audit_files.h"
 
 #include "reports/audit/dump_reader.h"
+#include "sim/base/utf16.h"
 #include "sim/os/files.h"
 #include "sim/os/gunzip.h"
 #include "sim/os/input_files.h"
-#include "sim/os/utf16.h"
 #include "sim/tools/formats/journal_audit.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
 #include <jansson.h>
@@ -23,15 +22,11 @@ struct input {
     FILE *in;
     char head[8];
     size_t head_at, head_len;
-    struct cli_utf16 utf16;
 };
 
 static size_t read_input(void *ctx, char *out, size_t most) {
     struct input *input = ctx;
     size_t len = input->head_len - input->head_at;
-    if (input->utf16.on) {
-        return cli_utf16_read(&input->utf16, input->in, out, most);
-    }
     memcpy(out, input->head + input->head_at, len);
     input->head_at = input->head_len;
     return len + fread(out + len, 1, most - len, input->in);
@@ -60,13 +55,9 @@ static void read_stream(struct wg_audit *audit, const char *path, FILE *in) {
         audit->files[audit->file_count - 1].is_segment = true;
         cli_audit_segment(audit, path, source);
     } else {
-        input.head_at = cli_utf16_detect(&input.utf16, input.head, input.head_len);
-        if (input.utf16.on) {
-            cli_utf16_push_back(&input.utf16, input.head + input.head_at,
-                                input.head_len - input.head_at);
-        }
+        input = (struct input){.in = sim_utf8_stream(in, input.head, input.head_len, NULL)};
         wg_audit_read_dump(audit, source);
-        free(input.utf16.kept);
+        fclose(input.in);
     }
 }
 
@@ -113,21 +104,22 @@ static void find_files(struct wg_audit *audit, const char *path, bool wanted, js
         return;
     }
     json_object_set_new(found, id.text, is_folder ? json_null() : json_string_nocheck(path));
-    struct dirent **entries = NULL;
-    int count = is_folder ? scandir(path, &entries, NULL, versionsort) : 0;
-    if (count < 0) {
+    if (!is_folder) {
+        return;
+    }
+    struct sim_listing listing = sim_list_folder(path, SIM_BY_VERSION);
+    if (listing.names == NULL) {
         fail(audit, path);
     }
-    for (int i = 0; i < count; i++) {
-        const char *name = entries[i]->d_name;
+    for (size_t i = 0; i < listing.count; i++) {
+        const char *name = listing.names[i];
         char *inside = cli_text("%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/", name);
         if (name[0] != '.' && strcmp(name, "lost+found") != 0) {
             find_files(audit, inside, fnmatch(WANTED, name, FNM_EXTMATCH) == 0, found);
         }
         free(inside);
-        free(entries[i]);
     }
-    free(entries);
+    free(listing.names);
 }
 
 static bool is_within(const char *path, const char *given) {

@@ -4,7 +4,8 @@
 #include "sim/tools/formats/bytes_io.h"
 
 #include "sim/base/exit_codes.h"
-#include "sim/os/utf16.h"
+#include "sim/base/utf16.h"
+#include "sim/os/files.h"
 #include "sim/tools/formats/hex_dump.h"
 #include "waggle/codec/base64.h"
 
@@ -23,39 +24,16 @@ enum cli_form cli_form_of(const char *name) {
     return (enum cli_form)form;
 }
 
-static bool read_all(FILE *in, struct cli_bytes *bytes) {
-    size_t capacity = 0;
-    for (;;) {
-        if (bytes->len == capacity) {
-            capacity = capacity == 0 ? 65536 : 2 * capacity;
-            uint8_t *grown = capacity > INPUT_MAX ? NULL : realloc(bytes->ptr, capacity);
-            if (grown == NULL) {
-                errno = EFBIG;
-                return false;
-            }
-            bytes->ptr = grown;
-        }
-        size_t got = fread(bytes->ptr + bytes->len, 1, capacity - bytes->len, in);
-        bytes->len += got;
-        if (got == 0) {
-            return !ferror(in);
-        }
-    }
-}
-
 bool cli_read_input(const char *path, struct cli_bytes *ret_bytes) {
-    bool standard = strcmp(path, "-") == 0;
-    struct cli_bytes bytes = {NULL, 0};
-    FILE *in = standard ? stdin : fopen(path, "rb");
-    bool good = in != NULL && read_all(in, &bytes);
-    if (!good) {
-        cli_usage_error("%s: %s", path, strerror(errno));
-        free(bytes.ptr);
+    size_t len;
+    char *bytes = strcmp(path, "-") == 0 ? sim_read_stream(stdin, INPUT_MAX, &len)
+                                         : sim_read_file(path, INPUT_MAX, &len);
+    bool good = bytes != NULL && len < INPUT_MAX;
+    if (good) {
+        *ret_bytes = (struct cli_bytes){(uint8_t *)bytes, len};
     } else {
-        *ret_bytes = bytes;
-    }
-    if (in != NULL && !standard) {
-        fclose(in);
+        cli_usage_error("%s: %s", path, strerror(bytes == NULL ? errno : EFBIG));
+        free(bytes);
     }
     return good;
 }
@@ -136,13 +114,13 @@ const char *cli_packing_of(const void *bytes, size_t len) {
 /* Text as Windows saves it: with a byte-order mark, or ASCII in UTF-16. All of it is looked at,
  * since the length of a log entry may begin like either. */
 static void make_plain_text(struct cli_bytes *bytes) {
-    struct cli_utf16 utf16 = {0};
-    size_t mark = cli_utf16_detect(&utf16, (const char *)bytes->ptr, bytes->len);
-    size_t width = utf16.on ? 2 : 1, low = utf16.on && utf16.big;
+    struct sim_text_encoding encoding = sim_detect_encoding(bytes->ptr, bytes->len);
+    size_t mark = encoding.mark_len, width = encoding.is_utf16 ? 2 : 1;
+    size_t low = encoding.is_big_endian;
     size_t count = (bytes->len - mark) / width;
     for (size_t i = 0; i < count; i++) {
         const uint8_t *unit = bytes->ptr + mark + i * width;
-        if ((unit[low] < ' ' && !is_space(unit[low])) || (utf16.on && unit[1 - low] != 0)) {
+        if ((unit[low] < ' ' && !is_space(unit[low])) || (width == 2 && unit[1 - low] != 0)) {
             return;
         }
     }

@@ -5,9 +5,9 @@
 
 #include "sim/base/exit_codes.h"
 #include "sim/base/units.h"
+#include "sim/os/files.h"
 #include "waggle/base/bytes.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -105,23 +105,24 @@ static void read_meta(struct cli_journal_files *files, const char *name) {
 
 bool cli_journal_list(const char *dir, struct cli_journal_files *ret_files) {
     struct cli_journal_files files = {.dir = dir, .loaded = UINT32_MAX};
-    DIR *open_dir = opendir(dir);
-    if (open_dir == NULL) {
+    struct sim_listing listing = sim_list_folder(dir, SIM_BY_BYTES);
+    if (listing.names == NULL) {
         cli_usage_error("%s: %s", dir, strerror(errno));
         return false;
     }
     bool good = true;
-    for (struct dirent *each = readdir(open_dir); each != NULL && good; each = readdir(open_dir)) {
+    for (size_t i = 0; i < listing.count && good; i++) {
+        const char *name = listing.names[i];
         size_t prefix = 0;
-        size_t len = strlen(each->d_name);
-        uint64_t number = segment_number(each->d_name, &prefix);
+        size_t len = strlen(name);
+        uint64_t number = segment_number(name, &prefix);
         if (number > 0) {
-            good = push(&files, number, each->d_name);
-        } else if (len > 5 && strcmp(each->d_name + len - 5, ".meta") == 0) {
-            read_meta(&files, each->d_name);
+            good = push(&files, number, name);
+        } else if (len > 5 && strcmp(name + len - 5, ".meta") == 0) {
+            read_meta(&files, name);
         }
     }
-    closedir(open_dir);
+    free(listing.names);
     if (files.count > 0) {
         qsort(files.files, files.count, sizeof *files.files, by_number);
     }

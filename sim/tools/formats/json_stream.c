@@ -2,7 +2,7 @@
 #include "sim/tools/formats/json_stream.h"
 
 #include "sim/base/exit_codes.h"
-#include "sim/os/utf16.h"
+#include "sim/base/utf16.h"
 #include "sim/tools/formats/bytes_io.h"
 #include "sim/tools/formats/json_value.h"
 
@@ -13,28 +13,14 @@
 struct cli_json_stream {
     const char *path;
     const char *const *lists;
-    FILE *in;
-    struct cli_utf16 utf16;
+    FILE *file, *in; /* `in` reads `file` as UTF-8 */
     struct wg_cursor cursor;
     struct text scratch;
     uint64_t value_line;
-    bool begun, in_list, in_object; /* the list that surrounds the values, the object around it */
+    bool in_list, in_object; /* the list that surrounds the values, the object around it */
 };
 
-/* The cursor's source. The first bytes tell the encoding. */
-static size_t read_text(void *ctx, char *out, size_t most) {
-    struct cli_json_stream *s = ctx;
-    if (!s->begun) {
-        s->begun = true;
-        size_t len = fread(out, 1, most, s->in), mark = cli_utf16_detect(&s->utf16, out, len);
-        if (!s->utf16.on) {
-            memmove(out, out + mark, len - mark);
-            return len - mark;
-        }
-        cli_utf16_push_back(&s->utf16, out + mark, len - mark);
-    }
-    return s->utf16.on ? cli_utf16_read(&s->utf16, s->in, out, most) : fread(out, 1, most, s->in);
-}
+static size_t read_text(void *in, char *out, size_t most) { return fread(out, 1, most, in); }
 
 static enum cli_json_result complain(const struct cli_json_stream *s, const char *what) {
     cli_usage_error("%s:%llu: %s", s->path, (unsigned long long)s->cursor.line,
@@ -144,18 +130,19 @@ struct cli_json_stream *cli_json_open(const char *path, const char *const *lists
         return NULL;
     }
     struct cli_json_stream *s = sim_must_alloc(sizeof *s);
-    *s = (struct cli_json_stream){.path = path, .lists = lists, .in = in, .value_line = 1};
-    s->cursor = wg_cursor_of_source((struct wg_byte_source){read_text, s});
+    *s = (struct cli_json_stream){.path = path, .lists = lists, .file = in, .value_line = 1};
+    s->in = sim_utf8_stream(in, NULL, 0, NULL);
+    s->cursor = wg_cursor_of_source((struct wg_byte_source){read_text, s->in});
     s->cursor.long_strings = true;
     return s;
 }
 
 void cli_json_close(struct cli_json_stream *s) {
     if (s != NULL) {
-        if (s->in != stdin) {
-            fclose(s->in);
+        fclose(s->in);
+        if (s->file != stdin) {
+            fclose(s->file);
         }
-        free(s->utf16.kept);
         free(s->cursor.window);
         text_free(&s->scratch);
         free(s);

@@ -1,6 +1,6 @@
 /* References such as ${env.NAME} in the strings of a scenario. */
-#ifndef WG_EXPORTERS_REFERENCES_H
-#define WG_EXPORTERS_REFERENCES_H
+#ifndef SIM_BASE_REFERENCES_H
+#define SIM_BASE_REFERENCES_H
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -14,5 +14,7 @@ typedef bool wg_reference_writer(void *ctx, const char *name, FILE *out);
  * result. */
 char *wg_references_expand(const char *text, const char *opening, wg_reference_writer *write_value,
                            void *ctx);
+/* The same for a single reference, which is given whole, as in "${run.folder}". */
+char *wg_references_replace(const char *text, const char *reference, const char *value);
 
 #endif

@@ -1,13 +1,21 @@
-/* Any text as a dump: it is audited and reported, and the report is the same however the text is
- * cut into reads and however little memory there is for sorting. */
+/* Any text as a dump: the audit finds the same however the text is split into reads and however
+ * little memory there is for sorting. Rendering the reports costs far more than the audit, so they
+ * are only rendered and compared for some inputs. */
 #include "fuzz/fuzz.h"
 
 #include "reports/audit/audit_report.h"
 #include "reports/audit/dump_reader.h"
+#include "waggle/base/crc32c.h"
 
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
+
+#ifdef WG_FUZZING
+#define REPORT_EVERY 32u
+#else
+#define REPORT_EVERY 1u /* a replay renders all */
+#endif
 
 struct dump {
     const uint8_t *data;
@@ -24,13 +32,17 @@ static size_t read_piece(void *ctx, char *out, size_t most) {
     return len;
 }
 
-static char *reports_of(struct dump text, size_t sort_bytes) {
+static struct wg_audit *audit_of(struct dump text, size_t sort_bytes) {
     struct wg_audit *audit =
         wg_audit_new(&(struct wg_audit_options){P_tmpdir, sort_bytes, 0, text.size % 2 == 1});
     wg_audit_begin_file(audit, "dump");
     wg_audit_read_dump(audit, (struct wg_byte_source){read_piece, &text});
     wg_audit_end_file(audit);
     FUZZ_CHECK(wg_audit_conclude(audit) && audit->records <= audit->files->copies);
+    return audit;
+}
+
+static char *reports_of(const struct wg_audit *audit) {
     char *reports = NULL;
     size_t len;
     FILE *out = open_memstream(&reports, &len);
@@ -42,18 +54,37 @@ static char *reports_of(struct dump text, size_t sort_bytes) {
     wg_audit_text(audit, out);
     wg_audit_html(audit, "0", out);
     fclose(out);
-    wg_audit_free(audit);
     return reports;
+}
+
+static void compare_counts(const struct wg_audit *a, const struct wg_audit *b) {
+    FUZZ_CHECK(a->records == b->records && a->broken == b->broken && a->compared == b->compared);
+    FUZZ_CHECK(memcmp(a->copies, b->copies, sizeof a->copies) == 0);
+    for (size_t i = 0; i < WG_AUDIT_KINDS; i++) {
+        const struct wg_audit_finding *one = &a->findings[i], *other = &b->findings[i];
+        FUZZ_CHECK(one->count == other->count && one->stretches == other->stretches);
+        FUZZ_CHECK(memcmp(one->bins, other->bins, sizeof one->bins) == 0);
+    }
+}
+
+static void compare_reports(const struct wg_audit *a, const struct wg_audit *b) {
+    char *one = reports_of(a), *other = reports_of(b);
+    FUZZ_CHECK(strcmp(one, other) == 0);
+    free(one);
+    free(other);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     if (size == 0) {
         return 0;
     }
-    char *at_once = reports_of((struct dump){data, size, size}, size * 4 + 1024);
-    char *in_pieces = reports_of((struct dump){data, size, 1 + size % 13}, size / 8 + 512);
-    FUZZ_CHECK(strcmp(at_once, in_pieces) == 0);
-    free(at_once);
-    free(in_pieces);
+    struct wg_audit *at_once = audit_of((struct dump){data, size, size}, size * 4 + 1024);
+    struct wg_audit *in_pieces = audit_of((struct dump){data, size, 1 + size % 13}, size / 8 + 512);
+    compare_counts(at_once, in_pieces);
+    if (wg_crc32c(0, data, size) % REPORT_EVERY == 0) {
+        compare_reports(at_once, in_pieces);
+    }
+    wg_audit_free(at_once);
+    wg_audit_free(in_pieces);
     return 0;
 }

@@ -11,12 +11,16 @@
 enum { MOST_LIES = 8, TURNS = 6 };
 
 static text_view lines;
-static uint32_t lies, true_answers;
+static uint32_t lies, true_answers, turns_to_settle;
 static char *body; /* a copy of its own size, so that sanitizers see a read behind it */
+
+static bool has_more_lines(void) {
+    return lies < MOST_LIES && lines.len >= 2;
+}
 
 static void meddle(struct wg_exporter_http_response *response) {
     static const int32_t statuses[] = {200, 201, 400, 404, 409, 413, 429, 503};
-    if (lies == MOST_LIES || lines.len < 2 || true_answers++ < (uint8_t)lines.ptr[0]) {
+    if (!has_more_lines() || true_answers++ < (uint8_t)lines.ptr[0]) {
         return;
     }
     response->status = statuses[(uint8_t)lines.ptr[1] % 8];
@@ -29,6 +33,14 @@ static void meddle(struct wg_exporter_http_response *response) {
     lies++;
 }
 
+/* Timer rounds are most of the cost, so they stop soon after the last injected response. */
+static void run_timers(struct wg_exporter_ctx *host, uint32_t turns) {
+    for (uint32_t turn = 0; turn < turns && turns_to_settle > 0; turn++) {
+        turns_to_settle -= !has_more_lines();
+        host_wait(host, 1);
+    }
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct wg_bytes input = wg_bytes_of(data, size);
     uint8_t choice = fuzz_byte(&input);
@@ -36,6 +48,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct wg_exporter_ctx host;
     lines = (text_view){(const char *)input.ptr, input.len};
     lies = true_answers = 0;
+    turns_to_settle = TURNS;
     world_begin(&world);
     world.options.is_opensearch = choice >> 1 & 1;
     if ((choice & 1) == 0) {
@@ -54,7 +67,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
              tries++) {
             FUZZ_CHECK(tries < 2 * MOST_LIES);
         }
-        host_wait(&host, i % 4 == 3 ? TURNS * i : 0);
+        run_timers(&host, i % 4 == 3 ? TURNS * i : 0);
         FUZZ_CHECK(host.acknowledged <= i + 1);
     }
     host.meddle = NULL;

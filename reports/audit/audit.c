@@ -3,6 +3,7 @@
 
 #include "reports/audit/sorter.h"
 #include "reports/result_json.h"
+#include "sim/base/text.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -28,15 +29,11 @@ static bool comes_before(const void *left, const void *right) {
 }
 
 struct wg_audit *wg_audit_new(const struct wg_audit_options *options) {
-    struct wg_audit *audit = calloc(1, sizeof *audit);
-    struct wg_copy *unplaced = malloc(UNPLACED_MOST * sizeof *unplaced);
-    if (audit == NULL || unplaced == NULL) {
-        abort();
-    }
+    struct wg_audit *audit = sim_must_zeros(sizeof *audit);
     audit->options = *options;
-    audit->unplaced = unplaced;
-    audit->sorter =
-        wg_sorter_new(sizeof *unplaced, options->sort_bytes, options->scratch_folder, comes_before);
+    audit->sorter = wg_sorter_new(sizeof(struct wg_copy), options->sort_bytes,
+                                  options->scratch_folder, comes_before);
+    audit->exported = sim_must_zeros(WG_AUDIT_NAMES + 1);
     audit->numbers = json_object();
     audit->names = json_array();
     audit->streams = json_object();
@@ -52,6 +49,8 @@ void wg_audit_free(struct wg_audit *audit) {
     json_decref(audit->numbers);
     json_decref(audit->names);
     json_decref(audit->streams);
+    free(audit->partitions);
+    free(audit->exported);
     free(audit->unplaced);
     free(audit->files);
     free(audit);
@@ -150,6 +149,11 @@ static enum wg_arrival arrival_of(struct wg_audit *audit, const struct wg_copy *
 }
 
 static void keep(struct wg_audit *audit, struct wg_copy *copy, int64_t lane) {
+    while (audit->highest_partition < copy->partition) {
+        audit->partitions = sim_must_grow(audit->partitions, &audit->partition_capacity,
+                                          copy->partition + 1u, sizeof *audit->partitions);
+        audit->partitions[++audit->highest_partition] = (struct wg_audit_partition){0};
+    }
     struct wg_audit_partition *partition = &audit->partitions[copy->partition];
     if (copy->shape != WG_SHAPE_HITS) {
         copy->arrival = (uint8_t)arrival_of(audit, copy, lane);
@@ -201,6 +205,8 @@ void wg_audit_add(struct wg_audit *audit, struct wg_copy copy, uint64_t line, in
         keep(audit, &copy, lane);
         return;
     }
+    audit->unplaced = sim_must_grow(audit->unplaced, &audit->unplaced_capacity,
+                                    audit->unplaced_count + 1, sizeof copy);
     audit->unplaced[audit->unplaced_count++] = copy;
     if (wg_audit_makes_key(audit, &copy)) {
         place_log(audit, copy.key);

@@ -122,9 +122,9 @@ struct wg_audit {
         const char *why;
     } first_broken[WG_AUDIT_EXAMPLES];
     struct wg_range positions, timestamps;
-    struct wg_audit_partition partitions[WG_AUDIT_PARTITIONS];
-    uint8_t
-        exported[WG_AUDIT_NAMES + 1]; /* by value type: record types that the sink has, as bits */
+    struct wg_audit_partition *partitions; /* by ID, up to the highest that has a record */
+    size_t highest_partition, partition_capacity;
+    uint8_t *exported; /* by value type: record types that the sink has, as bits */
 
     /* what was found */
     uint64_t records, bins[WG_AUDIT_BINS];
@@ -135,6 +135,7 @@ struct wg_audit {
     struct wg_sorter *sorter;
     struct json_t *numbers, *names, *streams;
     struct wg_copy *unplaced; /* of a log whose partition is not known yet */
+    size_t unplaced_capacity;
     uint32_t unplaced_count;
     uint16_t log_partition;
 };

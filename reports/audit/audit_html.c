@@ -154,7 +154,7 @@ static void put_inputs(const struct wg_audit *audit, FILE *out) {
     wg_html_table_end(&table, beyond(audit->file_count, ROWS_SHOWN));
     table = wg_html_table(out, "Partition|Positions in the sink|In the log|>Records");
     uint32_t rows = 0;
-    for (uint32_t p = 1; p < WG_AUDIT_PARTITIONS; p++) {
+    for (uint32_t p = 1; p <= audit->highest_partition; p++) {
         const struct wg_audit_partition *own = &audit->partitions[p];
         if (own->records > 0 && rows++ < ROWS_SHOWN) {
             struct wg_phrase cells[] = {wg_phrase("%u", p), range_cell(&own->sink),

@@ -58,7 +58,7 @@ static json_t *range_json(const struct wg_range *range) {
 
 static json_t *partitions_json(const struct wg_audit *audit) {
     json_t *list = json_array();
-    for (uint32_t p = 1; p < WG_AUDIT_PARTITIONS; p++) {
+    for (uint32_t p = 1; p <= audit->highest_partition; p++) {
         const struct wg_audit_partition *own = &audit->partitions[p];
         if (own->records > 0) {
             json_array_append_new(list,

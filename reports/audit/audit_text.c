@@ -68,11 +68,8 @@ static bool is_unaccounted_for(const struct wg_audit *audit, uint32_t p) {
 static struct wg_phrase partitions_phrase(const struct wg_audit *audit,
                                           bool (*is_meant)(const struct wg_audit *, uint32_t)) {
     struct wg_phrase list = {""};
-    uint32_t count = 0, highest = WG_AUDIT_PARTITIONS - 1;
-    while (highest > 0 && audit->partitions[highest].records == 0) {
-        highest--;
-    }
-    for (uint32_t p = 1; p <= highest && count <= PARTITIONS_NAMED; p++) {
+    uint32_t count = 0;
+    for (uint32_t p = 1; p <= audit->highest_partition && count <= PARTITIONS_NAMED; p++) {
         if (is_meant(audit, p)) {
             wg_phrase_add(&list, "%s%s", count == 0 ? "" : ", ",
                           count == PARTITIONS_NAMED ? "..." : wg_phrase("%u", p).text);

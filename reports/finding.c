@@ -1,31 +1,9 @@
-/* Judges give their evidence as a sentence, in which "record N" is always a position and "entry N"
- * an index. Reading it from there also serves the results of earlier versions. */
+/* Chooses the violation that reports show first. */
 #include "reports/finding.h"
 
 #include "reports/figures.h"
 
-#include <stdlib.h>
 #include <string.h>
-
-#define UNLISTED " further violations"
-
-static int64_t number_behind(const char *message, const char *word) {
-    int64_t number = 0;
-    for (const char *at = strstr(message, word); at != NULL && number <= 0; at = strstr(at, word)) {
-        at += strlen(word);
-        number = strtoll(at, NULL, 10);
-    }
-    return number > 0 ? number : 0;
-}
-
-static int64_t position_in(const char *message) {
-    static const char *const words[] = {"while record ", "has position ", "record ", "position "};
-    int64_t position = 0;
-    for (size_t i = 0; i < sizeof words / sizeof *words && position == 0; i++) {
-        position = number_behind(message, words[i]);
-    }
-    return position;
-}
 
 static const struct wg_result_export *loss_of(const struct wg_run_result *run,
                                               const struct wg_result_violation *violation) {
@@ -35,7 +13,7 @@ static const struct wg_result_export *loss_of(const struct wg_run_result *run,
     for (uint32_t i = 0; i < run->export_count; i++) {
         const struct wg_result_export *export = &run->exports[i];
         if (export->lost.count > 0 && export->partition == violation->partition &&
-            export->lost.first == position_in(violation->message) &&
+            export->lost.first == violation->position &&
             (violation->exporter == NULL || strcmp(violation->exporter, export->exporter) == 0)) {
             return export;
         }
@@ -52,8 +30,7 @@ struct wg_finding wg_finding_of(const struct wg_run_result *run) {
         }
         const struct wg_result_export *loss = loss_of(run, violation);
         if (finding.violation == NULL || loss != NULL) {
-            finding = (struct wg_finding){violation, loss, position_in(violation->message),
-                                          number_behind(violation->message, "entry ")};
+            finding = (struct wg_finding){violation, loss, violation->position, violation->index};
         }
     }
     return finding;
@@ -73,9 +50,7 @@ const char *wg_finding_loser(const struct wg_run_result *run, const struct wg_fi
 }
 
 uint64_t wg_violation_times(const struct wg_result_violation *violation) {
-    char *rest;
-    uint64_t times = strtoull(violation->message == NULL ? "" : violation->message, &rest, 10);
-    return strncmp(rest, UNLISTED, sizeof UNLISTED - 1) == 0 ? times : 1;
+    return violation->count > 0 ? violation->count : 1;
 }
 
 bool wg_run_is_red(const struct wg_run_result *run) {

@@ -82,7 +82,7 @@ static void annotate(const struct wg_report *report, uint32_t i, const char *pat
     const char *cause = cause_of(run, &message);
     fputs("::error file=", out);
     put_escaped(path != NULL ? path : run->scenario_path, true, out);
-    uint32_t line = wg_failure_cause(run) == NULL ? 0 : wg_violation_line(wg_failure_cause(run));
+    uint32_t line = wg_failure_cause(run) == NULL ? 0 : wg_failure_cause(run)->line;
     fprintf(out, ",line=%u,title=", line == 0 ? 1 : line);
     put_escaped(run->scenario, true, out);
     fputs("%3A ", out);

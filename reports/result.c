@@ -21,6 +21,9 @@ void wg_run_result_done(struct wg_run_result *result) {
         free(result->violations[i].message);
         free(result->violations[i].exporter);
         free(result->violations[i].tolerated);
+        free(result->violations[i].reason);
+        free(result->violations[i].record_type);
+        free(result->violations[i].location);
     }
     for (uint32_t i = 0; i < result->not_checked_count; i++) {
         free(result->not_checked[i].check);

@@ -7,6 +7,14 @@
 
 #define WG_SHRUNK_FILE "shrunk.yaml"
 
+/* Reasons that more than one module uses. */
+#define WG_REASON_UNLISTED "unlisted"
+#define WG_REASON_ASSERTION "assertion-failed"
+#define WG_REASON_NEVER_ACKNOWLEDGES "never-acknowledges"
+#define WG_REASON_RECORD_REJECTED "record-rejected"
+#define WG_REASON_RECORD_PENDING "record-pending"
+#define WG_REASON_CALL_FAILS "call-fails"
+
 enum wg_verdict { WG_PASSED, WG_FAILED, WG_ERROR, WG_SKIPPED };
 
 struct wg_result_violation {
@@ -16,6 +24,13 @@ struct wg_result_violation {
     char *exporter;     /* id or NULL */
     bool expected;      /* an `expect: violation` asked for it */
     char *tolerated;    /* the reason that a `tolerate` gives, or NULL: it fails the run */
+    /* Code decides on these fields, never on the message. 0 or NULL = does not apply. */
+    char *reason;            /* how the invariant failed; always set */
+    int64_t position, index; /* of the record, and of the log entry */
+    char *record_type;       /* of that record */
+    uint32_t line;           /* in the scenario file */
+    char *location;          /* "file:line" of a failed assertion */
+    uint64_t count;          /* of the unlisted violations that this one summarises */
 };
 
 struct wg_result_not_checked { /* a check that was not made */

@@ -57,6 +57,29 @@ json_t *wg_json_text(const char *text) {
     return value;
 }
 
+/* Fields that do not apply are left out. */
+static void set_reason(json_t *object, const struct wg_result_violation *violation) {
+    set(object, "reason", wg_json_text(violation->reason));
+    if (violation->position > 0) {
+        set(object, "position", json_integer(violation->position));
+    }
+    if (violation->index > 0) {
+        set(object, "index", json_integer(violation->index));
+    }
+    if (violation->record_type != NULL) {
+        set(object, "record_type", wg_json_text(violation->record_type));
+    }
+    if (violation->line > 0) {
+        set(object, "line", number(violation->line));
+    }
+    if (violation->location != NULL) {
+        set(object, "location", wg_json_text(violation->location));
+    }
+    if (violation->count > 0) {
+        set(object, "count", number(violation->count));
+    }
+}
+
 static json_t *violations(const struct wg_run_result *result) {
     json_t *list = must(json_array());
     for (uint32_t i = 0; i < result->violation_count; i++) {
@@ -70,6 +93,7 @@ static json_t *violations(const struct wg_run_result *result) {
         set(object, "message", wg_json_text(violation->message));
         set(object, "expected", json_boolean(violation->expected));
         set(object, "tolerated", wg_json_text(violation->tolerated));
+        set_reason(object, violation);
         add(list, object);
     }
     return list;

@@ -1,6 +1,7 @@
 /* A run from its JSON object: what a worker wrote is read by its parent, which trusts nothing. */
 #include "reports/result_json.h"
 #include "reports/figures.h"
+#include "reports/stored_violation.h"
 #include "reports/text.h"
 
 #include <jansson.h>
@@ -36,6 +37,20 @@ static void *elements(const json_t *list, size_t size, uint32_t *ret_count) {
     return memory;
 }
 
+static void parse_reason(const json_t *object, struct wg_result_violation *violation) {
+    violation->reason = text_of(object, "reason");
+    if (violation->reason == NULL) {
+        wg_violation_derive_fields(violation);
+        return;
+    }
+    violation->position = (int64_t)number_of(object, "position");
+    violation->index = (int64_t)number_of(object, "index");
+    violation->record_type = text_of(object, "record_type");
+    violation->line = (uint32_t)number_of(object, "line");
+    violation->location = text_of(object, "location");
+    violation->count = number_of(object, "count");
+}
+
 static void parse_violations(const json_t *list, struct wg_run_result *result) {
     result->violations = elements(list, sizeof *result->violations, &result->violation_count);
     for (uint32_t i = 0; i < result->violation_count; i++) {
@@ -50,6 +65,7 @@ static void parse_violations(const json_t *list, struct wg_run_result *result) {
             .expected = json_is_true(json_object_get(object, "expected")),
             .tolerated = text_of(object, "tolerated"),
         };
+        parse_reason(object, &result->violations[i]);
     }
 }
 

@@ -100,7 +100,22 @@ enum sim_breach {
     SIM_BREACH_ACK,      /* d=position, which is negative */
     SIM_BREACH_LIMIT,    /* d=what it asked for: too many actions in a call, too much metadata */
     SIM_BREACH_ARGUMENT, /* d=value: of a host function, refused or bent */
-    SIM_BREACH_FORK
+    SIM_BREACH_FORK,
+    /* Special cases. The low byte is the kind above, which is the fact's `c`; its `more` has the
+     * whole value. */
+    SIM_BREACH_TOO_MANY_ACTIONS = 1 << 8 | SIM_BREACH_LIMIT,
+    SIM_BREACH_METADATA_TOO_LARGE = 2 << 8 | SIM_BREACH_LIMIT,
+    SIM_BREACH_INVALID_FILTER = 3 << 8 | SIM_BREACH_ARGUMENT,
+    SIM_BREACH_INVALID_DELAY = 4 << 8 | SIM_BREACH_ARGUMENT,
+    SIM_BREACH_NOTHING_PENDING = 5 << 8 | SIM_BREACH_ARGUMENT,
+    SIM_BREACH_WRONG_RECORD_SKIPPED = 6 << 8 | SIM_BREACH_ARGUMENT,
+    SIM_BREACH_WRONG_RECORD_JSON = 7 << 8 | SIM_BREACH_ARGUMENT,
+    SIM_BREACH_INVALID_FILE_NAME = 8 << 8 | SIM_BREACH_ARGUMENT,
+    SIM_BREACH_INVALID_HTTP_REQUEST = 9 << 8 | SIM_BREACH_ARGUMENT,
+    SIM_BREACH_INVALID_HTTP_RESPONSE = 10 << 8 | SIM_BREACH_ARGUMENT,
+    SIM_BREACH_EXCHANGE_IN_USE = 11 << 8 | SIM_BREACH_ARGUMENT,
+    SIM_BREACH_TOO_MANY_METRICS = 12 << 8 | SIM_BREACH_ARGUMENT,
+    SIM_BREACH_INVALID_METRIC = 13 << 8 | SIM_BREACH_ARGUMENT,
 };
 enum sim_http_moment { SIM_HTTP_SENT, SIM_HTTP_ARRIVED, SIM_HTTP_SERVED, SIM_HTTP_ENDED };
 enum sim_holding {
@@ -152,7 +167,8 @@ struct sim_fact {
     /* For judges only, not part of the hash. REPLY with a rejection: its type; DISK_RESIZE of an
      * empty file: bytes that were free before, + 1; MESSAGE_SENT: its bytes; OBJECT: 1 = the store
      * has damaged what it was given, or what it answered; FAULT_BEGIN, FAULT_END: its
-     * exporter + 1; DISK_WRITE: a number that only writes of these very bytes have, 0 = none. */
+     * exporter + 1; DISK_WRITE: a number that only writes of these very bytes have, 0 = none;
+     * PLUGIN_BREACH: enum sim_breach. */
     uint64_t more;
 };
 

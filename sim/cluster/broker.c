@@ -31,6 +31,7 @@ __attribute__((noreturn)) static void env_panic(struct wg_env *env, const char *
     struct sim_black_box *box = c->run->black_box;
     snprintf(box->assertion, sizeof box->assertion, "%s:%d: %s does not hold on broker %u", file, line,
              what, broker->id);
+    snprintf(box->assertion_location, sizeof box->assertion_location, "%s:%d", file, line);
     box->assertion_at = c->now - c->t0;
     box->assertion_partition = broker->running == NULL ? 0 : broker->running->partition;
     if (c->run->trace != NULL) {

@@ -309,7 +309,11 @@ void sim_plugins_report_hang(struct sim_cluster *c, const struct sim_broker *bro
              "its director and one I/O thread of the broker are blocked",
              c->exporters[call->exporter].id, broker->id, sim_plugin_call_name(call->kind),
              call->record == NULL ? -1LL : (long long)call->record->position);
-    sim_judges_report(c->judges, &violation);
+    struct sim_reason reason = sim_reason("call-never-returns");
+    if (call->record != NULL) {
+        reason = sim_reason_record(reason.id, call->record->position, call->record->record_type);
+    }
+    sim_judges_report(c->judges, reason, &violation);
 }
 
 void sim_plugins_note(struct sim_cluster *c, wg_node_id process) {

@@ -32,6 +32,7 @@ struct sim_black_box {
     uint32_t is_breach;    /* ... 1: how it has broken its protocol */
     /* The engine's assertion that ended the process: "file:line: what"; empty = none did. */
     char assertion[SIM_BLACK_BOX_ASSERTION];
+    char assertion_location[SIM_BLACK_BOX_ASSERTION]; /* "file:line" */
     int64_t assertion_at; /* virtual ns since the end of warm-up */
     uint32_t assertion_partition; /* 0 = outside of any job */
     char own_assertion[SIM_BLACK_BOX_ASSERTION]; /* the same for one of the simulator itself */

@@ -24,20 +24,24 @@
 /* A plugin that asks for more in one call is refused: it must not eat the simulator's memory. */
 enum { ACTIONS_MAX = 4096, METADATA_MAX = 1 << 20 };
 
+static inline struct sim_fact fact_of(const struct wg_exporter_ctx *ctx, enum sim_fact_kind kind,
+                                      uint64_t c, uint64_t d, const void *ptr, uint32_t len) {
+    return (struct sim_fact){.kind = (uint32_t)kind,
+                             .node = ctx->node,
+                             .partition = (wg_partition_id)ctx->partition,
+                             .at = ctx->now,
+                             .a = ctx->instance,
+                             .b = ctx->exporter,
+                             .c = c,
+                             .d = d,
+                             .ptr = ptr,
+                             .len = len};
+}
+
 void sim_plugin_fact(const struct wg_exporter_ctx *ctx, enum sim_fact_kind kind, uint64_t c,
                      uint64_t d, const void *ptr, uint32_t len) {
-    const struct sim_plugin_port_options *options = &ctx->port->options;
-    struct sim_fact fact = {.kind = (uint32_t)kind,
-                            .node = ctx->node,
-                            .partition = (wg_partition_id)ctx->partition,
-                            .at = ctx->now,
-                            .a = ctx->instance,
-                            .b = ctx->exporter,
-                            .c = c,
-                            .d = d,
-                            .ptr = ptr,
-                            .len = len};
-    options->fact(options->ctx, &fact);
+    struct sim_fact fact = fact_of(ctx, kind, c, d, ptr, len);
+    ctx->port->options.fact(ctx->port->options.ctx, &fact);
 }
 
 void sim_plugin_breach(const struct wg_exporter_ctx *ctx, enum sim_breach breach, int64_t value,
@@ -51,7 +55,10 @@ void sim_plugin_breach(const struct wg_exporter_ctx *ctx, enum sim_breach breach
     int len = vsnprintf(text, sizeof text, format, list);
     va_end(list);
     len = len < (int)sizeof text ? len : (int)sizeof text - 1;
-    sim_plugin_fact(ctx, SIM_FACT_PLUGIN_BREACH, breach, (uint64_t)value, text, (uint32_t)len);
+    struct sim_fact fact =
+        fact_of(ctx, SIM_FACT_PLUGIN_BREACH, breach & 0xff, (uint64_t)value, text, (uint32_t)len);
+    fact.more = breach;
+    ctx->port->options.fact(ctx->port->options.ctx, &fact);
 }
 
 /* Code that runs on behind a hang is code that a real hang would never reach: no breach. */
@@ -90,7 +97,7 @@ void sim_plugin_actions_clear(struct wg_exporter_ctx *ctx) {
 static struct wg_plugin_action *add_action(struct wg_exporter_ctx *ctx,
                                            enum wg_plugin_action_kind kind) {
     if (ctx->action_count == ACTIONS_MAX) {
-        sim_plugin_breach(ctx, SIM_BREACH_LIMIT, ACTIONS_MAX,
+        sim_plugin_breach(ctx, SIM_BREACH_TOO_MANY_ACTIONS, ACTIONS_MAX,
                           "did more than %d acknowledgements and timers in one call", ACTIONS_MAX);
         return NULL;
     }
@@ -108,7 +115,8 @@ static int32_t set_filter(struct wg_exporter_ctx *ctx, const struct wg_exporter_
         return WG_EXPORTER_RETRY;
     }
     if (filter == NULL || filter->struct_size < sizeof *filter) {
-        sim_plugin_breach(ctx, SIM_BREACH_ARGUMENT, 0, "gave set_filter a struct that is too small");
+        sim_plugin_breach(ctx, SIM_BREACH_INVALID_FILTER, 0,
+                          "gave set_filter a struct that is too small");
         return WG_EXPORTER_FATAL;
     }
     struct wg_plugin_action *action = add_action(ctx, WG_PLUGIN_SET_FILTER);
@@ -129,7 +137,7 @@ static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
         return WG_EXPORTER_RETRY;
     }
     if (metadata.ptr != NULL && metadata.len > METADATA_MAX) {
-        sim_plugin_breach(ctx, SIM_BREACH_LIMIT, (int64_t)metadata.len,
+        sim_plugin_breach(ctx, SIM_BREACH_METADATA_TOO_LARGE, (int64_t)metadata.len,
                           "acknowledged %lld with %llu bytes of metadata, at most %d are taken",
                           (long long)position, (unsigned long long)metadata.len, METADATA_MAX);
         return WG_EXPORTER_FATAL;
@@ -164,7 +172,7 @@ static int32_t schedule(struct wg_exporter_ctx *ctx, uint32_t timer, int64_t del
         return WG_EXPORTER_RETRY;
     }
     if (delay_ns < 0) {
-        sim_plugin_breach(ctx, SIM_BREACH_ARGUMENT, delay_ns,
+        sim_plugin_breach(ctx, SIM_BREACH_INVALID_DELAY, delay_ns,
                           "scheduled its timer %u with a delay of %lld ns", timer,
                           (long long)delay_ns);
     }
@@ -190,7 +198,7 @@ static int32_t complete(struct wg_exporter_ctx *ctx, int64_t position, int32_t r
         return WG_EXPORTER_RETRY;
     }
     if (ctx->waits_for != position || position == WG_POSITION_NONE) {
-        sim_plugin_breach(ctx, SIM_BREACH_ARGUMENT, position,
+        sim_plugin_breach(ctx, SIM_BREACH_NOTHING_PENDING, position,
                           "completed position %lld, for which nothing waits", (long long)position);
         return WG_EXPORTER_FATAL;
     }
@@ -215,7 +223,7 @@ static int32_t skip(struct wg_exporter_ctx *ctx, int64_t position) {
         return WG_EXPORTER_RETRY;
     }
     if (position != ctx->call->record->position) {
-        sim_plugin_breach(ctx, SIM_BREACH_ARGUMENT, position,
+        sim_plugin_breach(ctx, SIM_BREACH_WRONG_RECORD_SKIPPED, position,
                           "skipped position %lld while it was given %lld", (long long)position,
                           (long long)ctx->call->record->position);
         return WG_EXPORTER_FATAL;
@@ -269,7 +277,8 @@ static struct wg_exporter_str record_json(struct wg_exporter_ctx *ctx,
         return none;
     }
     if (record == NULL || record->host_record != ctx->call->record) {
-        sim_plugin_breach(ctx, SIM_BREACH_ARGUMENT, 0, "asked for the JSON of another record");
+        sim_plugin_breach(ctx, SIM_BREACH_WRONG_RECORD_JSON, 0,
+                          "asked for the JSON of another record");
         return none;
     }
     port->json.len = 0;
@@ -374,7 +383,7 @@ static int32_t file_append(struct wg_exporter_ctx *ctx, struct wg_exporter_str n
         return WG_EXPORTER_RETRY;
     }
     if (!sim_plugin_file_name_ok(name.ptr, (size_t)name.len)) {
-        sim_plugin_breach(ctx, SIM_BREACH_ARGUMENT, (int64_t)name.len,
+        sim_plugin_breach(ctx, SIM_BREACH_INVALID_FILE_NAME, (int64_t)name.len,
                           "named a file that is not below its folder");
         return WG_EXPORTER_FATAL;
     }
@@ -390,7 +399,7 @@ static int32_t file_sync(struct wg_exporter_ctx *ctx, struct wg_exporter_str nam
         return WG_EXPORTER_RETRY;
     }
     if (!sim_plugin_file_name_ok(name.ptr, (size_t)name.len)) {
-        sim_plugin_breach(ctx, SIM_BREACH_ARGUMENT, (int64_t)name.len,
+        sim_plugin_breach(ctx, SIM_BREACH_INVALID_FILE_NAME, (int64_t)name.len,
                           "named a file that is not below its folder");
         return WG_EXPORTER_FATAL;
     }

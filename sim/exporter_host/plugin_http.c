@@ -94,7 +94,8 @@ static bool can_send(struct wg_exporter_ctx *ctx, const struct wg_exporter_http_
     const char *flaw = flaw_of(request);
     char message[256];
     if (flaw != NULL) {
-        sim_plugin_breach(ctx, SIM_BREACH_ARGUMENT, 0, "made an HTTP request with %s", flaw);
+        sim_plugin_breach(ctx, SIM_BREACH_INVALID_HTTP_REQUEST, 0, "made an HTTP request with %s",
+                          flaw);
         return false;
     }
     if (options->exporters[ctx->exporter].sink == SIM_SINK_OWN) {
@@ -194,8 +195,8 @@ static int32_t admit(struct wg_exporter_ctx *ctx, struct wg_exporter_http_respon
         return WG_EXPORTER_RETRY;
     }
     if (!has_room) {
-        sim_plugin_breach(ctx, SIM_BREACH_ARGUMENT, 0, "gave %s a response without its struct_size",
-                          function);
+        sim_plugin_breach(ctx, SIM_BREACH_INVALID_HTTP_RESPONSE, 0,
+                          "gave %s a response without its struct_size", function);
     }
     return has_room ? WG_EXPORTER_OK : WG_EXPORTER_FATAL;
 }
@@ -261,7 +262,7 @@ int32_t sim_plugin_http_start(struct wg_exporter_ctx *ctx,
     }
     struct errand **link = find(ctx->http, timer);
     if (*link != NULL) {
-        sim_plugin_breach(ctx, SIM_BREACH_ARGUMENT, timer,
+        sim_plugin_breach(ctx, SIM_BREACH_EXCHANGE_IN_USE, timer,
                           "started exchange %u before it had taken the last of that number", timer);
         return WG_EXPORTER_FATAL;
     }

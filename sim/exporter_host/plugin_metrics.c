@@ -34,7 +34,8 @@ void sim_plugin_count(struct wg_exporter_ctx *ctx, struct wg_exporter_str name, 
     bool is_sound = more >= 0 && name.len > 0 && strspn(wanted.name, LETTERS) == name.len;
     struct sim_plugin_metric *metric = is_sound ? find(ctx->port, &wanted) : NULL;
     if (metric == NULL) {
-        sim_plugin_breach(ctx, SIM_BREACH_ARGUMENT, more, "%s",
+        sim_plugin_breach(ctx, is_sound ? SIM_BREACH_TOO_MANY_METRICS : SIM_BREACH_INVALID_METRIC,
+                          more, "%s",
                           is_sound ? "counted one metric too many"
                                    : "counted backwards, or under no valid name");
         return;

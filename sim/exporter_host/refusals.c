@@ -2,6 +2,7 @@
  * exporter refused and the next one's refuses too is one refusal. */
 #include "sim/exporter_host/refusals.h"
 
+#include "reports/result.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_port.h"
@@ -91,6 +92,25 @@ void sim_refusals_log(struct sim_refusals *refusals, const struct sim_log_line *
     memcpy(stream->said[line->level], line->text, sizeof line->text);
 }
 
+static bool never_acknowledges(const struct stream *stream) {
+    return stream->accepted > 0 && !stream->has_acknowledged;
+}
+
+struct sim_reason sim_refusals_reason(const struct sim_refusals *refusals, uint32_t exporter,
+                                      uint32_t partition, const char *otherwise) {
+    const struct stream *stream = &refusals->streams[index_of(refusals, exporter, partition)];
+    const struct call *call = &stream->refused;
+    struct sim_reason reason = sim_reason(stream->tries > 0 ? WG_REASON_CALL_FAILS : otherwise);
+    if (stream->tries > 0 && call->kind == WG_PLUGIN_EXPORT) {
+        const char *id = stream->pending ? WG_REASON_RECORD_PENDING : WG_REASON_RECORD_REJECTED;
+        reason = sim_reason_record(id, call->position, call->record_type);
+    }
+    if (never_acknowledges(stream)) {
+        reason.id = WG_REASON_NEVER_ACKNOWLEDGES;
+    }
+    return reason;
+}
+
 static void print_name(const char *name, const char *what, uint8_t number, FILE *out) {
     if (name != NULL) {
         fputs(name, out);
@@ -122,7 +142,7 @@ static void print_refusal(const struct stream *stream, wg_time t0, FILE *out) {
 }
 
 static void print_stream(const struct stream *stream, wg_time t0, FILE *out) {
-    if (stream->accepted > 0 && !stream->has_acknowledged) {
+    if (never_acknowledges(stream)) {
         fprintf(out, "; it never acknowledges: none of the %" PRIu64 " records that it took",
                 stream->accepted);
     }

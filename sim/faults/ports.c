@@ -39,7 +39,7 @@ static void selector_failed(void *ctx, uint32_t line, wg_time now) {
                                       .exporter = -1};
     snprintf(violation.message, sizeof violation.message,
              "the fault in line %u of the scenario found no target at its moment", line);
-    sim_judges_report(c->judges, &violation);
+    sim_judges_report(c->judges, (struct sim_reason){.id = "no-target", .line = line}, &violation);
 }
 
 /* At once: the process may not live to the end of the run. */

@@ -4,6 +4,7 @@
 #define SIM_JUDGES_JUDGE_H
 
 #include "sim/base/facts.h"
+#include "sim/judges/reason.h"
 #include "waggle/node.h"
 #include "waggle/trace.h"
 
@@ -11,6 +12,7 @@ enum sim_blame { SIM_BLAME_ENGINE, SIM_BLAME_PLUGIN, SIM_BLAME_SINK, SIM_BLAME_C
 
 struct sim_violation {
     const char *invariant; /* "election-safety": stable id */
+    struct sim_reason reason; /* set by the function that reports it */
     uint32_t blame;        /* enum sim_blame */
     wg_time at;
     wg_partition_id partition;
@@ -222,7 +224,8 @@ void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_
 const struct sim_not_checked *sim_judges_not_checked_at(const struct sim_judges *judges,
                                                         uint32_t i);
 /* Violations found by others (liveness by the run driver, plugin crash by the worker). */
-void sim_judges_report(struct sim_judges *judges, const struct sim_violation *violation);
+void sim_judges_report(struct sim_judges *judges, struct sim_reason reason,
+                       const struct sim_violation *violation);
 
 /* The exporter was handed everything at least once, or told not to by an acknowledgement: then what
  * is missing is its own doing. Unlike the statistics, this does not count the whole backlog. */

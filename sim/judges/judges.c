@@ -37,8 +37,23 @@ static struct sim_violation *new_violation(struct sim_judges *b) {
     return violation;
 }
 
-void judge_violate(struct sim_judges *b, enum judge_rule_number rule, uint32_t blame,
-                   wg_partition_id partition, int32_t exporter, const char *format, ...) {
+/* Adds the type of the record if it is committed and still remembered. */
+static struct sim_reason with_record_type(struct sim_judges *b, wg_partition_id partition,
+                                          struct sim_reason reason) {
+    assert(reason.id != NULL);
+    if (reason.has_record_type || reason.position <= 0 || partition == 0) {
+        return reason;
+    }
+    const struct judge_canon_record *record =
+        judge_canon_record(judge_canon(b, partition), reason.position);
+    reason.has_record_type = record != NULL;
+    reason.record_type = record == NULL ? 0 : record->record_type;
+    return reason;
+}
+
+void judge_violate(struct sim_judges *b, enum judge_rule_number rule, struct sim_reason reason,
+                   uint32_t blame, wg_partition_id partition, int32_t exporter, const char *format,
+                   ...) {
     assert(rule < RULE_COUNT && blame < JUDGE_BLAMES);
     assert(partition <= b->setup->partition_count);
     assert(exporter >= -1 && exporter < (int32_t)b->setup->exporter_count);
@@ -54,6 +69,7 @@ void judge_violate(struct sim_judges *b, enum judge_rule_number rule, uint32_t b
     }
     struct sim_violation *violation = new_violation(b);
     violation->invariant = judge_rules[rule]->id;
+    violation->reason = with_record_type(b, partition, reason);
     violation->blame = blame;
     violation->at = b->now;
     violation->partition = partition;
@@ -72,6 +88,8 @@ static void tell_unkept(struct sim_judges *b) {
         }
         struct sim_violation *violation = new_violation(b);
         violation->invariant = judge_rules[i / JUDGE_BLAMES]->id;
+        violation->reason = sim_reason("unlisted");
+        violation->reason.count = filed->count - KEPT_PER_RULE;
         violation->blame = i % JUDGE_BLAMES;
         violation->at = b->now;
         violation->partition = filed->partition;
@@ -83,8 +101,11 @@ static void tell_unkept(struct sim_judges *b) {
     }
 }
 
-void sim_judges_report(struct sim_judges *judges, const struct sim_violation *violation) {
-    *new_violation(judges) = *violation;
+void sim_judges_report(struct sim_judges *judges, struct sim_reason reason,
+                       const struct sim_violation *violation) {
+    struct sim_violation *filed = new_violation(judges);
+    *filed = *violation;
+    filed->reason = with_record_type(judges, violation->partition, reason);
 }
 
 /* --- life ------------------------------------------------------------------------------------ */

@@ -52,10 +52,15 @@ static inline void judge_weigh(struct sim_judges *b, enum judge_rule_number rule
     b->judged[rule]++;
 }
 
+static inline struct sim_reason judge_reason(const char *id, const struct judge_record *record) {
+    return sim_reason_record(id, record->position, record->record_type);
+}
+
 /* Files a violation at b->now. Keeps 20 of each invariant and counts the rest. */
-void judge_violate(struct sim_judges *b, enum judge_rule_number rule, uint32_t blame,
-                   wg_partition_id partition, int32_t exporter, const char *format, ...)
-    __attribute__((cold, format(printf, 6, 7)));
+void judge_violate(struct sim_judges *b, enum judge_rule_number rule, struct sim_reason reason,
+                   uint32_t blame, wg_partition_id partition, int32_t exporter, const char *format,
+                   ...)
+    __attribute__((cold, format(printf, 7, 8)));
 
 /* Opens or closes what waits for the next claim of a raft actor (`open` is the judge's own mark). */
 static inline void judge_set_open(struct sim_judges *b, bool *open, bool now_open) {

@@ -3,21 +3,22 @@
 
 #include <string.h>
 
-/* The first row that fits counts. */
+/* The first row that fits counts; an empty reason fits all. */
 static const struct {
-    const char *invariant, *phrase, *advice;
+    const char *invariant, *reason, *advice;
 } rows[] = {
     {"ack-soundness", "",
      "Acknowledge a position only when every record up to it is durable, or was passed to skip."},
     {"export-at-least-once", "", "Every record that was answered with OK has to reach the sink."},
     {"export-committed", "", "Store the same document whenever the same record comes."},
-    {"liveness", "never acknowledges",
+    {"liveness", WG_REASON_NEVER_ACKNOWLEDGES,
      "It never acknowledges, so the brokers' disks fill up. Acknowledge after each flush, and see "
      "that flushes happen with these args."},
-    {"liveness", "it refuses record",
+    {"liveness", WG_REASON_RECORD_REJECTED,
      "A refused record comes again for ever, and stops all exporters of its partition."},
-    {"liveness", "has not completed", "Each PENDING needs its call of complete."},
-    {"liveness", "call fails", "No exporter of the partition gets on until this call succeeds."},
+    {"liveness", WG_REASON_RECORD_PENDING, "Each PENDING needs its call of complete."},
+    {"liveness", WG_REASON_CALL_FAILS,
+     "No exporter of the partition gets on until this call succeeds."},
     {"liveness", "", "Flush and acknowledge the last records too, when no more follow."},
     {"plugin-crash", "", "A crash takes the broker with it. A debugger or sanitizer has the line."},
     {"plugin-hang", "", "Give every wait a time limit, and answer RETRY when it is over."},
@@ -31,7 +32,7 @@ const char *kit_advice(const struct wg_result_violation *violation) {
     }
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (strcmp(violation->invariant, rows[i].invariant) == 0 &&
-            strstr(violation->message, rows[i].phrase) != NULL) {
+            (rows[i].reason[0] == '\0' || strcmp(violation->reason, rows[i].reason) == 0)) {
             return rows[i].advice;
         }
     }

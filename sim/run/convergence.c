@@ -4,6 +4,7 @@
  * them. When the bound is passed, the violation "liveness" names who waits for what. */
 #include "sim/run/convergence.h"
 
+#include "sim/exporter_host/refusals.h"
 #include "sim/operator/operator.h"
 #include "sim/run/overload.h"
 #include "sim/services/services.h"
@@ -33,7 +34,12 @@ void sim_report_wait(struct sim_cluster *c, const struct sim_wait_reason *why, c
         snprintf(violation.message + used, sizeof violation.message - used, "; its sink says: %s",
                  refusal);
     }
-    sim_judges_report(c->judges, &violation);
+    struct sim_reason reason = sim_reason(why->id);
+    if (why->exporter >= 0 && why->partition != 0) {
+        reason = sim_refusals_reason(c->plugins.refusals, (uint32_t)why->exporter, why->partition,
+                                     why->id);
+    }
+    sim_judges_report(c->judges, reason, &violation);
 }
 
 /* Writes why partition `p` is not settled; false = it is. */
@@ -41,6 +47,7 @@ static bool unsettled(const struct sim_cluster *c, wg_partition_id p, struct sim
     const struct wg_partition_options *o = &c->partitions[p - 1];
     why->partition = p;
     if (sim_cluster_leader(c, p) == WG_NODE_NONE) {
+        why->id = "no-leader";
         snprintf(why->text, sizeof why->text, "partition %u has no leader", p);
         return true;
     }
@@ -48,10 +55,12 @@ static bool unsettled(const struct sim_cluster *c, wg_partition_id p, struct sim
         const struct sim_broker *broker = c->brokers[o->members[m]];
         struct wg_partition_view view;
         if (broker->node == NULL || wg_node_inspect(broker->node, p, &view) != WG_OK) {
+            why->id = "broker-down";
             snprintf(why->text, sizeof why->text, "broker %u is down", o->members[m]);
             return true;
         }
         if (view.failed || !view.services_installed) {
+            why->id = view.failed ? "replica-failed" : "replica-not-installed";
             snprintf(why->text, sizeof why->text, "broker %u has %s partition %u", broker->id,
                      view.failed ? "given up" : "not finished installing", p);
             return true;
@@ -81,6 +90,7 @@ static bool replicas_differ(const struct sim_cluster *c, wg_partition_id p,
     why->blame = SIM_BLAME_ENGINE;
     if (wg_node_inspect(c->brokers[leading]->node, p, &leader) != WG_OK ||
         leader.commit_index != leader.last_index) {
+        why->id = "entries-uncommitted";
         snprintf(why->text, sizeof why->text,
                  "the leader of partition %u (broker %u) has uncommitted entries", p,
                  leading);
@@ -91,6 +101,7 @@ static bool replicas_differ(const struct sim_cluster *c, wg_partition_id p,
         if (wg_node_inspect(c->brokers[o->members[m]]->node, p, &view) != WG_OK ||
             view.last_index != leader.last_index || view.commit_index != leader.commit_index ||
             view.last_processed != leader.last_processed) {
+            why->id = "replica-lags";
             snprintf(why->text, sizeof why->text,
                      "broker %u lags in partition %u: log %llu commit %llu processed %lld, "
                      "leader has %llu %llu %lld",
@@ -150,6 +161,7 @@ static bool not_exported(const struct sim_cluster *c, wg_partition_id p,
         why->blame = sim_judges_had_all(c->judges, p, e) ? SIM_BLAME_PLUGIN : SIM_BLAME_ENGINE;
         wg_position owed = last_owed(c, p, e, last);
         if (wg_node_exporter_position(leader->node, p, e, &stored) != WG_OK || stored < owed) {
+            why->id = "exporter-lags";
             snprintf(why->text, sizeof why->text,
                      "exporter \"%s\" has acknowledged %lld of %lld in partition %u (leader is "
                      "broker %u)",
@@ -158,6 +170,7 @@ static bool not_exported(const struct sim_cluster *c, wg_partition_id p,
             return true;
         }
         if (!sim_judges_all_delivered(c->judges, p, e)) {
+            why->id = "records-missing";
             snprintf(why->text, sizeof why->text,
                      "records of partition %u up to %lld are missing in the sink of \"%s\"",
                      p, (long long)last, c->exporters[e].id);
@@ -173,6 +186,7 @@ static bool has_abandoned_jobs(const struct sim_cluster *c, wg_partition_id p,
     uint64_t jobs = sim_judges_abandoned_jobs(c->judges, p);
     if (jobs > 0) {
         *why = (struct sim_wait_reason){.blame = SIM_BLAME_ENGINE, .partition = p, .exporter = -1};
+        why->id = "jobs-abandoned";
         snprintf(why->text, sizeof why->text,
                  "%llu job(s) of partition %u were not given to the workers that polled for them",
                  (unsigned long long)jobs, p);
@@ -186,15 +200,18 @@ bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *
         return true;
     }
     if (sim_operator_waits(c, why->text, sizeof why->text)) {
+        why->id = "operation-pending";
         return true;
     }
     int64_t backup;
     if (sim_judges_backup_goes_on(c->judges, &why->partition, &backup)) {
+        why->id = "backup-in-progress";
         snprintf(why->text, sizeof why->text, "backup %lld of partition %u is still in progress",
                  (long long)backup, why->partition);
         return true;
     }
     if (!sim_workload_idle(c->workload)) {
+        why->id = "workload-unfinished";
         snprintf(why->text, sizeof why->text, "clients and workers still have work to finish");
         return true;
     }
@@ -207,6 +224,7 @@ bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *
     const char *service = c->services == NULL ? NULL : sim_services_settling(c->services);
     if (service != NULL) {
         *why = (struct sim_wait_reason){.blame = SIM_BLAME_PLUGIN, .exporter = -1};
+        why->id = "service-unsettled";
         snprintf(why->text, sizeof why->text, "exporters are not done with service \"%s\"",
                  service);
     }

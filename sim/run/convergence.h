@@ -6,6 +6,7 @@
 
 /* Who waits for what. */
 struct sim_wait_reason {
+    const char *id; /* the reason of the violation, see struct sim_reason */
     char text[300];
     uint32_t blame; /* enum sim_blame */
     wg_partition_id partition; /* 0 = of none */

@@ -18,11 +18,12 @@ static char *copy_text(const char *text) {
     return memcpy(sim_must_alloc(len), text, len);
 }
 
-static void add_expectation(struct wg_run_result *r, uint32_t line, const char *what,
-                            const char *format, ...) __attribute__((format(printf, 4, 5)));
+static void add_expectation(struct wg_run_result *r, const char *reason, uint32_t line,
+                            const char *what, const char *format,
+                            ...) __attribute__((format(printf, 5, 6)));
 
-static void add_expectation(struct wg_run_result *r, uint32_t line, const char *what,
-                            const char *format, ...) {
+static void add_expectation(struct wg_run_result *r, const char *reason, uint32_t line,
+                            const char *what, const char *format, ...) {
     char text[400];
     int used = snprintf(text, sizeof text, "expectation in line %u not met: %s: ", line, what);
     va_list args;
@@ -33,6 +34,8 @@ static void add_expectation(struct wg_run_result *r, uint32_t line, const char *
     r->violations = sim_must_realloc(r->violations, bytes);
     r->violations[r->violation_count++] =
         (struct wg_result_violation){.invariant = copy_text("expectation"),
+                                     .reason = copy_text(reason),
+                                     .line = line,
                                      .blame = copy_text("configuration"),
                                      .message = copy_text(text)};
 }
@@ -56,18 +59,18 @@ static void expect_ratio(struct wg_run_result *r, const struct sim_expect_option
     wg_format_ratio(per_delivery, delivery_text, sizeof delivery_text);
     if (e->per_delivery != 0) {
         if (!is_within(e, per_delivery)) {
-            add_expectation(r, e->line, "duplicates.ratio",
+            add_expectation(r, "duplicates-per-delivery", e->line, "duplicates.ratio",
                             "exporter \"%s\" has %llu duplicates in %llu deliveries (%s)", id,
                             (unsigned long long)ratios.again, (unsigned long long)ratios.deliveries,
                             delivery_text);
         }
     } else if (ratios.per_record_unknown) {
-        add_expectation(r, e->line, "duplicates.ratio",
+        add_expectation(r, "duplicates-unknown", e->line, "duplicates.ratio",
                         "the duplicates in the storage of exporter \"%s\" are unknown", id);
     } else if (!is_within(e, per_record)) {
-        add_expectation(r, e->line, "duplicates.ratio",
-                        "exporter \"%s\" has %llu duplicates on %llu records (%s per record; "
-                        "`per: delivery` gives %s)",
+        add_expectation(r, "duplicates-per-record", e->line, "duplicates.ratio",
+                        "exporter \"%s\" has %llu duplicates on %llu records (%s per record; `per: "
+                        "delivery` gives %s)",
                         id, (unsigned long long)ratios.copies, (unsigned long long)ratios.records,
                         record_text, delivery_text);
     }
@@ -77,8 +80,9 @@ static void expect_records(struct wg_run_result *r, const struct sim_expect_opti
                            const char *id) {
     struct wg_figure figure = wg_run_figures(r, id).of[e->record_figure];
     if (!figure.known || !is_within(e, figure.value)) {
-        add_expectation(r, e->line, "records", "%s by exporter \"%s\": %s%s",
-                        wg_figure_label(e->record_figure), id, wg_figure_phrase(figure).text,
+        add_expectation(r, figure.known ? "record-count" : "record-count-unknown", e->line,
+                        "records", "%s by exporter \"%s\": %s%s", wg_figure_label(e->record_figure),
+                        id, wg_figure_phrase(figure).text,
                         figure.known ? "" : " (Waggle could not count them all)");
     }
 }
@@ -98,7 +102,7 @@ static void expect_log_bytes(struct wg_run_result *r, const struct sim_expect_op
         const struct wg_result_retention *t = &r->retention[i];
         uint64_t bytes = e->at_peak ? t->log_bytes_peak : t->log_bytes_final;
         if (bytes < e->min || bytes > e->max) {
-            add_expectation(r, e->line, "logBytes",
+            add_expectation(r, "log-bytes", e->line, "logBytes",
                             "broker %u partition %u has %llu bytes at its %s", t->broker,
                             t->partition, (unsigned long long)bytes, e->at_peak ? "peak" : "end");
         }
@@ -120,8 +124,8 @@ static void expect_violation(const struct sim_cluster *c, struct wg_run_result *
         }
     }
     if (!found) {
-        add_expectation(r, e->line, "violation", "no violation of %s%s%s", e->invariant,
-                        e->blame == UINT32_MAX ? "" : " with blame ",
+        add_expectation(r, "violation-missing", e->line, "violation", "no violation of %s%s%s",
+                        e->invariant, e->blame == UINT32_MAX ? "" : " with blame ",
                         e->blame == UINT32_MAX ? "" : sim_blame_text(e->blame));
     }
 }
@@ -138,8 +142,9 @@ static void tolerate(const struct sim_cluster *c, struct wg_run_result *r,
         found += meant ? 1 : 0;
     }
     if (found > t->max) {
-        add_expectation(r, t->line, "tolerate", "%u violations of %s, at most %u are tolerated",
-                        found, t->invariant, t->max);
+        add_expectation(r, "too-many-tolerated", t->line, "tolerate",
+                        "%u violations of %s, at most %u are tolerated", found, t->invariant,
+                        t->max);
         return;
     }
     for (uint32_t i = 0; i < last; i++) {
@@ -155,7 +160,7 @@ static void expect_reached(const struct sim_cluster *c, struct wg_run_result *r,
                            const struct sim_expect_options *e) {
     uint64_t times = sim_triggers_reached(&c->triggers, e->event, e->exporter);
     if (times < e->min || times > e->max) {
-        add_expectation(r, e->line, "reached", "%s happened %llu times",
+        add_expectation(r, "event-count", e->line, "reached", "%s happened %llu times",
                         sim_trigger_row(e->event)->name, (unsigned long long)times);
     }
 }
@@ -172,8 +177,9 @@ static void expect_answer(const struct sim_cluster *c, struct wg_run_result *r, 
         }
     }
     if (times < e->min || times > e->max) {
-        add_expectation(r, e->line, "answer", "step %u (%s) was answered like that %llu times%s",
-                        e->step, sim_step_name(c->scenario->steps[e->step - 1].action),
+        add_expectation(r, "response-count", e->line, "answer",
+                        "step %u (%s) was answered like that %llu times%s", e->step,
+                        sim_step_name(c->scenario->steps[e->step - 1].action),
                         (unsigned long long)times, seen);
     }
 }
@@ -190,9 +196,10 @@ static void expect_figure(const struct sim_cluster *c, struct wg_run_result *r,
         snprintf(known + used, sizeof known - used, " %s", figure->name);
     }
     if (figure == NULL) {
-        add_expectation(r, e->line, "service", "%s has no figure %s, only%s", id, e->figure, known);
+        add_expectation(r, "service-figure-unknown", e->line, "service",
+                        "%s has no figure %s, only%s", id, e->figure, known);
     } else if (figure->value < e->min || figure->value > e->max) {
-        add_expectation(r, e->line, "service", "%s of %s is %llu", e->figure, id,
+        add_expectation(r, "service-figure", e->line, "service", "%s of %s is %llu", e->figure, id,
                         (unsigned long long)figure->value);
     }
 }

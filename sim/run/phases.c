@@ -116,7 +116,7 @@ static void report_waiting_faults(struct sim_cluster *c) {
     if (waiting > 0) {
         snprintf(violation.message, sizeof violation.message,
                  "%u fault(s) waited for an event that never came", waiting);
-        sim_judges_report(c->judges, &violation);
+        sim_judges_report(c->judges, sim_reason("trigger-not-reached"), &violation);
     }
 }
 

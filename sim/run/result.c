@@ -33,6 +33,16 @@ static struct wg_result_violation *add_violation(struct wg_run_result *r) {
 
 /* --- counts ------------------------------------------------------------------------------------- */
 
+static void fill_reason(const struct sim_reason *reason, struct wg_result_violation *v) {
+    const char *type = reason->has_record_type ? wg_record_type_name(reason->record_type) : NULL;
+    v->reason = copy_text(reason->id);
+    v->position = reason->position > 0 ? reason->position : 0;
+    v->index = (int64_t)reason->index;
+    v->record_type = type == NULL ? NULL : copy_text(type);
+    v->line = reason->line;
+    v->count = reason->count;
+}
+
 static void fill_violations(struct sim_cluster *c, struct wg_run_result *r) {
     for (uint32_t i = 0; i < sim_judges_violation_count(c->judges); i++) {
         const struct sim_violation *from = sim_judges_violation(c->judges, i);
@@ -40,6 +50,7 @@ static void fill_violations(struct sim_cluster *c, struct wg_run_result *r) {
         v->invariant = copy_text(from->invariant);
         v->blame = copy_text(sim_blame_text(from->blame));
         v->message = sim_refusals_explain(c->plugins.refusals, from, c->t0);
+        fill_reason(&from->reason, v);
         v->at_ns = from->at - c->t0;
         v->partition = from->partition;
         v->exporter = from->exporter < 0 ? NULL : copy_text(c->exporters[from->exporter].id);

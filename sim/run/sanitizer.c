@@ -20,6 +20,6 @@ void sim_sanitizer_judge(struct sim_cluster *c) {
     /* It stops the process as a debugger does, so there cannot be both. */
     bool possible = sim_sanitizer_is_loaded() && !c->run->until_traps;
     if (plugins > 0 && possible && sim_sanitizer_find_leaks() != 0) {
-        sim_judges_report(c->judges, &violation);
+        sim_judges_report(c->judges, sim_reason("leak"), &violation);
     }
 }

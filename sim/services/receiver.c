@@ -71,7 +71,8 @@ static void wake(void *self) {
         return;
     }
     receiver->silences++;
-    sim_service_violate(receiver->list.service, "heartbeat", SIM_BLAME_SINK, 0, -1,
+    sim_service_violate(receiver->list.service, "heartbeat", sim_reason("heartbeat-missing"),
+                        SIM_BLAME_SINK, 0, -1,
                         "receiver %s has had no heartbeat for %lld ms, since %lld s: the way from "
                         "an incident to its alert is broken",
                         options->id, (long long)(options->silence / WG_MS),

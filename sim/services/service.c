@@ -281,8 +281,9 @@ const char *sim_services_refusal(const struct sim_services *services, uint32_t e
     return sim_writer_of(services, exporter, partition)->refusal;
 }
 
-void sim_service_violate(struct sim_service *service, const char *invariant, enum sim_blame blame,
-                         wg_partition_id partition, int32_t exporter, const char *format, ...) {
+void sim_service_violate(struct sim_service *service, const char *invariant,
+                         struct sim_reason reason, enum sim_blame blame, wg_partition_id partition,
+                         int32_t exporter, const char *format, ...) {
     struct sim_violation violation = {.invariant = invariant,
                                       .blame = blame,
                                       .at = sim_service_now(service),
@@ -292,7 +293,7 @@ void sim_service_violate(struct sim_service *service, const char *invariant, enu
     va_start(list, format);
     vsnprintf(violation.message, sizeof violation.message, format, list);
     va_end(list);
-    sim_judges_report(service->all->ports.judges, &violation);
+    sim_judges_report(service->all->ports.judges, reason, &violation);
 }
 
 void sim_service_figure(struct sim_service *service, const char *name, uint64_t value) {

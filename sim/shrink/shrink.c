@@ -19,7 +19,7 @@
 /* The expectation that fails the run, if it is an upper bound and no more. */
 static struct sim_expect_options *exceeded_bound(const struct sim_scenario *scenario,
                                                  const struct wg_result_violation *cause) {
-    uint32_t line = wg_violation_line(cause);
+    uint32_t line = cause->line;
     struct sim_expect_options *found = NULL;
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         struct sim_expect_options *expect = &scenario->expects[i];
@@ -56,7 +56,7 @@ static void choose_expectations(struct sim_scenario *scenario,
     scenario->expects = sim_must(calloc(count + 1, sizeof *all));
     scenario->expect_count = 0;
     for (uint32_t i = 0; i < count; i++) {
-        if (all[i].kind == SIM_EXPECT_VIOLATION || all[i].line == wg_violation_line(cause)) {
+        if (all[i].kind == SIM_EXPECT_VIOLATION || all[i].line == cause->line) {
             scenario->expects[scenario->expect_count++] = all[i];
         }
     }

@@ -216,7 +216,7 @@ static struct wg_result_violation *only_violation(struct wg_run_result *result) 
 
 /* A failure of the plugin that was being called. */
 static void blame_plugin(struct wg_run_result *result, const struct sim_black_box *box,
-                         const char *invariant, const char *what) {
+                         const char *invariant, const char *reason, const char *what) {
     char exporter[SIM_BLACK_BOX_EXPORTER];
     char message[700];
     memcpy(exporter, box->exporter, sizeof exporter);
@@ -235,7 +235,10 @@ static void blame_plugin(struct wg_run_result *result, const struct sim_black_bo
         snprintf(message + len, sizeof message - len, ": %.*s", (int)sizeof box->last_words,
                  box->last_words);
     }
+    int64_t position = box->position > 0 ? box->position : 0;
     *only_violation(result) = (struct wg_result_violation){.invariant = sim_must_copy(invariant),
+                                                           .reason = sim_must_copy(reason),
+                                                           .position = position,
                                                            .blame = sim_must_copy("plugin"),
                                                            .message = sim_must_copy(message),
                                                            .at_ns = box->sim_ns - box->log.t0,
@@ -252,6 +255,9 @@ static void blame_engine(struct wg_run_result *result, const struct sim_black_bo
                                                            .message = sim_must_copy(message),
                                                            .at_ns = box->assertion_at,
                                                            .partition = box->assertion_partition};
+    result->violations->reason = sim_must_copy(WG_REASON_ASSERTION);
+    result->violations->location =
+        sim_must(strndup(box->assertion_location, sizeof box->assertion_location));
 }
 
 /* The scenario may have asked for just that, and for nothing else that nobody can tell now. */
@@ -295,7 +301,8 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
     if (box->own_assertion[0] != '\0') {
         set_error(job, SIM_RUN_INTERNAL, "a bug of the simulator:", box->own_assertion);
     } else if (box->is_breach != 0) {
-        blame_plugin(&job->result, box, "plugin-contract", "the line protocol was broken");
+        blame_plugin(&job->result, box, "plugin-contract", "line-protocol-broken",
+                     "the line protocol was broken");
         weigh_expected(job);
     } else if (job->validate && job->foreign && !calls_program(job->scenario, box)) {
         set_error(job, SIM_RUN_FOREIGN_CODE, what, "while its shared objects were checked");
@@ -305,10 +312,13 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
         char taken[100];
         snprintf(taken, sizeof taken, "the process was ended: plugins had taken %" PRIu64 " MiB",
                  box->memory_bytes >> 20);
-        blame_plugin(&job->result, box, "plugin-memory", taken);
+        blame_plugin(&job->result, box, "plugin-memory", "limit-exceeded", taken);
         weigh_expected(job);
     } else if (box->in_call != 0) {
-        blame_plugin(&job->result, box, hangs ? "plugin-hang" : "plugin-crash", what);
+        char reason[40];
+        snprintf(reason, sizeof reason, "%s-in-%s", hangs ? "timeout" : "crash",
+                 call_name(box->call_kind));
+        blame_plugin(&job->result, box, hangs ? "plugin-hang" : "plugin-crash", reason, what);
         weigh_expected(job);
     } else {
         char where[100];

@@ -88,6 +88,7 @@ static void add_violation(struct wg_run_result *result) {
     }
     result->violation_count = 1;
     result->violations[0] = (struct wg_result_violation){.invariant = copy("election-safety"),
+                                                         .reason = copy("two-leaders"),
                                                          .blame = copy("engine"),
                                                          .message = copy("two <leaders> & \x01"),
                                                          .at_ns = 61000000000,

@@ -28,12 +28,13 @@ static struct sim_scenario *parse(const char *text) {
     return scenario;
 }
 
-static struct wg_run_result failed_by(const char *invariant, const char *message) {
+static struct wg_run_result failed_by(const char *invariant, const char *reason) {
     struct wg_run_result run = {.verdict = WG_FAILED, .violation_count = 1};
     run.violations = sim_must(calloc(1, sizeof *run.violations));
     *run.violations = (struct wg_result_violation){.invariant = strdup(invariant),
                                                    .blame = strdup("engine"),
-                                                   .message = strdup(message),
+                                                   .reason = strdup(reason),
+                                                   .message = strdup("the same for all"),
                                                    .at_ns = 60 * WG_MINUTE};
     return run;
 }
@@ -63,7 +64,7 @@ static bool run_made_up(void *ctx, const char *text, const struct sim_scenario *
     bool bug = has(scenario, "broker.wipe") && has(scenario, "broker.kill") &&
                (has(scenario, "broker.stop") || seed == 2) && scenario->workload_count > 0 &&
                scenario->workloads[0].rate_per_hour >= 7000;
-    *ret_result = failed_by("liveness", bug ? "late: no leader" : "late: the log is too large");
+    *ret_result = failed_by("liveness", bug ? "no-leader" : "replica-lags");
     return true;
 }
 
@@ -85,7 +86,7 @@ static struct shrink_output shrink_drawn(uint64_t seed, uint32_t runs) {
     }
     drawn[sim_scenario_seed("wipe", seed) % (DRAWN / 2)].kind = kind_of("broker.wipe");
     drawn[DRAWN - 1 - sim_scenario_seed("kill", seed) % (DRAWN / 2)].kind = kind_of("broker.kill");
-    struct wg_run_result failed = failed_by("liveness", "late: no leader");
+    struct wg_run_result failed = failed_by("liveness", "no-leader");
     struct shrink_input input = {scenario, &failed, drawn, DRAWN};
     struct shrink_runner runner = {&runs, "x.yaml", run_made_up};
     struct shrink_output output;
@@ -174,8 +175,12 @@ static void quantities_read_back(void **state) {
     }
 }
 
-static bool alike(const char *invariant, const char *a, const char *b) {
-    struct wg_run_result first = failed_by(invariant, a), second = failed_by(invariant, b);
+static bool alike(const char *reason_a, const char *location_a, const char *reason_b,
+                  const char *location_b) {
+    struct wg_run_result first = failed_by("keys", reason_a), second = failed_by("keys", reason_b);
+    first.violations->location = location_a == NULL ? NULL : strdup(location_a);
+    second.violations->location = location_b == NULL ? NULL : strdup(location_b);
+    second.violations->position = 90;
     bool same = wg_fail_alike(&first, &second);
     wg_run_result_done(&first);
     wg_run_result_done(&second);
@@ -184,10 +189,10 @@ static bool alike(const char *invariant, const char *a, const char *b) {
 
 static void numbers_make_no_other_failure_but_places_do(void **state) {
     (void)state;
-    assert_true(alike("keys", "key 7 of broker 1 came twice", "key 90 of broker 0 came twice"));
-    assert_false(alike("keys", "key 7 of broker 1 came twice", "key 7 is of another partition"));
-    assert_true(alike("assertion", "raft.c:7: a on broker 1", "raft.c:7: a on broker 2"));
-    assert_false(alike("assertion", "raft.c:7: a on broker 1", "raft.c:70: a on broker 1"));
+    assert_true(alike("key-reused", NULL, "key-reused", NULL));
+    assert_false(alike("key-reused", NULL, "wrong-partition", NULL));
+    assert_true(alike(WG_REASON_ASSERTION, "raft.c:7", WG_REASON_ASSERTION, "raft.c:7"));
+    assert_false(alike(WG_REASON_ASSERTION, "raft.c:7", WG_REASON_ASSERTION, "raft.c:70"));
 }
 
 int main(void) {

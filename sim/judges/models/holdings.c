@@ -58,6 +58,7 @@ bool judge_holding_is_lost(const struct judge_holding *holding) {
 }
 
 void judge_position_list_add(struct judge_position_list *list, wg_position position) {
+    list->first = list->count == 0 ? position : list->first;
     bool continues = list->count++ > 0 && position == list->to + 1;
     if (list->is_full) {
         return;

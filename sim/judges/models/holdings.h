@@ -30,6 +30,7 @@ bool judge_holding_is_lost(const struct judge_holding *holding);
 struct judge_position_list {
     char text[120];
     uint64_t count;
+    wg_position first;
     wg_position from, to; /* the last range */
     size_t begins;        /* where it stands in the text */
     bool is_full;

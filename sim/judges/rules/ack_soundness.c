@@ -18,7 +18,10 @@
 static void on_unsound(struct sim_judges *b, wg_node_id node, wg_partition_id p, uint32_t exporter,
                        wg_position acked, wg_position missing) {
     bool opaque = judge_ledger_is_opaque(b, p, exporter);
-    judge_violate(b, RULE_ACK_SOUNDNESS, SIM_BLAME_PLUGIN, p, (int32_t)exporter,
+    judge_violate(b, RULE_ACK_SOUNDNESS,
+                  sim_reason_position(opaque ? "ack-before-delivery" : "ack-before-durable",
+                                      missing),
+                  SIM_BLAME_PLUGIN, p, (int32_t)exporter,
                   "exporter %s on broker %u acknowledged %lld while record %lld was not %s",
                   judge_exporter_id(b, exporter), node, (long long)acked, (long long)missing,
                   opaque ? "handed to it yet" : "durable in its sink");
@@ -78,18 +81,20 @@ static void on_storage(struct sim_judges *b, const struct sim_fact *fact) {
     ledger->stats.stored_again = count_again(fact) - judge_stale_rows_distinct(&ledger->stale_rows);
     uint64_t lost = count_lost(ledger, fact, last, &first);
     if (lost != 0) {
-        judge_violate(b, RULE_ACK_SOUNDNESS, SIM_BLAME_PLUGIN, fact->partition, (int32_t)exporter,
+        judge_violate(b, RULE_ACK_SOUNDNESS, sim_reason_position("acked-record-lost", first),
+                      SIM_BLAME_PLUGIN, fact->partition, (int32_t)exporter,
                       "exporter %s had acknowledged %lld when its process died, but record %lld is "
-                      "not in its storage (%llu such records)", judge_exporter_id(b, exporter),
-                      (long long)ledger->max_ack, (long long)first, (unsigned long long)lost);
+                      "not in its storage (%llu such records)",
+                      judge_exporter_id(b, exporter), (long long)ledger->max_ack, (long long)first,
+                      (unsigned long long)lost);
     }
     wg_position highest = fact->b == 0 ? 0 : entries[fact->b - 1].position;
     if (highest > last && ledger->restored == 0) {
-        judge_violate(b, RULE_ACK_SOUNDNESS, SIM_BLAME_CONFIGURATION, fact->partition,
-                      (int32_t)exporter,
+        judge_violate(b, RULE_ACK_SOUNDNESS, sim_reason_position("storage-not-empty", highest),
+                      SIM_BLAME_CONFIGURATION, fact->partition, (int32_t)exporter,
                       "the storage of exporter %s holds record %lld, but there are only %lld: was "
-                      "it empty at the start of the run?", judge_exporter_id(b, exporter),
-                      (long long)highest, (long long)last);
+                      "it empty at the start of the run?",
+                      judge_exporter_id(b, exporter), (long long)highest, (long long)last);
     }
 }
 

@@ -103,7 +103,8 @@ static void on_timeout(struct sim_judges *b, const struct sim_fact *fact) {
         return;
     }
     judge_violate(
-        b, RULE_ANSWERS, SIM_BLAME_ENGINE, fact->partition, -1,
+        b, RULE_ANSWERS, sim_reason(overtaken ? "request-overtaken" : "request-unanswered"),
+        SIM_BLAME_ENGINE, fact->partition, -1,
         "request %llu had no answer for %lld s, although nothing disturbed the partition and %s",
         (unsigned long long)fact->a, (long long)((b->now - made) / WG_SECOND),
         overtaken ? "later ones were answered" : "its leader has nothing else to do");

@@ -183,7 +183,9 @@ static void compare(struct sim_judges *b, const struct cuts *own, const struct c
         judge_weigh(b, RULE_BACKUP_CUT);
         if (message->cause.command > from->position && message->effect.command < to->position) {
             judge_violate(
-                b, RULE_BACKUP_CUT, SIM_BLAME_ENGINE, to->partition, -1,
+                b, RULE_BACKUP_CUT,
+                sim_reason_position("effect-without-cause", message->effect.record),
+                SIM_BLAME_ENGINE, to->partition, -1,
                 "record %lld lies before checkpoint %lld, but follows from record %lld of "
                 "partition %u, which lies behind it",
                 (long long)message->effect.record, (long long)to->id,

@@ -21,9 +21,11 @@ static void on_finish(struct sim_judges *b) {
     wg_time calm = judge_calm_since(b, backup->partition);
     wg_time since = backup->since > calm ? backup->since : calm;
     if (calm != WG_TIME_NEVER && b->now - since >= PATIENCE) {
-        judge_violate(b, RULE_BACKUP_END, SIM_BLAME_ENGINE, backup->partition, -1,
+        judge_violate(b, RULE_BACKUP_END, sim_reason("backup-never-ends"), SIM_BLAME_ENGINE,
+                      backup->partition, -1,
                       "backup %lld by broker %u is still in progress, %lld s after the last "
-                      "disturbance", (long long)backup->id, backup->node,
+                      "disturbance",
+                      (long long)backup->id, backup->node,
                       (long long)((b->now - since) / WG_SECOND));
     }
 }

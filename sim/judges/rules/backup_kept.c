@@ -77,7 +77,8 @@ static void on_manifest(struct sim_judges *b, const struct judge_manifest *manif
             return;
         }
     }
-    judge_violate(b, RULE_BACKUP_KEPT, SIM_BLAME_ENGINE, gone->partition, -1,
+    judge_violate(b, RULE_BACKUP_KEPT, sim_reason("last-backup-deleted"), SIM_BLAME_ENGINE,
+                  gone->partition, -1,
                   "backup %lld was deleted although no newer one is complete on all partitions",
                   (long long)gone->id);
 }

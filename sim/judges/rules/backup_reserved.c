@@ -36,7 +36,8 @@ static struct hold *hold_of(const struct sim_judges *b, wg_node_id node, wg_part
 
 static void end(struct sim_judges *b, wg_node_id node, wg_partition_id p, struct hold *hold) {
     if (hold->broken != 0 && b->now - hold->broken > JOB && b->calm.brokers[node].held_up == 0) {
-        judge_violate(b, RULE_BACKUP_RESERVED, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_BACKUP_RESERVED, sim_reason("reserved-data-removed"),
+                      SIM_BLAME_ENGINE, p, -1,
                       "broker %u removed %s %lld ms before it let go what it kept for backup %lld",
                       node, hold->what, (long long)((b->now - hold->broken) / WG_MS),
                       (long long)hold->backup);

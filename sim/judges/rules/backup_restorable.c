@@ -22,14 +22,16 @@ struct check {
     char folder[JUDGE_FOLDER_TEXT];
     const char *set; /* "snapshot/" or "segments/" */
     char wrong[200]; /* what is; "" = nothing yet */
+    struct sim_reason reason; /* of `wrong` */
     wg_index first, last, checkpoint;
     struct wg_bytes sums; /* the checksum file */
     uint32_t summed;      /* files that it vouches for */
 };
 
-#define WRONG(check, ...)                                                                          \
+#define WRONG(check, why, ...)                                                                     \
     do {                                                                                           \
         if ((check)->wrong[0] == 0) {                                                              \
+            (check)->reason = (why);                                                               \
             snprintf((check)->wrong, sizeof(check)->wrong, __VA_ARGS__);                           \
         }                                                                                          \
     } while (0)
@@ -74,7 +76,7 @@ static void is_there(void *ctx, struct wg_bytes name) {
     struct found found = {.name = text};
     store->look(store->ctx, text, find_one, &found);
     if (!found.there) {
-        WRONG(check, "%.120s is missing", text);
+        WRONG(check, sim_reason("file-missing"), "%.120s is missing", text);
     }
 }
 
@@ -91,7 +93,8 @@ static void has_its_sum(void *ctx, struct wg_bytes name) {
     struct wg_bytes bytes = object(check, "snapshot/", file);
     snprintf(line, sizeof line, "\n%s   %08x\n", file, judge_crc32c(bytes.ptr, bytes.len));
     if (strstr((const char *)check->sums.ptr, line) == NULL) {
-        WRONG(check, "%.100s of the snapshot is not what its checksum says", file);
+        WRONG(check, sim_reason("snapshot-checksum-differs"),
+              "%.100s of the snapshot is not what its checksum says", file);
     }
     free((void *)(uintptr_t)bytes.ptr);
 }
@@ -100,9 +103,10 @@ static void check_metadata(struct check *check, struct wg_bytes bytes) {
     struct judge_snapshot_metadata metadata;
     wg_position cut = check->manifest->position;
     if (bytes.ptr == NULL || !judge_snapshot_metadata_read(bytes, &metadata)) {
-        WRONG(check, "the snapshot has no metadata");
+        WRONG(check, sim_reason("snapshot-metadata-missing"), "the snapshot has no metadata");
     } else if (metadata.processed >= cut || metadata.last_followup >= cut) {
-        WRONG(check, "the snapshot has processed %lld and written %lld, which is not before %lld",
+        WRONG(check, sim_reason("snapshot-beyond-checkpoint"),
+              "the snapshot has processed %lld and written %lld, which is not before %lld",
               (long long)metadata.processed, (long long)metadata.last_followup, (long long)cut);
     }
 }
@@ -110,12 +114,13 @@ static void check_metadata(struct check *check, struct wg_bytes bytes) {
 static void check_state(struct check *check, struct wg_bytes bytes) {
     struct judge_snapshot_state state;
     if (bytes.ptr == NULL || !judge_snapshot_state_read(bytes, &state)) {
-        WRONG(check, "the snapshot has no sound state");
+        WRONG(check, sim_reason("snapshot-state-unreadable"), "the snapshot has no sound state");
         return;
     }
     for (uint32_t i = 0; i < state.count; i++) {
         if (state.exporters[i].position >= check->manifest->position) {
-            WRONG(check, "in the snapshot an exporter has taken %lld, which is not before %lld",
+            WRONG(check, sim_reason("exporter-beyond-checkpoint"),
+                  "in the snapshot an exporter has taken %lld, which is not before %lld",
                   (long long)state.exporters[i].position, (long long)check->manifest->position);
         }
     }
@@ -130,7 +135,8 @@ static void check_snapshot(struct check *check) {
     snprintf(name, sizeof name, "%s.checksum", manifest->snapshot_id);
     check->sums = object(check, "snapshot/", name);
     if (check->sums.ptr == NULL) {
-        WRONG(check, "the snapshot's checksum file is missing");
+        WRONG(check, sim_reason("checksum-file-missing"),
+              "the snapshot's checksum file is missing");
         return;
     }
     (void)judge_manifest_files(manifest->snapshot_files, has_its_sum, check);
@@ -191,8 +197,8 @@ static void take_frame(void *ctx, const struct judge_scan_frame *found) {
     check->first = check->first == 0 ? frame->index : check->first;
     check->last = frame->index;
     if (entry != NULL && (entry->term != frame->term || entry->checksum != frame->checksum)) {
-        WRONG(check, "entry %llu is not the one that was committed",
-              (unsigned long long)frame->index);
+        WRONG(check, sim_reason_entry("entry-differs", frame->index),
+              "entry %llu is not the one that was committed", (unsigned long long)frame->index);
     }
     if (frame->kind == JUDGE_APPLICATION && frame->lowest == check->manifest->position) {
         check->checkpoint = frame->index;
@@ -207,10 +213,12 @@ static void check_log(struct check *check) {
     struct judge_scan scan = {.ctx = check, .each = take_frame};
     judge_scan_log(&disk, 0, manifest->backup.partition, &scan);
     if (check->first == 0 || check->first > needed) {
-        WRONG(check, "the log begins at entry %llu, but entry %llu is needed",
+        WRONG(check, sim_reason_entry("log-starts-late", needed),
+              "the log begins at entry %llu, but entry %llu is needed",
               (unsigned long long)check->first, (unsigned long long)needed);
     } else if (check->checkpoint == 0) {
-        WRONG(check, "the log ends at entry %llu, before the checkpoint's command %lld",
+        WRONG(check, sim_reason_entry("log-ends-early", check->last),
+              "the log ends at entry %llu, before the checkpoint's command %lld",
               (unsigned long long)check->last, (long long)manifest->position);
     }
 }
@@ -227,13 +235,13 @@ static void on_manifest(struct sim_judges *b, const struct judge_manifest *manif
     (void)judge_manifest_files(manifest->snapshot_files, is_there, &check);
     check.set = "segments/";
     if (judge_manifest_files(manifest->segments, is_there, &check) == 0) {
-        WRONG(&check, "it has no segments");
+        WRONG(&check, sim_reason("segments-missing"), "it has no segments");
     }
     check_snapshot(&check);
     check_log(&check);
     if (check.wrong[0] != 0) {
-        judge_violate(b, RULE_BACKUP_RESTORABLE, SIM_BLAME_ENGINE, backup->partition, -1,
-                      "backup %lld by broker %u is completed, but could not be restored: %s",
+        judge_violate(b, RULE_BACKUP_RESTORABLE, check.reason, SIM_BLAME_ENGINE, backup->partition,
+                      -1, "backup %lld by broker %u is completed, but could not be restored: %s",
                       (long long)backup->id, backup->node, check.wrong);
     }
 }

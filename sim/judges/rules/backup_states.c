@@ -22,7 +22,8 @@ static void on_manifest(struct sim_judges *b, const struct judge_manifest *manif
     fine = fine || (deleted && backup->damaged); /* who cannot read it may be rid of it */
     judge_weigh(b, RULE_BACKUP_STATES);
     if (!fine) {
-        judge_violate(b, RULE_BACKUP_STATES, SIM_BLAME_ENGINE, backup->partition, -1,
+        judge_violate(b, RULE_BACKUP_STATES, sim_reason("invalid-transition"), SIM_BLAME_ENGINE,
+                      backup->partition, -1,
                       "the manifest of backup %lld by broker %u was %s and %s %s",
                       (long long)backup->id, backup->node, name_of(from),
                       deleted ? "became" : "is now", name_of(to));
@@ -36,7 +37,8 @@ static void on_object(struct sim_judges *b, const struct sim_fact *fact) {
     }
     const struct judge_backup *backup = judge_backup_of_file(b, fact);
     if (backup != NULL && backup->state == WG_BACKUP_COMPLETED) {
-        judge_violate(b, RULE_BACKUP_STATES, SIM_BLAME_ENGINE, backup->partition, -1,
+        judge_violate(b, RULE_BACKUP_STATES, sim_reason("written-after-completion"),
+                      SIM_BLAME_ENGINE, backup->partition, -1,
                       "broker %u wrote %.100s although backup %lld was completed", fact->node,
                       (const char *)fact->ptr, (long long)backup->id);
     }

@@ -12,13 +12,15 @@ struct latest {
 static void created(struct sim_judges *b, wg_partition_id p, const struct latest *latest,
                     const struct judge_record *record, const struct judge_detail *detail) {
     if (detail->checkpoint <= latest->id) {
-        judge_violate(b, RULE_CHECKPOINT_IDS, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_CHECKPOINT_IDS, judge_reason("id-not-increasing", record),
+                      SIM_BLAME_ENGINE, p, -1,
                       "record %lld makes checkpoint %lld although there was checkpoint %lld",
                       (long long)record->position, (long long)detail->checkpoint,
                       (long long)latest->id);
     }
     if (detail->cut != record->source) {
-        judge_violate(b, RULE_CHECKPOINT_IDS, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_CHECKPOINT_IDS, judge_reason("wrong-checkpoint-position", record),
+                      SIM_BLAME_ENGINE, p, -1,
                       "record %lld says that checkpoint %lld is at %lld, but command %lld made it",
                       (long long)record->position, (long long)detail->checkpoint,
                       (long long)detail->cut, (long long)record->source);
@@ -28,11 +30,12 @@ static void created(struct sim_judges *b, wg_partition_id p, const struct latest
 static void ignored(struct sim_judges *b, wg_partition_id p, const struct latest *latest,
                     const struct judge_record *record, const struct judge_detail *detail) {
     if (detail->checkpoint != latest->id || detail->cut != latest->cut) {
-        judge_violate(b, RULE_CHECKPOINT_IDS, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_CHECKPOINT_IDS, judge_reason("wrong-latest-checkpoint", record),
+                      SIM_BLAME_ENGINE, p, -1,
                       "record %lld names checkpoint %lld at %lld as the latest, but that is "
-                      "checkpoint %lld at %lld", (long long)record->position,
-                      (long long)detail->checkpoint, (long long)detail->cut, (long long)latest->id,
-                      (long long)latest->cut);
+                      "checkpoint %lld at %lld",
+                      (long long)record->position, (long long)detail->checkpoint,
+                      (long long)detail->cut, (long long)latest->id, (long long)latest->cut);
     }
 }
 

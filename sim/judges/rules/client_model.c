@@ -147,12 +147,13 @@ static bool may_agree(const struct tracked *tracked, wg_position passed) {
 }
 
 static void complain(struct sim_judges *b, wg_partition_id p, const struct tracked *tracked,
-                     const char *what) {
+                     const char *reason, const char *what) {
     char told[JUDGE_KIND_TEXT], got[JUDGE_KIND_TEXT] = "none";
     if (tracked->outcomes[0] != 0) {
         judge_kind_name(b, tracked->outcomes[0] - 1, got);
     }
-    judge_violate(b, RULE_CLIENT_MODEL, SIM_BLAME_ENGINE, p, -1,
+    judge_violate(b, RULE_CLIENT_MODEL, sim_reason_position(reason, tracked->commands[0]),
+                  SIM_BLAME_ENGINE, p, -1,
                   "a client was told %s for command %lld, %s (first outcome: %s)",
                   judge_kind_name(b, tracked->reply - 1, told), (long long)tracked->commands[0],
                   what, got);
@@ -164,7 +165,7 @@ static void settle(struct sim_judges *b, wg_partition_id p, struct tracked *trac
     }
     judge_weigh(b, RULE_CLIENT_MODEL);
     if (!agrees(tracked)) {
-        complain(b, p, tracked, "but its committed outcome is another");
+        complain(b, p, tracked, "outcome-differs", "but its committed outcome is another");
     }
     forget(model_of(b, p), tracked);
 }
@@ -184,7 +185,8 @@ static void on_reply(struct sim_judges *b, const struct sim_fact *fact) {
     }
     tracked->reply = ((uint32_t)fact->more << 24 | (uint32_t)(fact->c & 0xffffff)) + 1;
     if (tracked->commands[0] == 0) {
-        complain(b, fact->partition, tracked, "but no command of that request is committed");
+        complain(b, fact->partition, tracked, "command-not-committed",
+                 "but no command of that request is committed");
         forget(model, tracked);
         return;
     }
@@ -249,9 +251,10 @@ static void note_outcome(struct sim_judges *b, wg_partition_id p, struct client_
 /* --- committed records: instances and jobs --------------------------------------------------- */
 
 static void misfits(struct sim_judges *b, wg_partition_id p, const struct judge_record *record,
-                    const char *what) {
-    judge_violate(b, RULE_CLIENT_MODEL, SIM_BLAME_ENGINE, p, -1, "record %lld %s (key %lld)",
-                  (long long)record->position, what, (long long)record->key);
+                    const char *reason, const char *what) {
+    judge_violate(b, RULE_CLIENT_MODEL, judge_reason(reason, record), SIM_BLAME_ENGINE, p, -1,
+                  "record %lld %s (key %lld)", (long long)record->position, what,
+                  (long long)record->key);
 }
 
 static bool is_banned(const struct client_model *model, uint64_t instance) {
@@ -276,26 +279,32 @@ static void instance_event(struct sim_judges *b, wg_partition_id p, struct clien
     bool open = judge_map_get(&model->instances, key, &done);
     if (record->intent == WG_PI_ELEMENT_ACTIVATING) {
         if (open) {
-            misfits(b, p, record, "creates a process instance that exists");
+            misfits(b, p, record, "instance-created-twice",
+                    "creates a process instance that exists");
         }
         judge_map_put(&model->instances, key, 0);
         model->created++;
         model->stuck++;
     } else if (record->intent == WG_PI_ELEMENT_COMPLETED) {
         if (!open) {
-            misfits(b, p, record, "completes a process instance that is not open");
+            misfits(b, p, record, "completed-instance-not-open",
+                    "completes a process instance that is not open");
         } else if (done >= ONE_OPEN) {
-            misfits(b, p, record, "completes a process instance with open jobs or timers");
+            misfits(b, p, record, "completed-with-open-work",
+                    "completes a process instance with open jobs or timers");
         } else if (done == 0 && b->setup->only_one_task) {
-            misfits(b, p, record, "completes a process instance whose job is not completed");
+            misfits(b, p, record, "completed-before-job",
+                    "completes a process instance whose job is not completed");
         }
         model->stuck -= open && done < ONE_OPEN ? 1 : 0;
         judge_map_remove(&model->instances, key);
     } else if (record->intent == WG_PI_ELEMENT_TERMINATED) {
         if (!open && !is_banned(model, key)) {
-            misfits(b, p, record, "terminates a process instance that is not open");
+            misfits(b, p, record, "terminated-instance-not-open",
+                    "terminates a process instance that is not open");
         } else if (open && done >= ONE_OPEN) {
-            misfits(b, p, record, "terminates a process instance with open jobs or timers");
+            misfits(b, p, record, "terminated-with-open-work",
+                    "terminates a process instance with open jobs or timers");
         }
         model->stuck -= open && done < ONE_OPEN ? 1 : 0;
         judge_map_remove(&model->instances, key);
@@ -334,12 +343,13 @@ static void job_event(struct sim_judges *b, wg_partition_id p, struct client_mod
         opens(model, key, (uint64_t)record->instance);
     } else if (record->intent == WG_JOB_COMPLETED) {
         if (!closes(model, key, INSTANCE_JOB_DONE)) {
-            misfits(b, p, record, "completes a job that is not open");
+            misfits(b, p, record, "completed-job-not-open", "completes a job that is not open");
         }
     } else if (record->intent == WG_JOB_CANCELED ||
                (record->intent == WG_JOB_ERROR_THROWN && record->caught)) {
         if (!closes(model, key, 0)) {
-            misfits(b, p, record, "cancels a job that is not open, or throws its error");
+            misfits(b, p, record, "canceled-job-not-open",
+                    "cancels a job that is not open, or throws its error");
         }
     }
 }
@@ -352,7 +362,7 @@ static void user_task_event(struct sim_judges *b, wg_partition_id p, struct clie
     } else if ((record->intent == WG_USER_TASK_COMPLETED ||
                 record->intent == WG_USER_TASK_CANCELED) &&
                !closes(model, key, INSTANCE_JOB_DONE)) {
-        misfits(b, p, record, "ends a user task that is not open");
+        misfits(b, p, record, "user-task-not-open", "ends a user task that is not open");
     }
 }
 
@@ -362,7 +372,7 @@ static void timer_event(struct sim_judges *b, wg_partition_id p, struct client_m
         opens(model, (uint64_t)record->key, (uint64_t)record->instance);
     } else if ((record->intent == WG_TIMER_TRIGGERED || record->intent == WG_TIMER_CANCELED) &&
                !closes(model, (uint64_t)record->key, 0)) {
-        misfits(b, p, record, "triggers or cancels a timer that is not open");
+        misfits(b, p, record, "timer-not-open", "triggers or cancels a timer that is not open");
     }
 }
 
@@ -375,7 +385,7 @@ static void message_event(struct sim_judges *b, wg_partition_id p, struct client
         opens(model, key, (uint64_t)record->instance);
     } else if ((taken || record->intent == WG_PROCESS_SUBSCRIPTION_DELETING) &&
                !closes(model, key, 0)) {
-        misfits(b, p, record, "ends a wait for a message that is over");
+        misfits(b, p, record, "subscription-not-open", "ends a wait for a message that is over");
     }
 }
 
@@ -472,21 +482,22 @@ static void finish_partition(struct sim_judges *b, wg_partition_id p) {
     for (uint32_t i = 0; i < model->tracked.count; i++) {
         const struct tracked *tracked = judge_deque_at(&model->tracked, i);
         if (tracked->used && tracked->reply != 0 && !may_agree(tracked, model->last_followed)) {
-            complain(b, p, tracked, "but it has no committed outcome and later commands have");
+            complain(b, p, tracked, "outcome-missing",
+                     "but it has no committed outcome and later commands have");
         }
     }
     if (b->setup->element_count > 0) {
         return; /* there are more ways to start and to wait, which process-flow knows */
     }
     if (b->setup->has_process_model && model->stuck > 0) {
-        judge_violate(b, RULE_CLIENT_MODEL, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_CLIENT_MODEL, sim_reason("instances-stuck"), SIM_BLAME_ENGINE, p, -1,
                       "at the end %llu process instances are open although no job or timer of them "
                       "is",
                       (unsigned long long)model->stuck);
     }
     if (b->setup->has_process_model && model->creations != model->created) {
-        judge_violate(b, RULE_CLIENT_MODEL, SIM_BLAME_ENGINE, p, -1,
-                      "%llu creations were answered but %llu process instances were created",
+        judge_violate(b, RULE_CLIENT_MODEL, sim_reason("creations-missing"), SIM_BLAME_ENGINE, p,
+                      -1, "%llu creations were answered but %llu process instances were created",
                       (unsigned long long)model->creations, (unsigned long long)model->created);
     }
 }

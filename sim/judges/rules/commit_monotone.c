@@ -10,7 +10,8 @@ static void on_commit(struct sim_judges *b, wg_node_id node,
     wg_index before = judge_replica(b, node, claim->partition)->commit;
     judge_weigh(b, RULE_COMMIT_MONOTONE);
     if (claim->a < before) {
-        judge_violate(b, RULE_COMMIT_MONOTONE, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_COMMIT_MONOTONE, sim_reason_entry("commit-index-lowered", claim->a),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u lowered its commit index from %llu to %llu", node,
                       (unsigned long long)before, (unsigned long long)claim->a);
     }

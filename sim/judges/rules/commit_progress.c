@@ -102,7 +102,8 @@ static void look(struct sim_judges *b, wg_partition_id p, struct waiting *w) {
     if (b->now - w->since >= LIMIT && !w->told) {
         w->told = true;
         judge_violate(
-            b, RULE_COMMIT_PROGRESS, SIM_BLAME_ENGINE, p, -1,
+            b, RULE_COMMIT_PROGRESS, sim_reason_entry("entry-not-committed", index),
+            SIM_BLAME_ENGINE, p, -1,
             "broker %u leads and has not committed entry %llu for %lld s, which a majority that it "
             "hears has stored",
             leader, (unsigned long long)index, (long long)((b->now - w->since) / WG_SECOND));

@@ -13,7 +13,8 @@
 
 static void on_unstored(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                         wg_index announced, wg_index missing) {
-    judge_violate(b, RULE_COMMITTED_DURABLE, SIM_BLAME_ENGINE, p, -1,
+    judge_violate(b, RULE_COMMITTED_DURABLE, sim_reason_entry("not-on-own-disk", missing),
+                  SIM_BLAME_ENGINE, p, -1,
                   "broker %u announced index %llu as committed, but its disk holds no entry %llu",
                   node, (unsigned long long)announced, (unsigned long long)missing);
 }
@@ -21,10 +22,11 @@ static void on_unstored(struct sim_judges *b, wg_node_id node, wg_partition_id p
 static void on_undurable(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_index index,
                          uint32_t holders) {
     if (!b->setup->budget_exceeded) {
-        judge_violate(b, RULE_COMMITTED_DURABLE, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_COMMITTED_DURABLE, sim_reason_entry("not-on-majority", index),
+                      SIM_BLAME_ENGINE, p, -1,
                       "broker %u announced index %llu as committed while it was durable on %u of "
-                      "%u replicas", node, (unsigned long long)index, holders,
-                      judge_members(b, p)->member_count);
+                      "%u replicas",
+                      node, (unsigned long long)index, holders, judge_members(b, p)->member_count);
     }
 }
 

@@ -27,9 +27,12 @@ static void on_claim(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     judge_weigh(b, RULE_COMMITTED_STABLE);
     bool same = frame->term == entry->term && frame->checksum == entry->checksum;
     if (!same || (frame->chain != 0 && entry->chain != 0 && frame->chain != entry->chain)) {
-        judge_violate(b, RULE_COMMITTED_STABLE, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_COMMITTED_STABLE,
+                      sim_reason_entry(same ? "prefix-changed" : "entry-changed", index),
+                      SIM_BLAME_ENGINE, p, -1,
                       "broker %u announced index %llu as committed with %s (term %llu) than was "
-                      "committed before (term %llu)", node, (unsigned long long)index,
+                      "committed before (term %llu)",
+                      node, (unsigned long long)index,
                       same ? "another log before it" : "another entry",
                       (unsigned long long)frame->term, (unsigned long long)entry->term);
     }
@@ -82,7 +85,8 @@ static void on_drop(struct sim_judges *b, const struct judge_drop *drop) {
     }
     const struct judge_replica *replica = judge_replica(b, drop->node, drop->partition);
     if (!replica->snapshot.valid || replica->snapshot.index < index) {
-        judge_violate(b, RULE_COMMITTED_STABLE, SIM_BLAME_ENGINE, drop->partition, -1,
+        judge_violate(b, RULE_COMMITTED_STABLE, sim_reason_entry("entry-truncated", index),
+                      SIM_BLAME_ENGINE, drop->partition, -1,
                       "broker %u removed the committed entry %llu from the end of its log",
                       drop->node, (unsigned long long)index);
     }
@@ -92,7 +96,8 @@ static void on_recount(struct sim_judges *b, wg_partition_id p) {
     wg_index last = judge_canon_last(judge_canon(b, p));
     wg_index cover = judge_majority_cover(b, p);
     if (cover < last && !b->setup->budget_exceeded) {
-        judge_violate(b, RULE_COMMITTED_STABLE, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_COMMITTED_STABLE, sim_reason_entry("majority-lost", cover + 1),
+                      SIM_BLAME_ENGINE, p, -1,
                       "committed entries %llu to %llu are no longer durable on a majority",
                       (unsigned long long)cover + 1, (unsigned long long)last);
     }

@@ -16,9 +16,11 @@ static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_
     const struct judge_snapshot *snapshot = &judge_replica(b, node, p)->snapshot;
     judge_weigh(b, RULE_COMPACTION);
     if (!snapshot->valid || first > snapshot->index + 1) {
-        judge_violate(b, RULE_COMPACTION, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_COMPACTION, sim_reason_entry("beyond-snapshot", first),
+                      SIM_BLAME_ENGINE, p, -1,
                       "broker %u removed its log below entry %llu while its latest snapshot covers "
-                      "entries up to %llu", node, (unsigned long long)first,
+                      "entries up to %llu",
+                      node, (unsigned long long)first,
                       (unsigned long long)(snapshot->valid ? snapshot->index : 0));
         return;
     }
@@ -28,31 +30,35 @@ static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_
     struct judge_scan_snapshots found = judge_scan_snapshot(
         &b->disks, node, p, snapshot->index, snapshot->processed, snapshot->exported);
     if (!found.found) {
-        judge_violate(b, RULE_COMPACTION, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_COMPACTION, sim_reason_entry("snapshot-not-durable", first),
+                      SIM_BLAME_ENGINE, p, -1,
                       "broker %u removed its log below entry %llu for its snapshot of entry %llu, "
-                      "which would not survive a power loss now", node, (unsigned long long)first,
-                      (unsigned long long)snapshot->index);
+                      "which would not survive a power loss now",
+                      node, (unsigned long long)first, (unsigned long long)snapshot->index);
     }
     const struct judge_canon_entry *last = judge_canon_at(judge_canon(b, p), first - 1);
     wg_position bound = snapshot->processed < snapshot->exported ? snapshot->processed
                                                                  : snapshot->exported;
     bound = bound > snapshot->cleared ? bound : snapshot->cleared;
     if (last != NULL && last->highest > bound) {
-        judge_violate(b, RULE_COMPACTION, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_COMPACTION,
+                      sim_reason_position("records-still-needed", last->highest), SIM_BLAME_ENGINE,
+                      p, -1,
                       "broker %u removed records up to %lld while its latest snapshot was "
-                      "processed up to %lld and exported up to %lld", node,
-                      (long long)last->highest,
-                      (long long)snapshot->processed, (long long)snapshot->exported);
+                      "processed up to %lld and exported up to %lld",
+                      node, (long long)last->highest, (long long)snapshot->processed,
+                      (long long)snapshot->exported);
     }
 }
 
 static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     const struct judge_mirror *mirror = judge_mirror(b, node, claim->partition);
     if (mirror->frames.count > 0 && claim->a > mirror->first) {
-        judge_violate(b, RULE_COMPACTION, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_COMPACTION, sim_reason_entry("wrong-first-index", claim->a),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u says that its log begins at entry %llu, but its disk holds entry "
-                      "%llu", node, (unsigned long long)claim->a,
-                          (unsigned long long)mirror->first);
+                      "%llu",
+                      node, (unsigned long long)claim->a, (unsigned long long)mirror->first);
     }
 }
 

@@ -66,9 +66,11 @@ static void check_wanted(struct sim_judges *b, wg_node_id node, wg_partition_id 
     if (setting->disabled && !setting->absent && judge_enabled_wanted(b, p, e) &&
         b->now >= setting->since + WANTED_WITHIN && b->now >= judge_calm_since(b, p) &&
         b->now - judge_calm_since(b, p) >= WANTED_WITHIN) {
-        judge_violate(b, RULE_CONFIGURATION_FIDELITY, SIM_BLAME_ENGINE, p, (int32_t)e,
-                      "on broker %u exporter %s is disabled for %lld s, although it is configured there "
-                      "and nobody wants it disabled", node, judge_exporter_id(b, e),
+        judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("disabled-unasked"),
+                      SIM_BLAME_ENGINE, p, (int32_t)e,
+                      "on broker %u exporter %s is disabled for %lld s, although it is configured "
+                      "there and nobody wants it disabled",
+                      node, judge_exporter_id(b, e),
                       (long long)((b->now - setting->since) / WG_SECOND));
     }
 }
@@ -77,13 +79,16 @@ static void check_row(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                       const struct judge_snapshot_state *state, uint32_t e) {
     bool row = has_row(b, state, e);
     if (!row && judge_enabled_runs(b, node, p, e)) {
-        judge_violate(b, RULE_CONFIGURATION_FIDELITY, SIM_BLAME_ENGINE, p, (int32_t)e,
-                      "broker %u took a snapshot without a row of exporter %s, which is "
-                      "configured", node, judge_exporter_id(b, e));
+        judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("snapshot-row-missing"),
+                      SIM_BLAME_ENGINE, p, (int32_t)e,
+                      "broker %u took a snapshot without a row of exporter %s, which is configured",
+                      node, judge_exporter_id(b, e));
     } else if (row && is_gone(b, node, p, state, e)) {
-        judge_violate(b, RULE_CONFIGURATION_FIDELITY, SIM_BLAME_ENGINE, p, (int32_t)e,
-                      "broker %u took a snapshot with a row of exporter %s, which is %s there", node,
-                      judge_exporter_id(b, e),
+        judge_violate(b, RULE_CONFIGURATION_FIDELITY,
+                      sim_reason("snapshot-row-of-inactive-exporter"), SIM_BLAME_ENGINE, p,
+                      (int32_t)e,
+                      "broker %u took a snapshot with a row of exporter %s, which is %s there",
+                      node, judge_exporter_id(b, e),
                       judge_enabled_on(b, node, p, e)->absent ? "not configured" : "disabled");
     }
 }
@@ -101,10 +106,11 @@ static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     for (uint32_t i = 0; i < state->count; i++) {
         struct wg_bytes id = state->exporters[i].id;
         if (judge_exporter_number(b, id) == b->setup->exporter_count) {
-            judge_violate(b, RULE_CONFIGURATION_FIDELITY, SIM_BLAME_ENGINE, p, -1,
-                          "broker %u took a snapshot with a row of exporter \"%.*s\", which is "
-                          "not configured", node, (int)(id.len < 64 ? id.len : 64),
-                          (const char *)id.ptr);
+            judge_violate(b, RULE_CONFIGURATION_FIDELITY,
+                          sim_reason("snapshot-row-of-unknown-exporter"), SIM_BLAME_ENGINE, p, -1,
+                          "broker %u took a snapshot with a row of exporter \"%.*s\", which is not "
+                          "configured",
+                          node, (int)(id.len < 64 ? id.len : 64), (const char *)id.ptr);
         }
     }
 }
@@ -119,16 +125,19 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
     if (!judge_enabled_runs(b, fact->node, fact->partition, exporter) &&
         setting->calls > setting->allowed &&
         !judge_note_is_late(b, fact->node, setting->since)) {
-        judge_violate(b, RULE_CONFIGURATION_FIDELITY, SIM_BLAME_ENGINE, fact->partition,
-                      (int32_t)exporter,
+        judge_violate(b, RULE_CONFIGURATION_FIDELITY,
+                      sim_reason_position("exported-while-disabled", (wg_position)fact->d),
+                      SIM_BLAME_ENGINE, fact->partition, (int32_t)exporter,
                       "broker %u handed record %lld to exporter %s, which is disabled there since "
-                      "%lld ms (call %u of at most %u)", fact->node, (long long)fact->d,
-                      judge_exporter_id(b, exporter), (long long)((b->now - setting->since) / WG_MS),
-                      setting->calls, setting->allowed);
+                      "%lld ms (call %u of at most %u)",
+                      fact->node, (long long)fact->d, judge_exporter_id(b, exporter),
+                      (long long)((b->now - setting->since) / WG_MS), setting->calls,
+                      setting->allowed);
     }
     if (judge_skips(b, (wg_position)fact->d)) {
-        judge_violate(b, RULE_CONFIGURATION_FIDELITY, SIM_BLAME_ENGINE, fact->partition,
-                      (int32_t)exporter,
+        judge_violate(b, RULE_CONFIGURATION_FIDELITY,
+                      sim_reason_position("skipped-record-exported", (wg_position)fact->d),
+                      SIM_BLAME_ENGINE, fact->partition, (int32_t)exporter,
                       "broker %u handed record %lld to exporter %s although skipRecords names it",
                       fact->node, (long long)fact->d, judge_exporter_id(b, exporter));
     }
@@ -165,9 +174,11 @@ static void check_open(struct sim_judges *b, wg_partition_id p) {
         if (judge_enabled_runs(b, leader, p, e) && !setting->open && !plugins_hold_it_up(b, p)) {
             struct fidelity *fidelity = judge_state(b, RULE_CONFIGURATION_FIDELITY, p - 1);
             fidelity->next_look = b->now + WANTED_WITHIN;
-            judge_violate(b, RULE_CONFIGURATION_FIDELITY, SIM_BLAME_ENGINE, p, (int32_t)e,
+            judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("exporter-not-opened"),
+                          SIM_BLAME_ENGINE, p, (int32_t)e,
                           "broker %u leads and has not opened exporter %s, which is enabled there; "
-                          "nothing has disturbed it for %lld s", leader, judge_exporter_id(b, e),
+                          "nothing has disturbed it for %lld s",
+                          leader, judge_exporter_id(b, e),
                           (long long)((b->now - calm) / WG_SECOND));
         }
     }

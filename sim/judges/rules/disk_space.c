@@ -74,10 +74,11 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
         older_than_it_looks(b, node, entry)) {
         return;
     }
-    judge_violate(b, RULE_DISK_SPACE, SIM_BLAME_ENGINE, p, -1,
+    judge_violate(b, RULE_DISK_SPACE, sim_reason_position("written-without-space", entry->lowest),
+                  SIM_BLAME_ENGINE, p, -1,
                   "broker %u wrote records %lld to %lld although its disk is short of space for "
-                  "processing since %lld ms", node, (long long)entry->lowest,
-                  (long long)entry->highest,
+                  "processing since %lld ms",
+                  node, (long long)entry->lowest, (long long)entry->highest,
                   (long long)((b->now - b->calm.brokers[node].space_since) / WG_MS));
 }
 
@@ -127,10 +128,10 @@ static void look_back(struct sim_judges *b, wg_node_id node, wg_partition_id p, 
     if (b->now - since >= LONG_SHORTAGE && calm && judge_leader(b, p) == node &&
         !space->in_call && !space->failing && space->last_call < since + GRACE &&
         judge_exporting_moves(b, node, p) && has_backlog(b, node, p)) {
-        judge_violate(b, RULE_DISK_SPACE, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_DISK_SPACE, sim_reason("exporting-stopped"), SIM_BLAME_ENGINE, p, -1,
                       "broker %u exported nothing while its disk was short of space for %lld s, "
-                      "although committed records waited", node,
-                      (long long)((b->now - since) / WG_SECOND));
+                      "although committed records waited",
+                      node, (long long)((b->now - since) / WG_SECOND));
     }
 }
 
@@ -206,10 +207,12 @@ static void on_request(struct sim_judges *b, const struct sim_fact *fact) {
     }
     if (++space->requests >= ENOUGH_REQUESTS && b->now >= space->since + LIMIT) {
         space->watching = false;
-        judge_violate(b, RULE_DISK_SPACE, SIM_BLAME_ENGINE, fact->partition, -1,
+        judge_violate(b, RULE_DISK_SPACE, sim_reason("processing-not-resumed"), SIM_BLAME_ENGINE,
+                      fact->partition, -1,
                       "broker %u has space on its disk again for %lld s, but none of %u requests "
-                      "was written", space->leader,
-                      (long long)((b->now - space->since) / WG_SECOND), space->requests);
+                      "was written",
+                      space->leader, (long long)((b->now - space->since) / WG_SECOND),
+                      space->requests);
     }
 }
 

@@ -53,9 +53,10 @@ static uint64_t at(wg_key key, wg_partition_id p) {
 }
 
 static void violate(struct sim_judges *b, wg_partition_id p, const struct judge_record *record,
-                    const char *what) {
-    judge_violate(b, RULE_DISTRIBUTION, SIM_BLAME_ENGINE, p, -1, "record %lld %s (key %lld)",
-                  (long long)record->position, what, (long long)record->key);
+                    const char *reason, const char *what) {
+    judge_violate(b, RULE_DISTRIBUTION, judge_reason(reason, record), SIM_BLAME_ENGINE, p, -1,
+                  "record %lld %s (key %lld)", (long long)record->position, what,
+                  (long long)record->key);
 }
 
 static void distributing(struct sim_judges *b, struct distribution *own,
@@ -63,7 +64,8 @@ static void distributing(struct sim_judges *b, struct distribution *own,
     uint64_t known;
     uint64_t count = 0;
     if (judge_map_get(&own->by_part, at(record->key, to), &known)) {
-        violate(b, DEPLOYMENT_PARTITION, record, "distributes to a partition a second time");
+        violate(b, DEPLOYMENT_PARTITION, record, "distributed-twice",
+                "distributes to a partition a second time");
         return;
     }
     judge_map_get(&own->pending, (uint64_t)record->key, &count);
@@ -95,14 +97,16 @@ static void acknowledged(struct sim_judges *b, struct distribution *own,
                             ? judge_deque_at(&own->parts, (uint32_t)number)
                             : NULL;
     if (part == NULL || part->acknowledged) {
-        violate(b, DEPLOYMENT_PARTITION, record, "acknowledges what is not pending");
+        violate(b, DEPLOYMENT_PARTITION, record, "acknowledged-not-pending",
+                "acknowledges what is not pending");
         return;
     }
     part->acknowledged = true;
     judge_map_get(&own->pending, (uint64_t)record->key, &count);
     judge_map_put(&own->pending, (uint64_t)record->key, count - 1);
     if (count == 1 && !has_event(entry, record->key, WG_DISTRIBUTION_FINISHED)) {
-        violate(b, DEPLOYMENT_PARTITION, record, "is the last answer and finishes nothing");
+        violate(b, DEPLOYMENT_PARTITION, record, "not-finished",
+                "is the last answer and finishes nothing");
     }
 }
 
@@ -118,15 +122,16 @@ static void distribution_event(struct sim_judges *b, struct distribution *own,
         acknowledged(b, own, entry, record, partition);
     } else if (record->intent == WG_DISTRIBUTION_FINISHED &&
                judge_map_get(&own->pending, (uint64_t)record->key, &count) && count > 0) {
-        violate(b, DEPLOYMENT_PARTITION, record, "finishes while a partition is pending");
+        violate(b, DEPLOYMENT_PARTITION, record, "finished-early",
+                "finishes while a partition is pending");
     }
 }
 
 static void received(struct sim_judges *b, wg_partition_id p, struct judge_map *known,
-                     const struct judge_record *record, const char *what) {
+                     const struct judge_record *record, const char *reason, const char *what) {
     uint64_t before;
     if (judge_map_get(known, at(record->key, p), &before)) {
-        violate(b, p, record, what);
+        violate(b, p, record, reason, what);
     }
     judge_map_put(known, at(record->key, p), 1);
 }
@@ -136,7 +141,7 @@ static void same_version(struct sim_judges *b, wg_partition_id p, struct distrib
     uint64_t known;
     if (judge_map_get(&own->versions, (uint64_t)record->key, &known) &&
         known != (uint64_t)version) {
-        violate(b, p, record, "gives a process another version than elsewhere");
+        violate(b, p, record, "version-differs", "gives a process another version than elsewhere");
     }
     judge_map_put(&own->versions, (uint64_t)record->key, (uint64_t)version);
 }
@@ -149,13 +154,15 @@ static void deployment_event(struct sim_judges *b, wg_partition_id p, struct dis
             same_version(b, p, own, record, judge_entry_detail(entry, record)->version);
         }
         if (foreign) {
-            received(b, p, &own->processes, record, "creates a process that is there");
+            received(b, p, &own->processes, record, "process-created-twice",
+                     "creates a process that is there");
         }
     } else if (foreign) {
-        received(b, p, &own->received, record, "takes a deployment that it has taken");
+        received(b, p, &own->received, record, "received-twice",
+                 "takes a deployment that it has taken");
     } else if (p == DEPLOYMENT_PARTITION && b->setup->partition_count > 1 &&
                !has_event(entry, record->key, WG_DISTRIBUTION_STARTED)) {
-        violate(b, p, record, "deploys without distributing it");
+        violate(b, p, record, "not-distributed", "deploys without distributing it");
     }
 }
 
@@ -210,12 +217,14 @@ static void on_finish(struct sim_judges *b) {
             continue;
         }
         if (!part->acknowledged && own->parts.count <= b->setup->append_limit) {
-            judge_violate(b, RULE_DISTRIBUTION, SIM_BLAME_ENGINE, DEPLOYMENT_PARTITION, -1,
+            judge_violate(b, RULE_DISTRIBUTION, sim_reason("never-acknowledged"), SIM_BLAME_ENGINE,
+                          DEPLOYMENT_PARTITION, -1,
                           "deployment %lld was never acknowledged by partition %u",
                           (long long)part->key, part->partition);
         } else if (part->acknowledged &&
                    !judge_map_get(&own->received, at(part->key, part->partition), &known)) {
-            judge_violate(b, RULE_DISTRIBUTION, SIM_BLAME_ENGINE, part->partition, -1,
+            judge_violate(b, RULE_DISTRIBUTION, sim_reason("acknowledged-but-missing"),
+                          SIM_BLAME_ENGINE, part->partition, -1,
                           "deployment %lld was acknowledged by partition %u but is not there",
                           (long long)part->key, part->partition);
         }

@@ -30,12 +30,14 @@ static void on_delivery(struct sim_judges *b, const struct judge_delivery *deliv
     uint32_t cause = cause_of(ledger, delivery);
     ledger->stats.by_cause[cause]++;
     if (cause == SIM_DUP_UNEXPLAINED) {
-        judge_violate(b, RULE_DUPLICATES, SIM_BLAME_ENGINE, delivery->partition,
-                      (int32_t)delivery->exporter,
+        judge_violate(b, RULE_DUPLICATES,
+                      sim_reason_position("redelivered-without-cause", delivery->position),
+                      SIM_BLAME_ENGINE, delivery->partition, (int32_t)delivery->exporter,
                       "broker %u delivered record %lld to %s again without a cause (its instance "
-                      "started at %lld and had delivered up to %lld)", delivery->node,
-                      (long long)delivery->position, judge_exporter_id(b, delivery->exporter),
-                      (long long)delivery->slot->start, (long long)delivery->slot->last_ok);
+                      "started at %lld and had delivered up to %lld)",
+                      delivery->node, (long long)delivery->position,
+                      judge_exporter_id(b, delivery->exporter), (long long)delivery->slot->start,
+                      (long long)delivery->slot->last_ok);
     }
 }
 

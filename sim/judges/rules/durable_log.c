@@ -48,7 +48,8 @@ static void judge_difference(const struct reading *reading) {
     struct sim_judges *b = reading->b;
     wg_index announced = judge_replica(b, reading->node, reading->partition)->commit;
     if (reading->different != 0 && (reading->equal_after || reading->different <= announced)) {
-        judge_violate(b, RULE_DURABLE_LOG, SIM_BLAME_ENGINE, reading->partition, -1,
+        judge_violate(b, RULE_DURABLE_LOG, sim_reason_entry("entry-differs", reading->different),
+                      SIM_BLAME_ENGINE, reading->partition, -1,
                       "the disk of broker %u holds another entry %llu than was committed",
                       reading->node, (unsigned long long)reading->different);
     }
@@ -62,7 +63,8 @@ static wg_index covered_by(struct sim_judges *b, wg_node_id node, wg_partition_i
     judge_difference(&reading);
     wg_index snapshot = judge_scan_snapshot(&b->disks, node, p, 0, 0, 0).highest;
     if (reading.first > snapshot + 1) {
-        judge_violate(b, RULE_DURABLE_LOG, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_DURABLE_LOG, sim_reason_entry("gap-after-snapshot", reading.first),
+                      SIM_BLAME_ENGINE, p, -1,
                       "the disk of broker %u holds entries from %llu on and a snapshot of %llu",
                       node, (unsigned long long)reading.first, (unsigned long long)snapshot);
         return snapshot;
@@ -83,10 +85,12 @@ static void finish_partition(struct sim_judges *b, wg_partition_id p) {
         lowest = covered < lowest ? covered : lowest;
     }
     if (holders < members->member_count / 2 + 1 && !b->setup->budget_exceeded) {
-        judge_violate(b, RULE_DURABLE_LOG, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_DURABLE_LOG, sim_reason_entry("not-on-majority", last),
+                      SIM_BLAME_ENGINE, p, -1,
                       "at the end entry %llu, committed, is on the disks of %u of %u replicas (the "
-                      "least has entries up to %llu)", (unsigned long long)last, holders,
-                      members->member_count, (unsigned long long)lowest);
+                      "least has entries up to %llu)",
+                      (unsigned long long)last, holders, members->member_count,
+                      (unsigned long long)lowest);
     }
 }
 

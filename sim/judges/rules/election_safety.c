@@ -16,8 +16,8 @@ static void on_role(struct sim_judges *b, wg_node_id node, const struct wg_claim
     struct judge_terms *leaders = judge_state(b, RULE_ELECTION_SAFETY, claim->partition - 1);
     uint64_t first = judge_terms_first(leaders, claim->b, node);
     if (first != node) {
-        judge_violate(b, RULE_ELECTION_SAFETY, SIM_BLAME_ENGINE, claim->partition, -1,
-                      "brokers %llu and %u were both leader in term %llu",
+        judge_violate(b, RULE_ELECTION_SAFETY, sim_reason("two-leaders"), SIM_BLAME_ENGINE,
+                      claim->partition, -1, "brokers %llu and %u were both leader in term %llu",
                       (unsigned long long)first, node, (unsigned long long)claim->b);
     }
 }

@@ -61,12 +61,13 @@ static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p,
         const struct judge_ledger *ledger = judge_ledger(b, p, e);
         wg_position missing = ledger->prefix + 1;
         if (missing <= last->highest && !b->setup->budget_exceeded && judge_enabled_owes(b, p, e)) {
-            judge_violate(b, RULE_EXPORT_AT_LEAST_ONCE, blame_for(b, ledger, e, missing), p,
-                          (int32_t)e,
+            judge_violate(b, RULE_EXPORT_AT_LEAST_ONCE,
+                          sim_reason_position("compacted-before-durable", missing),
+                          blame_for(b, ledger, e, missing), p, (int32_t)e,
                           "broker %u compacted its log up to record %lld while record %lld was not "
-                          "durable in the sink of exporter %s (%s)", node,
-                          (long long)last->highest, (long long)missing, judge_exporter_id(b, e),
-                          story_of(ledger, missing));
+                          "durable in the sink of exporter %s (%s)",
+                          node, (long long)last->highest, (long long)missing,
+                          judge_exporter_id(b, e), story_of(ledger, missing));
         }
     }
 }
@@ -146,8 +147,8 @@ static void tell_missing(struct sim_judges *b, wg_partition_id p, uint32_t expor
     }
     const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
     judge_violate(
-        b, RULE_EXPORT_AT_LEAST_ONCE, blame_at_end(b, p, exporter, missing), p,
-        culprit_of(b, p, exporter, alone, missing),
+        b, RULE_EXPORT_AT_LEAST_ONCE, sim_reason_position("missing-at-end", missing),
+        blame_at_end(b, p, exporter, missing), p, culprit_of(b, p, exporter, alone, missing),
         "at the end record %lld of %lld owed was not durable in the sink%s of exporter%s %s (%s)",
         (long long)missing, (long long)owed_up_to(b, p, ledger), alone ? "" : "s", alone ? "" : "s",
         names, story_of(ledger, missing));

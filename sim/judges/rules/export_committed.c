@@ -21,8 +21,8 @@ static void check_content(struct sim_judges *b, const struct sim_fact *fact) {
     judge_weigh(b, RULE_EXPORT_COMMITTED);
     const struct wg_record *handed = fact->ptr;
     if (handed->position != position || judge_content_hash(handed) != record->hash) {
-        judge_violate(b, RULE_EXPORT_COMMITTED, SIM_BLAME_ENGINE, fact->partition,
-                      (int32_t)fact->b,
+        judge_violate(b, RULE_EXPORT_COMMITTED, sim_reason_position("content-differs", position),
+                      SIM_BLAME_ENGINE, fact->partition, (int32_t)fact->b,
                       "broker %u exported record %lld to %s with other content than was committed",
                       fact->node, (long long)position, judge_exporter_id(b, (uint32_t)fact->b));
     }
@@ -38,10 +38,11 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
         judge_canon_settle(b, fact->node, p);
     }
     if (position < 1 || position > judge_canon(b, p)->last_position) {
-        judge_violate(b, RULE_EXPORT_COMMITTED, SIM_BLAME_ENGINE, p, (int32_t)fact->b,
+        judge_violate(b, RULE_EXPORT_COMMITTED, sim_reason_position("not-committed", position),
+                      SIM_BLAME_ENGINE, p, (int32_t)fact->b,
                       "broker %u exported record %lld to %s, but only records up to %lld are "
-                      "committed", fact->node, (long long)position,
-                      judge_exporter_id(b, (uint32_t)fact->b),
+                      "committed",
+                      fact->node, (long long)position, judge_exporter_id(b, (uint32_t)fact->b),
                       (long long)judge_canon(b, p)->last_position);
         return;
     }
@@ -71,7 +72,9 @@ static void on_put(struct sim_judges *b, const struct sim_fact *fact) {
     uint32_t digest = (uint32_t)(fact->c ^ fact->c >> 32) | (fact->c != 0 ? 1u : 0u);
     uint32_t first = first_digest(judge_ledger(b, p, (uint32_t)fact->a), position, digest);
     if (digest != 0 && first != 0 && digest != first) {
-        judge_violate(b, RULE_EXPORT_COMMITTED, SIM_BLAME_PLUGIN, p, (int32_t)fact->a,
+        judge_violate(b, RULE_EXPORT_COMMITTED,
+                      sim_reason_position("stored-content-changed", position), SIM_BLAME_PLUGIN, p,
+                      (int32_t)fact->a,
                       "exporter %s stored record %lld with other content than before",
                       judge_exporter_id(b, (uint32_t)fact->a), (long long)position);
     }

@@ -29,8 +29,8 @@ static void on_delivery(struct sim_judges *b, const struct judge_delivery *deliv
     wg_position last = delivery->slot->last_ok;
     judge_weigh(b, RULE_EXPORT_ORDER);
     if (delivery->position <= last) {
-        judge_violate(b, RULE_EXPORT_ORDER, SIM_BLAME_ENGINE, delivery->partition,
-                      (int32_t)delivery->exporter,
+        judge_violate(b, RULE_EXPORT_ORDER, sim_reason_position("out-of-order", delivery->position),
+                      SIM_BLAME_ENGINE, delivery->partition, (int32_t)delivery->exporter,
                       "broker %u exported record %lld to %s after record %lld in the same instance",
                       delivery->node, (long long)delivery->position,
                       judge_exporter_id(b, delivery->exporter), (long long)last);
@@ -39,8 +39,9 @@ static void on_delivery(struct sim_judges *b, const struct judge_delivery *deliv
 
 __attribute__((cold, noinline))
 static void complain(struct sim_judges *b, const struct sim_fact *fact, const struct turns *turns,
-                     const char *why) {
-    judge_violate(b, RULE_EXPORT_ORDER, SIM_BLAME_ENGINE, fact->partition, (int32_t)fact->b,
+                     const char *reason, const char *why) {
+    judge_violate(b, RULE_EXPORT_ORDER, sim_reason_position(reason, (wg_position)fact->d),
+                  SIM_BLAME_ENGINE, fact->partition, (int32_t)fact->b,
                   "broker %u handed record %lld to %s after record %lld to %s, %s", fact->node,
                   (long long)fact->d, judge_exporter_id(b, (uint32_t)fact->b),
                   (long long)turns->position, judge_exporter_id(b, turns->exporter), why);
@@ -64,13 +65,13 @@ static void take_turn(struct sim_judges *b, const struct sim_fact *fact, struct 
     bool same = (wg_position)fact->d == turns->position;
     bool again = same && fact->b == turns->exporter;
     if (turns->failures > 0 && !again && !is_settled(b, fact, turns)) {
-        complain(b, fact, turns, "which had failed and must come first");
+        complain(b, fact, turns, "failed-export-overtaken", "which had failed and must come first");
     } else if (turns->failures > 0 && again) {
         struct judge_attempt attempt = {fact->node, fact->partition, (uint32_t)fact->b,
                                         turns->failures, (wg_position)fact->d, turns->failed_at};
         judge_tell_attempt(b, &attempt);
     } else if (same && !again && rank_of(b, fact, (uint32_t)fact->b) <= rank_of(b, fact, turns->exporter)) {
-        complain(b, fact, turns, "whose turn is later");
+        complain(b, fact, turns, "exporter-out-of-turn", "whose turn is later");
     }
     turns->failures = again ? turns->failures : 0;
     turns->position = (wg_position)fact->d;

@@ -47,8 +47,9 @@ static wg_position highest_anywhere(const struct sim_judges *b, wg_partition_id 
 }
 
 static void complain(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim,
-                     const char *what, wg_position other) {
-    judge_violate(b, RULE_EXPORT_POSITION, SIM_BLAME_ENGINE, claim->partition, (int32_t)claim->a,
+                     const char *reason, const char *what, wg_position other) {
+    judge_violate(b, RULE_EXPORT_POSITION, sim_reason_position(reason, (wg_position)claim->b),
+                  SIM_BLAME_ENGINE, claim->partition, (int32_t)claim->a,
                   "broker %u put the position of exporter %s to %lld, %s %lld", node,
                   judge_exporter_id(b, (uint32_t)claim->a), (long long)claim->b, what,
                   (long long)other);
@@ -91,11 +92,12 @@ static void begin(struct sim_judges *b, wg_node_id node, const struct wg_claim *
                   struct row *row) {
     if (!justified(b, node, claim, row)) {
         const struct judge_snapshot *snapshot = &judge_replica(b, node, claim->partition)->snapshot;
-        judge_violate(b, RULE_EXPORT_POSITION, SIM_BLAME_ENGINE, claim->partition,
-                      (int32_t)claim->a,
+        judge_violate(b, RULE_EXPORT_POSITION,
+                      sim_reason_position("wrong-start-position", (wg_position)claim->b),
+                      SIM_BLAME_ENGINE, claim->partition, (int32_t)claim->a,
                       "broker %u starts exporter %s at %lld, which neither its live state (%lld) "
-                      "nor its latest snapshot (%lld to %lld) justifies", node,
-                      judge_exporter_id(b, (uint32_t)claim->a), (long long)claim->b,
+                      "nor its latest snapshot (%lld to %lld) justifies",
+                      node, judge_exporter_id(b, (uint32_t)claim->a), (long long)claim->b,
                       (long long)(row->live ? row->position : WG_POSITION_NONE),
                       (long long)(snapshot->valid ? snapshot->exported : WG_POSITION_NONE),
                       (long long)(row->in_snapshot ? row->snapshot_highest : WG_POSITION_NONE));
@@ -118,13 +120,14 @@ static void move(struct sim_judges *b, wg_node_id node, const struct wg_claim *c
     wg_position last = judge_canon(b, claim->partition)->last_position;
     wg_position highest = highest_anywhere(b, claim->partition, (uint32_t)claim->a);
     if (row->live && to < row->position) {
-        complain(b, node, claim, "below its earlier", row->position);
+        complain(b, node, claim, "position-lowered", "below its earlier", row->position);
     } else if (claim->c == BY_ACK && to > row->acked) {
-        complain(b, node, claim, "while the exporter acknowledged only", row->acked);
+        complain(b, node, claim, "beyond-acknowledged", "while the exporter acknowledged only",
+                 row->acked);
     } else if (claim->c == BY_DISTRIBUTION && to > highest) {
-        complain(b, node, claim, "while no replica was beyond", highest);
+        complain(b, node, claim, "beyond-all-replicas", "while no replica was beyond", highest);
     } else if (claim->c == BY_SKIP && to > last) {
-        complain(b, node, claim, "beyond the last committed record", last);
+        complain(b, node, claim, "beyond-committed", "beyond the last committed record", last);
     }
     row->live = true;
     row->position = to;

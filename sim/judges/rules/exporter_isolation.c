@@ -60,7 +60,7 @@ static const char *owner_of(const struct sim_judges *b, uint64_t digest, wg_part
 
 __attribute__((noinline))
 static void check(struct sim_judges *b, wg_node_id node, wg_partition_id p, uint32_t exporter,
-                  uint64_t digest, const char *where) {
+                  uint64_t digest, const char *reason, const char *where) {
     judge_weigh(b, RULE_EXPORTER_ISOLATION);
     if (knows(texts_of(b, p, exporter), digest)) {
         return;
@@ -72,10 +72,12 @@ static void check(struct sim_judges *b, wg_node_id node, wg_partition_id p, uint
     }
     wg_partition_id other = 0;
     const char *owner = owner_of(b, digest, &other);
-    judge_violate(b, RULE_EXPORTER_ISOLATION, SIM_BLAME_ENGINE, p, (int32_t)exporter,
+    judge_violate(b, RULE_EXPORTER_ISOLATION, sim_reason(reason), SIM_BLAME_ENGINE, p,
+                  (int32_t)exporter,
                   "broker %u: metadata %s exporter %s was acknowledged by %s (partition %u), not "
-                  "by this one", node, where, judge_exporter_id(b, exporter),
-                  owner != NULL ? owner : "nobody", other);
+                  "by this one",
+                  node, where, judge_exporter_id(b, exporter), owner != NULL ? owner : "nobody",
+                  other);
 }
 
 static void on_ack(struct sim_judges *b, const struct sim_fact *fact) {
@@ -100,7 +102,7 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
         return;
     }
     check(b, fact->node, fact->partition, (uint32_t)fact->b, digest_of(fact->ptr, fact->len),
-          "handed to");
+          "foreign-metadata-delivered", "handed to");
 }
 
 static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
@@ -110,7 +112,7 @@ static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
         uint32_t exporter = judge_exporter_number(b, row->id);
         if (exporter < b->setup->exporter_count && row->metadata.len > 0) {
             check(b, node, p, exporter, digest_of(row->metadata.ptr, row->metadata.len),
-                  "in a snapshot's row of");
+                  "foreign-metadata-in-snapshot", "in a snapshot's row of");
         }
     }
 }

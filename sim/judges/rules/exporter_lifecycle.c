@@ -73,6 +73,21 @@ static struct life *life_of(const struct sim_judges *b, const struct sim_fact *f
                        replica * b->setup->exporter_count + (uint32_t)fact->b);
 }
 
+static const char *reason_of(uint32_t stage, bool active) {
+    switch (stage) {
+    case FRESH:
+        return "called-before-configure";
+    case CONFIGURED:
+        return active ? "called-before-open" : "called-by-inactive-director";
+    case NOT_OPENED:
+        return "called-after-failed-open";
+    case OPENED:
+        return "called-while-open";
+    default:
+        return "called-after-close";
+    }
+}
+
 static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
     judge_weigh(b, RULE_EXPORTER_LIFECYCLE);
     struct life *life = life_of(b, fact);
@@ -83,8 +98,8 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
     uint32_t next;
     bool active = judge_replica(b, fact->node, fact->partition)->director == 1;
     if (!fits(b, life, fact, active, &next)) {
-        judge_violate(b, RULE_EXPORTER_LIFECYCLE, SIM_BLAME_ENGINE, fact->partition,
-                      (int32_t)fact->b,
+        judge_violate(b, RULE_EXPORTER_LIFECYCLE, sim_reason(reason_of(life->stage, active)),
+                      SIM_BLAME_ENGINE, fact->partition, (int32_t)fact->b,
                       "broker %u: instance %llu of exporter %s was %s %s", fact->node,
                       (unsigned long long)fact->a, judge_exporter_id(b, (uint32_t)fact->b),
                       name_of(fact->c),

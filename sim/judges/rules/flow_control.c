@@ -56,10 +56,12 @@ static void check_appends(struct sim_judges *b, wg_node_id node, wg_partition_id
     wg_index open = commit + 1 > flow->first ? commit + 1 : flow->first;
     wg_index ahead = entry->index > open ? entry->index - open : 0;
     if (ahead >= b->setup->append_limit) {
-        judge_violate(b, RULE_FLOW_CONTROL, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_FLOW_CONTROL, sim_reason_entry("append-limit-exceeded", entry->index),
+                      SIM_BLAME_ENGINE, p, -1,
                       "broker %u wrote entry %llu while %llu before it were not committed; "
-                      "flowControl.append allows %u", node, (unsigned long long)entry->index,
-                      (unsigned long long)ahead, b->setup->append_limit);
+                      "flowControl.append allows %u",
+                      node, (unsigned long long)entry->index, (unsigned long long)ahead,
+                      b->setup->append_limit);
     }
 }
 
@@ -90,10 +92,11 @@ static void check_request(struct sim_judges *b, wg_node_id node, wg_partition_id
     }
     if (options->enabled != 0 && flow->requests.count >= limit &&
         !judge_frees_resources(record->value_type, record->intent)) {
-        judge_violate(b, RULE_FLOW_CONTROL, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_FLOW_CONTROL, judge_reason("request-limit-exceeded", record),
+                      SIM_BLAME_ENGINE, p, -1,
                       "broker %u took command %lld while %u of clients waited to be processed; "
-                      "flowControl.request allows %u", node, (long long)record->position,
-                      flow->requests.count, limit);
+                      "flowControl.request allows %u",
+                      node, (long long)record->position, flow->requests.count, limit);
     }
     *(struct waiting *)judge_deque_push(&flow->requests) =
         (struct waiting){record->position, WG_TIME_NEVER};
@@ -124,7 +127,9 @@ static void check_write_rate(struct sim_judges *b, wg_node_id node, wg_partition
                          ? flow->excess - (now_ms - flow->written_ms) * limit
                          : 0;
     if (excess > limit * (1000 + ROUNDING_MS)) {
-        judge_violate(b, RULE_FLOW_CONTROL, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_FLOW_CONTROL,
+                      judge_reason("write-limit-exceeded", &entry->records[0]), SIM_BLAME_ENGINE, p,
+                      -1,
                       "broker %u wrote record %lld although it was %lld records ahead of "
                       "flowControl.write, which allows %lld a second",
                       node, (long long)entry->records[0].position, (long long)(excess / 1000),

@@ -102,7 +102,8 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
         return;
     }
     judge_violate(
-        b, RULE_GIVING_UP, SIM_BLAME_ENGINE, claim->partition, -1,
+        b, RULE_GIVING_UP, sim_reason("gave-up-without-cause"), SIM_BLAME_ENGINE, claim->partition,
+        -1,
         "broker %u gave up its replica because of %s (%s), although no call of its disk has failed "
         "since it started and nothing it had stored was harmed",
         node, culprit(state, claim), reason(claim->a));

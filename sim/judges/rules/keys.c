@@ -57,8 +57,8 @@ static bool creates(const struct judge_record *record) {
 }
 
 static void misses(struct sim_judges *b, wg_partition_id p, const struct judge_record *record,
-                   const char *what) {
-    judge_violate(b, RULE_KEYS, SIM_BLAME_ENGINE, p, -1,
+                   const char *reason, const char *what) {
+    judge_violate(b, RULE_KEYS, judge_reason(reason, record), SIM_BLAME_ENGINE, p, -1,
                   "record %lld creates an entity with key %lld, %s", (long long)record->position,
                   (long long)record->key, what);
 }
@@ -73,7 +73,7 @@ static void on_record(struct sim_judges *b, wg_partition_id p, const struct judg
     wg_partition_id owner = wg_key_partition(record->key);
     if (owner != p) {
         if (!deployed || owner != DEPLOYMENT_PARTITION) {
-            misses(b, p, record, "which is not of this partition");
+            misses(b, p, record, "wrong-partition", "which is not of this partition");
         }
         return;
     }
@@ -82,12 +82,12 @@ static void on_record(struct sim_judges *b, wg_partition_id p, const struct judg
     }
     uint64_t counter = (uint64_t)(record->key & WG_KEY_COUNTER_MASK);
     if (counter == 0 || counter > keys->highest + FARTHEST_KEY) {
-        misses(b, p, record, "to which no counter can have come");
+        misses(b, p, record, "key-out-of-range", "to which no counter can have come");
         return;
     }
     keys->highest = counter > keys->highest ? counter : keys->highest;
     if (judge_bits_set(&keys->used, counter)) {
-        misses(b, p, record, "which another entity had before");
+        misses(b, p, record, "key-reused", "which another entity had before");
     }
 }
 

@@ -54,11 +54,12 @@ static void on_raft(struct sim_judges *b, wg_node_id node,
     bool changes_role = claim->kind == WG_CLAIM_ROLE &&
                         (claim->a != WG_ROLE_LEADER || claim->b != suspicion->term);
     if (!changes_role) {
-        judge_violate(b, RULE_LEADER_APPEND_ONLY, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_LEADER_APPEND_ONLY,
+                      sim_reason_entry("leader-truncated", suspicion->from), SIM_BLAME_ENGINE,
+                      claim->partition, -1,
                       "broker %u removed entries %llu to %llu of its log as leader of term %llu",
                       node, (unsigned long long)suspicion->from,
-                          (unsigned long long)suspicion->last,
-                      (unsigned long long)suspicion->term);
+                      (unsigned long long)suspicion->last, (unsigned long long)suspicion->term);
     }
 }
 

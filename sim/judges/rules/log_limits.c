@@ -20,12 +20,13 @@ static void on_resize(struct sim_judges *b, const struct sim_fact *fact) {
     needed = needed > b->setup->segment_bytes ? needed : b->setup->segment_bytes;
     judge_weigh(b, RULE_LOG_LIMITS);
     if (fact->b > b->setup->segment_bytes) {
-        judge_violate(b, RULE_LOG_LIMITS, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_LOG_LIMITS, sim_reason("segment-too-large"), SIM_BLAME_ENGINE, p, -1,
                       "broker %u makes a segment %llu bytes long, but logSegmentSize is %u",
                       fact->node, (unsigned long long)fact->b, b->setup->segment_bytes);
     }
     if (fact->more > 0 && fact->more - 1 < needed) {
-        judge_violate(b, RULE_LOG_LIMITS, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_LOG_LIMITS, sim_reason("segment-without-space"), SIM_BLAME_ENGINE, p,
+                      -1,
                       "broker %u begins a segment with %llu bytes free on its disk; it needs %llu",
                       fact->node, (unsigned long long)fact->more - 1, (unsigned long long)needed);
     }
@@ -37,7 +38,8 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
         (uint64_t)b->setup->max_message_bytes + ENTRY_EXTRA + entry->count * RECORD_EXTRA;
     if (entry->kind == JUDGE_APPLICATION && entry->bytes > most) {
         judge_violate(
-            b, RULE_LOG_LIMITS, SIM_BLAME_ENGINE, p, -1,
+            b, RULE_LOG_LIMITS, sim_reason_entry("entry-too-large", entry->index), SIM_BLAME_ENGINE,
+            p, -1,
             "broker %u wrote records %lld to %lld as one entry of %u bytes, but a message has at "
             "most %u",
             node, (long long)entry->lowest, (long long)entry->highest, entry->bytes,

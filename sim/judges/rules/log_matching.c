@@ -17,15 +17,18 @@ differ(struct sim_judges *b, wg_node_id node, wg_node_id other, wg_partition_id 
     const struct judge_mirror_frame *mine = judge_mirror_at(judge_mirror(b, node, p), index);
     const struct judge_mirror_frame *theirs = judge_mirror_at(judge_mirror(b, other, p), index);
     if (theirs->checksum != mine->checksum) {
-        judge_violate(b, RULE_LOG_MATCHING, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_LOG_MATCHING, sim_reason_entry("entries-differ", index),
+                      SIM_BLAME_ENGINE, p, -1,
                       "brokers %u and %u hold different entries %llu of term %llu (checksums %08x "
-                      "and %08x)", node, other, (unsigned long long)index,
-                      (unsigned long long)mine->term, mine->checksum, theirs->checksum);
+                      "and %08x)",
+                      node, other, (unsigned long long)index, (unsigned long long)mine->term,
+                      mine->checksum, theirs->checksum);
     } else {
-        judge_violate(b, RULE_LOG_MATCHING, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_LOG_MATCHING, sim_reason_entry("prefixes-differ", index),
+                      SIM_BLAME_ENGINE, p, -1,
                       "brokers %u and %u hold the same entry %llu of term %llu behind different "
-                      "logs", node, other, (unsigned long long)index,
-                      (unsigned long long)mine->term);
+                      "logs",
+                      node, other, (unsigned long long)index, (unsigned long long)mine->term);
     }
 }
 
@@ -61,9 +64,9 @@ static void on_frame(struct sim_judges *b, wg_node_id node, wg_partition_id p,
 
 static void on_misplaced(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_index index,
                          wg_index last) {
-    judge_violate(b, RULE_LOG_MATCHING, SIM_BLAME_ENGINE, p, -1,
-                  "broker %u stored entry %llu behind entry %llu", node, (unsigned long long)index,
-                  (unsigned long long)last);
+    judge_violate(b, RULE_LOG_MATCHING, sim_reason_entry("index-gap", index), SIM_BLAME_ENGINE, p,
+                  -1, "broker %u stored entry %llu behind entry %llu", node,
+                  (unsigned long long)index, (unsigned long long)last);
 }
 
 const struct judge_rule judge_log_matching_rule = {

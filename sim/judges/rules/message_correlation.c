@@ -110,9 +110,10 @@ static uint64_t both(uint64_t a, uint64_t b) {
 /* --- the message's partition ------------------------------------------------------------------ */
 
 static void violate(struct sim_judges *b, wg_partition_id p, const struct judge_record *record,
-                    const char *what) {
-    judge_violate(b, RULE_MESSAGE_CORRELATION, SIM_BLAME_ENGINE, p, -1, "record %lld %s (key %lld)",
-                  (long long)record->position, what, (long long)record->key);
+                    const char *reason, const char *what) {
+    judge_violate(b, RULE_MESSAGE_CORRELATION, judge_reason(reason, record), SIM_BLAME_ENGINE, p,
+                  -1, "record %lld %s (key %lld)", (long long)record->position, what,
+                  (long long)record->key);
 }
 
 static struct correlation *correlation_of(const struct sim_judges *b, wg_partition_id p) {
@@ -132,15 +133,18 @@ static void offer(struct sim_judges *b, wg_partition_id p, const struct judge_re
     struct judge_subject_item *subscription =
         judge_subjects_find(&c->subscriptions, (uint64_t)record->key);
     if (is_offered(c, detail->message, detail->process)) {
-        violate(b, p, record, "offers a message to a second instance of a process");
+        violate(b, p, record, "offered-to-second-instance",
+                "offers a message to a second instance of a process");
     }
     judge_map_put(&c->offered, both((uint64_t)detail->message, detail->process), 1);
     if (subscription == NULL) {
-        violate(b, p, record, "offers a message to a subscription that is not open");
+        violate(b, p, record, "subscription-not-open",
+                "offers a message to a subscription that is not open");
         return;
     }
     if (subscription->offered >= 0) {
-        violate(b, p, record, "offers a message to a subscription that has one on its way");
+        violate(b, p, record, "subscription-busy",
+                "offers a message to a subscription that has one on its way");
     }
     subscription->offered = detail->message;
     subscription->since = b->now;
@@ -150,7 +154,8 @@ static void offer(struct sim_judges *b, wg_partition_id p, const struct judge_re
 static void starts(struct sim_judges *b, wg_partition_id p, const struct judge_record *record) {
     struct judge_detail detail = judge_detail_read(record);
     if (is_offered(correlation_of(b, p), detail.message, detail.process)) {
-        violate(b, p, record, "starts a process with a message that one of its instances has had");
+        violate(b, p, record, "started-with-used-message",
+                "starts a process with a message that one of its instances has had");
     }
     judge_map_put(&correlation_of(b, p)->offered, both((uint64_t)detail.message, detail.process),
                   1);
@@ -235,7 +240,8 @@ static void free_message(struct sim_judges *b, wg_partition_id p, const struct j
                      both((uint64_t)detail->message, detail->process));
     if (judge_map_get(&home_of(b, 1)->instances, taking(detail), &taker) &&
         taker == detail->waiter) {
-        violate(b, p, record, "frees a message that its instance has taken");
+        violate(b, p, record, "taken-message-released",
+                "frees a message that its instance has taken");
     }
 }
 
@@ -313,7 +319,7 @@ static void message_ends(struct sim_judges *b, wg_partition_id p,
         judge_subjects_find(&c->messages, (uint64_t)record->key);
     if (look != NULL && message != NULL) {
         if (look->timestamp_ms < message->deadline) {
-            violate(b, p, record, "ends a message before its deadline");
+            violate(b, p, record, "expired-early", "ends a message before its deadline");
         }
         if (look->position != c->expired_by || message->deadline > c->expired_deadline) {
             c->expired_deadline = message->deadline;
@@ -344,7 +350,8 @@ static void check_message(struct sim_judges *b, wg_partition_id p,
          item != NULL; item = judge_subjects_next(&c->subscriptions, item)) {
         if (item->offered < 0 && item->taken < key && (process == 0 || item->process == process) &&
             !is_offered(c, key, item->process)) {
-            violate(b, p, record, "leaves a message without the instance that waits for it");
+            violate(b, p, record, "waiting-instance-missed",
+                    "leaves a message without the instance that waits for it");
             return;
         }
     }
@@ -361,7 +368,8 @@ static void check_subscription(struct sim_judges *b, wg_partition_id p,
          message != NULL; message = judge_subjects_next(&c->messages, message)) {
         if (message->deadline > record->timestamp_ms &&
             !is_offered(c, message->key, item->process)) {
-            violate(b, p, record, "opens a subscription without the message that waits for it");
+            violate(b, p, record, "buffered-message-missed",
+                    "opens a subscription without the message that waits for it");
             return;
         }
     }
@@ -398,7 +406,8 @@ static void take(struct sim_judges *b, wg_partition_id p, const struct judge_rec
     struct taken *all = home_of(b, 1);
     uint64_t known;
     if (judge_map_get(&all->instances, taking(detail), &known)) {
-        violate(b, p, record, known == detail->waiter
+        violate(b, p, record, known == detail->waiter ? "taken-twice" : "taken-by-second-instance",
+                known == detail->waiter
                                   ? "takes a message that the instance has had"
                                   : "takes a message that another instance of the process has had");
     }
@@ -555,15 +564,18 @@ static void check_wait(struct sim_judges *b, wg_partition_id p, const struct jud
         if (!had_room(b, wait->message_partition) || !had_room(b, p)) {
             return;
         }
-        judge_violate(b, RULE_MESSAGE_CORRELATION, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-unanswered"),
+                      SIM_BLAME_ENGINE, p, -1,
                       "a subscription that has been %s for %lld s has no answer from partition %u",
                       wait->state == JUDGE_WAIT_CLOSING ? "closing" : "opening",
                       seconds(b, wait->since), wait->message_partition);
     } else if (find_open(correlation_of(b, wait->message_partition), wait->waiter) == NULL &&
                wait->other_ended <= b->now - PATIENCE && !is_banned(b, p, wait->instance)) {
-        judge_violate(b, RULE_MESSAGE_CORRELATION, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-missing"),
+                      SIM_BLAME_ENGINE, p, -1,
                       "an instance has waited for a message for %lld s, and partition %u has no "
-                      "subscription of it", seconds(b, wait->since), wait->message_partition);
+                      "subscription of it",
+                      seconds(b, wait->since), wait->message_partition);
     }
 }
 
@@ -584,21 +596,27 @@ static void check_open(struct sim_judges *b, wg_partition_id p,
         if (!had_room(b, item->home) || !had_room(b, p)) {
             return;
         }
-        judge_violate(b, RULE_MESSAGE_CORRELATION, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("correlation-unanswered"),
+                      SIM_BLAME_ENGINE, p, -1,
                       "message %lld was offered to an instance on partition %u %lld s ago and has "
-                      "no answer", (long long)item->offered, item->home, seconds(b, item->since));
+                      "no answer",
+                      (long long)item->offered, item->home, seconds(b, item->since));
     } else if (may_be_left(b, p, item)) {
         return;
     } else if (wait == NULL ||
                (wait->state == JUDGE_WAIT_ENDED && wait->since <= b->now - PATIENCE)) {
-        judge_violate(b, RULE_MESSAGE_CORRELATION, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-orphaned"),
+                      SIM_BLAME_ENGINE, p, -1,
                       "subscription %lld has been open for %lld s, and no instance on partition %u "
-                      "waits", (long long)item->key, seconds(b, item->since), item->home);
+                      "waits",
+                      (long long)item->key, seconds(b, item->since), item->home);
     } else if (wait->state == JUDGE_WAIT_OPEN && wait->subject != item->subject &&
                wait->since <= b->now - PATIENCE) {
-        judge_violate(b, RULE_MESSAGE_CORRELATION, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-mismatch"),
+                      SIM_BLAME_ENGINE, p, -1,
                       "subscription %lld is for another message than its instance on partition %u "
-                      "waits for", (long long)item->key, item->home);
+                      "waits for",
+                      (long long)item->key, item->home);
     }
 }
 
@@ -613,9 +631,9 @@ static void check_ended(struct sim_judges *b, wg_partition_id p,
     int64_t late = judge_wall_ms(b, judge_leader(b, p)) - message->deadline;
     bool in_its_turn = c->expired_at > until && message->deadline >= c->expired_deadline;
     if (late >= PATIENCE / WG_MS && !in_its_turn) {
-        judge_violate(b, RULE_MESSAGE_CORRELATION, SIM_BLAME_ENGINE, p, -1,
-                      "message %lld is there %lld ms behind its deadline", (long long)message->key,
-                      (long long)late);
+        judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("message-not-expired"),
+                      SIM_BLAME_ENGINE, p, -1, "message %lld is there %lld ms behind its deadline",
+                      (long long)message->key, (long long)late);
     }
 }
 
@@ -625,10 +643,11 @@ static void check_owed(struct sim_judges *b) {
         const struct owed *owed = judge_deque_at(&all->owed, i);
         if (is_owed(counts_of(all, owed->waiter)) &&
             is_overdue(b, owed->since, owed->partition, owed->home)) {
-            judge_violate(b, RULE_MESSAGE_CORRELATION, SIM_BLAME_ENGINE, owed->partition, -1,
+            judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("correlation-not-taken"),
+                          SIM_BLAME_ENGINE, owed->partition, -1,
                           "message %lld counts as taken since %lld s, and no instance on partition "
-                          "%u has taken it", (long long)owed->message, seconds(b, owed->since),
-                          owed->home);
+                          "%u has taken it",
+                          (long long)owed->message, seconds(b, owed->since), owed->home);
         }
     }
 }

@@ -22,7 +22,8 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
     for (uint32_t i = 0; i < entry->count; i++) {
         wg_position own = outer_source(entry, i);
         if (own != WG_POSITION_NONE && source != WG_POSITION_NONE && own != source) {
-            judge_violate(b, RULE_ONCE, SIM_BLAME_ENGINE, p, -1,
+            judge_violate(b, RULE_ONCE, sim_reason_entry("two-commands-in-entry", entry->index),
+                          SIM_BLAME_ENGINE, p, -1,
                           "committed entry %llu follows up both command %lld and command %lld",
                           (unsigned long long)entry->index, (long long)source, (long long)own);
         }
@@ -33,7 +34,8 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
     }
     judge_weigh(b, RULE_ONCE);
     if (source <= once->last) {
-        judge_violate(b, RULE_ONCE, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_ONCE, sim_reason_entry("command-applied-again", entry->index),
+                      SIM_BLAME_ENGINE, p, -1,
                       "committed entry %llu (positions %lld to %lld) follows up command %lld after "
                       "command %lld was followed up: its effects are applied twice or out of order",
                       (unsigned long long)entry->index, (long long)entry->lowest,

@@ -206,8 +206,8 @@ static uint32_t multi_of(const struct sim_judges *b, const struct output_collect
 }
 
 static void misfits(struct sim_judges *b, wg_partition_id p, const struct judge_record *record,
-                    const char *what) {
-    judge_violate(b, RULE_OUTPUT_COLLECTIONS, SIM_BLAME_ENGINE, p, -1,
+                    const char *reason, const char *what) {
+    judge_violate(b, RULE_OUTPUT_COLLECTIONS, judge_reason(reason, record), SIM_BLAME_ENGINE, p, -1,
                   "record %lld completes a multi-instance body (key %lld), %s",
                   (long long)record->position, (long long)record->key, what);
 }
@@ -224,15 +224,18 @@ static void check_body(struct sim_judges *b, wg_partition_id p,
     struct value handed = value_of(all, record->instance, multi->output);
     if (multi->takes_known && (body->done != body->count || body->entered != body->input)) {
         misfits(b, p, record,
+                body->done != body->count ? "wrong-instance-count" : "wrong-input-items",
                 body->done != body->count
                     ? "but it was not run once for each item of its input collection"
                     : "but its instances did not begin with the items of its input collection");
     }
     if (multi->collects_known && (own.items != body->done || own.spread != body->results)) {
-        misfits(b, p, record, "but its output collection does not hold what its instances ended "
-                              "with, in the order of the input");
+        misfits(b, p, record, "wrong-output",
+                "but its output collection does not hold what its instances ended with, in the "
+                "order of the input");
     } else if (multi->collects_known && handed.content != own.content) {
-        misfits(b, p, record, "but the scope around it has got another output collection");
+        misfits(b, p, record, "wrong-propagated-output",
+                "but the scope around it has got another output collection");
     }
 }
 

@@ -83,12 +83,12 @@ static void see_through(struct sim_judges *b, wg_node_id node, wg_partition_id p
     for (uint32_t e = 0; e < b->setup->exporter_count && e < MOST_EXPORTERS; e++) {
         wg_position stored = judge_ledger(b, p, e)->slots[node].stored;
         if (stored < pause->wanted[e] && judge_enabled_runs(b, node, p, e)) {
-            judge_violate(b, RULE_PAUSE_FIDELITY, SIM_BLAME_ENGINE, p, (int32_t)e,
-                          "broker %u resumed exporting %lld s ago, but exporter %s stands at "
-                          "%lld, and it had acknowledged %lld during the pause", node,
-                          (long long)((b->now - pause->resumed_at) / WG_SECOND),
-                          judge_exporter_id(b, e), (long long)stored,
-                          (long long)pause->wanted[e]);
+            judge_violate(b, RULE_PAUSE_FIDELITY, sim_reason("position-not-restored"),
+                          SIM_BLAME_ENGINE, p, (int32_t)e,
+                          "broker %u resumed exporting %lld s ago, but exporter %s stands at %lld, "
+                          "and it had acknowledged %lld during the pause",
+                          node, (long long)((b->now - pause->resumed_at) / WG_SECOND),
+                          judge_exporter_id(b, e), (long long)stored, (long long)pause->wanted[e]);
         }
     }
     forget_wanted(pause);
@@ -105,7 +105,9 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
         see_through(b, fact->node, fact->partition);
     }
     if (phase == WG_EXPORTING_PAUSED && position != pause->under_way) {
-        judge_violate(b, RULE_PAUSE_FIDELITY, SIM_BLAME_ENGINE, fact->partition, (int32_t)fact->b,
+        judge_violate(b, RULE_PAUSE_FIDELITY,
+                      sim_reason_position("exported-while-paused", position), SIM_BLAME_ENGINE,
+                      fact->partition, (int32_t)fact->b,
                       "broker %u exported record %lld to %s although exporting is paused there",
                       fact->node, (long long)position, judge_exporter_id(b, (uint32_t)fact->b));
     }
@@ -159,10 +161,14 @@ static void on_position(struct sim_judges *b, wg_node_id node,
     bool moves = claim->c == BY_ACK || claim->c == BY_SKIP;
     if (judge_exporting_phase(b, node, claim->partition) == WG_EXPORTING_SOFT_PAUSED && moves &&
         is_active(b, node, claim->partition)) {
-        judge_violate(b, RULE_PAUSE_FIDELITY, SIM_BLAME_ENGINE, claim->partition,
+        judge_violate(b, RULE_PAUSE_FIDELITY,
+                      sim_reason_position("position-moved-while-soft-paused",
+                                          (wg_position)claim->b),
+                      SIM_BLAME_ENGINE, claim->partition,
                       claim->a < b->setup->exporter_count ? (int32_t)claim->a : -1,
-                      "broker %u moved a stored position to %lld although exporting is soft "
-                      "paused there", node, (long long)claim->b);
+                      "broker %u moved a stored position to %lld although exporting is soft paused "
+                      "there",
+                      node, (long long)claim->b);
     }
 }
 
@@ -173,9 +179,11 @@ static void on_snapshot(struct sim_judges *b, wg_node_id node,
     if (judge_exporting_phase(b, node, claim->partition) == WG_EXPORTING_SOFT_PAUSED &&
         !pause->mixed && (wg_position)claim->d > frozen && is_active(b, node, claim->partition) &&
         b->setup->exporter_count > 0) {
-        judge_violate(b, RULE_PAUSE_FIDELITY, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_PAUSE_FIDELITY, sim_reason("snapshot-beyond-soft-pause"),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u took a snapshot exported up to %lld although exporting is soft "
-                      "paused there since %lld", node, (long long)claim->d, (long long)frozen);
+                      "paused there since %lld",
+                      node, (long long)claim->d, (long long)frozen);
     }
 }
 
@@ -185,7 +193,8 @@ static void on_phase(struct sim_judges *b, wg_node_id node, const struct wg_clai
     uint32_t phase = judge_exporting_phase(b, node, claim->partition);
     if (phase != JUDGE_ANY_PHASE && claim->a != phase) {
         static const char *const names[] = {"exporting", "paused", "soft paused"};
-        judge_violate(b, RULE_PAUSE_FIDELITY, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_PAUSE_FIDELITY, sim_reason("wrong-phase"), SIM_BLAME_ENGINE,
+                      claim->partition, -1,
                       "a director of broker %u is %s while its operator has left it %s", node,
                       claim->a < 3 ? names[claim->a] : "in no phase", names[phase]);
     }

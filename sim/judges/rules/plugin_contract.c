@@ -11,13 +11,67 @@ static void on_return(struct sim_judges *b, const struct sim_fact *fact) {
     judge_weigh(b, RULE_PLUGIN_CONTRACT);
 }
 
+static const char *reason_id(enum sim_breach breach) {
+    switch (breach) {
+    case SIM_BREACH_PHASE:
+        return "call-not-allowed";
+    case SIM_BREACH_RESULT:
+        return "invalid-result";
+    case SIM_BREACH_FATAL:
+        return "returned-fatal";
+    case SIM_BREACH_ACK:
+        return "negative-position";
+    case SIM_BREACH_LIMIT:
+        return "limit-exceeded";
+    case SIM_BREACH_ARGUMENT:
+        return "invalid-argument";
+    case SIM_BREACH_FORK:
+        return "forked";
+    case SIM_BREACH_TOO_MANY_ACTIONS:
+        return "too-many-actions";
+    case SIM_BREACH_METADATA_TOO_LARGE:
+        return "metadata-too-large";
+    case SIM_BREACH_INVALID_FILTER:
+        return "invalid-filter";
+    case SIM_BREACH_INVALID_DELAY:
+        return "invalid-delay";
+    case SIM_BREACH_NOTHING_PENDING:
+        return "nothing-pending";
+    case SIM_BREACH_WRONG_RECORD_SKIPPED:
+        return "wrong-record-skipped";
+    case SIM_BREACH_WRONG_RECORD_JSON:
+        return "wrong-record-json";
+    case SIM_BREACH_INVALID_FILE_NAME:
+        return "invalid-file-name";
+    case SIM_BREACH_INVALID_HTTP_REQUEST:
+        return "invalid-http-request";
+    case SIM_BREACH_INVALID_HTTP_RESPONSE:
+        return "invalid-http-response";
+    case SIM_BREACH_EXCHANGE_IN_USE:
+        return "exchange-in-use";
+    case SIM_BREACH_TOO_MANY_METRICS:
+        return "too-many-metrics";
+    case SIM_BREACH_INVALID_METRIC:
+        return "invalid-metric";
+    }
+    return "unknown";
+}
+
+static struct sim_reason reason_of(const struct sim_fact *fact) {
+    enum sim_breach breach = (enum sim_breach)(fact->more | fact->c);
+    bool has_position = breach == SIM_BREACH_FATAL || breach == SIM_BREACH_NOTHING_PENDING ||
+                        breach == SIM_BREACH_WRONG_RECORD_SKIPPED;
+    return sim_reason_position(reason_id(breach), has_position ? (wg_position)fact->d : 0);
+}
+
 static void on_breach(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->b >= b->setup->exporter_count) {
         return;
     }
-    judge_violate(b, RULE_PLUGIN_CONTRACT, SIM_BLAME_PLUGIN, fact->partition, (int32_t)fact->b,
-                  "exporter %s on broker %u %.*s", judge_exporter_id(b, (uint32_t)fact->b),
-                  fact->node, (int)fact->len, (const char *)fact->ptr);
+    judge_violate(b, RULE_PLUGIN_CONTRACT, reason_of(fact), SIM_BLAME_PLUGIN, fact->partition,
+                  (int32_t)fact->b, "exporter %s on broker %u %.*s",
+                  judge_exporter_id(b, (uint32_t)fact->b), fact->node, (int)fact->len,
+                  (const char *)fact->ptr);
 }
 
 const struct judge_rule judge_plugin_contract_rule = {

@@ -84,7 +84,8 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
         !is_in_long_call(b, leader)) {
         claimed->told = true;
         judge_violate(
-            b, RULE_POSITION_PROGRESS, SIM_BLAME_ENGINE, p, (int32_t)exporter,
+            b, RULE_POSITION_PROGRESS, sim_reason("position-stalled"), SIM_BLAME_ENGINE, p,
+            (int32_t)exporter,
             "broker %u has had the position of exporter %s at %lld for %lld s, although it has "
             "acknowledged what it was handed up to %lld",
             leader, judge_exporter_id(b, exporter), (long long)stored,

@@ -15,15 +15,18 @@ static void check_frame(struct sim_judges *b, wg_partition_id p, const struct ju
     wg_position expected = judge_canon(b, p)->last_position + 1;
     uint64_t span = (uint64_t)(entry->highest - entry->lowest) + 1;
     if (!entry->readable) {
-        judge_violate(b, RULE_POSITIONS, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_POSITIONS, sim_reason_entry("malformed-batch", entry->index),
+                      SIM_BLAME_ENGINE, p, -1,
                       "committed entry %llu is not a sound batch of records",
                       (unsigned long long)entry->index);
     } else if (entry->lowest != expected || span != entry->count || entry->asqn != entry->lowest) {
-        judge_violate(b, RULE_POSITIONS, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_POSITIONS, sim_reason_entry("wrong-position-range", entry->index),
+                      SIM_BLAME_ENGINE, p, -1,
                       "committed entry %llu says positions %lld to %lld (asqn %lld) for %u "
-                      "records; the next position is %lld", (unsigned long long)entry->index,
-                      (long long)entry->lowest, (long long)entry->highest, (long long)entry->asqn,
-                      entry->count, (long long)expected);
+                      "records; the next position is %lld",
+                      (unsigned long long)entry->index, (long long)entry->lowest,
+                      (long long)entry->highest, (long long)entry->asqn, entry->count,
+                      (long long)expected);
     }
 }
 
@@ -42,8 +45,8 @@ static void check_record(struct sim_judges *b, wg_partition_id p, const struct j
     const struct judge_record *record = &entry->records[i];
     wg_position expected = entry->lowest + (wg_position)i;
     if (record->position != expected) {
-        judge_violate(b, RULE_POSITIONS, SIM_BLAME_ENGINE, p, -1,
-                      "record %u of committed entry %llu has position %lld, not %lld", i,
+        judge_violate(b, RULE_POSITIONS, judge_reason("wrong-position", record), SIM_BLAME_ENGINE,
+                      p, -1, "record %u of committed entry %llu has position %lld, not %lld", i,
                       (unsigned long long)entry->index, (long long)record->position,
                       (long long)expected);
         return;
@@ -54,7 +57,8 @@ static void check_record(struct sim_judges *b, wg_partition_id p, const struct j
     uint8_t type = record->source >= record->position ? WG_EVENT
                                                       : type_of(b, p, entry, record->source);
     if (type != WG_COMMAND && type != WG_RECORD_TYPE_NULL) {
-        judge_violate(b, RULE_POSITIONS, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_POSITIONS, judge_reason("invalid-source", record), SIM_BLAME_ENGINE,
+                      p, -1,
                       "record %lld names record %lld as its source, which is no command before it",
                       (long long)record->position, (long long)record->source);
     }

@@ -40,10 +40,10 @@ static void release(void *state) {
     judge_map_free(&own->wanted);
 }
 
-static bool demand(const struct seen *s, bool holds, const char *what) {
+static bool demand(const struct seen *s, bool holds, const char *reason, const char *what) {
     if (!holds) {
-        judge_violate(s->b, RULE_PROCESS_FLOW, SIM_BLAME_ENGINE, s->p, -1,
-                      "record %lld %s (key %lld)", (long long)s->record->position, what,
+        judge_violate(s->b, RULE_PROCESS_FLOW, judge_reason(reason, s->record), SIM_BLAME_ENGINE,
+                      s->p, -1, "record %lld %s (key %lld)", (long long)s->record->position, what,
                       (long long)s->record->key);
     }
     return holds;
@@ -78,7 +78,7 @@ static void use_flows(const struct seen *s, struct row *scope, const struct sim_
         all++;
         come += (come == 0 || e->entry != SIM_ENTERED_BY_ONE) && move_token(s, scope, flow, -1);
     }
-    demand(s, come >= (e->entry == SIM_ENTERED_BY_ALL ? all : 1),
+    demand(s, come >= (e->entry == SIM_ENTERED_BY_ALL ? all : 1), "activated-without-flows",
            "activates an element without the flows that lead to it");
 }
 
@@ -97,18 +97,19 @@ static void begins(const struct seen *s) {
     row->instance = s->record->instance;
     row->began = s->record->position;
     if (row->scope.around < 0 && row->scope.caller < 0) {
-        demand(s, take_wanted(s->own, row->instance), "starts an instance that nothing asked for");
+        demand(s, take_wanted(s->own, row->instance), "instance-not-requested",
+               "starts an instance that nothing asked for");
         return;
     }
     struct row *outer = find(s, row->scope.around < 0 ? row->scope.caller : row->scope.around);
     if (!demand(s, outer != NULL && outer->state == WG_PI_ELEMENT_ACTIVATED && !outer->interrupted,
-                "activates an element in a scope that does not run")) {
+                "scope-not-active", "activates an element in a scope that does not run")) {
         return;
     }
     if (e->entry != SIM_ENTERED_BY_EVENT) {
         use_flows(s, outer, e);
     } else if (e->interrupts || row->scope.around < 0) {
-        demand(s, outer->children == 0,
+        demand(s, outer->children == 0, "not-alone-in-scope",
                "activates beside others what has to be alone in its scope");
         outer->interrupted = true;
     }
@@ -121,10 +122,11 @@ static void ends(const struct seen *s, const struct row *row) {
     struct row *outer = find(s, row->scope.around < 0 ? row->scope.caller : row->scope.around);
     bool completes = s->record->intent == WG_PI_ELEMENT_COMPLETED;
     judge_weigh(s->b, RULE_PROCESS_FLOW);
-    demand(s, row->children == 0, "ends an element before what is inside it, or was called by it");
-    demand(s, row->waits == 0,
+    demand(s, row->children == 0, "ended-before-children",
+           "ends an element before what is inside it, or was called by it");
+    demand(s, row->waits == 0, "ended-while-waiting",
            "ends an element whose job, timer, subscription or incident is open");
-    demand(s, !completes || row->flows == 0 || row->interrupted,
+    demand(s, !completes || row->flows == 0 || row->interrupted, "completed-with-pending-flow",
            "completes a scope in which a flow has not arrived");
     if (outer != NULL) {
         outer->children--;
@@ -141,7 +143,8 @@ static void element_event(const struct seen *s) {
     if (intent == WG_PI_SEQUENCE_FLOW_TAKEN) {
         const struct sim_judge_element *flow = judge_element_of(s->b, &s->own->scopes, s->record);
         struct row *scope = find(s, judge_key_in(s->record->value, "flowScopeKey"));
-        if (demand(s, scope != NULL, "takes a flow in no open scope") && flow->leads_to != NULL) {
+        if (demand(s, scope != NULL, "flow-without-scope",
+                   "takes a flow in no open scope") && flow->leads_to != NULL) {
             move_token(s, scope, flow, 1);
         }
         return;
@@ -154,7 +157,7 @@ static void element_event(const struct seen *s) {
     if (!demand(s,
                 row != NULL && (intent == WG_PI_ELEMENT_TERMINATING ? row->state < intent
                                                                     : row->state + 1 == intent),
-                "is out of order in the life of its element")) {
+                "lifecycle-out-of-order", "is out of order in the life of its element")) {
         return;
     }
     row->state = intent;
@@ -191,7 +194,7 @@ static void wait_event(const struct seen *s, const struct wait *wait) {
     bool closes = ((wait->closes | (s->record->caught ? wait->closes_if_caught : 0)) & intent) != 0;
     wg_key holder = opens || closes ? judge_key_in(s->record->value, wait->holder) : -1;
     struct row *row = find(s, holder);
-    if (holder >= 0 && demand(s, row != NULL, "belongs to no open element")) {
+    if (holder >= 0 && demand(s, row != NULL, "element-not-open", "belongs to no open element")) {
         row->waits = opens ? row->waits + 1 : row->waits - 1;
     }
 }
@@ -255,14 +258,15 @@ static void on_finish(struct sim_judges *b) {
         for (uint32_t i = 0; i < own->scopes.rows.count; i++) {
             const struct row *row = judge_deque_at(&own->scopes.rows, i);
             if (row->scope.key != 0 && is_stuck(own, row)) {
-                judge_violate(b, RULE_PROCESS_FLOW, SIM_BLAME_ENGINE, p, -1,
-                              "at the end `%.*s` (key %lld) is open and waits for nothing",
+                judge_violate(b, RULE_PROCESS_FLOW, sim_reason("element-stuck"), SIM_BLAME_ENGINE,
+                              p, -1, "at the end `%.*s` (key %lld) is open and waits for nothing",
                               (int)row->scope.element->id.len,
                               (const char *)row->scope.element->id.ptr, (long long)row->scope.key);
             }
         }
         if (own->wanted_count > 0) {
-            judge_violate(b, RULE_PROCESS_FLOW, SIM_BLAME_ENGINE, p, -1,
+            judge_violate(b, RULE_PROCESS_FLOW, sim_reason("instance-never-started"),
+                          SIM_BLAME_ENGINE, p, -1,
                           "%u process instances were asked for and never began", own->wanted_count);
         }
     }

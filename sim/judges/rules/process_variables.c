@@ -45,12 +45,12 @@ static void release(void *state) {
     judge_scopes_free(&own->scopes);
 }
 
-static bool demand(const struct seen *s, bool holds, const char *what) {
+static bool demand(const struct seen *s, bool holds, const char *reason, const char *what) {
     judge_weigh(s->b, RULE_PROCESS_VARIABLES);
     if (!holds) {
-        judge_violate(s->b, RULE_PROCESS_VARIABLES, SIM_BLAME_ENGINE, s->p, -1,
-                      "record %lld %s (key %lld)", (long long)s->record->position, what,
-                      (long long)s->record->key);
+        judge_violate(s->b, RULE_PROCESS_VARIABLES, judge_reason(reason, s->record),
+                      SIM_BLAME_ENGINE, s->p, -1, "record %lld %s (key %lld)",
+                      (long long)s->record->position, what, (long long)s->record->key);
     }
     return holds;
 }
@@ -120,7 +120,7 @@ static void check_job(void *ctx, uint64_t number, struct wg_bytes job) {
     judge_map_bytes(job, "variables", &document);
     judge_map_entries(document, add_to_digest, &sum);
     demand(s, sum == digest(s, find(s, judge_key_in(job, "elementInstanceKey")), false),
-           "gives a worker other variables than its task sees");
+           "wrong-job-variables", "gives a worker other variables than its task sees");
 }
 
 static void check_jobs(void *ctx, struct wg_bytes name, struct wg_bytes value) {
@@ -176,18 +176,19 @@ static void variable_event(const struct seen *s) {
     judge_map_bytes(value, "value", &content);
     struct variable variable = variable_of(name, content);
     if (!demand(s, scope != NULL && creates == (named(&scope->variables, variable.name) == NULL),
+                "invalid-create-or-update",
                 "creates a variable twice or in no open scope, or updates one that is not there")) {
         return;
     }
     struct row *by = find(s, s->own->completing);
     if (by != NULL && by != scope && !scope->scope.element->body) {
         const struct variable *nearest = visible(s, find(s, by->scope.around), variable.name);
-        demand(s, lets_out(by->scope.element, variable.name),
+        demand(s, lets_out(by->scope.element, variable.name), "local-variable-propagated",
                "lets a variable out of an element that has to keep it");
         demand(s,
                nearest == named(&scope->variables, variable.name) &&
                    (nearest != NULL || scope->scope.around < 0),
-               "sets a variable elsewhere than in the nearest scope that knows it");
+               "wrong-scope", "sets a variable elsewhere than in the nearest scope that knows it");
     }
     if (by != NULL) {
         has_arrived(by, &variable);
@@ -209,14 +210,15 @@ static void check_mappings(const struct seen *s, const struct row *row, bool out
                    : named(&row->variables, name);
         bool copied = e->mappings[i].copies.len > 0 && source != NULL && source->simple;
         demand(s, target != NULL && (!copied || source->content == target->content),
-               "comes although a mapping has not set its target");
+               "mapping-not-applied", "comes although a mapping has not set its target");
     }
 }
 
 static void completed(const struct seen *s, struct row *row) {
     struct row *call = find(s, row->scope.caller);
     check_mappings(s, row, true);
-    demand(s, row->given.count == 0, "completes an element, but not all that it was given is set");
+    demand(s, row->given.count == 0, "variables-not-set",
+           "completes an element, but not all that it was given is set");
     if (call != NULL && (!call->scope.element->keeps_child || has_outputs(call->scope.element))) {
         for (uint32_t i = 0; i < row->variables.count; i++) {
             set(&call->given, *(struct variable *)judge_deque_at(&row->variables, i));
@@ -235,7 +237,7 @@ static void element_event(const struct seen *s) {
     }
     const struct row *call = find(s, row->scope.caller);
     if (intent == WG_PI_ELEMENT_ACTIVATING && call != NULL) {
-        demand(s, call->for_child == digest(s, row, true),
+        demand(s, call->for_child == digest(s, row, true), "wrong-call-variables",
                "starts an instance with other variables than its call hands over");
     } else if (intent == WG_PI_ELEMENT_ACTIVATED) {
         check_mappings(s, row, false);

@@ -132,7 +132,9 @@ static void on_processed(struct sim_judges *b, wg_node_id node,
     }
     struct replica_pause *pause = pause_of(b, node, claim->partition);
     if (pause != NULL && pause->told == PAUSED) {
-        judge_violate(b, RULE_PROCESSING_PAUSE, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_PROCESSING_PAUSE,
+                      sim_reason_position("processed-while-paused", (wg_position)claim->a),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u processed command %lld although processing is paused there", node,
                       (long long)claim->a);
     } else if (pause != NULL && pause->resumed_at != 0) {
@@ -153,7 +155,9 @@ static void __attribute__((noinline)) check_written(struct sim_judges *b, wg_par
         }
         for (uint32_t r = 0; r < entry->count; r++) {
             if (entry->records[r].source > pause->stored) {
-                judge_violate(b, RULE_PROCESSING_PAUSE, SIM_BLAME_ENGINE, p, -1,
+                judge_violate(b, RULE_PROCESSING_PAUSE,
+                              judge_reason("written-while-paused", &entry->records[r]),
+                              SIM_BLAME_ENGINE, p, -1,
                               "broker %u wrote record %lld, which follows from command %lld, "
                               "although processing is paused there since before that was stored",
                               node, (long long)entry->records[r].position,
@@ -177,7 +181,8 @@ static void on_claim(struct sim_judges *b, wg_node_id node,
     const struct replica_pause *pause = pause_of(b, node, claim->partition);
     uint32_t claimed = (claim->a & WG_PAUSED_BY_ADMIN) != 0 ? PAUSED : GOES;
     if (pause != NULL && pause->told != EITHER && pause->told != claimed) {
-        judge_violate(b, RULE_PROCESSING_PAUSE, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_PROCESSING_PAUSE, sim_reason("wrong-pause-state"), SIM_BLAME_ENGINE,
+                      claim->partition, -1,
                       "processing of broker %u is %s while its operator has left it %s", node,
                       claimed == PAUSED ? "paused by an operator" : "not paused by an operator",
                       pause->told == PAUSED ? "paused" : "going on");
@@ -216,10 +221,12 @@ static void see_through(struct sim_judges *b, wg_node_id node, wg_partition_id p
     }
     wg_position command = still ? waiting(b, node, p, pause) : WG_POSITION_NONE;
     if (command != WG_POSITION_NONE) {
-        judge_violate(b, RULE_PROCESSING_PAUSE, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_PROCESSING_PAUSE, sim_reason_position("not-resumed", command),
+                      SIM_BLAME_ENGINE, p, -1,
                       "broker %u resumed processing %lld s ago and has processed nothing since, "
-                      "although command %lld waits", node,
-                      (long long)((b->now - pause->resumed_at) / WG_SECOND), (long long)command);
+                      "although command %lld waits",
+                      node, (long long)((b->now - pause->resumed_at) / WG_SECOND),
+                      (long long)command);
     }
     pause->resumed_at = 0;
 }

@@ -50,13 +50,15 @@ static void on_processed(struct sim_judges *b, wg_node_id node, const struct wg_
     }
     judge_weigh(b, RULE_RECOVERY);
     if (position <= recovery->floor || position <= last) {
-        judge_violate(b, RULE_RECOVERY, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_RECOVERY,
+                      sim_reason_position(claim->c == 0 ? "processed-again" : "replayed-again",
+                                          position),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u %s command %lld, although %s up to %lld", node,
                       claim->c == 0 ? "processed" : "replayed", (long long)position,
                       position <= recovery->floor ? "its latest snapshot was processed"
                                                   : "its state already was",
-                      (long long)(position <= recovery->floor ? recovery->floor
-                                                              : last));
+                      (long long)(position <= recovery->floor ? recovery->floor : last));
     }
 }
 

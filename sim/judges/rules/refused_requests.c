@@ -72,7 +72,8 @@ static void on_timeout(struct sim_judges *b, const struct sim_fact *fact) {
 /* --- refusals -------------------------------------------------------------------------------- */
 
 static void happened(struct sim_judges *b, wg_partition_id p, uint64_t request) {
-    judge_violate(b, RULE_REFUSED_REQUESTS, SIM_BLAME_ENGINE, p, -1,
+    judge_violate(b, RULE_REFUSED_REQUESTS, sim_reason("rejected-but-committed"), SIM_BLAME_ENGINE,
+                  p, -1,
                   "a command of request %llu is committed, but its client was told that it was "
                   "refused",
                   (unsigned long long)request);
@@ -102,7 +103,8 @@ static void on_reply(struct sim_judges *b, const struct sim_fact *fact) {
     uint32_t type = (uint32_t)packed >> 8 & 0xff, intent = (uint32_t)packed & 0xff;
     char text[JUDGE_KIND_TEXT];
     if ((fact->c & SIM_REPLY_OVER_LIMIT) != 0 && judge_frees_resources(type, intent)) {
-        judge_violate(b, RULE_REFUSED_REQUESTS, SIM_BLAME_ENGINE, fact->partition, -1,
+        judge_violate(b, RULE_REFUSED_REQUESTS, sim_reason("exempt-command-rejected"),
+                      SIM_BLAME_ENGINE, fact->partition, -1,
                       "the limit of requests in flight refused %s, which it must let pass",
                       judge_kind_name(b, (uint32_t)packed & 0xffff, text));
     }

@@ -165,12 +165,14 @@ static void judge(struct sim_judges *b, wg_partition_id p, const struct rejectio
     bool refused = record->record_type == WG_REJECTION;
     uint32_t got = !refused ? DONE : record->rejection < 31 ? KIND(record->rejection) : 0;
     if (record->key != command->key) {
-        judge_violate(b, RULE_REJECTIONS, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_REJECTIONS, judge_reason("wrong-key", record), SIM_BLAME_ENGINE, p,
+                      -1,
                       "command %lld is for key %lld, but what follows from it happens to key %lld",
                       (long long)record->source, (long long)command->key, (long long)record->key);
     } else if ((got & (due | KIND(WG_REJECT_EXCEEDED_BATCH_RECORD_SIZE))) == 0) {
         char text[JUDGE_KIND_TEXT];
-        judge_violate(b, RULE_REJECTIONS, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_REJECTIONS, judge_reason("wrong-outcome", record), SIM_BLAME_ENGINE,
+                      p, -1,
                       "from command %lld follows %s, although what it is for, key %lld, is %s",
                       (long long)record->source, judge_kind_name(b, kind_of(record), text),
                       (long long)command->key,

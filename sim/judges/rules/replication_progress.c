@@ -60,10 +60,10 @@ static void look_at(struct sim_judges *b, wg_partition_id p, wg_node_id leader, 
     since = b->calm.elections[p - 1] > since ? b->calm.elections[p - 1] : since;
     if (b->now - since >= LIMIT && !progress->told && !is_going_back(b, p, node, progress)) {
         progress->told = true;
-        judge_violate(b, RULE_REPLICATION_PROGRESS, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_REPLICATION_PROGRESS, sim_reason_entry("follower-stalled", end),
+                      SIM_BLAME_ENGINE, p, -1,
                       "broker %u has got nothing for %lld s from its leader, broker %u, although "
-                      "they hear each "
-                      "other: its log ends with entry %llu, and %llu are committed",
+                      "they hear each other: its log ends with entry %llu, and %llu are committed",
                       node, (long long)((b->now - since) / WG_SECOND), leader,
                       (unsigned long long)end,
                       (unsigned long long)judge_replica(b, leader, p)->commit);

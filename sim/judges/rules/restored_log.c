@@ -33,8 +33,8 @@ static void read_frame(void *ctx, const struct judge_scan_frame *found) {
 }
 
 static void complain(struct sim_judges *b, wg_node_id node, wg_partition_id p, int64_t backup,
-                     const char *what, wg_index index) {
-    judge_violate(b, RULE_RESTORED_LOG, SIM_BLAME_ENGINE, p, -1,
+                     const char *reason, const char *what, wg_index index) {
+    judge_violate(b, RULE_RESTORED_LOG, sim_reason_entry(reason, index), SIM_BLAME_ENGINE, p, -1,
                   "broker %u was restored from backup %lld, but %s %llu (the checkpoint is entry "
                   "%llu)",
                   node, (long long)backup, what, (unsigned long long)index,
@@ -48,13 +48,13 @@ static void check(struct sim_judges *b, wg_node_id node, wg_partition_id p, int6
     judge_scan_log(&b->disks, node, p, &scan);
     wg_index snapshot = judge_scan_snapshot(&b->disks, node, p, 0, 0, 0).highest;
     if (reading.different != 0) {
-        complain(b, node, p, backup, "its log differs from the one that was committed in entry",
-                 reading.different);
+        complain(b, node, p, backup, "entry-differs",
+                 "its log differs from the one that was committed in entry", reading.different);
     } else if (reading.last != judge_canon_last(reading.canon)) {
-        complain(b, node, p, backup, "its log ends with entry", reading.last);
+        complain(b, node, p, backup, "wrong-last-entry", "its log ends with entry", reading.last);
     } else if (reading.first > snapshot + 1) {
-        complain(b, node, p, backup, "its log begins behind its snapshot with entry",
-                 reading.first);
+        complain(b, node, p, backup, "gap-after-snapshot",
+                 "its log begins behind its snapshot with entry", reading.first);
     }
 }
 
@@ -70,7 +70,8 @@ static void on_restored(struct sim_judges *b, int64_t backup) {
         const struct judge_canon_entry *last = judge_canon_at(canon, judge_canon_last(canon));
         state->term = last == NULL ? 0 : last->term;
         if (!ends_with_checkpoint(canon)) {
-            judge_violate(b, RULE_RESTORED_LOG, SIM_BLAME_ENGINE, p, -1,
+            judge_violate(b, RULE_RESTORED_LOG, sim_reason("backup-not-requested"),
+                          SIM_BLAME_ENGINE, p, -1,
                           "backup %lld was restored, but nothing that was committed asked for it",
                           (long long)backup);
             continue;
@@ -84,7 +85,8 @@ static void on_restored(struct sim_judges *b, int64_t backup) {
 static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     struct restored *state = judge_state(b, RULE_RESTORED_LOG, p - 1);
     if (state->term != 0 && entry->term <= state->term) {
-        judge_violate(b, RULE_RESTORED_LOG, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_RESTORED_LOG, sim_reason_entry("term-not-increased", entry->index),
+                      SIM_BLAME_ENGINE, p, -1,
                       "the first entry after the restore, %llu, is of term %llu, as the checkpoint "
                       "is (%llu)",
                       (unsigned long long)entry->index, (unsigned long long)entry->term,

@@ -8,11 +8,11 @@ static void on_restored(struct sim_judges *b, const struct sim_fact *fact) {
     wg_position last = judge_canon(b, fact->partition)->last_position;
     judge_weigh(b, RULE_RESTORED_SINKS);
     if ((wg_position)fact->b > last) {
-        judge_violate(b, RULE_RESTORED_SINKS, SIM_BLAME_ENGINE, fact->partition, (int32_t)fact->a,
+        judge_violate(b, RULE_RESTORED_SINKS, sim_reason("sink-ahead-of-log"), SIM_BLAME_ENGINE,
+                      fact->partition, (int32_t)fact->a,
                       "the sink of exporter %s was restored with records up to %lld, but the log "
                       "goes on behind record %lld",
-                      judge_exporter_id(b, (uint32_t)fact->a), (long long)fact->b,
-                      (long long)last);
+                      judge_exporter_id(b, (uint32_t)fact->a), (long long)fact->b, (long long)last);
     }
 }
 

@@ -49,7 +49,8 @@ static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r
     }
     if ((r->complained & bit) == 0) {
         r->complained |= bit;
-        judge_violate(b, RULE_RETENTION, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_RETENTION, sim_reason_entry("log-not-compacted", mirror->first),
+                      SIM_BLAME_ENGINE, p, -1,
                       "broker %u keeps its log from entry %llu on in %u segments, although entry "
                       "%llu was done with %lld s ago: processed, acknowledged by every exporter",
                       node, (unsigned long long)mirror->first, mirror->segments.count,

@@ -18,7 +18,8 @@ static void on_claim(struct sim_judges *b, wg_node_id node,
     struct judge_terms *active = judge_state(b, RULE_SINGLE_DIRECTOR, claim->partition - 1);
     uint64_t first = judge_terms_first(active, claim->b, node);
     if (first != node) {
-        judge_violate(b, RULE_SINGLE_DIRECTOR, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_SINGLE_DIRECTOR, sim_reason("two-directors"), SIM_BLAME_ENGINE,
+                      claim->partition, -1,
                       "brokers %llu and %u both opened an active director in term %llu",
                       (unsigned long long)first, node, (unsigned long long)claim->b);
     }
@@ -29,7 +30,9 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
         return;
     }
     if (judge_replica(b, fact->node, fact->partition)->director != OPENED_ACTIVE) {
-        judge_violate(b, RULE_SINGLE_DIRECTOR, SIM_BLAME_ENGINE, fact->partition, (int32_t)fact->b,
+        judge_violate(b, RULE_SINGLE_DIRECTOR,
+                      sim_reason_position("no-active-director", (wg_position)fact->d),
+                      SIM_BLAME_ENGINE, fact->partition, (int32_t)fact->b,
                       "broker %u exported record %lld without an active director", fact->node,
                       (long long)fact->d);
     }

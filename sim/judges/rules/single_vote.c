@@ -33,7 +33,7 @@ static void confirm(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     judge_set_open(b, &votes->open, false);
     uint64_t first = judge_terms_first(&votes->given, votes->term, votes->candidate);
     if (first != votes->candidate) {
-        judge_violate(b, RULE_SINGLE_VOTE, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_SINGLE_VOTE, sim_reason("voted-twice"), SIM_BLAME_ENGINE, p, -1,
                       "broker %u voted for broker %llu and for broker %llu in term %llu", node,
                       (unsigned long long)first, (unsigned long long)votes->candidate,
                       (unsigned long long)votes->term);

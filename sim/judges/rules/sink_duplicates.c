@@ -18,7 +18,8 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter) 
         }
     }
     if (twice.count > 0) {
-        judge_violate(b, RULE_SINK_DUPLICATES, SIM_BLAME_PLUGIN, p, (int32_t)exporter,
+        judge_violate(b, RULE_SINK_DUPLICATES, sim_reason_position("stored-twice", twice.first),
+                      SIM_BLAME_PLUGIN, p, (int32_t)exporter,
                       "the sink of exporter %s holds %llu record(s) more than once: %s",
                       judge_exporter_id(b, exporter), (unsigned long long)twice.count, twice.text);
     }

@@ -7,13 +7,16 @@
 static const struct cause {
     enum sim_holding fate;
     enum sim_blame blame;
-    const char *story;
+    const char *reason, *story;
 } causes[] = {
-    {SIM_HOLD_DROPPED, SIM_BLAME_SINK, "taken for duplicates of other records and dropped"},
-    {SIM_HOLD_OVERWRITTEN, SIM_BLAME_PLUGIN, "overwritten by other records with the same id"},
-    {SIM_HOLD_DELETED, SIM_BLAME_PLUGIN, "deleted by an exporter"},
-    {SIM_HOLD_FORGOTTEN, SIM_BLAME_SINK, "forgotten after it had answered for them"},
-    {SIM_HOLD_UNREAD, SIM_BLAME_SINK, "overwritten before they were read"}};
+    {SIM_HOLD_DROPPED, SIM_BLAME_SINK, "dropped-as-duplicate",
+     "taken for duplicates of other records and dropped"},
+    {SIM_HOLD_OVERWRITTEN, SIM_BLAME_PLUGIN, "overwritten",
+     "overwritten by other records with the same id"},
+    {SIM_HOLD_DELETED, SIM_BLAME_PLUGIN, "deleted", "deleted by an exporter"},
+    {SIM_HOLD_FORGOTTEN, SIM_BLAME_SINK, "lost-after-response",
+     "forgotten after it had answered for them"},
+    {SIM_HOLD_UNREAD, SIM_BLAME_SINK, "overwritten-unread", "overwritten before they were read"}};
 
 static void look_for(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
                      const struct cause *cause) {
@@ -29,7 +32,8 @@ static void look_for(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
         }
     }
     if (lost.count > 0) {
-        judge_violate(b, RULE_SINK_LOSS, cause->blame, p, (int32_t)exporter,
+        judge_violate(b, RULE_SINK_LOSS, sim_reason_position(cause->reason, lost.first),
+                      cause->blame, p, (int32_t)exporter,
                       "the sink of exporter %s has lost %llu record(s), %s: %s",
                       judge_exporter_id(b, exporter), (unsigned long long)lost.count, cause->story,
                       lost.text);

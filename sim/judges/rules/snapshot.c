@@ -112,17 +112,18 @@ static void check_entry(struct sim_judges *b, wg_node_id node, const struct wg_c
     bool received = claim->kind == WG_CLAIM_SNAPSHOT_RECEIVED;
     wg_position bound = processed < exported || received ? processed : exported;
     if (processed > canon->last_position || claim->a > judge_canon_last(canon)) {
-        judge_violate(b, RULE_SNAPSHOT, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("beyond-commit", claim->a),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u persisted a snapshot of entry %llu, processed up to %lld, while "
-                      "only entry %llu, record %lld was committed", node,
-                      (unsigned long long)claim->a, (long long)processed,
-                      (unsigned long long)judge_canon_last(canon),
-                      (long long)canon->last_position);
+                      "only entry %llu, record %lld was committed",
+                      node, (unsigned long long)claim->a, (long long)processed,
+                      (unsigned long long)judge_canon_last(canon), (long long)canon->last_position);
     } else if (entry != NULL && entry->highest > bound) {
-        judge_violate(b, RULE_SNAPSHOT, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("index-beyond-positions", claim->a),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u persisted a snapshot of entry %llu (records up to %lld) that was "
-                      "processed up to %lld and exported up to %lld only", node,
-                      (unsigned long long)claim->a, (long long)entry->highest,
+                      "processed up to %lld and exported up to %lld only",
+                      node, (unsigned long long)claim->a, (long long)entry->highest,
                       (long long)processed, (long long)exported);
     }
 }
@@ -130,12 +131,13 @@ static void check_entry(struct sim_judges *b, wg_node_id node, const struct wg_c
 static void check_order(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     const struct judge_snapshot *old = &judge_replica(b, node, claim->partition)->snapshot;
     if (old->valid && goes_back(old, claim)) {
-        judge_violate(b, RULE_SNAPSHOT, SIM_BLAME_ENGINE, claim->partition, -1,
-                      "broker %u persisted snapshot %llu-%llu-%lld-%lld after "
-                      "%llu-%llu-%lld-%lld", node, (unsigned long long)claim->a,
-                      (unsigned long long)claim->b, (long long)claim->c, (long long)claim->d,
-                      (unsigned long long)old->index, (unsigned long long)old->term,
-                      (long long)old->processed, (long long)old->exported);
+        judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("older-than-previous", claim->a),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
+                      "broker %u persisted snapshot %llu-%llu-%lld-%lld after %llu-%llu-%lld-%lld",
+                      node, (unsigned long long)claim->a, (unsigned long long)claim->b,
+                      (long long)claim->c, (long long)claim->d, (unsigned long long)old->index,
+                      (unsigned long long)old->term, (long long)old->processed,
+                      (long long)old->exported);
     }
     bool reuses = old->valid && old->index == claim->a;
     if (claim->a > 0 && !reuses) {
@@ -149,10 +151,11 @@ static void check_log(struct sim_judges *b, wg_node_id node, const struct wg_cla
         return; /* an empty log begins wherever the snapshot ends */
     }
     if (mirror->first > claim->a + 1 || judge_mirror_last(mirror) < claim->a) {
-        judge_violate(b, RULE_SNAPSHOT, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("gap-to-log", claim->a), SIM_BLAME_ENGINE,
+                      claim->partition, -1,
                       "broker %u persisted a snapshot of entry %llu while its log holds entries "
-                      "%llu to %llu: they do not join", node, (unsigned long long)claim->a,
-                      (unsigned long long)mirror->first,
+                      "%llu to %llu: they do not join",
+                      node, (unsigned long long)claim->a, (unsigned long long)mirror->first,
                       (unsigned long long)judge_mirror_last(mirror));
     }
 }
@@ -163,20 +166,22 @@ static void check_metadata(struct sim_judges *b, wg_node_id node, const struct w
     const struct judge_snapshot_metadata *metadata = &files->metadata;
     if (!files->metadata_sound || metadata->processed != (wg_position)claim->c ||
         metadata->exported != (wg_position)claim->d) {
-        judge_violate(b, RULE_SNAPSHOT, SIM_BLAME_ENGINE, claim->partition, -1,
-                      "broker %u persisted a snapshot processed up to %lld and exported up to "
-                      "%lld whose metadata says otherwise", node, (long long)claim->c,
-                      (long long)claim->d);
+        judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("metadata-differs", claim->a),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
+                      "broker %u persisted a snapshot processed up to %lld and exported up to %lld "
+                      "whose metadata says otherwise",
+                      node, (long long)claim->c, (long long)claim->d);
         return;
     }
     if (metadata->last_followup > canon->last_position) {
         judge_canon_settle(b, node, claim->partition);
     }
     if (metadata->last_followup > canon->last_position) {
-        judge_violate(b, RULE_SNAPSHOT, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("uncommitted-effects", claim->a),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u persisted a snapshot whose state holds effects of records up to "
-                      "%lld while only records up to %lld are committed", node,
-                      (long long)metadata->last_followup, (long long)canon->last_position);
+                      "%lld while only records up to %lld are committed",
+                      node, (long long)metadata->last_followup, (long long)canon->last_position);
     }
 }
 
@@ -186,16 +191,20 @@ static void check_rows(struct sim_judges *b, wg_node_id node, const struct wg_cl
     bool counts_more = claim->d == 0 && (files->lacks_row || has_changed(b, node, claim->partition,
                                                                          files->written));
     if (!files->rows_sound || (told != (wg_position)claim->d && !counts_more)) {
-        judge_violate(b, RULE_SNAPSHOT, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_SNAPSHOT,
+                      sim_reason_entry(files->rows_sound ? "exported-differs" : "state-unreadable",
+                                       claim->a),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u persisted a snapshot exported up to %lld whose state %s %lld",
                       node, (long long)claim->d,
                       files->rows_sound ? "has an exporter at" : "cannot be read; it says",
                       (long long)told);
     } else if (files->processed != (wg_position)claim->c) {
-        judge_violate(b, RULE_SNAPSHOT, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("processed-differs", claim->a),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u persisted a snapshot processed up to %lld whose state was "
-                      "processed up to %lld", node, (long long)claim->c,
-                      (long long)files->processed);
+                      "processed up to %lld",
+                      node, (long long)claim->c, (long long)files->processed);
     }
 }
 

@@ -43,10 +43,11 @@ static void on_send(struct sim_judges *b, wg_node_id node,
         *sending = (struct sending){.index = claim->a, .since = b->now};
     }
     if (++sending->count == MOST_BEGINNINGS) {
-        judge_violate(b, RULE_SNAPSHOT_INSTALL, SIM_BLAME_ENGINE, claim->partition, -1,
+        judge_violate(b, RULE_SNAPSHOT_INSTALL, sim_reason_entry("transfer-restarted", claim->a),
+                      SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u began %u times within %lld s to send the snapshot of entry %llu "
-                      "to broker %llu, although nothing was lost between them", node,
-                      sending->count, (long long)((b->now - sending->since) / WG_SECOND),
+                      "to broker %llu, although nothing was lost between them",
+                      node, sending->count, (long long)((b->now - sending->since) / WG_SECOND),
                       (unsigned long long)claim->a, (unsigned long long)claim->b);
     }
 }
@@ -60,10 +61,11 @@ static void on_refused(struct sim_judges *b, const struct sim_fact *fact) {
 static void on_message(struct sim_judges *b, const struct sim_fact *fact) {
     uint64_t most = (uint64_t)b->setup->snapshot_chunk_bytes + HEAD_BYTES;
     if (fact->b == WG_MSG_INSTALL_REQUEST && fact->more > most) {
-        judge_violate(b, RULE_SNAPSHOT_INSTALL, SIM_BLAME_ENGINE, fact->partition, -1,
+        judge_violate(b, RULE_SNAPSHOT_INSTALL, sim_reason("chunk-too-large"), SIM_BLAME_ENGINE,
+                      fact->partition, -1,
                       "broker %u sent a part of a snapshot in a message of %llu bytes, but "
-                      "snapshotChunkSize is %u", fact->node, (unsigned long long)fact->more,
-                      b->setup->snapshot_chunk_bytes);
+                      "snapshotChunkSize is %u",
+                      fact->node, (unsigned long long)fact->more, b->setup->snapshot_chunk_bytes);
     }
 }
 

@@ -48,10 +48,11 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
         }
         judge_weigh(b, RULE_SNAPSHOT_STATE);
         if (taken->digest != digest) {
-            judge_violate(b, RULE_SNAPSHOT_STATE, SIM_BLAME_ENGINE, claim->partition, -1,
+            judge_violate(b, RULE_SNAPSHOT_STATE, sim_reason("state-differs"), SIM_BLAME_ENGINE,
+                          claim->partition, -1,
                           "the snapshot of broker %u, processed up to %lld, holds another state "
-                          "than broker %u's of the same position", node, (long long)processed,
-                          taken->node);
+                          "than broker %u's of the same position",
+                          node, (long long)processed, taken->node);
         }
         return;
     }

@@ -74,7 +74,7 @@ static void check_early(struct sim_judges *b, wg_partition_id p, struct timers *
     uint64_t deadline;
     if (judge_map_get(&timers->deadlines, (uint64_t)record->key, &deadline) &&
         record->timestamp_ms < (int64_t)deadline) {
-        judge_violate(b, RULE_TIMERS, SIM_BLAME_ENGINE, p, -1,
+        judge_violate(b, RULE_TIMERS, judge_reason("fired-early", record), SIM_BLAME_ENGINE, p, -1,
                       "record %lld comes %lld ms before job or timer %lld is due",
                       (long long)record->position,
                       (long long)((int64_t)deadline - record->timestamp_ms),
@@ -140,10 +140,11 @@ static void check_late(struct sim_judges *b, wg_partition_id p, struct timers *t
         if (open) {
             judge_map_remove(&timers->deadlines, (uint64_t)due.key);
             judge_map_remove(&timers->asked, (uint64_t)due.key);
-            judge_violate(b, RULE_TIMERS, SIM_BLAME_ENGINE, p, -1,
-                          "job or timer %lld was due %lld ms ago by the clock of its leader, broker "
-                          "%u, and nothing came of it", (long long)due.key,
-                          (long long)(judge_wall_ms(b, leader) - due.deadline), leader);
+            judge_violate(b, RULE_TIMERS, sim_reason("overdue"), SIM_BLAME_ENGINE, p, -1,
+                          "job or timer %lld was due %lld ms ago by the clock of its leader, "
+                          "broker %u, and nothing came of it",
+                          (long long)due.key, (long long)(judge_wall_ms(b, leader) - due.deadline),
+                          leader);
         }
     }
 }
@@ -231,13 +232,13 @@ static void on_attempt(struct sim_judges *b, const struct judge_attempt *attempt
     }
     wg_time waited = judge_own_time(b, attempt->node) - attempt->failed_at;
     if (waited + WG_MS < seconds[failures - 1] * WG_SECOND) {
-        judge_violate(b, RULE_TIMERS, SIM_BLAME_ENGINE, attempt->partition,
-                      (int32_t)attempt->exporter,
+        judge_violate(b, RULE_TIMERS, sim_reason_position("retried-early", attempt->position),
+                      SIM_BLAME_ENGINE, attempt->partition, (int32_t)attempt->exporter,
                       "broker %u offered record %lld to %s again %lld ms after attempt %u had "
-                      "failed, before %lld s were over", attempt->node,
-                      (long long)attempt->position, judge_exporter_id(b, attempt->exporter),
-                      (long long)(waited / WG_MS), attempt->failures,
-                      (long long)seconds[failures - 1]);
+                      "failed, before %lld s were over",
+                      attempt->node, (long long)attempt->position,
+                      judge_exporter_id(b, attempt->exporter), (long long)(waited / WG_MS),
+                      attempt->failures, (long long)seconds[failures - 1]);
     }
 }
 

@@ -135,8 +135,9 @@ static bool is_in_question(const struct truth_entity *whole) {
     return whole->is_awaited && !whole->is_wrong && !whole->has_expired;
 }
 
-__attribute__((format(printf, 3, 4))) static void
-complain(struct operator_view *view, const struct truth_entity *entity, const char *format, ...) {
+__attribute__((format(printf, 4, 5))) static void
+complain(struct operator_view *view, const struct truth_entity *entity, const char *reason,
+         const char *format, ...) {
     struct truth_entity *whole = case_of(view, entity);
     char what[300];
     if (!is_in_question(whole)) {
@@ -148,9 +149,9 @@ complain(struct operator_view *view, const struct truth_entity *entity, const ch
         va_start(list, format);
         vsnprintf(what, sizeof what, format, list);
         va_end(list);
-        sim_service_violate(view->engine->service, INVARIANT, blame_of(view), whole->partition,
-                            (int32_t)view->exporter, "%s %.*s %s", entity->kind, QUOTED(entity->id),
-                            what);
+        sim_service_violate(view->engine->service, INVARIANT, sim_reason(reason), blame_of(view),
+                            whole->partition, (int32_t)view->exporter, "%s %.*s %s", entity->kind,
+                            QUOTED(entity->id), what);
     }
 }
 
@@ -167,7 +168,7 @@ static void compare_members(struct operator_view *view, const struct truth_entit
         found = found.len == 0 ? text_of("missing") : found;
         if (!text_equal(found, wanted.value) &&
             !(date_parse(scan_text(found), &ms) && ms == scan_int_or(wanted.value, -1))) {
-            complain(view, entity, "in %.*s: %.*s is %.*s, but %.*s by the log",
+            complain(view, entity, "field-differs", "in %.*s: %.*s is %.*s, but %.*s by the log",
                      TEXT_ARG(entity->found_in->name), TEXT_ARG(wanted.name), QUOTED(found),
                      QUOTED(wanted.value));
         }
@@ -178,18 +179,19 @@ static void compare(struct operator_view *view, struct truth_entity *entity,
                     const struct search_hit *hit) {
     struct truth_entity *whole = case_of(view, entity);
     if (entity->found_in != NULL) {
-        complain(view, entity, "is found twice, in %.*s and in %.*s",
+        complain(view, entity, "document-duplicated", "is found twice, in %.*s and in %.*s",
                  TEXT_ARG(entity->found_in->name), TEXT_ARG(hit->index->name));
     }
     entity->found_in = hit->index;
     whole->found_in = whole->found_in == NULL ? hit->index : whole->found_in;
     if (is_archive(hit->index) && !whole->has_ended) {
-        complain(view, entity, "is in the archive %.*s, but its instance has not ended",
+        complain(view, entity, "archived-early",
+                 "is in the archive %.*s, but its instance has not ended",
                  TEXT_ARG(hit->index->name));
     }
     if (is_archive(hit->index) != is_archive(whole->found_in)) {
-        complain(view, entity, "is in %.*s, but its instance in %.*s", TEXT_ARG(hit->index->name),
-                 TEXT_ARG(whole->found_in->name));
+        complain(view, entity, "archived-apart", "is in %.*s, but its instance in %.*s",
+                 TEXT_ARG(hit->index->name), TEXT_ARG(whole->found_in->name));
     }
     compare_members(view, entity, text_all(&entity->changing), hit->version->source);
     compare_members(view, entity, text_all(&entity->fixed), hit->version->source);
@@ -214,7 +216,8 @@ static void look_at(struct operator_view *view, enum truth_family family) {
         struct truth_entity *entity = truth_find(&view->truth, family, hit->id);
         if (entity == NULL) {
             if (view->tells && view->knows_all && view->wrong++ < MOST_TOLD) {
-                sim_service_violate(view->engine->service, INVARIANT, blame_of(view),
+                sim_service_violate(view->engine->service, INVARIANT,
+                                    sim_reason("unknown-document"), blame_of(view),
                                     hit->version->writer, (int32_t)view->exporter,
                                     "%.*s has a document %.*s, of which the log knows nothing",
                                     TEXT_ARG(hit->index->name), QUOTED(hit->id));
@@ -240,7 +243,7 @@ static void look(struct operator_view *view) {
     }
     for (size_t i = 0; i < view->truth.count; i++) {
         if (entities[i].family != TRUTH_CASE && entities[i].found_in == NULL) {
-            complain(view, &entities[i], "is not found in %.*s",
+            complain(view, &entities[i], "document-missing", "is not found in %.*s",
                      TEXT_ARG(view->aliases[entities[i].family]));
         }
     }
@@ -325,7 +328,8 @@ static bool has_wrong_prefix(const struct operator_view *view) {
         return false;
     }
     sim_service_violate(
-        view->engine->service, INVARIANT, SIM_BLAME_CONFIGURATION, 0, (int32_t)view->exporter,
+        view->engine->service, INVARIANT, sim_reason("wrong-index-prefix"), SIM_BLAME_CONFIGURATION,
+        0, (int32_t)view->exporter,
         "web applications search %.*s, which does not exist, while %.*s has %zu documents: the "
         "exporter's index.prefix is not the indexPrefix of the service",
         TEXT_ARG(view->aliases[TRUTH_LIST_VIEW]), TEXT_ARG(other->name), other->count);
@@ -344,8 +348,9 @@ static bool has_reappeared(const struct operator_view *view, const struct search
         if (shows_deleted(version)) {
             until = version->at;
         } else if (shows_deleted(version->older) && version->at < until) {
-            sim_service_violate(view->engine->service, INVARIANT, SIM_BLAME_PLUGIN, version->writer,
-                                (int32_t)view->exporter,
+            sim_service_violate(view->engine->service, INVARIANT,
+                                sim_reason("deleted-process-revived"), SIM_BLAME_PLUGIN,
+                                version->writer, (int32_t)view->exporter,
                                 "process %.*s was DELETED by the word of partition %u, and ACTIVE "
                                 "again for %lld ms after a late write of partition %u",
                                 QUOTED(hit->id), version->older->writer,

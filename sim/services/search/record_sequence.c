@@ -71,7 +71,10 @@ static void judge(const struct search_engine *engine, struct stream *stream, uin
                                     "a gap may come from documents that were lost or expired", 1);
         } else if (next->origin.is_acknowledged && step != 1) {
             sim_service_violate(
-                engine->service, INVARIANT, SIM_BLAME_PLUGIN, partition, (int32_t)exporter,
+                engine->service, INVARIANT,
+                sim_reason_position(step < 1 ? "sequence-not-increasing" : "sequence-gap",
+                                    next->position),
+                SIM_BLAME_PLUGIN, partition, (int32_t)exporter,
                 "record %lld has the sequence %lld, and the next of its value type, record %lld, "
                 "has %lld: an importer would %s",
                 (long long)before->position, (long long)before->sequence, (long long)next->position,

@@ -883,7 +883,7 @@ static void judge_keeps_violations_of_others(void **state) {
     (void)state;
     struct world *w = world_new();
     struct sim_violation violation = {.invariant = "liveness", .exporter = -1, .message = "waits"};
-    sim_judges_report(w->judges, &violation);
+    sim_judges_report(w->judges, sim_reason("no-leader"), &violation);
     world_expect_only(w, "liveness");
     world_free(w);
 }

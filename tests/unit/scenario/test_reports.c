@@ -50,11 +50,13 @@ static struct wg_run_result full_result(void) {
     result.violations = zeroed(3, sizeof *result.violations);
     result.violations[0] = (struct wg_result_violation){
         copy("at-least-once"), copy("plugin"), copy("<b>&\"'\x1b[31m \xff \n]]>"), 61, 2,
-        copy("mine"), false, NULL};
+        copy("mine"), false, NULL, .reason = copy("missing-at-end")};
     result.violations[1] = (struct wg_result_violation){
-        copy("ack-soundness"), copy("sink"), copy("expected"), 62, 0, NULL, true, NULL};
+        copy("ack-soundness"), copy("sink"), copy("expected"), 62, 0, NULL, true, NULL,
+        .reason = copy("ack-before-durable")};
     result.violations[2] = (struct wg_result_violation){
-        copy("keys"), copy("engine"), copy("tolerated"), 63, 0, NULL, false, copy("known | *bug*")};
+        copy("keys"), copy("engine"), copy("tolerated"), 63, 0, NULL, false, copy("known | *bug*"),
+        .reason = copy("key-reused")};
     result.exports = zeroed(1, sizeof *result.exports);
     result.exports[0] = (struct wg_result_export){
         copy("mine"), 2, 1000, 1100, 100, 3, 60, {40, 0, 0, 60}, WG_SINK_UNSEEN, 0, 0, {0}};

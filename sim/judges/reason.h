@@ -1,0 +1,34 @@
+/* Why an invariant failed and what the failure is about, as data. Grouping, advice, shrinking and
+ * reports use only this, so the message of a violation can be reworded freely. */
+#ifndef SIM_JUDGES_REASON_H
+#define SIM_JUDGES_REASON_H
+
+#include "waggle/record.h"
+
+struct sim_reason {
+    const char *id;       /* a literal in kebab case, unique within its invariant; never renamed */
+    wg_position position; /* of the record; 0 or less = none */
+    wg_index index;       /* of the log entry; 0 = none */
+    uint32_t line;        /* in the scenario file; 0 = none */
+    uint32_t count;       /* of the unlisted violations that this one summarises; 0 = none */
+    bool has_record_type; /* if not, the type of a committed record is looked up by its position */
+    uint8_t record_type;  /* enum wg_record_type */
+};
+
+static inline struct sim_reason sim_reason(const char *id) { return (struct sim_reason){.id = id}; }
+
+static inline struct sim_reason sim_reason_position(const char *id, wg_position position) {
+    return (struct sim_reason){.id = id, .position = position};
+}
+
+static inline struct sim_reason sim_reason_record(const char *id, wg_position position,
+                                                  uint8_t record_type) {
+    return (struct sim_reason){
+        .id = id, .position = position, .has_record_type = true, .record_type = record_type};
+}
+
+static inline struct sim_reason sim_reason_entry(const char *id, wg_index index) {
+    return (struct sim_reason){.id = id, .index = index};
+}
+
+#endif

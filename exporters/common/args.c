@@ -109,7 +109,7 @@ void exporter_args_end(struct exporter_args *args, json_t *object, const char *p
     const char *key;
     json_t *value;
     json_object_foreach(object, key, value) {
-        exporter_args_fail(args, "unknown argument \"%s%s\"", prefix, key);
+        exporter_args_fail(args, EXPORTER_ARGS_UNKNOWN "%s%s\"", prefix, key);
     }
 }
 

@@ -8,6 +8,10 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+/* Begins the error about an unknown key, which follows with a closing quote. Errors about a value
+ * begin with its key and a colon. The host uses both forms to point at the key in the scenario. */
+#define EXPORTER_ARGS_UNKNOWN "unknown argument \""
+
 /* The first error sticks; later reads then do nothing. */
 struct exporter_args {
     json_t *root; /* object */

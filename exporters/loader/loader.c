@@ -58,6 +58,14 @@ enum wg_loader_code wg_loader_refuse(const struct wg_exporter_spec *spec,
     return code;
 }
 
+const char *wg_loader_configure_error(const struct wg_exporter_spec *spec, const char *message) {
+    /* The exporter's text comes last, so a sample with one character gives the prefix. */
+    char sample[600];
+    wg_loader_refuse(spec, WG_LOADER_CONFIGURE_FAILED, "?", sample, sizeof sample);
+    size_t prefix = strlen(sample) - 1;
+    return strncmp(message, sample, prefix) == 0 ? message + prefix : NULL;
+}
+
 /* --- libraries ----------------------------------------------------------------------------- */
 
 struct wg_loader *wg_loader_new(void) {

@@ -49,6 +49,9 @@ enum wg_loader_code wg_loader_find(struct wg_loader *loader, const struct wg_exp
 enum wg_loader_code wg_loader_refuse(const struct wg_exporter_spec *spec,
                                      enum wg_loader_code code, const char *reason, char *message,
                                      size_t size);
+/* If `message` is what wg_loader_refuse wrote for a failed configure of `spec`, the exporter's own
+ * error text in it; else NULL. */
+const char *wg_loader_configure_error(const struct wg_exporter_spec *spec, const char *message);
 
 /* Names of the built-in types, for help and for messages; NULL ends the list. */
 const char *wg_loader_builtin_type(uint32_t index);

@@ -1,9 +1,9 @@
-/* Takes the loader's sentence apart:
- *   exporter "mine": configure of faulty failed: mode: unknown value "sometimes"
- *   exporter "mine": configure of recorder failed: unknown argument "bulk.siz"
- * The exporter itself decides what is right; here is only found where it stands. */
+/* Points at the argument in the scenario that an exporter has rejected. The plugin interface gives
+ * an exporter's error only as text, in the forms that exporters/common/args.h defines. */
 #include "sim/sweep/refused_args.h"
 
+#include "exporters/common/args.h"
+#include "exporters/loader/loader.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/scenario_errors.h"
 #include "sim/scenario/scenario_locate.h"
@@ -13,17 +13,6 @@
 
 #define KEYS_MAX 64
 #define KEY_MAX 64
-
-/* Index of the exporter with the id at `id`, which ends at a quote; -1 = none. */
-static int find_exporter(const struct sim_scenario *scenario, const char *id, size_t len) {
-    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        const char *candidate = scenario->exporters[i].id;
-        if (strlen(candidate) == len && memcmp(candidate, id, len) == 0) {
-            return (int)i;
-        }
-    }
-    return -1;
-}
 
 struct names {
     char text[KEYS_MAX][KEY_MAX];
@@ -55,10 +44,9 @@ static const char *nearest_argument(const char *type_name, const char *word, str
     return sim_nearest(word, names->list, names->count);
 }
 
-/* The key that `reason` is about: in quotes behind "unknown argument", else up to the colon. */
+/* The key that `reason` is about: in quotes if it is unknown, else up to the colon. */
 static bool key_of(const char *reason, bool unknown, char *out, size_t size) {
-    static const char unknown_text[] = "unknown argument \"";
-    const char *at = unknown ? reason + sizeof unknown_text - 1 : reason;
+    const char *at = unknown ? reason + strlen(EXPORTER_ARGS_UNKNOWN) : reason;
     size_t len = strcspn(at, unknown ? "\"" : ":");
     if (len >= size || at[len] == '\0' || memchr(at, ' ', len) != NULL) {
         return false;
@@ -74,7 +62,7 @@ static void complain(const struct sim_scenario *scenario, uint32_t exporter, con
     char where[200], message[300], help[120];
     char key[100] = "";
     struct names names = {.count = 0};
-    bool unknown = strncmp(reason, "unknown argument \"", 18) == 0;
+    bool unknown = strncmp(reason, EXPORTER_ARGS_UNKNOWN, strlen(EXPORTER_ARGS_UNKNOWN)) == 0;
     bool named = key_of(reason, unknown, key, sizeof key) && strcmp(key, "args") != 0;
     snprintf(where, sizeof where, "exporters[%u].args%s%s", exporter, named ? "." : "",
              named ? key : "");
@@ -91,17 +79,15 @@ static void complain(const struct sim_scenario *scenario, uint32_t exporter, con
 }
 
 bool cli_explain_refusal(const struct sim_scenario *scenario, const char *message, FILE *out) {
-    static const char head[] = "exporter \"";
-    if (message == NULL || strncmp(message, head, sizeof head - 1) != 0) {
-        return false;
+    for (uint32_t i = 0; message != NULL && i < scenario->exporter_count; i++) {
+        const struct sim_exporter_options *exporter = &scenario->exporters[i];
+        struct wg_exporter_spec spec = {
+            .id = exporter->id, .type = exporter->type, .path = exporter->path};
+        const char *error = spec.type == NULL ? NULL : wg_loader_configure_error(&spec, message);
+        if (error != NULL) {
+            complain(scenario, i, error, out);
+            return true;
+        }
     }
-    const char *id = message + sizeof head - 1;
-    int exporter = find_exporter(scenario, id, strcspn(id, "\""));
-    const char *failed = strstr(message, " failed: ");
-    if (exporter < 0 || failed == NULL || scenario->exporters[exporter].type == NULL ||
-        strstr(message, "\": configure of ") == NULL) {
-        return false;
-    }
-    complain(scenario, (uint32_t)exporter, failed + strlen(" failed: "), out);
-    return true;
+    return false;
 }

@@ -1,6 +1,9 @@
 add_executable(render_results render_results.c)
 target_link_libraries(render_results PRIVATE wg_reports)
 wg_link_as_is(render_results)
+add_executable(print_decisions print_decisions.c)
+target_link_libraries(print_decisions PRIVATE sim_kit)
+wg_link_as_is(print_decisions)
 
 function(wg_report_suite name)
   add_test(NAME reports_${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_suite.py
@@ -13,6 +16,7 @@ wg_report_suite(audit)
 if(NOT WG_SANITIZE)
   wg_report_suite(figures)
   wg_report_suite(records)
+  wg_report_suite(reasons)
   wg_report_suite(browser) # where Chromium is installed
   wg_report_suite(large)   # only with WAGGLE_TEST_FULL=1
 endif()

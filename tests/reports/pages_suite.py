@@ -55,6 +55,9 @@ class Pages(Case):
         self.golden("report.md", self.call(RENDER, STORED, "md"))
         again = json.loads(self.call(RENDER, STORED, "json"))
         self.golden("summary.json", json.dumps(again["summary"], indent=1) + "\n")
+        for violation in again["runs"][0]["violations"]:  # derived when the file is read
+            for key in ("reason", "position", "index", "count"):
+                violation.pop(key, None)
         self.assertEqual({key: again["runs"][0][key] for key in RUN}, RUN)
         one, sweep = self.report(STORED, "--seed", FIRST_SEED), self.report(STORED)
         self.golden("run.html", one)

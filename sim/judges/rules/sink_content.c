@@ -9,14 +9,14 @@ static void on_holds(struct sim_judges *b, const struct sim_fact *fact) {
     uint32_t exporter = (uint32_t)fact->a;
     judge_weigh(b, RULE_SINK_CONTENT);
     if (judge_ledger(b, fact->partition, exporter)->holdings.has_changed) {
-        judge_violate(b, RULE_SINK_CONTENT,
-                      sim_reason_position(fact->d == SIM_HOLD_REPLACED ? "overwritten" : "copy-differs",
-                                          (wg_position)fact->b),
-                      SIM_BLAME_PLUGIN, fact->partition, (int32_t)exporter,
-                      "exporter %s %s record %lld with other content",
-                      judge_exporter_id(b, exporter),
-                      fact->d == SIM_HOLD_REPLACED ? "overwrote" : "stored a second copy of",
-                      (long long)fact->b);
+        judge_violate(
+            b, RULE_SINK_CONTENT,
+            sim_reason_position(fact->d == SIM_HOLD_REPLACED ? "overwritten" : "copy-differs",
+                                (wg_position)fact->b),
+            SIM_BLAME_PLUGIN, fact->partition, (int32_t)exporter,
+            "exporter %s %s record %lld with other content", judge_exporter_id(b, exporter),
+            fact->d == SIM_HOLD_REPLACED ? "overwrote" : "stored a second copy of",
+            (long long)fact->b);
     }
 }
 

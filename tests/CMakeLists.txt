@@ -92,6 +92,7 @@ add_test(NAME nemesis_words COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_
                                    ${PROJECT_SOURCE_DIR})
 add_test(NAME cluster_keys COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/cluster_keys.py
                                    ${PROJECT_SOURCE_DIR})
+add_test(NAME skips COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/lib/skips_suite.py $<TARGET_FILE:waggle>)
 add_test(NAME large_variables COMMAND waggle run ${CMAKE_CURRENT_SOURCE_DIR}/integration/large-variables.yaml
                                       --seeds 3 --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/large-variables)
 add_test(NAME rare_situations COMMAND waggle run ${PROJECT_SOURCE_DIR}/scenarios/rare --seeds 2

@@ -4,10 +4,14 @@ import html
 import json
 import re
 import shutil
-import unittest
+import sys
+from pathlib import Path
 from xml.etree import ElementTree
 
 from project import FAILS, KILL, Project
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 COMMAND = r"waggle (?:replay|run) tests/s.yaml --seed 1(?: --answers (?:'[^']*'|[\w/.]+))?"
 
@@ -137,4 +141,4 @@ class AnotherCheckout(Project):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    cases.main()

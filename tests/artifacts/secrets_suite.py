@@ -3,9 +3,13 @@
 import base64
 import json
 import re
-import unittest
+import sys
+from pathlib import Path
 
 from project import FAILS, INCIDENTS, KILL, Project
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 # Every marker contains this word, which no encoding but Base64 changes.
 WORD = "mrk7"
@@ -313,4 +317,4 @@ class Redirects(Project):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    cases.main()

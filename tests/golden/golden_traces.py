@@ -7,6 +7,10 @@ import os
 import re
 import subprocess
 import sys
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 HERE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "traces")
 STORY = {"ROLE", "VOTE", "TRANSITION", "DIRECTOR", "EXPORTER_START", "SNAPSHOT", "SNAPSHOT_RECEIVED",
@@ -45,40 +49,27 @@ def story(trace):
     return "\n".join(lines) + "\n"
 
 
-def main():
-    update = "--update" in sys.argv
+def compare(waggle, path):
+    done = subprocess.run([waggle, "replay", path, "--seed", "1", "--trace"], capture_output=True,
+                          text=True, check=False)
+    assert done.returncode == 0, f"exit {done.returncode}: {done.stderr[-400:]}"
+    got, expected_path = story(done.stdout), path.with_suffix(".trace")
+    if "--update" in sys.argv:
+        expected_path.write_text(got, encoding="utf-8")
+    expected = expected_path.read_text(encoding="utf-8")
+    for i, (a, b) in enumerate(zip(expected.split("\n"), got.split("\n"))):
+        assert a == b, f"line {i + 1}:\n  expected {a}\n  got      {b}"
+    assert got == expected, f"lengths differ: {len(expected)} and {len(got)} characters"
+
+
+def traces_are_unchanged():
     waggle = [a for a in sys.argv[1:] if not a.startswith("--")][0]
-    failed = total = 0
-    for name in sorted(os.listdir(HERE)):
-        if not name.endswith(".yaml"):
-            continue
-        total += 1
-        path = os.path.join(HERE, name)
-        done = subprocess.run([waggle, "replay", path, "--seed", "1", "--trace"], capture_output=True,
-                              text=True, check=False)
-        got = story(done.stdout)
-        expected_path = path[:-5] + ".trace"
-        if done.returncode != 0:
-            print(f"{name}: exit {done.returncode}: {done.stderr[-400:]}")
-            failed += 1
-            continue
-        if update:
-            with open(expected_path, "w", encoding="utf-8") as f:
-                f.write(got)
-            continue
-        with open(expected_path, encoding="utf-8") as f:
-            expected = f.read()
-        if got != expected:
-            failed += 1
-            for i, (a, b) in enumerate(zip(expected.split("\n"), got.split("\n"))):
-                if a != b:
-                    print(f"{name}: line {i + 1}:\n  expected {a}\n  got      {b}")
-                    break
-            else:
-                print(f"{name}: lengths differ: {len(expected)} and {len(got)} characters")
-    print(f"{total - failed} passed, {failed} failed")
-    return 1 if failed else 0
+    paths = sorted(Path(HERE).glob("*.yaml"))
+    assert paths, f"no scenarios in {HERE}"
+    for path in paths:
+        with cases.part(path.name):
+            compare(waggle, path)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    cases.run_functions([traces_are_unchanged])

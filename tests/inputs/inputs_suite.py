@@ -7,10 +7,10 @@ import gzip
 import json
 import os
 import subprocess
-import sys
 from pathlib import Path
+from unittest import SkipTest
 
-from wire_suite import DATA, ENTRY, RECORD, Skip, real_dump, run_cases  # type: ignore
+from wire_suite import DATA, ENTRY, RECORD, cases, real_dump, run_cases  # type: ignore
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: typed
@@ -105,7 +105,7 @@ def the_wrong_kind_of_file_is_named(bench):
 def files_that_users_brought(bench):
     folder = Path(DATA) / "inputs"
     if not folder.is_dir():
-        raise Skip(f"no {folder} (WAGGLE_REAL_DATA)")
+        raise SkipTest(cases.missing_data("inputs"))
     three = bench.records("record", "decode", folder / "records-three.b64")
     assert [record["position"] for record in three] == [5, 6, 7]
     for name in "records-bom.ndjson", "records-array.json", "records-elasticdump.ndjson":
@@ -145,8 +145,10 @@ def feed_a_gigabyte(bench, arguments, piece):
 
 
 def a_gigabyte_streams(bench):
-    if os.environ.get("WAGGLE_TEST_FULL") != "1" or b"__asan" in Path(bench.binary).read_bytes():
-        raise Skip("only with WAGGLE_TEST_FULL=1, and without sanitizers")
+    if os.environ.get("WAGGLE_TEST_FULL") != "1":
+        raise SkipTest(cases.ONLY_FULL)
+    if b"__asan" in Path(bench.binary).read_bytes():
+        raise SkipTest("tier: too slow with sanitizers")
     (entries,) = json.loads(Path(real_dump()).read_text()).values()
     batches = [entry["entries"] for entry in entries if "entries" in entry]
     lines = "".join(json.dumps(r, separators=",:") + "\n" for b in batches for r in b).encode()
@@ -174,4 +176,4 @@ CASES = [
 ]
 
 if __name__ == "__main__":
-    sys.exit(run_cases(CASES))
+    run_cases(CASES)

@@ -6,9 +6,7 @@ without backups, also in the very minute in which one is taken, and when the sto
 
 usage: backup_pace.py WAGGLE"""
 
-import sys
-
-from one_run import expect, run_of, verdict
+from one_run import expect, run_functions, run_of
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: pace
@@ -37,7 +35,7 @@ def committed(bandwidth: str, *steps: str) -> tuple[int, int]:
     return run["records"]["committed"], run["counters"].get("reached.backup.completed", 0)
 
 
-def main() -> int:
+def main() -> None:
     """Compares three runs of the same load."""
     takes = [f"takeBackup, backup: {number}" for number in (1, 2, 3)]
     alone, none = committed("100MiB", *["listBackups"] * 3)
@@ -47,8 +45,7 @@ def main() -> int:
         print(f"{bandwidth}: {together} of {alone} records, {taken} backups")
         expect(f"{bandwidth}: all backups are completed", taken == 6)
         expect(f"{bandwidth}: the load keeps its pace", together > 0.9 * alone)
-    return verdict()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    run_functions([main])

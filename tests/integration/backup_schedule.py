@@ -4,9 +4,8 @@
 usage: backup_schedule.py WAGGLE"""
 
 import json
-import sys
 
-from one_run import expect, run_of, verdict
+from one_run import expect, run_functions, run_of
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: schedule
@@ -31,13 +30,12 @@ def stored(every: str, keep: str) -> list[int]:
     return sorted(backup["backupId"] for backup in json.loads(run["answers"][0]["body"]))
 
 
-def main() -> int:
+def main() -> None:
     """Compares three schedules."""
     expect("one every 20 s", stored("20s", "10m") == [1, 2, 3, 4])
     expect("one every 40 s", stored("40s", "10m") == [1, 2])
     expect("old ones are gone", stored("20s", "30s") in ([3, 4], [4]))
-    return verdict()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    run_functions([main])

@@ -2,9 +2,8 @@
 """Results in JSON hold what Zeebe's exporter director publishes, under Zeebe's names, and the numbers fit
 what the run itself counts. usage: exporter_metrics.py WAGGLE"""
 import re
-import sys
 
-from one_run import expect, run_of, verdict
+from one_run import expect, run_functions, run_of
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: metrics
@@ -55,8 +54,7 @@ def main():
         expect("the gauge of skips and acknowledgements is what is stored", updated == max(lowest))
         expect("union skips do not move the other gauge", 0 < exported <= updated)
         expect("exporting", total(metrics, "zeebe_exporter_state", partition=partition) == 0)
-    return verdict()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    run_functions([main])

@@ -19,7 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from one_run import expect, verdict
+from one_run import expect, run_functions
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: live
@@ -246,16 +246,10 @@ def odd_clients(folder: Path) -> None:
     replay(run)
 
 
-def main() -> int:
-    """Each part has sessions of its own."""
+def in_a_new_folder(function: Any) -> None:
     with tempfile.TemporaryDirectory() as name:
-        folder = Path(name)
-        like_8_6(folder)
-        as_documented(folder)
-        trouble(folder)
-        odd_clients(folder)
-    return verdict()
+        function(Path(name))
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    run_functions([like_8_6, as_documented, trouble, odd_clients], in_a_new_folder)

@@ -3,13 +3,12 @@ import json
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
-bad = []
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
-
-def expect(what, condition):
-    if not condition:
-        bad.append(what)
+expect, run_functions = cases.expect, cases.run_functions
 
 
 def run_of(scenario):
@@ -21,11 +20,3 @@ def run_of(scenario):
         done = subprocess.run([sys.argv[1], "run", path, "--seed", "1", "--quiet", "--format", "json",
                                "--out", folder + "/out"], capture_output=True, text=True, check=False)
     return json.loads(done.stdout)["runs"][0]
-
-
-def verdict():
-    """Says what was not as expected; returns the exit code."""
-    for what in bad:
-        print("not so:", what)
-    print(f"{len(bad)} failed")
-    return 1 if bad else 0

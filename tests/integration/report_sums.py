@@ -1,9 +1,7 @@
 #!/usr/bin/env python3
 """The numbers of a result fit each other: totals are the sums of their parts (prom-H8).
 usage: report_sums.py WAGGLE"""
-import sys
-
-from one_run import expect, run_of, verdict
+from one_run import expect, run_functions, run_of
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: sums
@@ -39,8 +37,7 @@ def main():
     for which in ("peak", "final"):
         expect(f"the log's {which} size is that of the largest replica",
                run["log_bytes"][which] == max(r["log_bytes"][which] for r in run["retention"]))
-    return verdict()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    run_functions([main])

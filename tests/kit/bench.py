@@ -6,19 +6,23 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
+
 ROOT = Path(__file__).resolve().parents[2]
 WAGGLE = Path(os.environ["WAGGLE"]).resolve()
-DATA = Path(os.environ.get("WAGGLE_REAL_DATA", ROOT.parent / "shared" / "data"))
+DATA = cases.DATA
 FULL = bool(os.environ.get("WAGGLE_TEST_FULL"))
 BUGGY = ROOT / "tests/kit/buggy.c"
 SCRATCH = Path(tempfile.mkdtemp())
 atexit.register(shutil.rmtree, SCRATCH)
 
-full_tier = unittest.skipUnless(FULL, "needs WAGGLE_TEST_FULL=1")
+full_tier = unittest.skipUnless(FULL, cases.ONLY_FULL)
 
 
 @functools.cache
@@ -73,5 +77,7 @@ class Bench(unittest.TestCase):
     def need_leak_sanitizer(self):
         """It needs ptrace, which some containers forbid."""
         done = self.shell(None, "LD_PRELOAD=liblsan.so.0 /bin/true")
+        if "cannot be preloaded" in done.stderr:
+            self.skipTest("tool: liblsan is missing")
         if done.returncode != 0 or done.stderr:
-            self.skipTest(f"LeakSanitizer does not work here: {done.stderr}")
+            self.skipTest("platform: LeakSanitizer cannot run")

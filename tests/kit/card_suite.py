@@ -1,9 +1,8 @@
 """`waggle plugin info` and `test`: a right exporter passes, and a mistake fails its situation."""
 
-import unittest
 from xml.etree import ElementTree
 
-from bench import FULL, ROOT, Bench, buggy, built, full_tier
+from bench import FULL, ROOT, Bench, buggy, built, cases, full_tier
 
 MISTAKES = {
     "global": ("two-partitions", "ack-soundness"),
@@ -110,4 +109,4 @@ class Usage(Bench):
 
 
 if __name__ == "__main__":
-    unittest.main(verbosity=2)
+    cases.main()

@@ -2,9 +2,8 @@
 
 import json
 import re
-import unittest
 
-from bench import BUGGY, FULL, ROOT, WAGGLE, Bench, buggy, built, full_tier
+from bench import BUGGY, FULL, ROOT, WAGGLE, Bench, buggy, built, cases, full_tier
 
 FIRST_TIER = ("acks-early", "changes-content", "crashes-in-close", "hangs", "loses", "never-acks")
 
@@ -68,4 +67,4 @@ class Fuzz(Bench):
 
 
 if __name__ == "__main__":
-    unittest.main(verbosity=2)
+    cases.main()

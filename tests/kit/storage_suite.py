@@ -1,8 +1,7 @@
 """Exporters with storage of their own: under the kit, in every report, and over many seeds."""
 
-import unittest
 
-from bench import ROOT, Bench, built, full_tier
+from bench import ROOT, Bench, built, cases, full_tier
 
 ROWS = (
     'for db in "${run.folder}"/*.db; do '
@@ -73,4 +72,4 @@ class Storage(Bench):
 
 
 if __name__ == "__main__":
-    unittest.main(verbosity=2)
+    cases.main()

@@ -3,10 +3,9 @@ with libFuzzer in them."""
 
 import re
 import subprocess
-import unittest
 from pathlib import Path
 
-from bench import BUGGY, ROOT, SCRATCH, WAGGLE, Bench, full_tier
+from bench import BUGGY, ROOT, SCRATCH, WAGGLE, Bench, cases, full_tier
 
 PREFIX = SCRATCH / "prefix"
 
@@ -84,4 +83,4 @@ class Installed(Bench):
 
 
 if __name__ == "__main__":
-    unittest.main(verbosity=2)
+    cases.main()

@@ -4,9 +4,8 @@ exporters after public reports."""
 import json
 import re
 import shutil
-import unittest
 
-from bench import BUGGY, DATA, Bench, built
+from bench import BUGGY, DATA, Bench, built, cases
 
 
 class Words(Bench):
@@ -94,7 +93,7 @@ class Until(Bench):
             self.assertIn("--until takes", self.replay(2, "--until", where).stderr)
 
 
-@unittest.skipUnless((DATA / "reports").is_dir(), f"needs {DATA}/reports (WAGGLE_REAL_DATA)")
+@cases.with_data("reports")
 class Reports(Bench):
     def replay(self, code, name, *words, skips=False):
         source = (DATA / "reports" / name / "exporter.c").read_text()
@@ -122,4 +121,4 @@ class Reports(Bench):
 
 
 if __name__ == "__main__":
-    unittest.main(verbosity=2)
+    cases.main()

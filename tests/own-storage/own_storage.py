@@ -14,9 +14,12 @@ import subprocess
 import sys
 import tempfile
 import threading
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
+from unittest import SkipTest
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: own
@@ -188,7 +191,9 @@ def who_blocks_is_given_up() -> None:
 def wrong_contents_are_refused() -> None:
     cases = {
         "echo 1 2; echo 1 two": "line 2 of its output is not `partition position`: 1 two",
-        "echo; echo 9 1": "line 2 of its output names a partition that the cluster does not have: 9 1",
+        "echo; echo 9 1": (
+            "line 2 of its output names a partition that the cluster does not have: 9 1"
+        ),
         "echo no database >/dev/stderr; exit 3": "ended with code 3: no database",
         "sleep 60": "has not ended within 20 s",
     }
@@ -223,6 +228,8 @@ def what_is_lost_behind_a_skipped_record_is_named() -> None:
 
 
 def sqlite_passes_and_is_found_out() -> None:
+    if not others:
+        raise SkipTest("tool: SQLite is missing")
     good = Run('{ folder: "${run.folder}", bulk: 20 }', LIST_SQLITE, path=others[0])
     assert good.verdict() == "passed", good.result
     assert good.row()["stored"] == good.row()["accepted"], good.row()
@@ -231,7 +238,7 @@ def sqlite_passes_and_is_found_out() -> None:
 
 
 CASES = [
-    wrong_contents_are_refused,  # the longest first
+    wrong_contents_are_refused,
     a_correct_exporter_of_files_passes,
     blank_lines_in_contents_are_ignored,
     files_are_kept_when_asked_for,
@@ -247,20 +254,9 @@ CASES = [
     records_that_an_exporter_skips_are_not_missed,
     records_passed_over_in_silence_are,
     what_is_lost_behind_a_skipped_record_is_named,
-    *([sqlite_passes_and_is_found_out] if others else []),
+    sqlite_passes_and_is_found_out,
 ]
 
 
-def main() -> int:
-    bad = 0
-    with ThreadPoolExecutor(2) as pool:
-        for case, future in [(case, pool.submit(case)) for case in CASES]:
-            failure = future.exception()
-            bad += failure is not None
-            print(f"{'ok    ' if failure is None else 'FAILED'} {case.__name__}", failure or "")
-    print(f"{len(CASES) - bad} passed, {bad} failed")
-    return 1 if bad else 0
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    cases.run_functions(CASES)

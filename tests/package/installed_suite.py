@@ -18,7 +18,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from package_suite import Suite, run
+from package_suite import Suite, cases, run
 
 SOURCE = Path(__file__).resolve().parents[2]
 # Strict with itself; that is not for Waggle.
@@ -145,13 +145,11 @@ def debugger_stops(suite: Suite, waggle: Path, folder: Path) -> None:
         *replay,
     ]
     if shutil.which("gdb") is None:
-        print("skipped gdb: there is none")
-        suite.skipped += 1
+        cases.skip_part("gdb", "tool: gdb is missing")
         return
     done = run(gdb, folder)
     if "ptrace: Operation not permitted" in done.stderr:
-        print("skipped gdb: this machine forbids it")
-        suite.skipped += 1
+        cases.skip_part("gdb", "platform: ptrace is not permitted")
         return
     stopped = re.search(r"(?m)^#0 .*export_record .* at .*exporter\.c:\d+", done.stdout)
     suite.check("gdb stops in the exporter's source", stopped is not None, output(done))
@@ -224,7 +222,7 @@ def fetched(suite: Suite, cmake: str, scratch: Path, with_program: bool) -> None
         suite.check("the template's own test passes", done.returncode == 0, output(done))
 
 
-def main() -> int:
+def main() -> None:
     cmake, build = sys.argv[1], Path(sys.argv[2]).resolve()
     suite = Suite()
     with tempfile.TemporaryDirectory() as name:
@@ -234,9 +232,8 @@ def main() -> int:
             fetched(suite, cmake, scratch, "--program" in sys.argv)
         else:
             installed(suite, cmake, build, scratch)
-    print(f"{suite.passed} passed, {suite.failed} failed, {suite.skipped} skipped")
-    return 1 if suite.failed or suite.passed < 3 else 0
+    assert suite.checks >= 3
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    cases.run_functions([main])

@@ -9,6 +9,10 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 FILES = ["bin/waggle", "include/waggle/exporter.h", "share/waggle/template/exporter.c",
          "share/waggle/template/exporter.cpp", "share/waggle/template/scenario.yaml",
@@ -26,20 +30,16 @@ PLUGINS = [("cc", "-std=c11", "exporter.c"), ("clang-14", "-std=c11", "exporter.
 
 class Suite:
     def __init__(self):
-        self.passed = self.failed = self.skipped = 0
+        self.checks = 0
 
     def check(self, what, good, detail=""):
-        print(f"{'ok     ' if good else 'FAILED '} {what}")
-        self.passed += good
-        self.failed += not good
-        if not good and detail:
-            print("  " + detail.strip().replace("\n", "\n  "))
+        self.checks += 1
+        cases.expect(what, good, detail)
 
     def compiles(self, what, compiler, arguments, folder):
         """False without a verdict when there is no such compiler."""
         if shutil.which(compiler) is None:
-            print(f"skipped {what}: no {compiler}")
-            self.skipped += 1
+            cases.skip_part(what, f"tool: {compiler} is missing")
             return False
         done = run([compiler, *arguments], folder)
         self.check(what, done.returncode == 0, done.stderr)
@@ -55,6 +55,7 @@ def include_flags(suite, prefix):
     """What pkg-config says, which must be the installed folder; by hand where there is no pkg-config."""
     include = os.path.join(prefix, "include")
     if shutil.which("pkg-config") is None:
+        cases.skip_part("pkg-config", "tool: pkg-config is missing")
         return ["-I" + include]
     found = [folder for folder, _, names in os.walk(prefix) if "waggle-exporter.pc" in names]
     suite.check("pkg-config file is installed once", len(found) == 1, str(found))
@@ -102,8 +103,7 @@ def templates_work(suite, prefix, flags, folder):
 
 def sqlite_example_works(suite, prefix, flags, folder):
     if shutil.which("sqlite3") is None or not os.path.exists("/usr/include/sqlite3.h"):
-        print("skipped the sqlite example: no sqlite")
-        suite.skipped += 1
+        cases.skip_part("the sqlite example", "tool: SQLite is missing")
         return
     example = os.path.join(prefix, "share", "waggle", "sqlite")
     arguments = ["-std=c11", *STRICT, *flags, "-fPIC", "-shared", os.path.join(example, "exporter.c"),
@@ -137,9 +137,8 @@ def main():
         header_stands_alone(suite, flags, work)
         templates_work(suite, prefix, flags, work)
         sqlite_example_works(suite, prefix, flags, work)
-    print(f"{suite.passed} passed, {suite.failed} failed, {suite.skipped} skipped")
-    return 1 if suite.failed or suite.passed < 15 else 0
+    assert suite.checks >= 15
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    cases.run_functions([main])

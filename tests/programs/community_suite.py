@@ -4,15 +4,16 @@ fetched, all of it runs in a network namespace that has loopback and nothing els
 
 import functools
 import os
+import shutil
 import socket
 import subprocess
 import sys
+from unittest import SkipTest
 
 from harness import (
     HERE,
     KILL,
     WAGGLE,
-    MissingError,
     Run,
     case,
     execute,
@@ -93,8 +94,10 @@ def enter_namespace():
     fetch("exporters")
     fetch("kafka")
     if INSIDE not in os.environ:
+        if shutil.which("ip") is None:
+            raise SkipTest("tool: ip is missing")
         if execute(*UNSHARE, "ip", "link").returncode != 0:
-            raise MissingError("a network namespace cannot be made, or `ip` is missing")
+            raise SkipTest("platform: network namespaces are not permitted")
         command = [*UNSHARE, sys.executable, *sys.argv]
         sys.exit(subprocess.call(command, env={**os.environ, INSIDE: "1"}))
     assert [name for _, name in socket.if_nameindex()] == ["lo"]
@@ -103,7 +106,7 @@ def enter_namespace():
 
 try:
     enter_namespace()
-except MissingError as missing:
-    print(f"skipped the community's exporters: {missing}")
+except SkipTest as reason:
+    main(skip=str(reason))
 else:
     main()

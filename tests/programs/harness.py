@@ -5,9 +5,12 @@ import os
 import subprocess
 import sys
 import tempfile
-import traceback
 from collections.abc import Callable
 from pathlib import Path
+from unittest import SkipTest
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
@@ -16,10 +19,6 @@ SCRATCH = tempfile.TemporaryDirectory()
 KILL = {"at": "10s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
 ONE_BROKER = {"brokers": 1, "replicationFactor": 1}
 CASES: list[Callable[[], None]] = []
-
-
-class MissingError(Exception):
-    """This machine lacks what a case needs."""
 
 
 def case(function):
@@ -92,18 +91,11 @@ class Run:
         return (self.left / "storage" / name).read_text().split("\n")[:-1]
 
 
-def main():
-    failed = 0
-    for function in CASES:
-        name = function.__name__
-        if sys.argv[2:] and not any(part in name for part in sys.argv[2:]):
-            continue
-        try:
-            function()
-            print(f"passed  {name}", flush=True)
-        except MissingError as missing:
-            print(f"skipped {name}: {missing}", flush=True)
-        except Exception:
-            print(f"FAILED  {name}\n{traceback.format_exc()}", flush=True)
-            failed += 1
-    sys.exit(1 if failed else 0)
+def main(skip=""):
+    def call(function):
+        if skip:
+            raise SkipTest(skip)
+        function()
+
+    parts = sys.argv[2:] or [""]
+    cases.run_functions([c for c in CASES if any(part in c.__name__ for part in parts)], call)

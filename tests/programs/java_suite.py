@@ -9,16 +9,16 @@ import os
 import shutil
 import zipfile
 from pathlib import Path
+from unittest import SkipTest
 
 from harness import (
     HERE,
     KILL,
     ONE_BROKER,
-    ROOT,
     WAGGLE,
-    MissingError,
     Run,
     case,
+    cases,
     main,
     must,
     new_folder,
@@ -162,14 +162,13 @@ def converse(args, records):
 
 @case
 def records_of_real_brokers_are_read():
-    data = Path(os.environ.get("WAGGLE_REAL_DATA", ROOT.parent / "shared" / "data"))
     records = []
-    for path in sorted(data.glob("zeebe-real/v8.[1-7]/*.log.gz")):
+    for path in sorted(cases.DATA.glob("zeebe-real/v8.[1-7]/*.log.gz")):
         journal = new_folder()
         (journal / path.stem).write_bytes(gzip.decompress(path.read_bytes()))
         records += map(json.loads, must(WAGGLE, "journal", "dump", journal).splitlines())
     if not records:
-        raise MissingError(f"the journals of {data} are missing")
+        raise SkipTest(cases.missing_data("zeebe-real"))
     folder = converse({}, records)
     check_getters((folder / "records").read_text().splitlines())
 

@@ -4,8 +4,9 @@ import functools
 import os
 import shutil
 from pathlib import Path
+from unittest import SkipTest
 
-from harness import HERE, ROOT, MissingError, execute, must
+from harness import HERE, ROOT, execute, must
 
 SOURCE = ROOT / "exporters" / "java-host"
 HOST = ROOT / "build" / "java-host"
@@ -15,8 +16,10 @@ QUICK = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "--sun-misc-unsafe-memor
 @functools.cache
 def jdk():
     found = execute(SOURCE / "build", "--jdk")
-    if found.returncode != 0 or shutil.which("mvn") is None:
-        raise MissingError(found.stderr.strip() or "Maven is missing")
+    if found.returncode != 0:
+        raise SkipTest("tool: JDK 24 or later is missing")
+    if shutil.which("mvn") is None:
+        raise SkipTest("tool: Maven is missing")
     return Path(found.stdout.strip())
 
 

@@ -2,8 +2,9 @@
 """The usual linters of Java, JavaScript and Go."""
 
 import shutil
+from unittest import SkipTest
 
-from harness import HERE, ROOT, MissingError, case, main, must
+from harness import HERE, ROOT, case, main, must
 from java_tools import SOURCE, fetch, java
 
 TEMPLATES = ROOT / "exporters" / "template"
@@ -19,14 +20,14 @@ def checkstyle():
 @case
 def oxlint():
     if shutil.which("npx") is None:
-        raise MissingError("npx is missing")
+        raise SkipTest("tool: npx is missing")
     must("npx", "--yes", "oxlint@1.16.0", "--deny-warnings", TEMPLATES / "javascript")
 
 
 @case
 def go_vet_and_gofmt():
     if shutil.which("go") is None:
-        raise MissingError("go is missing")
+        raise SkipTest("tool: go is missing")
     must("go", "vet", cwd=TEMPLATES / "go")
     assert must("gofmt", "-l", TEMPLATES / "go") == ""
 

@@ -5,15 +5,13 @@ import json
 import os
 import random
 import re
-import unittest
 from collections import Counter
 
 from dumps import STREAMS, address, hit, kafka, kafka_key, lines, record, search, zdb
-from report_case import DATA, FULL, Case, main, words
+from report_case import DATA, FULL, Case, cases, main, words
 
 SEEDS = range(360 if FULL else 18)
 CLEAN = [record(position) for position in range(1, 31)]
-with_real_data = unittest.skipUnless(DATA.exists(), f"{DATA} is not there")
 
 
 def arrivals(rng, partition, planted):
@@ -219,7 +217,7 @@ class Audit(Case):
         self.golden("audit.html", page)
         self.assertIn("2 records missing in the sink", words(self.page(page).find("h1")))
 
-    @with_real_data
+    @cases.with_data("zeebe-1.2.0-two-leader-changes.zdb.json")
     def test_keys_that_zeebe_1_2_0_gave_out_twice(self):
         self.assertEqual(
             self.audit(DATA / "zeebe-1.2.0-two-leader-changes.zdb.json"), {"keys_reused": 8}
@@ -227,7 +225,7 @@ class Audit(Case):
         keys = [int(key) - (1 << 51) for key in re.findall(r"key (\d+)", json.dumps(self.report))]
         self.assertEqual(keys, [9, 10, 11, 12, 15, 16, 17, 18])
 
-    @with_real_data
+    @cases.with_data("zeebe-real")
     def test_real_journals_agree_with_what_zdb_prints(self):
         folders = sorted(DATA.glob("zeebe-real/v8.*"))
         self.assertTrue(folders)

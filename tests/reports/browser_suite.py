@@ -4,7 +4,7 @@ import shutil
 
 from browser import Browser
 from dumps import lines, record
-from report_case import FULL, ROOT, STORED, Case, main
+from report_case import FULL, ROOT, STORED, Case, cases, main
 
 CHROMIUM = shutil.which("chromium")
 LOOK = """(() => {
@@ -58,7 +58,7 @@ class InChromium(Case):
             self.look_at(browser, "sweep.html", 20)
             self.assertEqual(browser.value("document.querySelectorAll('.ruler').length"), 1)
             self.look_at(browser, "audit.html", 3)
-            for scenario in sorted(ROOT.glob("scenarios/*.yaml"))[::5] if FULL else []:
+            for scenario in sorted(ROOT.glob("scenarios/*.yaml"))[::5]:
                 name = f"{scenario.stem}.html"
                 self.waggle(
                     "run",
@@ -77,4 +77,4 @@ class InChromium(Case):
             self.assertEqual(browser.value("document.querySelectorAll('.ruler').length"), 0)
 
 
-main("" if CHROMIUM or FULL else "Chromium is not installed")
+main(cases.ONLY_FULL if not FULL else "" if CHROMIUM else "tool: Chromium is missing")

@@ -4,7 +4,7 @@ import json
 import resource
 
 from dumps import STREAMS, hit, lines
-from report_case import FULL, Case, main, words
+from report_case import FULL, Case, cases, main, words
 
 MEMORY = 48 << 20
 TIMES = 200
@@ -55,4 +55,4 @@ class Large(Case):
             self.assertIn(f"\n{TIMES * len(records):,} records: no defect found", said)
 
 
-main("" if FULL else "only with WAGGLE_TEST_FULL=1")
+main("" if FULL else cases.ONLY_FULL)

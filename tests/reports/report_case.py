@@ -13,9 +13,12 @@ from pathlib import Path
 
 import html5lib  # type: ignore
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
+
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-DATA = Path(os.environ.get("WAGGLE_REAL_DATA", ROOT.parent / "shared" / "data"))
+DATA = cases.DATA
 WAGGLE, RENDER = (os.path.abspath(path) for path in sys.argv[1:3])
 FULL = bool(os.environ.get("WAGGLE_TEST_FULL"))
 STORED = HERE / "stored"  # a sweep of search-exporter.yaml, with the folder of its first seed
@@ -77,7 +80,4 @@ class Case(unittest.TestCase):
 
 
 def main(skipped=""):
-    if skipped:
-        print(f"skipped: {skipped}")
-        sys.exit(77)
-    unittest.main(argv=[sys.argv[0], "-v", *sys.argv[3:]])
+    cases.main(sys.argv[3:], skipped)

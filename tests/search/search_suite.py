@@ -12,6 +12,9 @@ import tempfile
 import unittest
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
+
 WAGGLE, SOURCE = sys.argv[1], Path(sys.argv[2])
 LOAD = {"process": "one-task", "rate": "2/s", "until": "20s", "trickle": "4s"}
 STALE_MARK = "operator-view plugin: .*incident is true, but false"
@@ -157,4 +160,4 @@ def exported_per_second(partitions):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1] + sys.argv[3:])
+    cases.main(sys.argv[3:])

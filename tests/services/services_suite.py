@@ -15,10 +15,13 @@ import threading
 import unittest
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
+
 WAGGLE, POSTER = (str(Path(path).resolve()) for path in sys.argv[1:3])
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-REPORTS = Path(os.environ.get("WAGGLE_REAL_DATA", ROOT / "../shared/data")) / "reports"
+REPORTS = cases.DATA / "reports"
 TOKEN = "made-up-for-this-test"
 SMALL = {"brokers": 1, "partitions": 1, "replicationFactor": 1}
 THREE = {"brokers": 3, "partitions": 1, "replicationFactor": 3}
@@ -281,7 +284,7 @@ class Reports(Case):
             workload=[{"process": "one-task", "rate": "1/s", "until": "1m"}],
         )
 
-    @unittest.skipUnless(REPORTS.is_dir(), "WAGGLE_REAL_DATA has no folder reports")
+    @cases.with_data("reports")
     def test_the_exporter_of_the_report_on_a_table(self):
         library = self.folder / "libmine.so"
         source = REPORTS / "insert-only" / "exporter.c"
@@ -393,7 +396,7 @@ class RealSinks(Case):
         self.passes(hook(sink.url + "/hook"))
         self.assertEqual((sink.asked, proxy.asked[0][0]), ([], sink.url + "/hook"))
 
-    @unittest.skipUnless(shutil.which("openssl"), "openssl is missing")
+    @unittest.skipUnless(shutil.which("openssl"), "tool: openssl is missing")
     def test_a_certificate_must_be_trusted(self):
         make = "req -x509 -newkey ed25519 -nodes -keyout key -out cert -subj /CN=test -addext"
         subprocess.run(
@@ -479,4 +482,4 @@ class Scenarios(Case):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0], *sys.argv[3:]])
+    cases.main(sys.argv[3:])

@@ -7,10 +7,15 @@ import resource
 import shutil
 import ssl
 import subprocess
+import sys
 import unittest
+from pathlib import Path
 
 from store_fixture import LAYOUTS, WAGGLE, StoreTest
 from wire_suite import RECORD, crc32c
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 CLUSTER = {"ZEEBE_BROKER_CLUSTER_PARTITIONSCOUNT": "3"}
 FOLDER = {
@@ -253,11 +258,10 @@ class DamageTest(BackupTest):
         mount = ["unshare", "-rm", "sh", "-c", 'mount -t tmpfs -o size=64k none "$0" && exec "$@"']
         mount.append(str(self.folder / "tmp"))
         (self.folder / "tmp").mkdir()
-        probe = shutil.which("unshare") and subprocess.run(
-            [*mount, "true"], capture_output=True, check=False
-        )
-        if not probe or probe.returncode != 0:
-            self.skipTest("needs user namespaces")
+        if not shutil.which("unshare"):
+            self.skipTest("tool: unshare is missing")
+        if subprocess.run([*mount, "true"], capture_output=True, check=False).returncode != 0:
+            self.skipTest("platform: user namespaces are not permitted")
         self.back_up()
         self.add_snapshot(0)
         self.write("store/contents/2/7/0/snapshot/CURRENT", bytes(1 << 20))
@@ -319,7 +323,7 @@ class S3Test(BackupTest):
         self.assertIn("InvalidToken", output)
         self.assertNotIn(token[:8], output)
 
-    @unittest.skipUnless(shutil.which("openssl"), "needs the openssl command")
+    @unittest.skipUnless(shutil.which("openssl"), "tool: openssl is missing")
     def test_a_private_ca(self):
         command = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out ca"
         names = ["-subj", "/CN=test", "-addext", "subjectAltName=IP:127.0.0.1"]
@@ -335,4 +339,4 @@ class S3Test(BackupTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    cases.main()

@@ -15,12 +15,12 @@ import json
 import os
 import shutil
 import subprocess
-import sys
 import zlib
 from collections.abc import Callable
+from unittest import SkipTest
 
 import fake_s3
-from wire_suite import DATA, RECORD, Bench, Skip, crc32c, peak_kib, run_cases
+from wire_suite import DATA, RECORD, Bench, cases, crc32c, peak_kib, run_cases
 
 CASES: list[Callable[[Bench], None]] = []
 CUT = 30  # where the checkpoint is in all journals here
@@ -438,7 +438,7 @@ def reads_what_a_real_broker_wrote(bench: Bench) -> None:
     real = os.path.join(DATA, "zeebe-real", "v8.8")
     found = sorted(glob.glob(f"{real}/snapshots/*.checksum"))
     if not found:
-        raise Skip(f"no snapshot in {real} (WAGGLE_REAL_DATA)")
+        raise SkipTest(cases.missing_data("zeebe-real"))
     name = os.path.basename(found[0])[: -len(".checksum")]
     files = [
         file for file in glob.glob(f"{real}/snapshots/{name}/*") if os.path.isfile(file)
@@ -505,4 +505,4 @@ def reads_compressed_files(bench: Bench) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(run_cases(CASES))
+    run_cases(CASES)

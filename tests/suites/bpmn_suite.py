@@ -3,6 +3,7 @@
 
 usage: bpmn_suite.py WAGGLE [BEGINNING_OF_NAMES]"""
 
+import contextlib
 import gzip
 import json
 import os
@@ -10,11 +11,11 @@ import re
 import subprocess
 import sys
 import tempfile
-import traceback
 from collections.abc import Callable
 from pathlib import Path
+from unittest import SkipTest
 
-from wire_suite import DATA, Skip
+from wire_suite import DATA, cases
 
 sys.path.insert(0, str(Path(__file__).parent.parent / "bpmn"))
 import drawing as d
@@ -580,7 +581,7 @@ def first_batch(records, process):
 def two_models_match_the_log_of_a_real_broker():
     real, segment = Path(DATA, "zeebe-real"), "raft-partition-partition-1-1.log"
     if not real.is_dir():
-        raise Skip("zeebe-real is not there")
+        raise SkipTest(cases.missing_data("zeebe-real"))
     Path(segment).write_bytes(gzip.decompress((real / "v8.6" / f"{segment}.gz").read_bytes()))
     logged = [
         json.loads(line)
@@ -610,8 +611,11 @@ def public_files_run():
     }
     files = sorted(Path(DATA, "bpmn-public").glob("*.bpmn"))
     if not files:
-        raise Skip("bpmn-public is not there")
-    for file in files + sorted(Path(DATA, "inputs").glob("*.bpmn")):
+        raise SkipTest(cases.missing_data("bpmn-public"))
+    inputs = sorted(Path(DATA, "inputs").glob("*.bpmn"))
+    if not inputs:
+        cases.skip_part("inputs", cases.missing_data("inputs"))
+    for file in files + inputs:
         if file.stem in refused:
             assert refused[file.stem] in waggle("check", file, status=2)
         else:  # `call` calls itself until that is an incident
@@ -620,20 +624,11 @@ def public_files_run():
             ), file
 
 
-def main():
-    failed = 0
-    for each in [c for c in CASES if c.__name__.startswith("".join(sys.argv[2:]))]:
-        with tempfile.TemporaryDirectory() as folder:
-            os.chdir(folder)
-            try:
-                each()
-            except Skip as why:
-                print(f"skipped {each.__name__}: {why}")
-            except (AssertionError, ValueError):
-                print(f"FAILED {each.__name__}\n{traceback.format_exc()}")
-                failed += 1
-    return 1 if failed else 0
+def in_a_new_folder(function):
+    with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
+        function()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    prefix = "".join(sys.argv[2:])
+    cases.run_functions([c for c in CASES if c.__name__.startswith(prefix)], in_a_new_folder)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Behaviour of the command: exit codes, what goes to stdout and stderr, and that bad input runs nothing.
 
-usage: cli_suite.py FAKE [REAL]
+usage: cli_suite.py FAKE [REAL [CASE...]]
 
 FAKE is the command over a simulator that does what a scenario's name asks for (fake_run.c), so that crashes and
 hangs are certain. REAL is the command itself; without it the cases that need real runs are skipped.
@@ -15,6 +15,11 @@ import sys
 import tempfile
 import time
 import xml.etree.ElementTree as xml
+from pathlib import Path
+from unittest import SkipTest
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 SCENARIO = """apiVersion: waggle/v1alpha1
@@ -747,27 +752,14 @@ def args_of_built_in_exporters_are_refused_with_their_place(b, real):
     b.nothing_ran()
 
 
-def main():
-    fake = os.path.abspath(sys.argv[1])
-    real = os.path.abspath(sys.argv[2]) if len(sys.argv) > 2 and os.path.exists(sys.argv[2]) else None
-    failed = skipped = 0
-    for function in CASES:
-        needs_real = function.__code__.co_argcount == 2
-        if needs_real and real is None:
-            print(f"skipped {function.__name__}: no real binary")
-            skipped += 1
-            continue
-        with tempfile.TemporaryDirectory() as folder:
-            arguments = [Bench(fake, folder)] + ([Bench(real, folder)] if needs_real else [])
-            try:
-                function(*arguments)
-                print(f"ok      {function.__name__}")
-            except (AssertionError, subprocess.TimeoutExpired, ValueError) as error:
-                print(f"FAILED  {function.__name__}: {error}")
-                failed += 1
-    print(f"{len(CASES) - failed - skipped} passed, {failed} failed, {skipped} skipped")
-    return 1 if failed else 0
+def with_benches(function):
+    binaries = [os.path.abspath(path) for path in sys.argv[1:3]]
+    needed = function.__code__.co_argcount
+    if needed == 2 and not (len(binaries) == 2 and os.path.exists(binaries[1])):
+        raise SkipTest("tool: the real waggle program is missing")
+    with tempfile.TemporaryDirectory() as folder:
+        function(*[Bench(binary, folder) for binary in binaries[:needed]])
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    cases.run_functions([c for c in CASES if not sys.argv[3:] or c.__name__ in sys.argv[3:]], with_benches)

@@ -11,6 +11,9 @@ import re
 import sys
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
+
 ROW = re.compile(r"\| `([A-Za-z]+)` \| (.*?) \| ")
 
 
@@ -82,4 +85,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    cases.run_check(main)

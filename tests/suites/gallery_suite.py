@@ -10,6 +10,10 @@ import re
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 SEEDS = "1"
 # The hang in real time, and memory in earnest: once is enough, and quickly.
@@ -68,4 +72,4 @@ def main():
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    cases.run_check(main)

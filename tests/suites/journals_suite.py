@@ -13,11 +13,11 @@ from __future__ import annotations
 import gzip
 import json
 import os
-import sys
 from collections.abc import Iterator
 from typing import Any
+from unittest import SkipTest
 
-from wire_suite import DATA, RECORD, Bench, Skip, run_cases
+from wire_suite import DATA, RECORD, Bench, cases, run_cases
 
 Properties = dict[str, list[tuple[str, str, str]]]
 REAL = os.path.join(DATA, "zeebe-real")
@@ -30,7 +30,7 @@ ZDB = "zdb-log-print.json"
 def unpacked(name: str) -> bytes:
     path = os.path.join(REAL, name)
     if not os.path.exists(path):
-        raise Skip(f"no {name} in {REAL} (WAGGLE_REAL_DATA)")
+        raise SkipTest(cases.missing_data("zeebe-real"))
     with gzip.open(path) if name.endswith(".gz") else open(path, "rb") as file:
         return file.read()
 
@@ -294,4 +294,4 @@ CASES = [
 ]
 
 if __name__ == "__main__":
-    sys.exit(run_cases(CASES))
+    run_cases(CASES)

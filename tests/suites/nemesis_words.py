@@ -9,8 +9,12 @@ usage: nemesis_words.py SOURCE_DIR"""
 import os
 import re
 import sys
+from pathlib import Path
 
 import yaml
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 TOP = {"cluster", "processes", "workload", "exporters", "nemesis", "steps"}
 ARGS = {"recorder", "ndjson", "faulty"}
@@ -117,4 +121,4 @@ def main():
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    cases.run_check(main)

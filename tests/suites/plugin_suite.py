@@ -12,6 +12,10 @@ import re
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: plugin
@@ -89,7 +93,6 @@ def finding(waggle, folder, exporter, invariant, message):
 
 def main():
     waggle, fixtures = (os.path.realpath(argument) for argument in sys.argv[1:3])
-    failed = 0
     with tempfile.TemporaryDirectory() as folder:
         here = os.path.realpath(folder)
         for exporter, code, message in BAD:
@@ -104,26 +107,17 @@ def main():
             same = got.startswith(wanted) if message.endswith((": ", "(ABI ", "signal ")) else got == wanted
             ran = done.stdout != "" or os.path.exists(os.path.join(here, "waggle-out"))
             good = done.returncode == code and same and not ran
-            print(f"{'ok     ' if good else 'FAILED '} {exporter}")
-            if not good:
-                print(f"  exit {done.returncode}, not {code}; ran: {ran}\n  {got}\n  {wanted}")
-                failed += 1
+            cases.expect(exporter, good, f"exit {done.returncode}, not {code}; ran: {ran}\n  {got}\n  {wanted}")
         for exporter, invariant, message in FINDINGS:
             if SANITIZED and "bad_memory" in exporter:
-                print(f"skipped {exporter}: under sanitizers ten gigabytes take minutes to fill")
+                cases.skip_part(exporter, "tier: too slow with sanitizers")  # it fills ten gigabytes
                 continue
             wrong = finding(waggle, here, exporter.replace("FIXTURES", fixtures), invariant, message)
-            print(f"{'FAILED ' if wrong else 'ok     '} {invariant}: {exporter}")
-            if wrong:
-                print("  " + wrong)
-                failed += 1
+            cases.expect(f"{invariant}: {exporter}", not wrong, wrong)
         done = run(waggle, here, f"path: {fixtures}/libfixture_good.so")
         good = done.returncode in (0, 1) and "runs foreign code" in done.stderr and "1 " in done.stdout
-        print(f"{'ok     ' if good else 'FAILED '} a good one runs")
-        failed += 0 if good else 1
-    print(f"{len(BAD) + len(FINDINGS) + 1 - failed} passed, {failed} failed")
-    return 1 if failed else 0
+        cases.expect("a good one runs", good, done.stderr)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    cases.run_functions([main])

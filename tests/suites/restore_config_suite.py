@@ -3,9 +3,13 @@ by `waggle restore` and `waggle backup`, or rejected with exit code 2."""
 
 import json
 import random
-import unittest
+import sys
+from pathlib import Path
 
 from store_fixture import StoreTest
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 # Three brokers with one partition each: node 2 has partition 3.
 BASE = """zeebe.broker:
@@ -278,4 +282,4 @@ class ConfigTest(StoreTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    cases.main()

@@ -14,7 +14,6 @@ import random
 import shutil
 import signal
 import subprocess
-import sys
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -201,4 +200,4 @@ def a_killed_restore_can_be_run_again(bench):
 
 
 if __name__ == "__main__":
-    sys.exit(run_cases(CASES))
+    run_cases(CASES)

@@ -13,9 +13,13 @@ import os
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 import jsonschema
 import yaml
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 # Broken files whose mistake no JSON Schema can see, and why.
@@ -204,4 +208,4 @@ def main():
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    cases.run_check(main)

@@ -14,6 +14,9 @@ import sys
 import tempfile
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
+
 LEAST = 120
 
 # In this run broker 0, which leads partition 1, is killed once and nothing else goes wrong.
@@ -108,4 +111,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    cases.run_check(main)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Records on the wire: `waggle record` and `waggle journal` on golden vectors, damaged files and a real log dump.
 
-usage: wire_suite.py WAGGLE
+usage: wire_suite.py WAGGLE [CASE...]
 
 The dump of a Zeebe 1.2.0 broker is looked for in the folder that WAGGLE_REAL_DATA names (default: ../shared/data
 beside the repository); without it its cases are skipped.
@@ -14,9 +14,13 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
+from unittest import SkipTest
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-DATA = os.environ.get("WAGGLE_REAL_DATA", os.path.join(ROOT, "..", "shared", "data"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
+
+DATA = str(cases.DATA)
 # Vectors E and F of the protocol: a CHECKPOINT event, and the journal frame around it.
 ENTRY = bytes.fromhex(
     "9500000000000000000000000100000003000000000000000200000000000000"
@@ -61,10 +65,6 @@ def case(function):
     return function
 
 
-class Skip(Exception):
-    pass
-
-
 class Bench:
     def __init__(self, binary, folder):
         self.binary, self.folder = binary, folder
@@ -97,7 +97,7 @@ class Bench:
 def real_dump():
     found = sorted(glob.glob(os.path.join(DATA, "*.zdb.json")))
     if not found:
-        raise Skip(f"no real dump in {DATA} (WAGGLE_REAL_DATA)")
+        raise SkipTest(cases.missing_data("*.zdb.json"))
     return found[0]
 
 
@@ -533,27 +533,16 @@ def memory_does_not_grow_with_the_input(bench):
         assert many - few < 8192, peaks
 
 
-def run_cases(cases):
-    """All of them, or those that the command line names behind the program."""
-    binary = os.path.abspath(sys.argv[1])
-    counts = {"passed": 0, "failed": 0, "skipped": 0}
-    for function in cases:
-        if len(sys.argv) > 2 and function.__name__ not in sys.argv[2:]:
-            continue
+def run_cases(functions):
+    """All of them, or those that the command line names after the program."""
+    binary, names = os.path.abspath(sys.argv[1]), sys.argv[2:]
+
+    def with_bench(function):
         with tempfile.TemporaryDirectory() as folder:
-            try:
-                function(Bench(binary, folder))
-                counts["passed"] += 1
-                print(f"ok      {function.__name__}")
-            except Skip as reason:
-                counts["skipped"] += 1
-                print(f"skipped {function.__name__}: {reason}")
-            except (AssertionError, subprocess.TimeoutExpired, ValueError, IndexError) as error:
-                counts["failed"] += 1
-                print(f"FAILED  {function.__name__}: {error}")
-    print(", ".join(f"{count} {name}" for name, count in counts.items()))
-    return 1 if counts["failed"] else 0
+            function(Bench(binary, folder))
+
+    cases.run_functions([f for f in functions if not names or f.__name__ in names], with_bench)
 
 
 if __name__ == "__main__":
-    sys.exit(run_cases(CASES))
+    run_cases(CASES)

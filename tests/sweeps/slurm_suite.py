@@ -8,7 +8,7 @@ import socket
 import subprocess
 import time
 
-from sweep_case import FULL, HERE, RED, ROOT, Case, main
+from sweep_case import FULL, HERE, RED, ROOT, Case, cases, main
 
 DAEMONS = "/usr/sbin"
 
@@ -63,12 +63,12 @@ class Slurm(Case):
 
 def obstacle():
     if not FULL:
-        return "needs WAGGLE_TEST_FULL=1"
+        return cases.ONLY_FULL
     if not shutil.which("slurmctld", path=DAEMONS):
-        return "needs Slurm, which script/bootstrap installs with WAGGLE_TEST_FULL=1"
+        return "tool: Slurm is missing"
     # Its daemons listen where the name of the host leads.
     if not socket.gethostbyname(socket.gethostname()).startswith("127."):
-        return "the name of this host does not lead to loopback"
+        return "platform: the host name does not resolve to loopback"
     return ""
 
 

@@ -12,6 +12,9 @@ import tempfile
 import unittest
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
+
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 REAL, FAKE = (Path(word).resolve() for word in sys.argv[1:3])
@@ -75,7 +78,4 @@ class Case(unittest.TestCase):
 
 
 def main(skip=""):
-    if skip:
-        print(f"skipped: {skip}")
-        sys.exit(77)
-    unittest.main(argv=[sys.argv[0], *sys.argv[3:]])
+    cases.main(sys.argv[3:], skip)

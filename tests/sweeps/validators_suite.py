@@ -5,7 +5,7 @@ import subprocess
 import sys
 import tarfile
 
-from sweep_case import FULL, HERE, RED, ROOT, Case, main
+from sweep_case import FULL, HERE, RED, ROOT, Case, cases, main
 
 TOOLS = ROOT / "build" / "validators"
 PACKAGES = ["check-jsonschema==0.39.0", "kubernetes-validate==1.37.0", "xmlschema==3.4.3"]
@@ -49,4 +49,4 @@ class Validators(Case):
             self.check("kubernetes-validate --strict", READY / name, "restartPolicy", "restart")
 
 
-main("" if FULL else "needs WAGGLE_TEST_FULL=1")
+main("" if FULL else cases.ONLY_FULL)

@@ -12,6 +12,9 @@ import subprocess
 import sys
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "lib"))
+import cases  # type: ignore
+
 HERE = Path(__file__).parent
 ARROW = "  ==>  "
 rng = random.Random(18)
@@ -124,4 +127,4 @@ def main():
 
 
 if __name__ == "__main__":
-    sys.exit(main() > 0)
+    cases.run_check(main)

@@ -1,0 +1,108 @@
+"""Starts `unittest` for every Python suite, and records skipped tests in WAGGLE_SKIP_LOG.
+
+Write the reason of a skip as "KIND: fixed phrase"; script/lib/skips.py lists the kinds.
+A reason without a kind counts as `tool`, so that it cannot go unnoticed in CI."""
+
+import contextlib
+import os
+import sys
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.append(str(ROOT / "script" / "lib"))
+import skips  # type: ignore  # noqa: E402
+
+DATA = Path(os.environ.get("WAGGLE_REAL_DATA", ROOT.parent / "shared" / "data"))
+SUITE = os.path.relpath(Path(sys.argv[0]).resolve(), ROOT)
+ONLY_FULL = "tier: only with --full"
+
+
+def missing_data(name):
+    """The reason for a skip when DATA lacks that file or folder."""
+    return f"data: shared/data/{name} is missing"
+
+
+def with_data(name):
+    """Decorates a test or a class that reads that file or folder of DATA."""
+    return unittest.skipUnless((DATA / name).exists(), missing_data(name))
+
+
+class RecordingResult(unittest.TextTestResult):
+    def addSkip(self, test, reason):
+        super().addSkip(test, reason)
+        kind, _, phrase = reason.partition(": ")
+        if kind not in skips.KINDS:
+            kind, phrase = "tool", reason
+        skips.record(kind, phrase, f"{SUITE} {test.id().removeprefix('__main__.')}")
+
+
+class RecordingRunner(unittest.TextTestRunner):
+    resultclass = RecordingResult  # type: ignore[assignment]
+
+
+def main(arguments=None, skip=""):
+    """Runs the TestCase classes of the main module, with these arguments for unittest.
+
+    `skip` is a reason to skip them all; the exit code is then 77, which ctest shows as skipped."""
+    if skip:
+        for member in vars(sys.modules["__main__"]).values():
+            if isinstance(member, type) and issubclass(member, unittest.TestCase):
+                unittest.skip(skip)(member)
+    argv = sys.argv if arguments is None else [sys.argv[0], *arguments]
+    result = unittest.main(argv=argv, testRunner=RecordingRunner, verbosity=2, exit=False).result
+    sys.exit(1 if not result.wasSuccessful() else 77 if skip else 0)
+
+
+class FunctionCase(unittest.TestCase):
+    """A plain function as a test case."""
+
+    current: unittest.TestCase  # the case that is running
+
+    def __init__(self, function, call):
+        super().__init__()
+        self.function, self.call = function, call
+
+    def runTest(self):
+        FunctionCase.current = self
+        self.call(self.function)
+
+    def id(self):
+        return self.function.__name__
+
+    __str__ = id
+
+
+def run_functions(functions, call=lambda function: function()):
+    """Runs each function as a test case and exits. `call` supplies its arguments and fixtures."""
+    if not functions:
+        print(f"{SUITE}: no test case has such a name", file=sys.stderr)
+        sys.exit(2)
+    suite = unittest.TestSuite(FunctionCase(function, call) for function in functions)
+    sys.exit(0 if RecordingRunner(verbosity=2).run(suite).wasSuccessful() else 1)
+
+
+def run_check(function):
+    """Runs one test case: a function that prints its findings and returns 0 if it has none."""
+
+    def call(check):
+        assert check() == 0, "the findings are printed above"
+
+    run_functions([function], call)
+
+
+@contextlib.contextmanager
+def part(name):
+    """A subtest of the running function, which continues if the subtest fails or is skipped."""
+    with FunctionCase.current.subTest(name):
+        yield
+
+
+def expect(what, condition, detail=""):
+    with part(what):
+        assert condition, detail or what
+
+
+def skip_part(what, reason):
+    with part(what):
+        raise unittest.SkipTest(reason)

@@ -9,9 +9,8 @@ function(wg_fuzz name)
   target_link_libraries(replay_${name} PRIVATE ${ARG_DEPS})
   wg_link_as_is(replay_${name})
   target_compile_definitions(replay_${name} PRIVATE _GNU_SOURCE)
-  add_test(NAME fuzz_${name} COMMAND replay_${name} ${PROJECT_SOURCE_DIR}/fuzz/corpus/${name}
-                                     ${PROJECT_SOURCE_DIR}/fuzz/regressions/${name})
-  set_tests_properties(fuzz_${name} PROPERTIES TIMEOUT 120 LABELS unit)
+  wg_unit_test(fuzz_${name} replay_${name} ${PROJECT_SOURCE_DIR}/fuzz/corpus/${name}
+               ${PROJECT_SOURCE_DIR}/fuzz/regressions/${name})
   if(WG_FUZZ)
     add_executable(fuzz_${name} ${sources})
     target_link_libraries(fuzz_${name} PRIVATE ${ARG_DEPS})

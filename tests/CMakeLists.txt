@@ -2,6 +2,19 @@
 find_program(Python3_EXECUTABLE python3 HINTS /usr/bin)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
+# The command over a simulator that does what a scenario's name asks for (crashes, hangs, ...). With link-time
+# optimisation it takes as long to link as the command itself, so script/test lends that of the sanitizer build.
+set(WG_FAKE_PROGRAM "" CACHE FILEPATH "waggle_fake of another build")
+add_executable(waggle_fake ${PROJECT_SOURCE_DIR}/sim/cli/main.c suites/fake_run.c)
+target_compile_definitions(waggle_fake PRIVATE _GNU_SOURCE)
+target_link_libraries(waggle_fake PRIVATE sim_cli)
+wg_link_as_is(waggle_fake)
+set(waggle_fake $<TARGET_FILE:waggle_fake>)
+if(WG_FAKE_PROGRAM)
+  set(waggle_fake ${WG_FAKE_PROGRAM})
+  set_target_properties(waggle_fake PROPERTIES EXCLUDE_FROM_ALL ON)
+endif()
+
 # Test programs: one cmocka program per file under test, unit/<stage>.
 add_subdirectory(unit/base)
 add_subdirectory(unit/codec)

@@ -3,7 +3,7 @@ target_compile_definitions(test_shrink PRIVATE _GNU_SOURCE)
 
 function(wg_sweep_suite name)
   add_test(NAME sweeps_${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_suite.py
-                                       $<TARGET_FILE:waggle> $<TARGET_FILE:waggle_fake>)
+                                       $<TARGET_FILE:waggle> ${waggle_fake})
   set_tests_properties(sweeps_${name} PROPERTIES TIMEOUT 900 LABELS suite SKIP_RETURN_CODE 77)
 endfunction()
 

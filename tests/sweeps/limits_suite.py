@@ -1,6 +1,7 @@
 """Sweeps and replays that run out of time or of choices, large files, and TMPDIR."""
 
 import json
+import resource
 import shutil
 
 from sweep_case import FAKE, GREEN, LOAD, RED, ROOT, SMALL, Case, main
@@ -15,7 +16,7 @@ for line in sys.stdin:
 PROGRAM = SMALL + LOAD + "exporters: [{ id: mine, type: stdio, command: [python3, mine.py] }]\n"
 
 
-class Skipped(Case):
+class EarlyEnd(Case):
     program = FAKE
 
     def test_a_sweep_without_a_completed_run_fails_and_says_why(self):
@@ -39,8 +40,9 @@ class Skipped(Case):
 
     def test_a_million_skipped_runs_are_counted(self):
         self.scenario("fails")
-        run = f"'{FAKE}' run scenarios --seeds 1000000 -j 1 --out o --reporter junit=j.xml"
-        said = self.shell(f"ulimit -v 400000; {run} --max-fail 1", 1, "because of --max-fail")
+        line = "run scenarios --seeds 1000000 -j 1 --out o --reporter junit=j.xml --max-fail 1"
+        said = self.waggle(line, 1, "because of --max-fail")
+        self.assertLess(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss, 400 << 10)
         failed = sum(run["verdict"] == "failed" for run in self.runs("o"))
         passed = sum(run["verdict"] == "passed" for run in self.runs("o"))
         skipped = 1000000 - failed - passed

@@ -6,4 +6,4 @@ target_link_libraries(feel_answers PRIVATE wg_feel)
 wg_link_as_is(feel_answers)
 add_test(NAME feel_compare COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/compare.py
                                    $<TARGET_FILE:feel_answers>)
-set_tests_properties(feel_compare PROPERTIES TIMEOUT 120 LABELS unit)
+set_tests_properties(feel_compare PROPERTIES TIMEOUT 120 LABELS suite)

@@ -4,7 +4,7 @@ foreach(name log_judges record_judges rejections limits export_judges enabled_ju
   wg_test(invariants_${name} SOURCES judge_world.c test_${name}.c DEPS sim_judges)
 endforeach()
 foreach(identity 0 1) # see judge_world.c
-  add_test(NAME invariants_log_judges_identity_${identity} COMMAND test_invariants_log_judges)
+  wg_unit_test(invariants_log_judges_identity_${identity} test_invariants_log_judges)
   set_tests_properties(invariants_log_judges_identity_${identity} PROPERTIES LABELS unit
                        ENVIRONMENT WAGGLE_TEST_IDENTITY=${identity})
 endforeach()

@@ -1,0 +1,29 @@
+# Waggle's own tests: the default tier for every change, everything once a night.
+# Tests that need the data folder beside the repository are listed as skipped.
+name: test
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    container: debian:12
+    timeout-minutes: 120
+    env:
+      FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # some tests use the files of earlier releases
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - if: env.FULL != 'true'
+        run: script/test
+      - if: env.FULL == 'true'
+        run: script/test --full

@@ -5,42 +5,36 @@
 #include "reports/result_file.h"
 #include "reports/result_json.h"
 #include "reports/summary.h"
+#include "sim/base/memory.h"
 
 #include <jansson.h>
 #include <stdlib.h>
 
 #define TIMING_SCHEMA "waggle.timing/1"
 
-static json_t *must(json_t *value) {
-    if (value == NULL) {
-        abort();
-    }
-    return value;
-}
-
 static json_t *timing(const struct wg_report *report) {
-    json_t *runs = must(json_array());
+    json_t *runs = sim_must(json_array());
     for (uint32_t i = 0; i < report->run_count; i++) {
         const struct wg_run_result *run = &report->runs[i];
         json_t *object =
-            must(json_pack("{s:o, s:I, s:I}", "scenario", wg_json_text(run->scenario), "seed",
-                           (json_int_t)run->seed, "wall_ns", (json_int_t)run->wall_ns));
+            sim_must(json_pack("{s:o, s:I, s:I}", "scenario", wg_json_text(run->scenario), "seed",
+                               (json_int_t)run->seed, "wall_ns", (json_int_t)run->wall_ns));
         json_array_append_new(runs, object);
     }
-    return must(json_pack("{s:o, s:I, s:i, s:o}", "started", wg_json_text(report->started),
-                          "wall_ns", (json_int_t)report->wall_ns, "jobs", (int)report->jobs,
-                          "runs", runs));
+    return sim_must(json_pack("{s:o, s:I, s:i, s:o}", "started", wg_json_text(report->started),
+                              "wall_ns", (json_int_t)report->wall_ns, "jobs", (int)report->jobs,
+                              "runs", runs));
 }
 
 static json_t *reached(const struct wg_reached *all) {
-    json_t *object = must(json_object());
+    json_t *object = sim_must(json_object());
     for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
-        json_t *rows = must(json_object());
+        json_t *rows = sim_must(json_object());
         for (uint32_t i = 0; i < all->counts[kind]; i++) {
             const struct wg_reached_row *row = &all->rows[kind][i];
             json_object_set_new(rows, row->name,
-                                must(json_pack("{s:I, s:I}", "count", (json_int_t)row->count,
-                                               "runs", (json_int_t)row->runs)));
+                                sim_must(json_pack("{s:I, s:I}", "count", (json_int_t)row->count,
+                                                   "runs", (json_int_t)row->runs)));
         }
         json_object_set_new(object, wg_reached_kind_name(kind), rows);
     }
@@ -48,11 +42,12 @@ static json_t *reached(const struct wg_reached *all) {
 }
 
 static json_t *summaries(const struct wg_report *report) {
-    json_t *list = must(json_array());
+    json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
         struct wg_summary summary = wg_summary_of(&report->runs[i], wg_table_part(report, i));
-        json_t *object = must(wg_summary_json(&summary));
-        json_t *not_checked = must(wg_not_checked_json(&report->runs[i], wg_table_part(report, i)));
+        json_t *object = sim_must(wg_summary_json(&summary));
+        json_t *not_checked =
+            sim_must(wg_not_checked_json(&report->runs[i], wg_table_part(report, i)));
         if (json_array_size(not_checked) > 0) {
             json_object_set(object, "not_checked", not_checked);
         }
@@ -71,8 +66,8 @@ static void dump(json_t *object, FILE *out) {
 }
 
 void wg_report_json(const struct wg_report *report, bool with_timing, FILE *out) {
-    json_t *object = must(json_pack("{s:s, s:o, s:o}", "schema", WG_RESULT_SCHEMA, "version",
-                                    wg_json_text(report->version), "runs", must(json_array())));
+    json_t *object = sim_must(json_pack("{s:s, s:o, s:o}", "schema", WG_RESULT_SCHEMA, "version",
+                                    wg_json_text(report->version), "runs", sim_must(json_array())));
     json_t *runs = json_object_get(object, "runs");
     for (uint32_t i = 0; i < report->run_count; i++) {
         json_array_append_new(runs, wg_run_result_to_json(&report->runs[i]));

@@ -10,21 +10,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-static json_t *must(json_t *value) {
-    if (value == NULL) {
-        abort();
-    }
-    return value;
-}
-
 static void set(json_t *object, const char *key, json_t *value) {
-    if (json_object_set_new(object, key, must(value)) != 0) {
+    if (json_object_set_new(object, key, sim_must(value)) != 0) {
         abort();
     }
 }
 
 static void add(json_t *array, json_t *value) {
-    if (json_array_append_new(array, must(value)) != 0) {
+    if (json_array_append_new(array, sim_must(value)) != 0) {
         abort();
     }
 }
@@ -52,7 +45,7 @@ json_t *wg_json_text(const char *text) {
         used += n == 0 ? 3 : n;
         i += n == 0 ? 1 : n;
     }
-    json_t *value = must(json_stringn(clean, used));
+    json_t *value = sim_must(json_stringn(clean, used));
     free(clean);
     return value;
 }
@@ -81,10 +74,10 @@ static void set_reason(json_t *object, const struct wg_result_violation *violati
 }
 
 static json_t *violations(const struct wg_run_result *result) {
-    json_t *list = must(json_array());
+    json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < result->violation_count; i++) {
         const struct wg_result_violation *violation = &result->violations[i];
-        json_t *object = must(json_object());
+        json_t *object = sim_must(json_object());
         set(object, "invariant", wg_json_text(violation->invariant));
         set(object, "blame", wg_json_text(violation->blame));
         set(object, "at_ns", json_integer(violation->at_ns));
@@ -100,7 +93,7 @@ static json_t *violations(const struct wg_run_result *result) {
 }
 
 json_t *wg_not_checked_to_json(const struct wg_result_not_checked *entry) {
-    json_t *object = must(json_object());
+    json_t *object = sim_must(json_object());
     set(object, "check", wg_json_text(entry->check));
     set(object, "exporter", wg_json_text(entry->exporter));
     set(object, "reason", wg_json_text(entry->reason));
@@ -109,7 +102,7 @@ json_t *wg_not_checked_to_json(const struct wg_result_not_checked *entry) {
 }
 
 static json_t *not_checked(const struct wg_run_result *result) {
-    json_t *list = must(json_array());
+    json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < result->not_checked_count; i++) {
         add(list, wg_not_checked_to_json(&result->not_checked[i]));
     }
@@ -117,7 +110,7 @@ static json_t *not_checked(const struct wg_run_result *result) {
 }
 
 json_t *wg_causes_to_json(const uint64_t *causes) {
-    json_t *object = must(json_object());
+    json_t *object = sim_must(json_object());
     for (uint32_t i = 0; i < WG_CAUSE_COUNT; i++) {
         if (wg_cause_name(i) != NULL) {
             set(object, wg_cause_name(i), number(causes[i]));
@@ -127,7 +120,7 @@ json_t *wg_causes_to_json(const uint64_t *causes) {
 }
 
 static json_t *loss(const struct wg_result_loss *lost) {
-    json_t *object = must(json_object());
+    json_t *object = sim_must(json_object());
     set(object, "count", number(lost->count));
     set(object, "acknowledged", number(lost->acknowledged));
     set(object, "first", json_integer(lost->first));
@@ -136,10 +129,10 @@ static json_t *loss(const struct wg_result_loss *lost) {
 }
 
 static json_t *latencies(const struct wg_run_result *result) {
-    json_t *list = must(json_array());
+    json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < result->latency_count; i++) {
         const struct wg_result_latency *latency = &result->latencies[i];
-        json_t *object = must(json_object());
+        json_t *object = sim_must(json_object());
         set(object, "exporter", wg_json_text(latency->exporter));
         set(object, "until", json_string(latency->unseen ? "acknowledged" : "stored"));
         set(object, "records", number(latency->records));
@@ -175,13 +168,13 @@ static void add_figures(const struct wg_run_result *result, uint32_t i, json_t *
 }
 
 static json_t *duplicates(const struct wg_run_result *result) {
-    json_t *list = must(json_array());
+    json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < result->export_count; i++) {
         const struct wg_result_export *export = &result->exports[i];
         uint64_t ratio = wg_per_million(export->duplicates, export->delivered);
         char text[40];
         wg_format_ratio(ratio, text, sizeof text);
-        json_t *object = must(json_object());
+        json_t *object = sim_must(json_object());
         set(object, "exporter", wg_json_text(export->exporter));
         set(object, "partition", number(export->partition));
         set(object, "sink", json_string(wg_sink_name(export->sink)));
@@ -207,14 +200,14 @@ static json_t *duplicates(const struct wg_run_result *result) {
 }
 
 static json_t *log_bytes(uint64_t peak, uint64_t final) {
-    json_t *object = must(json_object());
+    json_t *object = sim_must(json_object());
     set(object, "peak", number(peak));
     set(object, "final", number(final));
     return object;
 }
 
 static json_t *peak_moment(const struct wg_result_peak *peak) {
-    json_t *object = must(json_object());
+    json_t *object = sim_must(json_object());
     set(object, "at_ns", json_integer(peak->at_ns));
     if (peak->held_by != NULL) {
         set(object, "held_by", wg_json_text(peak->held_by));
@@ -233,7 +226,7 @@ static json_t *peak_moment(const struct wg_result_peak *peak) {
 }
 
 json_t *wg_retention_to_json(const struct wg_result_retention *entry) {
-    json_t *object = must(json_object());
+    json_t *object = sim_must(json_object());
     set(object, "broker", number(entry->broker));
     set(object, "partition", number(entry->partition));
     set(object, "log_bytes", log_bytes(entry->log_bytes_peak, entry->log_bytes_final));
@@ -250,7 +243,7 @@ json_t *wg_retention_to_json(const struct wg_result_retention *entry) {
 }
 
 static json_t *retention(const struct wg_run_result *result) {
-    json_t *list = must(json_array());
+    json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < result->retention_count; i++) {
         add(list, wg_retention_to_json(&result->retention[i]));
     }
@@ -258,7 +251,7 @@ static json_t *retention(const struct wg_run_result *result) {
 }
 
 static json_t *counters(const struct wg_result_counter *counters, uint32_t count) {
-    json_t *object = must(json_object());
+    json_t *object = sim_must(json_object());
     for (uint32_t i = 0; i < count; i++) {
         set(object, counters[i].name, number(counters[i].value));
     }
@@ -266,10 +259,10 @@ static json_t *counters(const struct wg_result_counter *counters, uint32_t count
 }
 
 static json_t *answers(const struct wg_run_result *result) {
-    json_t *list = must(json_array());
+    json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < result->answer_count; i++) {
         const struct wg_result_answer *answer = &result->answers[i];
-        json_t *object = must(json_object());
+        json_t *object = sim_must(json_object());
         set(object, "step", number(answer->step));
         set(object, "do", wg_json_text(answer->action));
         set(object, "request", wg_json_text(answer->request));
@@ -286,10 +279,10 @@ static json_t *answers(const struct wg_run_result *result) {
 }
 
 static json_t *logs(const struct wg_run_result *result) {
-    json_t *list = must(json_array());
+    json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < result->log_count; i++) {
         const struct wg_result_log *line = &result->logs[i];
-        json_t *object = must(json_object());
+        json_t *object = sim_must(json_object());
         set(object, "exporter", wg_json_text(line->exporter));
         set(object, "broker", number(line->broker));
         set(object, "partition", number(line->partition));
@@ -304,7 +297,7 @@ static json_t *logs(const struct wg_run_result *result) {
 }
 
 static json_t *numbers(const uint64_t *values, uint32_t count) {
-    json_t *list = must(json_array());
+    json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < count; i++) {
         add(list, number(values[i]));
     }
@@ -312,7 +305,7 @@ static json_t *numbers(const uint64_t *values, uint32_t count) {
 }
 
 json_t *wg_run_result_to_json(const struct wg_run_result *result) {
-    json_t *object = must(json_object());
+    json_t *object = sim_must(json_object());
     set(object, "scenario", wg_json_text(result->scenario));
     set(object, "path", wg_json_text(result->scenario_path));
     set(object, "seed", number(result->seed));
@@ -322,7 +315,7 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     set(object, "claim_hash", hex(result->claim_hash));
     set(object, "sim_ns", json_integer(result->sim_ns));
     set(object, "events", number(result->events));
-    json_t *records = must(json_object());
+    json_t *records = sim_must(json_object());
     set(records, "committed", number(result->committed));
     set(records, "exported", number(result->exported));
     set(records, "duplicates", number(result->duplicates));
@@ -371,10 +364,7 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
 
 char *wg_run_result_to_line(const struct wg_run_result *result) {
     json_t *object = wg_run_result_to_json(result);
-    char *line = json_dumps(object, JSON_COMPACT);
+    char *line = sim_must(json_dumps(object, JSON_COMPACT));
     json_decref(object);
-    if (line == NULL) {
-        abort();
-    }
     return line;
 }

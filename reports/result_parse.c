@@ -3,6 +3,7 @@
 #include "reports/figures.h"
 #include "reports/stored_violation.h"
 #include "reports/text.h"
+#include "sim/base/memory.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -10,11 +11,7 @@
 
 static char *text_of(const json_t *object, const char *key) {
     const char *text = json_string_value(json_object_get(object, key));
-    char *copy = text == NULL ? NULL : strdup(text);
-    if (text != NULL && copy == NULL) {
-        abort();
-    }
-    return copy;
+    return text == NULL ? NULL : sim_must_copy(text);
 }
 
 static uint64_t number_of(const json_t *object, const char *key) {
@@ -30,11 +27,7 @@ static uint64_t hex_of(const json_t *object, const char *key) {
 static void *elements(const json_t *list, size_t size, uint32_t *ret_count) {
     size_t count = json_array_size(list);
     *ret_count = (uint32_t)count;
-    void *memory = count == 0 ? NULL : calloc(count, size);
-    if (count > 0 && memory == NULL) {
-        abort();
-    }
-    return memory;
+    return count == 0 ? NULL : sim_must(calloc(count, size));
 }
 
 static void parse_reason(const json_t *object, struct wg_result_violation *violation) {
@@ -184,21 +177,16 @@ static uint64_t *parse_numbers(const json_t *list, uint32_t *ret_count) {
 
 static struct wg_result_counter *parse_counters(json_t *object, uint32_t *ret_count) {
     size_t count = json_object_size(object);
-    struct wg_result_counter *counters = count == 0 ? NULL : calloc(count, sizeof *counters);
+    struct wg_result_counter *counters =
+        count == 0 ? NULL : sim_must(calloc(count, sizeof *counters));
     *ret_count = 0;
-    if (count > 0 && counters == NULL) {
-        abort();
-    }
     *ret_count = 0;
     const char *name;
     json_t *value;
     json_object_foreach(object, name, value) {
         struct wg_result_counter *counter = &counters[(*ret_count)++];
-        counter->name = strdup(name);
+        counter->name = sim_must_copy(name);
         counter->value = (uint64_t)json_integer_value(value);
-        if (counter->name == NULL) {
-            abort();
-        }
     }
     return counters;
 }

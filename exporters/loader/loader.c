@@ -100,11 +100,8 @@ static enum wg_loader_code find_library(struct wg_loader *loader, const char *pa
     if (code != WG_LOADER_OK) {
         return code;
     }
-    struct library *library = calloc(1, sizeof *library);
-    char *own_path = strdup(path);
-    if (library == NULL || own_path == NULL) {
-        abort();
-    }
+    struct library *library = sim_must_zeros(sizeof *library);
+    char *own_path = sim_must_copy(path);
     *library = (struct library){loader->libraries, own_path, copy};
     loader->libraries = library;
     *ret_library = library;

@@ -225,11 +225,9 @@ void wg_audit_broken(struct wg_audit *audit, uint64_t line, const char *why) {
 }
 
 void wg_audit_begin_file(struct wg_audit *audit, const char *path) {
-    struct wg_audit_file *grown = realloc(audit->files, (audit->file_count + 1) * sizeof *grown);
-    char *copy = strdup(path);
-    if (grown == NULL || copy == NULL) {
-        abort();
-    }
+    struct wg_audit_file *grown =
+        sim_must_realloc(audit->files, (audit->file_count + 1) * sizeof *grown);
+    char *copy = sim_must_copy(path);
     audit->files = grown;
     grown[audit->file_count++] = (struct wg_audit_file){.path = copy};
     audit->log_partition = audit->options.partition;

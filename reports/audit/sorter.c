@@ -29,11 +29,8 @@ struct wg_sorter {
 
 struct wg_sorter *wg_sorter_new(size_t item_bytes, size_t memory_bytes, const char *scratch_folder,
                                 bool (*comes_before)(const void *a, const void *b)) {
-    struct wg_sorter *sorter = malloc(sizeof *sorter);
-    char *memory = malloc(memory_bytes);
-    if (sorter == NULL || memory == NULL) {
-        abort();
-    }
+    struct wg_sorter *sorter = sim_must_alloc(sizeof *sorter);
+    char *memory = sim_must_alloc(memory_bytes);
     *sorter = (struct wg_sorter){.comes_before = comes_before,
                                  .folder = scratch_folder,
                                  .memory = memory,

@@ -3,6 +3,7 @@
 #include "reports/html/run_view.h"
 
 #include "reports/wording.h"
+#include "sim/base/memory.h"
 
 #include <stdlib.h>
 
@@ -138,11 +139,8 @@ struct wg_run_view wg_run_view_of(const struct wg_page *page, const struct wg_ru
                                .files = page->files_of(page->ctx, run),
                                .summary = wg_summary_of(run, 1),
                                .finding = wg_finding_of(run)};
-    view.faults =
-        calloc(json_array_size(view.files.timeline) + run->answer_count + 1, sizeof *view.faults);
-    if (view.faults == NULL) {
-        abort();
-    }
+    size_t most_faults = json_array_size(view.files.timeline) + run->answer_count + 1;
+    view.faults = sim_must_zeros(most_faults * sizeof *view.faults);
     view.end = later(wg_int_field(view.files.story, "end_ns"), WG_SECOND_NS);
     view.step = later(wg_int_field(view.files.story, "step_ns"), 1);
     int64_t last = read_timeline(&view);

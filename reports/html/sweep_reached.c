@@ -4,6 +4,7 @@
 
 #include "reports/fields.h"
 #include "reports/html/chart.h"
+#include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
 #include <stdlib.h>
@@ -26,10 +27,7 @@ static bool is_rarer(const void *a, const void *b) {
 }
 
 static struct rows rows_of(json_t *object) {
-    struct rows rows = {.all = calloc(json_object_size(object) + 1, sizeof *rows.all)};
-    if (rows.all == NULL) {
-        abort();
-    }
+    struct rows rows = {.all = sim_must_zeros((json_object_size(object) + 1) * sizeof *rows.all)};
     for (void *at = json_object_iter(object); at != NULL; at = json_object_iter_next(object, at)) {
         int64_t seeds = wg_int_field(json_object_iter_value(at), "runs");
         rows.all[rows.count++] = (struct row){json_object_iter_key(at), seeds};

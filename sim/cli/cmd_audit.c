@@ -152,12 +152,9 @@ static int audit_all(const struct arguments *arguments) {
 static int run(const struct cli *cli, int argc, char **argv) {
     struct arguments arguments = {
         .options = {.scratch_folder = sim_scratch_root(), .sort_bytes = SORT_BYTES},
-        .paths = calloc((size_t)argc, sizeof *arguments.paths)};
+        .paths = sim_must_zeros((size_t)argc * sizeof *arguments.paths)};
     int status;
     (void)cli;
-    if (arguments.paths == NULL) {
-        abort();
-    }
     if (cli_parse(&cli_command_audit, argc, argv, take, &arguments, &status)) {
         status = audit_all(&arguments);
     }

@@ -1,4 +1,5 @@
 /* `waggle report`: one HTML file from run directories. */
+#include "sim/base/memory.h"
 #include "sim/cli/cli.h"
 #include "sim/os/input_files.h"
 #include "sim/sweep/report_page.h"
@@ -55,12 +56,9 @@ static int report(struct arguments *arguments) {
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
-    struct arguments arguments = {.paths = calloc((size_t)argc, sizeof *arguments.paths)};
+    struct arguments arguments = {.paths = sim_must_zeros((size_t)argc * sizeof *arguments.paths)};
     int status;
     (void)cli;
-    if (arguments.paths == NULL) {
-        abort();
-    }
     if (cli_parse(&cli_command_report, argc, argv, take, &arguments, &status)) {
         status = report(&arguments);
     }

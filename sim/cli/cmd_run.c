@@ -1,5 +1,6 @@
 /* `waggle run`: scenarios and seeds through workers to reports. */
 #include "sim/cli/cmd_run.h"
+#include "sim/base/memory.h"
 #include "sim/run/run.h"
 #include "sim/shrink/sweep_shrink.h"
 #include "sim/sweep/outcome.h"
@@ -183,12 +184,9 @@ int cli_run_selection(const struct cli *cli, const struct cli_run_arguments *arg
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
-    struct cli_run_arguments *arguments = malloc(sizeof *arguments);
+    struct cli_run_arguments *arguments = sim_must_alloc(sizeof *arguments);
     struct cli_selection selection = {0};
     int status = CLI_USAGE;
-    if (arguments == NULL) {
-        abort();
-    }
     cli_run_defaults(arguments);
     if (cli_run_extras(arguments) &&
         cli_parse(&cli_command_run, argc, argv, cli_run_take, arguments, &status)) {

@@ -42,11 +42,8 @@ static const char *check_head(FILE *file, uint64_t seed) {
 
 struct sim_plugin_tape *sim_plugin_tape_new(const char *path, bool replay, uint64_t seed,
                                             char *message, size_t size) {
-    struct sim_plugin_tape *tape = calloc(1, sizeof *tape);
+    struct sim_plugin_tape *tape = sim_must_zeros(sizeof *tape);
     FILE *file = fopen(path, replay ? "rbe" : "wbe");
-    if (tape == NULL) {
-        abort();
-    }
     *tape = (struct sim_plugin_tape){.file = file, .replays = replay};
     const char *wrong = file == NULL ? strerror(errno) : replay ? check_head(file, seed) : NULL;
     if (wrong != NULL) {

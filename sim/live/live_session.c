@@ -169,11 +169,8 @@ static void answer(void *ctx, uint32_t status, const char *body) {
 /* --- the session ------------------------------------------------------------------------------ */
 
 const struct sim_session *live_session_new(const struct live_options *options) {
-    struct live *live = calloc(1, sizeof *live);
+    struct live *live = sim_must_zeros(sizeof *live);
     const char *why = "the HTTP server does not start";
-    if (live == NULL) {
-        abort();
-    }
     live->options = *options;
     live->session = (struct sim_session){.ctx = live, .next = next, .answer = answer};
     live->file = fopen(options->file, "a");

@@ -99,11 +99,8 @@ static char *descend(char *path, const char *name) {
 }
 
 char *sim_output_path(const char *path) {
-    char *resolved = path[0] == '/' ? NULL : realpath(".", NULL), *copy = strdup(path);
-    resolved = resolved != NULL ? resolved : strdup("");
-    if (resolved == NULL || copy == NULL) {
-        abort();
-    }
+    char *resolved = path[0] == '/' ? NULL : realpath(".", NULL), *copy = sim_must_copy(path);
+    resolved = resolved != NULL ? resolved : sim_must_copy("");
     if (strcmp(resolved, "/") == 0) {
         resolved[0] = '\0';
     }

@@ -1,5 +1,6 @@
 /* The scenario around a BPMN file that is given in the place of one. The processes that it calls
  * are looked for in the .bpmn files beside it, in the order of their names. */
+#include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/scenario_load.h"
@@ -131,12 +132,9 @@ static void put_scenario(struct search *s, uint32_t own, const char *path, FILE 
 }
 
 char *sim_scenario_around_bpmn(const char *path, struct sim_diagnostics *diagnostics) {
-    struct search *s = calloc(1, sizeof *s);
+    struct search *s = sim_must_zeros(sizeof *s);
     size_t len = 0, text_len = 0;
     char *bytes = sim_bpmn_read_file(path, &len), *text = NULL;
-    if (s == NULL) {
-        abort();
-    }
     uint32_t own = 1;
     for (uint32_t i = 0; i < own; i++) {
         bool fine =

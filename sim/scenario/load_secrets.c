@@ -138,11 +138,8 @@ void sim_load_outside_secrets(struct sim_scenario *scenario) {
 
 struct sim_secrets *sim_secrets_of_source(const char *source, size_t len) {
     struct sim_secrets *secrets = sim_secrets_new();
-    struct sim_diagnostics document = {.source = calloc(len + 1, 1), .source_len = len};
+    struct sim_diagnostics document = {.source = sim_must_zeros(len + 1), .source_len = len};
     struct sim_yaml_tree tree;
-    if (document.source == NULL) {
-        abort();
-    }
     memcpy(document.source, source, len);
     sim_secrets_add_embedded(secrets, "source", document.source, true);
     sim_yaml_parse(&document, &tree);

@@ -81,10 +81,7 @@ char *sim_moved_copy_text(const char *path) {
         char *up = sim_path_relative(here, folder);
         struct move move = {document.source, without_closing_quote(named->text),
                             without_closing_quote(up),
-                            calloc(document.source_len + 1, sizeof(bool))};
-        if (move.is_path == NULL) {
-            abort();
-        }
+                            sim_must_zeros((document.source_len + 1) * sizeof(bool))};
         mark(&move, named);
         sim_each_path(tree.root, mark, &move);
         text = replace_marked(&move);

@@ -1,6 +1,8 @@
 /* See detect.h. docs/SECRETS.md lists the names; keep both in step. */
 #include "sim/secrets/detect.h"
 
+#include "sim/base/memory.h"
+
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -72,11 +74,8 @@ struct target {
 };
 
 static void add_percent_decoded(const struct target *target, const char *value, size_t len) {
-    char *decoded = malloc(len + 1), name[SIM_SECRET_NAME_BYTES];
+    char *decoded = sim_must_alloc(len + 1), name[SIM_SECRET_NAME_BYTES];
     size_t used = 0;
-    if (decoded == NULL) {
-        abort();
-    }
     for (size_t i = 0; i < len; i++) {
         decoded[used++] = value[i];
         if (value[i] == '%' && i + 2 < len && isxdigit((unsigned char)value[i + 1]) &&

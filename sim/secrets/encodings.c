@@ -10,8 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/memory.h"
-
 static const struct escape_style {
     const char *backslashed; /* these characters get a backslash */
     const char *numbered;    /* these are written as \u00XX */

@@ -40,10 +40,7 @@ bool cli_plugin_names(const char *path, const char *symbol) {
 
 void cli_prepend_variable(const char *name, const char *value) {
     const char *old = getenv(name);
-    char *text;
-    if (asprintf(&text, "%s%s%s", value, old == NULL ? "" : ":", old == NULL ? "" : old) < 0) {
-        abort();
-    }
+    char *text = cli_text("%s%s%s", value, old == NULL ? "" : ":", old == NULL ? "" : old);
     setenv(name, text, 1);
     free(text);
 }

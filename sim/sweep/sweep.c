@@ -546,12 +546,9 @@ void cli_sweep_count_rest(struct cli_sweep *sweep) {
 }
 
 void cli_sweep_run(struct cli_sweep *sweep) {
-    struct state *state = calloc(1, sizeof *state);
+    struct state *state = sim_must_zeros(sizeof *state);
     struct cli_progress progress;
     struct signals before;
-    if (state == NULL) {
-        abort();
-    }
     state->sweep = sweep;
     state->started_ns = cli_monotonic_ns();
     sweep->workers = sweep->workers > WORKERS_MAX ? WORKERS_MAX : sweep->workers;

@@ -6,6 +6,7 @@
  */
 #include "sim/world/sim_store.h"
 
+#include "sim/base/memory.h"
 #include "sim/kernel/assert.h"
 #include "sim/world/fact_hash.h"
 
@@ -45,22 +46,14 @@ struct sim_store {
     void *ctx;
 };
 
-static void *must(void *ptr, size_t size) {
-    void *memory = realloc(ptr, size > 0 ? size : 1);
-    SIM_ASSERT(memory != NULL);
-    return memory;
-}
-
-static void *zeros(size_t size) { return memset(must(NULL, size), 0, size); }
-
 struct sim_store *sim_store_new(const struct sim_store_options *options, uint32_t brokers,
                                 struct sim_choices *choices,
                                 void (*fact)(void *ctx, const struct sim_fact *fact), void *ctx) {
-    struct sim_store *store = zeros(sizeof *store);
+    struct sim_store *store = sim_must_zeros(sizeof *store);
     store->options = *options;
     store->fact = fact;
     store->ctx = ctx;
-    store->busy_until = zeros(brokers * sizeof *store->busy_until);
+    store->busy_until = sim_must_zeros(brokers * sizeof *store->busy_until);
     sim_stream_init(&store->stream, choices, SIM_CONCERN_SINK, UINT32_MAX);
     sim_stream_init(&store->bad_luck, choices, SIM_CONCERN_SINK, UINT32_MAX - 1);
     return store;
@@ -80,11 +73,11 @@ static void drop_parts(struct object *object) {
 static struct object *insert(struct objects *table, uint32_t at, const char *name) {
     if (table->count == table->capacity) {
         table->capacity = table->capacity == 0 ? 64 : 2 * table->capacity;
-        table->rows = must(table->rows, table->capacity * sizeof *table->rows);
+        table->rows = sim_must_realloc(table->rows, table->capacity * sizeof *table->rows);
     }
     struct object *row = &table->rows[at];
     memmove(row + 1, row, (table->count++ - at) * sizeof *row);
-    *row = (struct object){.name = must(NULL, strlen(name) + 1)};
+    *row = (struct object){.name = sim_must_alloc(strlen(name) + 1)};
     memcpy(row->name, name, strlen(name) + 1);
     return row;
 }
@@ -170,7 +163,7 @@ static enum wg_store_result put(struct sim_store *store, struct sim_errand *erra
     if (call->if_version != NULL && strtoull(call->if_version, NULL, 10) != object->number) {
         return WG_STORE_EXISTS;
     }
-    struct wg_buf **parts = must(NULL, sizeof(struct wg_buf *));
+    struct wg_buf **parts = sim_must_alloc(sizeof(struct wg_buf *));
     parts[0] = wg_buf_ref(call->content);
     write_object(store, call->key, parts, 1);
     return WG_STORE_OK;
@@ -182,7 +175,7 @@ static enum wg_store_result add_part(struct sim_store *store, const struct wg_st
         return WG_STORE_NOT_FOUND;
     }
     if (call->part > upload->part_count) {
-        upload->parts = must(upload->parts, call->part * sizeof(struct wg_buf *));
+        upload->parts = sim_must_realloc(upload->parts, call->part * sizeof(struct wg_buf *));
         memset(upload->parts + upload->part_count, 0,
                (call->part - upload->part_count) * sizeof(struct wg_buf *));
         upload->part_count = call->part;
@@ -268,8 +261,8 @@ static void list(const struct sim_store *store, struct sim_errand *errand) {
            strncmp(store->objects.rows[end].name, call->key, len) == 0) {
         bytes += strlen(store->objects.rows[end++].name) + 1;
     }
-    char *texts = must(NULL, bytes + 1);
-    errand->names = must(NULL, (end - first + 1) * sizeof *errand->names);
+    char *texts = sim_must_alloc(bytes + 1);
+    errand->names = sim_must_alloc((end - first + 1) * sizeof *errand->names);
     errand->answer.name_count = end - first;
     errand->answer.names = errand->names;
     errand->answer.more = end < store->objects.count && end - first == PAGE &&
@@ -417,13 +410,13 @@ static size_t size_of(const char *text) { return text == NULL ? 0 : strlen(text)
 struct sim_errand *sim_store_send(struct sim_store *store, wg_node_id node,
                                   wg_partition_id partition, const struct wg_store_call *call,
                                   wg_time now, wg_time *ret_at) {
-    struct sim_errand *errand = zeros(sizeof *errand);
+    struct sim_errand *errand = sim_must_zeros(sizeof *errand);
     errand->call = *call;
     errand->node = node;
     errand->partition = partition;
     errand->answer.call_id = call->call_id;
     char *at = errand->texts =
-        must(NULL, size_of(call->key) + size_of(call->after) + size_of(call->if_version) + 1);
+        sim_must_alloc(size_of(call->key) + size_of(call->after) + size_of(call->if_version) + 1);
     errand->call.key = copy(&at, call->key);
     errand->call.after = copy(&at, call->after);
     errand->call.if_version = copy(&at, call->if_version);

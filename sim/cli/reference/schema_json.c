@@ -1,5 +1,6 @@
 /* The format as JSON Schema. What one table says is one object with closed keys; where keys depend
  * on a word (a fault's name, what is expected, an exporter's type) there is one variant per word. */
+#include "sim/base/memory.h"
 #include "sim/cli/reference/schema.h"
 #include "sim/judges/invariants.h"
 #include "sim/scenario/exporter_table.h"
@@ -14,31 +15,24 @@
 #define DURATION_PATTERN "([0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h|d))+$"
 #define ARG_SIZE_PATTERN "^[0-9]+((\\.[0-9]+)?(B|KiB|MiB|GiB))?$"
 
-static json_t *must(json_t *value) {
-    if (value == NULL) {
-        abort();
-    }
-    return value;
-}
-
 static void set(json_t *object, const char *key, json_t *value) {
-    if (json_object_set_new(object, key, must(value)) != 0) {
+    if (json_object_set_new(object, key, sim_must(value)) != 0) {
         abort();
     }
 }
 
 static void add(json_t *array, json_t *value) {
-    if (json_array_append_new(array, must(value)) != 0) {
+    if (json_array_append_new(array, sim_must(value)) != 0) {
         abort();
     }
 }
 
 static json_t *of_type(const char *type) {
-    return must(json_pack("{s:s}", "type", type));
+    return sim_must(json_pack("{s:s}", "type", type));
 }
 
 static json_t *text_like(const char *pattern) {
-    return must(json_pack("{s:s, s:s}", "type", "string", "pattern", pattern));
+    return sim_must(json_pack("{s:s, s:s}", "type", "string", "pattern", pattern));
 }
 
 static json_t *whole_number(uint64_t min, uint64_t max) {
@@ -51,11 +45,11 @@ static json_t *whole_number(uint64_t min, uint64_t max) {
 }
 
 static json_t *one_of_names(const char *(*name)(uint32_t i), uint32_t count) {
-    json_t *names = must(json_array());
+    json_t *names = sim_must(json_array());
     for (uint32_t i = 0; i < count; i++) {
         add(names, json_string(name(i)));
     }
-    return must(json_pack("{s:o}", "enum", names));
+    return sim_must(json_pack("{s:o}", "enum", names));
 }
 
 static const char *event_name(uint32_t i) {
@@ -68,7 +62,7 @@ static const char *fault_name(uint32_t i) {
 
 /* To YAML, and so to editors, a plain `true` is no text. */
 static json_t *words(const struct sim_words *list) {
-    json_t *names = must(json_array());
+    json_t *names = sim_must(json_array());
     for (size_t i = 0; i < list->count; i++) {
         bool yes = strcmp(list->names[i], "true") == 0;
         add(names, json_string(list->names[i]));
@@ -76,7 +70,7 @@ static json_t *words(const struct sim_words *list) {
             add(names, json_boolean(yes));
         }
     }
-    return must(json_pack("{s:o}", "enum", names));
+    return sim_must(json_pack("{s:o}", "enum", names));
 }
 
 static json_t *quantity(const struct sim_quantity_text *text) {
@@ -112,8 +106,8 @@ static json_t *describe(json_t *schema, const struct sim_field *field) {
 }
 
 static json_t *empty_mapping(void) {
-    return must(json_pack("{s:s, s:{}, s:[], s:b}", "type", "object", "properties", "required",
-                          "additionalProperties", 0));
+    return sim_must(json_pack("{s:s, s:{}, s:[], s:b}", "type", "object", "properties", "required",
+                              "additionalProperties", 0));
 }
 
 static void add_key(json_t *mapping, const struct sim_field *field) {
@@ -143,7 +137,7 @@ static void fix_word(json_t *mapping, const char *key, const char *word) {
 }
 
 static json_t *list_of(json_t *items) {
-    return must(json_pack("{s:s, s:o}", "type", "array", "items", items));
+    return sim_must(json_pack("{s:s, s:o}", "type", "array", "items", items));
 }
 
 /* --- variants --------------------------------------------------------------------------------- */
@@ -227,15 +221,15 @@ static json_t *fault_variant(const struct sim_fault_row *row) {
 }
 
 static json_t *faults(void) {
-    json_t *variants = must(json_array());
+    json_t *variants = sim_must(json_array());
     for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
         add(variants, fault_variant(sim_fault_row(kind)));
     }
-    return list_of(must(json_pack("{s:o}", "oneOf", variants)));
+    return list_of(sim_must(json_pack("{s:o}", "oneOf", variants)));
 }
 
 static json_t *expects(void) {
-    json_t *variants = must(json_array());
+    json_t *variants = sim_must(json_array());
     for (uint32_t kind = 0; kind < sim_expect_kinds.count; kind++) {
         json_t *variant = mapping_of(sim_expect_keys(kind));
         fix_word(variant, "that", sim_expect_kinds.names[kind]);
@@ -246,7 +240,7 @@ static json_t *expects(void) {
         }
         add(variants, variant);
     }
-    return list_of(must(json_pack("{s:o}", "oneOf", variants)));
+    return list_of(sim_must(json_pack("{s:o}", "oneOf", variants)));
 }
 
 /* The keys of an exporter without those that are in `others`, each between blanks. */
@@ -276,7 +270,7 @@ static void add_programs(json_t *variants) {
 }
 
 static json_t *exporters(void) {
-    json_t *variants = must(json_array());
+    json_t *variants = sim_must(json_array());
     for (uint32_t i = 0; i < sim_exporter_type_count; i++) {
         const struct sim_exporter_type *type = &sim_exporter_types[i];
         json_t *variant =
@@ -297,7 +291,7 @@ static json_t *exporters(void) {
     set(foreign, "description", json_string("A shared object that speaks waggle/exporter.h."));
     add(variants, foreign);
     add_programs(variants);
-    return list_of(must(json_pack("{s:o}", "oneOf", variants)));
+    return list_of(sim_must(json_pack("{s:o}", "oneOf", variants)));
 }
 
 /* --- values ----------------------------------------------------------------------------------- */
@@ -306,12 +300,12 @@ static json_t *target(const struct sim_table *table) {
     json_t *mapping = mapping_of(table);
     set(mapping, "minProperties", json_integer(1));
     set(mapping, "maxProperties", json_integer(1));
-    return must(json_pack("{s:[{s:[s,s]}, o]}", "oneOf", "enum", "all", "random", mapping));
+    return sim_must(json_pack("{s:[{s:[s,s]}, o]}", "oneOf", "enum", "all", "random", mapping));
 }
 
 static json_t *groups(void) {
-    json_t *member = must(json_pack("{s:[o, {s:s}]}", "anyOf",
-                                    whole_number(0, SIM_BROKERS_MAX - 1), "const", "clients"));
+    json_t *member = sim_must(json_pack("{s:[o, {s:s}]}", "anyOf",
+                                        whole_number(0, SIM_BROKERS_MAX - 1), "const", "clients"));
     json_t *group = list_of(member);
     set(group, "minItems", json_integer(1));
     json_t *both = list_of(group);
@@ -341,7 +335,7 @@ static json_t *latency(void) {
         {.key = "jitter", .read = sim_read_duration, .max = (uint64_t)WG_MINUTE},
     };
     static const struct sim_table table = {rows, SIM_COUNT_OF(rows)};
-    return must(json_pack("{s:[o, o]}", "oneOf", value_of(&rows[0]), mapping_of(&table)));
+    return sim_must(json_pack("{s:[o, o]}", "oneOf", value_of(&rows[0]), mapping_of(&table)));
 }
 
 static json_t *value_by_shape(const struct sim_field *field) {
@@ -349,7 +343,7 @@ static json_t *value_by_shape(const struct sim_field *field) {
     case SIM_SHAPE_LIST:
         return list_of(mapping_of(field->table));
     case SIM_SHAPE_VERSION:
-        return must(json_pack("{s:s}", "const", SIM_SCENARIO_API));
+        return sim_must(json_pack("{s:s}", "const", SIM_SCENARIO_API));
     case SIM_SHAPE_ARGS:
         return of_type("object");
     case SIM_SHAPE_TARGET:
@@ -371,11 +365,11 @@ static json_t *value_by_shape(const struct sim_field *field) {
     case SIM_SHAPE_NAMES:
         return list_of(field->words == NULL ? of_type("string") : words(field->words));
     case SIM_SHAPE_ARG_DURATION:
-        return must(json_pack("{s:[o, o]}", "anyOf", text_like("^" DURATION_PATTERN),
-                              whole_number(0, 86400)));
+        return sim_must(json_pack("{s:[o, o]}", "anyOf", text_like("^" DURATION_PATTERN),
+                                  whole_number(0, 86400)));
     case SIM_SHAPE_ARG_SIZE:
-        return must(json_pack("{s:[o, o]}", "anyOf", text_like(ARG_SIZE_PATTERN),
-                              whole_number(field->min, INT64_MAX)));
+        return sim_must(json_pack("{s:[o, o]}", "anyOf", text_like(ARG_SIZE_PATTERN),
+                                  whole_number(field->min, INT64_MAX)));
     case SIM_SHAPE_ARG_COUNT:
         return whole_number(field->min, field->max);
     case SIM_SHAPE_ARG_NUMBER:
@@ -386,7 +380,8 @@ static json_t *value_by_shape(const struct sim_field *field) {
         return text_like(NAME_PATTERN);
     case SIM_SHAPE_RATE: {
         struct sim_field scalar = {.read = sim_read_rate, .min = field->min, .max = field->max};
-        return must(json_pack("{s:[o, o]}", "oneOf", value_of(&scalar), mapping_of(field->table)));
+        return sim_must(
+            json_pack("{s:[o, o]}", "oneOf", value_of(&scalar), mapping_of(field->table)));
     }
     case SIM_SHAPE_NESTED:
         return of_type("array");
@@ -394,7 +389,7 @@ static json_t *value_by_shape(const struct sim_field *field) {
     case SIM_SHAPE_BY_READER:
         break;
     }
-    return must(json_pack("{s:s, s:i}", "type", "string", "minLength", 1));
+    return sim_must(json_pack("{s:s, s:i}", "type", "string", "minLength", 1));
 }
 
 static json_t *value_of(const struct sim_field *field) {
@@ -430,9 +425,9 @@ static json_t *value_of(const struct sim_field *field) {
 }
 
 void cli_schema_json(FILE *out) {
-    json_t *schema = must(json_pack("{s:s, s:s, s:s}", "$schema",
-                                    "http://json-schema.org/draft-07/schema#", "title",
-                                    "A scenario of waggle", "$comment",
+    json_t *schema = sim_must(json_pack("{s:s, s:s, s:s}", "$schema",
+                                        "http://json-schema.org/draft-07/schema#", "title",
+                                        "A scenario of waggle", "$comment",
                                     "Made by `waggle schema` from the tables that the reader uses."));
     json_t *top = mapping_of(&sim_top_keys);
     json_object_update(schema, top);

@@ -240,10 +240,7 @@ static xmlDoc *parse(const char *bytes, size_t len, struct sim_bpmn_problem *ret
                  "the file is larger than %u KiB", SIM_BPMN_SIZE_MAX >> 10);
         return NULL;
     }
-    xmlParserCtxt *parser = xmlNewParserCtxt();
-    if (parser == NULL) {
-        abort();
-    }
+    xmlParserCtxt *parser = sim_must(xmlNewParserCtxt());
     /* An editor that saves as UTF-16 leaves the declaration as it was. */
     int options = PARSE_OPTIONS | (memchr(bytes, 0, len < 4 ? len : 4) ? XML_PARSE_IGNORE_ENC : 0);
     xmlSetGenericErrorFunc(NULL, ignore); /* encodings complain past the options */

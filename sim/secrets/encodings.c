@@ -3,6 +3,7 @@
 #include "sim/secrets/encodings.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "waggle/codec/base64.h"
 
 #include <ctype.h>
@@ -31,10 +32,12 @@ enum {
     FIRST_URL = SIM_ENCODING_JSON + 3 * ESCAPE_STYLES,
     FIRST_BASE64 = FIRST_URL + sizeof url_styles / sizeof url_styles[0],
     PYTHON_BYTES = FIRST_BASE64 + 2 * 3, /* two alphabets at three offsets */
-    PYTHON_BYTES_IN_JSON
+    PYTHON_BYTES_IN_JSON,
+    OWN_JSON, /* as in the args that an exporter gets: all control characters are \u00XX */
+    OWN_JSON_IN_JSON
 };
 _Static_assert(FIRST_URL == (int)SIM_ENCODING_URL, "the first style encodes all that is reserved");
-_Static_assert(PYTHON_BYTES_IN_JSON + 1 == (int)SIM_ENCODINGS, "every encoding is counted");
+_Static_assert(OWN_JSON_IN_JSON + 1 == (int)SIM_ENCODINGS, "every encoding is counted");
 
 /* Returns the length of the UTF-8 character at `text`; 1 for an invalid byte. */
 static size_t read_character(const unsigned char *text, uint32_t *ret_code) {
@@ -107,6 +110,13 @@ static void write_python_bytes(const char *value, FILE *out) {
     }
 }
 
+static void write_own_json(const char *value, FILE *out) {
+    struct text escaped = {0};
+    text_escaped(&escaped, text_of(value));
+    fputs(text_terminate(&escaped), out);
+    text_free(&escaped);
+}
+
 char *sim_encode(const char *value, uint32_t encoding) {
     char *text = NULL;
     size_t len = 0;
@@ -124,8 +134,10 @@ char *sim_encode(const char *value, uint32_t encoding) {
         write_percent_encoded(value, &url_styles[encoding - FIRST_URL], out);
     } else if (encoding == PYTHON_BYTES) {
         write_python_bytes(value, out);
-    } else if (encoding == PYTHON_BYTES_IN_JSON) {
-        char *inner = sim_encode(value, PYTHON_BYTES);
+    } else if (encoding == OWN_JSON) {
+        write_own_json(value, out);
+    } else if (encoding == PYTHON_BYTES_IN_JSON || encoding == OWN_JSON_IN_JSON) {
+        char *inner = sim_encode(value, encoding - 1);
         write_escaped(inner, &escape_styles[0], out);
         free(inner);
     } else {

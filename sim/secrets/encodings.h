@@ -7,7 +7,7 @@
 #include <stdint.h>
 
 /* Recordings store these numbers: add new encodings at the end only. */
-enum { SIM_ENCODING_NONE = 0, SIM_ENCODING_JSON = 1, SIM_ENCODING_URL = 25, SIM_ENCODINGS = 39 };
+enum { SIM_ENCODING_NONE = 0, SIM_ENCODING_JSON = 1, SIM_ENCODING_URL = 25, SIM_ENCODINGS = 41 };
 
 /* The caller frees the result. */
 char *sim_encode(const char *value, uint32_t encoding);

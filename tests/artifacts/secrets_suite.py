@@ -270,6 +270,14 @@ class Behaviour(Project):
         self.assertEqual(seen, ["${env.A}", "${env.B}"])
         self.assertRegex(self.printed, "(?s)variable A is not set.*variable B is not set")
 
+    def test_control_characters_in_a_secret_do_not_reveal_it(self):
+        for control in ("\t", "\x1b"):
+            args = {"password": f"lock\u00e9{control}smith"}
+            self.scenario({**self.library(), "args": args})
+            done = self.shell("waggle replay tests/s.yaml --seed 1")
+            self.assertIn('printed {"password":"****', done.stdout + done.stderr)
+            self.assertNotIn("smith", done.stdout + done.stderr)
+
     def test_the_name_of_a_field_is_not_a_secret(self):
         given = "build/leaky.so --args 'partitionKey: processInstanceKey'"
         self.library()

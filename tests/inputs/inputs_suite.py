@@ -144,11 +144,15 @@ def feed_a_gigabyte(bench, arguments, piece):
     assert run.returncode == 0 and peak_kib <= 64 << 10
 
 
-def a_gigabyte_streams(bench):
+def needs_full_tier_without_sanitizers(bench):
     if os.environ.get("WAGGLE_TEST_FULL") != "1":
         raise SkipTest(cases.ONLY_FULL)
-    if b"__asan" in Path(bench.binary).read_bytes():
+    if b"__asan_report" in Path(bench.binary).read_bytes():  # every build mentions __asan_init
         raise SkipTest("tier: too slow with sanitizers")
+
+
+def a_gigabyte_streams(bench):
+    needs_full_tier_without_sanitizers(bench)
     (entries,) = json.loads(Path(real_dump()).read_text()).values()
     batches = [entry["entries"] for entry in entries if "entries" in entry]
     lines = "".join(json.dumps(r, separators=",:") + "\n" for b in batches for r in b).encode()
@@ -164,6 +168,13 @@ def a_gigabyte_streams(bench):
     feed_a_gigabyte(bench, command, lambda n: str(n).encode().join(forms[n % len(forms)]))
 
 
+def an_endless_value_is_rejected(bench):
+    needs_full_tier_without_sanitizers(bench)
+    feed = """ulimit -v 3500000; (printf '{"a":"'; tr '\\0' a </dev/zero) | "$0" record encode"""
+    done = subprocess.run(["sh", "-c", feed, bench.binary], capture_output=True, check=False)
+    assert (done.returncode, done.stderr) == (2, b"waggle: -:1: a value is too large\n"), done
+
+
 CASES = [
     one_scenario_in_many_spellings,
     flags_and_exporter_arguments_have_the_syntax_of_scenarios,
@@ -173,6 +184,7 @@ CASES = [
     the_wrong_kind_of_file_is_named,
     files_that_users_brought,
     a_gigabyte_streams,
+    an_endless_value_is_rejected,
 ]
 
 if __name__ == "__main__":

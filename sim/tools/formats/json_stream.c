@@ -2,6 +2,7 @@
 #include "sim/tools/formats/json_stream.h"
 
 #include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
 #include "sim/base/utf16.h"
 #include "sim/tools/formats/bytes_io.h"
 #include "sim/tools/formats/json_value.h"
@@ -10,6 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define VALUE_MAX ((size_t)1 << 30)
+
 struct cli_json_stream {
     const char *path;
     const char *const *lists;
@@ -17,10 +20,19 @@ struct cli_json_stream {
     struct wg_cursor cursor;
     struct text scratch;
     uint64_t value_line;
+    size_t budget; /* bytes that may still be read for this value; SIZE_MAX between values */
+    bool too_large;
     bool in_list, in_object; /* the list that surrounds the values, the object around it */
 };
 
-static size_t read_text(void *in, char *out, size_t most) { return fread(out, 1, most, in); }
+/* Ends the text early if a value exceeds its budget, because a value is held in memory whole. */
+static size_t read_text(void *ctx, char *out, size_t most) {
+    struct cli_json_stream *s = ctx;
+    s->too_large = s->budget == 0;
+    size_t len = fread(out, 1, most < s->budget ? most : s->budget, s->in);
+    s->budget -= len;
+    return len;
+}
 
 static enum cli_json_result complain(const struct cli_json_stream *s, const char *what) {
     cli_usage_error("%s:%llu: %s", s->path, (unsigned long long)s->cursor.line,
@@ -116,7 +128,14 @@ enum cli_json_result cli_json_next(struct cli_json_stream *s, json_t **ret_value
         return complain_of_beginning(s);
     }
     s->value_line = s->cursor.line;
+    s->budget = VALUE_MAX;
     *ret_value = cli_json_value(&s->cursor, &s->scratch);
+    s->budget = SIZE_MAX;
+    if (s->too_large) {
+        json_decref(*ret_value);
+        *ret_value = NULL;
+        return complain(s, "a value is too large");
+    }
     return *ret_value != NULL ? CLI_JSON_VALUE : complain(s, s->cursor.error);
 }
 
@@ -130,9 +149,10 @@ struct cli_json_stream *cli_json_open(const char *path, const char *const *lists
         return NULL;
     }
     struct cli_json_stream *s = sim_must_alloc(sizeof *s);
-    *s = (struct cli_json_stream){.path = path, .lists = lists, .file = in, .value_line = 1};
+    *s = (struct cli_json_stream){
+        .path = path, .lists = lists, .file = in, .value_line = 1, .budget = SIZE_MAX};
     s->in = sim_utf8_stream(in, NULL, 0, NULL);
-    s->cursor = wg_cursor_of_source((struct wg_byte_source){read_text, s->in});
+    s->cursor = wg_cursor_of_source((struct wg_byte_source){read_text, s});
     s->cursor.long_strings = true;
     return s;
 }

@@ -71,12 +71,14 @@ void wg_format_bytes(uint64_t bytes, char *out, size_t size) {
 
 void wg_format_time(int64_t ns, char *out, size_t size) {
     int64_t ms = ns / 1000000;
+    const char *sign = ms < 0 ? "-" : ""; /* times in the warm-up are negative */
+    ms = ms < 0 ? -ms : ms;
     if (ms < 60000) {
-        snprintf(out, size, "%" PRId64 ".%03" PRId64 "s", ms / 1000, ms % 1000);
+        snprintf(out, size, "%s%" PRId64 ".%03" PRId64 "s", sign, ms / 1000, ms % 1000);
     } else if (ms < 3600000) {
-        snprintf(out, size, "%" PRId64 "m%02" PRId64 "s", ms / 60000, ms / 1000 % 60);
+        snprintf(out, size, "%s%" PRId64 "m%02" PRId64 "s", sign, ms / 60000, ms / 1000 % 60);
     } else {
-        snprintf(out, size, "%" PRId64 "h%02" PRId64 "m", ms / 3600000, ms / 60000 % 60);
+        snprintf(out, size, "%s%" PRId64 "h%02" PRId64 "m", sign, ms / 3600000, ms / 60000 % 60);
     }
 }
 

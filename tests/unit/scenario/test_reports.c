@@ -230,6 +230,10 @@ static void numbers_read_well(void **state) {
     assert_string_equal(text, "2m30s");
     wg_format_time(61000000, text, sizeof text);
     assert_string_equal(text, "0.061s");
+    wg_format_time(-2600 * INT64_C(1000000), text, sizeof text);
+    assert_string_equal(text, "-2.600s");
+    wg_format_time(-61000000, text, sizeof text);
+    assert_string_equal(text, "-0.061s");
     wg_format_ratio(wg_per_million(1, 3), text, sizeof text);
     assert_string_equal(text, "33.3333%");
     assert_int_equal(wg_per_million(5, 0), 0);

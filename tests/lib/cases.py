@@ -13,6 +13,9 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "script" / "lib"))
 import skips  # type: ignore  # noqa: E402
 
+if not __debug__:
+    sys.exit("the suites check with `assert`: run them without -O and PYTHONOPTIMIZE")
+
 DATA = Path(os.environ.get("WAGGLE_REAL_DATA", ROOT.parent / "shared" / "data"))
 SUITE = os.path.relpath(Path(sys.argv[0]).resolve(), ROOT)
 ONLY_FULL = "tier: only with --full"
@@ -51,6 +54,9 @@ def main(arguments=None, skip=""):
                 unittest.skip(skip)(member)
     argv = sys.argv if arguments is None else [sys.argv[0], *arguments]
     result = unittest.main(argv=argv, testRunner=RecordingRunner, verbosity=2, exit=False).result
+    if not result.testsRun and not result.skipped and result.wasSuccessful():
+        print(f"{SUITE}: no test case was selected", file=sys.stderr)
+        sys.exit(2)
     sys.exit(1 if not result.wasSuccessful() else 77 if skip else 0)
 
 

@@ -118,6 +118,14 @@ class ExitCodes(Case):
         self.assertIn("Ran 1 test ", self.python(0, *journals, "names_of_8_6").stderr)
         self.assertIn("no test case", self.python(2, *journals, "misspelt").stderr)
 
+    def test_a_suite_that_runs_no_case_is_an_error(self):
+        self.assertIn("no test case", self.suite(2, "cases.main()"))
+        self.assertIn("no test case", self.suite(2, CLASSES + "cases.main(['-k', 'misspelt'])"))
+
+    def test_disabled_assertions_are_an_error(self):
+        code = "import cases; cases.run_check(lambda: 1)"
+        self.assertIn("PYTHONOPTIMIZE", self.python(1, "-O", "-c", code).stderr)
+
     def test_no_suite_starts_unittest_without_recording(self):
         direct = re.compile(r"\bunittest\.main\(")
         found = [path.name for path in TESTS.rglob("*.py") if direct.search(path.read_text())]

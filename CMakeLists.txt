@@ -152,7 +152,7 @@ endfunction()
 
 # wg_test(name SOURCES f.c ... DEPS target ...): one cmocka program, one ctest entry.
 function(wg_test name)
-  cmake_parse_arguments(ARG "" "TIMEOUT" "SOURCES;DEPS;LABELS" ${ARGN})
+  cmake_parse_arguments(ARG "" "TIMEOUT" "SOURCES;DEPS" ${ARGN})
   wg_test_sources(sources ${ARG_SOURCES})
   add_executable(test_${name} ${sources})
   target_include_directories(test_${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/tests)

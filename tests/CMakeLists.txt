@@ -15,6 +15,14 @@ if(WG_FAKE_PROGRAM)
   set_target_properties(waggle_fake PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
 
+# Tests that cannot even be built are skipped like others.
+foreach(library MICROHTTPD MSGPACK)
+  if(NOT ${library}_FOUND)
+    add_test(NAME missing_${library} COMMAND sh -c
+             "printf 'tool\\t${library} is not installed\\tall that need it\\n' >>\"\${WAGGLE_SKIP_LOG:-/dev/stdout}\"")
+  endif()
+endforeach()
+
 # Test programs: one cmocka program per file under test, unit/<stage>.
 add_subdirectory(unit/base)
 add_subdirectory(unit/codec)
@@ -90,7 +98,7 @@ if(NOT WG_SANITIZE)
   set_tests_properties(backup_pace PROPERTIES TIMEOUT 120 LABELS integration)
   add_test(NAME verdicts COMMAND Python3::Interpreter
                                  ${CMAKE_CURRENT_SOURCE_DIR}/integration/verdicts_suite.py $<TARGET_FILE:waggle>)
-  set_tests_properties(verdicts PROPERTIES TIMEOUT 300 LABELS integration)
+  set_tests_properties(verdicts PROPERTIES COST 40 TIMEOUT 300 LABELS integration)
   add_test(NAME behaviour COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/behaviour_suite.py
                                   $<TARGET_FILE:waggle> ${PROJECT_SOURCE_DIR})
   set_tests_properties(behaviour PROPERTIES TIMEOUT 900 LABELS integration)

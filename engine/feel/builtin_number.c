@@ -7,8 +7,8 @@ static int separator(const struct feel_call *c, uint32_t index, const char *allo
         return 0;
     }
     struct wg_bytes text = c->arguments[index].text;
-    return text.len == 1 && memchr(allowed, text.ptr[0], strlen(allowed)) != NULL ? text.ptr[0]
-                                                                                  : -1;
+    bool is_allowed = text.len == 1 && text.ptr[0] != 0 && strchr(allowed, text.ptr[0]) != NULL;
+    return is_allowed ? text.ptr[0] : -1;
 }
 
 static struct feel_value number(const struct feel_call *c) {

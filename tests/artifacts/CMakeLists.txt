@@ -1,6 +1,6 @@
 # The files and reports that a run leaves: free of secrets, portable, and with working commands.
-wg_test(secrets SOURCES test_secrets.c DEPS sim_secrets LABELS unit)
-wg_test(scenario_round_trip SOURCES test_round_trip.c DEPS sim_shrink LABELS unit)
+wg_test(secrets SOURCES test_secrets.c DEPS sim_secrets)
+wg_test(scenario_round_trip SOURCES test_round_trip.c DEPS sim_shrink)
 target_compile_definitions(test_secrets PRIVATE _GNU_SOURCE)
 target_compile_definitions(test_scenario_round_trip PRIVATE _GNU_SOURCE)
 

@@ -10,7 +10,7 @@ endfunction()
 wg_test(invariant_phrases SOURCES test_invariant_phrases.c DEPS wg_reports sim_judges)
 
 wg_sweep_suite(formats)
-wg_sweep_suite(inputs)
+wg_sweep_suite(overwrite)
 if(NOT WG_SANITIZE)
   wg_sweep_suite(limits)
   wg_sweep_suite(versions)

@@ -1,5 +1,4 @@
 # Helpers that know no domain.
-wg_test(base_assert SOURCES test_assert.c ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c DEPS wg_base
-        LABELS unit)
+wg_test(base_assert SOURCES test_assert.c ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c DEPS wg_base)
 wg_test(base_units SOURCES test_units.c DEPS wg_exporter_common)
 wg_test(base_utilities SOURCES test_utilities.c DEPS sim_os)

@@ -5,9 +5,8 @@ foreach(name backup_manifest base64 batch crc32c frame json_reader metadata msgp
 endforeach()
 wg_test(codec_exact SOURCES test_exact.c ${codec_test_env} DEPS wg_import)
 if(MSGPACK_FOUND)
-  wg_test(codec_differential SOURCES test_differential.c DEPS wg_codec PkgConfig::MSGPACK LABELS unit)
+  wg_test(codec_differential SOURCES test_differential.c DEPS wg_codec PkgConfig::MSGPACK)
 else()
   message(STATUS "no libmsgpack-dev: the codec is not compared with msgpack-c")
 endif()
-wg_test(codec_generated SOURCES test_generated.c ${codec_test_env} DEPS wg_codec PkgConfig::JANSSON
-        LABELS unit)
+wg_test(codec_generated SOURCES test_generated.c ${codec_test_env} DEPS wg_codec PkgConfig::JANSSON)

@@ -1,7 +1,6 @@
 # The director runs over a fake log reader (harness.c) and the real state.
 foreach(name director director_pending director_random enabling opening pause container distribution)
-  wg_test(exporting_${name} SOURCES test_${name}.c harness.c DEPS wg_exporting wg_state wg_codec
-          LABELS unit)
+  wg_test(exporting_${name} SOURCES test_${name}.c harness.c DEPS wg_exporting wg_state wg_codec)
 endforeach()
 
 # Shared objects that tests load: exporting_fixture(name file definitions...)
@@ -39,7 +38,7 @@ add_custom_command(OUTPUT ${fixture_dir}/torn.so
 add_custom_target(fixture_torn DEPENDS ${fixture_dir}/torn.so)
 
 foreach(name loader plugin_port plugin_contract)
-  wg_test(exporting_${name} SOURCES test_${name}.c port_harness.c DEPS sim_exporter_host LABELS unit)
+  wg_test(exporting_${name} SOURCES test_${name}.c port_harness.c DEPS sim_exporter_host)
   target_compile_definitions(test_exporting_${name} PRIVATE FIXTURE_DIR="${fixture_dir}")
   add_dependencies(test_exporting_${name} fixture_good fixture_twin fixture_wrong_abi
                    fixture_small_table fixture_newer fixture_no_export fixture_refuses fixture_create_fails

@@ -2,14 +2,14 @@
 foreach(name journal crash damage stored)
   wg_test(journal_${name} SOURCES test_${name}.c harness.c
           ${PROJECT_SOURCE_DIR}/tests/lib/mem_disk.c
-          ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c DEPS wg_journal LABELS unit)
+          ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c DEPS wg_journal)
 endforeach()
 target_compile_definitions(test_journal_stored PRIVATE
                            STORED_DIR="${CMAKE_CURRENT_SOURCE_DIR}/stored-0.1.0")
 foreach(name snapshot_store snapshot_reserve snapshot_director)
   wg_test(${name} SOURCES test_${name}.c harness.c fake_state.c
           ${PROJECT_SOURCE_DIR}/tests/lib/mem_disk.c ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c
-          DEPS wg_snapshot wg_journal LABELS unit)
+          DEPS wg_snapshot wg_journal)
 endforeach()
 wg_test(journal_verify SOURCES test_verify.c ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c
-        DEPS wg_journal LABELS unit)
+        DEPS wg_journal)

@@ -1,10 +1,10 @@
 # Parts of the run driver against a real simulated cluster.
 foreach(name clock hold overload tend work)
-  wg_test(run_${name} SOURCES run_world.c test_${name}.c DEPS sim_scenario sim_run LABELS unit)
+  wg_test(run_${name} SOURCES run_world.c test_${name}.c DEPS sim_scenario sim_run)
   target_compile_definitions(test_run_${name} PRIVATE _GNU_SOURCE)
 endforeach()
 
 if(NOT WG_SANITIZE) # sanitizers need all of the address space
-  wg_test(run_memory_watch SOURCES test_memory_watch.c DEPS sim_scenario sim_run LABELS unit)
+  wg_test(run_memory_watch SOURCES test_memory_watch.c DEPS sim_scenario sim_run)
   target_compile_definitions(test_run_memory_watch PRIVATE _GNU_SOURCE)
 endif()

@@ -185,11 +185,12 @@ static void test_exhausted_is_dull_and_bounds_hold(void **state) {
     for (int i = 0; i < 10; i++) {
         assert_int_equal(sim_choose(&client, 1, 10), 0);
         assert_int_equal(sim_choose(&disk, 1, 10), 0);
-        assert_int_equal(sim_exponential(&disk, 1, 1000000), 0);
+        assert_int_equal(sim_exponential(&disk, 1, 1000000), 1000000); /* time must pass */
         assert_int_equal(sim_between(&disk, 1, 7, 90), 7);
         assert_false(sim_chance(&disk, 1, 999999));
         assert_true(sim_chance(&disk, 1, 1000000));
     }
+    assert_int_equal(sim_choices_missing(choices), 50);
     sim_choices_free(choices);
     unlink(path);
 }

@@ -464,8 +464,7 @@ static void run_seed(uint64_t seed, uint32_t nodes, uint32_t operations, bool ba
 
 static uint32_t seed_count(uint32_t standard) {
     const char *text = getenv("RAFT_SEEDS");
-    uint32_t of_tier = getenv("WAGGLE_TEST_FULL") != NULL ? standard : standard / 4;
-    return text == NULL ? of_tier : (uint32_t)strtoul(text, NULL, 10);
+    return text == NULL ? standard : (uint32_t)strtoul(text, NULL, 10);
 }
 
 static void run_seeds(uint32_t nodes, uint32_t count, bool bad_disks) {

@@ -52,7 +52,8 @@ class Bench:
         done = subprocess.run([self.binary, *arguments], cwd=self.folder, capture_output=True, timeout=timeout,
                               check=False)
         out, err = done.stdout.decode(), done.stderr.decode()
-        assert done.returncode == expect, f"exit {done.returncode}, not {expect}\n{out}\n{err}"
+        codes = expect if isinstance(expect, tuple) else (expect,)
+        assert done.returncode in codes, f"exit {done.returncode}, not {expect}\n{out}\n{err}"
         return out, err
 
     def json(self, *arguments, expect=0):
@@ -430,7 +431,8 @@ def real_a_pipe_that_nobody_writes_to_is_no_bpmn_file(b, real):
 def real_scenarios_are_kept_as_they_were_understood(b, real):
     """Of every scenario there is: what a run directory keeps loads, and is kept the same again."""
     for source, out in ((os.path.join(ROOT, "scenarios"), "once"), ("once/scenarios", "twice")):
-        real.run("run", source, "--seeds", "1", "--time-budget", "1ms", "-j", "1", "--quiet", "--out", out)
+        options = ["--seeds", "1", "--time-budget", "1ms", "-j", "1", "--quiet", "--out", out]
+        real.run("run", source, *options, expect=(0, 1))  # 1 if the time sufficed for no run
     real.run("check", "once/scenarios")
     names = sorted(os.listdir(os.path.join(b.folder, "once", "scenarios")))
     assert len(names) > 100 and names == sorted(os.listdir(os.path.join(b.folder, "twice", "scenarios")))

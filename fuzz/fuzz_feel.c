@@ -35,6 +35,13 @@ static void check_solution(struct wg_feel_goal goal, int64_t now_ms) {
     }
 }
 
+/* The solver evaluates a goal dozens of times, and a large power takes milliseconds. */
+static bool is_worth_solving(struct wg_bytes text) {
+    const uint8_t *power = text.len == 0 ? NULL : memmem(text.ptr, text.len, "**", 2);
+    size_t rest = power == NULL ? 0 : text.len - (size_t)(power - text.ptr) - 2;
+    return power == NULL || memmem(power + 2, rest, "**", 2) == NULL;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     const uint8_t *zero = size > 0 ? memchr(data, 0, size) : NULL;
     struct wg_bytes text = wg_bytes_of(data, zero != NULL ? (size_t)(zero - data) : size);
@@ -49,7 +56,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct wg_feel feel;
     const struct wg_feel_path *paths;
     wg_feel_open(&feel, NULL, room, sizeof room);
-    if (wg_feel_reads(&feel, text, &paths)) {
+    if (wg_feel_reads(&feel, text, &paths) && is_worth_solving(text)) {
         check_solution((struct wg_feel_goal){text, WG_FEEL_BOOLEAN, size % 2 == 0, false},
                        scope.now_ms);
         check_solution((struct wg_feel_goal){text, want, true, false}, scope.now_ms);

@@ -388,7 +388,9 @@ static void destroy(struct wg_exporter_ctx *ctx) {
 static int32_t export_record(struct server *server, struct wg_exporter_ctx *ctx) {
     struct wg_exporter_str bytes = wg_unpack_text(&server->in);
     struct wg_exporter_record record = {0};
-    memcpy(&record, bytes.ptr, bytes.len < sizeof record ? bytes.len : sizeof record);
+    if (bytes.ptr != NULL) {
+        memcpy(&record, bytes.ptr, bytes.len < sizeof record ? bytes.len : sizeof record);
+    }
     record.rejection_reason = wg_unpack_text(&server->in);
     record.value = wg_unpack_text(&server->in);
     ctx->json = wg_unpack_text(&server->in);
@@ -435,6 +437,8 @@ static void serve_call(struct server *server) {
     struct wg_ask last = {.kind = WG_ASK_RETURN};
     server->in.len = 0;
     struct wg_exporter_str bytes = wg_unpack_text(&server->in);
+    /* Every request starts with its head. */
+    /* NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker) */
     memcpy(&head, bytes.ptr, sizeof head);
     server->asks = 0;
     server->hangs = false;

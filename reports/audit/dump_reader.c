@@ -103,6 +103,8 @@ static bool has(const struct object *object, enum member member) {
 }
 
 static int64_t value_or(const struct object *object, enum member member, int64_t otherwise) {
+    /* A member that is present has a value. */
+    /* NOLINTNEXTLINE(clang-analyzer-core.uninitialized.UndefReturn) */
     return has(object, member) ? object->values[member] : otherwise;
 }
 
@@ -233,7 +235,7 @@ static bool read_item(struct reader *reader, struct wg_cursor *cursor) {
     } else if (has(&object, INDEX_NAME)) {
         complain(reader, object.line, "the hit has no Zeebe record as its _source");
     } else if (has(&object, LIST) && value_or(&object, TOTAL, 0) > reader->audit->hits_found) {
-        reader->audit->hits_found = object.values[TOTAL];
+        reader->audit->hits_found = value_or(&object, TOTAL, 0);
     }
     reader->understood =
         reader->understood || has(&object, ACTION) || has(&object, TERM) || has(&object, LIST);

@@ -50,6 +50,8 @@ static inline char *text_room(struct text *text, size_t n) {
 }
 static inline void text_put(struct text *text, text_view view) {
     if (view.len > 0) {
+        /* Both exist if the length is not 0. */
+        /* NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker) */
         memcpy(text_room(text, view.len), view.ptr, view.len);
         text->len += view.len;
     }

@@ -57,6 +57,7 @@ struct sim_fault_param {
     {.name = (key), .unit = SIM_UNIT_DURATION, .min = (uint64_t)(least), .max = (uint64_t)(most),  \
      .standard = (uint64_t)(usual), .mild = (uint64_t)(from), .harsh = (uint64_t)(to)}
 
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */
 struct sim_fault_row {
     /* Its number for good. Numbers order what the nemesis draws from, and stand in facts and so in
      * run hashes: a new fault takes the next one. tests/lib/fault_kinds.h lists them all. */

@@ -24,6 +24,7 @@ void sim_answer_error(struct sim_service_answer *answer, uint32_t status, const 
                       const char *format, ...) {
     va_list list;
     va_start(list, format);
+    /* NOLINTNEXTLINE(clang-analyzer-valist.Uninitialized): va_start is just above */
     vsnprintf(answer->reason, sizeof answer->reason, format, list);
     va_end(list);
     /* It may quote the request, and end in the middle of a character. */

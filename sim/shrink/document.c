@@ -48,6 +48,7 @@ static void copy(const struct sim_yaml_node *from, struct shrink_node *to) {
     to->kind = from->kind;
     if (from->kind == SIM_YAML_SCALAR) {
         to->text = as_yaml(from);
+        /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): the document owns the node and its text */
         to->is_quantity = shrink_quantity_read(to->text, &to->quantity);
         return;
     }

@@ -126,7 +126,7 @@ static bool walk(struct listing *listing, int dir) {
     bool good = read_folder(dir, &entries) && here >= 0;
     for (size_t i = 0; i < entries.count && good && !listing->page->more; i++) {
         if (len + strlen(entries.names[i]) < sizeof listing->path) {
-            strcpy(listing->path + len, entries.names[i]);
+            memcpy(listing->path + len, entries.names[i], strlen(entries.names[i]) + 1);
             good = visit(listing, here, entries.names[i]);
         }
     }

@@ -379,7 +379,7 @@ static uint8_t keep_etag(struct s3 *s3, struct s3_upload *upload, uint32_t part)
         upload->etags = grown;
         upload->capacity = capacity;
     }
-    strcpy(upload->etags[part - 1], etag);
+    snprintf(upload->etags[part - 1], sizeof upload->etags[0], "%s", etag);
     return WG_STORE_OK;
 }
 

@@ -139,7 +139,7 @@ bool s3_read_upload(const void *xml, size_t len, char id[static S3_UPLOAD_ID]) {
     char *text = doc == NULL ? NULL : text_of(xmlDocGetRootElement(doc), "UploadId");
     bool good = text != NULL && text[0] != 0 && strlen(text) < S3_UPLOAD_ID;
     if (good) {
-        strcpy(id, text);
+        memcpy(id, text, strlen(text) + 1);
     }
     free(text);
     xmlFreeDoc(doc);

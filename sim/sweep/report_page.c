@@ -104,6 +104,8 @@ static int read_earlier(const struct cli_page_request *request, const char *run_
     for (size_t i = 0; i < earlier->count; i++) {
         const char *name = json_string_value(json_array_get(names, i));
         free(path);
+        /* Without names, the count is that of `earlier`. */
+        /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference) */
         path = names == NULL ? cli_text("%s", request->earlier[i])
                              : cli_text("%s/../%s", run_dir, name == NULL ? "" : name);
         if (!wg_result_file_read(path, &earlier->files[i], message, sizeof message) &&

@@ -117,7 +117,7 @@ void cli_planned_free(struct cli_planned *planned) {
     if (planned == NULL) {
         return;
     }
-    for (uint32_t i = 0; i < planned->count; i++) {
+    for (uint32_t i = 0; planned->entries != NULL && i < planned->count; i++) {
         struct cli_job *job = planned->entries[i].job;
         cli_jobs_done(job, job != NULL);
         free(job);

@@ -244,7 +244,7 @@ static void keep_late(struct mem_store *store, const struct wg_store_call *call)
 }
 
 static void halve(struct mem_store *store, struct wg_store_answer *answer) {
-    if (answer->content != NULL) {
+    if (answer->content != NULL && store->content != NULL) {
         struct wg_buf *whole = store->content;
         store->content = wg_buf_copy(store->env, whole->bytes, whole->len / 2);
         answer->content = store->content;

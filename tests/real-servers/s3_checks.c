@@ -84,7 +84,7 @@ static void expect_denied(struct wg_env *env, const struct store_settings *setti
         store_call(store, &call, &answer);
         snprintf(why, sizeof why, "call %zu: result %u, %s", i, answer.result,
                  answer.reason == NULL ? "ok" : answer.reason);
-        if (answer.result != WG_STORE_DENIED ||
+        if (answer.result != WG_STORE_DENIED || answer.reason == NULL ||
             strstr(answer.reason, settings->values[STORE_SECRET_KEY]) != NULL) {
             check(false, what);
         }

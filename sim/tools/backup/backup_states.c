@@ -69,7 +69,7 @@ static struct cli_backup gather(const struct wg_backup_manifest **manifests, uin
         backup.partitions = partitions > backup.partitions ? partitions : backup.partitions;
     }
     backup.partitions = known ? backup.partitions : most;
-    backup.best = sim_must(calloc(backup.partitions, sizeof(struct wg_backup_manifest *)));
+    backup.best = sim_must_zeros(backup.partitions * sizeof(struct wg_backup_manifest *));
     for (uint32_t i = 0; i < count; i++) {
         const struct wg_backup_manifest **best = &backup.best[manifests[i]->partition_id - 1];
         if (*best == NULL || (*best)->status < manifests[i]->status ||

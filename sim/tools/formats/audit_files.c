@@ -112,6 +112,7 @@ static void find_files(struct wg_audit *audit, const char *path, bool wanted, js
         fail(audit, path);
     }
     for (size_t i = 0; i < listing.count; i++) {
+        /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): an empty listing has the count 0 */
         const char *name = listing.names[i];
         char *inside = cli_text("%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/", name);
         if (name[0] != '.' && strcmp(name, "lost+found") != 0) {

@@ -132,6 +132,7 @@ static void work(struct world *world, struct wg_backup_task *task) {
         wg_time wake;
         enum wg_backup_step step = wg_backup_task_next(task, world->now, &call, &wake);
         if (step == WG_BACKUP_DONE) {
+            /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): a failed assertion does not return */
             assert_int_equal(count, 0);
             return;
         }

@@ -109,7 +109,7 @@ static void deletes_what_is_left(void **state) {
     assert_int_equal(save(w, 0, 1, 5), WG_OK);
     for (uint32_t i = 0; i < mem_store_objects(w->store); i++) {
         if (strstr(mem_store_name(w->store, i), "manifest.json") != NULL) {
-            strcpy(manifest, mem_store_name(w->store, i));
+            (void)snprintf(manifest, sizeof manifest, "%s", mem_store_name(w->store, i));
         }
     }
     mem_store_delete(w->store, manifest);

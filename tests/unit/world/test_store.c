@@ -5,6 +5,7 @@
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <string.h>
 
 #include <cmocka.h>
@@ -97,7 +98,7 @@ static void conditions_of_a_put_are_kept(void **unused) {
     assert_int_equal(call(&w, first, "1")->result, WG_STORE_OK);
     assert_int_equal(call(&w, first, "2")->result, WG_STORE_EXISTS);
     expect_content(&w, "a", 0, 9, "1");
-    strcpy(version, w.last->answer.version);
+    (void)snprintf(version, sizeof version, "%s", w.last->answer.version);
     struct wg_store_call next = {.kind = WG_STORE_PUT, .key = "a", .if_version = version};
     assert_int_equal(call(&w, next, "3")->result, WG_STORE_OK);
     assert_int_equal(call(&w, next, "4")->result, WG_STORE_EXISTS);

@@ -35,6 +35,7 @@ static inline struct wg_bytes wg_bytes_str(const char *text) {
     return wg_bytes_of(text, strlen(text));
 }
 static inline bool wg_bytes_equal(struct wg_bytes a, struct wg_bytes b) {
+    /* NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): only empty bytes have no pointer */
     return a.len == b.len && (a.len == 0 || memcmp(a.ptr, b.ptr, a.len) == 0);
 }
 static inline struct wg_bytes wg_writer_bytes(const struct wg_writer *w) {

@@ -3,6 +3,7 @@
 #include "sim/base/references.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/load_program.h"
+#include "sim/scenario/load_proxy.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/paths.h"
@@ -484,6 +485,14 @@ static const struct sim_field sink_rows[] = {
     {"url", sim_read_url, EXPORTER(url), 0, 0, false, NULL,
      "A real address that gets its requests; `${env.NAME}` is taken from the environment.", NULL,
      NULL, SIM_SHAPE_TEXT},
+    {"proxy", sim_read_proxy, EXPORTER(proxy), 0, 0, false, NULL,
+     "`HOST:PORT` of its TCP server, which it reaches through a proxy at `${sink.host}` and "
+     "`${sink.port}` (docs/STORAGE-TCP.md). Such an exporter is isolated.",
+     NULL, NULL, SIM_SHAPE_TEXT},
+    {"proxyPort", sim_read_count, EXPORTER(proxy_port), 1, 65535, false, NULL,
+     "A fixed port for the proxy, for servers that advertise their address. Without it, a free "
+     "port is used.",
+     NULL, NULL, 0},
     {"latency", sim_read_latency, EXPORTER(sink_latency), 0, NS(HOUR), false, NULL,
      "Time that a flush takes: a least time, and the mean of what comes on top.", "100us", NULL, 0},
     {"contents", read_contents, EXPORTER(contents), 0, 0, false, NULL,
@@ -559,7 +568,9 @@ static void read_one_exporter(struct sim_loader *loader, const struct sim_yaml_n
     }
     sim_load_sink(loader, node, exporter);
     check_run_names(loader, sim_find_key(node, "args"), exporter->args_json);
-    if (sim_load_program(loader, node, exporter)) {
+    bool is_program = sim_load_program(loader, node, exporter);
+    sim_check_proxy(loader, node, exporter);
+    if (is_program) {
         check_run_names(loader, node, exporter->program_json);
         return;
     }

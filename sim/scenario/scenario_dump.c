@@ -414,6 +414,13 @@ static void put_sink(const struct sim_scenario *scenario,
         fputs(", url: ", out);
         sim_yaml_write_hidden(exporter->url, scenario->secrets, out);
     }
+    if (exporter->proxy != NULL) {
+        fputs(", proxy: ", out);
+        sim_yaml_write_hidden(exporter->proxy, scenario->secrets, out);
+    }
+    if (exporter->proxy_port != 0) {
+        fprintf(out, ", proxyPort: %u", exporter->proxy_port);
+    }
 }
 
 static void put_exporters(struct sim_copy *copy, FILE *out) {

@@ -129,6 +129,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
         free(scenario->exporters[i].contents);
         free(scenario->exporters[i].place);
         free(scenario->exporters[i].url);
+        free(scenario->exporters[i].proxy);
         free(scenario->exporters[i].program_json);
         free(scenario->exporters[i].bound_args_json);
     }

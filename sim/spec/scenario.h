@@ -157,6 +157,8 @@ struct sim_service_options {
 struct sim_exporter_options {
     uint32_t service; /* its sink: index + 1, 0 = none */
     char *url;        /* or a real address, or NULL */
+    char *proxy;      /* or HOST:PORT of a TCP server behind the proxy, as written, or NULL */
+    uint32_t proxy_port; /* on which the proxy listens; 0 = any free port */
     char *id;
     char *type;       /* built-in name, or NULL when `path` is given */
     char *path;       /* shared object, absolute, or NULL */

@@ -52,6 +52,7 @@ LAYERS = {
     "sim/world": None,
     "sim/services": None,
     "sim/real_sink": None,
+    "sim/tcp_proxy": ["sim/base", "sim/os"],
     "sim/exporter_host": None,
     "sim/workload": None,
     "sim/observers": None,

@@ -1,0 +1,60 @@
+/* See load_proxy.h. An address with ${env.NAME} is checked when a run starts. */
+#include "sim/scenario/load_proxy.h"
+
+#include "sim/base/memory.h"
+#include "sim/base/references.h"
+#include "sim/tcp_proxy/address.h"
+
+#include <string.h>
+
+SIM_READER(sim_read_proxy) {
+    struct sim_exporter_options *exporter = target;
+    struct sim_tcp_address address;
+    const char *text = sim_scalar_text(loader, node);
+    (void)field;
+    if (text == NULL) {
+        return;
+    }
+    const char *problem =
+        strstr(text, WG_ENV_REFERENCE) != NULL ? NULL : sim_tcp_address_parse(text, &address);
+    if (problem != NULL) {
+        struct sim_diagnostic *entry =
+            sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "expected HOST:PORT: %s", problem);
+        sim_diagnostic_help(entry, "as in localhost:5432, \"[::1]:6379\" or \"${env.NAME}\"");
+    }
+    exporter->proxy = sim_must_copy(text);
+    exporter->isolated = 1;
+}
+
+static void reject_references(struct sim_loader *loader, const struct sim_yaml_node *node,
+                              const char *text) {
+    if (text == NULL || node == NULL) {
+        return;
+    }
+    const char *name = strstr(text, SIM_SINK_PORT) != NULL   ? SIM_SINK_PORT
+                       : strstr(text, SIM_SINK_HOST) != NULL ? SIM_SINK_HOST
+                                                             : NULL;
+    if (name != NULL) {
+        struct sim_diagnostic *entry =
+            sim_load_error(loader, node, SIM_WG_MISSING, "`%s` needs `proxy` under `sink`", name);
+        sim_diagnostic_help(entry, "name the server, as in `sink: { proxy: localhost:5432 }`");
+    }
+}
+
+void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node,
+                     const struct sim_exporter_options *exporter) {
+    const struct sim_yaml_node *sink = sim_find_key(node, "sink");
+    if (exporter->proxy == NULL) {
+        reject_references(loader, sim_find_key(node, "args"), exporter->args_json);
+        reject_references(loader, node, exporter->program_json);
+        if (exporter->proxy_port != 0) {
+            sim_load_error(loader, sink, SIM_WG_MISSING, "`proxyPort` needs `proxy`");
+        }
+    } else if (exporter->service != 0 || exporter->url != NULL) {
+        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`proxy` and `%s` exclude each other",
+                       exporter->url != NULL ? "url" : "service");
+    } else if (exporter->isolated == 0 && exporter->program_json == NULL) {
+        sim_load_error(loader, node, SIM_WG_CONFLICT,
+                       "an exporter with `proxy` is always isolated");
+    }
+}

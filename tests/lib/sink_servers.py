@@ -1,0 +1,118 @@
+"""PostgreSQL and Redis for tests: private instances on free loopback ports, started on first use.
+
+They end with the test process. If the server is not installed, the test is skipped."""
+
+import atexit
+import functools
+import os
+import pwd
+import shutil
+import signal
+import socket
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+from unittest import SkipTest
+
+HOST = "127.0.0.1"
+START_ATTEMPTS = 3  # another process may take the free port first
+START_SECONDS = 60
+
+
+@dataclass(frozen=True)
+class Server:
+    port: int
+    client: tuple[str, ...]  # a command that takes a query as further arguments
+
+    @property
+    def address(self) -> str:
+        return f"{HOST}:{self.port}"
+
+    def query(self, *words: str) -> str:
+        done = subprocess.run([*self.client, *words], capture_output=True, text=True, check=False)
+        if done.returncode != 0:
+            raise RuntimeError(done.stderr + done.stdout)
+        return done.stdout
+
+
+def free_port() -> int:
+    with socket.socket() as probe:
+        probe.bind((HOST, 0))
+        return int(probe.getsockname()[1])
+
+
+def _account() -> dict[str, Any]:
+    """Options for subprocess. PostgreSQL refuses to run as root."""
+    if os.geteuid() != 0:
+        return {}
+    nobody = pwd.getpwnam("nobody")
+    return {"user": nobody.pw_uid, "group": nobody.pw_gid, "extra_groups": []}
+
+
+def _new_folder() -> Path:
+    folder = Path(tempfile.mkdtemp(prefix="waggle-server-"))
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    if _account():
+        os.chown(folder, _account()["user"], _account()["group"])
+    return folder
+
+
+def _stop(process: subprocess.Popen[bytes]) -> None:
+    process.send_signal(signal.SIGINT)  # PostgreSQL would wait for its clients after SIGTERM
+    process.wait()
+
+
+def _start(folder: Path, command: Callable[[int], list[str]], ready: str) -> int:
+    """Returns the port once the server has logged `ready`."""
+    log = folder / "log"
+    for _ in range(START_ATTEMPTS):
+        port = free_port()
+        # The parent-death signal also ends the server if the test is killed.
+        words = ["setpriv", "--pdeathsig", "INT", *command(port)]
+        with log.open("wb") as out:
+            process = subprocess.Popen(words, cwd=folder, stdout=out, stderr=out, **_account())
+        atexit.register(_stop, process)
+        deadline = time.monotonic() + START_SECONDS
+        while process.poll() is None and time.monotonic() < deadline:
+            if ready in log.read_text(errors="replace"):
+                return port
+            time.sleep(0.02)
+    raise RuntimeError(f"the server did not start:\n{log.read_text(errors='replace')}")
+
+
+def postgres_program(name: str) -> str:
+    found = sorted(Path("/usr/lib/postgresql").glob(f"*/bin/{name}")) or [shutil.which(name)]
+    if found[-1] is None:
+        raise SkipTest("tool: PostgreSQL is missing")
+    return str(found[-1])
+
+
+@functools.cache
+def postgres(*settings: str) -> Server:
+    """User and database are `postgres`, without a password. `settings` are NAME=VALUE.
+
+    Example: `postgres().query("SELECT 1, 2")` returns the line "1 2"."""
+    folder = _new_folder()
+    create = ["-D", "data", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale", "-N"]
+    initdb = [postgres_program("initdb"), *create]
+    subprocess.run(initdb, cwd=folder, stdout=subprocess.DEVNULL, check=True, **_account())
+    usual = (f"listen_addresses={HOST}", "unix_socket_directories=", "fsync=off", "autovacuum=off")
+    options = [f"--{setting}" for setting in (*usual, *settings)]
+    program = [postgres_program("postgres"), "-D", "data", *options]
+    port = _start(folder, lambda port: [*program, "-p", str(port)], "ready to accept connections")
+    login = ("-h", HOST, "-p", str(port), "-U", "postgres")
+    return Server(port, (postgres_program("psql"), *login, "-XAtq", "-F", " ", "-c"))
+
+
+@functools.cache
+def redis() -> Server:
+    """Example: `redis().query("GET", "key")`."""
+    if shutil.which("redis-server") is None or shutil.which("redis-cli") is None:
+        raise SkipTest("tool: Redis is missing")
+    program = ["redis-server", "--bind", HOST, "--save", ""]
+    port = _start(_new_folder(), lambda port: [*program, "--port", str(port)], "Ready to accept")
+    return Server(port, ("redis-cli", "-h", HOST, "-p", str(port), "--raw"))

@@ -45,6 +45,26 @@ static uint32_t rank_of(const struct wg_run_result *run, uint32_t index) {
     return rank;
 }
 
+void wg_hit_print(const struct wg_result_hit *hit, FILE *out) {
+    wg_print_safe(hit->fault, out);
+    print_time("at", hit->at_ns, out);
+    fputs(hit->call[0] == '\0' ? "" : " during ", out);
+    wg_print_safe(hit->call, out);
+    if (hit->partition != 0) {
+        fprintf(out, " in partition %u", hit->partition);
+    }
+    fputs(": ", out);
+    wg_print_safe(hit->operation, out);
+}
+
+void wg_hits_print(const struct wg_run_result *run, int indent, FILE *out) {
+    for (uint32_t i = 0; i < run->hit_count; i++) {
+        fprintf(out, "%*sinjected: ", indent, "");
+        wg_hit_print(&run->hits[i], out);
+        fputc('\n', out);
+    }
+}
+
 void wg_logs_print(const struct wg_run_result *run, uint32_t most, int indent, FILE *out) {
     uint64_t hidden = run->logs_dropped;
     for (uint32_t i = 0; i < run->log_count; i++) {

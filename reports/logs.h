@@ -8,5 +8,8 @@
 
 /* For people, indented by `indent`: the last `most` lines; errors go before other lines. */
 void wg_logs_print(const struct wg_run_result *run, uint32_t most, int indent, FILE *out);
+/* The faults that hit operations on a sink: one without a line end, or a line for each. */
+void wg_hit_print(const struct wg_result_hit *hit, FILE *out);
+void wg_hits_print(const struct wg_run_result *run, int indent, FILE *out);
 
 #endif

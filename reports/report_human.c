@@ -124,6 +124,7 @@ static void print_failure(const struct wg_report *report, const struct wg_run_re
     if (more > 0) {
         fprintf(out, "  and %u more\n", more);
     }
+    wg_hits_print(run, 2, out);
     wg_logs_print(run, LOGS_SHOWN, 2, out);
     if (run->retries > 0) {
         fprintf(out, "  %s: %u of %u retries failed in the same way\n",
@@ -335,6 +336,7 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
     if (report->reached != NULL) {
         print_situations(report->reached, out);
     }
+    wg_hits_print(run, 2, out);
     wg_logs_print(run, run->log_count, 2, out);
     if (run->error != NULL) {
         fputs("  error: ", out);

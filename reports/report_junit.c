@@ -72,6 +72,7 @@ static void describe(const struct wg_run_result *run, FILE *out) {
     if (count > VIOLATIONS_SHOWN) {
         fprintf(out, "and %u more\n", count - VIOLATIONS_SHOWN);
     }
+    wg_hits_print(run, 0, out);
     wg_logs_print(run, LOGS_SHOWN, 0, out);
     if (run->retries > 0) {
         fprintf(out, "%s: %u of %u retries failed in the same way\n",

@@ -14,6 +14,16 @@ void wg_result_answer_done(struct wg_result_answer *answer) {
     free(answer->body);
 }
 
+static void free_hits(struct wg_run_result *result) {
+    for (uint32_t i = 0; i < result->hit_count; i++) {
+        free(result->hits[i].fault);
+        free(result->hits[i].exporter);
+        free(result->hits[i].call);
+        free(result->hits[i].operation);
+    }
+    free(result->hits);
+}
+
 void wg_run_result_done(struct wg_run_result *result) {
     for (uint32_t i = 0; i < result->violation_count; i++) {
         free(result->violations[i].invariant);
@@ -58,6 +68,7 @@ void wg_run_result_done(struct wg_run_result *result) {
         free(result->logs[i].text);
     }
     free(result->logs);
+    free_hits(result);
     free(result->stopped);
     free(result->metrics);
     free(result->violations);

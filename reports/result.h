@@ -129,6 +129,14 @@ struct wg_result_log { /* a line that an exporter has logged, once or again and 
     uint64_t times;
 };
 
+struct wg_result_hit { /* a fault that hit an operation on an exporter's sink */
+    char *fault, *exporter;
+    char *call;      /* of the exporter, such as "export of record 17"; empty = unknown */
+    char *operation; /* such as "write of 4096 bytes to sink.db" */
+    uint32_t partition;
+    int64_t at_ns;
+};
+
 struct wg_run_result {
     char *scenario, *scenario_path;
     uint64_t seed;
@@ -165,6 +173,8 @@ struct wg_run_result {
     struct wg_result_log *logs; /* in order of at_ns */
     uint32_t log_count;
     uint64_t logs_dropped;
+    struct wg_result_hit *hits; /* the first few; the counters fault.effect.* count all */
+    uint32_t hit_count;
     char *stopped;       /* where `replay --until` has stopped the run, or NULL */
     uint32_t more_skipped; /* further skipped runs of its scenario, which are not listed */
     uint32_t retries, retries_alike; /* of a red run, and how many of them failed in its way */

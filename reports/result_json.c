@@ -278,6 +278,22 @@ static json_t *answers(const struct wg_run_result *result) {
     return list;
 }
 
+json_t *wg_hits_to_json(const struct wg_run_result *result) {
+    json_t *list = sim_must(json_array());
+    for (uint32_t i = 0; i < result->hit_count; i++) {
+        const struct wg_result_hit *hit = &result->hits[i];
+        json_t *object = sim_must(json_object());
+        set(object, "fault", wg_json_text(hit->fault));
+        set(object, "exporter", wg_json_text(hit->exporter));
+        set(object, "partition", number(hit->partition));
+        set(object, "at_ns", json_integer(hit->at_ns));
+        set(object, "call", wg_json_text(hit->call));
+        set(object, "operation", wg_json_text(hit->operation));
+        add(list, object);
+    }
+    return list;
+}
+
 static json_t *logs(const struct wg_run_result *result) {
     json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < result->log_count; i++) {
@@ -326,6 +342,9 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     set(object, "violations", violations(result));
     if (result->not_checked_count > 0) {
         set(object, "not_checked", not_checked(result));
+    }
+    if (result->hit_count > 0) {
+        set(object, "fault_hits", wg_hits_to_json(result));
     }
     set(object, "duplicates", duplicates(result));
     set(object, "retention", retention(result));

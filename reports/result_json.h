@@ -14,6 +14,7 @@ struct wg_duplicate_ratios;
 struct json_t *wg_run_result_to_json(const struct wg_run_result *result);
 /* Parts of it, likewise. */
 struct json_t *wg_causes_to_json(const uint64_t *causes);
+struct json_t *wg_hits_to_json(const struct wg_run_result *result);
 struct json_t *wg_not_checked_to_json(const struct wg_result_not_checked *entry);
 struct json_t *wg_retention_to_json(const struct wg_result_retention *entry);
 /* Sets `per_delivery` and `per_record` in the object. */

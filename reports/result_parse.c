@@ -228,6 +228,21 @@ static void parse_logs(const json_t *list, struct wg_run_result *result) {
     }
 }
 
+static void parse_hits(const json_t *list, struct wg_run_result *result) {
+    result->hits = elements(list, sizeof *result->hits, &result->hit_count);
+    for (uint32_t i = 0; i < result->hit_count; i++) {
+        const json_t *object = json_array_get(list, i);
+        result->hits[i] = (struct wg_result_hit){
+            .fault = text_of(object, "fault"),
+            .exporter = text_of(object, "exporter"),
+            .call = text_of(object, "call"),
+            .operation = text_of(object, "operation"),
+            .partition = (uint32_t)number_of(object, "partition"),
+            .at_ns = (int64_t)number_of(object, "at_ns"),
+        };
+    }
+}
+
 /* Writers rely on these texts. */
 static bool has_names(const struct wg_run_result *result) {
     bool good = true;
@@ -248,6 +263,11 @@ static bool has_names(const struct wg_run_result *result) {
     for (uint32_t i = 0; i < result->log_count; i++) {
         const struct wg_result_log *line = &result->logs[i];
         good = good && line->exporter != NULL && line->level != NULL && line->text != NULL;
+    }
+    for (uint32_t i = 0; i < result->hit_count; i++) {
+        const struct wg_result_hit *hit = &result->hits[i];
+        good = good && hit->fault != NULL && hit->exporter != NULL && hit->call != NULL &&
+               hit->operation != NULL;
     }
     return good;
 }
@@ -295,6 +315,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
     ret_result->metrics =
         parse_counters(json_object_get(object, "metrics"), &ret_result->metric_count);
     parse_answers(json_object_get(object, "answers"), ret_result);
+    parse_hits(json_object_get(object, "fault_hits"), ret_result);
     parse_logs(json_object_get(object, "logs"), ret_result);
     ret_result->situations =
         parse_numbers(json_object_get(object, "situations"), &ret_result->situation_count);

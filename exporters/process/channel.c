@@ -6,6 +6,7 @@
 
 #include <linux/futex.h>
 #include <stddef.h>
+#include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -17,6 +18,7 @@
 #define LOOKS 5000u
 #define LOOK_AGAIN 64u       /* waits, after looking was in vain */
 #define ASK_EVERY_NS 5000000 /* whether the other side is still there */
+#define IN_POLL 2u           /* value of `asleep`; 1 = in the futex */
 
 struct wg_channel *wg_channel_map(int fd) {
     struct stat stat;
@@ -45,10 +47,13 @@ void wg_channel_unmap(struct wg_channel *channel) {
     }
 }
 
-void wg_channel_give(struct wg_channel *channel, enum wg_channel_turn to) {
+void wg_channel_give(struct wg_channel *channel, enum wg_channel_turn to, int doorbell) {
     __atomic_store_n(&channel->turn, (uint32_t)to, __ATOMIC_SEQ_CST);
     /* Who sleeps takes the mark away itself: we may come to look long after he had his turn. */
-    if (__atomic_load_n(&channel->asleep[to], __ATOMIC_SEQ_CST) != 0) {
+    uint32_t asleep = __atomic_load_n(&channel->asleep[to], __ATOMIC_SEQ_CST);
+    if (asleep == IN_POLL) {
+        eventfd_write(doorbell, 1);
+    } else if (asleep != 0) {
         syscall(SYS_futex, &channel->turn, FUTEX_WAKE, 1, NULL, NULL, 0);
     }
 }
@@ -90,4 +95,12 @@ bool wg_channel_wait(struct wg_channel *channel, enum wg_channel_turn mine, bool
     }
     __atomic_store_n(&channel->asleep[mine], 0, __ATOMIC_SEQ_CST);
     return true;
+}
+
+bool wg_channel_poll(struct wg_channel *channel, bool (*gone)(void *), void *ctx) {
+    __atomic_store_n(&channel->asleep[WG_TURN_HOST], IN_POLL, __ATOMIC_SEQ_CST);
+    while (__atomic_load_n(&channel->turn, __ATOMIC_SEQ_CST) != WG_TURN_HOST && !gone(ctx)) {
+    }
+    __atomic_store_n(&channel->asleep[WG_TURN_HOST], 0, __ATOMIC_SEQ_CST);
+    return is_mine(channel, WG_TURN_HOST);
 }

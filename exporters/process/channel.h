@@ -15,7 +15,7 @@ struct wg_channel {
     uint32_t turn; /* enum wg_channel_turn */
     uint32_t to_exporters_len, to_host_len;
     uint32_t asleep[2]; /* by enum wg_channel_turn: that side waits and does not look */
-    uint32_t reserved;
+    uint32_t waits_at_acknowledge; /* the host may kill the process there */
     uint8_t to_exporters[WG_CHANNEL_ROOM];
     uint8_t to_host[WG_CHANNEL_ROOM];
 };
@@ -26,9 +26,12 @@ struct wg_channel *wg_channel_new(int *ret_fd);
 struct wg_channel *wg_channel_map(int fd);
 void wg_channel_unmap(struct wg_channel *channel);
 
-void wg_channel_give(struct wg_channel *channel, enum wg_channel_turn to);
+/* `doorbell`: an eventfd that wakes a host in wg_channel_poll; -1 on the side of the host. */
+void wg_channel_give(struct wg_channel *channel, enum wg_channel_turn to, int doorbell);
 /* Waits for the turn; false: `gone`, asked now and then, says that the other process has ended. */
 bool wg_channel_wait(struct wg_channel *channel, enum wg_channel_turn mine, bool (*gone)(void *),
                      void *ctx);
+/* The same for a host that also serves descriptors: `gone` itself waits, for the doorbell too. */
+bool wg_channel_poll(struct wg_channel *channel, bool (*gone)(void *), void *ctx);
 
 #endif

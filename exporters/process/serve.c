@@ -13,6 +13,7 @@
 #include "exporters/process/messages.h"
 #include "sim/base/memory.h"
 
+#include <fcntl.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -52,6 +53,7 @@ struct wg_exporter_ctx {
 
 struct server {
     struct wg_channel *channel;
+    int doorbell;
     struct wg_parcel in, out;
     uint32_t asks; /* in this call */
     bool hangs;    /* the call never returns; only the host knows what that means */
@@ -86,7 +88,7 @@ static void wait_for_host(struct server *server) {
 static void hand_over(struct server *server) {
     server->channel->to_host_len = (uint32_t)server->out.len;
     server->out.len = 0;
-    wg_channel_give(server->channel, WG_TURN_HOST);
+    wg_channel_give(server->channel, WG_TURN_HOST, server->doorbell);
 }
 
 /* --- the host ------------------------------------------------------------------------------- */
@@ -151,6 +153,7 @@ static int32_t set_filter(struct wg_exporter_ctx *ctx, const struct wg_exporter_
 static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
                            struct wg_exporter_str metadata) {
     bool plain = position >= 0 && is_plain(ctx, RUNNING, metadata.ptr == NULL ? 0 : metadata.len);
+    plain = plain && ctx->server->channel->waits_at_acknowledge == 0;
     return (int32_t)tell(ctx, (struct wg_ask){.kind = WG_ASK_ACKNOWLEDGE,
                                               .wants = !plain,
                                               .a = position,
@@ -457,12 +460,24 @@ static void serve_call(struct server *server) {
     hand_over(server);
 }
 
+/* It arrives as standard input, which exporters are to find empty. */
+static int take_doorbell(void) {
+    int doorbell = fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+    int empty = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    if (empty >= 0) {
+        dup2(empty, STDIN_FILENO);
+        close(empty);
+    }
+    return doorbell;
+}
+
 int wg_serve_exporters(int channel_fd) {
     struct server server = {.channel = wg_channel_map(channel_fd), .host = getppid()};
     if (server.channel == NULL) {
         return 2;
     }
     close(channel_fd); /* no program that an exporter starts is to have it */
+    server.doorbell = take_doorbell();
     serves = true;
     server.loader = wg_loader_new();
     server.in = (struct wg_parcel){.bytes = server.channel->to_exporters};

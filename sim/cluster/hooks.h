@@ -13,6 +13,7 @@ struct sim_broker;
 struct sim_delays;
 struct sim_fault_plan;
 struct sim_log_sizes;
+struct sim_operation;
 
 typedef void sim_item_handler(struct sim_cluster *c, const struct sim_item *item);
 
@@ -39,6 +40,8 @@ struct sim_cluster_hooks {
 
     /* Faults. */
     bool (*wants_trigger)(const struct sim_fault_plan *plan, uint32_t event);
+    const uint64_t *(*fault_hits)(struct sim_cluster *c, uint32_t kind,
+                                  const struct sim_operation *operation);
     /* An actor has run a step, and its claims are about to be made. */
     void (*work_begins)(const struct sim_actor *actor);
 

@@ -6,6 +6,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/run_folder.h"
 #include "sim/cluster/service_line.h"
+#include "sim/cluster/sink_hooks.h"
 #include "sim/exporter_host/refusals.h"
 #include "sim/observers/trace_text.h"
 #include "sim/secrets/encodings.h"
@@ -255,6 +256,8 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.fail = stop_run;
     options.last_words = keep_last_words;
     options.wake = sim_service_line_wake;
+    options.hooks = &sim_cluster_sink_hooks;
+    options.holds_calls = sim_scenario_holds_calls(c->scenario);
     options.services = c->services;
     options.ctx = c;
     options.partition_count = c->partition_count;

@@ -110,16 +110,24 @@ static void serve_live(struct wg_exporter_ctx *ctx, struct http_door *server) {
     }
 }
 
-static void serve_recorded(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *tape) {
+static bool serve_recorded_request(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *tape) {
     struct wg_exporter_http_response response = {.struct_size = sizeof response};
     struct wg_exporter_http_request request;
     enum sim_tape_kind kind;
     const uint8_t *bytes;
     size_t len;
-    while (!ctx->wait.is_cut_off && sim_plugin_tape_next_is(tape, SIM_TAPE_REQUEST) &&
-           sim_plugin_tape_take(tape, &kind, &bytes, &len) &&
-           wg_unpack_request((struct wg_exporter_str){(const char *)bytes, len}, &request)) {
-        sim_plugin_http(ctx, &request, &response);
+    if (!sim_plugin_tape_next_is(tape, SIM_TAPE_REQUEST) ||
+        !sim_plugin_tape_take(tape, &kind, &bytes, &len) ||
+        !wg_unpack_request((struct wg_exporter_str){(const char *)bytes, len}, &request)) {
+        return false;
+    }
+    sim_plugin_http(ctx, &request, &response);
+    return true;
+}
+
+static void serve_recorded(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *tape) {
+    while (!ctx->wait.is_cut_off &&
+           (serve_recorded_request(ctx, tape) || sim_sink_replay_next(ctx))) {
     }
 }
 

@@ -160,6 +160,9 @@ static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
     }
     sim_plugin_fact(ctx, SIM_FACT_PLUGIN_ACK, (uint64_t)position, 0, action->metadata.ptr,
                     action->metadata.len);
+    if (ctx->process != NULL) {
+        sim_sink_hold(ctx, SIM_TRIGGER_EXPORTER_ACK);
+    }
     return WG_EXPORTER_OK;
 }
 

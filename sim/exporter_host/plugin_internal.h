@@ -7,6 +7,8 @@
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/exporter_host/plugin_process.h"
 #include "sim/exporter_host/plugin_wait.h"
+#include "sim/exporter_host/sink_operations.h"
+#include "sim/exporter_host/watchers.h"
 #include "waggle/codec/record_json.h"
 
 #define SIM_SPARE_STACKS 16
@@ -44,6 +46,7 @@ struct sim_plugin_port {
     uint32_t spare_count;
     struct sim_plugin_metric *metrics;
     uint32_t metric_count;
+    struct sim_watchers watchers;
 };
 
 /* When a host function may be called. */
@@ -88,6 +91,7 @@ struct wg_exporter_ctx {
     wg_node_id broker; /* its place in port->brokers */
     struct sim_plugin_wait wait;
     struct sim_plugin_http *http; /* NULL before its first request */
+    char operation[SIM_OPERATION_TEXT]; /* the last one on its storage */
 };
 
 /* A process of that node has been killed (WG_NODE_NONE: all of them, at the end). Looks at what its

@@ -60,6 +60,7 @@ struct sim_plugin_port *sim_plugin_port_new(const struct sim_plugin_port_options
     struct sim_plugin_port *port = sim_must(calloc(1, sizeof *port));
     uint32_t count = options->exporter_count;
     port->options = *options;
+    port->options.watchers = &port->watchers;
     port->specs = sim_must(calloc(count + 1u, sizeof *port->specs));
     port->sinks = sim_must(calloc(count + 1u, sizeof(struct sim_sink *)));
     port->errors = sim_must(calloc(count + 1u, sizeof *port->errors));
@@ -588,7 +589,8 @@ static bool run_call(struct sim_plugin_port *port, struct wg_exporter_ctx *ctx,
     sim_plugin_fact(ctx, SIM_FACT_PLUGIN_CALL, call->kind, position, shown, metadata.len);
     tell_outside(ctx);
     before(port, ctx->node, call, ctx->now);
-    if (port->options.services != NULL && sim_wait_is_possible(ctx)) {
+    bool may_wait = port->options.services != NULL || port->options.holds_calls;
+    if (may_wait && sim_wait_is_possible(ctx)) {
         return sim_wait_run(ctx, enter_plugin);
     }
     ctx->wait.answer = enter_plugin(ctx);

@@ -32,6 +32,24 @@ struct sim_plugin_outcome {
     const struct wg_plugin_call *call; /* valid as long as the one that was given, or the actions */
 };
 
+/* An operation on an exporter's storage. */
+struct sim_operation {
+    uint32_t exporter;
+    wg_node_id node;
+    const struct wg_plugin_call *call;
+    const char *description;
+};
+
+/* What sink_operations.c needs of the run. */
+struct sim_sink_hooks {
+    void (*event)(void *ctx, uint32_t event, uint32_t exporter, wg_node_id node,
+                  wg_partition_id partition);
+    bool (*is_awaited)(void *ctx, uint32_t event);
+    void (*resume_at)(void *ctx, wg_node_id node, wg_node_id process,
+                      const struct wg_plugin_call *call, wg_time at);
+    const uint64_t *(*hits)(void *ctx, uint32_t kind, const struct sim_operation *operation);
+};
+
 /* Everything is borrowed for the life of the port. */
 struct sim_plugin_port_options {
     const struct sim_plugin_exporter *exporters;
@@ -52,6 +70,9 @@ struct sim_plugin_port_options {
      * (timer == NULL), or that timer of it is due. Needed with `services`. */
     void (*wake)(void *ctx, wg_node_id node, wg_node_id process, const struct wg_plugin_call *call,
                  const uint32_t *timer);
+    const struct sim_sink_hooks *hooks; /* NULL = operations are no events, and no fault hits */
+    bool holds_calls;                    /* some fault begins in the middle of a call */
+    struct sim_watchers *watchers;       /* set by the port */
     void *ctx;
     struct sim_services *services; /* NULL = all sinks are SIM_SINK_OWN */
     uint32_t partition_count;

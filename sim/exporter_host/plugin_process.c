@@ -17,10 +17,14 @@
 #include "sim/secrets/masked_pipe.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <unistd.h>
+
+#define POLL_MS 5 /* between checks whether the process is still alive */
 
 struct sim_plugin_process {
     const struct sim_plugin_port_options *port;
@@ -29,6 +33,7 @@ struct sim_plugin_process {
     bool over;
     bool is_astray; /* the tape is of another run */
     struct wg_channel *channel;
+    int doorbell;                       /* see wg_channel_poll; valid with `channel` */
     struct wg_parcel out;               /* to the exporters */
     struct wg_exporter_plugin *plugins; /* by exporter */
     uint32_t instances;                 /* made so far */
@@ -58,6 +63,23 @@ static bool is_gone(void *ctx) {
     const struct sim_plugin_process *process = ctx;
     sim_masked_pipe_drain(process->port->masked); /* also while a library is loaded */
     return !serve_door(process) || sim_child_is_dead(process->pid);
+}
+
+static bool is_gone_after_poll(void *ctx) {
+    const struct sim_plugin_process *process = ctx;
+    eventfd_t rings;
+    if (sim_watchers_wait(process->port->watchers, process->caller, process->doorbell, POLLIN,
+                          POLL_MS)) {
+        eventfd_read(process->doorbell, &rings);
+        return false;
+    }
+    return is_cut_off(process) || is_gone(ctx);
+}
+
+static bool await_turn(struct sim_plugin_process *process) {
+    return process->port->watchers->count > 0
+               ? wg_channel_poll(process->channel, is_gone_after_poll, process)
+               : wg_channel_wait(process->channel, WG_TURN_HOST, is_gone, process);
 }
 
 /* Whatever is asked from now on fails, until the run has ended. */
@@ -102,8 +124,8 @@ static struct wg_parcel exchange(struct sim_plugin_process *process) {
         take_recorded(process);
     } else {
         channel->to_exporters_len = (uint32_t)process->out.len;
-        wg_channel_give(channel, WG_TURN_EXPORTERS);
-        bool is_back = wg_channel_wait(channel, WG_TURN_HOST, is_gone, process);
+        wg_channel_give(channel, WG_TURN_EXPORTERS, -1);
+        bool is_back = await_turn(process);
         if (is_cut_off(process)) {
             return (struct wg_parcel){.bytes = NULL};
         }
@@ -335,10 +357,13 @@ static bool start(struct sim_plugin_process *process) {
     if (process->channel == NULL) {
         return false;
     }
+    process->channel->waits_at_acknowledge = process->port->holds_calls;
+    process->doorbell = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     int printed = sim_masked_pipe_input(process->port->masked, process->port->printed);
     struct sim_child_options options = {.program = "/proc/self/exe",
                                         .argv = argv,
                                         .extra = fd,
+                                        .in = process->doorbell,
                                         .out = printed,
                                         .err = printed,
                                         .folder = process->port->folder};
@@ -373,6 +398,9 @@ void sim_plugin_process_free(struct sim_plugin_process *process) {
     if (process != NULL) {
         sim_plugin_process_kill(process);
         sim_programs_free(process->programs);
+        if (process->channel != NULL) {
+            close(process->doorbell);
+        }
         wg_channel_unmap(process->channel);
         free(process->response);
         free(process->plugins);

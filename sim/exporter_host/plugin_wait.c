@@ -15,7 +15,7 @@ static struct wg_exporter_ctx **line_of(const struct wg_exporter_ctx *ctx) {
 
 bool sim_wait_is_possible(const struct wg_exporter_ctx *ctx) {
     return ctx->port->options.exporters[ctx->exporter].sink != SIM_SINK_OWN ||
-           (is_isolated(ctx) && *line_of(ctx) != NULL);
+           (is_isolated(ctx) && (*line_of(ctx) != NULL || ctx->port->options.holds_calls));
 }
 
 static void swap_json(struct wg_exporter_ctx *ctx) {

@@ -89,8 +89,9 @@ int sim_program_pipe_end(struct sim_program_pipe *pipe) {
 static bool wait_for(const struct sim_program_pipe *pipe, int fd, short events) {
     struct pollfd wanted = {.fd = fd, .events = events};
     int patience_ms = sim_door_of(pipe->caller)->server != NULL ? 1 : LOOK_EVERY_MS;
-    while (poll(&wanted, 1, patience_ms) <= 0) {
-        if (!sim_door_serve(pipe->caller)) {
+    struct wg_exporter_ctx *caller = pipe->caller;
+    while (!sim_watchers_wait(&caller->port->watchers, caller, fd, events, patience_ms)) {
+        if (caller->wait.is_cut_off || !sim_door_serve(caller)) {
             return false;
         }
         if (sim_child_is_dead(pipe->pid)) {

@@ -9,6 +9,7 @@
 
 struct sim_actor;
 struct sim_item;
+struct sim_operation;
 
 /* A fault that holds, on one target. */
 struct sim_active_fault {
@@ -16,6 +17,7 @@ struct sim_active_fault {
     struct sim_fault_action action;
     uint64_t incarnation; /* of its broker's process when it began; 0 = it has no broker */
     uint64_t kept;        /* what its own functions want to remember */
+    uint32_t hits;        /* operations that it has hit */
 };
 
 struct sim_conditions sim_conditions_of_broker(const struct sim_cluster *c,
@@ -33,6 +35,12 @@ void sim_fault_tick_at(struct sim_cluster *c, const struct sim_active_fault *fau
 void sim_fault_tick(struct sim_cluster *c, uint32_t number);
 /* The entry of that action, NULL = it is over. Valid until the next begins or ends. */
 struct sim_active_fault *sim_active_find(struct sim_cluster *c, uint32_t number);
+
+/* hits.c */
+bool sim_fault_has_hits_left(const struct sim_active_fault *fault);
+/* As sim_sink_fault_hits. */
+const uint64_t *sim_fault_hits(struct sim_cluster *c, uint32_t kind,
+                               const struct sim_operation *operation);
 
 /* damage.c */
 /* Whether its disk holds what it should, as far as the fault budget is concerned. */

@@ -70,6 +70,7 @@ struct sim_fault_row {
     bool is_momentary;  /* over at once: no `for:` */
     /* `weights: { all: n }` leaves it out, so that seeds keep what they drew before it came. */
     bool by_name;
+    bool hits_operations; /* one by one, so that `times` can limit it */
     bool stops_traffic; /* would stop the cluster on all links at once: somebody must be named */
     struct {
         uint32_t kinds;   /* that it fits: bits by enum sim_service_kind, and SIM_FAULT_FITS_URL */

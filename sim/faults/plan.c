@@ -153,6 +153,7 @@ bool fault_begin(struct sim_fault_plan *plan, const struct sim_fault_options *fa
                                       .line = fault->line,
                                       .node = WG_NODE_NONE,
                                       .exporter = -1,
+                                      .times = fault->times,
                                       .begin = moment.now,
                                       .end = WG_TIME_NEVER};
     memcpy(action.params, fault->params, sizeof action.params);

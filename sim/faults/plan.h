@@ -25,6 +25,7 @@ struct sim_fault_action {
     uint32_t link_count;
     int32_t exporter;  /* exporter and sink faults: index, -1 = all */
     uint32_t service;  /* faults of services: index + 1, 0 = all */
+    uint32_t times;    /* it hits at most so many operations; 0 = no limit */
     wg_time begin, end; /* end == WG_TIME_NEVER: until heal_all */
     uint64_t params[SIM_FAULT_PARAMS];
 };

@@ -167,7 +167,7 @@ static void verify(struct sim_cluster *c) {
     enter(c, SIM_PHASE_VERIFY);
     wg_time trickle_until = c->now + 2 * c->scenario->cluster.snapshot_period +
                             2 * c->scenario->cluster.distribution_interval + 15 * WG_SECOND;
-    while (c->now < trickle_until && !c->run->brief) {
+    while (c->now < trickle_until && !c->run->brief && c->scenario->brief_verify == 0) {
         if (!run_to_check(c, CHECK_EVERY)) {
             return;
         }

@@ -318,6 +318,9 @@ static const struct sim_field fault_rows[] = {
      SIM_SHAPE_TEXT},
     {"for", sim_read_duration, FAULT(duration), 1, NS(MONTH), false, NULL,
      "How long it lasts; until everything is healed unless given.", NULL, NULL, 0},
+    {"times", sim_read_count, FAULT(times), 1, 1000000, false, NULL,
+     "For faults that hit single operations on a sink: the most that it hits.", "no limit", NULL,
+     0},
     {"budget", sim_read_word, FAULT(keeps_budget), 0, 0, false, &budgets,
      "`keep`: like the nemesis, it spares a broker that a partition cannot do without.", "exceed",
      NULL, 0},
@@ -355,6 +358,11 @@ static void read_one_fault(struct sim_loader *loader, const struct sim_yaml_node
     if (row != NULL) {
         check_target(loader, node, row);
         sim_check_service_fault(loader, node, fault->kind, fault->service);
+        if (fault->times != 0 && !row->hits_operations) {
+            sim_load_error(loader, node, SIM_WG_CONFLICT,
+                           "`%s` does not hit single operations, so it takes no `times`",
+                           row->name);
+        }
         if (row->is_momentary && sim_find_key(node, "for") != NULL) {
             sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` is over at once: no `for`",
                            row->name);

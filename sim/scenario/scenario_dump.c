@@ -587,6 +587,9 @@ static void put_fault(const struct sim_scenario *scenario, const struct sim_faul
         put_time(fault->duration, out);
     }
     put_params(fault, out);
+    if (fault->times != 0) {
+        fprintf(out, "\n    times: %u", fault->times);
+    }
     fputs(fault->keeps_budget != 0 ? "\n    budget: keep" : "", out);
     fputc('\n', out);
 }

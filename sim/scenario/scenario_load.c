@@ -45,6 +45,8 @@ static void read_budget(struct sim_loader *loader, const struct sim_yaml_node *n
 
 static const char *const leak_names[] = {"ignore", "check"};
 static const struct sim_words leak_words = {leak_names, SIM_COUNT_OF(leak_names)};
+static const char *const verify_names[] = {"full", "brief"};
+static const struct sim_words verify_words = {verify_names, SIM_COUNT_OF(verify_names)};
 
 static const struct sim_field seed_rows[] = {
     {"demo", sim_read_count, SCENARIO(seeds_demo), 1, 1000000, false, NULL,
@@ -88,6 +90,10 @@ static const struct sim_field top_fields[] = {
     {"leaks", sim_read_word, SCENARIO(checks_leaks), 0, 0, false, &leak_words,
      "`check`: LeakSanitizer looks for memory that shared objects have lost; not isolated ones.",
      "ignore", NULL, 0},
+    {"verify", sim_read_word, SCENARIO(brief_verify), 0, 0, false, &verify_words,
+     "`brief`: after healing there is no further load, and the run ends once everything is "
+     "exported. Log compaction is then not checked.",
+     "full", NULL, 0},
     {"faults", sim_read_faults, 0, 0, 0, false, NULL, "What goes wrong, and when.", NULL,
      &sim_fault_keys, SIM_SHAPE_FAULTS},
     {"nemesis", sim_read_nemesis, 0, 0, 0, false, NULL,

@@ -200,6 +200,7 @@ struct sim_fault_options {
     uint32_t direction;   /* enum sim_direction */
     uint64_t params[SIM_FAULT_PARAMS]; /* in the order of its row */
     uint32_t service;     /* of faults of services: index + 1, 0 = all */
+    uint32_t times;       /* it hits at most so many operations; 0 = no limit */
     uint32_t keeps_budget; /* not 0: left out where the nemesis would leave it out */
     uint32_t line;        /* in the file, for messages */
 };
@@ -296,6 +297,7 @@ struct sim_scenario {
     struct sim_stand_in *stand_ins; /* `records:` */
     uint32_t stand_in_count;
     uint32_t checks_leaks;
+    uint32_t brief_verify; /* `verify: brief` */
     bool budget_exceed; /* budget: exceed */
     wg_time duration;   /* least end of chaos; 0 = from the rest */
     uint32_t seeds_demo, seeds_ci, seeds_nightly;

@@ -49,7 +49,14 @@
     X(HTTP_ARRIVED, "http.arrived", true, "a request is at the sink, without an effect yet")       \
     X(HTTP_SERVED, "http.served", true, "a request has had its effect, and no answer yet")         \
     X(HTTP_ANSWERED, "http.answered", true, "an answer has reached its exporter")                  \
-    X(HTTP_UNANSWERED, "http.unanswered", true, "a request was refused, broke or timed out")
+    X(HTTP_UNANSWERED, "http.unanswered", true, "a request was refused, broke or timed out")       \
+    X(FILE_OPERATION, "file.operation", true, "an exporter is about to change or sync a file")     \
+    X(FILE_WRITE, "file.write", true, "an exporter is about to write to a file")                   \
+    X(FILE_SYNC, "file.sync", true, "an exporter is about to sync a file")                         \
+    X(TCP_CONNECT, "tcp.connect", true, "an exporter has connected to its proxy")                  \
+    X(TCP_REQUEST, "tcp.request", true, "the proxy is about to forward a request")                 \
+    X(TCP_RESPONSE, "tcp.response", true, "the proxy is about to forward a response")              \
+    X(SINK_FAULT, "sink.fault", true, "a fault has hit an operation on an exporter's sink")
 
 enum sim_trigger_event {
 #define SIM_TRIGGER_ENUM(name, text, exporter, what) SIM_TRIGGER_##name,
@@ -63,6 +70,13 @@ struct sim_trigger_row {
     bool of_exporter; /* `exporter:` may narrow it */
     const char *what;
 };
+
+/* Whether an isolated exporter stands still at the event until the faults that wait for it have
+ * begun. */
+static inline bool sim_trigger_holds_exporter(uint32_t event) {
+    return event == SIM_TRIGGER_EXPORTER_ACK ||
+           (event >= SIM_TRIGGER_FILE_OPERATION && event <= SIM_TRIGGER_TCP_RESPONSE);
+}
 
 /* Row `event`; valid for event < SIM_TRIGGER_COUNT. */
 const struct sim_trigger_row *sim_trigger_row(uint32_t event);

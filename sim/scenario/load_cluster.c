@@ -1,8 +1,8 @@
 /* The parts of a scenario that describe what runs: cluster, exporters (load_workload.c: workload). */
 #include "sim/base/memory.h"
-#include "sim/base/references.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/load_program.h"
+#include "sim/scenario/load_storage.h"
 #include "sim/scenario/load_proxy.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
@@ -452,31 +452,8 @@ static void read_path(struct sim_loader *loader, const struct sim_yaml_node *nod
         absolute != NULL ? absolute : sim_must_copy(joined);
 }
 
-static void read_contents(struct sim_loader *loader, const struct sim_yaml_node *node,
-                          const struct sim_field *field, void *target) {
-    struct sim_exporter_options *exporter = target;
-    const char *text = sim_scalar_text(loader, node);
-    (void)field;
-    if (text != NULL) {
-        /* The shell gets the folder of the run as a variable. */
-        exporter->contents = wg_references_replace(text, "${run.folder}", "$WAGGLE_RUN_FOLDER");
-        exporter->place = sim_path_folder_of(loader->scenario->path);
-        exporter->isolated = 1;
-    }
-}
-
-static SIM_READER(read_contents_directory) {
-    struct sim_exporter_options *exporter = target;
-    const char *text = sim_scalar_text(loader, node);
-    (void)field;
-    if (exporter->place == NULL) {
-        sim_load_error(loader, node, SIM_WG_MISSING, "`directory` needs `contents`");
-    } else if (text != NULL) {
-        char *place = sim_path_join(exporter->place, text);
-        free(exporter->place);
-        exporter->place = place;
-    }
-}
+static const char *const state_match_names[] = {"equal", "atLeast"};
+static const struct sim_words state_matches = {state_match_names, SIM_COUNT_OF(state_match_names)};
 
 static const struct sim_field sink_rows[] = {
     {"service", sim_read_service, EXPORTER(service), 0, 0, false, NULL,
@@ -495,12 +472,29 @@ static const struct sim_field sink_rows[] = {
      NULL, NULL, 0},
     {"latency", sim_read_latency, EXPORTER(sink_latency), 0, NS(HOUR), false, NULL,
      "Time that a flush takes: a least time, and the mean of what comes on top.", "100us", NULL, 0},
-    {"contents", read_contents, EXPORTER(contents), 0, 0, false, NULL,
+    {"contents", sim_read_sink_command, EXPORTER(contents), 0, 0, false, NULL,
      "For an exporter with storage of its own: a command, run in `directory`, that prints "
      "`partition position` for each record in that storage. Such an exporter is isolated.",
      NULL, NULL, SIM_SHAPE_TEXT},
-    {"directory", read_contents_directory, 0, 0, 0, false, NULL,
-     "Where `contents` runs, relative to this file.", ".", NULL, SIM_SHAPE_TEXT},
+    {"state", sim_read_sink_command, EXPORTER(state), 0, 0, false, NULL,
+     "A command that prints the state of the sink, in any line order. The output is compared with "
+     "that of a fault-free reference run (docs/STORAGE-CHECKS.md).",
+     NULL, NULL, SIM_SHAPE_TEXT},
+    {"stateMatch", sim_read_word, EXPORTER(state_match), 0, 0, false, &state_matches,
+     "`atLeast` allows lines besides those of the reference run, as in a queue.", "equal", NULL, 0},
+    {"stateIgnore", sim_read_patterns, EXPORTER(state_ignore), 0, 0, false, NULL,
+     "Regular expressions for generated values in the state; matching text is not compared.", NULL,
+     NULL, SIM_SHAPE_NESTED},
+    {"contentIgnore", sim_read_patterns, EXPORTER(content_ignore), 0, 0, false, NULL,
+     "Regular expressions for properties that the exporter changes on purpose, such as "
+     "`value.variables`; they are not compared with the record.",
+     NULL, NULL, SIM_SHAPE_NESTED},
+    {"clear", sim_read_sink_command, EXPORTER(clear), 0, 0, false, NULL,
+     "A command that empties the sink. It runs before each run and each reference run.", NULL, NULL,
+     SIM_SHAPE_TEXT},
+    {"directory", sim_read_sink_directory, 0, 0, 0, false, NULL,
+     "Where `contents`, `state` and `clear` run, relative to this file.", ".", NULL,
+     SIM_SHAPE_TEXT},
 };
 static SIM_TABLE(sink_keys, sink_rows);
 
@@ -538,21 +532,6 @@ static const struct sim_field exporter_rows[] = {
 };
 SIM_TABLE(sim_exporter_keys, exporter_rows);
 
-/* A name that nothing stands for would be handed to the exporter as it is. */
-static void check_run_names(struct sim_loader *loader, const struct sim_yaml_node *args,
-                            const char *text) {
-    static const char prefix[] = "${run.", known[] = "${run.folder}";
-    for (const char *at = text; args != NULL && (at = strstr(at, prefix)) != NULL; at++) {
-        if (strncmp(at, known, sizeof known - 1) != 0) {
-            struct sim_diagnostic *entry =
-                sim_load_error(loader, args, SIM_WG_UNKNOWN_VALUE, "`%.*s}` is not known here",
-                               (int)strcspn(at, "}\""), at);
-            sim_diagnostic_help(entry, "`%s` is the folder of the run", known);
-            return;
-        }
-    }
-}
-
 void sim_exporter_defaults(struct sim_exporter_options *exporter) {
     *exporter = (struct sim_exporter_options){.args_json = sim_must_copy("{}"),
                                               .sink_latency.base = 100 * WG_US};
@@ -567,11 +546,12 @@ static void read_one_exporter(struct sim_loader *loader, const struct sim_yaml_n
         return;
     }
     sim_load_sink(loader, node, exporter);
-    check_run_names(loader, sim_find_key(node, "args"), exporter->args_json);
+    sim_check_sink_commands(loader, sim_find_key(node, "sink"), exporter);
+    sim_check_run_names(loader, sim_find_key(node, "args"), exporter->args_json);
     bool is_program = sim_load_program(loader, node, exporter);
     sim_check_proxy(loader, node, exporter);
     if (is_program) {
-        check_run_names(loader, node, exporter->program_json);
+        sim_check_run_names(loader, node, exporter->program_json);
         return;
     }
     bool has_type = sim_find_key(node, "type") != NULL;
@@ -585,9 +565,11 @@ static void read_one_exporter(struct sim_loader *loader, const struct sim_yaml_n
     } else if (has_type && exporter->isolated != 0) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
                        "built-in exporters have no storage of their own to be isolated with");
-    } else if (exporter->contents != NULL && exporter->isolated == 0) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT,
-                       "an exporter with `contents` is always isolated");
+    } else if (exporter->place != NULL && exporter->isolated == 0) {
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "an exporter with `%s` is always isolated",
+                       exporter->contents != NULL ? "contents"
+                       : exporter->state != NULL  ? "state"
+                                                  : "clear");
     }
 }
 

@@ -423,6 +423,37 @@ static void put_sink(const struct sim_scenario *scenario,
     }
 }
 
+static void put_patterns(const char *key, const struct sim_patterns *patterns, FILE *out) {
+    if (patterns->count == 0) {
+        return;
+    }
+    fprintf(out, ", %s: [", key);
+    for (uint32_t i = 0; i < patterns->count; i++) {
+        fputs(i == 0 ? "" : ", ", out);
+        put_text(patterns->items[i], out);
+    }
+    fputc(']', out);
+}
+
+static void put_storage_checks(struct sim_copy *copy, const struct sim_exporter_options *exporter,
+                               FILE *out) {
+    const char *const keys[] = {"contents", "state", "clear"};
+    const char *const commands[] = {exporter->contents, exporter->state, exporter->clear};
+    for (size_t i = 0; i < SIM_COUNT_OF(keys); i++) {
+        if (commands[i] != NULL) {
+            fprintf(out, ", %s: ", keys[i]);
+            sim_yaml_write_hidden(commands[i], copy->scenario->secrets, out);
+        }
+    }
+    fputs(exporter->state_match == SIM_STATE_AT_LEAST ? ", stateMatch: atLeast" : "", out);
+    put_patterns("stateIgnore", &exporter->state_ignore, out);
+    put_patterns("contentIgnore", &exporter->content_ignore, out);
+    if (exporter->place != NULL) {
+        fputs(", directory: ", out);
+        sim_copy_write_path(copy, exporter->place, out);
+    }
+}
+
 static void put_exporters(struct sim_copy *copy, FILE *out) {
     const struct sim_scenario *scenario = copy->scenario;
     if (scenario->exporters_from != NULL) {
@@ -445,12 +476,7 @@ static void put_exporters(struct sim_copy *copy, FILE *out) {
             put_text(exporter->type, out);
         }
         put_sink(scenario, exporter, out);
-        if (exporter->contents != NULL) {
-            fputs(", contents: ", out);
-            sim_yaml_write_hidden(exporter->contents, scenario->secrets, out);
-            fputs(", directory: ", out);
-            sim_copy_write_path(copy, exporter->place, out);
-        }
+        put_storage_checks(copy, exporter, out);
         fputs(" }\n    args: ", out);
         sim_yaml_write_json(exporter->args_json, scenario->secrets, out);
         fputs(exporter->isolated != 0 ? "\n    isolate: process\n" : "\n", out);

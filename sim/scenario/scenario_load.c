@@ -7,6 +7,7 @@
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_secrets.h"
 #include "sim/scenario/load_services.h"
+#include "sim/scenario/load_storage.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/origin.h"
 #include "sim/secrets/secrets.h"
@@ -132,8 +133,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
         free(scenario->exporters[i].type);
         free(scenario->exporters[i].path);
         free(scenario->exporters[i].args_json);
-        free(scenario->exporters[i].contents);
-        free(scenario->exporters[i].place);
+        sim_storage_options_done(&scenario->exporters[i]);
         free(scenario->exporters[i].url);
         free(scenario->exporters[i].proxy);
         free(scenario->exporters[i].program_json);

@@ -154,6 +154,14 @@ struct sim_service_options {
     char *canary;                /* receiver: only incidents of this process count for that */
 };
 
+enum sim_state_match { SIM_STATE_EQUAL, SIM_STATE_AT_LEAST };
+
+/* POSIX extended regular expressions. */
+struct sim_patterns {
+    char **items;
+    uint32_t count;
+};
+
 struct sim_exporter_options {
     uint32_t service; /* its sink: index + 1, 0 = none */
     char *url;        /* or a real address, or NULL */
@@ -166,7 +174,12 @@ struct sim_exporter_options {
     struct sim_latency sink_latency; /* of a flush */
     uint32_t isolated; /* in a process of its own, one per broker process */
     char *contents;    /* command that tells what its own storage holds, or NULL */
-    char *place;       /* folder in which that is run, absolute */
+    char *state;       /* command that prints the state of its sink, or NULL */
+    char *clear;       /* command that empties its sink, or NULL */
+    char *place;       /* folder in which these three are run, absolute; NULL without any */
+    uint32_t state_match;               /* enum sim_state_match */
+    struct sim_patterns state_ignore;   /* text in the state that is not compared */
+    struct sim_patterns content_ignore; /* properties of stored documents that are not compared */
     char *program_json;    /* how a program or a JAR is started (load_program.h), or NULL */
     char *bound_args_json; /* what a JAR gets in place of args_json, or NULL */
     bool from_file;        /* its JAR is named by exporters_from */

@@ -158,8 +158,11 @@ void cli_exporter_files(const struct sim_scenario *scenario,
         } else if (exporter->path != NULL) {
             add_with_modules(&search, exporter->path);
         }
-        if (exporter->contents != NULL && exporter->place != NULL) {
-            add_contents_command(&search, exporter->place, exporter->contents);
+        const char *const commands[] = {exporter->contents, exporter->state, exporter->clear};
+        for (size_t k = 0; k < sizeof commands / sizeof commands[0]; k++) {
+            if (commands[k] != NULL && exporter->place != NULL) {
+                add_contents_command(&search, exporter->place, commands[k]);
+            }
         }
     }
     for (uint32_t i = 0; i < scenario->broker_file_count; i++) {

@@ -27,6 +27,18 @@ static void warn_about_variables(const struct sim_scenario *scenario,
     }
 }
 
+static void announce_command(const struct sim_scenario *scenario,
+                             const struct sim_exporter_options *exporter, const char *what,
+                             const char *command) {
+    if (command != NULL) {
+        char *masked = cli_text("%s", command);
+        sim_secrets_mask_text(scenario->secrets, masked);
+        fprintf(stderr, "waggle: %s: exporter %s: %s: %s\n", scenario->path, exporter->id, what,
+                masked);
+        free(masked);
+    }
+}
+
 int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
     int status = refuse ? CLI_OK : cli_preload_sanitizer(selection);
     for (uint32_t i = 0; i < selection->count; i++) {
@@ -38,13 +50,16 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
             }
             fprintf(stderr, "waggle: %s: exporter %s %s foreign code: %s\n", scenario->path,
                     exporter->id, refuse ? "is refused as" : "runs", exporter->path);
-            if (exporter->contents != NULL && !refuse) {
-                char *command = cli_text("%s", exporter->contents);
-                sim_secrets_mask_text(scenario->secrets, command);
-                fprintf(stderr, "waggle: %s: exporter %s: what it has stored is told by: %s\n",
-                        scenario->path, exporter->id, command);
-                free(command);
+            if (!refuse) {
+                announce_command(scenario, exporter, "what it has stored is told by",
+                                 exporter->contents);
             }
+            announce_command(scenario, exporter,
+                             refuse ? "`sink.state` is refused" : "its state is printed by",
+                             exporter->state);
+            announce_command(scenario, exporter,
+                             refuse ? "`sink.clear` is refused" : "its sink is emptied by",
+                             exporter->clear);
             warn_about_variables(scenario, exporter);
             status = refuse ? CLI_FOREIGN : status;
         }

@@ -1,0 +1,118 @@
+/* The commands and patterns under `sink` (load_storage.h). */
+#include "sim/scenario/load_storage.h"
+
+#include "sim/base/memory.h"
+#include "sim/base/references.h"
+#include "sim/scenario/paths.h"
+#include "sim/scenario/scenario_errors.h"
+#include "sim/spec/storage.h"
+
+#include <regex.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { PATTERNS_MAX = 64 };
+
+void sim_check_run_names(struct sim_loader *loader, const struct sim_yaml_node *node,
+                         const char *text) {
+    for (const char *at = text; node != NULL && (at = strstr(at, "${run.")) != NULL; at++) {
+        if (strncmp(at, SIM_RUN_FOLDER, strlen(SIM_RUN_FOLDER)) != 0 &&
+            strncmp(at, SIM_RUN_ID, strlen(SIM_RUN_ID)) != 0) {
+            struct sim_diagnostic *entry =
+                sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "`%.*s}` is not known here",
+                               (int)strcspn(at, "}\""), at);
+            sim_diagnostic_help(entry, "`%s` is the folder of the run, and `%s` its unique name",
+                                SIM_RUN_FOLDER, SIM_RUN_ID);
+            return;
+        }
+    }
+}
+
+SIM_READER(sim_read_sink_command) {
+    struct sim_exporter_options *exporter = target;
+    const char *text = sim_scalar_text(loader, node);
+    if (text == NULL) {
+        return;
+    }
+    sim_check_run_names(loader, node, text);
+    /* The folder may contain any character, so the shell gets it as a variable. */
+    *(char **)((char *)target + field->offset) =
+        wg_references_replace(text, SIM_RUN_FOLDER, "$WAGGLE_RUN_FOLDER");
+    if (exporter->place == NULL) {
+        exporter->place = sim_path_folder_of(loader->scenario->path);
+    }
+    exporter->isolated = 1;
+}
+
+SIM_READER(sim_read_sink_directory) {
+    struct sim_exporter_options *exporter = target;
+    const char *text = sim_scalar_text(loader, node);
+    (void)field;
+    if (exporter->place == NULL) {
+        sim_load_error(loader, node, SIM_WG_MISSING,
+                       "`directory` needs `contents`, `state` or `clear`");
+    } else if (text != NULL) {
+        char *place = sim_path_join(exporter->place, text);
+        free(exporter->place);
+        exporter->place = place;
+    }
+}
+
+static SIM_READER(read_pattern) {
+    const char *text = sim_scalar_text(loader, node);
+    (void)field;
+    if (text == NULL) {
+        return;
+    }
+    regex_t compiled;
+    int error = sim_pattern_compile(text, &compiled);
+    if (error != 0) {
+        char why[100];
+        regerror(error, &compiled, why, sizeof why);
+        sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE,
+                       "`%.60s` is not a POSIX extended regular expression: %s", text, why);
+        return;
+    }
+    regfree(&compiled);
+    *(char **)target = sim_must_copy(text);
+}
+
+SIM_READER(sim_read_patterns) {
+    struct sim_patterns *patterns = (void *)((char *)target + field->offset);
+    patterns->items = sim_load_list(loader, node, sizeof *patterns->items, PATTERNS_MAX,
+                                    read_pattern, &patterns->count);
+}
+
+void sim_check_sink_commands(struct sim_loader *loader, const struct sim_yaml_node *sink,
+                             const struct sim_exporter_options *exporter) {
+    static const char *const need_state[] = {"stateMatch", "stateIgnore"};
+    if (sink == NULL || sink->kind != SIM_YAML_MAPPING) {
+        return;
+    }
+    for (size_t i = 0; i < SIM_COUNT_OF(need_state); i++) {
+        const struct sim_yaml_node *node = sim_find_key(sink, need_state[i]);
+        if (node != NULL && sim_find_key(sink, "state") == NULL) {
+            sim_load_error(loader, node, SIM_WG_MISSING, "`%s` needs `state`", need_state[i]);
+        }
+    }
+    if (exporter->service != 0 && (exporter->state != NULL || exporter->clear != NULL)) {
+        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`service` and `%s` exclude each other",
+                       exporter->state != NULL ? "state" : "clear");
+    }
+}
+
+static void patterns_done(struct sim_patterns *patterns) {
+    for (uint32_t i = 0; i < patterns->count; i++) {
+        free(patterns->items[i]);
+    }
+    free(patterns->items);
+}
+
+void sim_storage_options_done(struct sim_exporter_options *exporter) {
+    free(exporter->contents);
+    free(exporter->state);
+    free(exporter->clear);
+    free(exporter->place);
+    patterns_done(&exporter->state_ignore);
+    patterns_done(&exporter->content_ignore);
+}

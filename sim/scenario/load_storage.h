@@ -1,0 +1,20 @@
+/* Reads the keys of `sink` that inspect and empty an exporter's own storage. */
+#ifndef SIM_SCENARIO_LOAD_STORAGE_H
+#define SIM_SCENARIO_LOAD_STORAGE_H
+
+#include "sim/scenario/loader.h"
+
+/* The target of these three is a struct sim_exporter_options. */
+SIM_READER(sim_read_sink_command); /* char * */
+SIM_READER(sim_read_sink_directory);
+SIM_READER(sim_read_patterns); /* struct sim_patterns */
+
+/* Rejects keys of `sink` (which may be NULL) that do not go together. */
+void sim_check_sink_commands(struct sim_loader *loader, const struct sim_yaml_node *sink,
+                             const struct sim_exporter_options *exporter);
+/* Rejects an unknown ${run.NAME} in `text`, which would reach the exporter unexpanded. */
+void sim_check_run_names(struct sim_loader *loader, const struct sim_yaml_node *node,
+                         const char *text);
+void sim_storage_options_done(struct sim_exporter_options *exporter);
+
+#endif

@@ -1,0 +1,26 @@
+/* What a scenario says about an exporter's own storage. */
+#ifndef SIM_SPEC_STORAGE_H
+#define SIM_SPEC_STORAGE_H
+
+#include "sim/spec/scenario.h"
+
+#include <regex.h>
+
+#define SIM_RUN_FOLDER "${run.folder}"
+#define SIM_RUN_ID "${run.id}"
+
+/* How a run gets an empty sink. */
+enum sim_storage_kind {
+    SIM_STORAGE_SHARED,  /* it does not: there can be no reference run and no second attempt */
+    SIM_STORAGE_PER_RUN, /* it is named after ${run.folder} or ${run.id} */
+    SIM_STORAGE_CLEARED  /* all runs use the same sink, and `sink.clear` empties it */
+};
+enum sim_storage_kind sim_exporter_storage(const struct sim_exporter_options *exporter);
+
+/* Whether `text`, which may be NULL, uses the folder or the id of the run. */
+bool sim_names_run(const char *text);
+
+/* As regcomp, for an entry of struct sim_patterns. `\d` is accepted for a digit. */
+int sim_pattern_compile(const char *pattern, regex_t *ret_compiled);
+
+#endif

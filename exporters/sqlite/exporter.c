@@ -85,9 +85,10 @@ static int32_t configure(void *self) {
 
 static int32_t open_database(void *self) {
     struct exporter *exporter = self;
-    /* A write-ahead log is there for the next process, whatever becomes of this one. */
+    /* FULL syncs the write-ahead log at each commit. With NORMAL, a power loss would take back
+     * transactions that have been acknowledged. */
     static const char prepare[] =
-        "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; "
+        "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; "
         "CREATE TABLE IF NOT EXISTS records (position INTEGER PRIMARY KEY, "
         "partition INTEGER NOT NULL, json TEXT NOT NULL)";
     if (exporter->database != NULL) {

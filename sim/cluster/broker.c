@@ -387,6 +387,7 @@ void sim_broker_kill(struct sim_broker *broker, uint32_t how) {
     if (how == SIM_END_POWER_LOSS) {
         sim_broker_kill_older(broker, how);
         sim_disk_power_loss(broker->disk, broker->cluster->now);
+        sim_plugin_port_power_loss(broker->cluster->port, broker->id, broker->cluster->now);
     }
 }
 

@@ -218,6 +218,16 @@ static enum sim_sink_kind sink_of(const struct sim_exporter_options *exporter) {
     return exporter->url != NULL ? SIM_SINK_REAL : SIM_SINK_OWN;
 }
 
+static bool names_folder(const char *text) {
+    return text != NULL && strstr(text, "${run.folder}") != NULL;
+}
+
+/* With a command that reads its storage, it may take the folder from its environment. */
+static bool has_files(const struct sim_exporter_options *e) {
+    return e->isolated != 0 && (e->contents != NULL || e->state != NULL ||
+                                names_folder(args_of(e)) || names_folder(e->program_json));
+}
+
 struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     uint32_t count = c->scenario->exporter_count;
     c->plugins.exporters = sim_must_alloc((count + 1) * sizeof *c->plugins.exporters);
@@ -235,6 +245,9 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
                                          .sink_jitter = e->sink_latency.jitter,
                                          .sink = sink_of(e),
                                          .isolated = e->isolated,
+                                         .has_files = has_files(e),
+                                         .is_untraced = e->untraced != 0,
+                                         .power_loss = e->power_loss,
                                          .contents = e->contents,
                                          .place = e->place};
         set_text(c->plugins.callees[i].name, sizeof c->plugins.callees[i].name, e->id);

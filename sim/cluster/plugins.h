@@ -5,6 +5,7 @@
 #include "sim/exporter_host/plugin_guard.h"
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/exporter_host/stand_ins.h"
+#include "sim/exporter_host/traced_files.h"
 
 struct sim_broker;
 struct sim_cluster;
@@ -16,6 +17,7 @@ struct sim_plugins {
     struct sim_refusals *refusals;
     struct sim_stand_ins *stand_ins; /* NULL = the scenario has no `records` */
     uint64_t opened_with_metadata;
+    struct sim_files_report files; /* at the end of the run */
 };
 
 /* Fills c->plugins and returns the port. */

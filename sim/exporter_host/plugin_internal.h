@@ -8,6 +8,7 @@
 #include "sim/exporter_host/plugin_process.h"
 #include "sim/exporter_host/plugin_wait.h"
 #include "sim/exporter_host/sink_operations.h"
+#include "sim/exporter_host/traced_files.h"
 #include "sim/exporter_host/watchers.h"
 #include "waggle/codec/record_json.h"
 

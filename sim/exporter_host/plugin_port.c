@@ -61,6 +61,7 @@ struct sim_plugin_port *sim_plugin_port_new(const struct sim_plugin_port_options
     uint32_t count = options->exporter_count;
     port->options = *options;
     port->options.watchers = &port->watchers;
+    port->options.files = sim_traced_files_new(port);
     port->specs = sim_must(calloc(count + 1u, sizeof *port->specs));
     port->sinks = sim_must(calloc(count + 1u, sizeof(struct sim_sink *)));
     port->errors = sim_must(calloc(count + 1u, sizeof *port->errors));
@@ -93,6 +94,7 @@ void sim_plugin_port_free(struct sim_plugin_port *port) {
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         sim_sink_free(port->sinks[i]);
     }
+    sim_traced_files_free(port->options.files);
     sim_wait_free_stacks(port);
     wg_text_free(&port->json);
     free(port->brokers);

@@ -22,6 +22,9 @@ struct sim_plugin_exporter {
     const char *place;    /* folder in which it is run */
     const char *program_json; /* of an isolated one that is a program or a JAR, else NULL */
     enum sim_sink_kind sink;
+    bool has_files;      /* it is isolated, and may write to the run's folder */
+    bool is_untraced;    /* sink.fileTracing is off */
+    uint32_t power_loss; /* enum sim_power_loss */
 };
 
 struct sim_plugin_outcome {
@@ -73,6 +76,7 @@ struct sim_plugin_port_options {
     const struct sim_sink_hooks *hooks; /* NULL = operations are no events, and no fault hits */
     bool holds_calls;                    /* some fault begins in the middle of a call */
     struct sim_watchers *watchers;       /* set by the port */
+    struct sim_traced_files *files;      /* likewise; may be NULL */
     void *ctx;
     struct sim_services *services; /* NULL = all sinks are SIM_SINK_OWN */
     uint32_t partition_count;

@@ -130,7 +130,7 @@ static struct wg_parcel exchange(struct sim_plugin_process *process) {
             return (struct wg_parcel){.bytes = NULL};
         }
         if (!is_back) {
-            int status = sim_child_end(process->pid);
+            int status = sim_traced_files_end(process->port->files, process->pid);
             sim_plugin_tape_put(tape, SIM_TAPE_DEATH, &status, sizeof status);
             sim_plugin_tape_flush(tape);
             sim_masked_pipe_flush(process->port->masked);
@@ -368,7 +368,9 @@ static bool start(struct sim_plugin_process *process) {
                                         .err = printed,
                                         .folder = process->port->folder};
     bool replays = sim_plugin_tape_replays(process->port->tape);
-    process->pid = replays ? 0 : sim_child_start(&options);
+    process->pid = replays ? 0
+                           : sim_traced_files_start(process->port->files, &options,
+                                                    process->programs, SIM_SHARED_OBJECTS);
     close(fd);
     return replays || process->pid > 0;
 }
@@ -388,7 +390,7 @@ struct sim_programs *sim_plugin_process_programs(const struct sim_plugin_process
 void sim_plugin_process_kill(struct sim_plugin_process *process) {
     sim_programs_kill(process->programs);
     if (process->pid != 0) {
-        sim_child_end(process->pid);
+        sim_traced_files_end(process->port->files, process->pid);
         process->pid = 0;
     }
     process->over = true;

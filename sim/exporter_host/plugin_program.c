@@ -29,6 +29,7 @@ struct sim_programs {
     const struct sim_plugin_port_options *port;
     json_t **described; /* by exporter: its program_json */
     struct process *processes;
+    pid_t awaited;
     bool over;
 };
 
@@ -61,6 +62,8 @@ static struct process *process_for(struct sim_programs *programs, uint32_t expor
     struct process *process = sim_must(malloc(sizeof *process));
     *process = (struct process){
         .next = programs->processes, .program = program, .talk.port = programs->port};
+    process->talk.pipe = (struct sim_program_pipe){
+        .files = programs->port->files, .programs = programs, .exporter = exporter};
     if (!sim_program_talk_start(&process->talk, program, why, sizeof why)) {
         snprintf(message, size, "exporter \"%s\": %s", programs->port->exporters[exporter].id, why);
         free(process);
@@ -164,6 +167,7 @@ static bool ask(struct instance *instance, struct stdio_call call,
     call.instance = instance->number;
     call.now_ms = instance->ctx->wall_ms + instance->ctx->spent / WG_MS;
     instance->process->talk.pipe.caller = instance->ctx;
+    instance->programs->awaited = instance->process->talk.pipe.pid;
     return !instance->ctx->wait.is_cut_off &&
            sim_program_talk_ask(&instance->process->talk, &call, ret_answer);
 }
@@ -313,6 +317,8 @@ struct sim_programs *sim_programs_new(const struct sim_plugin_port_options *port
     programs->described = sim_must(calloc(port->exporter_count + 1u, sizeof(json_t *)));
     return programs;
 }
+
+pid_t sim_programs_awaited(const struct sim_programs *programs) { return programs->awaited; }
 
 void sim_programs_kill(struct sim_programs *programs) {
     while (programs->processes != NULL) {

@@ -5,9 +5,13 @@
 
 #include "sim/exporter_host/plugin_port.h"
 
+#include <sys/types.h>
+
 struct sim_programs;
 
 struct sim_programs *sim_programs_new(const struct sim_plugin_port_options *port);
+/* The process that was called last. */
+pid_t sim_programs_awaited(const struct sim_programs *programs);
 /* Ends all their processes at once. Instances may still be destroyed, which they do not hear of. */
 void sim_programs_kill(struct sim_programs *programs);
 void sim_programs_free(struct sim_programs *programs);

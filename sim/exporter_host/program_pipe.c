@@ -29,11 +29,12 @@ static void tie(int read_end, pid_t group) {
 
 /* Java, Node.js and Go reserve far more address space than they use: our limit for it becomes one
  * for the memory that the program can write to. */
-static pid_t start_with_room(const struct sim_child_options *options) {
+static pid_t start_with_room(const struct sim_program_pipe *pipe,
+                             const struct sim_child_options *options) {
     struct rlimit ours = {RLIM_INFINITY, RLIM_INFINITY};
     getrlimit(RLIMIT_AS, &ours);
     setrlimit(RLIMIT_AS, &(struct rlimit){ours.rlim_max, ours.rlim_max});
-    pid_t pid = sim_child_start(options);
+    pid_t pid = sim_traced_files_start(pipe->files, options, pipe->programs, pipe->exporter);
     int error = errno;
     setrlimit(RLIMIT_AS, &ours);
     if (pid > 0) {
@@ -58,14 +59,16 @@ bool sim_program_pipe_start(struct sim_program_pipe *pipe, struct sim_child_opti
         options.in = in[READ_END];
         options.out = out[WRITE_END];
         options.extra = life[READ_END];
-        pid = start_with_room(&options);
+        pid = start_with_room(pipe, &options);
     }
     if (pid > 0) {
         tie(life[READ_END], pid);
         signal(SIGPIPE, SIG_IGN);
         fcntl(in[WRITE_END], F_SETFL, O_NONBLOCK);
-        *pipe = (struct sim_program_pipe){
-            .pid = pid, .to = in[WRITE_END], .from = out[READ_END], .lifeline = life[WRITE_END]};
+        pipe->pid = pid;
+        pipe->to = in[WRITE_END];
+        pipe->from = out[READ_END];
+        pipe->lifeline = life[WRITE_END];
         stdio_lines_init(&pipe->lines, STDIO_MAX_LINE_BYTES);
     } else {
         close_all(in[WRITE_END], out[READ_END], life[WRITE_END]);
@@ -78,7 +81,7 @@ int sim_program_pipe_end(struct sim_program_pipe *pipe) {
     if (pipe->pid == 0) {
         return 0;
     }
-    int status = sim_child_end(pipe->pid);
+    int status = sim_traced_files_end(pipe->files, pipe->pid);
     close_all(pipe->to, pipe->from, pipe->lifeline);
     stdio_lines_done(&pipe->lines);
     pipe->pid = 0;
@@ -128,11 +131,13 @@ static bool next_line(struct sim_program_pipe *pipe, struct wg_exporter_str *ret
     return false;
 }
 
-static bool dies_soon(pid_t pid) {
-    for (int ms = 0; ms < EXIT_MS && !sim_child_is_dead(pid); ms++) {
+/* A traced program needs the watchers even to exit. */
+static bool dies_soon(const struct sim_program_pipe *pipe) {
+    for (int ms = 0; ms < EXIT_MS && !sim_child_is_dead(pipe->pid); ms++) {
+        sim_watchers_wait(&pipe->caller->port->watchers, NULL, -1, 0, 0);
         poll(NULL, 0, 1);
     }
-    return sim_child_is_dead(pid);
+    return sim_child_is_dead(pipe->pid);
 }
 
 enum sim_pipe_outcome sim_program_pipe_ask(struct sim_program_pipe *pipe,
@@ -147,7 +152,7 @@ enum sim_pipe_outcome sim_program_pipe_ask(struct sim_program_pipe *pipe,
             return SIM_PIPE_CUT_OFF;
         }
         if (got <= 0) {
-            return dies_soon(pipe->pid) ? SIM_PIPE_DIED : SIM_PIPE_CLOSED;
+            return dies_soon(pipe) ? SIM_PIPE_DIED : SIM_PIPE_CLOSED;
         }
         if (!stdio_lines_feed(&pipe->lines, bytes, (size_t)got)) {
             return SIM_PIPE_TOO_LONG;

@@ -12,6 +12,10 @@ struct sim_program_pipe {
     int lifeline; /* when this is closed, the kernel kills the program */
     struct stdio_lines lines;
     struct wg_exporter_ctx *caller; /* whose loopback port is served while an answer is awaited */
+    /* For sim_traced_files_start; set before the start. */
+    struct sim_traced_files *files;
+    const struct sim_programs *programs;
+    uint32_t exporter;
 };
 
 enum sim_pipe_outcome {

@@ -21,6 +21,9 @@ bool sim_sink_operation(struct wg_exporter_ctx *ctx, uint32_t event, const char 
  * `exporter`, `times` and `probability`. Returns its parameters, valid until the next call here,
  * or NULL. A hit is counted as the fault's effect and listed in the result. */
 const uint64_t *sim_sink_fault_hits(struct wg_exporter_ctx *ctx, uint32_t fault_kind);
+/* Added to `fault_kind`: a fault whose first parameter is this word cannot hit the operation. */
+#define SIM_HIT_EXCEPT(word) (UINT32_C(0x10000) << (word))
+#define SIM_HIT_KIND(fault_kind) ((fault_kind) & 0xffffu)
 /* Holds the call if a fault waits for `event`, which has just been reported in another way. */
 void sim_sink_hold(struct wg_exporter_ctx *ctx, uint32_t event);
 /* In a replay: repeats the next recorded entry if it is an operation or a hit. */

@@ -1,7 +1,7 @@
 /* A fault is one row with its functions, in the file of its family: process.c, damage.c, disk.c,
- * clock.c, network.c, exporter.c, management.c, work.c, store.c, service.c. Everybody else
- * (scenario reader, help, docs, nemesis, plan, result) knows a fault by its row only; none of them
- * names one. */
+ * clock.c, network.c, exporter.c, management.c, work.c, store.c, service.c, file.c. Everybody
+ * else (scenario reader, help, docs, nemesis, plan, result) knows a fault by its row only; none of
+ * them names one. */
 #ifndef SIM_FAULTS_FAULT_H
 #define SIM_FAULTS_FAULT_H
 
@@ -100,7 +100,7 @@ struct sim_fault_row {
 extern const struct sim_fault_row sim_faults_of_process[], sim_faults_of_damage[],
     sim_faults_of_disk[], sim_faults_of_clock[], sim_faults_of_network[], sim_faults_of_exporter[],
     sim_faults_of_management[], sim_faults_of_work[], sim_faults_of_store[],
-    sim_faults_of_service[];
+    sim_faults_of_service[], sim_faults_of_file[];
 
 /* Kinds are the numbers below this one. */
 uint32_t sim_fault_count(void);

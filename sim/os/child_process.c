@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <sched.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdint.h>
@@ -19,16 +20,18 @@
 
 #define EXTRA_FD 3
 #define OUTPUT_MAX (1 << 20)
+#define CHILD_STACK_BYTES (256 << 10)
+#define LEAK_OPTIONS "LSAN_OPTIONS="
 
-/* An environment with one more entry, which replaces one of that name. The caller frees the array
- * and its last entry, *ret_own. */
+/* An environment with one more entry, which replaces one of that name, and with room for another.
+ * The caller frees the array and its last entry, *ret_own. */
 static char **environment(char *const *given, const char *folder, char **ret_own) {
     size_t count = 0;
     while (given[count] != NULL) {
         count++;
     }
     size_t room = sizeof SIM_CHILD_FOLDER + 1 + (folder == NULL ? 0 : strlen(folder));
-    char **list = sim_must_zeros((count + 2) * sizeof(char *));
+    char **list = sim_must_zeros((count + 3) * sizeof(char *));
     *ret_own = sim_must_alloc(room);
     size_t used = 0;
     for (size_t i = 0; i < count; i++) {
@@ -65,26 +68,97 @@ static void place_descriptors(const struct sim_child_options *options,
                                              options->extra >= 0 ? EXTRA_FD + 1 : EXTRA_FD);
 }
 
-pid_t sim_child_start(const struct sim_child_options *options) {
+/* These two return 0 or an error number. */
+static int spawn(const struct sim_child_options *options, char **list, pid_t *ret_pid) {
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
-    sigset_t usual;
-    char *own;
-    pid_t pid;
-    char *const *given = options->variables != NULL ? options->variables : environ;
-    char **list = environment(given, options->folder, &own);
+    sigset_t usual, blocked;
     place_descriptors(options, &actions);
     posix_spawnattr_init(&attributes);
     sigemptyset(&usual);
     sigaddset(&usual, SIGPIPE);
     sigaddset(&usual, SIGINT);
+    sigemptyset(&blocked); /* a tracer blocks SIGCHLD here */
     posix_spawnattr_setsigdefault(&attributes, &usual);
+    posix_spawnattr_setsigmask(&attributes, &blocked);
     posix_spawnattr_setpgroup(&attributes, 0);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF);
-    int error = posix_spawnp(&pid, options->program, &actions, &attributes,
+    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF |
+                                              POSIX_SPAWN_SETSIGMASK);
+    int error = posix_spawnp(ret_pid, options->program, &actions, &attributes,
                              (char *const *)(uintptr_t)options->argv, list);
     posix_spawnattr_destroy(&attributes);
     posix_spawn_file_actions_destroy(&actions);
+    return error;
+}
+
+struct traced_start {
+    const struct sim_child_options *options;
+    char **list;
+    int error;
+};
+
+static bool move_descriptor(int from, int to) {
+    return from == to ? fcntl(to, F_SETFD, 0) == 0 : dup2(from, to) == to;
+}
+
+/* What posix_spawn does in the child, which has no place for a call of our own. */
+__attribute__((no_sanitize_address)) static int run_traced(void *argument) {
+    struct traced_start *start = argument;
+    const struct sim_child_options *options = start->options;
+    const struct sigaction usual = {.sa_handler = SIG_DFL};
+    sigaction(SIGPIPE, &usual, NULL);
+    sigaction(SIGINT, &usual, NULL);
+    int in = options->in > 0 ? options->in : open("/dev/null", O_RDONLY | O_CLOEXEC);
+    if (setpgid(0, 0) == 0 &&
+        move_descriptor(options->out >= 0 ? options->out : STDERR_FILENO, STDOUT_FILENO) &&
+        move_descriptor(options->err >= 0 ? options->err : STDERR_FILENO, STDERR_FILENO) &&
+        move_descriptor(in, STDIN_FILENO) &&
+        (options->extra < 0 || move_descriptor(options->extra, EXTRA_FD)) &&
+        (options->place == NULL || chdir(options->place) == 0)) {
+        closefrom(options->extra >= 0 ? EXTRA_FD + 1 : EXTRA_FD);
+        if (options->become_traced()) {
+            execvpe(options->program, (char *const *)(uintptr_t)options->argv, start->list);
+        }
+    }
+    start->error = errno;
+    return 1;
+}
+
+/* LeakSanitizer needs ptrace itself, and would fail every traced program at its exit. */
+static char *switch_off_leak_checks(char **list) {
+    while (*list != NULL && strncmp(*list, LEAK_OPTIONS, strlen(LEAK_OPTIONS)) != 0) {
+        list++;
+    }
+    *list = *list == NULL ? cli_text(LEAK_OPTIONS "detect_leaks=0")
+                          : cli_text("%s:detect_leaks=0", *list);
+    return *list;
+}
+
+static int spawn_traced(const struct sim_child_options *options, char **list, pid_t *ret_pid) {
+    struct traced_start start = {.options = options, .list = list};
+    char *leak_options = switch_off_leak_checks(list), *stack = sim_must_alloc(CHILD_STACK_BYTES);
+    sigset_t blocked, before;
+    /* A signal would stop the child for its tracer, which waits for the exec. */
+    sigfillset(&blocked);
+    sigdelset(&blocked, SIGTRAP);
+    sigprocmask(SIG_SETMASK, &blocked, &before);
+    *ret_pid = clone(run_traced, stack + CHILD_STACK_BYTES, CLONE_VM | CLONE_VFORK | SIGCHLD, &start);
+    int error = *ret_pid < 0 ? errno : start.error;
+    if (*ret_pid > 0 && error != 0) {
+        waitpid(*ret_pid, NULL, 0);
+    }
+    sigprocmask(SIG_SETMASK, &before, NULL);
+    free(stack);
+    free(leak_options);
+    return error;
+}
+
+pid_t sim_child_start(const struct sim_child_options *options) {
+    char *own;
+    pid_t pid;
+    char *const *given = options->variables != NULL ? options->variables : environ;
+    char **list = environment(given, options->folder, &own);
+    int error = (options->become_traced != NULL ? spawn_traced : spawn)(options, list, &pid);
     free(own);
     free(list);
     errno = error;
@@ -114,7 +188,8 @@ char *sim_child_output(const char *program, const char *const *argv) {
 
 bool sim_child_is_dead(pid_t pid) {
     siginfo_t info = {.si_pid = 0};
-    return waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid == pid;
+    return waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+           info.si_pid == pid && info.si_code != CLD_TRAPPED;
 }
 
 int sim_child_wait(pid_t pid) {
@@ -126,8 +201,16 @@ int sim_child_wait(pid_t pid) {
 
 int sim_child_end(pid_t pid) {
     int status = 0;
+    bool is_reaped = false;
     kill(-pid, SIGKILL); /* not reaped yet, so nobody else has the number */
-    while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+    /* The end of a traced process is reported only after its threads have been reaped. */
+    for (pid_t ended = 0; ended >= 0 || errno == EINTR;) {
+        int each;
+        ended = waitpid(-pid, &each, __WALL);
+        status = ended == pid ? each : status;
+        is_reaped |= ended == pid && !WIFSTOPPED(each);
+    }
+    while (!is_reaped && waitpid(pid, &status, 0) < 0 && errno == EINTR) { /* it left its group */
     }
     return status;
 }

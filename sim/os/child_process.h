@@ -18,6 +18,9 @@ struct sim_child_options {
     const char *place;       /* folder in which it starts; NULL = ours */
     const char *folder;      /* value of SIM_CHILD_FOLDER; NULL = not set */
     char *const *variables;  /* its environment besides that; NULL = ours */
+    /* Makes the child a tracee of ours just before its exec, in our memory, so it may only make
+     * system calls. The program starts with all signals but SIGTRAP blocked. NULL = not traced. */
+    bool (*become_traced)(void);
 };
 
 /* -1 and errno when it cannot be started. */

@@ -11,6 +11,7 @@
 #include "sim/faults/active.h"
 #include "sim/operator/operator.h"
 #include "sim/run/convergence.h"
+#include "sim/run/file_checks.h"
 #include "sim/run/sanitizer.h"
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
@@ -42,6 +43,7 @@ void sim_phases_run(struct sim_cluster *c) {
     }
     if (!c->failed_start) {
         sim_plugin_port_finish(c->port);
+        sim_file_checks_finish(c);
     }
     if (c->failed_start) {
         return;
@@ -113,7 +115,7 @@ static void report_waiting_faults(struct sim_cluster *c) {
                                       .blame = SIM_BLAME_CONFIGURATION,
                                       .at = c->now,
                                       .exporter = -1};
-    if (waiting > 0) {
+    if (waiting > 0 && sim_file_checks_untraceable(c) == 0) {
         snprintf(violation.message, sizeof violation.message,
                  "%u fault(s) waited for an event that never came", waiting);
         sim_judges_report(c->judges, sim_reason("trigger-not-reached"), &violation);

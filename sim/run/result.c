@@ -213,6 +213,20 @@ static void fill_plugin_metrics(const struct sim_cluster *c, struct wg_run_resul
     }
 }
 
+static void fill_file_counters(const struct sim_files_report *files, struct wg_run_result *r) {
+    const struct {
+        const char *name;
+        uint64_t value;
+    } counters[] = {{"powerLosses", files->power_losses},
+                    {"tracingRefused", files->is_refused},
+                    {"mapped", files->has_mapping}};
+    for (size_t i = 0; i < sizeof counters / sizeof counters[0]; i++) {
+        if (counters[i].value > 0) {
+            add_counter(r, "file.", counters[i].name, counters[i].value);
+        }
+    }
+}
+
 static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
     const struct sim_fault_counters *f = sim_fault_plan_counters(c->faults);
     for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
@@ -230,6 +244,7 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
             add_counter(r, "reached.", sim_trigger_row(event)->name, c->triggers.reached[event]);
         }
     }
+    fill_file_counters(&c->plugins.files, r);
     struct sim_workload_counters w = sim_workload_counters(c->workload);
     add_counter(r, "client.", "requests", w.requests);
     add_counter(r, "client.", "replies", w.replies);

@@ -455,6 +455,11 @@ static void read_path(struct sim_loader *loader, const struct sim_yaml_node *nod
 static const char *const state_match_names[] = {"equal", "atLeast"};
 static const struct sim_words state_matches = {state_match_names, SIM_COUNT_OF(state_match_names)};
 
+static const char *const power_loss_names[] = {"any", "drop", "tear", "keep"};
+static const struct sim_words power_losses = {power_loss_names, SIM_COUNT_OF(power_loss_names)};
+static const char *const tracing_names[] = {"on", "off"};
+static const struct sim_words tracings = {tracing_names, SIM_COUNT_OF(tracing_names)};
+
 static const struct sim_field sink_rows[] = {
     {"service", sim_read_service, EXPORTER(service), 0, 0, false, NULL,
      "The id of the simulated service that gets its requests and documents.", NULL, NULL,
@@ -495,6 +500,12 @@ static const struct sim_field sink_rows[] = {
     {"directory", sim_read_sink_directory, 0, 0, 0, false, NULL,
      "Where `contents`, `state` and `clear` run, relative to this file.", ".", NULL,
      SIM_SHAPE_TEXT},
+    {"powerLoss", sim_read_word, EXPORTER(power_loss), 0, 0, false, &power_losses,
+     "What a power loss does to unsynced data under `${run.folder}`; `any` drops or tears it "
+     "(docs/STORAGE-FILES.md).",
+     "any", NULL, 0},
+    {"fileTracing", sim_read_word, EXPORTER(untraced), 0, 0, false, &tracings,
+     "`off` lets a debugger attach to exporters. File faults are then not tested.", "on", NULL, 0},
 };
 static SIM_TABLE(sink_keys, sink_rows);
 

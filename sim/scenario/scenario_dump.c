@@ -454,6 +454,13 @@ static void put_storage_checks(struct sim_copy *copy, const struct sim_exporter_
     }
 }
 
+static void put_file_keys(const struct sim_exporter_options *exporter, FILE *out) {
+    static const char *const power_losses[] = {"", ", powerLoss: drop", ", powerLoss: tear",
+                                               ", powerLoss: keep"};
+    fputs(power_losses[exporter->power_loss], out);
+    fputs(exporter->untraced != 0 ? ", fileTracing: off" : "", out);
+}
+
 static void put_exporters(struct sim_copy *copy, FILE *out) {
     const struct sim_scenario *scenario = copy->scenario;
     if (scenario->exporters_from != NULL) {
@@ -477,6 +484,7 @@ static void put_exporters(struct sim_copy *copy, FILE *out) {
         }
         put_sink(scenario, exporter, out);
         put_storage_checks(copy, exporter, out);
+        put_file_keys(exporter, out);
         fputs(" }\n    args: ", out);
         sim_yaml_write_json(exporter->args_json, scenario->secrets, out);
         fputs(exporter->isolated != 0 ? "\n    isolate: process\n" : "\n", out);

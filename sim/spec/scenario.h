@@ -154,6 +154,10 @@ struct sim_service_options {
     char *canary;                /* receiver: only incidents of this process count for that */
 };
 
+enum sim_power_loss {
+    SIM_POWER_LOSS_ANY, SIM_POWER_LOSS_DROP, SIM_POWER_LOSS_TEAR, SIM_POWER_LOSS_KEEP
+};
+
 enum sim_state_match { SIM_STATE_EQUAL, SIM_STATE_AT_LEAST };
 
 /* POSIX extended regular expressions. */
@@ -180,6 +184,8 @@ struct sim_exporter_options {
     uint32_t state_match;               /* enum sim_state_match */
     struct sim_patterns state_ignore;   /* text in the state that is not compared */
     struct sim_patterns content_ignore; /* properties of stored documents that are not compared */
+    uint32_t power_loss;   /* enum sim_power_loss: what it does to unsynced data in its files */
+    uint32_t untraced;     /* `fileTracing: off` */
     char *program_json;    /* how a program or a JAR is started (load_program.h), or NULL */
     char *bound_args_json; /* what a JAR gets in place of args_json, or NULL */
     bool from_file;        /* its JAR is named by exporters_from */

@@ -74,7 +74,10 @@
     X(SERVICE_RESTORE, "service.restore")                                                          \
     X(SERVICE_TEMPLATE_LOSS, "service.templateLoss")                                               \
     X(SERVICE_EXPIRE, "service.expire")                                                            \
-    X(SERVICE_ROLLOVER, "service.rollover")
+    X(SERVICE_ROLLOVER, "service.rollover")                                                        \
+    X(FILE_ERROR, "file.error")                                                                    \
+    X(FILE_SHORT_WRITE, "file.shortWrite")                                                         \
+    X(FILE_SYNC_ERROR, "file.syncError")
 
 enum {
 #define FAULT_KIND(kind, name) SIM_FAULT_##kind,

@@ -51,6 +51,7 @@ LAYERS = {
     "sim/spec": None,
     "sim/world": None,
     "sim/services": None,
+    "sim/file_faults": [API, "engine/base", "sim/base", "sim/os"],
     "sim/real_sink": None,
     "sim/tcp_proxy": ["sim/base", "sim/os"],
     "sim/exporter_host": None,

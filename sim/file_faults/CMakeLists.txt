@@ -1,0 +1,1 @@
+wg_folder_library(sim_file_faults DEPS sim_os)

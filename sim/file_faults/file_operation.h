@@ -1,0 +1,48 @@
+/* What a system call is about to do to the files below one folder. */
+#ifndef SIM_FILE_FAULTS_FILE_OPERATION_H
+#define SIM_FILE_FAULTS_FILE_OPERATION_H
+
+#include "sim/file_faults/tracee.h"
+
+enum sim_file_kind {
+    SIM_FILE_CREATE,
+    SIM_FILE_WRITE,
+    SIM_FILE_TRUNCATE,
+    SIM_FILE_ALLOCATE,
+    SIM_FILE_SYNC,
+    SIM_FILE_RENAME,
+    SIM_FILE_UNLINK,
+    SIM_FILE_MKDIR,
+    SIM_FILE_LINK,
+    /* The following are no operations that faults can hit, but the tracer takes note of them. */
+    SIM_FILE_MAP,
+    SIM_FILE_REDIRECT,
+    SIM_FILE_SUBMIT,
+    SIM_FILE_SYNC_ELSEWHERE,
+    SIM_FILE_NONE
+};
+
+struct sim_file_operation {
+    enum sim_file_kind kind;
+    char path[PATH_MAX];   /* of a rename: the new name; empty for a sync of everything */
+    char from[PATH_MAX];   /* the old name of a rename; empty if it is outside the folder */
+    char handle[PATH_MAX]; /* a path that leads to the file even if it has been renamed */
+    int64_t offset;        /* of a write; -1 appends */
+    int64_t bytes;         /* of a write; the new length of a truncation */
+    bool is_synchronous;   /* a write that syncs its file */
+    bool exchanges;        /* a rename that swaps two names */
+    bool can_fail;         /* the call has a way to report an error */
+    bool needs_space;      /* it can fail with ENOSPC */
+    bool can_be_short;
+    struct sim_syscall shortened; /* if it can be short: a call that writes the first part only */
+};
+
+/* `folder` is absolute and has no symbolic links. A call that is going to change nothing, such as
+ * the unlink of a missing file, is SIM_FILE_NONE. */
+void sim_file_decode(pid_t tid, const struct sim_syscall *call, const char *folder,
+                     struct sim_file_operation *ret_operation);
+/* "write of 4096 bytes to sink.db-journal", in ASCII. */
+void sim_file_describe(const struct sim_file_operation *operation, const char *folder, char *text,
+                       size_t size);
+
+#endif

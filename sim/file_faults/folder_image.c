@@ -1,0 +1,117 @@
+/* Unlike cli_copy_folder, this keeps symbolic links and permissions, which exporters rely on. */
+#include "sim/file_faults/folder_image.h"
+
+#include "sim/os/files.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/sendfile.h>
+#include <unistd.h>
+
+void sim_image_walk(const char *folder, sim_image_visitor *visit, void *ctx) {
+    struct sim_listing listing = sim_list_folder(folder, SIM_BY_BYTES);
+    for (size_t i = 0; i < listing.count; i++) {
+        struct stat inode;
+        char *path = cli_text("%s/%s", folder, listing.names[i]);
+        if (lstat(path, &inode) == 0) {
+            visit(ctx, path, &inode);
+            if (S_ISDIR(inode.st_mode)) {
+                sim_image_walk(path, visit, ctx);
+            }
+        }
+        free(path);
+    }
+    free(listing.names);
+}
+
+static bool copy_file(int from, const char *to, int64_t length, mode_t mode) {
+    char path[40];
+    snprintf(path, sizeof path, "/proc/self/fd/%d", from);
+    int in = open(path, O_RDONLY | O_CLOEXEC);
+    if (in < 0) {
+        return false;
+    }
+    int out = open(to, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+    ssize_t sent = out < 0 ? -1 : 1;
+    for (; length > 0 && sent > 0; length -= sent) {
+        sent = sendfile(out, in, NULL, (size_t)length);
+    }
+    close(in);
+    return out >= 0 && close(out) == 0 && sent >= 0;
+}
+
+bool sim_image_copy_entry(int from, const char *to, int64_t length) {
+    struct stat inode;
+    if (fstat(from, &inode) != 0) {
+        return false;
+    }
+    if (S_ISDIR(inode.st_mode)) {
+        return mkdir(to, (inode.st_mode & ALLPERMS) | S_IRWXU) == 0;
+    }
+    if (S_ISLNK(inode.st_mode)) {
+        char target[PATH_MAX] = "";
+        return readlinkat(from, "", target, sizeof target - 1) > 0 && symlink(target, to) == 0;
+    }
+    return S_ISREG(inode.st_mode) &&
+           copy_file(from, to, length < 0 ? inode.st_size : length, inode.st_mode & ALLPERMS);
+}
+
+struct copying {
+    size_t folder_len;
+    const char *to;
+    const struct sim_unsynced_data *data;
+    bool has_failed;
+};
+
+static void copy_one(void *ctx, const char *path, const struct stat *inode) {
+    struct copying *copying = ctx;
+    int64_t length = copying->data == NULL ? -1 : sim_unsynced_finished_length(copying->data, path);
+    int from = length == 0 ? -1 : open(path, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+    if (from < 0) {
+        return;
+    }
+    char *to = cli_text("%s%s", copying->to, path + copying->folder_len);
+    if (S_ISSOCK(inode->st_mode) || S_ISFIFO(inode->st_mode)) {
+        copying->has_failed |= link(path, to) != 0; /* it still leads to its server */
+    } else {
+        copying->has_failed |= !sim_image_copy_entry(from, to, length);
+    }
+    free(to);
+    close(from);
+}
+
+char *sim_image_copy(const char *folder, const struct sim_unsynced_data *data) {
+    char *to = cli_text("%s-copy-XXXXXX", folder);
+    struct copying copying = {.folder_len = strlen(folder), .to = to, .data = data};
+    if (mkdtemp(to) != NULL) {
+        sim_image_walk(folder, copy_one, &copying);
+        if (!copying.has_failed) {
+            return to;
+        }
+        cli_remove_folder(to);
+    }
+    free(to);
+    return NULL;
+}
+
+struct summarizing {
+    const struct sim_unsynced_data *data;
+    struct sim_image_summary summary;
+};
+
+static void summarize_one(void *ctx, const char *path, const struct stat *inode) {
+    struct summarizing *state = ctx;
+    if (S_ISREG(inode->st_mode)) {
+        state->summary.has_bytes |= inode->st_size > 0;
+        state->summary.has_unfinished |= sim_unsynced_finished_length(state->data, path) >= 0;
+    }
+}
+
+struct sim_image_summary sim_image_summarize(const char *folder,
+                                             const struct sim_unsynced_data *data) {
+    struct summarizing state = {.data = data};
+    sim_image_walk(folder, summarize_one, &state);
+    return state.summary;
+}

@@ -1,0 +1,47 @@
+/* The system calls that can change files. One table drives the seccomp filter, which stops a
+ * process at these calls only, and the decoding of their arguments. */
+#ifndef SIM_FILE_FAULTS_SYSCALL_TABLE_H
+#define SIM_FILE_FAULTS_SYSCALL_TABLE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum sim_syscall_form {
+    SIM_SYS_OPEN,         /* without `flags`: creat */
+    SIM_SYS_OPEN_HOW,     /* `flags` points to them */
+    SIM_SYS_WRITE,        /* buffer and size are arguments 1 and 2 */
+    SIM_SYS_WRITE_VECTOR, /* vector and count are arguments 1 and 2 */
+    SIM_SYS_COPY,         /* from another descriptor; `offset` points to it */
+    SIM_SYS_TRUNCATE,
+    SIM_SYS_ALLOCATE,
+    SIM_SYS_SYNC,
+    SIM_SYS_SYNC_ALL,
+    SIM_SYS_SYNC_MAPPING,
+    SIM_SYS_RENAME,
+    SIM_SYS_UNLINK,
+    SIM_SYS_MKDIR,
+    SIM_SYS_LINK,
+    SIM_SYS_MAP,
+    SIM_SYS_REDIRECT, /* of standard output or error */
+    SIM_SYS_SUBMIT    /* asynchronous I/O */
+};
+
+/* The members after `form` say which argument holds what, counted from 1; 0 = there is none. */
+struct sim_syscall_row {
+    long number;
+    enum sim_syscall_form form;
+    uint8_t fd;        /* the file, or the folder that `path` is relative to */
+    uint8_t path;      /* of a rename or a link: the new name */
+    uint8_t from_fd, from_path;
+    uint8_t flags, offset, size;
+};
+
+/* NULL if the call is not in the table. */
+const struct sim_syscall_row *sim_syscall_row(long number);
+/* Installs the filter in this process, which must be traced. Allocates nothing.
+ *
+ * Writes to descriptors 1 and 2 do not stop the process, because every response of a program is
+ * one. io_uring is reported as missing, so that runtimes fall back to ordinary calls. */
+bool sim_syscall_filter_install(void);
+
+#endif

@@ -1,0 +1,37 @@
+/* Access to a thread that is stopped at a system call: its registers, memory and descriptors.
+ * This is the only place that knows the processor's registers. */
+#ifndef SIM_FILE_FAULTS_TRACEE_H
+#define SIM_FILE_FAULTS_TRACEE_H
+
+#include <limits.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+struct sim_syscall {
+    long number;
+    uint64_t args[6];
+};
+
+/* ptrace() with integers for both of its pointer arguments. */
+long sim_ptrace(int request, pid_t tid, uintptr_t address, uintptr_t data);
+
+/* Before the call: makes it return `result`, such as -EIO, without being executed. */
+void sim_tracee_skip(pid_t tid, int64_t result);
+/* Before the call: executes another one, which differs in its number and in arguments 1 and 2. */
+void sim_tracee_replace(pid_t tid, const struct sim_syscall *call);
+/* After a replaced call: gives the program back the registers of its own. */
+void sim_tracee_restore(pid_t tid, const struct sim_syscall *call);
+
+bool sim_tracee_read(pid_t tid, uint64_t address, void *bytes, size_t len);
+/* The absolute path, without symbolic links, of the name at `address`, which is relative to the
+ * descriptor `dir`. The last component need not exist, and is resolved only if `follows`. */
+bool sim_tracee_path(pid_t tid, int dir, uint64_t address, bool follows,
+                     char ret_path[static PATH_MAX]);
+/* The path of the file that is mapped at `address`. */
+bool sim_tracee_mapping(pid_t tid, uint64_t address, char ret_path[static PATH_MAX]);
+/* The position and the open flags of a descriptor. */
+bool sim_tracee_position(pid_t tid, int fd, int64_t *ret_position, int *ret_flags);
+
+#endif

@@ -1,0 +1,50 @@
+/* What a power loss can undo in the contents of files: everything since each file's last sync.
+ *
+ * Files are identified by inode, so their state follows them through renames. A file that is not
+ * listed here is durable as it is. Any path that leads to the file will do, also one in /proc. */
+#ifndef SIM_FILE_FAULTS_UNSYNCED_DATA_H
+#define SIM_FILE_FAULTS_UNSYNCED_DATA_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/stat.h>
+
+#define SIM_SECTOR_BYTES 512
+
+/* All zero is empty. */
+struct sim_unsynced_data {
+    struct sim_unsynced_file *files;
+};
+
+/* The decisions of one power loss. */
+struct sim_crash {
+    bool tears; /* false: everything that is not synced is lost */
+    uint64_t seed, draws;
+};
+
+/* How much survives: a number from 0 to `most`, and always 0 unless the crash tears. */
+uint64_t sim_crash_choose(struct sim_crash *crash, uint64_t most);
+
+/* These three are called before the change. A negative offset appends. */
+void sim_unsynced_write(struct sim_unsynced_data *data, const char *path, int64_t offset,
+                        int64_t bytes);
+void sim_unsynced_truncate(struct sim_unsynced_data *data, const char *path, int64_t length);
+/* From now on any byte of the file may change unobserved. */
+void sim_unsynced_map(struct sim_unsynced_data *data, const char *path);
+
+/* NULL syncs all files. */
+void sim_unsynced_sync(struct sim_unsynced_data *data, const char *path);
+/* The inode has been deleted, or its number now belongs to a new file. */
+void sim_unsynced_forget(struct sim_unsynced_data *data, const struct stat *inode);
+/* The contents of one inode have been copied to another, which takes its place. */
+void sim_unsynced_move(struct sim_unsynced_data *data, const struct stat *from,
+                       const struct stat *to);
+
+/* Applies a power loss to one file. What is left of it is durable. */
+void sim_unsynced_crash(struct sim_unsynced_data *data, const char *path, struct sim_crash *crash);
+/* The length of a file without an append that may be unfinished: up to its last complete line if
+ * it is text, and otherwise as long as it was at its last sync. -1: there is no such append. */
+int64_t sim_unsynced_finished_length(const struct sim_unsynced_data *data, const char *path);
+void sim_unsynced_free(struct sim_unsynced_data *data);
+
+#endif

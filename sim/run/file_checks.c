@@ -1,0 +1,93 @@
+/* See file_checks.h. File faults are there to test that acknowledged records are stored, so the
+ * entries belong to ack-soundness. */
+#include "sim/run/file_checks.h"
+
+#include "sim/cluster/cluster.h"
+#include "sim/exporter_host/traced_files.h"
+#include "sim/faults/plan.h"
+
+#define NOT_TESTED "file faults not tested: "
+
+static void note(struct sim_cluster *c, const char *reason, uint64_t count) {
+    sim_judges_not_checked(c->judges, "ack-soundness", -1, reason, count);
+}
+
+static bool is_untraced(const struct sim_files_report *report) {
+    return report != NULL && (report->is_refused || report->is_switched_off);
+}
+
+static uint32_t waiting_for_files(const struct sim_scenario *scenario) {
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct sim_fault_options *fault = &scenario->faults[i];
+        count += fault->trigger == SIM_AFTER_EVENT &&
+                 (fault->event == SIM_TRIGGER_FILE_OPERATION ||
+                  fault->event == SIM_TRIGGER_FILE_WRITE || fault->event == SIM_TRIGGER_FILE_SYNC);
+    }
+    return count;
+}
+
+uint32_t sim_file_checks_untraceable(struct sim_cluster *c) {
+    uint32_t waiting = waiting_for_files(c->scenario);
+    return waiting > 0 && is_untraced(sim_plugin_port_files(c->port)) ? waiting : 0;
+}
+
+static void note_missed(struct sim_cluster *c) {
+    static const struct {
+        uint32_t kind;
+        const char *reason;
+    } faults[] = {{SIM_KIND_FILE_ERROR, NOT_TESTED "file.error hit no operation"},
+                  {SIM_KIND_FILE_SHORT_WRITE, NOT_TESTED "file.shortWrite hit no write"},
+                  {SIM_KIND_FILE_SYNC_ERROR, NOT_TESTED "file.syncError hit no sync"}};
+    const struct sim_fault_counters *counters = sim_fault_plan_counters(c->faults);
+    for (size_t i = 0; i < sizeof faults / sizeof faults[0]; i++) {
+        uint32_t kind = faults[i].kind;
+        note(c, faults[i].reason, counters->effect[kind] == 0 ? counters->fired[kind] : 0);
+    }
+}
+
+static bool has_proxy(const struct sim_scenario *scenario) {
+    bool any = false;
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        any = any || scenario->exporters[i].proxy != NULL;
+    }
+    return any;
+}
+
+static void note_power_losses(struct sim_cluster *c, const struct sim_files_report *report) {
+    note(c, NOT_TESTED "a power loss dropped nothing, because the exporter of another broker "
+                       "was still running (use cluster.powerLoss)",
+         report->under_living);
+    note(c, "sink.contents failed after a crash, until records had been exported again",
+         report->unread);
+    if (report->operations == 0 && !has_proxy(c->scenario)) {
+        note(c, NOT_TESTED "a power loss dropped nothing, because no file was written under "
+                           "${run.folder}",
+             report->power_failures);
+    }
+}
+
+void sim_file_checks_finish(struct sim_cluster *c) {
+    const struct sim_files_report *report = sim_plugin_port_files(c->port);
+    const uint64_t *fired = sim_fault_plan_counters(c->faults)->fired;
+    uint64_t errors = fired[SIM_KIND_FILE_ERROR] + fired[SIM_KIND_FILE_SHORT_WRITE] +
+                      fired[SIM_KIND_FILE_SYNC_ERROR];
+    if (!is_untraced(report)) {
+        note_missed(c);
+    }
+    if (report == NULL) {
+        return;
+    }
+    c->plugins.files = *report;
+    bool is_wanted = errors + report->power_failures + waiting_for_files(c->scenario) > 0;
+    if (is_untraced(report)) {
+        note(c, report->is_refused ? NOT_TESTED "ptrace was refused"
+                                   : NOT_TESTED "sink.fileTracing is off",
+             is_wanted);
+        return;
+    }
+    note_power_losses(c, report);
+    note(c, NOT_TESTED "writes to a memory-mapped file cannot be failed or interrupted",
+         is_wanted && report->has_mapping);
+    note(c, NOT_TESTED "the exporter uses asynchronous I/O", is_wanted && report->has_async_io);
+}

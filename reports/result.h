@@ -14,6 +14,7 @@
 #define WG_REASON_RECORD_REJECTED "record-rejected"
 #define WG_REASON_RECORD_PENDING "record-pending"
 #define WG_REASON_CALL_FAILS "call-fails"
+#define WG_REASON_NO_TIMEOUT "no-timeout"
 
 enum wg_verdict { WG_PASSED, WG_FAILED, WG_ERROR, WG_SKIPPED };
 

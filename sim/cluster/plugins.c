@@ -4,6 +4,7 @@
 
 #include "sim/base/references.h"
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/proxy_hooks.h"
 #include "sim/cluster/run_folder.h"
 #include "sim/cluster/service_line.h"
 #include "sim/cluster/sink_hooks.h"
@@ -248,6 +249,10 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
                                          .has_files = has_files(e),
                                          .is_untraced = e->untraced != 0,
                                          .power_loss = e->power_loss,
+                                         .proxy = e->proxy,
+                                         .proxy_port = (uint16_t)e->proxy_port,
+                                         .stall_limit = e->stall_limit,
+                                         .reconnect_limit = e->reconnect_limit,
                                          .contents = e->contents,
                                          .place = e->place};
         set_text(c->plugins.callees[i].name, sizeof c->plugins.callees[i].name, e->id);
@@ -270,6 +275,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.last_words = keep_last_words;
     options.wake = sim_service_line_wake;
     options.hooks = &sim_cluster_sink_hooks;
+    options.proxy_hooks = &sim_cluster_proxy_hooks;
     options.holds_calls = sim_scenario_holds_calls(c->scenario);
     options.services = c->services;
     options.ctx = c;

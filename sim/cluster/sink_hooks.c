@@ -39,6 +39,11 @@ bool sim_scenario_holds_calls(const struct sim_scenario *scenario) {
             return true;
         }
     }
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        if (scenario->exporters[i].proxy != NULL) {
+            return true; /* its faults let virtual time pass in a call */
+        }
+    }
     return false;
 }
 

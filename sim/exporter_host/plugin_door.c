@@ -127,13 +127,17 @@ static bool serve_recorded_request(struct wg_exporter_ctx *ctx, struct sim_plugi
 
 static void serve_recorded(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *tape) {
     while (!ctx->wait.is_cut_off &&
-           (serve_recorded_request(ctx, tape) || sim_sink_replay_next(ctx))) {
+           (serve_recorded_request(ctx, tape) || sim_sink_replay_next(ctx) ||
+            sim_proxy_replay_next(ctx))) {
     }
 }
 
 bool sim_door_serve(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_tape *tape = ctx->port->options.tape;
     sim_masked_pipe_drain(ctx->port->options.masked);
+    if (ctx->port->proxies != NULL) {
+        sim_proxy_begin_call(ctx);
+    }
     if (sim_plugin_tape_replays(tape)) {
         serve_recorded(ctx, tape);
     } else if (sim_door_of(ctx)->server != NULL) {

@@ -6,6 +6,7 @@
 #include "sim/exporter_host/plugin_file.h"
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/exporter_host/plugin_process.h"
+#include "sim/exporter_host/plugin_proxy.h"
 #include "sim/exporter_host/plugin_wait.h"
 #include "sim/exporter_host/sink_operations.h"
 #include "sim/exporter_host/traced_files.h"
@@ -48,6 +49,7 @@ struct sim_plugin_port {
     struct sim_plugin_metric *metrics;
     uint32_t metric_count;
     struct sim_watchers watchers;
+    struct sim_plugin_proxy *proxies; /* by exporter; NULL = none has a proxy */
 };
 
 /* When a host function may be called. */
@@ -92,6 +94,7 @@ struct wg_exporter_ctx {
     wg_node_id broker; /* its place in port->brokers */
     struct sim_plugin_wait wait;
     struct sim_plugin_http *http; /* NULL before its first request */
+    struct sim_proxy_call proxy_call;
     char operation[SIM_OPERATION_TEXT]; /* the last one on its storage */
 };
 

@@ -95,6 +95,7 @@ void sim_plugin_port_free(struct sim_plugin_port *port) {
         sim_sink_free(port->sinks[i]);
     }
     sim_traced_files_free(port->options.files);
+    sim_proxies_free(port);
     sim_wait_free_stacks(port);
     wg_text_free(&port->json);
     free(port->brokers);
@@ -316,6 +317,10 @@ static enum wg_loader_code load(struct sim_plugin_port *port, struct sim_plugin_
     if (!sim_door_open(&broker->doors[exporter], &port->options, exporter, message, size)) {
         return WG_LOADER_MISSING;
     }
+    if (!sim_proxy_start_broker(port, (wg_node_id)(broker - port->brokers), exporter, message,
+                                size)) {
+        return WG_LOADER_CONFIGURE_FAILED;
+    }
     if (port->options.exporters[exporter].isolated) {
         return load_isolated(port, broker, exporter, message, size);
     }
@@ -360,11 +365,13 @@ void sim_plugin_port_beside(struct sim_plugin_port *port, wg_node_id process, wg
 bool sim_plugin_port_is_beside(uint64_t instance) { return (instance & BESIDE) != 0; }
 
 void sim_plugin_port_finish(struct sim_plugin_port *port) {
+    sim_proxies_check_use(port);
     for (uint32_t i = 0; i < port->broker_count; i++) {
         if (port->brokers[i].process != NULL) {
             sim_plugin_process_kill(port->brokers[i].process);
         }
     }
+    sim_proxies_finish(port);
     sim_plugin_look_at_storage(port, WG_NODE_NONE);
     port->over = true;
 }
@@ -407,6 +414,7 @@ void sim_plugin_port_end_broker(struct sim_plugin_port *port, wg_node_id node) {
     if (broker->process != NULL) {
         sim_plugin_process_kill(broker->process);
     }
+    sim_proxies_end_broker(port, node);
     for (uint32_t i = 0; i < broker->instance_capacity; i++) {
         struct wg_exporter_ctx *ctx = broker->instances[i];
         if (ctx == NULL) {

@@ -25,6 +25,9 @@ struct sim_plugin_exporter {
     bool has_files;      /* it is isolated, and may write to the run's folder */
     bool is_untraced;    /* sink.fileTracing is off */
     uint32_t power_loss; /* enum sim_power_loss */
+    const char *proxy; /* these four as in struct sim_exporter_options */
+    uint16_t proxy_port;
+    wg_time stall_limit, reconnect_limit;
 };
 
 struct sim_plugin_outcome {
@@ -74,6 +77,7 @@ struct sim_plugin_port_options {
     void (*wake)(void *ctx, wg_node_id node, wg_node_id process, const struct wg_plugin_call *call,
                  const uint32_t *timer);
     const struct sim_sink_hooks *hooks; /* NULL = operations are no events, and no fault hits */
+    const struct sim_proxy_hooks *proxy_hooks; /* needed if an exporter has a proxy */
     bool holds_calls;                    /* some fault begins in the middle of a call */
     struct sim_watchers *watchers;       /* set by the port */
     struct sim_traced_files *files;      /* likewise; may be NULL */

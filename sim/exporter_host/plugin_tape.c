@@ -99,7 +99,7 @@ void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, 
                          size_t len) {
     /* Contents are only numbers, and last words have been masked before. */
     bool has_text = len > 0 && kind != SIM_TAPE_CONTENTS && kind != SIM_TAPE_DEATH &&
-                    kind != SIM_TAPE_FILES;
+                    kind != SIM_TAPE_FILES && kind != SIM_TAPE_PROXY;
     if (tape != NULL && has_text && sim_secrets_count(tape->secrets) > 0) {
         write_masked(tape, kind, bytes, len);
     } else if (tape != NULL) {

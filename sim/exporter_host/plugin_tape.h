@@ -32,7 +32,8 @@ enum sim_tape_kind {
     SIM_TAPE_REQUEST,  /* that came in at a loopback port */
     SIM_TAPE_OPERATION, /* on external storage */
     SIM_TAPE_HIT,       /* the question whether a fault hits that operation */
-    SIM_TAPE_FILES      /* struct sim_files_report */
+    SIM_TAPE_FILES,     /* struct sim_files_report */
+    SIM_TAPE_PROXY      /* what else a TCP proxy tells the run */
 };
 
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,

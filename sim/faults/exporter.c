@@ -1,6 +1,7 @@
 /* Faults of exporters and their sinks. Calls fail and sinks are down while any such fault holds;
  * latencies of sinks add up. */
 #include "sim/cluster/cluster.h"
+#include "sim/exporter_host/plugin_proxy.h"
 #include "sim/faults/active.h"
 
 static void add_error(struct sim_conditions *sum, const struct sim_active_fault *fault) {
@@ -21,12 +22,17 @@ static uint64_t felt_error(const struct sim_cluster *c) {
     return sim_plugin_port_counters(c->port).injected_errors;
 }
 
+static uint64_t hits_in_proxies(const struct sim_cluster *c, enum sim_proxy_fault kind) {
+    return sim_fault_plan_counters(c->faults)->effect[kind];
+}
+
 static uint64_t felt_sink_down(const struct sim_cluster *c) {
-    return sim_plugin_port_counters(c->port).sink_refusals;
+    return sim_plugin_port_counters(c->port).sink_refusals +
+           hits_in_proxies(c, SIM_PROXY_SINK_DOWN);
 }
 
 static uint64_t felt_sink_slow(const struct sim_cluster *c) {
-    return sim_plugin_port_counters(c->port).sink_slowed;
+    return sim_plugin_port_counters(c->port).sink_slowed + hits_in_proxies(c, SIM_PROXY_SINK_SLOW);
 }
 
 const struct sim_fault_row sim_faults_of_exporter[] = {
@@ -37,14 +43,14 @@ const struct sim_fault_row sim_faults_of_exporter[] = {
      .targets = SIM_TARGETS_EXPORTER,
      .add = add_error,
      .felt = felt_error},
-    {.kind = 11,
+    {.kind = SIM_PROXY_SINK_DOWN,
      .name = "sink.down",
      .effect = "The exporter's sink refuses documents and flushes.",
      .healing = "The sink accepts again; what it had made durable is still there.",
      .targets = SIM_TARGETS_EXPORTER,
      .add = add_sink_down,
      .felt = felt_sink_down},
-    {.kind = 12,
+    {.kind = SIM_PROXY_SINK_SLOW,
      .name = "sink.slow",
      .effect = "Flushes of the exporter's sink take longer.",
      .healing = "The sink is as fast as usual.",

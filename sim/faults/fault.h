@@ -71,6 +71,7 @@ struct sim_fault_row {
     /* `weights: { all: n }` leaves it out, so that seeds keep what they drew before it came. */
     bool by_name;
     bool hits_operations; /* one by one, so that `times` can limit it */
+    bool needs_proxy;     /* `sink.proxy` of an exporter */
     bool stops_traffic; /* would stop the cluster on all links at once: somebody must be named */
     struct {
         uint32_t kinds;   /* that it fits: bits by enum sim_service_kind, and SIM_FAULT_FITS_URL */
@@ -100,7 +101,7 @@ struct sim_fault_row {
 extern const struct sim_fault_row sim_faults_of_process[], sim_faults_of_damage[],
     sim_faults_of_disk[], sim_faults_of_clock[], sim_faults_of_network[], sim_faults_of_exporter[],
     sim_faults_of_management[], sim_faults_of_work[], sim_faults_of_store[],
-    sim_faults_of_service[], sim_faults_of_file[];
+    sim_faults_of_service[], sim_faults_of_file[], sim_faults_of_tcp[];
 
 /* Kinds are the numbers below this one. */
 uint32_t sim_fault_count(void);

@@ -4,6 +4,7 @@
  * them. When the bound is passed, the violation "liveness" names who waits for what. */
 #include "sim/run/convergence.h"
 
+#include "sim/exporter_host/plugin_proxy.h"
 #include "sim/exporter_host/refusals.h"
 #include "sim/operator/operator.h"
 #include "sim/run/overload.h"
@@ -17,6 +18,7 @@
 #define BACKLOG_LOOK WG_MINUTE
 #define BACKLOG_LIMIT (120 * WG_MINUTE)
 #define ROOM_AGAIN (2 * WG_MINUTE) /* to work off what waited for room on a disk */
+#define AFTER_REAL_TIME (15 * WG_SECOND) /* longer than a director waits between two tries */
 
 void sim_report_wait(struct sim_cluster *c, const struct sim_wait_reason *why, const char *what) {
     struct sim_violation violation = {.invariant = "liveness",
@@ -315,7 +317,13 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
         patience->ends += BACKLOG_LOOK;
     }
     /* How long workers stay after their last work is not up to the engine. */
-    return c->now >= patience->ends && !sim_workload_lingers(c->workload, c->now);
+    if (c->now < patience->ends || sim_workload_lingers(c->workload, c->now)) {
+        return false;
+    }
+    if (sim_proxies_grant_time(c->port)) {
+        patience->ends = c->now + AFTER_REAL_TIME;
+    }
+    return c->now >= patience->ends;
 }
 
 static void add_story(struct sim_wait_reason *why, const char *story) {

@@ -475,6 +475,12 @@ static const struct sim_field sink_rows[] = {
      "A fixed port for the proxy, for servers that advertise their address. Without it, a free "
      "port is used.",
      NULL, NULL, 0},
+    {"stallLimit", sim_read_duration, EXPORTER(stall_limit), NS(WG_MS), NS(HOUR), false, NULL,
+     "With `proxy`: the real time in which its client must give up on a silent connection.", "30s",
+     NULL, 0},
+    {"reconnectLimit", sim_read_duration, EXPORTER(reconnect_limit), 0, NS(HOUR), false, NULL,
+     "With `proxy`: the real time that it gets in a run to recover before it counts as stuck.",
+     "10s", NULL, 0},
     {"latency", sim_read_latency, EXPORTER(sink_latency), 0, NS(HOUR), false, NULL,
      "Time that a flush takes: a least time, and the mean of what comes on top.", "100us", NULL, 0},
     {"contents", sim_read_sink_command, EXPORTER(contents), 0, 0, false, NULL,
@@ -545,6 +551,8 @@ SIM_TABLE(sim_exporter_keys, exporter_rows);
 
 void sim_exporter_defaults(struct sim_exporter_options *exporter) {
     *exporter = (struct sim_exporter_options){.args_json = sim_must_copy("{}"),
+                                              .stall_limit = SIM_STALL_LIMIT,
+                                              .reconnect_limit = SIM_RECONNECT_LIMIT,
                                               .sink_latency.base = 100 * WG_US};
 }
 

@@ -1,5 +1,6 @@
 /* Faults and the nemesis. Names, targets and parameters come from the rows of sim/faults. */
 #include "sim/faults/fault.h"
+#include "sim/scenario/load_proxy.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/spec/trigger_table.h"
@@ -358,6 +359,7 @@ static void read_one_fault(struct sim_loader *loader, const struct sim_yaml_node
     if (row != NULL) {
         check_target(loader, node, row);
         sim_check_service_fault(loader, node, fault->kind, fault->service);
+        sim_check_proxy_fault(loader, node, fault);
         if (fault->times != 0 && !row->hits_operations) {
             sim_load_error(loader, node, SIM_WG_CONFLICT,
                            "`%s` does not hit single operations, so it takes no `times`",

@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/references.h"
+#include "sim/faults/fault.h"
 #include "sim/tcp_proxy/address.h"
 
 #include <string.h>
@@ -43,12 +44,16 @@ static void reject_references(struct sim_loader *loader, const struct sim_yaml_n
 
 void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node,
                      const struct sim_exporter_options *exporter) {
+    static const char *const keys[] = {"proxyPort", "stallLimit", "reconnectLimit"};
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
     if (exporter->proxy == NULL) {
         reject_references(loader, sim_find_key(node, "args"), exporter->args_json);
         reject_references(loader, node, exporter->program_json);
-        if (exporter->proxy_port != 0) {
-            sim_load_error(loader, sink, SIM_WG_MISSING, "`proxyPort` needs `proxy`");
+        for (size_t i = 0; i < SIM_COUNT_OF(keys); i++) {
+            if (sink != NULL && sink->kind == SIM_YAML_MAPPING &&
+                sim_find_key(sink, keys[i]) != NULL) {
+                sim_load_error(loader, sink, SIM_WG_MISSING, "`%s` needs `proxy`", keys[i]);
+            }
         }
     } else if (exporter->service != 0 || exporter->url != NULL) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT, "`proxy` and `%s` exclude each other",
@@ -56,5 +61,19 @@ void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node
     } else if (exporter->isolated == 0 && exporter->program_json == NULL) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
                        "an exporter with `proxy` is always isolated");
+    }
+}
+
+void sim_check_proxy_fault(struct sim_loader *loader, const struct sim_yaml_node *node,
+                           const struct sim_fault_options *fault) {
+    const struct sim_fault_row *row = sim_fault_row(fault->kind);
+    bool fits = !row->needs_proxy;
+    for (uint32_t i = 0; i < loader->scenario->exporter_count; i++) {
+        bool is_meant = fault->exporter < 0 || (uint32_t)fault->exporter == i;
+        fits = fits || (is_meant && loader->scenario->exporters[i].proxy != NULL);
+    }
+    if (!fits) {
+        sim_load_error(loader, node, SIM_WG_REFERENCE,
+                       "`%s` needs an exporter with `proxy` under `sink`", row->name);
     }
 }

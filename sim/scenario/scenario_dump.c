@@ -417,6 +417,10 @@ static void put_sink(const struct sim_scenario *scenario,
     if (exporter->proxy != NULL) {
         fputs(", proxy: ", out);
         sim_yaml_write_hidden(exporter->proxy, scenario->secrets, out);
+        fputs(", stallLimit: ", out);
+        put_time(exporter->stall_limit, out);
+        fputs(", reconnectLimit: ", out);
+        put_time(exporter->reconnect_limit, out);
     }
     if (exporter->proxy_port != 0) {
         fprintf(out, ", proxyPort: %u", exporter->proxy_port);

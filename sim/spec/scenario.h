@@ -171,6 +171,7 @@ struct sim_exporter_options {
     char *url;        /* or a real address, or NULL */
     char *proxy;      /* or HOST:PORT of a TCP server behind the proxy, as written, or NULL */
     uint32_t proxy_port; /* on which the proxy listens; 0 = any free port */
+    wg_time stall_limit, reconnect_limit; /* real time, with a proxy */
     char *id;
     char *type;       /* built-in name, or NULL when `path` is given */
     char *path;       /* shared object, absolute, or NULL */

@@ -77,7 +77,13 @@
     X(SERVICE_ROLLOVER, "service.rollover")                                                        \
     X(FILE_ERROR, "file.error")                                                                    \
     X(FILE_SHORT_WRITE, "file.shortWrite")                                                         \
-    X(FILE_SYNC_ERROR, "file.syncError")
+    X(FILE_SYNC_ERROR, "file.syncError")                                                           \
+    X(TCP_REFUSE, "tcp.refuse")                                                                    \
+    X(TCP_RESET, "tcp.reset")                                                                      \
+    X(TCP_RESPONSE_LOSS, "tcp.responseLoss")                                                       \
+    X(TCP_STALL, "tcp.stall")                                                                      \
+    X(TCP_LATE_REQUEST, "tcp.lateRequest")                                                         \
+    X(TCP_HALF_OPEN, "tcp.halfOpen")
 
 enum {
 #define FAULT_KIND(kind, name) SIM_FAULT_##kind,

@@ -1,0 +1,44 @@
+/* What plugin_proxy.c (the life of a proxy) and proxy_faults.c (its operations) share. */
+#ifndef SIM_EXPORTER_HOST_PROXY_INTERNAL_H
+#define SIM_EXPORTER_HOST_PROXY_INTERNAL_H
+
+#include "sim/exporter_host/plugin_internal.h"
+#include "sim/tcp_proxy/proxy.h"
+
+/* The port has one for each exporter. */
+struct sim_plugin_proxy {
+    struct sim_plugin_port *port;
+    uint32_t exporter;
+    struct sim_tcp_proxy *tcp; /* NULL: it has no proxy, or this is a replay */
+    struct sim_watcher watcher;
+    uint16_t server_port;
+    int port_lock;             /* held while a fixed port is in use, or -1 */
+    uint32_t last_old;         /* see sim_proxies_mark_connections */
+    uint64_t calls_until_late; /* calls with a response, before delayed requests are delivered */
+    bool has_delayed;
+    bool is_silent;      /* a connection is stalled or half-open */
+    bool has_no_timeout; /* that was reported; no further real time is spent on it */
+    bool is_stuck;       /* set by sim_proxies_grant_time while it waits */
+    bool ignored_silence; /* an expiry while it was stuck; not reported yet */
+    wg_time granted;      /* real time so far */
+};
+
+/* An entry of kind SIM_TAPE_PROXY. */
+struct sim_proxy_note {
+    wg_time delay;  /* virtual time that passes in the call */
+    uint64_t flags; /* enum sim_proxy_flag */
+};
+
+enum sim_proxy_flag {
+    SIM_PROXY_NO_TIMEOUT = 1,
+    SIM_PROXY_GRANTED = 2,
+    SIM_PROXY_UNUSED = 4,
+    SIM_PROXY_BYPASSED = 8
+};
+
+/* Records the note; in a replay, replaces it with the recorded one. False: none is next there. */
+bool sim_proxy_exchange_note(struct sim_plugin_port *port, struct sim_proxy_note *note);
+/* The function of the watcher. */
+void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller);
+
+#endif

@@ -1,0 +1,12 @@
+# The TCP proxy: alone, and between exporters and real servers.
+set(here ${CMAKE_CURRENT_SOURCE_DIR})
+add_test(NAME tcp COMMAND Python3::Interpreter ${here}/tcp_suite.py $<TARGET_FILE:waggle>)
+set_tests_properties(tcp PROPERTIES TIMEOUT 300 LABELS integration)
+pkg_check_modules(LIBPQ QUIET IMPORTED_TARGET libpq)
+if(LIBPQ_FOUND)
+  add_library(postgres_exporter MODULE postgres_exporter.c)
+  target_include_directories(postgres_exporter PRIVATE ${PROJECT_SOURCE_DIR}/engine/include)
+  target_link_libraries(postgres_exporter PRIVATE PkgConfig::LIBPQ)
+  wg_link_as_is(postgres_exporter)
+  set_tests_properties(tcp PROPERTIES ENVIRONMENT WAGGLE_POSTGRES_EXPORTER=$<TARGET_FILE:postgres_exporter>)
+endif()

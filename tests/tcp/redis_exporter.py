@@ -1,0 +1,131 @@
+#!/usr/bin/env python3
+"""An exporter for tests that appends `partition position` to a Redis list, a batch at a time.
+
+usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
+  key         of the list
+  design      sync (default); retrying: retries inside the call; threaded: sends from a thread
+  pause       real seconds after a failure in which it does not reconnect
+  password    sent with ECHO first, so that tests can look for it in reports
+  opens_directly  a port to which it opens a second connection, as to an advertised address
+  bug         no-timeout, acks-without-response, loses-next-on-timeout"""
+
+import collections
+import contextlib
+import json
+import os
+import socket
+import sys
+import threading
+import time
+
+BATCH = 20
+TIMEOUT = 0.3
+TIMER = {"do": "schedule", "timer": 1, "delayNs": 1_000_000_000}
+
+
+class Exporter:
+    def __init__(self, args, partition):
+        self.args, self.partition, self.bug = args, partition, args.get("bug")
+        self.design = args.get("design", "sync")
+        self.queue = collections.deque()
+        self.connection = None
+        self.reconnects_at = 0.0
+        self.accepted = self.stored = self.acknowledged = -1
+        self.is_open = False
+
+    def send(self, *words):
+        parts = [f"*{len(words)}\r\n"] + [f"${len(word)}\r\n{word}\r\n" for word in words]
+        self.connection.sendall("".join(parts).encode())
+
+    def receive(self):
+        if self.bug != "acks-without-response" and not self.connection.recv(4096):
+            raise ConnectionError("closed by the server")
+
+    def connect(self):
+        timeout = None if self.bug == "no-timeout" else TIMEOUT
+        self.connection = socket.create_connection((sys.argv[1], os.environ["SINK_PORT"]), timeout)
+        self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        if "opens_directly" in self.args:
+            self.direct = socket.create_connection((sys.argv[1], self.args["opens_directly"]))
+        if "password" in self.args:
+            self.send("ECHO", self.args["password"])
+            self.receive()
+
+    def store_batch(self):
+        if time.monotonic() < self.reconnects_at:
+            raise ConnectionError("not connected")
+        batch = [self.queue[i] for i in range(min(BATCH, len(self.queue)))]
+        try:
+            if self.connection is None:
+                self.connect()
+            self.send("RPUSH", self.args["key"], *(f"{self.partition} {one}" for one in batch))
+            self.receive()
+        except OSError as error:
+            is_timeout = isinstance(error, TimeoutError)
+            if self.bug == "loses-next-on-timeout" and is_timeout and len(self.queue) > BATCH:
+                del self.queue[BATCH]
+            if self.connection is not None:
+                self.connection.close()
+            self.connection = None
+            self.reconnects_at = time.monotonic() + self.args.get("pause", 0)
+            raise
+        for _ in batch:
+            self.stored = self.queue.popleft()
+
+    def send_in_background(self):
+        while self.is_open:
+            with contextlib.suppress(OSError):
+                while self.queue:
+                    self.store_batch()
+            time.sleep(0.005)
+
+    def flush(self):
+        while self.queue and self.design != "threaded":
+            try:
+                self.store_batch()
+            except OSError:
+                if self.design != "retrying":
+                    raise
+
+    def handle(self, call):
+        if call["do"] == "open" and not self.is_open:
+            self.is_open = True
+            if self.design == "threaded":
+                threading.Thread(target=self.send_in_background, daemon=True).start()
+        elif call["do"] == "export":
+            if call["record"]["position"] > self.accepted:
+                self.accepted = call["record"]["position"]
+                self.queue.append(self.accepted)
+            if len(self.queue) >= BATCH:
+                self.flush()
+        elif call["do"] == "timer":
+            with contextlib.suppress(OSError):
+                self.flush()
+        elif call["do"] in ("close", "destroy"):
+            self.is_open = False
+
+    def answer(self, call):
+        try:
+            self.handle(call)
+        except OSError as error:
+            return {"result": "retry", "reason": repr(error)}
+        actions = [TIMER] if call["do"] in ("open", "timer") else []
+        if self.is_open and self.stored > self.acknowledged:
+            self.acknowledged = self.stored
+            actions.append({"do": "ack", "position": self.acknowledged})
+        return {"result": "ok", "actions": actions}
+
+
+def main():
+    exporters = {}
+    for line in sys.stdin:
+        call = json.loads(line)
+        answer = {"call": call["call"]}
+        if call["do"] == "configure":
+            exporters[call["instance"]] = Exporter(call["args"], call["partition"])
+            answer["features"] = ["instances"]
+        print(json.dumps(answer | exporters[call["instance"]].answer(call)), flush=True)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,78 @@
+"""What the suites of the TCP proxy share. Their arguments: WAGGLE [PART OF A CASE'S NAME...]."""
+
+import functools
+import itertools
+import json
+import shlex
+import sys
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path += [str(HERE.parent / "programs"), str(HERE.parent / "lib")]
+import harness  # type: ignore  # noqa: E402
+import sink_servers  # type: ignore  # noqa: E402
+
+NAMES = (f"run{number}" for number in itertools.count())
+FAULTS = {  # each with the event at which it acts
+    "tcp.refuse": "tcp.connect",
+    "tcp.reset": "tcp.request",
+    "tcp.responseLoss": "tcp.response",
+    "tcp.stall": "tcp.response",
+    "tcp.lateRequest": "tcp.request",
+    "tcp.halfOpen": "tcp.request",
+}
+
+
+def once(fault, nth, **keys):
+    return {"after": {"event": FAULTS[fault], "nth": nth}, "fault": fault, "times": 1, **keys}
+
+
+@functools.cache
+def database(*settings):
+    server = sink_servers.postgres(*settings)
+    columns = "run text, part int, pos bigint, body text, PRIMARY KEY (run, part, pos)"
+    server.query(f"CREATE TABLE records ({columns})")
+    return server
+
+
+def postgres_sink(server, name, **keys):
+    query = f"SELECT part, pos FROM records WHERE run = '{name}'"
+    return {"proxy": server.address, "contents": shlex.join([*server.client, query]), **keys}
+
+
+def scenario(exporter, *faults, brokers=1, **keys):
+    usual = {
+        "cluster": {"brokers": brokers, "replicationFactor": brokers},
+        "workload": [{"process": "one-task", "rate": "1/s", "until": "6s"}],
+        "verify": "brief",
+        "faults": list(faults),
+    }
+    return harness.scenario({"id": "mine", **exporter}, **{**usual, **keys})
+
+
+class Run(harness.Run):
+    def __init__(self, exporter, *faults, options=(), variables=None, **keys):
+        super().__init__(scenario(exporter, *faults, **keys), *options, variables=variables)
+        self.hits = self.result.get("fault_hits", [])
+
+    def count(self, name):
+        return self.result["counters"].get(name, 0)
+
+    def survives(self, fault, times=None):
+        effect = self.passes().count(f"fault.effect.{fault}")
+        assert effect == times if times else effect > 0, (fault, effect)
+        assert not self.result.get("not_checked"), self.result["not_checked"]
+        return self
+
+    def replays(self):
+        """From its recording, with the same facts and findings."""
+        answers = next(self.left.glob("*answers*"))
+        options = ["--seed", 7, "--answers", answers, "--format", "json"]
+        done = harness.execute(harness.WAGGLE, "replay", self.result["path"], *options)
+        assert done.returncode == self.code, done.stdout + done.stderr
+        again = json.loads(done.stdout)
+        again = again["runs"][0] if "runs" in again else again
+        for key in ("hash", "violations", "fault_hits", "not_checked"):
+            assert again.get(key) == self.result.get(key), (key, again.get(key))
+        assert "hash" in again, again.keys()
+        return self

@@ -1,0 +1,214 @@
+#!/usr/bin/env python3
+"""The TCP proxy between real servers and two exporters: a shared object that uses libpq, whose path
+is in WAGGLE_POSTGRES_EXPORTER, and a program that writes to Redis."""
+
+import os
+import shlex
+import socket
+import sys
+from unittest import SkipTest
+
+from tcp_runs import FAULTS, HERE, NAMES, Run, database, harness, once, postgres_sink, sink_servers
+
+case = harness.case
+
+
+def postgres(bug="none", **sink):
+    if "WAGGLE_POSTGRES_EXPORTER" not in os.environ:
+        raise SkipTest("tool: libpq is not installed")
+    name = next(NAMES)
+    connect = "host=${sink.host} port=${sink.port} user=postgres sslmode=disable gssencmode=disable"
+    return {
+        "path": os.environ["WAGGLE_POSTGRES_EXPORTER"],
+        "args": {"connect": connect, "run": name, "bug": bug},
+        "sink": postgres_sink(database(), name, **sink),
+    }
+
+
+def redis(sink=None, **args):
+    server, name = sink_servers.redis(), next(NAMES)
+    contents = shlex.join([*server.client, "LRANGE", name, "0", "-1"])
+    return {
+        "type": "stdio",
+        "command": [sys.executable, "-S", str(HERE / "redis_exporter.py"), "${sink.host}"],
+        "environment": {"SINK_PORT": "${sink.port}"},
+        "args": {"key": name, **args},
+        "sink": {"proxy": server.address, "contents": contents, **(sink or {})},
+    }
+
+
+def positions(exporter):
+    """In the order in which Redis got them."""
+    lines = sink_servers.redis().query("LRANGE", exporter["args"]["key"], "0", "-1").splitlines()
+    return [int(line.split()[1]) for line in lines if line]
+
+
+@case
+def postgres_runs_repeat_whatever_the_port():
+    first, second = Run(postgres()).passes(), Run(postgres(proxyPort=sink_servers.free_port()))
+    assert first.count("reached.tcp.connect") == 1
+    assert first.count("reached.tcp.request") == first.count("reached.tcp.response") > 8
+    assert first.result["hash"] == second.passes().result["hash"]
+
+
+@case
+def postgres_survives_each_fault_once():
+    for fault, event in FAULTS.items():
+        # The second request inserts, and the third one commits.
+        for nth in [1] if event == "tcp.connect" else [2, 3]:
+            run = Run(postgres(), once(fault, nth)).survives(fault, 1)
+            words = {1: "connection 1", 2: "INSERT INTO records", 3: '"COMMIT"'}[nth]
+            assert words in run.hits[0]["operation"], run.hits
+            assert run.count("reached.tcp.connect") == 2, fault
+    Run(postgres(), once("tcp.reset", 2, point="inside")).survives("tcp.reset", 1).replays()
+
+
+@case
+def postgres_survives_each_fault_for_a_while():
+    for fault in [*FAULTS, "sink.down", "sink.slow"]:
+        Run(postgres(), {"at": "2s", "fault": fault, "for": "3s"}).survives(fault).replays()
+
+
+@case
+def postgres_loses_the_locks_of_a_killed_broker():
+    """Killed before COMMIT. Without a timeout, its successor would wait for the rows forever."""
+    kill = {"after": {"event": "tcp.request", "nth": 5}, "fault": "broker.kill", "for": "20s"}
+    kill["target"] = {"leaderOf": 1}
+    for sink in ({}, {"proxyPort": sink_servers.free_port()}):
+        run = Run(postgres("no-timeout", **sink), kill, brokers=3).passes().replays()
+        assert run.count("reached.tcp.connect") == 2
+
+
+@case
+def postgres_bug_drops_a_failed_batch():
+    Run(postgres("drops-failed-batch")).passes()
+    Run(postgres("drops-failed-batch"), once("tcp.reset", 4)).finds("ack-soundness").replays()
+
+
+@case
+def postgres_bug_never_reconnects():
+    exporter = postgres("never-reconnects", reconnectLimit="200ms")
+    Run(exporter, once("tcp.reset", 4)).finds("liveness").replays()
+
+
+@case
+def postgres_bug_no_timeout_is_no_hang():
+    for fault in ("tcp.stall", "tcp.halfOpen"):
+        exporter = postgres("no-timeout", stallLimit="3s" if fault == "tcp.stall" else "300ms")
+        run = Run(exporter, once(fault, 4), options=["--run-timeout", "2s"])
+        run.finds("liveness", "no timeout seen").replays()
+        assert [one["reason"] for one in run.violations] == ["no-timeout"], run
+
+
+@case
+def redis_gets_what_each_fault_lets_through():
+    clean = redis()
+    Run(clean).passes()
+    log = positions(clean)
+    for fault, repeats in [("tcp.reset", 0), ("tcp.halfOpen", 0), ("tcp.responseLoss", 1)]:
+        exporter = redis()
+        Run(exporter, once(fault, 2)).survives(fault, 1).replays()
+        assert sorted(set(positions(exporter))) == log
+        assert (len(positions(exporter)) > len(log)) == bool(repeats), fault
+
+
+@case
+def redis_gets_a_late_request_after_newer_ones():
+    exporter = redis()
+    Run(exporter, once("tcp.lateRequest", 2)).survives("tcp.lateRequest", 1)
+    stored = positions(exporter)
+    late = [one for i, one in enumerate(stored) if one in stored[:i]]
+    start = len(stored) - 1 - stored[::-1].index(late[0])
+    assert late[-1] < stored[start - 1] < stored[-1], stored
+
+
+@case
+def redis_outage_ends_for_a_client_that_retries_inside_its_call():
+    outage = {"at": "2s", "fault": "tcp.refuse", "for": "30s"}
+    Run(redis(design="retrying"), outage).survives("tcp.refuse").replays()
+
+
+@case
+def redis_client_gets_real_time_to_reconnect():
+    Run(redis(pause=1), once("tcp.reset", 2)).survives("tcp.reset", 1).replays()
+    impatient = redis({"reconnectLimit": "0s"}, pause=60)
+    Run(impatient, once("tcp.reset", 2)).finds("liveness")
+
+
+@case
+def redis_threads_survive_a_stall_and_a_failover():
+    kill = {"at": "4s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
+    Run(redis(design="threaded"), once("tcp.stall", 1), kill, brokers=3).passes().replays()
+
+
+LONG_LOG = {"workload": [{"process": "one-task", "rate": "4/s", "until": "30s"}]}
+STALL = {"at": "0s", "fault": "tcp.stall", "times": 1}
+
+
+@case
+def redis_bug_loses_a_record_on_timeout_with_a_backlog():
+    Run(redis(design="threaded"), STALL, **LONG_LOG).survives("tcp.stall", 1)
+    exporter = redis(design="threaded", bug="loses-next-on-timeout")
+    Run(exporter, STALL, **LONG_LOG).finds("ack-soundness")
+
+
+@case
+def redis_bug_no_timeout_in_a_thread():
+    exporter = redis({"stallLimit": "2s"}, design="threaded", bug="no-timeout")
+    Run(exporter, STALL, **LONG_LOG).finds("liveness", "no timeout seen").replays()
+
+
+@case
+def redis_bug_acknowledges_without_a_response():
+    Run(redis(bug="acks-without-response")).passes()
+    Run(redis(bug="acks-without-response"), once("tcp.reset", 2)).finds("ack-soundness")
+
+
+@case
+def redis_secrets_are_masked_in_operations():
+    run = Run(redis(password="hunter2-of-redis"), once("tcp.reset", 1)).survives("tcp.reset", 1)
+    assert "ECHO $16 " + "*" * 16 in run.hits[0]["operation"], run.hits
+    assert not any(b"hunter2" in one.read_bytes() for one in run.out.rglob("*") if one.is_file())
+
+
+@case
+def redis_by_name_and_from_the_environment():
+    port = sink_servers.redis().port
+    exporter = redis({"proxy": "localhost:${env.REDIS_PORT}"})
+    run = Run(exporter, variables={"REDIS_PORT": str(port)}).passes()
+    run.replays()  # without the variable, so it cannot have reached the server
+    Run(exporter).refuses(2, "REDIS_PORT", "not set")
+    Run(exporter, variables={"REDIS_PORT": "x"}).refuses(2, "the port must be a number")
+
+
+@case
+def redis_without_the_proxy_is_not_checked():
+    def reasons(*exporters):
+        path = harness.scenario(*exporters, cluster=harness.ONE_BROKER, verify="brief")
+        return [one["reason"] for one in harness.Run(path).passes().result["not_checked"]]
+
+    direct = {"environment": {"SINK_PORT": str(sink_servers.redis().port)}}
+    assert "never connected" in reasons({"id": "a", **redis(), **direct})[0]
+    assert "bypasses" in reasons({"id": "a", **redis(opens_directly=sink_servers.redis().port)})[0]
+
+
+@case
+def configuration_errors():
+    def with_sink(**sink):
+        return {**redis(), "sink": sink}
+
+    with socket.socket() as taken:
+        taken.bind((sink_servers.HOST, 0))
+        port = taken.getsockname()[1]
+        Run(with_sink(proxy=f"127.0.0.1:{port}")).refuses(2, "cannot connect to", "refused")
+        Run(redis({"proxyPort": port})).refuses(2, f"cannot listen on proxyPort {port}")
+    Run(with_sink()).refuses(2, "`${sink.port}` needs `proxy`")
+    Run(with_sink(proxy="localhost")).refuses(2, "the port is missing")
+    Run(with_sink(proxy="redis://localhost:1")).refuses(2, "scheme")
+    Run(with_sink(proxy="localhost:1", url="http://localhost:1")).refuses(2, "exclude each other")
+    Run({"type": "recorder", "sink": {"proxyPort": 1}}).refuses(2, "`proxyPort` needs `proxy`")
+    Run({"type": "recorder"}, once("tcp.reset", 1)).refuses(2, "needs an exporter with `proxy`")
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -536,6 +536,14 @@ static void count_repeat(struct judge_ledger *ledger, bool duplicate) {
     }
 }
 
+/* For an opaque exporter. */
+static void assume_stored(struct sim_judges *b, const struct sim_fact *fact,
+                          struct judge_ledger *ledger, wg_position position) {
+    judge_bits_set(&ledger->durable, (uint64_t)position);
+    ledger->sink_highest = position > ledger->sink_highest ? position : ledger->sink_highest;
+    judge_ledger_advance(b, fact->partition, (uint32_t)fact->b);
+}
+
 static void deliver(struct sim_judges *b, const struct sim_fact *fact,
                     struct judge_ledger *ledger) {
     wg_position position = (wg_position)fact->d;
@@ -558,9 +566,7 @@ static void deliver(struct sim_judges *b, const struct sim_fact *fact,
     }
     ledger->stats.delivered++;
     if (judge_ledger_is_opaque(b, fact->partition, (uint32_t)fact->b)) {
-        judge_bits_set(&ledger->durable, (uint64_t)position);
-        ledger->sink_highest = position > ledger->sink_highest ? position : ledger->sink_highest;
-        judge_ledger_advance(b, fact->partition, (uint32_t)fact->b);
+        assume_stored(b, fact, ledger, position);
     }
 }
 
@@ -658,6 +664,11 @@ void judge_ledger_ack(struct sim_judges *b, const struct sim_fact *fact) {
     bool opaque = judge_ledger_is_opaque(b, fact->partition, (uint32_t)fact->b);
     ledger->unsound = position <= ledger->prefix
                           ? 0 : find_unsound(b, fact->partition, ledger, slot, position, opaque);
+    /* It may keep a record whose export call failed and store it later, in a timer. Once it has
+     * acknowledged the record, the director does not try that call again. */
+    if (opaque && slot->last_offer > slot->last_ok && slot->last_offer <= position) {
+        assume_stored(b, fact, ledger, slot->last_offer);
+    }
 }
 
 void judge_ledger_skip(struct sim_judges *b, const struct sim_fact *fact) {

@@ -101,7 +101,17 @@ static bool is_cut(void *ctx, wg_node_id node, bool outwards) {
                     : sim_net_blocked(c->net, c->broker_count, node);
 }
 
+/* For the case that the exporter dies of the rejection. */
+static void keep_not_simulated(void *ctx, uint32_t exporter, const char *what) {
+    const struct sim_cluster *c = ctx;
+    struct sim_black_box *box = c->run->black_box;
+    snprintf(box->not_simulated, sizeof box->not_simulated, "%s", what);
+    snprintf(box->not_simulated_for, sizeof box->not_simulated_for, "%s",
+             c->scenario->exporters[exporter].id);
+}
+
 void sim_service_line_open(struct sim_cluster *c) {
+    c->run->black_box->not_simulated[0] = '\0';
     struct sim_services_ports ports = {.scenario = c->scenario,
                                        .choices = c->choices,
                                        .judges = c->judges,
@@ -111,7 +121,8 @@ void sim_service_line_open(struct sim_cluster *c) {
                                        .fact = sim_cluster_fact,
                                        .set_timer = set_timer,
                                        .is_cut = is_cut,
-                                       .ask_real = ask_real};
+                                       .ask_real = ask_real,
+                                       .not_simulated = keep_not_simulated};
     bool needed = c->scenario->service_count > 0;
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
         needed = needed || c->scenario->exporters[i].url != NULL;

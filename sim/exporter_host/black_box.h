@@ -10,6 +10,10 @@
 #define SIM_BLACK_BOX_EXPORTER 96
 #define SIM_BLACK_BOX_ASSERTION 320
 #define SIM_BLACK_BOX_MOMENTS 24u
+/* Appended to a violation that is therefore blamed on the configuration. */
+#define SIM_NOT_SIMULATED_NOTE                                                                     \
+    "; the exporter is not to blame, as its service rejected a request that Waggle does not "     \
+    "simulate (test with a real one, in `sink.url`): "
 
 struct sim_boxed_moment {
     int64_t at;
@@ -30,6 +34,8 @@ struct sim_black_box {
     uint64_t memory_bytes; /* not 0: the process was ended because plugins had taken so much */
     char last_words[240];  /* of a program that has died, or ... */
     uint32_t is_breach;    /* ... 1: how it has broken its protocol */
+    /* What a simulated service could not do for that exporter; empty = nothing. */
+    char not_simulated[200], not_simulated_for[SIM_BLACK_BOX_EXPORTER];
     /* The engine's assertion that ended the process: "file:line: what"; empty = none did. */
     char assertion[SIM_BLACK_BOX_ASSERTION];
     char assertion_location[SIM_BLACK_BOX_ASSERTION]; /* "file:line" */

@@ -1,6 +1,6 @@
 /* Libraries that are loaded when they are first needed: with some thirty others behind them libcurl
  * and libcrypto would make every start of the command, workers of a sweep too, four times as long.
- * Only compressed backups need libzstd and zlib. */
+ * Only compressed backups and requests need libzstd and zlib. */
 #ifndef SIM_STORE_LATE_H
 #define SIM_STORE_LATE_H
 

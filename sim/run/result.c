@@ -43,6 +43,23 @@ static void fill_reason(const struct sim_reason *reason, struct wg_result_violat
     v->count = reason->count;
 }
 
+/* An exporter is not blamed for what follows from a limit of a simulated service. */
+static void excuse(const struct sim_cluster *c, const struct sim_violation *from,
+                   struct wg_result_violation *v) {
+    const char *what = c->services == NULL || from->exporter < 0
+                           ? ""
+                           : sim_services_not_simulated(c->services, (uint32_t)from->exporter);
+    if (from->blame != SIM_BLAME_PLUGIN || what[0] == '\0') {
+        return;
+    }
+    struct text message = {0};
+    text_format(&message, "%s" SIM_NOT_SIMULATED_NOTE "%s", v->message, what);
+    free(v->message);
+    free(v->blame);
+    v->message = text_terminate(&message);
+    v->blame = copy_text(sim_blame_text(SIM_BLAME_CONFIGURATION));
+}
+
 static void fill_violations(struct sim_cluster *c, struct wg_run_result *r) {
     for (uint32_t i = 0; i < sim_judges_violation_count(c->judges); i++) {
         const struct sim_violation *from = sim_judges_violation(c->judges, i);
@@ -50,6 +67,7 @@ static void fill_violations(struct sim_cluster *c, struct wg_run_result *r) {
         v->invariant = copy_text(from->invariant);
         v->blame = copy_text(sim_blame_text(from->blame));
         v->message = sim_refusals_explain(c->plugins.refusals, from, c->t0);
+        excuse(c, from, v);
         fill_reason(&from->reason, v);
         v->at_ns = from->at - c->t0;
         v->partition = from->partition;

@@ -27,6 +27,26 @@ WORDS(flavors, "elasticsearch", "opensearch");
 WORDS(row_keys, "position", "key");
 WORDS(conflicts, "refuse", "ignore");
 
+/* Unlike other texts, it may be empty. */
+static SIM_READER(read_body) {
+    if (node->kind == SIM_YAML_SCALAR && node->len == 0) {
+        ((struct sim_service_options *)target)->response_body = sim_must_copy("");
+    } else {
+        sim_read_text(loader, node, field, target);
+    }
+}
+
+static const struct sim_field response_rows[] = {
+    {"status", sim_read_count, SERVICE(response_status), 200, 299, false, NULL,
+     "Its status. Errors come from the `service.*` faults.", "200"},
+    {"body", read_body, SERVICE(response_body), 0, 0, false, NULL,
+     "Its body, a text that may be empty. `${count}` is the number of records in the request; "
+     "`${partitionId}` and `${position}` are those of the last one."},
+    {"contentType", sim_read_text, SERVICE(response_type), 0, 0, false, NULL,
+     "Its `Content-Type`.", "application/json"},
+};
+static SIM_TABLE(response_keys, response_rows);
+
 static const struct sim_field service_rows[] = {
     {"id", sim_read_name, SERVICE(id), 0, 0, true, NULL, "Its name; unique among the services."},
     {"type", sim_read_word, SERVICE(kind), 0, 0, true, &kinds, "What it is (docs/SERVICES.md)."},
@@ -40,6 +60,11 @@ static const struct sim_field service_rows[] = {
      "Whether it may hold a record twice; unless given, all but a search engine may."},
     {"token", sim_read_text, SERVICE(token), 0, 0, false, NULL,
      "Requests without it in their Authorization header are refused with 401."},
+    {"records", sim_read_text, SERVICE(records_path), 0, 0, false, NULL,
+     "Not for search: where the records are in a request, as in `events` or `records.value`; "
+     "found automatically unless given."},
+    {"response", sim_read_mapping, 0, 0, 0, false, NULL,
+     "Not for search: the response to a successful write.", NULL, &response_keys},
     {"refresh", sim_read_duration, SERVICE(refresh), 0, DAY, false, NULL,
      "search: how long it takes until searches see a write.", "1s"},
     {"flavor", sim_read_word, SERVICE(is_opensearch), 0, 0, false, &flavors,
@@ -81,6 +106,9 @@ bool sim_service_has_key(uint32_t kind, const char *key) {
             return own_keys[i].kind == kind;
         }
     }
+    if (strcmp(key, "records") == 0 || strcmp(key, "response") == 0) {
+        return kind != SIM_SERVICE_SEARCH;
+    }
     return kind != SIM_SERVICE_RECEIVER || strcmp(key, "syncEvery") != 0;
 }
 
@@ -99,6 +127,9 @@ void sim_service_options_done(struct sim_service_options *service) {
     free(service->expanded_token);
     free(service->index_prefix);
     free(service->canary);
+    free(service->records_path);
+    free(service->response_body);
+    free(service->response_type);
 }
 
 /* --- services --------------------------------------------------------------------------------- */
@@ -131,6 +162,10 @@ static SIM_READER(read_one_service) {
             sim_load_error(loader, value, SIM_WG_CONFLICT, "a service of type `%s` has no `%s`",
                            kinds.names[service->kind], service_rows[i].key);
         }
+    }
+    if (service->response_type != NULL && strpbrk(service->response_type, "\r\n") != NULL) {
+        sim_load_error(loader, sim_find_key(node, "response"), SIM_WG_UNKNOWN_VALUE,
+                       "a `contentType` is one line");
     }
     if (service->canary != NULL && !has_process(loader->scenario, service->canary)) {
         sim_load_error(loader, sim_find_key(node, "canary"), SIM_WG_REFERENCE,

@@ -373,6 +373,25 @@ static void put_service_value(const struct sim_field *field, const void *value, 
     }
 }
 
+static void put_response(const struct sim_service_options *service, FILE *out) {
+    if (service->response_status == 0 && service->response_body == NULL &&
+        service->response_type == NULL) {
+        return;
+    }
+    fprintf(out, "    response:\n      status: %u\n",
+            service->response_status == 0 ? 200 : service->response_status);
+    if (service->response_body != NULL) {
+        fputs("      body: ", out);
+        put_text(service->response_body, out);
+        fputc('\n', out);
+    }
+    if (service->response_type != NULL) {
+        fputs("      contentType: ", out);
+        put_text(service->response_type, out);
+        fputc('\n', out);
+    }
+}
+
 static void put_services(const struct sim_scenario *scenario, FILE *out) {
     fputs(scenario->service_count == 0 ? "" : "services:\n", out);
     for (uint32_t i = 0; i < scenario->service_count; i++) {
@@ -380,7 +399,9 @@ static void put_services(const struct sim_scenario *scenario, FILE *out) {
             const struct sim_field *field = &sim_service_keys.fields[k];
             const void *value = (const char *)&scenario->services[i] + field->offset;
             bool is_absent = field->read == sim_read_text && *(char *const *)value == NULL;
-            if (!is_absent && sim_service_has_key(scenario->services[i].kind, field->key)) {
+            if (field->read == sim_read_mapping) {
+                put_response(&scenario->services[i], out);
+            } else if (!is_absent && sim_service_has_key(scenario->services[i].kind, field->key)) {
                 fprintf(out, "  %c %s: ", k == 0 ? '-' : ' ', field->key);
                 if (strcmp(field->key, "token") == 0) {
                     sim_yaml_write_hidden(scenario->services[i].token, scenario->secrets, out);

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 void sim_answer_append(struct sim_service_answer *answer, const char *bytes, size_t len) {
     text_put(&answer->body, (text_view){bytes, len});
@@ -37,6 +38,22 @@ void sim_answer_error(struct sim_service_answer *answer, uint32_t status, const 
     answer->body.len = 0;
     sim_answer_printf(answer, "{\"error\":{\"type\":\"%s\",\"reason\":\"%s\"},\"status\":%u}", type,
                       answer->reason, status);
+}
+
+text_view sim_http_header(const char *headers, const char *name) {
+    size_t len = strlen(name);
+    for (const char *line = headers; *line != '\0'; line += *line == '\n') {
+        if (strncasecmp(line, name, len) == 0 && line[len] == ':') {
+            const char *value = line + len + 1 + strspn(line + len + 1, " \t");
+            size_t bytes = strcspn(value, "\r\n");
+            while (bytes > 0 && (value[bytes - 1] == ' ' || value[bytes - 1] == '\t')) {
+                bytes--;
+            }
+            return (text_view){value, bytes};
+        }
+        line += strcspn(line, "\n");
+    }
+    return TEXT_NONE;
 }
 
 void *sim_http_copy(const void *bytes, size_t len) {

@@ -11,7 +11,9 @@ struct sim_document {
 };
 
 /* Fills the empty deque of struct sim_document. The body is JSON objects: one, an array of them, or
- * one on each line. If the request names positions they count, and the body may be anything.
+ * one on each line. Each is a record or an envelope around records, which are at the request's
+ * `records_path`, or else at the only path that has any. If the request names positions they count,
+ * and the body may be anything.
  * false: the answer says what is wrong and where. */
 bool sim_documents_read(const struct sim_service_request *request, struct judge_deque *documents,
                         struct sim_service_answer *answer);

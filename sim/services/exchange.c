@@ -7,6 +7,7 @@
  *  2. Neither a timeout nor the caller's death calls back a request that has left.
  *  3. An exchange lives as long as a timer of it is set. */
 #include "sim/base/memory.h"
+#include "sim/services/content_encoding.h"
 #include "sim/services/internal.h"
 
 #include <stdlib.h>
@@ -101,19 +102,12 @@ static void end(struct sim_exchange *x) {
 /* --- serving ---------------------------------------------------------------------------------- */
 
 static bool bears_token(const char *headers, const char *token) {
-    static const char name[] = "authorization:", scheme[] = "bearer ";
-    const char *line = headers;
-    while (*line != '\0' && strncasecmp(line, name, sizeof name - 1) != 0) {
-        line += strcspn(line, "\n");
-        line += *line == '\n';
+    static const char scheme[] = "bearer ";
+    text_view value = sim_http_header(headers, "authorization");
+    if (value.len >= sizeof scheme && strncasecmp(value.ptr, scheme, sizeof scheme - 1) == 0) {
+        value = text_between(value.ptr + sizeof scheme - 1, value.ptr + value.len);
     }
-    if (*line == '\0') {
-        return false;
-    }
-    line += sizeof name - 1;
-    line += strspn(line, " \t");
-    line += strncasecmp(line, scheme, sizeof scheme - 1) == 0 ? sizeof scheme - 1 : 0;
-    return strcspn(line, "\r\n") == strlen(token) && strncmp(line, token, strlen(token)) == 0;
+    return value.ptr != NULL && text_is(value, token);
 }
 
 static uint64_t limit_for(struct sim_service *service, size_t bytes) {
@@ -169,8 +163,16 @@ static void ask_service(struct sim_exchange *x, struct sim_service_answer *answe
                                           .partition = x->caller.partition,
                                           .positions = x->request.positions,
                                           .position_count = x->request.position_count,
-                                          .document_bytes = x->request.document_bytes};
-    x->service->type->serve(x->service->self, &request, answer);
+                                          .document_bytes = x->request.document_bytes,
+                                          .records_path = x->service->options->records_path};
+    struct text decoded = {0};
+    if (sim_content_decode(&request, x->service->options->max_request_bytes, &decoded, answer)) {
+        x->service->type->serve(x->service->self, &request, answer);
+    }
+    text_free(&decoded);
+    if (answer->not_simulated[0] != '\0') {
+        sim_service_note_not_simulated(x->service, x->caller.exporter, answer->not_simulated);
+    }
 }
 
 static void take_answer(struct sim_exchange *x, const struct sim_service_answer *answer) {
@@ -178,12 +180,13 @@ static void take_answer(struct sim_exchange *x, const struct sim_service_answer 
     /* Elastic's clients talk to nobody who does not say so. */
     bool elastic =
         options != NULL && options->kind == SIM_SERVICE_SEARCH && !options->is_opensearch;
-    const char *headers = elastic
-                              ? "content-type: application/json\nx-elastic-product: Elasticsearch\n"
-                              : "content-type: application/json\n";
+    struct text headers = {0};
+    text_add(&headers, "content-type: ");
+    text_add(&headers, answer->content_type == NULL ? "application/json" : answer->content_type);
+    text_add(&headers, elastic ? "\nx-elastic-product: Elasticsearch\n" : "\n");
     bool head = strcmp(x->request.method, "HEAD") == 0;
     x->response = (struct sim_http_response){.status = answer->status,
-                                             .headers = sim_http_copy(headers, strlen(headers)),
+                                             .headers = text_terminate(&headers),
                                              .body = answer->body.ptr,
                                              .body_bytes = head ? 0 : answer->body.len};
 }

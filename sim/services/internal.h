@@ -38,6 +38,7 @@ struct sim_writer {
     uint64_t version;    /* of the newest setting under which an instance was opened */
     bool has_one_origin; /* under that setting, the counters have started only once */
     char refusal[SIM_REASON_MAX + 32];
+    char not_simulated[SIM_REASON_MAX]; /* on partition 1, for the exporter as a whole */
 };
 
 struct sim_services {
@@ -54,6 +55,8 @@ struct sim_services {
 struct sim_service *sim_service_of(const struct sim_services *services, uint32_t exporter);
 struct sim_writer *sim_writer_of(const struct sim_services *services, uint32_t exporter,
                                  wg_partition_id partition);
+void sim_service_note_not_simulated(struct sim_service *service, uint32_t exporter,
+                                    const char *what);
 void sim_numbering_init(struct sim_writer *writer, uint32_t brokers);
 void sim_numbering_done(struct sim_writer *writer);
 void sim_numbering_opened(struct sim_services *services, const struct sim_fact *fact);

@@ -2,6 +2,7 @@
  */
 #include "sim/services/record_list.h"
 
+#include "sim/base/references.h"
 #include "waggle/base/hash.h"
 
 #include <stdlib.h>
@@ -74,7 +75,9 @@ bool sim_list_receive(struct sim_record_list *list, const struct sim_service_req
                       struct sim_service_answer *answer) {
     judge_deque_pop_back(&list->documents, list->documents.count);
     if (strcmp(request->method, "POST") == 0 || strcmp(request->method, "PUT") == 0) {
-        return sim_documents_read(request, &list->documents, answer) && can_store(list, answer);
+        bool is_read = sim_documents_read(request, &list->documents, answer);
+        answer->documents = is_read ? list->documents.count : 0;
+        return is_read && can_store(list, answer);
     }
     if (strcmp(request->method, "GET") == 0 || strcmp(request->method, "HEAD") == 0) {
         show(list, request, answer);
@@ -92,9 +95,44 @@ void sim_list_append(struct sim_record_list *list, const struct sim_held_record 
     sim_service_holds(list->service, record, how);
 }
 
+static bool write_reference(void *ctx, const char *name, FILE *out) {
+    const struct sim_record_list *list = ctx;
+    uint32_t count = list->documents.count;
+    struct sim_held_record last = {0};
+    if (count > 0) {
+        last = sim_list_document(list, count - 1)->record;
+    }
+    if (strcmp(name, "count") == 0) {
+        fprintf(out, "%u", count);
+    } else if (strcmp(name, "partitionId") == 0) {
+        fprintf(out, "%u", last.partition);
+    } else if (strcmp(name, "position") == 0) {
+        fprintf(out, "%lld", (long long)last.position);
+    } else {
+        return false;
+    }
+    return true;
+}
+
+void sim_list_confirm(struct sim_record_list *list, uint32_t stored, uint32_t offset,
+                      struct sim_service_answer *answer) {
+    const struct sim_service_options *options = list->options;
+    answer->status = options->response_status == 0 ? 200 : options->response_status;
+    answer->content_type = options->response_type;
+    if (answer->status == 204 || answer->status == 205) {
+        return; /* these have no body */
+    }
+    if (options->response_body == NULL) {
+        sim_answer_printf(answer, "{\"stored\":%u,\"offset\":%u}", stored, offset);
+        return;
+    }
+    char *body = wg_references_expand(options->response_body, "${", write_reference, list);
+    sim_answer_append(answer, body, strlen(body));
+    free(body);
+}
+
 void sim_list_store(struct sim_record_list *list, struct sim_service_answer *answer) {
-    sim_answer_printf(answer, "{\"stored\":%u,\"offset\":%u}", list->documents.count,
-                      list->entries.count);
+    sim_list_confirm(list, list->documents.count, list->entries.count, answer);
     for (uint32_t i = 0; i < list->documents.count; i++) {
         sim_list_append(list, &sim_list_document(list, i)->record, SIM_HOLD_ADDED);
     }

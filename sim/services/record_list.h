@@ -28,6 +28,9 @@ bool sim_list_receive(struct sim_record_list *list, const struct sim_service_req
                       struct sim_service_answer *answer);
 void sim_list_append(struct sim_record_list *list, const struct sim_held_record *record,
                      enum sim_holding how);
+/* The response to a successful write: that of the scenario, or the two numbers. */
+void sim_list_confirm(struct sim_record_list *list, uint32_t stored, uint32_t offset,
+                      struct sim_service_answer *answer);
 /* Appends all documents, and answers with the offset of the first. */
 void sim_list_store(struct sim_record_list *list, struct sim_service_answer *answer);
 

@@ -281,6 +281,18 @@ const char *sim_services_refusal(const struct sim_services *services, uint32_t e
     return sim_writer_of(services, exporter, partition)->refusal;
 }
 
+void sim_service_note_not_simulated(struct sim_service *service, uint32_t exporter,
+                                    const char *what) {
+    const struct sim_services_ports *ports = &service->all->ports;
+    struct sim_writer *writer = sim_writer_of(service->all, exporter, 1);
+    snprintf(writer->not_simulated, sizeof writer->not_simulated, "%s", what);
+    ports->not_simulated(ports->ctx, exporter, writer->not_simulated);
+}
+
+const char *sim_services_not_simulated(const struct sim_services *services, uint32_t exporter) {
+    return sim_writer_of(services, exporter, 1)->not_simulated;
+}
+
 void sim_service_violate(struct sim_service *service, const char *invariant,
                          struct sim_reason reason, enum sim_blame blame, wg_partition_id partition,
                          int32_t exporter, const char *format, ...) {

@@ -31,7 +31,11 @@ struct sim_service_request {
     /* Of sink_flush: the body is the documents of `positions`, each of that size. Else NULL. */
     const size_t *document_bytes;
     uint32_t period; /* of the instance that sent it, for sim_service_origin */
+    const char *records_path; /* where the records are in the body; NULL = not configured */
 };
+
+/* The value of that header, without the space around it; `ptr` is NULL if there is none. */
+text_view sim_http_header(const char *headers, const char *name);
 
 #define SIM_REASON_MAX 200
 
@@ -41,6 +45,12 @@ struct sim_service_answer {
     wg_time work;     /* how much later than usual the answer leaves */
     struct text body; /* JSON; written by the functions below */
     char reason[SIM_REASON_MAX]; /* of an error */
+    const char *content_type;    /* NULL = application/json */
+    /* The first part of the request that was rejected only because it is not simulated, or "". */
+    char not_simulated[SIM_REASON_MAX];
+    uint32_t documents; /* in the request, as far as the service has read it */
+    /* Of a bulk: how many items failed; the number of the first, from 1, and its status. */
+    uint32_t failed_items, first_failed_item, item_status;
 };
 void sim_answer_append(struct sim_service_answer *answer, const char *bytes, size_t len);
 void sim_answer_printf(struct sim_service_answer *answer, const char *format, ...)

@@ -46,6 +46,8 @@ struct sim_services_ports {
     /* Carries out a request of an exporter whose sink is a real address. */
     void (*ask_real)(void *ctx, uint32_t exporter, const struct sim_http_request *request,
                      struct sim_http_response *ret_response);
+    /* Called when sim_services_not_simulated has a new result for that exporter. */
+    void (*not_simulated)(void *ctx, uint32_t exporter, const char *what);
 };
 
 struct sim_services;
@@ -98,6 +100,10 @@ const char *sim_services_settling(const struct sim_services *services);
 /* Why the last request of that exporter and partition was refused; "" = it was not. */
 const char *sim_services_refusal(const struct sim_services *services, uint32_t exporter,
                                  wg_partition_id partition);
+
+/* The last request of that exporter that was rejected only because something in it is not
+ * simulated, as a phrase; "" = none. What goes wrong afterwards is not the exporter's fault. */
+const char *sim_services_not_simulated(const struct sim_services *services, uint32_t exporter);
 
 struct sim_figure {
     const char *name;

@@ -85,8 +85,7 @@ static void serve(void *self, const struct sim_service_request *request,
             sim_list_append(list, record, SIM_HOLD_ADDED);
         }
     }
-    sim_answer_printf(answer, "{\"stored\":%u,\"offset\":%u}", list->entries.count - before,
-                      before);
+    sim_list_confirm(list, list->entries.count - before, before, answer);
 }
 
 static bool strike(void *self, enum sim_blow blow) {

@@ -152,6 +152,9 @@ struct sim_service_options {
     wg_time read_every;          /* ... that often */
     wg_time silence;             /* receiver: reports when nothing came for so long; 0 = never */
     char *canary;                /* receiver: only incidents of this process count for that */
+    char *records_path;          /* member names with dots between them, or NULL */
+    uint32_t response_status;    /* of a successful write; 0 = the service's own */
+    char *response_body, *response_type; /* likewise, or NULL */
 };
 
 enum sim_power_loss {

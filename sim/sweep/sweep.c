@@ -218,7 +218,7 @@ static struct wg_result_violation *only_violation(struct wg_run_result *result) 
 static void blame_plugin(struct wg_run_result *result, const struct sim_black_box *box,
                          const char *invariant, const char *reason, const char *what) {
     char exporter[SIM_BLACK_BOX_EXPORTER];
-    char message[700];
+    char message[1100];
     memcpy(exporter, box->exporter, sizeof exporter);
     exporter[sizeof exporter - 1] = '\0';
     int n = snprintf(message, sizeof message, "%s while exporter %s was in its %s call", what,
@@ -235,11 +235,19 @@ static void blame_plugin(struct wg_run_result *result, const struct sim_black_bo
         snprintf(message + len, sizeof message - len, ": %.*s", (int)sizeof box->last_words,
                  box->last_words);
     }
+    const char *blame = "plugin";
+    if (box->not_simulated[0] != '\0' &&
+        strncmp(box->not_simulated_for, exporter, sizeof exporter) == 0) {
+        size_t len = strlen(message);
+        snprintf(message + len, sizeof message - len, SIM_NOT_SIMULATED_NOTE "%.*s",
+                 (int)sizeof box->not_simulated, box->not_simulated);
+        blame = "configuration";
+    }
     int64_t position = box->position > 0 ? box->position : 0;
     *only_violation(result) = (struct wg_result_violation){.invariant = sim_must_copy(invariant),
                                                            .reason = sim_must_copy(reason),
                                                            .position = position,
-                                                           .blame = sim_must_copy("plugin"),
+                                                           .blame = sim_must_copy(blame),
                                                            .message = sim_must_copy(message),
                                                            .at_ns = box->sim_ns - box->log.t0,
                                                            .exporter = sim_must_copy(exporter)};

@@ -42,6 +42,8 @@ struct sim_cluster_hooks {
     bool (*wants_trigger)(const struct sim_fault_plan *plan, uint32_t event);
     const uint64_t *(*fault_hits)(struct sim_cluster *c, uint32_t kind,
                                   const struct sim_operation *operation);
+    const char *(*take_service_hit)(struct sim_cluster *c, uint32_t service, uint32_t trouble,
+                                    uint64_t ordinal);
     /* An actor has run a step, and its claims are about to be made. */
     void (*work_begins)(const struct sim_actor *actor);
 

@@ -274,6 +274,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.fail = stop_run;
     options.last_words = keep_last_words;
     options.wake = sim_service_line_wake;
+    options.heartbeats = &c->run->black_box->heartbeats;
     options.hooks = &sim_cluster_sink_hooks;
     options.proxy_hooks = &sim_cluster_proxy_hooks;
     options.holds_calls = sim_scenario_holds_calls(c->scenario);

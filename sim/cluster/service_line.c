@@ -8,6 +8,7 @@
 #include "sim/base/text.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/run_folder.h"
+#include "sim/cluster/sink_hooks.h"
 #include "sim/exporter_host/plugin_tape.h"
 #include "sim/real_sink/real_sink.h"
 #include "waggle/base/hash.h"
@@ -101,6 +102,21 @@ static bool is_cut(void *ctx, wg_node_id node, bool outwards) {
                     : sim_net_blocked(c->net, c->broker_count, node);
 }
 
+static const char *take_hit(void *ctx, uint32_t service, enum sim_trouble trouble,
+                            uint64_t ordinal) {
+    struct sim_cluster *c = ctx;
+    return c->hooks->take_service_hit(c, service, trouble, ordinal);
+}
+
+static void report_hit(void *ctx, const char *fault, const struct sim_exchange_caller *caller,
+                       const char *description) {
+    struct wg_record record = {.position = caller->exported};
+    struct wg_plugin_call call = {
+        .kind = caller->call_kind, .partition = caller->partition, .record = &record};
+    struct sim_operation operation = {caller->exporter, caller->node, &call, description};
+    sim_cluster_note_hit(ctx, fault, &operation);
+}
+
 /* For the case that the exporter dies of the rejection. */
 static void keep_not_simulated(void *ctx, uint32_t exporter, const char *what) {
     const struct sim_cluster *c = ctx;
@@ -122,6 +138,8 @@ void sim_service_line_open(struct sim_cluster *c) {
                                        .set_timer = set_timer,
                                        .is_cut = is_cut,
                                        .ask_real = ask_real,
+                                       .take_hit = take_hit,
+                                       .report_hit = report_hit,
                                        .not_simulated = keep_not_simulated};
     bool needed = c->scenario->service_count > 0;
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {

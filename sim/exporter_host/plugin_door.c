@@ -22,13 +22,18 @@
 
 #define NAME "${sink.url}"
 
-/* The server takes a step at each look: accept, read the head, read the body. */
-enum { LOOKS = 3, BODY_MAX = 256 << 20 };
+enum { BODY_MAX = 256 << 20 };
 
 static bool has_name(const char *text) { return text != NULL && strstr(text, NAME) != NULL; }
 
 static char *with_url(const char *text, const char *url) {
     return text == NULL ? NULL : wg_references_replace(text, NAME, url);
+}
+
+/* It only receives: a request waits for sim_door_serve, in a call of its own exporter. */
+static void transfer(void *server, struct wg_exporter_ctx *caller) {
+    (void)caller;
+    http_door_transfer(server);
 }
 
 bool sim_door_open(struct sim_plugin_door *door, const struct sim_plugin_port_options *port,
@@ -48,6 +53,10 @@ bool sim_door_open(struct sim_plugin_door *door, const struct sim_plugin_port_op
             return false;
         }
         snprintf(door->url, sizeof door->url, "http://127.0.0.1:%u", number);
+        door->watcher = (struct sim_watcher){
+            .fd = http_door_descriptor(door->server), .serve = transfer, .self = door->server};
+        door->watchers = port->watchers;
+        sim_watchers_add(door->watchers, &door->watcher);
     }
     door->args_json = with_url(options->args_json, door->url);
     door->program_json = with_url(options->program_json, door->url);
@@ -56,8 +65,10 @@ bool sim_door_open(struct sim_plugin_door *door, const struct sim_plugin_port_op
 
 void sim_door_close(struct sim_plugin_door *door) {
     if (door->server != NULL) {
+        sim_watchers_remove(door->watchers, &door->watcher);
         http_door_close(door->server);
     }
+    text_free(&door->last_request);
     free(door->args_json);
     free(door->program_json);
     *door = (struct sim_plugin_door){.server = NULL};
@@ -69,6 +80,7 @@ struct sim_plugin_door *sim_door_of(const struct wg_exporter_ctx *ctx) {
 
 /* --- requests --------------------------------------------------------------------------------- */
 
+/* A request that repeats the last one is recorded as empty: a large one may come very often. */
 static void record(const struct wg_exporter_ctx *ctx, struct wg_exporter_http_request request) {
     const struct sim_plugin_port_options *port = &ctx->port->options;
     uint64_t len;
@@ -76,11 +88,14 @@ static void record(const struct wg_exporter_ctx *ctx, struct wg_exporter_http_re
         request.headers = request.url = text_of(""); /* its answer is recorded anyway */
     }
     char *packed = wg_pack_request(&request, UINT32_MAX, &len);
-    sim_plugin_tape_put(port->tape, SIM_TAPE_REQUEST, packed, len);
-    free(packed);
+    struct text *last = &sim_door_of(ctx)->last_request;
+    bool repeats = text_equal(text_all(last), (text_view){packed, len});
+    sim_plugin_tape_put(port->tape, SIM_TAPE_REQUEST, packed, repeats ? 0 : len);
+    text_free(last);
+    *last = (struct text){packed, len, len};
 }
 
-/* Without an answer the connection is closed: a client's own timeout would count real time. */
+/* Without a response the connection is closed, unless a silence keeps it open. */
 static void pass_on(struct wg_exporter_ctx *ctx, struct http_door *server,
                     const struct http_request *came) {
     struct wg_exporter_http_response response = {.struct_size = sizeof response};
@@ -91,20 +106,21 @@ static void pass_on(struct wg_exporter_ctx *ctx, struct http_door *server,
         .headers = text_of(came->headers),
         .body = {came->body, came->body_bytes}};
     record(ctx, request);
+    sim_silence_note_request(ctx);
     sim_plugin_http(ctx, &request, &response);
-    if (!ctx->wait.is_cut_off) {
+    if (!ctx->wait.is_cut_off && !(sim_plugin_http_was_silenced(ctx) && sim_silence_begin(ctx))) {
         http_door_answer_with(server, (uint32_t)response.status, response.headers.ptr,
                               response.body.ptr, response.body.len);
     }
 }
 
 static void serve_live(struct wg_exporter_ctx *ctx, struct http_door *server) {
-    for (int in_vain = 0; in_vain < LOOKS && !ctx->wait.is_cut_off;) {
-        const struct http_request *came = http_door_next(server, 0);
-        in_vain = came == NULL ? in_vain + 1 : 0;
-        if (came != NULL && (ctx->phase & SIM_IN_RUNNING) != 0) {
+    const struct http_request *came;
+    sim_silence_watch(ctx);
+    while (!ctx->wait.is_cut_off && (came = http_door_next(server, 0)) != NULL) {
+        if ((ctx->phase & SIM_IN_RUNNING) != 0) {
             pass_on(ctx, server, came);
-        } else if (came != NULL) {
+        } else {
             http_door_answer(server, 503, "{\"message\":\"the sink answers from open to close\"}");
         }
     }
@@ -117,8 +133,15 @@ static bool serve_recorded_request(struct wg_exporter_ctx *ctx, struct sim_plugi
     const uint8_t *bytes;
     size_t len;
     if (!sim_plugin_tape_next_is(tape, SIM_TAPE_REQUEST) ||
-        !sim_plugin_tape_take(tape, &kind, &bytes, &len) ||
-        !wg_unpack_request((struct wg_exporter_str){(const char *)bytes, len}, &request)) {
+        !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
+        return false;
+    }
+    struct text *last = &sim_door_of(ctx)->last_request;
+    if (len > 0) {
+        last->len = 0;
+        text_put(last, (text_view){(const char *)bytes, len});
+    }
+    if (!wg_unpack_request(text_all(last), &request)) {
         return false;
     }
     sim_plugin_http(ctx, &request, &response);
@@ -128,7 +151,7 @@ static bool serve_recorded_request(struct wg_exporter_ctx *ctx, struct sim_plugi
 static void serve_recorded(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *tape) {
     while (!ctx->wait.is_cut_off &&
            (serve_recorded_request(ctx, tape) || sim_sink_replay_next(ctx) ||
-            sim_proxy_replay_next(ctx))) {
+            sim_proxy_replay_next(ctx) || sim_silence_replay_next(ctx))) {
     }
 }
 

@@ -4,13 +4,20 @@
 #ifndef SIM_WORLD_PLUGIN_DOOR_H
 #define SIM_WORLD_PLUGIN_DOOR_H
 
+#include "sim/base/text.h"
 #include "sim/exporter_host/plugin_port.h"
+#include "sim/exporter_host/silence.h"
+#include "sim/exporter_host/watchers.h"
 
 /* Of one exporter on one broker. All-zero is closed. */
 struct sim_plugin_door {
     char url[32];
     char *args_json, *program_json; /* with the URL in them; NULL where the exporter has none */
     struct http_door *server;       /* NULL = nobody listens */
+    struct sim_watcher watcher;     /* of the server, ... */
+    struct sim_watchers *watchers;  /* ... in this list */
+    struct sim_silence silence;
+    struct text last_request; /* as it was recorded */
 };
 
 /* false: `message` says why not. */

@@ -156,6 +156,8 @@ static void send_off(struct errand *errand, struct sim_http_request request) {
                                          .leaves_at = ctx->now + ctx->spent,
                                          .ended = has_ended,
                                          .ctx = errand};
+    caller.call_kind = ctx->call->kind;
+    caller.exported = ctx->call->kind == WG_PLUGIN_EXPORT ? ctx->call->record->position : 0;
     strip_door(request.url, sim_door_of(ctx)->url);
     caller.is_refused = !sim_sink_admits(ctx->session.sink, &caller.delay);
     errand->exchange = sim_exchange_begin(ctx->port->options.services, &caller, request);
@@ -224,6 +226,10 @@ int32_t sim_plugin_http(struct wg_exporter_ctx *ctx, const struct wg_exporter_ht
     }
     return send_and_wait(ctx, copy_of(request)) ? show(&ctx->http->blocking.response, response)
                                                 : WG_EXPORTER_RETRY;
+}
+
+bool sim_plugin_http_was_silenced(const struct wg_exporter_ctx *ctx) {
+    return ctx->http != NULL && ctx->http->blocking.response.is_silenced;
 }
 
 /* --- without waiting -------------------------------------------------------------------------- */

@@ -37,6 +37,7 @@ struct sim_plugin_port {
     bool closes_tried;              /* see sim_plugin_port_close_tried */
     bool *errors;                   /* by exporter: fault exporter.error */
     bool *accepted;                 /* by exporter: it has taken a record over */
+    uint32_t cuts_silences;         /* bit per exporter: it is known whether it has a timeout */
     bool over;                      /* nobody wants to know any more what exporters have stored */
     uint32_t absent; /* bit per exporter: not in the configuration of processes that start now */
     struct sim_plugin_broker *brokers;

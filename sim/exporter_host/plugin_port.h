@@ -76,6 +76,8 @@ struct sim_plugin_port_options {
      * (timer == NULL), or that timer of it is due. Needed with `services`. */
     void (*wake)(void *ctx, wg_node_id node, wg_node_id process, const struct wg_plugin_call *call,
                  const uint32_t *timer);
+    /* Raised while a wait in real time has a limit of its own, and so is no hang. May be NULL. */
+    uint32_t *heartbeats;
     const struct sim_sink_hooks *hooks; /* NULL = operations are no events, and no fault hits */
     const struct sim_proxy_hooks *proxy_hooks; /* needed if an exporter has a proxy */
     bool holds_calls;                    /* some fault begins in the middle of a call */

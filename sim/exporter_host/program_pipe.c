@@ -91,9 +91,8 @@ int sim_program_pipe_end(struct sim_program_pipe *pipe) {
 /* The one place where the simulator waits for a program. False: it or its broker has died. */
 static bool wait_for(const struct sim_program_pipe *pipe, int fd, short events) {
     struct pollfd wanted = {.fd = fd, .events = events};
-    int patience_ms = sim_door_of(pipe->caller)->server != NULL ? 1 : LOOK_EVERY_MS;
     struct wg_exporter_ctx *caller = pipe->caller;
-    while (!sim_watchers_wait(&caller->port->watchers, caller, fd, events, patience_ms)) {
+    while (!sim_watchers_wait(&caller->port->watchers, caller, fd, events, LOOK_EVERY_MS)) {
         if (caller->wait.is_cut_off || !sim_door_serve(caller)) {
             return false;
         }

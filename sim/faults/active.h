@@ -26,6 +26,9 @@ struct sim_conditions sim_conditions_of_exporter(const struct sim_cluster *c, ui
 struct sim_conditions sim_conditions_of_store(const struct sim_cluster *c);
 /* Tells each service what its faults come to (service.c). */
 void sim_faults_enforce_on_services(struct sim_cluster *c);
+/* As `take_hit` of struct sim_services_ports. */
+const char *sim_faults_take_service_hit(struct sim_cluster *c, uint32_t service, uint32_t trouble,
+                                        uint64_t ordinal);
 
 /* The fault had an effect; for those without a function `felt`. */
 void sim_fault_felt(struct sim_cluster *c, const struct sim_active_fault *fault);

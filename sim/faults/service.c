@@ -41,9 +41,22 @@ static uint64_t combine(const struct sim_fault_param *param, uint64_t sum, uint6
     return param->words == denials ? denial_statuses[value] : value;
 }
 
+static bool is_in_force(const struct sim_cluster *c, const struct sim_active_fault *fault,
+                        uint32_t service) {
+    return hits(c, fault, service) && fault->row->service.trouble != NO_TROUBLE &&
+           sim_fault_has_hits_left(fault);
+}
+
+/* `kept` is one more than that, so that 0 means "not known yet". */
+static uint64_t first_request_of(const struct sim_active_fault *fault) { return fault->kept - 1; }
+
 static void add(struct sim_troubles *sum, const struct sim_active_fault *fault) {
     uint32_t trouble = fault->row->service.trouble;
     uint64_t chance = CERTAIN;
+    if (sum->chance[trouble] == 0 || first_request_of(fault) < sum->first_request[trouble]) {
+        sum->first_request[trouble] = first_request_of(fault);
+    }
+    sum->is_reserved[trouble] = sum->chance[trouble] == 0 && fault->hits == 0;
     for (uint32_t i = 0; i < SIM_FAULT_PARAMS && fault->row->params[i].name != NULL; i++) {
         const struct sim_fault_param *param = &fault->row->params[i];
         if (param->unit == SIM_UNIT_PROBABILITY) {
@@ -59,13 +72,34 @@ void sim_faults_enforce_on_services(struct sim_cluster *c) {
     for (uint32_t service = 0; service <= c->scenario->service_count; service++) {
         struct sim_troubles sum = {0};
         for (uint32_t i = 0; i < c->active_count; i++) {
-            const struct sim_active_fault *fault = &c->active[i];
-            if (hits(c, fault, service) && fault->row->service.trouble != NO_TROUBLE) {
-                add(&sum, fault);
+            struct sim_active_fault *fault = &c->active[i];
+            if (!is_in_force(c, fault, service)) {
+                continue;
             }
+            if (fault->kept == 0) {
+                fault->kept =
+                    1 + (fault->action.times == 0 ? 0 : sim_services_latest_request(c->services));
+            }
+            add(&sum, fault);
         }
         sim_services_set_troubles(c->services, service, &sum);
     }
+}
+
+const char *sim_faults_take_service_hit(struct sim_cluster *c, uint32_t service, uint32_t trouble,
+                                        uint64_t ordinal) {
+    for (uint32_t i = 0; i < c->active_count; i++) {
+        struct sim_active_fault *fault = &c->active[i];
+        if (is_in_force(c, fault, service) && fault->row->service.trouble == trouble &&
+            first_request_of(fault) <= ordinal) {
+            fault->hits++;
+            if (fault->action.times != 0) {
+                sim_faults_enforce_on_services(c);
+            }
+            return fault->row->name;
+        }
+    }
+    return NULL;
 }
 
 #define FELT(name, trouble)                                                                        \
@@ -131,25 +165,26 @@ static void roll_over(struct sim_cluster *c, struct sim_active_fault *fault) {
 
 #define OF_SERVICES(number, text)                                                                  \
     .kind = (number), .name = (text), .targets = SIM_TARGETS_SERVICE, .by_name = true
+#define OF_REQUESTS(number, text) OF_SERVICES(number, text), .hits_operations = true
 
 const struct sim_fault_row sim_faults_of_service[] = {
-    {OF_SERVICES(45, "service.refused"),
+    {OF_REQUESTS(45, "service.refused"),
      .effect = "Connections to the service are refused.",
      .healing = "It takes connections again.",
      .service = {ANY, SIM_TROUBLE_REFUSED},
      .felt = felt_refused},
-    {OF_SERVICES(46, "service.reset"),
+    {OF_REQUESTS(46, "service.reset"),
      .effect = "Connections break before the request has had an effect.",
      .healing = "Connections hold.",
      .params = {SIM_PARAM_PROBABILITY(30, 100)},
      .service = {ANY, SIM_TROUBLE_RESET},
      .felt = felt_reset},
-    {OF_SERVICES(47, "service.blackHole"),
+    {OF_REQUESTS(47, "service.blackHole"),
      .effect = "Requests and answers vanish, and the exporter waits for its timeout.",
      .healing = "They get through; those that vanished are not repeated.",
      .service = {ANY, SIM_TROUBLE_BLACK_HOLE},
      .felt = felt_black_hole},
-    {OF_SERVICES(48, "service.slow"),
+    {OF_REQUESTS(48, "service.slow"),
      .effect = "Requests wait before they are served. They have their effect also after the "
                "exporter has given up.",
      .healing = "New requests are served at once, and may overtake those that wait.",
@@ -157,101 +192,101 @@ const struct sim_fault_row sim_faults_of_service[] = {
                                    10 * WG_MS, 40 * WG_SECOND)},
      .service = {ANY, SIM_TROUBLE_SLOW},
      .felt = felt_slow},
-    {OF_SERVICES(49, "service.answerLoss"),
+    {OF_REQUESTS(49, "service.answerLoss"),
      .effect = "A request has its effect, but its answer is lost.",
      .healing = "Answers arrive.",
      .params = {SIM_PARAM_PROBABILITY(30, 100), SIM_PARAM_WORD("noticed", notices)},
      .service = {ANY, SIM_TROUBLE_ANSWER_LOSS},
      .felt = felt_answer_loss},
-    {OF_SERVICES(50, "service.busy"),
+    {OF_REQUESTS(50, "service.busy"),
      .effect = "Whole requests are refused with 429.",
      .healing = "Requests are taken.",
      .params = {SIM_PARAM_PROBABILITY(50, 100)},
      .service = {ANY, SIM_TROUBLE_BUSY},
      .felt = felt_busy},
-    {OF_SERVICES(51, "service.tooLarge"),
+    {OF_REQUESTS(51, "service.tooLarge"),
      .effect = "Requests above a size are refused with 413.",
      .healing = "The limit is that of the service again.",
      .params = {{"limit", SIM_UNIT_SIZE, 1, UINT64_C(1) << 30, 16 << 10, NULL, false,
                  256, 1 << 20}},
      .service = {ANY, SIM_TROUBLE_TOO_LARGE},
      .felt = felt_too_large},
-    {OF_SERVICES(52, "service.error"),
+    {OF_REQUESTS(52, "service.error"),
      .effect = "Requests are answered with 503, 502, 504 or 500, and have no effect.",
      .healing = "Requests are served.",
      .params = {SIM_PARAM_PROBABILITY(100, 100), SIM_PARAM_WORD("status", errors)},
      .service = {ANY, SIM_TROUBLE_ERROR},
      .felt = felt_error},
-    {OF_SERVICES(53, "service.denied"),
+    {OF_REQUESTS(53, "service.denied"),
      .effect = "Requests are refused with 401 or 403.",
      .healing = "The credentials are right again.",
      .params = {SIM_PARAM_WORD("status", denials)},
      .service = {ANY, SIM_TROUBLE_DENIED},
      .felt = felt_denied},
-    {OF_SERVICES(54, "service.truncated"),
+    {OF_REQUESTS(54, "service.truncated"),
      .effect = "A request has its effect and its status, but the body of the answer is cut short "
                "or empty.",
      .healing = "Answers are whole.",
      .params = {SIM_PARAM_PROBABILITY(30, 100)},
      .service = {ANY, SIM_TROUBLE_TRUNCATED},
      .felt = felt_truncated},
-    {OF_SERVICES(55, "service.itemBusy"),
+    {OF_REQUESTS(55, "service.itemBusy"),
      .effect = "Single items of a bulk are refused with 429; the others are written.",
      .healing = "All items are taken.",
      .params = {SIM_PARAM_PROBABILITY(10, 100)},
      .service = {SEARCH, SIM_TROUBLE_ITEM_BUSY},
      .felt = felt_item_busy},
-    {OF_SERVICES(56, "service.itemError"),
+    {OF_REQUESTS(56, "service.itemError"),
      .effect = "Single items of a bulk fail with 503; the others are written.",
      .healing = "All items are taken.",
      .params = {SIM_PARAM_PROBABILITY(10, 100)},
      .service = {SEARCH, SIM_TROUBLE_ITEM_ERROR},
      .felt = felt_item_error},
-    {OF_SERVICES(57, "service.mappingError"),
+    {OF_REQUESTS(57, "service.mappingError"),
      .effect = "The next document is refused with 400, and so each time that it comes again.",
      .healing = "The document fits.",
      .service = {SIMULATED, SIM_TROUBLE_MAPPING},
      .felt = felt_mapping},
-    {OF_SERVICES(58, "service.readOnly"),
+    {OF_REQUESTS(58, "service.readOnly"),
      .effect = "The disk of the service is full: it answers reads and refuses writes.",
      .healing = "Writes are taken.",
      .service = {SIMULATED, SIM_TROUBLE_READ_ONLY},
      .felt = felt_read_only},
-    {OF_SERVICES(59, "service.noAutoCreate"),
+    {OF_REQUESTS(59, "service.noAutoCreate"),
      .effect = "Writes to an index that does not exist fail with 404.",
      .healing = "A write creates its index.",
      .service = {SEARCH, SIM_TROUBLE_NO_AUTO_CREATE},
      .felt = felt_no_auto_create},
-    {OF_SERVICES(60, "service.documentMissing"),
+    {OF_REQUESTS(60, "service.documentMissing"),
      .effect = "Single updates fail with 404.",
      .healing = "Updates find their documents.",
      .params = {SIM_PARAM_PROBABILITY(10, 100)},
      .service = {SEARCH, SIM_TROUBLE_DOCUMENT_MISSING},
      .felt = felt_document_missing},
-    {OF_SERVICES(61, "service.versionConflict"),
+    {OF_REQUESTS(61, "service.versionConflict"),
      .effect = "Single updates fail with 409.",
      .healing = "Updates succeed.",
      .params = {SIM_PARAM_PROBABILITY(10, 100)},
      .service = {SEARCH, SIM_TROUBLE_VERSION_CONFLICT},
      .felt = felt_version_conflict},
-    {OF_SERVICES(62, "service.templateRefused"),
+    {OF_REQUESTS(62, "service.templateRefused"),
      .effect = "Templates are refused with 400.",
      .healing = "Templates are taken.",
      .service = {SEARCH, SIM_TROUBLE_TEMPLATE_REFUSED},
      .felt = felt_template_refused},
-    {OF_SERVICES(63, "service.notAcknowledged"),
+    {OF_REQUESTS(63, "service.notAcknowledged"),
      .effect = "Changes of the schema are made, but answered with `acknowledged: false`.",
      .healing = "They are acknowledged.",
      .service = {SEARCH, SIM_TROUBLE_NOT_ACKNOWLEDGED},
      .felt = felt_not_acknowledged},
-    {OF_SERVICES(64, "service.lateRefresh"),
+    {OF_REQUESTS(64, "service.lateRefresh"),
      .effect = "Searches see writes later than usual.",
      .healing = "They see them after the next refresh.",
      .params = {SIM_PARAM_DURATION("delay", WG_US, 10 * WG_MINUTE, 5 * WG_SECOND,
                                    10 * WG_MS, 30 * WG_SECOND)},
      .service = {SEARCH, SIM_TROUBLE_LATE_REFRESH},
      .felt = felt_late_refresh},
-    {OF_SERVICES(65, "service.restart"),
+    {OF_REQUESTS(65, "service.restart"),
      .effect = "The service crashes, forgets what it had not synced (`syncEvery`), and refuses "
                "connections.",
      .healing = "It is up again.",

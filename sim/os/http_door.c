@@ -11,6 +11,7 @@
 #include <dlfcn.h>
 #include <microhttpd.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,7 +20,9 @@
 
 #include "sim/base/memory.h"
 
-#define CONNECTIONS_MAX 64u
+#define CONNECTIONS_MAX 512u
+#define CONNECTION_BYTES ((size_t)256 << 10) /* half of it is read at a time */
+#define TRANSFER_ROUNDS 1000
 #define JSON_TYPE "Content-Type: application/json"
 #define IDLE_SECONDS 300u
 /* How long a client who is slow to take his answer can hold up the others. */
@@ -29,6 +32,9 @@
 #define LATE(X)                                                                                    \
     X(MHD_start_daemon)                                                                            \
     X(MHD_stop_daemon)                                                                             \
+    X(MHD_get_daemon_info)                                                                         \
+    X(MHD_get_connection_info)                                                                     \
+    X(MHD_get_timeout)                                                                             \
     X(MHD_run_wait)                                                                                \
     X(MHD_suspend_connection)                                                                      \
     X(MHD_resume_connection)                                                                       \
@@ -55,14 +61,15 @@ struct visit {
     uint32_t status;
     char *answer, *answer_headers;
     size_t answer_bytes;
-    struct visit *next; /* in the line */
+    struct visit *next; /* in the line, or among the withheld */
 };
 
 struct http_door {
     struct MHD_Daemon *daemon;
-    int socket;
+    int socket, epoll;
     size_t body_max;
     struct visit *first, *last; /* the line; the first one may have been handed out */
+    struct visit *withheld;     /* suspended too */
     uint32_t unsent;            /* answers */
 };
 
@@ -212,7 +219,8 @@ struct http_door *http_door_open(int socket) {
     door->socket = socket;
     door->body_max = HTTP_BODY_MAX;
     door->daemon = http.MHD_start_daemon(
-        MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, receive, door, MHD_OPTION_LISTEN_SOCKET, socket,
+        MHD_ALLOW_SUSPEND_RESUME | MHD_USE_EPOLL, 0, NULL, NULL, receive, door,
+        MHD_OPTION_LISTEN_SOCKET, socket, MHD_OPTION_CONNECTION_MEMORY_LIMIT, CONNECTION_BYTES,
         MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, IDLE_SECONDS,
         MHD_OPTION_URI_LOG_CALLBACK, begin, door, MHD_OPTION_NOTIFY_COMPLETED, end, door,
         MHD_OPTION_END);
@@ -220,6 +228,7 @@ struct http_door *http_door_open(int socket) {
         free(door);
         return NULL;
     }
+    door->epoll = http.MHD_get_daemon_info(door->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
     return door;
 }
 
@@ -243,12 +252,30 @@ struct http_door *http_door_open_loopback(size_t body_max, uint16_t *ret_port) {
     return door;
 }
 
+int http_door_descriptor(const struct http_door *door) { return door->epoll; }
+
+/* The library may have work left that the descriptor does not show. */
+static bool has_work(struct http_door *door) {
+    MHD_UNSIGNED_LONG_LONG timeout;
+    return (http.MHD_get_timeout(door->daemon, &timeout) == MHD_YES && timeout == 0) ||
+           poll(&(struct pollfd){.fd = door->epoll, .events = POLLIN}, 1, 0) > 0;
+}
+
+void http_door_transfer(struct http_door *door) {
+    for (int i = 0; i < TRANSFER_ROUNDS && has_work(door); i++) {
+        http.MHD_run_wait(door->daemon, 0);
+    }
+}
+
 const struct http_request *http_door_next(struct http_door *door, int32_t wait_ms) {
     for (int i = 0; i < SENDING_ROUNDS && door->unsent > 0; i++) {
         http.MHD_run_wait(door->daemon, SENDING_MS);
     }
-    if (door->first == NULL) {
+    if (door->first == NULL && wait_ms != 0) {
         http.MHD_run_wait(door->daemon, wait_ms);
+    }
+    if (door->first == NULL) {
+        http_door_transfer(door);
     }
     return door->first == NULL ? NULL : &door->first->request;
 }
@@ -257,22 +284,54 @@ void http_door_answer(struct http_door *door, uint32_t status, const char *body)
     http_door_answer_with(door, status, body[0] == '\0' ? "" : JSON_TYPE, body, strlen(body));
 }
 
-void http_door_answer_with(struct http_door *door, uint32_t status, const char *headers,
-                           const char *body, size_t body_bytes) {
-    struct visit *visit = door->first;
-    door->first = visit->next;
+static void resume(struct visit *visit, uint32_t status, const char *headers, const char *body,
+                   size_t body_bytes) {
     visit->state = ANSWERED;
     visit->status = status;
     visit->answer = memcpy(sim_must(malloc(body_bytes + 1)), body, body_bytes);
     visit->answer_bytes = body_bytes;
     visit->answer_headers = sim_must(strdup(headers));
-    door->unsent++;
+    visit->door->unsent++;
     http.MHD_resume_connection(visit->connection);
+}
+
+void http_door_answer_with(struct http_door *door, uint32_t status, const char *headers,
+                           const char *body, size_t body_bytes) {
+    struct visit *visit = door->first;
+    door->first = visit->next;
+    resume(visit, status, headers, body, body_bytes);
+}
+
+void http_door_withhold(struct http_door *door) {
+    struct visit *visit = door->first;
+    door->first = visit->next;
+    visit->next = door->withheld;
+    door->withheld = visit;
+}
+
+bool http_door_has_hangup(struct http_door *door) {
+    for (const struct visit *visit = door->withheld; visit != NULL; visit = visit->next) {
+        const union MHD_ConnectionInfo *info =
+            http.MHD_get_connection_info(visit->connection, MHD_CONNECTION_INFO_CONNECTION_FD);
+        if (poll(&(struct pollfd){.fd = info->connect_fd, .events = POLLRDHUP}, 1, 0) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void http_door_drop_withheld(struct http_door *door) {
+    while (door->withheld != NULL) {
+        struct visit *visit = door->withheld;
+        door->withheld = visit->next;
+        resume(visit, 0, "", "", 0);
+    }
 }
 
 void http_door_close(struct http_door *door) {
     /* The socket may be open in other processes too: nobody is to wait there in vain. */
     shutdown(door->socket, SHUT_RDWR);
+    http_door_drop_withheld(door);
     while (door->first != NULL) {
         http_door_answer(door, 503, "{\"message\":\"the run ends\"}");
     }

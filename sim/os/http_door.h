@@ -31,6 +31,18 @@ void http_door_answer(struct http_door *door, uint32_t status, const char *body)
 /* The same with any bytes, and with lines of "name: value". */
 void http_door_answer_with(struct http_door *door, uint32_t status, const char *headers,
                            const char *body, size_t body_bytes);
+/* Withholds the response to the request that was handed out last; its connection stays open. */
+void http_door_withhold(struct http_door *door);
+/* Whether the client of such a request has closed its connection. */
+bool http_door_has_hangup(struct http_door *door);
+/* Closes the connections of all such requests. */
+void http_door_drop_withheld(struct http_door *door);
+
+/* For callers that wait themselves: a descriptor that is readable when there is something to
+ * receive or send, and the function that does so without waiting. */
+int http_door_descriptor(const struct http_door *door);
+void http_door_transfer(struct http_door *door);
+
 /* Refuses who still waits, and sends what is to be sent. */
 void http_door_close(struct http_door *door);
 

@@ -40,4 +40,20 @@ void http_door_answer_with(struct http_door *door, uint32_t status, const char *
     http_door_answer(door, status, body);
 }
 
+void http_door_withhold(struct http_door *door) { (void)door; }
+
+bool http_door_has_hangup(struct http_door *door) {
+    (void)door;
+    return false;
+}
+
+void http_door_drop_withheld(struct http_door *door) { (void)door; }
+
+int http_door_descriptor(const struct http_door *door) {
+    (void)door;
+    return -1;
+}
+
+void http_door_transfer(struct http_door *door) { (void)door; }
+
 void http_door_close(struct http_door *door) { (void)door; }

@@ -106,6 +106,7 @@ static const struct sim_cluster_hooks hooks = {
               [SIM_ITEM_SCHEDULE] = sim_operator_keeps_schedule},
     .wants_trigger = sim_fault_plan_wants,
     .fault_hits = sim_fault_hits,
+    .take_service_hit = sim_faults_take_service_hit,
     .work_begins = sim_work_begins,
     .has_exporter = sim_operator_has_exporter,
     .admin_replied = sim_operator_replied,

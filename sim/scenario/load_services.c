@@ -41,7 +41,8 @@ static const struct sim_field response_rows[] = {
      "Its status. Errors come from the `service.*` faults.", "200"},
     {"body", read_body, SERVICE(response_body), 0, 0, false, NULL,
      "Its body, a text that may be empty. `${count}` is the number of records in the request; "
-     "`${partitionId}` and `${position}` are those of the last one."},
+     "`${partitionId}` and `${position}` are those of the last one.",
+     NULL, NULL, SIM_SHAPE_TEXT},
     {"contentType", sim_read_text, SERVICE(response_type), 0, 0, false, NULL,
      "Its `Content-Type`.", "application/json"},
 };

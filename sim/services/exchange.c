@@ -14,7 +14,7 @@
 #include <string.h>
 #include <strings.h>
 
-enum { SITE_JITTER = 1, LEGS = 3 };
+enum { SITE_JITTER = 1, LEGS = 3, HITS_MAX = 3, PATH_SHOWN = 60, THROTTLED_BYTES = 1 << 20 };
 
 struct sim_exchange {
     struct sim_service *service;
@@ -27,6 +27,10 @@ struct sim_exchange {
     uint32_t timers;
     uint32_t restarts; /* of the service when the request arrived */
     bool times_out;    /* the timer for that is set */
+    bool is_silenced, is_truncated;
+    uint64_t ordinal;           /* 0 = not sent yet */
+    const char *hits[HITS_MAX]; /* names of the faults that have hit it and are not reported yet */
+    uint32_t documents, failed_items, first_failed_item, item_status; /* as in its answer */
 };
 
 static void tell(const struct sim_exchange *x, enum sim_http_moment moment, uint64_t detail) {
@@ -39,7 +43,110 @@ static void tell(const struct sim_exchange *x, enum sim_http_moment moment, uint
                             .b = x->caller.exporter,
                             .c = moment,
                             .d = detail};
+    x->service->all->latest_request = x->ordinal;
+    x->service->all->latest_at = fact.at;
     ports->fact(ports->ctx, &fact);
+}
+
+static char *path_of(char *url) {
+    if (strncasecmp(url, "http", 4) == 0) {
+        url = strstr(url, "://") + 3;
+        url += strcspn(url, "/?");
+    }
+    return url;
+}
+
+/* --- hits ------------------------------------------------------------------------------------- */
+
+uint64_t sim_services_latest_request(const struct sim_services *services) {
+    return services->latest_at == *services->ports.now ? services->latest_request : 0;
+}
+
+static bool is_under_way(const struct sim_service *service, uint64_t ordinal) {
+    const struct judge_deque *exchanges = &service->all->exchanges;
+    for (uint32_t i = 0; i < exchanges->count; i++) {
+        const struct sim_exchange *x = *(struct sim_exchange **)judge_deque_at(exchanges, i);
+        if (x != NULL && x->ordinal == ordinal) {
+            return x->service == service && x->caller.ended != NULL;
+        }
+    }
+    return false;
+}
+
+bool sim_exchange_is_exposed(const struct sim_service *service, enum sim_trouble trouble) {
+    const struct sim_exchange *x = service->all->current;
+    uint64_t first = service->troubles.first_request[trouble];
+    if (first == 0 || x == NULL || x->ordinal <= first) {
+        return first == 0 || (x != NULL && x->ordinal == first);
+    }
+    return !service->troubles.is_reserved[trouble] || !is_under_way(service, first);
+}
+
+void sim_exchange_hit(struct sim_service *service, enum sim_trouble trouble) {
+    const struct sim_services_ports *ports = &service->all->ports;
+    struct sim_exchange *x = service->all->current;
+    if (x == NULL) {
+        return;
+    }
+    const char *fault =
+        ports->take_hit(ports->ctx, (uint32_t)(service - service->all->list), trouble, x->ordinal);
+    for (uint32_t i = 0; i < HITS_MAX; i++) {
+        if (x->hits[i] == NULL || x->hits[i] == fault) {
+            x->hits[i] = fault;
+            return;
+        }
+    }
+}
+
+/* The path to a real address is left out: it may be a secret. */
+static void describe_request(const struct sim_exchange *x, struct text *out) {
+    const char *path = x->service->type == NULL ? "" : path_of(x->request.url);
+    size_t len = strcspn(path, "?");
+    size_t records = x->documents > 0 ? x->documents : x->request.position_count;
+    text_format(out, "%s %.*s", x->request.method, len < PATH_SHOWN ? (int)len : PATH_SHOWN, path);
+    text_add(out, len > 0 ? "" : x->service->type == NULL ? "to sink.url" : "/");
+    if (records > 0) {
+        text_format(out, " (%zu record%s)", records, records == 1 ? "" : "s");
+    } else if (x->request.body_bytes > 0) {
+        text_format(out, " (%zu bytes)", x->request.body_bytes);
+    }
+}
+
+static void describe_response(const struct sim_exchange *x, struct text *out) {
+    const struct sim_http_response *response = &x->response;
+    if (x->caller.ended == NULL) {
+        text_add(out, "no response, as the exporter was gone");
+    } else if (response->outcome != WG_EXPORTER_HTTP_ANSWERED) {
+        text_add(out, response->outcome == WG_EXPORTER_HTTP_TIMEOUT ? "no response"
+                                                                    : response->body);
+    } else {
+        text_format(out, "%u", response->status);
+        if (x->failed_items > 0) {
+            text_format(out, " with item %u failed: %u", x->first_failed_item, x->item_status);
+        }
+        if (x->failed_items > 1) {
+            text_format(out, ", and %u more", x->failed_items - 1);
+        }
+        if (x->is_truncated) {
+            text_format(out, ", body truncated to %zu bytes", response->body_bytes);
+        }
+    }
+}
+
+static void report_hits(struct sim_exchange *x) {
+    const struct sim_services_ports *ports = &x->service->all->ports;
+    struct text description = {0};
+    if (x->hits[0] == NULL) {
+        return;
+    }
+    describe_request(x, &description);
+    text_add(&description, " -> ");
+    describe_response(x, &description);
+    for (uint32_t i = 0; i < HITS_MAX && x->hits[i] != NULL; i++) {
+        ports->report_hit(ports->ctx, x->hits[i], &x->caller, text_terminate(&description));
+        x->hits[i] = NULL;
+    }
+    text_free(&description);
 }
 
 /* --- time ------------------------------------------------------------------------------------- */
@@ -91,6 +198,7 @@ static void end(struct sim_exchange *x) {
     struct sim_exchange_caller caller = x->caller;
     struct sim_http_response response = x->response;
     if (caller.ended != NULL) {
+        report_hits(x);
         x->caller.ended = NULL;
         x->response = (struct sim_http_response){0};
         x->service->failed_requests += response.status == 0 || response.status >= 400;
@@ -111,7 +219,7 @@ static bool bears_token(const char *headers, const char *token) {
 }
 
 static uint64_t limit_for(struct sim_service *service, size_t bytes) {
-    uint64_t lowered = sim_service_trouble_value(service, SIM_TROUBLE_TOO_LARGE);
+    uint64_t lowered = service->troubles.value[SIM_TROUBLE_TOO_LARGE];
     if (bytes > lowered && sim_service_suffers(service, SIM_TROUBLE_TOO_LARGE)) {
         return lowered;
     }
@@ -143,11 +251,7 @@ static bool is_turned_away(const struct sim_exchange *x, struct sim_service_answ
 }
 
 static void ask_service(struct sim_exchange *x, struct sim_service_answer *answer) {
-    char *path = x->request.url;
-    if (strncasecmp(path, "http", 4) == 0) {
-        path = strstr(path, "://") + 3;
-        path += strcspn(path, "/?");
-    }
+    char *path = path_of(x->request.url);
     char *query = path + strcspn(path, "?");
     if (*query == '?') {
         *query++ = '\0';
@@ -184,11 +288,31 @@ static void take_answer(struct sim_exchange *x, const struct sim_service_answer 
     text_add(&headers, "content-type: ");
     text_add(&headers, answer->content_type == NULL ? "application/json" : answer->content_type);
     text_add(&headers, elastic ? "\nx-elastic-product: Elasticsearch\n" : "\n");
+    x->documents = answer->documents;
+    x->failed_items = answer->failed_items;
+    x->first_failed_item = answer->first_failed_item;
+    x->item_status = answer->item_status;
     bool head = strcmp(x->request.method, "HEAD") == 0;
     x->response = (struct sim_http_response){.status = answer->status,
                                              .headers = text_terminate(&headers),
                                              .body = answer->body.ptr,
                                              .body_bytes = head ? 0 : answer->body.len};
+}
+
+/* An exporter that sends megabytes again and again, although they are too large for good, would
+ * take minutes of real time until the run gives up on it. So each repeat is rejected more slowly.
+ */
+static wg_time throttle(const struct sim_exchange *x) {
+    struct sim_writer *writer =
+        sim_writer_of(x->service->all, x->caller.exporter, x->caller.partition);
+    if (x->response.status != 413 || x->request.body_bytes <= THROTTLED_BYTES ||
+        x->hits[0] != NULL) {
+        writer->throttle = 0;
+        return 0;
+    }
+    wg_time delay = writer->throttle, longest = x->request.timeout / 2;
+    writer->throttle = delay == 0 ? 10 * WG_MS : delay < longest / 2 ? 2 * delay : longest;
+    return delay < longest ? delay : longest;
 }
 
 /* Fills the response; how long the work takes. */
@@ -213,20 +337,24 @@ static wg_time carry_out(struct sim_exchange *x) {
                             answer.reason[0] == '\0' ? "" : ", ", answer.reason);
     }
     all->serving = NULL;
-    return answer.work;
+    return answer.work + throttle(x);
 }
 
 /* --- the moments ------------------------------------------------------------------------------ */
 
 static bool is_swallowed(struct sim_exchange *x, bool outwards) {
     const struct sim_services_ports *ports = &x->service->all->ports;
-    return ports->is_cut(ports->ctx, x->caller.node, outwards) ||
-           sim_service_suffers(x->service, SIM_TROUBLE_BLACK_HOLE);
+    if (ports->is_cut(ports->ctx, x->caller.node, outwards)) {
+        return true;
+    }
+    x->is_silenced = sim_service_suffers(x->service, SIM_TROUBLE_BLACK_HOLE);
+    return x->is_silenced;
 }
 
 static void leave(struct sim_exchange *x) {
     if (x->caller.ended != NULL) {
         x->service->requests++;
+        x->ordinal = ++x->service->all->sent;
         tell(x, SIM_HTTP_SENT, x->request.body_bytes);
         go_on(x, SIM_DUE_ARRIVE, 0);
     }
@@ -271,6 +399,7 @@ static void come_back(struct sim_exchange *x) {
     }
     bool lost = answered && sim_service_suffers(service, SIM_TROUBLE_ANSWER_LOSS);
     bool silently = lost && sim_service_trouble_value(service, SIM_TROUBLE_ANSWER_LOSS) != 0;
+    x->is_silenced = silently;
     if (silently || response->outcome == WG_EXPORTER_HTTP_TIMEOUT || is_swallowed(x, false)) {
         await_timeout(x);
         return;
@@ -281,12 +410,14 @@ static void come_back(struct sim_exchange *x) {
                sim_service_suffers(service, SIM_TROUBLE_TRUNCATED)) {
         response->body_bytes = sim_service_choose(service, (uint32_t)response->body_bytes);
         response->body[response->body_bytes] = '\0';
+        x->is_truncated = true;
     }
     end(x);
 }
 
 static void time_out(struct sim_exchange *x) {
     fail(x, WG_EXPORTER_HTTP_TIMEOUT, "no answer came in time");
+    x->response.is_silenced = x->is_silenced;
     end(x);
 }
 
@@ -339,8 +470,11 @@ void sim_exchange_due(struct sim_services *services, uint32_t what, uint64_t num
                                                              [SIM_DUE_RETURN] = come_back,
                                                              [SIM_DUE_TIMEOUT] = time_out};
     struct sim_exchange *x = *slot_of(services, number);
+    services->current = x;
     moments[what](x);
+    services->current = NULL;
     if (--x->timers == 0) {
+        report_hits(x);
         release(services, x);
     }
 }

@@ -22,6 +22,7 @@ struct sim_service {
     void *self;
     struct sim_stream stream;
     struct sim_troubles troubles;
+    uint64_t hit_value[SIM_TROUBLE_COUNT]; /* as it was at the last hit */
     bool has_poison;
     uint64_t poison;
     uint32_t restarts;
@@ -37,6 +38,7 @@ struct sim_writer {
     uint32_t *period_on; /* by broker: that of its current instance */
     uint64_t version;    /* of the newest setting under which an instance was opened */
     bool has_one_origin; /* under that setting, the counters have started only once */
+    wg_time throttle; /* by which its next oversized request is delayed */
     char refusal[SIM_REASON_MAX + 32];
     char not_simulated[SIM_REASON_MAX]; /* on partition 1, for the exporter as a whole */
 };
@@ -50,6 +52,9 @@ struct sim_services {
     uint64_t felt[SIM_TROUBLE_COUNT];
     struct judge_deque exchanges; /* pointers by number, NULL = over */
     uint64_t first_exchange;
+    struct sim_exchange *current; /* whose moment it is; NULL = none's */
+    uint64_t sent, latest_request;
+    wg_time latest_at;
 };
 
 struct sim_service *sim_service_of(const struct sim_services *services, uint32_t exporter);
@@ -63,6 +68,9 @@ void sim_numbering_opened(struct sim_services *services, const struct sim_fact *
 void sim_numbering_acknowledged(struct sim_writer *writer, wg_node_id node, wg_position position);
 void sim_numbering_restored(struct sim_writer *writer, wg_position last);
 void sim_exchange_due(struct sim_services *services, uint32_t what, uint64_t number);
+/* Whether the current exchange, if any, may be hit by that trouble; and that it has been. */
+bool sim_exchange_is_exposed(const struct sim_service *service, enum sim_trouble trouble);
+void sim_exchange_hit(struct sim_service *service, enum sim_trouble trouble);
 void sim_exchanges_free(struct sim_services *services);
 
 #endif

@@ -214,14 +214,18 @@ uint64_t sim_services_felt(const struct sim_services *services, enum sim_trouble
 
 bool sim_service_suffers(struct sim_service *service, enum sim_trouble trouble) {
     uint32_t chance = service->troubles.chance[trouble];
-    bool strikes = chance >= CERTAIN ||
-                   (chance > 0 && sim_chance(&service->stream, SITE_TROUBLE + trouble, chance));
-    service->all->felt[trouble] += strikes;
-    return strikes;
+    if (chance == 0 || !sim_exchange_is_exposed(service, trouble) ||
+        (chance < CERTAIN && !sim_chance(&service->stream, SITE_TROUBLE + trouble, chance))) {
+        return false;
+    }
+    service->all->felt[trouble]++;
+    service->hit_value[trouble] = service->troubles.value[trouble];
+    sim_exchange_hit(service, trouble);
+    return true;
 }
 
 uint64_t sim_service_trouble_value(const struct sim_service *service, enum sim_trouble trouble) {
-    return service->troubles.value[trouble];
+    return service->hit_value[trouble];
 }
 
 bool sim_service_is_poison(struct sim_service *service, uint64_t identity) {
@@ -229,7 +233,7 @@ bool sim_service_is_poison(struct sim_service *service, uint64_t identity) {
         !sim_service_suffers(service, SIM_TROUBLE_MAPPING)) {
         return false;
     }
-    service->has_poison = true;
+    service->has_poison = service->troubles.chance[SIM_TROUBLE_MAPPING] > 0; /* it has hits left */
     service->poison = identity;
     return true;
 }

@@ -147,6 +147,7 @@ void sim_service_not_checked(struct sim_service *service, const char *invariant,
 
 /* Whether that fault strikes here and now; it is counted as felt then. Cheap while none holds. */
 bool sim_service_suffers(struct sim_service *service, enum sim_trouble trouble);
+/* The value with which it has just struck. */
 uint64_t sim_service_trouble_value(const struct sim_service *service, enum sim_trouble trouble);
 /* Whether a document does not fit the mapping by a fault: the first that is asked for while the
  * fault holds, and that one each time. `identity`: a hash of its id. */

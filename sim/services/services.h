@@ -27,10 +27,13 @@ struct sim_http_response {
     uint32_t status;
     char *headers, *body; /* from malloc, or NULL; unless it is answered the body says why */
     size_t body_bytes;
+    bool is_silenced; /* it timed out because a fault of the service withheld the response */
 };
 void sim_http_response_done(struct sim_http_response *response);
 /* A copy from malloc with a NUL behind it. */
 void *sim_http_copy(const void *bytes, size_t len);
+
+struct sim_exchange_caller;
 
 struct sim_services_ports {
     const struct sim_scenario *scenario;
@@ -46,6 +49,13 @@ struct sim_services_ports {
     /* Carries out a request of an exporter whose sink is a real address. */
     void (*ask_real)(void *ctx, uint32_t exporter, const struct sim_http_request *request,
                      struct sim_http_response *ret_response);
+    /* That trouble hits the request with that ordinal. Counts the hit against its fault's `times`,
+     * which may change the troubles, and returns the fault's name. */
+    const char *(*take_hit)(void *ctx, uint32_t service, enum sim_trouble trouble,
+                            uint64_t ordinal);
+    /* An exchange that the fault has hit is over. */
+    void (*report_hit)(void *ctx, const char *fault, const struct sim_exchange_caller *caller,
+                       const char *description);
     /* Called when sim_services_not_simulated has a new result for that exporter. */
     void (*not_simulated)(void *ctx, uint32_t exporter, const char *what);
 };
@@ -66,6 +76,8 @@ struct sim_exchange_caller {
     wg_node_id node;
     wg_partition_id partition;
     uint32_t exporter;
+    uint8_t call_kind;    /* enum wg_plugin_call_kind of the call that sends it, ... */
+    wg_position exported; /* ... and the position of an export call's record */
     wg_time leaves_at;
     bool is_refused; /* by a fault of this exporter's sink, ... */
     wg_time delay;   /* ... or slowed */
@@ -86,7 +98,14 @@ void sim_exchange_leave(struct sim_exchange *exchange);
 struct sim_troubles {
     uint32_t chance[SIM_TROUBLE_COUNT]; /* per million */
     uint64_t value[SIM_TROUBLE_COUNT];
+    /* Of faults with `times` that began at an event of a request: its ordinal. Requests sent before
+     * it are spared, and while `is_reserved` later ones too, until it is over. 0 = none is. */
+    uint64_t first_request[SIM_TROUBLE_COUNT];
+    bool is_reserved[SIM_TROUBLE_COUNT];
 };
+/* Requests have ordinals from 1 in the order in which they are sent. That of the request whose
+ * event has just been reported; 0 = there is none at this moment. */
+uint64_t sim_services_latest_request(const struct sim_services *services);
 void sim_services_set_troubles(struct sim_services *services, uint32_t service,
                                const struct sim_troubles *troubles);
 /* Whether it had an effect. */

@@ -39,6 +39,7 @@ struct slot {
     struct cli_job *retried, retry; /* a red job, while `job` is its retry */
     bool used_foreign;   /* its memory has held somebody else's code */
     int64_t seen_sim_ns, progress_ns, started_ns;
+    uint32_t seen_heartbeats;
 };
 
 struct state {
@@ -457,7 +458,10 @@ static void check_progress(struct state *state, struct slot *slot) {
     int64_t now = cli_monotonic_ns();
     const struct sim_black_box *box = slot->process.box;
     int64_t sim_ns = __atomic_load_n(&box->sim_ns, __ATOMIC_RELAXED);
-    if (sim_ns != slot->seen_sim_ns || __atomic_load_n(&box->waits, __ATOMIC_RELAXED) != 0) {
+    uint32_t heartbeats = __atomic_load_n(&box->heartbeats, __ATOMIC_RELAXED);
+    if (sim_ns != slot->seen_sim_ns || heartbeats != slot->seen_heartbeats ||
+        __atomic_load_n(&box->waits, __ATOMIC_RELAXED) != 0) {
+        slot->seen_heartbeats = heartbeats;
         slot->seen_sim_ns = sim_ns;
         slot->progress_ns = now;
     }

@@ -1,31 +1,85 @@
-"""An exporter that posts JOB events with Python's own HTTP client to the address in SINK."""
+"""An exporter that posts JOB events with Python's own HTTP client to the address in SINK.
 
+HABITS names what it does differently; TIMEOUT is in seconds, and empty for none."""
+
+import gzip
 import http.client
 import json
 import os
 import sys
+import threading
+import zlib
 
-connection = http.client.HTTPConnection(os.environ["SINK"].removeprefix("http://"))
+HABITS = os.environ.get("HABITS", "").split()
+TIMEOUT = os.environ.get("TIMEOUT", "3")
+connection = http.client.HTTPConnection(
+    os.environ["SINK"].removeprefix("http://"), timeout=float(TIMEOUT) if TIMEOUT else None
+)
+
+
+def request(record):
+    headers = {"Authorization": "Bearer " + os.environ["HOOK_TOKEN"]}
+    body = os.environ.get("BODY", "RECORD").replace("RECORD", json.dumps(record)).encode()
+    for name, compress in {"gzip": gzip.compress, "deflate": zlib.compress, "br": bytes}.items():
+        if name in HABITS:
+            headers["Content-Encoding"] = name
+            body = compress(body)
+    connection.request("POST", "/", iter([body]) if "chunked" in HABITS else body, headers)
+
+
+def is_confirmed(response, record):
+    body = response.read()
+    if "receipt" in HABITS:
+        got = (response.status, response.getheader("Content-Type"), body.decode())
+        return got == (202, "text/plain", f"1 up to 1/{record['position']}")
+    if "no-content" in HABITS:
+        return (response.status, body) == (204, b"")
+    return "careless" in HABITS or json.loads(body).get("stored") == 1
 
 
 def post(record):
     try:
-        headers = {"Authorization": "Bearer " + os.environ["HOOK_TOKEN"]}
-        connection.request("POST", "/", json.dumps(record), headers)
-        response = connection.getresponse()
-        return json.load(response).get("stored") == 1
-    except OSError:
+        request(record)
+        return is_confirmed(connection.getresponse(), record)
+    except OSError as error:
+        print(type(error).__name__, file=sys.stderr, flush=True)
         connection.close()
         return False
 
 
+class Background(threading.Thread):
+    """One request, for which no call waits long."""
+
+    current = None
+    is_stored = False
+
+    def __init__(self, record):
+        super().__init__(daemon=True)
+        self.record = record
+
+    def run(self):
+        self.is_stored = post(self.record)
+
+    @classmethod
+    def post(cls, record):
+        if cls.current is None:
+            cls.current = cls(record)
+            cls.current.start()
+        cls.current.join(0.02)
+        if cls.current.is_alive():
+            return False
+        finished, cls.current = cls.current, None
+        return finished.is_stored
+
+
+send = Background.post if "background" in HABITS else post
 for line in sys.stdin:
     call = json.loads(line)
     answer = {"call": call["call"], "result": "ok", "actions": []}
     if call["do"] == "configure":
         answer["features"] = ["instances"]
         answer["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
-    elif call["do"] == "export" and post(call["record"]):
+    elif call["do"] == "export" and send(call["record"]):
         answer["actions"] = [{"do": "ack", "position": call["record"]["position"]}]
     elif call["do"] == "export":
         answer["result"] = "retry"

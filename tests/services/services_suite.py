@@ -414,15 +414,124 @@ class RealSinks(Case):
         self.assertTrue(server.records)
 
 
+def own_client(sink=None, **variables):
+    return {
+        "id": "e",
+        "type": "stdio",
+        "command": [sys.executable, str(HERE / "own_client.py")],
+        "environment": {"SINK": "${sink.url}", **variables},
+        "sink": sink or {"service": "s"},
+    }
+
+
+def once(fault, nth=3, event="http.sent", **more):
+    return {"after": {"event": event, "nth": nth}, "fault": "service." + fault, "times": 1, **more}
+
+
+def hits(run):
+    return [(hit["fault"], hit["operation"]) for hit in run["fault_hits"]]
+
+
+class Hits(Case):
+    def test_each_fault_hits_once_and_says_what_the_exporter_got(self):
+        certain = {"probability": "100%"}
+        faults = [
+            (once("refused"), "connection refused"),
+            (once("restart"), "connection refused"),
+            (once("reset", **certain), "connection reset"),
+            (once("blackHole"), "no response"),
+            (once("slow", latency="50ms"), "200"),
+            (once("answerLoss", **certain), "connection reset"),
+            (once("answerLoss", event="http.served", noticed="timeout", **certain), "no response"),
+            (once("busy", **certain), "429"),
+            (once("tooLarge", limit="1B"), "413"),
+            (once("error", status="badGateway"), "502"),
+            (once("denied", status="forbidden"), "403"),
+            (once("truncated", **certain), r"200, body truncated to \d+ bytes"),
+            (once("mappingError"), "400"),
+            (once("readOnly"), "403"),
+        ]
+        for fault, response in faults:
+            with self.subTest(fault):
+                ((name, operation),) = hits(self.passes(poster(), fault))
+                self.assertEqual(name, fault["fault"])
+                self.assertRegex(operation, rf"^POST /\S* \(\d+ (record|bytes)\) -> {response}$")
+
+    def test_the_request_of_the_event_is_hit_although_others_overtake_it(self):
+        given = {
+            "service": {"latency": {"base": "300ms", "jitter": "300ms"}},
+            "cluster": {**SMALL, "partitions": 3},
+        }
+        for nth in range(2, 12):
+            # The first fault hits as the request arrives, before it can be overtaken.
+            marker = once("slow", nth, latency="1us")
+            run = self.passes(poster(), marker, once("error", nth), **given)
+            first, second = run["fault_hits"]
+            self.assertEqual({**first, "fault": ""}, {**second, "fault": ""})
+
+    def test_times_counts_the_items_of_a_bulk(self):
+        fault = {"at": "2s", "fault": "service.itemBusy", "probability": "100%", "times": 3}
+        run = self.passes(built_in("elasticsearch"), fault, service={"type": "search"})
+        self.assertEqual(run["counters"]["fault.effect.service.itemBusy"], 3)
+        self.assertRegex(
+            hits(run)[0][1],
+            r"^POST /_bulk \(\d+ records\) -> 200 with item 1 failed: 429, and 2 more$",
+        )
+
+
+class Silence(Case):
+    def printed(self):
+        return next((self.folder / "out").rglob("exporters.txt")).read_text()
+
+    def test_the_clients_timeout_ends_the_first_silence_only(self):
+        lost = once("answerLoss", 4, probability="100%", noticed="timeout")
+        for habits in ("", "background"):
+            self.recorded(own_client(HABITS=habits), once("blackHole"), lost, duration="1m")
+            self.assertEqual(self.printed().split(), ["TimeoutError", "RemoteDisconnected"])
+
+    def test_a_client_without_a_timeout_fails_and_is_no_hang(self):
+        for habits in ("", "background"):
+            self.write(own_client(TIMEOUT="", HABITS=habits), once("blackHole"))
+            (run,) = self.runs("case.yaml", "--run-timeout", "10s", "--shrink", "off")
+            self.violates(run, "plugin-contract", "plugin", "no timeout seen")
+            self.assertEqual([v["reason"] for v in run["violations"]], ["no-timeout"])
+            self.replays(run)
+
+
 class Loopback(Case):
     def program(self, **sink):
-        return {
-            "id": "e",
-            "type": "stdio",
-            "command": [sys.executable, str(HERE / "own_client.py")],
-            "environment": {"SINK": "${sink.url}"},
-            "sink": sink,
-        }
+        return own_client(sink)
+
+    def loses_records(self, body, **service):
+        run = self.play(own_client(BODY=body, HABITS="careless"), once("error"), service=service)
+        self.violates(run, "ack-soundness", "plugin", "acknowledge")
+
+    def test_records_inside_an_envelope_are_checked(self):
+        self.assertGreater(
+            figure(self.passes(own_client(BODY='{"events":[RECORD]}')), "records"), 20
+        )
+        self.loses_records('{"events":[RECORD]}')
+        self.loses_records('{"new":{"a":RECORD},"old":RECORD}', records="new.a")
+
+    def test_compressed_and_chunked_bodies_are_read(self):
+        for habits in ("gzip chunked", "deflate"):
+            self.assertGreater(figure(self.passes(own_client(HABITS=habits)), "records"), 20)
+
+    def test_what_is_not_simulated_is_not_blamed_on_the_exporter(self):
+        run = self.play(own_client(HABITS="br"))
+        self.violates(run, "liveness", "configuration", r"not to blame.*\[br\] is not simulated")
+
+    def test_a_scenario_sets_the_response(self):
+        body = "${count} up to ${partitionId}/${position}"
+        receipt = {"response": {"status": 202, "body": body, "contentType": "text/plain"}}
+        self.recorded(own_client(HABITS="receipt"), service={"type": "table", **receipt})
+        (kept,) = self.runs(
+            shutil.copy(next(self.folder.glob("out/**/*.yaml")), self.folder / "kept.yaml")
+        )
+        self.assertEqual([v["invariant"] for v in kept["violations"]], ["expectation"])
+        self.passes(
+            own_client(HABITS="no-content"), service={"response": {"status": 204, "body": ""}}
+        )
 
     def test_a_program_with_its_own_client_is_part_of_the_world(self):
         faults = (
@@ -462,6 +571,9 @@ class Scenarios(Case):
         plain, url = built_in("recorder"), self.server().url
         self.refused("no service is called `t`", {**plain, "sink": {"service": "t"}})
         self.refused("has no `capacity`", plain, service={"capacity": 3})
+        self.refused("has no `response`", plain, service={"type": "search", "response": {}})
+        self.refused("between 200 and 299", plain, service={"response": {"status": 500}})
+        self.refused("takes no `times`", plain, once("restore"))
         self.refused("two services", plain, services=[{"id": "s", "type": "ring"}] * 2)
         self.refused("no process is called", plain, service={"type": "receiver", "canary": "x"})
         self.refused("service of type search", plain, after("http.sent", "service.itemBusy"))

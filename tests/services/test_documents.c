@@ -59,7 +59,51 @@ static void documents_are_found_in_any_layout(void **state) {
     sim_choices_free(choices);
 }
 
+/* The positions of the documents that are found, as one number with a digit for each. */
+static int64_t positions_in(const char *body, const char *path) {
+    struct sim_service_request request = {
+        .body = body, .body_bytes = strlen(body), .partition = 9, .records_path = path};
+    struct judge_deque documents = {.elem = sizeof(struct sim_document)};
+    struct sim_service_answer answer = {.status = 200};
+    int64_t digits = 0;
+    assert_true(sim_documents_read(&request, &documents, &answer));
+    for (uint32_t i = 0; i < documents.count; i++) {
+        const struct sim_document *document = judge_deque_at(&documents, i);
+        digits = digits * 10 + document->record.position;
+    }
+    judge_deque_free(&documents);
+    return digits;
+}
+
+#define RECORD(n) "{\"partitionId\":1,\"position\":" #n ",\"valueType\":\"JOB\"}"
+
+static void records_are_found_in_envelopes(void **state) {
+    (void)state;
+    static const char ambiguous[] = "{\"a\":[{\"v\":" RECORD(1) "}],\"b\":" RECORD(2) "}";
+    assert_int_equal(positions_in("{\"n\":2,\"events\":[" RECORD(1) "," RECORD(2) "]}", NULL), 12);
+    assert_int_equal(positions_in("{\"event\":" RECORD(1) "}\n{\"event\":" RECORD(2) "}", NULL),
+                     12);
+    assert_int_equal(positions_in("{\"r\":[{\"v\":" RECORD(3) "},{\"v\":" RECORD(4) "}]}", NULL),
+                     34);
+    assert_int_equal(positions_in("{\"position\":2,\"e\":[" RECORD(1) "," RECORD(2) "]}", NULL),
+                     12);
+    assert_int_equal(positions_in(ambiguous, NULL), 0);
+    assert_int_equal(positions_in(ambiguous, "a.v"), 1);
+    assert_int_equal(positions_in(ambiguous, "c"), 0);
+}
+
+static void the_content_of_a_record_is_no_record(void **state) {
+    (void)state;
+    assert_int_equal(positions_in("{\"position\":5,\"valueType\":\"\",\"v\":" RECORD(1) "}", NULL),
+                     5);
+    assert_int_equal(
+        positions_in("{\"position\":5,\"v\":{\"partitionId\":1,\"position\":1}}", NULL), 5);
+    assert_int_equal(positions_in("{\"cursor\":{\"position\":1}}", NULL), 0);
+}
+
 int main(void) {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(documents_are_found_in_any_layout)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(documents_are_found_in_any_layout),
+                                       cmocka_unit_test(records_are_found_in_envelopes),
+                                       cmocka_unit_test(the_content_of_a_record_is_no_record)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

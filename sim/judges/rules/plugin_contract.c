@@ -53,6 +53,8 @@ static const char *reason_id(enum sim_breach breach) {
         return "too-many-metrics";
     case SIM_BREACH_INVALID_METRIC:
         return "invalid-metric";
+    case SIM_BREACH_NO_TIMEOUT:
+        return "no-timeout";
     }
     return "unknown";
 }
@@ -79,7 +81,8 @@ const struct judge_rule judge_plugin_contract_rule = {
     .demand =
         "A plugin keeps the rules of `exporter.h`: it calls host functions only when allowed, "
         "returns valid results and never FATAL, passes no negative positions or delays, stays "
-        "within the limits, and does not fork.",
+        "within the limits, and does not fork. Its own HTTP client gives up a request that a "
+        "service never answers within 30 real seconds.",
     .scope =
         "Every instance except those created for validation. Acknowledging a position again, or a "
         "lower one, is allowed and has no effect.",

@@ -180,6 +180,7 @@ bool search_serve_bulk(struct search_call *call) {
     if (!read_bulk(call, &count)) {
         return false;
     }
+    call->answer->documents = (uint32_t)count;
     text_add(out, "{\"took\":1,\"errors\":");
     size_t errors_at = out->len;
     text_add(out, "false,\"items\":[");
@@ -188,6 +189,10 @@ bool search_serve_bulk(struct search_call *call) {
         bool done = search_write(call, write);
         put_item(out, write, done ? NULL : &call->refusal, briefly);
         errors = errors || !done;
+        if (!done && call->answer->failed_items++ == 0) {
+            call->answer->first_failed_item = (uint32_t)i + 1;
+            call->answer->item_status = call->refusal.status;
+        }
         has_records = has_records || write->is_record;
         if (is_stored && !done && !write->is_outdated) {
             sim_service_refuses(call->engine->service, "%u %s: %s", call->refusal.status,

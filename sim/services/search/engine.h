@@ -49,6 +49,7 @@ struct search_engine {
 struct search_call {
     struct search_engine *engine;
     const struct sim_service_request *request;
+    struct sim_service_answer *answer; /* but for its status and body */
     text_view names[2]; /* the open places of its route, decoded */
     text_view parameters, body;
     bool refreshes; /* searches are to see its writes at once */

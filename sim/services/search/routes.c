@@ -177,6 +177,7 @@ void search_engine_serve(struct search_engine *engine, const struct sim_service_
                          struct sim_service_answer *answer) {
     struct search_call call = {.engine = engine,
                                .request = request,
+                               .answer = answer,
                                .body = {request->body, request->body_bytes},
                                .status = 200};
     search_engine_advance(engine);

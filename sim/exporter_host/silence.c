@@ -1,0 +1,116 @@
+/* See silence.h.
+ *
+ * A client that blocks its call is simply waited for. One that sends in the background may time out
+ * by the exporter's timers, so virtual time goes on for a while first; then it stands still, or the
+ * run would be over before a timeout in real time could fire. */
+#include "sim/exporter_host/silence.h"
+
+#include "sim/exporter_host/plugin_internal.h"
+#include "sim/exporter_host/plugin_tape.h"
+#include "sim/os/http_door.h"
+#include "sim/os/real_time.h"
+
+#define LONGEST_TIMEOUT_S 30
+#define GRACE_MS 2000 /* 30 s is a common default, and some clients check once a second */
+#define VIRTUAL_PATIENCE WG_MINUTE
+#define CHECK_EVERY_MS 20
+
+static uint32_t bit_of(const struct wg_exporter_ctx *ctx) {
+    return 1u << ctx->exporter;
+}
+
+static bool is_decided(const struct wg_exporter_ctx *ctx) {
+    return (ctx->port->cuts_silences & bit_of(ctx)) != 0;
+}
+
+bool sim_silence_begin(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_door *door = sim_door_of(ctx);
+    if (is_decided(ctx)) {
+        return false;
+    }
+    http_door_withhold(door->server);
+    door->silence = (struct sim_silence){.is_on = true,
+                                         .began_at = ctx->now,
+                                         .call_at = ctx->now,
+                                         .waiting_since_ms = sim_real_time_ms()};
+    return true;
+}
+
+void sim_silence_note_request(struct wg_exporter_ctx *ctx) {
+    sim_door_of(ctx)->silence.has_sent_again = true;
+}
+
+static void report(struct wg_exporter_ctx *ctx) {
+    sim_plugin_breach(ctx, SIM_BREACH_NO_TIMEOUT, LONGEST_TIMEOUT_S,
+                      "still waited for a silent service after %d real seconds: no timeout seen. "
+                      "Give each request a timeout of at most that long",
+                      LONGEST_TIMEOUT_S);
+}
+
+bool sim_silence_replay_next(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_tape *tape = ctx->port->options.tape;
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (!sim_plugin_tape_next_is(tape, SIM_TAPE_NO_TIMEOUT) ||
+        !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
+        return false;
+    }
+    report(ctx);
+    return true;
+}
+
+static void end(struct sim_plugin_door *door) {
+    http_door_drop_withheld(door->server);
+    door->silence = (struct sim_silence){.is_on = false};
+}
+
+/* Ends the silence if the client has given up, or if it has had its time. */
+static void check(struct wg_exporter_ctx *ctx, struct sim_plugin_door *door) {
+    const struct sim_plugin_port_options *port = &ctx->port->options;
+    if (port->heartbeats != NULL) {
+        __atomic_fetch_add(port->heartbeats, 1, __ATOMIC_RELAXED);
+    }
+    if (!is_decided(ctx) && !http_door_has_hangup(door->server)) {
+        if (sim_real_time_ms() - door->silence.waiting_since_ms <
+            LONGEST_TIMEOUT_S * 1000 + GRACE_MS) {
+            return;
+        }
+        sim_plugin_tape_put(port->tape, SIM_TAPE_NO_TIMEOUT, "", 0);
+        report(ctx);
+    }
+    ctx->port->cuts_silences |= bit_of(ctx);
+    end(door);
+}
+
+/* An exporter that abandons a request without closing its connection shows that by the next. */
+static void await_background(struct wg_exporter_ctx *ctx, struct sim_plugin_door *door) {
+    for (check(ctx, door); door->silence.is_on; check(ctx, door)) {
+        sim_watchers_wait(&ctx->port->watchers, ctx, -1, 0, CHECK_EVERY_MS);
+        if (ctx->wait.is_cut_off || http_door_next(door->server, 0) != NULL) {
+            end(door);
+            return;
+        }
+    }
+}
+
+void sim_silence_watch(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_door *door = sim_door_of(ctx);
+    struct sim_silence *silence = &door->silence;
+    if (!silence->is_on) {
+        return;
+    }
+    bool is_new_call = silence->call_at != ctx->now;
+    if (is_new_call) {
+        silence->call_at = ctx->now;
+        silence->waiting_since_ms = sim_real_time_ms();
+    }
+    check(ctx, door);
+    if (silence->is_on && is_new_call && ctx->now - silence->began_at >= VIRTUAL_PATIENCE) {
+        if (silence->has_sent_again) {
+            end(door);
+        } else {
+            await_background(ctx, door);
+        }
+    }
+}

@@ -169,6 +169,9 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
     *ret_list = sim_must(malloc(room * sizeof **ret_list));
     *ret_count = 0;
     bool good = run(options, &out, why, sizeof why);
+    if (!good && options->flaws != NULL && strstr(why, "ended with code") != NULL) {
+        good = options->flaws->has_failed = true;
+    }
     for (char *line = out.ptr, *end; good && line != NULL && *line != '\0';
          line = end + (*end == '\n')) {
         struct sim_stored entry = {0};
@@ -182,6 +185,10 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
             *ret_list = sim_must(realloc(*ret_list, room * sizeof **ret_list));
         }
         const char *wrong = read_line(line, end, options->partitions, &entry);
+        if (wrong != NULL && options->flaws != NULL) {
+            options->flaws->has_wrong_line = true;
+            continue;
+        }
         (*ret_list)[(*ret_count)++] = entry;
         if (wrong != NULL) {
             sim_secrets_mask(options->secrets, line, (size_t)(end - line));

@@ -10,11 +10,17 @@
 
 #define SIM_CONTENTS_LIMIT_S 20 /* real seconds; then it is killed */
 
+struct sim_contents_flaws {
+    bool has_failed;     /* its exit code is not 0; the list has what it printed until then */
+    bool has_wrong_line; /* which was left out */
+};
+
 struct sim_contents_options {
     const char *command; /* for the shell */
     const char *place;   /* where it is run; NULL = here */
     const char *folder;  /* of the run, told to it; NULL = none */
     uint32_t partitions;
+    struct sim_contents_flaws *flaws; /* if not NULL, they are noted here and are no errors */
     const struct sim_secrets *secrets; /* masked in `message`; may be NULL */
 };
 

@@ -14,6 +14,7 @@
 #include "sim/exporter_host/plugin_internal.h"
 
 #include "sim/base/memory.h"
+#include "sim/exporter_host/crash_contents.h"
 #include "sim/exporter_host/plugin_http.h"
 #include "waggle/base/hash.h"
 
@@ -679,6 +680,9 @@ void sim_plugin_port_call(struct sim_plugin_port *port, wg_node_id node,
     if (call->kind == WG_PLUGIN_DESTROY) {
         destroy(port, slot, call, now);
         return;
+    }
+    if (ctx->process != NULL && port->options.files != NULL) {
+        sim_crash_contents_before_call(port->options.files, ctx->node, call);
     }
     begin_call(ctx, call, now, wall_ms);
     leave_plugin(ctx, run_call(port, ctx, call), ret_outcome);

@@ -1,7 +1,7 @@
 /* What exporters with storage of their own have stored, as facts: after each death of their
  * process, and at the end of the run. A replayed run takes it from its tape. */
 #include "sim/base/memory.h"
-#include "sim/exporter_host/plugin_contents.h"
+#include "sim/exporter_host/crash_contents.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "waggle/base/hash.h"
 
@@ -10,8 +10,8 @@
 #include <string.h>
 
 static bool read_contents(struct sim_plugin_port *port, const struct sim_plugin_exporter *exporter,
-                          struct sim_stored **ret_list, size_t *ret_count, char *message,
-                          size_t size) {
+                          bool is_last, struct sim_stored **ret_list, size_t *ret_count,
+                          char *message, size_t size) {
     const struct sim_contents_options options = {.command = exporter->contents,
                                                  .place = exporter->place,
                                                  .folder = port->options.folder,
@@ -19,7 +19,8 @@ static bool read_contents(struct sim_plugin_port *port, const struct sim_plugin_
                                                  .secrets = port->options.secrets};
     struct sim_plugin_tape *tape = port->options.tape;
     if (!sim_plugin_tape_replays(tape)) {
-        bool good = sim_contents_read(&options, ret_list, ret_count, message, size);
+        bool good = sim_crash_contents_read(port->options.files, &options, is_last, ret_list,
+                                            ret_count, message, size);
         if (good) {
             sim_plugin_tape_put(tape, SIM_TAPE_CONTENTS, *ret_list, *ret_count * sizeof **ret_list);
         }
@@ -68,8 +69,11 @@ void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
         if (exporter->contents == NULL || !port->accepted[i] || port->over) {
             continue;
         }
-        if (read_contents(port, exporter, &list, &count, message, sizeof message)) {
-            tell(port, node, i, list, count);
+        if (read_contents(port, exporter, node == WG_NODE_NONE, &list, &count, message,
+                          sizeof message)) {
+            if (sim_crash_contents_are_conclusive(port->options.files)) {
+                tell(port, node, i, list, count);
+            }
         } else {
             port->over = true;
             port->options.fail(port->options.ctx, message);

@@ -146,6 +146,7 @@ struct sim_traced_files *sim_traced_files_new(struct sim_plugin_port *port) {
     struct sim_traced_files *files = sim_must_zeros(sizeof *files);
     files->port = port;
     files->power_loss = power_loss;
+    files->exported = sim_must_zeros((options->partition_count + 1u) * sizeof *files->exported);
     files->is_live = !is_switched_off && !sim_plugin_tape_replays(options->tape);
     files->report.is_switched_off = is_switched_off;
     files->report.keeps_all = power_loss == SIM_POWER_LOSS_KEEP;
@@ -159,10 +160,14 @@ struct sim_traced_files *sim_traced_files_new(struct sim_plugin_port *port) {
 }
 
 void sim_traced_files_free(struct sim_traced_files *files) {
-    if (files != NULL && files->is_live) {
+    if (files == NULL) {
+        return;
+    }
+    if (files->is_live) {
         sim_watchers_remove(&files->port->watchers, &files->watcher);
         sim_tracer_done(&files->tracer);
     }
+    free(files->exported);
     free(files);
 }
 

@@ -25,7 +25,8 @@ struct sim_files_report {
     uint32_t unread;         /* crashes after which `contents` worked too late or not at all */
     uint8_t is_refused, is_switched_off, has_mapping, has_async_io;
     uint8_t keeps_all; /* sink.powerLoss is `keep` */
-    uint8_t reserved[3];
+    uint8_t is_inconclusive; /* the last output of `contents` (crash_contents.h) */
+    uint8_t reserved[2];
 };
 
 struct sim_traced_files *sim_traced_files_new(struct sim_plugin_port *port);

@@ -20,6 +20,12 @@ struct sim_traced_files {
     wg_time failed_at;       /* the last power failure, */
     uint32_t postponed;      /* and how many of that moment found a living process */
     bool is_disturbed;       /* a fault has left the files in a state that may need repair */
+    /* crash_contents.c */
+    wg_position *exported; /* by partition: the highest position that an exporter was given */
+    bool has_listed;       /* `contents` has printed a record */
+    bool awaits_repair;    /* it is to run again, before the first export after an open */
+    bool was_opened;
+    bool is_too_late;      /* it failed then too, so re-delivery may hide a loss */
 };
 
 #endif

@@ -101,11 +101,25 @@ struct summarizing {
     struct sim_image_summary summary;
 };
 
+static bool ends_in_text(const char *path, int64_t length) {
+    char tail[SIM_SECTOR_BYTES];
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        return false;
+    }
+    int64_t from = length > SIM_SECTOR_BYTES ? length - SIM_SECTOR_BYTES : 0;
+    ssize_t got = pread(fd, tail, sizeof tail, from);
+    close(fd);
+    return got > 0 && memchr(tail, '\0', (size_t)got) == NULL;
+}
+
 static void summarize_one(void *ctx, const char *path, const struct stat *inode) {
     struct summarizing *state = ctx;
     if (S_ISREG(inode->st_mode)) {
+        bool is_unfinished = sim_unsynced_finished_length(state->data, path) >= 0;
         state->summary.has_bytes |= inode->st_size > 0;
-        state->summary.has_unfinished |= sim_unsynced_finished_length(state->data, path) >= 0;
+        state->summary.has_unfinished |= is_unfinished;
+        state->summary.has_unfinished_text |= is_unfinished && ends_in_text(path, inode->st_size);
     }
 }
 

@@ -16,8 +16,9 @@ bool sim_image_copy_entry(int from, const char *to, int64_t length);
 char *sim_image_copy(const char *folder, const struct sim_unsynced_data *data);
 
 struct sim_image_summary {
-    bool has_bytes;      /* some file is not empty */
-    bool has_unfinished; /* a copy with `data` would leave something out */
+    bool has_bytes;           /* some file is not empty */
+    bool has_unfinished;      /* a copy with `data` would leave something out, */
+    bool has_unfinished_text; /* such as part of a line */
 };
 struct sim_image_summary sim_image_summarize(const char *folder,
                                              const struct sim_unsynced_data *data);

@@ -1,0 +1,186 @@
+#!/usr/bin/env python3
+"""File faults find planted defects, spare correct exporters, and say what they did not test."""
+
+import json
+import subprocess
+
+from file_runs import (
+    DOWN,
+    LATE_POWER_LOSS,
+    WAGGLE,
+    WAL_NORMAL,
+    WITHOUT_PTRACE,
+    Case,
+    Run,
+    at,
+    main,
+    needs_sqlite,
+    program,
+    python,
+    sqlite_example,
+)
+
+KILL = {"fault": "broker.kill", "target": "all", **DOWN}
+# Stops at the first line that is no JSON, as jq does.
+STRICT = """cat "${run.folder}"/*.txt | python3 -S -c 'import json, sys
+for line in sys.stdin: print(json.dumps(json.loads(line)))'"""
+
+
+class Defects(Case):
+    @needs_sqlite
+    def test_batch_cleared_before_commit(self):
+        run = self.is_found(python("Sqlite", defect="cleared-before-commit"), "EIO")
+        self.assertIn("sink.db", run.hits[0])
+
+    @needs_sqlite
+    def test_sqlite_without_a_sync_at_commit(self):
+        exporter = python("Sqlite", pragmas=WAL_NORMAL, sink={"powerLoss": "drop"})
+        run = Run(exporter, [LATE_POWER_LOSS])
+        self.assertTrue(run.has_lost_records(), run)
+
+    def test_missing_syncs(self):
+        for design, defect in [
+            ("Append", "no-sync"),
+            ("Rename", "no-sync"),
+            ("Rename", "no-folder-sync"),
+            ("Shell", "no-sync"),
+            ("Mapped", "no-sync"),
+        ]:
+            with self.subTest(f"{design} {defect}"):
+                exporter = python(design, defect=defect, sink={"powerLoss": "drop"})
+                run = Run(exporter, [LATE_POWER_LOSS])
+                self.assertTrue(run.has_lost_records(), run)
+
+    def test_ignored_short_write(self):
+        run = self.is_found(python("Append", defect="ignores-short-write"), "short write")
+        self.assertRegex(run.hits[0], r"^write of \d+ bytes to [12]\.txt$")
+
+    def test_ignored_sync_error(self):
+        exporter = python("Append", defect="ignores-sync-error", sink={"powerLoss": "drop"})
+        self.assertRegex(self.is_found(exporter, "sync error").hits[0], r"^sync of [12]\.txt$")
+
+    def test_rewriting_in_place(self):
+        self.is_found(python("Rewrite"), "kill")
+
+    def test_a_loss_that_re_delivery_would_hide(self):
+        faults = [LATE_POWER_LOSS]
+        exporter = python("Append", defect="no-sync", sink={"powerLoss": "tear"})
+        runs = [Run(exporter, faults, seed=seed) for seed in range(1, 5)]
+        self.assertTrue(any(run.has_lost_records() for run in runs), runs)
+        self.assertTrue(all(run.code == 0 or run.has_lost_records() for run in runs), runs)
+
+
+class Correct(Case):
+    """A sample; file_sweep_suite.py tries every operation."""
+
+    def test_append_and_sync(self):
+        self.survives(python("Append"), step=4)
+
+    def test_write_sync_rename_sync(self):
+        self.survives(python("Rename"), ["power loss"], step=3)
+
+    @needs_sqlite
+    def test_the_example_in_c(self):
+        self.survives(sqlite_example(), step=17)
+
+    def test_a_torn_line_is_no_alarm(self):
+        exporter = python("Append", contents=STRICT, sink={"powerLoss": "tear"})
+        for seed in range(1, 5):
+            run = Run(exporter, [at("file.sync", 3, "cluster.powerLoss", **DOWN)], seed=seed)
+            self.assertEqual((run.code, run.untested), (0, []), run)
+
+    def test_half_a_line_after_a_kill_is_no_alarm(self):
+        faults = [at("file.write", 3, "file.shortWrite", times=1), at("file.write", 4, **KILL)]
+        run = Run(python("Append", contents=STRICT), faults)
+        self.assertEqual((run.code, run.untested, len(run.hits)), (0, [], 1), run)
+
+    def test_a_kill_loses_no_written_data(self):
+        run = Run(python("Append", defect="no-sync"), [at("file.write", 4, **KILL)])
+        self.assertEqual(run.code, 0, run)
+
+    def test_a_thread_of_another_broker_may_hold_a_lock(self):
+        run = Run(python("Locking"), brokers=3)
+        self.assertEqual(run.code, 0, run)
+
+
+class Operations(Case):
+    def test_an_exporter_is_killed_before_its_operation(self):
+        """It writes the same lines again after its restart, so duplicates show the first write."""
+        for event, has_written in (("file.write", False), ("file.sync", True)):
+            run = Run(python("Append"), [at(event, 1, **KILL)], "--keep-storage")
+            self.assertEqual(run.code, 0, run)
+            files = (run.left / "storage").glob("*.txt")
+            lines = [line for file in files for line in file.read_text().splitlines()]
+            self.assertEqual(len(lines) > len(set(lines)), has_written, event)
+
+    def test_each_operation_is_described(self):
+        faults = [at("file.operation", nth, "file.error", times=1) for nth in (1, 3, 6)]
+        run = Run(python("Rename"), faults)
+        self.assertEqual(run.code, 0, run)
+        self.assertRegex(run.hits[0], r"^creation of [12]\.txt\.new$")
+        self.assertRegex(run.hits[1], r"^write of \d+ bytes to [12]\.txt\.new$")
+
+    def test_a_run_replays_without_its_exporter(self):
+        faults = [at("file.write", 2, "file.shortWrite", times=1), LATE_POWER_LOSS]
+        run = Run(python("Append", defect="no-sync", sink={"powerLoss": "drop"}), faults)
+        self.assertTrue(run.has_lost_records(), run)
+        keys = json.loads(run.path.read_text())
+        keys["exporters"][0]["command"] = ["false"]
+        run.path.write_text(json.dumps(keys))
+        answers = next(run.left.glob("answers*"))
+        words = ["replay", run.path, "--seed", "1", "--answers", answers, "--format", "json"]
+        done = subprocess.run([WAGGLE, *words], capture_output=True, text=True, check=False)
+        again = json.loads(done.stdout)
+        again = again["runs"][0] if "runs" in again else again
+        for key in ("hash", "violations", "fault_hits", "counters"):
+            self.assertEqual(again[key], run.result[key], key)
+
+    def test_a_missing_program_is_named(self):
+        run = Run(program(["./no-such-program"]))
+        self.assertIn("no-such-program", run.errors)
+        self.assertNotIn("ptrace", run.errors)
+
+
+class NotTested(Case):
+    def says(self, run, *words):
+        self.assertEqual(run.code, 0, run)
+        self.assertEqual(len(run.untested), 1, run)
+        for word in ("file faults not tested: ", *words):
+            self.assertIn(word, run.untested[0])
+
+    def test_ptrace_is_refused(self):
+        faults = [at("file.write", 1, "file.error", times=1), LATE_POWER_LOSS]
+        run = Run(python("Append", defect="no-sync"), faults, wrapper=[WITHOUT_PTRACE])
+        self.says(run, "ptrace was refused")
+        self.assertEqual(run.count("file.powerLosses"), 0)
+
+    def test_tracing_is_off(self):
+        exporter = python("Append", defect="no-sync", sink={"fileTracing": "off"})
+        self.says(Run(exporter, [LATE_POWER_LOSS]), "fileTracing is off")
+
+    def test_another_broker_lives(self):
+        fault = {**LATE_POWER_LOSS, "fault": "broker.powerLoss", "target": {"leaderOf": 1}}
+        exporter = python("Append", defect="no-sync", sink={"powerLoss": "drop"})
+        self.says(Run(exporter, [fault], brokers=3), "still running")
+        run = Run(exporter, [LATE_POWER_LOSS], brokers=3)
+        self.assertTrue(run.has_lost_records(), run)
+        self.assertEqual((run.count("file.powerLosses"), run.untested), (1, []))
+
+    def test_a_fault_hits_nothing(self):
+        fault = {"at": "0s", "fault": "file.syncError", "for": "3s"}
+        self.says(Run(python("Append", defect="no-sync"), [fault]), "file.syncError hit no sync")
+
+    def test_a_file_is_mapped(self):
+        self.says(Run(python("Mapped"), [LATE_POWER_LOSS]), "memory-mapped")
+
+    def test_keep_drops_nothing(self):
+        run = Run(python("Append", defect="no-sync", sink={"powerLoss": "keep"}), [LATE_POWER_LOSS])
+        self.assertEqual((run.code, run.count("file.powerLosses"), run.untested), (0, 0, []), run)
+
+    def test_a_wrong_command_is_still_an_error(self):
+        run = Run(python("Append", contents="echo nonsense"), [LATE_POWER_LOSS])
+        self.assertEqual(run.code, 2, run)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,48 @@
+#!/usr/bin/env python3
+"""File faults reach static Go programs, Node's thread pool and JARs."""
+
+import os
+import shutil
+import subprocess
+import sys
+import unittest
+
+from file_runs import CAT, HERE, LATE_POWER_LOSS, Case, Run, main, new_folder, program
+
+sys.path.append(str(HERE.parent / "programs"))
+DROP = {"powerLoss": "drop"}
+
+
+class Languages(Case):
+    def check(self, exporter, step):
+        """`exporter` makes one that syncs, or with `careless` one that does not."""
+        self.survives(exporter(careless=False), step=step)
+        careless = exporter(careless=True)
+        careless["sink"].update(DROP)
+        run = Run(careless, [LATE_POWER_LOSS])
+        self.assertTrue(run.has_lost_records(), run)
+
+    @unittest.skipUnless(shutil.which("go"), "tool: Go is missing")
+    def test_static_go(self):
+        built = new_folder() / "append"
+        variables = {**os.environ, "CGO_ENABLED": "0"}
+        subprocess.run(["go", "build", "-o", built, HERE / "append.go"], env=variables, check=True)
+        self.check(lambda **args: program([built], **args), step=1)
+
+    @unittest.skipUnless(shutil.which("node"), "tool: Node.js is missing")
+    def test_node(self):
+        self.check(lambda **args: program(["node", HERE / "append.mjs"], **args), step=5)
+
+    def test_java(self):
+        from java_tools import host, jdk  # type: ignore
+
+        folder, tools = new_folder(), jdk() / "bin"
+        compiler = [tools / "javac", "-cp", host(), "-d", folder, HERE / "Append.java"]
+        subprocess.run(compiler, check=True)
+        subprocess.run([tools / "jar", "cf", "append.jar", "probe"], cwd=folder, check=True)
+        keys = {"id": "it", "jarPath": str(folder / "append.jar"), "className": "probe.Append"}
+        self.check(lambda **args: {**keys, "args": args, "sink": {"contents": CAT}}, step=7)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,39 @@
+#!/usr/bin/env python3
+"""Correct exporters survive every file fault at every operation."""
+
+from file_runs import WAL_FULL, Case, main, needs_sqlite, python, sqlite_example
+
+
+class Correct(Case):
+    def test_append_and_sync(self):
+        self.survives(python("Append"))
+
+    def test_synchronous_writes(self):
+        self.survives(python("Synchronous"), ["EIO", "short write", "kill", "power loss"])
+
+    def test_write_sync_rename_sync(self):
+        self.survives(python("Rename"))
+
+    def test_child_processes(self):
+        self.survives(python("Shell"))
+
+    def test_mapped_file(self):
+        self.survives(python("Mapped", contents=MAPPED), ["kill", "power loss"])
+
+    @needs_sqlite
+    def test_sqlite_with_its_defaults(self):
+        self.survives(python("Sqlite"))
+
+    @needs_sqlite
+    def test_sqlite_with_a_synced_log(self):
+        self.survives(python("Sqlite", pragmas=WAL_FULL))
+
+    @needs_sqlite
+    def test_the_example_in_c(self):
+        self.survives(sqlite_example())
+
+
+MAPPED = """cat "${run.folder}"/*.txt | tr -d '\\000'"""
+
+if __name__ == "__main__":
+    main()

@@ -96,6 +96,7 @@ struct wg_exporter_ctx {
     struct sim_plugin_wait wait;
     struct sim_plugin_http *http; /* NULL before its first request */
     struct sim_proxy_call proxy_call;
+    struct sim_proxy_progress proxy_progress;
     char operation[SIM_OPERATION_TEXT]; /* the last one on its storage */
 };
 

@@ -38,6 +38,12 @@ struct sim_proxy_call {
     int64_t began_at; /* real time */
 };
 
+/* ... and of its earlier calls (proxy_pacing.c). */
+struct sim_proxy_progress {
+    wg_position offered, acknowledged;
+    uint32_t idle_timers; /* timer calls since the last operation or acknowledgement */
+};
+
 /* Before a broker process loads the exporter: listens for it, and puts the address into the args and
  * the command of its door. False: a configuration error, which `message` explains. */
 bool sim_proxy_start_broker(struct sim_plugin_port *port, wg_node_id process, uint32_t exporter,

@@ -124,6 +124,8 @@ static void handle(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
                                       [SIM_TCP_REQUEST] = SIM_TRIGGER_TCP_REQUEST,
                                       [SIM_TCP_RESPONSE] = SIM_TRIGGER_TCP_RESPONSE};
     char description[SIM_OPERATION_TEXT];
+    proxy->operations++;
+    ctx->proxy_progress.idle_timers = 0;
     sim_secrets_mask(ctx->port->options.secrets, (char *)operation->head, operation->head_len);
     sim_tcp_describe(operation, description, sizeof description);
     if (!sim_sink_operation(ctx, events[operation->kind], description) ||
@@ -206,6 +208,7 @@ void sim_proxy_begin_call(struct wg_exporter_ctx *ctx) {
         ctx->wait.is_cut_off || (call->has_begun && call->id == ctx->call->call_id)) {
         return;
     }
+    bool had_response = call->had_response;
     *call = (struct sim_proxy_call){
         .id = ctx->call->call_id, .has_begun = true, .began_at = sim_tcp_now()};
     if (proxy->has_delayed && proxy->calls_until_late == 0) {
@@ -213,5 +216,6 @@ void sim_proxy_begin_call(struct wg_exporter_ctx *ctx) {
         sim_tcp_proxy_deliver_delayed(proxy->tcp);
     }
     sim_proxy_serve(proxy, ctx); /* what was sent since the last call */
+    sim_proxy_pace(proxy, ctx, had_response);
     sim_tcp_proxy_end_requests(proxy->tcp, ctx->broker);
 }

@@ -1,9 +1,15 @@
-/* What plugin_proxy.c (the life of a proxy) and proxy_faults.c (its operations) share. */
+/* What plugin_proxy.c, proxy_faults.c and proxy_pacing.c share. */
 #ifndef SIM_EXPORTER_HOST_PROXY_INTERNAL_H
 #define SIM_EXPORTER_HOST_PROXY_INTERNAL_H
 
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/tcp_proxy/proxy.h"
+
+struct sim_proxy_pacing {
+    bool uses_threads;    /* an operation came while no call was in the exporter */
+    bool is_synchronous;  /* it has acknowledged in the call that got the response */
+    wg_time total, unused; /* real time waited; the part since the last operation */
+};
 
 /* The port has one for each exporter. */
 struct sim_plugin_proxy {
@@ -21,6 +27,8 @@ struct sim_plugin_proxy {
     bool is_stuck;       /* set by sim_proxies_grant_time while it waits */
     bool ignored_silence; /* an expiry while it was stuck; not reported yet */
     wg_time granted;      /* real time so far */
+    uint64_t operations;  /* announced so far */
+    struct sim_proxy_pacing pacing;
 };
 
 /* An entry of kind SIM_TAPE_PROXY. */
@@ -40,5 +48,8 @@ enum sim_proxy_flag {
 bool sim_proxy_exchange_note(struct sim_plugin_port *port, struct sim_proxy_note *note);
 /* The function of the watcher. */
 void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller);
+/* At the start of a call: gives the exporter's own threads time to send what it has accepted.
+ * `had_response`: of the instance's previous call. */
+void sim_proxy_pace(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx, bool had_response);
 
 #endif

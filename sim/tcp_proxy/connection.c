@@ -193,6 +193,7 @@ struct sim_tcp_connection *sim_tcp_connection_new(int client, uint32_t owner, ui
                                                   struct sim_tcp_habits *habits) {
     struct sim_tcp_connection *connection = sim_must_zeros(sizeof *connection);
     connection->client.fd = client;
+    connection->client.is_readable = true;
     connection->server.fd = -1;
     connection->habits = habits;
     connection->owner = owner;

@@ -3,6 +3,7 @@
 #define SIM_TCP_PROXY_CONNECTION_H
 
 #include "sim/tcp_proxy/proxy.h"
+#include "sim/tcp_proxy/sockets.h"
 
 /* A client that sends again this long into a silence has given up waiting. */
 #define SIM_TCP_GIVES_UP_AFTER (100 * SIM_TCP_MS)

@@ -67,22 +67,32 @@ static void note_error(struct sim_tcp_proxy *proxy) {
 
 /* --- descriptors ------------------------------------------------------------------------------ */
 
-/* Each event of the descriptor sets *flag. */
-static void watch(struct sim_tcp_proxy *proxy, int fd, bool *flag) {
-    struct epoll_event event = {.events = EPOLLIN | EPOLLOUT | EPOLLET, .data.ptr = flag};
-    *flag = true;
+static void watch(struct sim_tcp_proxy *proxy, int fd) {
+    struct epoll_event event = {.events = EPOLLIN | EPOLLOUT | EPOLLET, .data.fd = fd};
     if (epoll_ctl(proxy->epoll, EPOLL_CTL_ADD, fd, &event) != 0) {
         note_error(proxy);
     }
 }
 
-static void take_events(const struct sim_tcp_proxy *proxy) {
+/* By number and not by pointer: a closed socket has events while a forked child still holds it. */
+static void mark_ready(struct sim_tcp_proxy *proxy, int fd) {
+    proxy->timer_has_fired |= fd == proxy->timer;
+    for (struct listener *each = proxy->listeners; each != NULL; each = each->next) {
+        each->is_readable |= fd == each->fd;
+    }
+    EACH_CONNECTION(each, proxy) {
+        each->client.is_readable |= fd == each->client.fd;
+        each->server.is_readable |= fd == each->server.fd;
+    }
+}
+
+static void take_events(struct sim_tcp_proxy *proxy) {
     struct epoll_event events[EVENTS_AT_ONCE];
     int count;
     do {
         count = epoll_wait(proxy->epoll, events, EVENTS_AT_ONCE, 0);
         for (int i = 0; i < count; i++) {
-            *(bool *)events[i].data.ptr = true;
+            mark_ready(proxy, events[i].data.fd);
         }
     } while (count == EVENTS_AT_ONCE);
 }
@@ -106,7 +116,7 @@ static void accept_all(struct sim_tcp_proxy *proxy, struct listener *listener) {
             end = &(*end)->next;
         }
         *end = sim_tcp_connection_new(fd, listener->owner, ++proxy->accepted, &proxy->habits);
-        watch(proxy, fd, &(*end)->client.is_readable);
+        watch(proxy, fd);
     }
     if (errno != EAGAIN && errno != ECONNABORTED) {
         note_error(proxy);
@@ -133,7 +143,7 @@ static void decide(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *conne
     if (connection->operation.kind == SIM_TCP_CONNECT && action == SIM_TCP_PASS) {
         connection->server.fd = sim_tcp_connect(&proxy->server);
         if (connection->server.fd >= 0) {
-            watch(proxy, connection->server.fd, &connection->server.is_readable);
+            watch(proxy, connection->server.fd);
         } else {
             note_error(proxy);
             action = SIM_TCP_RESET;
@@ -247,7 +257,7 @@ uint16_t sim_tcp_proxy_listen(struct sim_tcp_proxy *proxy, uint32_t owner, uint1
     struct listener *listener = sim_must_alloc(sizeof *listener);
     *listener = (struct listener){.next = proxy->listeners, .fd = fd, .owner = owner};
     proxy->listeners = listener;
-    watch(proxy, fd, &listener->is_readable);
+    watch(proxy, fd);
     return port;
 }
 
@@ -290,7 +300,7 @@ struct sim_tcp_proxy *sim_tcp_proxy_new(const struct sim_tcp_address *server,
     proxy->silence_limit = silence_limit_ns;
     proxy->epoll = epoll_create1(EPOLL_CLOEXEC);
     proxy->timer = timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC);
-    watch(proxy, proxy->timer, &proxy->timer_has_fired);
+    watch(proxy, proxy->timer);
     snprintf(message, size, "%s", strerror(proxy->error));
     if (proxy->error != 0 || !sim_tcp_resolve(server, &proxy->server, message, size)) {
         sim_tcp_proxy_free(proxy);

@@ -109,6 +109,16 @@ def postgres(*settings: str) -> Server:
 
 
 @functools.cache
+def postgres_tls() -> tuple[str, ...]:
+    """Settings for `postgres` that turn on TLS with a self-signed certificate."""
+    folder = _new_folder()
+    key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "key"]
+    command = ["openssl", "req", "-x509", *key, "-subj", f"/CN={HOST}", "-out", "certificate"]
+    subprocess.run(command, cwd=folder, capture_output=True, check=True, **_account())
+    return ("ssl=on", f"ssl_key_file={folder}/key", f"ssl_cert_file={folder}/certificate")
+
+
+@functools.cache
 def redis() -> Server:
     """Example: `redis().query("GET", "key")`."""
     if shutil.which("redis-server") is None or shutil.which("redis-cli") is None:

@@ -1,7 +1,10 @@
 # The TCP proxy: alone, and between exporters and real servers.
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
+wg_test(tcp_proxy SOURCES test_proxy.c DEPS sim_tcp_proxy)
+wg_test(tcp_texts SOURCES test_texts.c DEPS sim_tcp_proxy)
+add_test(NAME tcp_jdbc COMMAND Python3::Interpreter ${here}/jdbc_suite.py $<TARGET_FILE:waggle>)
 add_test(NAME tcp COMMAND Python3::Interpreter ${here}/tcp_suite.py $<TARGET_FILE:waggle>)
-set_tests_properties(tcp PROPERTIES TIMEOUT 300 LABELS integration)
+set_tests_properties(tcp tcp_jdbc PROPERTIES TIMEOUT 600 LABELS integration)
 pkg_check_modules(LIBPQ QUIET IMPORTED_TARGET libpq)
 if(LIBPQ_FOUND)
   add_library(postgres_exporter MODULE postgres_exporter.c)

@@ -8,7 +8,18 @@ import socket
 import sys
 from unittest import SkipTest
 
-from tcp_runs import FAULTS, HERE, NAMES, Run, database, harness, once, postgres_sink, sink_servers
+from tcp_runs import (
+    FAULTS,
+    HERE,
+    NAMES,
+    Run,
+    database,
+    harness,
+    once,
+    postgres_sink,
+    scenario,
+    sink_servers,
+)
 
 case = harness.case
 
@@ -52,6 +63,16 @@ def postgres_runs_repeat_whatever_the_port():
 
 
 @case
+def postgres_over_tls():
+    server = database(*sink_servers.postgres_tls())
+    exporter = postgres()
+    exporter["args"]["connect"] += " sslmode=require"
+    exporter["sink"] = postgres_sink(server, exporter["args"]["run"])
+    run = Run(exporter, once("tcp.responseLoss", 6)).survives("tcp.responseLoss", 1)
+    assert run.hits[0]["operation"].endswith("(TLS)"), run.hits
+
+
+@case
 def postgres_survives_each_fault_once():
     for fault, event in FAULTS.items():
         # The second request inserts, and the third one commits.
@@ -77,6 +98,14 @@ def postgres_loses_the_locks_of_a_killed_broker():
     for sink in ({}, {"proxyPort": sink_servers.free_port()}):
         run = Run(postgres("no-timeout", **sink), kill, brokers=3).passes().replays()
         assert run.count("reached.tcp.connect") == 2
+
+
+@case
+def postgres_workers_share_a_fixed_port():
+    exporter = postgres(proxyPort=sink_servers.free_port())
+    del exporter["sink"]["contents"]
+    options = ["--seeds", "1..4", "-j", 2, "--out", harness.new_folder() / "out"]
+    harness.must(harness.WAGGLE, "run", scenario(exporter, once("tcp.reset", 3)), *options)
 
 
 @case
@@ -139,6 +168,14 @@ def redis_client_gets_real_time_to_reconnect():
 def redis_threads_survive_a_stall_and_a_failover():
     kill = {"at": "4s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
     Run(redis(design="threaded"), once("tcp.stall", 1), kill, brokers=3).passes().replays()
+
+
+@case
+def redis_threads_reach_fault_points():
+    for nth in (1, 3):
+        Run(redis(design="threaded"), once("tcp.reset", nth)).survives("tcp.reset", 1).replays()
+    outage = {"at": "2s", "fault": "sink.down", "for": "4s"}
+    Run(redis(design="threaded"), outage).survives("sink.down")
 
 
 LONG_LOG = {"workload": [{"process": "one-task", "rate": "4/s", "until": "30s"}]}

@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Only fetches, a profile at a time. All of it is Apache-2.0, but for Checkstyle (LGPL). -->
+<!-- Only fetches, a profile at a time. All of it is Apache-2.0, but for Checkstyle (LGPL) and the
+     PostgreSQL driver (BSD-2-Clause). -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>waggle</groupId>
@@ -35,6 +36,17 @@
           <groupId>org.apache.kafka</groupId>
           <artifactId>kafka_2.13</artifactId>
           <version>3.9.1</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>jdbc</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.postgresql</groupId>
+          <artifactId>postgresql</artifactId>
+          <version>42.7.8</version>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
       </dependencies>
     </profile>

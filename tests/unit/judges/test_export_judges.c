@@ -283,6 +283,18 @@ static struct world *with_opaque(uint32_t records) {
     return w;
 }
 
+static void judge_export_at_least_once_counts_a_failed_call_once_acknowledged(void **state) {
+    (void)state;
+    for (wg_position acknowledged = 1; acknowledged <= 2; acknowledged++) {
+        struct world *w = with_opaque(2);
+        world_export(w, 0, E, 1, 1, true);
+        world_export(w, 0, E, 1, 2, false);
+        world_ack(w, 0, E, 1, acknowledged);
+        assert_int_equal(sim_judges_all_delivered(w->judges, 1, E), acknowledged == 2);
+        world_free(w);
+    }
+}
+
 static void judge_ack_soundness_fires_when_an_opaque_exporter_runs_ahead(void **state) {
     (void)state;
     struct world *w = with_opaque(3);
@@ -917,6 +929,7 @@ int main(void) {
         cmocka_unit_test(judge_export_at_least_once_fires_when_unexported_records_are_compacted),
         cmocka_unit_test(judge_export_at_least_once_stays_silent_on_filtered_records),
         cmocka_unit_test(judge_export_at_least_once_takes_calls_of_an_opaque_exporter),
+        cmocka_unit_test(judge_export_at_least_once_counts_a_failed_call_once_acknowledged),
         cmocka_unit_test(judge_ack_soundness_fires_when_an_opaque_exporter_runs_ahead),
         cmocka_unit_test(judge_ack_soundness_looks_back_when_the_sink_is_used_first),
         cmocka_unit_test(judge_ack_soundness_stays_silent_on_records_that_the_exporter_skips),

@@ -1,0 +1,70 @@
+#!/usr/bin/env python3
+"""The TCP proxy between PostgreSQL and a JAR that uses its JDBC driver."""
+
+import functools
+import shutil
+import zipfile
+
+from tcp_runs import FAULTS, HERE, NAMES, Run, database, harness, once, postgres_sink
+
+# isort: split
+from java_tools import fetch, host, jdk  # type: ignore
+
+case = harness.case
+
+
+@functools.cache
+def jar():
+    folder = harness.new_folder()
+    path = shutil.copy(next(fetch("jdbc").glob("postgresql-*.jar")), folder / "jdbc.jar")
+    source = HERE / "java" / "JdbcExporter.java"
+    harness.must(jdk() / "bin" / "javac", "-cp", f"{host()}:{path}", "-d", folder, source)
+    with zipfile.ZipFile(path, "a") as archive:
+        for compiled in folder.rglob("*.class"):
+            archive.write(compiled, compiled.relative_to(folder))
+    return str(path)
+
+
+def jdbc(bug="NONE", options="&socketTimeout=2", **sink):
+    name = next(NAMES)
+    url = "jdbc:postgresql://${sink.host}:${sink.port}/postgres?user=postgres" + options
+    return {
+        "jarPath": jar(),
+        "className": "example.JdbcExporter",
+        "args": {"url": url, "run": name, "batch": 25, "bug": bug},
+        "sink": postgres_sink(database(), name, **sink),
+    }
+
+
+def at_first_batch_after(seconds, fault):
+    return {"at": f"{seconds}s", "fault": fault, "times": 1}
+
+
+@case
+def the_correct_exporter_survives_each_fault():
+    for fault in FAULTS:
+        Run(jdbc(), at_first_batch_after(2, fault)).survives(fault, 1).replays()
+    Run(jdbc(), once("tcp.refuse", 1)).survives("tcp.refuse", 1)
+    Run(jdbc(), {"at": "2s", "fault": "sink.down", "for": "3s"}).survives("sink.down")
+
+
+@case
+def a_dropped_batch_is_found():
+    Run(jdbc("DROPS_FAILED_BATCH")).passes()
+    Run(jdbc("DROPS_FAILED_BATCH"), at_first_batch_after(2, "tcp.reset")).finds("ack-soundness")
+
+
+@case
+def a_connection_that_is_never_replaced_is_found():
+    exporter = jdbc("NEVER_RECONNECTS", reconnectLimit="1s")
+    Run(exporter, at_first_batch_after(2, "tcp.reset")).finds("liveness", "Cannot write the batch")
+
+
+@case
+def the_driver_has_no_timeout_by_default():
+    exporter = jdbc(options="", stallLimit="2s")
+    Run(exporter, at_first_batch_after(2, "tcp.stall")).finds("liveness", "no timeout seen")
+
+
+if __name__ == "__main__":
+    harness.main()

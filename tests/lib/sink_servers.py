@@ -120,9 +120,9 @@ def postgres_tls() -> tuple[str, ...]:
 
 @functools.cache
 def redis() -> Server:
-    """Example: `redis().query("GET", "key")`."""
+    """It also listens on ::1 if the machine has IPv6. Example: `redis().query("GET", "key")`."""
     if shutil.which("redis-server") is None or shutil.which("redis-cli") is None:
         raise SkipTest("tool: Redis is missing")
-    program = ["redis-server", "--bind", HOST, "--save", ""]
+    program = ["redis-server", "--bind", HOST, "-::1", "--save", ""]
     port = _start(_new_folder(), lambda port: [*program, "--port", str(port)], "Ready to accept")
     return Server(port, ("redis-cli", "-h", HOST, "-p", str(port), "--raw"))

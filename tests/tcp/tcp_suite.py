@@ -219,6 +219,16 @@ def redis_by_name_and_from_the_environment():
 
 
 @case
+def redis_over_ipv6():
+    port = sink_servers.redis().port
+    try:
+        socket.create_connection(("::1", port)).close()
+    except OSError:
+        raise SkipTest("platform: there is no IPv6 loopback address") from None
+    Run(redis({"proxy": f"[::1]:{port}"}), once("tcp.reset", 2)).survives("tcp.reset", 1)
+
+
+@case
 def redis_without_the_proxy_is_not_checked():
     def reasons(*exporters):
         path = harness.scenario(*exporters, cluster=harness.ONE_BROKER, verify="brief")

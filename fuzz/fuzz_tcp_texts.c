@@ -1,5 +1,5 @@
-/* Bytes as the address of `sink.proxy`, and as a request to describe: a valid address has a host and
- * a port, and a description is printable. */
+/* Bytes as the address of `sink.proxy`, and as a request to describe: a valid address has a host
+ * and a port, and a description is printable. */
 #include "fuzz/fuzz.h"
 
 #include "sim/tcp_proxy/describe.h"

@@ -44,8 +44,8 @@ struct sim_proxy_progress {
     uint32_t idle_timers; /* timer calls since the last operation or acknowledgement */
 };
 
-/* Before a broker process loads the exporter: listens for it, and puts the address into the args and
- * the command of its door. False: a configuration error, which `message` explains. */
+/* Before a broker process loads the exporter: listens for it, and puts the address into its args
+ * and command. False: a configuration error, which `message` explains. */
 bool sim_proxy_start_broker(struct sim_plugin_port *port, wg_node_id process, uint32_t exporter,
                             char *message, size_t size);
 /* After its exporters were killed. */

@@ -1,5 +1,5 @@
-/* An exporter that sends from its own threads lives in real time, and the whole chaos phase of a run
- * may take a few real milliseconds. No fault would ever meet its requests. So its timer calls wait
+/* An exporter that sends from its own threads lives in real time, and the chaos phase of a run may
+ * take a few real milliseconds. No fault would ever meet its requests. So its timer calls wait
  * briefly for them while it has records that it has not acknowledged.
  *
  * Until an exporter has shown such threads, the wait starts only after timers that did nothing. It

@@ -12,6 +12,9 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import cases  # type: ignore
 
+# They need an exporter with external storage: tests/tcp.
+TESTED_ELSEWHERE = ("tcp.",)
+
 
 def counters(waggle, path, seeds):
     with tempfile.TemporaryDirectory() as out:
@@ -29,7 +32,8 @@ def counters(waggle, path, seeds):
 
 def names(waggle, what):
     text = subprocess.run([waggle, "list", what], capture_output=True, text=True, check=True).stdout
-    return [line.split()[0] for line in text.split("\n") if line and not line.startswith(" ")]
+    listed = [line.split()[0] for line in text.split("\n") if line and not line.startswith(" ")]
+    return [name for name in listed if not name.startswith(TESTED_ELSEWHERE)]
 
 
 def main():

@@ -85,10 +85,11 @@ def _start(folder: Path, command: Callable[[int], list[str]], ready: str) -> int
 
 
 def postgres_program(name: str) -> str:
-    found = sorted(Path("/usr/lib/postgresql").glob(f"*/bin/{name}")) or [shutil.which(name)]
-    if found[-1] is None:
+    packaged = sorted(Path("/usr/lib/postgresql").glob(f"*/bin/{name}"))
+    found = str(packaged[-1]) if packaged else shutil.which(name)
+    if found is None:
         raise SkipTest("tool: PostgreSQL is missing")
-    return str(found[-1])
+    return found
 
 
 @functools.cache

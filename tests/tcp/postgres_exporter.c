@@ -1,4 +1,4 @@
-/* An exporter for tests that stores positions in PostgreSQL with libpq, a transaction for each batch.
+/* An exporter for tests that stores positions in PostgreSQL with libpq, a transaction per batch.
  * Its args are `connect` (a libpq connection string), `run` (keeps the rows of runs apart) and
  * `bug`: none, drops-failed-batch, never-reconnects or no-timeout. */
 #include <waggle/exporter.h>

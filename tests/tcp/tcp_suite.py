@@ -81,6 +81,7 @@ def postgres_survives_each_fault_once():
             words = {1: "connection 1", 2: "INSERT INTO records", 3: '"COMMIT"'}[nth]
             assert words in run.hits[0]["operation"], run.hits
             assert run.count("reached.tcp.connect") == 2, fault
+            assert run.count("reached.sink.fault") == 1, fault
     Run(postgres(), once("tcp.reset", 2, point="inside")).survives("tcp.reset", 1).replays()
 
 
@@ -106,6 +107,18 @@ def postgres_workers_share_a_fixed_port():
     del exporter["sink"]["contents"]
     options = ["--seeds", "1..4", "-j", 2, "--out", harness.new_folder() / "out"]
     harness.must(harness.WAGGLE, "run", scenario(exporter, once("tcp.reset", 3)), *options)
+
+
+@case
+def postgres_survives_a_nemesis():
+    weights = dict.fromkeys([*FAULTS, "sink.down", "sink.slow", "broker.kill", "broker.pause"], 1)
+    keys = {
+        "cluster": {"brokers": 3, "replicationFactor": 3, "partitions": 2},
+        "workload": [{"process": "one-task", "rate": "1/s", "until": "40s"}],
+        "nemesis": {"until": "40s", "every": {"mean": "3s"}, "weights": weights},
+    }
+    run = Run(postgres(), **keys).passes().replays()
+    assert sum(run.count(f"fault.effect.{fault}") > 0 for fault in FAULTS) >= 2, run.hits
 
 
 @case

@@ -26,7 +26,7 @@ BANNED = ["time", "clock_gettime", "gettimeofday", "rand", "random", "srand", "g
 # where the outside world is the job: the command itself and what it starts
 BAN_EXEMPT = ["sim/os/", "sim/secrets/", "sim/real_sink/", "sim/store/", "sim/live/", "sim/sweep/",
               "sim/shrink/", "sim/kit/", "sim/tools/", "sim/cli/", "exporters/faulty/",
-              "exporters/loader/", "bench/", "fuzz/", "tests/"]
+              "exporters/loader/", "bench/", "fuzz/", "tests/", "sim/tcp_proxy/sockets.c"]
 ENGINE_BANNED = BANNED + ["malloc", "calloc", "realloc", "free", "fopen", "open", "printf", "fprintf",
                           "snprintf", "abort", "exit"]
 DLOPEN_HOME = ("exporters/loader/", "sim/os/")

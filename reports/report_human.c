@@ -263,6 +263,7 @@ static void print_exports(const struct wg_run_result *run, FILE *out) {
             fprintf(out, ", %" PRIu64 " stored, %" PRIu64 " of them again", export->stored,
                     export->stored_again);
         }
+        fputs(export->sink == WG_SINK_COMPARED ? ", state compared with a reference run" : "", out);
         for (uint32_t kind = WG_FIGURE_STORED_TWICE; kind < WG_FIGURE_KINDS; kind++) {
             fprintf(out, "; %s: %s", wg_figure_label(kind),
                     wg_figure_phrase(wg_export_figures(run, i).of[kind]).text);

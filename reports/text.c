@@ -29,7 +29,7 @@ const char *wg_cause_name(uint32_t cause) {
     return cause < WG_CAUSE_COUNT ? cause_names[cause] : NULL;
 }
 
-static const char *const sink_names[] = {"simulated", "not seen", "contents"};
+static const char *const sink_names[] = {"simulated", "not seen", "contents", "state"};
 #define SINKS (sizeof sink_names / sizeof sink_names[0])
 
 const char *wg_sink_name(uint32_t sink) { return sink < SINKS ? sink_names[sink] : "unknown"; }

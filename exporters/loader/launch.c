@@ -63,7 +63,7 @@ static bool add_java(char ***argv, const char *jar, char *message, size_t size) 
 /* Java exporters read variables of their own over their args. One that happens to be set here could
  * send a test to a production server. */
 static bool reaches_jars(const char *variable) {
-    static const char *const names[] = {"PATH=", "HOME=", "TMPDIR="};
+    static const char *const names[] = {"PATH=", "HOME=", "TMPDIR=", "WAGGLE_RUN_ID="};
     for (size_t i = 0; i < COUNT_OF(names); i++) {
         if (strncmp(variable, names[i], strlen(names[i])) == 0) {
             return true;

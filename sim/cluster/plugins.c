@@ -12,6 +12,8 @@
 #include "sim/observers/trace_text.h"
 #include "sim/secrets/encodings.h"
 #include "sim/secrets/environment.h"
+#include "sim/spec/storage.h"
+#include "sim/storage_checks/storage_checks.h"
 #include "sim/world/shortcuts.h"
 
 #include <stdlib.h>
@@ -21,6 +23,7 @@
 struct sim_callee {
     char name[sizeof((struct sim_black_box *)NULL)->exporter];
     bool is_watched;
+    bool keeps_records; /* for the storage checks */
 };
 
 /* Somebody else's code, or ours that is bad on purpose. */
@@ -48,6 +51,9 @@ static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call 
         sim_until_call(c, node, call);
     }
     const struct sim_callee *callee = &c->plugins.callees[call->exporter];
+    if (callee->keeps_records && call->kind == WG_PLUGIN_EXPORT && call->record != NULL) {
+        sim_storage_checks_offer(c->plugins.storage_checks, call);
+    }
     memcpy(box->exporter, callee->name, sizeof box->exporter);
     box->call_kind = call->kind;
     box->trial = call->partition == 0;
@@ -176,11 +182,23 @@ static void keep_last_words(void *ctx, const char *words, bool is_breach) {
     box->is_breach = is_breach;
 }
 
-/* The args with the folder of the run in them, as JSON wants it. */
-static char *args_for_run(const struct sim_cluster *c, const char *args) {
+static void take_document(void *ctx, uint32_t exporter, int64_t partition, wg_position position,
+                          struct wg_exporter_str text) {
+    struct sim_cluster *c = ctx;
+    struct sim_stored_document document = {
+        .exporter = exporter, .partition = partition, .position = position, .text = text};
+    sim_storage_checks_document(c->plugins.storage_checks, &document);
+}
+
+/* The args with the folder and the id of the run in them, as JSON wants it. */
+static char *args_for_run(const struct sim_cluster *c, const struct sim_exporter_options *e,
+                          const char *args) {
     const char *storage = c->run->folder == NULL ? NULL : c->run->folder->storage;
     char *escaped = sim_encode(storage == NULL ? "" : storage, SIM_ENCODING_JSON);
-    char *text = wg_references_replace(args, "${run.folder}", escaped);
+    const char *id = storage == NULL || e->service != 0 ? SIM_FIXED_RUN_ID : c->run->folder->id;
+    char *named = wg_references_replace(args, SIM_RUN_ID, id);
+    char *text = wg_references_replace(named, SIM_RUN_FOLDER, escaped);
+    free(named);
     free(escaped);
     return text;
 }
@@ -192,7 +210,7 @@ static const char *args_of(const struct sim_exporter_options *exporter) {
 /* User-supplied code gets the values of ${env.NAME}. Built-in exporters pass the references on in
  * their requests, and real_sink.c expands them. */
 static char *expanded_args(const struct sim_cluster *c, const struct sim_exporter_options *e) {
-    char *args = args_for_run(c, args_of(e));
+    char *args = args_for_run(c, e, args_of(e));
     if (e->path == NULL) {
         return args;
     }
@@ -201,7 +219,43 @@ static char *expanded_args(const struct sim_cluster *c, const struct sim_exporte
     return expanded;
 }
 
+static void init_storage_checks(struct sim_cluster *c, struct sim_plugin_port_options *port) {
+    port->run_id = c->run->folder == NULL ? SIM_FIXED_RUN_ID : c->run->folder->id;
+    port->document = take_document;
+    struct sim_storage_checks_options options = {.scenario = c->scenario,
+                                                 .exporters = c->plugins.exporters,
+                                                 .folder = port->folder,
+                                                 .run_id = port->run_id,
+                                                 .output_dir = c->run->output_dir,
+                                                 .tape = port->tape};
+    c->plugins.storage_checks = sim_storage_checks_new(&options);
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        c->plugins.callees[i].keeps_records =
+            sim_storage_checks_wants_records(c->plugins.storage_checks, i);
+    }
+}
+
+/* In these two, virtual time stands still; commands and reference runs have their own limits. */
+void sim_plugins_prepare_sinks(struct sim_cluster *c) {
+    char message[512];
+    c->run->black_box->waits = 1;
+    if (!sim_storage_checks_begin(c->plugins.storage_checks, message, sizeof message)) {
+        stop_run(c, message);
+    }
+    c->run->black_box->waits = 0;
+}
+
+void sim_plugins_check_sinks(struct sim_cluster *c) {
+    char message[512];
+    c->run->black_box->waits = 1;
+    if (!sim_storage_checks_finish(c->plugins.storage_checks, c->judges, message, sizeof message)) {
+        stop_run(c, message);
+    }
+    c->run->black_box->waits = 0;
+}
+
 void sim_plugins_done(struct sim_cluster *c) {
+    sim_storage_checks_free(c->plugins.storage_checks);
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
         free((char *)(uintptr_t)c->plugins.exporters[i].args_json);
         free((char *)(uintptr_t)c->plugins.exporters[i].program_json);
@@ -235,7 +289,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     c->plugins.callees = sim_must_zeros((count + 1) * sizeof *c->plugins.callees);
     for (uint32_t i = 0; i < count; i++) {
         const struct sim_exporter_options *e = &c->scenario->exporters[i];
-        char *program = e->program_json != NULL ? args_for_run(c, e->program_json) : NULL;
+        char *program = e->program_json != NULL ? args_for_run(c, e, e->program_json) : NULL;
         c->plugins.exporters[i] =
             (struct sim_plugin_exporter){.id = e->id,
                                          .type = e->type,
@@ -289,6 +343,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
         options.masked = c->run->folder->masked;
         options.tape = c->run->folder->tape;
     }
+    init_storage_checks(c, &options);
     if (c->zero_costs) {
         options.export_cost = options.call_cost = 0;
     }

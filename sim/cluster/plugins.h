@@ -16,6 +16,7 @@ struct sim_plugins {
     struct sim_plugin_guard guard;
     struct sim_refusals *refusals;
     struct sim_stand_ins *stand_ins; /* NULL = the scenario has no `records` */
+    struct sim_storage_checks *storage_checks;
     uint64_t opened_with_metadata;
     struct sim_files_report files; /* at the end of the run */
 };
@@ -25,6 +26,10 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c);
 void sim_plugins_done(struct sim_cluster *c);
 /* What a broker start does with the exporters, and nothing else; enum sim_run_status. */
 int sim_plugins_validate(struct sim_cluster *c, char *message, size_t size);
+/* Empties real sinks before the run, and checks what they hold once the exporters have ended. After
+ * an error in the scenario, c->failed_start is set. */
+void sim_plugins_prepare_sinks(struct sim_cluster *c);
+void sim_plugins_check_sinks(struct sim_cluster *c);
 /* What the engine must know of the plugins that a process has loaded. */
 void sim_plugins_note(struct sim_cluster *c, wg_node_id process);
 /* A call that never returns: the exporter's fault. */

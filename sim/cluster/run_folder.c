@@ -3,6 +3,7 @@
 
 #include "sim/cluster/run_options.h"
 #include "sim/os/scratch.h"
+#include "sim/storage_checks/sink_lock.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -83,12 +84,31 @@ static bool open_tape(struct sim_run_folder *folder, const struct sim_run_option
     return folder->tape != NULL;
 }
 
+/* Waiting for another run is not a hang of this one. */
+static bool lock_sinks(struct sim_run_folder *folder, const struct sim_run_options *run,
+                       char *message, size_t size) {
+    if (run->black_box != NULL) {
+        run->black_box->waits = 1;
+    }
+    bool good = sim_sink_lock(run->scenario, &folder->lock, message, size);
+    if (run->black_box != NULL) {
+        run->black_box->waits = 0;
+    }
+    return good;
+}
+
 bool sim_run_folder_open(struct sim_run_folder *folder, const struct sim_run_options *run,
                          char *message, size_t size) {
-    *folder = (struct sim_run_folder){.printed = -1, .replays = run->answers_path != NULL};
+    *folder = (struct sim_run_folder){
+        .id = SIM_FIXED_RUN_ID, .printed = -1, .replays = run->answers_path != NULL};
     if (!is_foreign(run->scenario)) {
         return true;
     }
+    if (!folder->replays && !lock_sinks(folder, run, message, size)) {
+        return false;
+    }
+    sim_run_id_make(folder->id);
+    sim_run_id_export(folder->id);
     folder->storage = make_storage(folder, run->output_dir);
     if (folder->storage == NULL) {
         snprintf(message, size, "cannot make a folder for exporters in %s%s: %s",
@@ -117,6 +137,7 @@ void sim_run_folder_close(struct sim_run_folder *folder) {
         close(folder->printed);
     }
     sim_plugin_tape_free(folder->tape);
+    sim_sink_unlock(folder->lock);
     free(folder->storage);
 }
 

@@ -11,11 +11,14 @@
 #include "sim/exporter_host/plugin_tape.h"
 #include "sim/secrets/masked_pipe.h"
 #include "sim/spec/scenario.h"
+#include "sim/storage_checks/run_id.h"
 
 #define SIM_ANSWERS_FILE "answers.bin"
 
 struct sim_run_folder {
     char *storage; /* absolute; NULL = no exporter could want it */
+    char id[SIM_RUN_ID_BYTES];  /* ${run.id} */
+    struct sim_sink_lock *lock; /* of sinks that it shares with other runs, or NULL */
     bool temporary;
     bool replays;  /* nothing is touched */
     int printed;   /* -1 = standard error */

@@ -11,6 +11,7 @@
 #include "sim/cluster/sink_hooks.h"
 #include "sim/exporter_host/plugin_tape.h"
 #include "sim/real_sink/real_sink.h"
+#include "sim/storage_checks/storage_checks.h"
 #include "waggle/base/hash.h"
 
 #include <stdlib.h>
@@ -91,6 +92,14 @@ static void ask_real(void *ctx, uint32_t exporter, const struct sim_http_request
 
 static int64_t wall_ms(void *ctx) { return sim_cluster_wall_ms(ctx); }
 
+static void take_document(void *ctx, const struct sim_held_record *record, text_view text,
+                          text_view replaced) {
+    const struct sim_cluster *c = ctx;
+    struct sim_stored_document document = {record->exporter, record->partition, record->position,
+                                           text, true, replaced};
+    sim_storage_checks_document(c->plugins.storage_checks, &document);
+}
+
 static void set_timer(void *ctx, wg_time at, uint32_t what, uint64_t which) {
     struct sim_cluster *c = ctx;
     sim_cluster_push(c, at > c->now ? at : c->now, SIM_ITEM_SERVICE, what, which, NULL);
@@ -135,6 +144,7 @@ void sim_service_line_open(struct sim_cluster *c) {
                                        .ctx = c,
                                        .wall_ms = wall_ms,
                                        .fact = sim_cluster_fact,
+                                       .document = take_document,
                                        .set_timer = set_timer,
                                        .is_cut = is_cut,
                                        .ask_real = ask_real,

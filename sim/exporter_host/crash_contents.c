@@ -52,7 +52,8 @@ static bool read_image(const struct reading *reading, enum image image, struct l
         }
     }
     bool is_exchanged = copy != NULL && tracer->processes == 0 && exchange(copy, tracer->folder);
-    options.folder = copy != NULL && !is_exchanged ? copy : options.folder;
+    options.command.folder = copy != NULL && !is_exchanged ? copy : options.command.folder;
+    options.document = image == IN_PLACE ? options.document : NULL;
     options.flaws = reading->is_lenient ? &listing->flaws : NULL;
     bool good = sim_contents_read(&options, &listing->entries, &listing->count, reading->message,
                                   reading->size);

@@ -4,11 +4,7 @@
 #define SIM_WORLD_PLUGIN_CONTENTS_H
 
 #include "sim/base/facts.h"
-
-#include <stdbool.h>
-#include <stddef.h>
-
-#define SIM_CONTENTS_LIMIT_S 20 /* real seconds; then it is killed */
+#include "sim/exporter_host/sink_command.h"
 
 struct sim_contents_flaws {
     bool has_failed;     /* its exit code is not 0; the list has what it printed until then */
@@ -16,12 +12,12 @@ struct sim_contents_flaws {
 };
 
 struct sim_contents_options {
-    const char *command; /* for the shell */
-    const char *place;   /* where it is run; NULL = here */
-    const char *folder;  /* of the run, told to it; NULL = none */
+    struct sim_sink_command command;
     uint32_t partitions;
     struct sim_contents_flaws *flaws; /* if not NULL, they are noted here and are no errors */
-    const struct sim_secrets *secrets; /* masked in `message`; may be NULL */
+    /* Gets each line that is a JSON document; may be NULL. */
+    void (*document)(void *ctx, const struct sim_stored *record, text_view text);
+    void *ctx;
 };
 
 /* In order of partition and position, each as often as the program has printed it. The caller frees

@@ -361,6 +361,10 @@ static int32_t put(struct wg_exporter_ctx *ctx, int64_t position,
     bool taken = allowed(ctx, SIM_IN_RUNNING, "sink_put") &&
                  sim_sink_put(&ctx->session, ctx->now, position, document.ptr,
                               (size_t)document.len);
+    const struct sim_plugin_port_options *options = &ctx->port->options;
+    if (taken && options->document != NULL && options->exporters[ctx->exporter].path != NULL) {
+        options->document(options->ctx, ctx->exporter, ctx->partition, position, document);
+    }
     return taken ? WG_EXPORTER_OK : WG_EXPORTER_RETRY;
 }
 

@@ -373,6 +373,7 @@ void sim_plugin_port_finish(struct sim_plugin_port *port) {
         }
     }
     sim_proxies_finish(port);
+    sim_proxies_free(port); /* a reference run may need the same port, and the server's locks */
     sim_plugin_look_at_storage(port, WG_NODE_NONE);
     port->over = true;
 }

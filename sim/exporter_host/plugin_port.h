@@ -83,11 +83,15 @@ struct sim_plugin_port_options {
     bool holds_calls;                    /* some fault begins in the middle of a call */
     struct sim_watchers *watchers;       /* set by the port */
     struct sim_traced_files *files;      /* likewise; may be NULL */
+    /* A document of the default sink, or of the last output of `contents`. May be NULL. */
+    void (*document)(void *ctx, uint32_t exporter, int64_t partition, wg_position position,
+                     struct wg_exporter_str text);
     void *ctx;
     struct sim_services *services; /* NULL = all sinks are SIM_SINK_OWN */
     uint32_t partition_count;
     const char *output_dir; /* of file_append; NULL = bytes are dropped, facts are the same */
     const char *folder;     /* of the run, for isolated exporters; NULL = none */
+    const char *run_id;     /* needed with `contents` */
     int printed;            /* where these print to; -1 = standard error */
     struct sim_masked_pipe *masked;    /* if not NULL, they print to `printed` through it */
     const struct sim_secrets *secrets; /* masked in log lines and messages; may be NULL */

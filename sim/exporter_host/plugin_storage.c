@@ -9,14 +9,28 @@
 #include <stdlib.h>
 #include <string.h>
 
-static bool read_contents(struct sim_plugin_port *port, const struct sim_plugin_exporter *exporter,
-                          bool is_last, struct sim_stored **ret_list, size_t *ret_count,
-                          char *message, size_t size) {
-    const struct sim_contents_options options = {.command = exporter->contents,
-                                                 .place = exporter->place,
-                                                 .folder = port->options.folder,
-                                                 .partitions = port->options.partition_count,
-                                                 .secrets = port->options.secrets};
+struct listing {
+    const struct sim_plugin_port_options *port;
+    uint32_t exporter;
+};
+
+static void pass_document(void *ctx, const struct sim_stored *record, text_view text) {
+    const struct listing *listing = ctx;
+    listing->port->document(listing->port->ctx, listing->exporter, record->partition,
+                            record->position, text);
+}
+
+static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_last,
+                          struct sim_stored **ret_list, size_t *ret_count, char *message,
+                          size_t size) {
+    const struct sim_plugin_exporter *exporter = &port->options.exporters[index];
+    struct listing listing = {&port->options, index};
+    const struct sim_contents_options options = {
+        .command = {exporter->contents, exporter->place, port->options.folder, port->options.run_id,
+                    port->options.secrets},
+        .partitions = port->options.partition_count,
+        .document = is_last && port->options.document != NULL ? pass_document : NULL,
+        .ctx = &listing};
     struct sim_plugin_tape *tape = port->options.tape;
     if (!sim_plugin_tape_replays(tape)) {
         bool good = sim_crash_contents_read(port->options.files, &options, is_last, ret_list,
@@ -69,8 +83,7 @@ void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
         if (exporter->contents == NULL || !port->accepted[i] || port->over) {
             continue;
         }
-        if (read_contents(port, exporter, node == WG_NODE_NONE, &list, &count, message,
-                          sizeof message)) {
+        if (read_contents(port, i, node == WG_NODE_NONE, &list, &count, message, sizeof message)) {
             if (sim_crash_contents_are_conclusive(port->options.files)) {
                 tell(port, node, i, list, count);
             }

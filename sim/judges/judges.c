@@ -80,6 +80,23 @@ void judge_violate(struct sim_judges *b, enum judge_rule_number rule, struct sim
     va_end(args);
 }
 
+void judge_withdraw(struct sim_judges *b, enum judge_rule_number rule, const char *reason,
+                    uint32_t exporter, uint32_t filed) {
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < b->violation_count; i++) {
+        const struct sim_violation *v = &b->violations[i];
+        if (v->invariant != judge_rules[rule]->id || v->exporter != (int32_t)exporter ||
+            strcmp(v->reason.id, reason) != 0) {
+            b->violations[kept++] = *v;
+        }
+    }
+    struct judge_filed *all = &b->filed[rule][SIM_BLAME_PLUGIN];
+    uint64_t unkept = all->count > KEPT_PER_RULE ? all->count - KEPT_PER_RULE : 0;
+    uint64_t unkept_others = unkept - (filed - (b->violation_count - kept));
+    all->count = (uint32_t)(unkept_others > 0 ? KEPT_PER_RULE + unkept_others : all->count - filed);
+    b->violation_count = kept;
+}
+
 static void tell_unkept(struct sim_judges *b) {
     for (uint32_t i = 0; i < RULE_COUNT * JUDGE_BLAMES; i++) {
         const struct judge_filed *filed = &b->filed[i / JUDGE_BLAMES][i % JUDGE_BLAMES];

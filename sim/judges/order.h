@@ -45,6 +45,7 @@
     X(SINK_CONTENT, sink_content, __VA_ARGS__)                                                     \
     X(SINK_DUPLICATES, sink_duplicates, __VA_ARGS__)                                               \
     X(SINK_LOSS, sink_loss, __VA_ARGS__)                                                           \
+    X(SINK_STATE, sink_state, __VA_ARGS__)                                                         \
     X(PLUGIN_CONTRACT, plugin_contract, __VA_ARGS__)                                               \
     /* what clients and processes see */                                                           \
     X(CLIENT_MODEL, client_model, __VA_ARGS__)                                                     \

@@ -62,6 +62,11 @@ void judge_violate(struct sim_judges *b, enum judge_rule_number rule, struct sim
                    ...)
     __attribute__((cold, format(printf, 7, 8)));
 
+/* Takes back the violations with that reason that blame an exporter. `filed` counts them, including
+ * those that were not kept. */
+void judge_withdraw(struct sim_judges *b, enum judge_rule_number rule, const char *reason,
+                    uint32_t exporter, uint32_t filed);
+
 /* Opens or closes what waits for the next claim of a raft actor (`open` is the judge's own mark). */
 static inline void judge_set_open(struct sim_judges *b, bool *open, bool now_open) {
     b->open_cases += (uint32_t)now_open - (uint32_t)*open;

@@ -45,6 +45,9 @@ void sim_phases_run(struct sim_cluster *c) {
         sim_plugin_port_finish(c->port);
         sim_file_checks_finish(c);
     }
+    if (!c->failed_start) {
+        sim_plugins_check_sinks(c);
+    }
     if (c->failed_start) {
         return;
     }

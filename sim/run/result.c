@@ -11,6 +11,7 @@
 #include "sim/run/repeats.h"
 #include "sim/services/services.h"
 #include "sim/spec/verdict_rules.h"
+#include "sim/storage_checks/storage_checks.h"
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
 #include "waggle/codec/values.h"
@@ -88,10 +89,16 @@ static void fill_not_checked(const struct sim_cluster *c, struct wg_run_result *
     }
 }
 
-static uint32_t sink_of(const struct sim_export_stats *stats) {
-    return !stats->sink_unseen || stats->delivered == 0 ? WG_SINK_SIMULATED
-           : stats->sink_told                           ? WG_SINK_TOLD
-                                                        : WG_SINK_UNSEEN;
+static uint32_t sink_of(const struct sim_cluster *c, uint32_t exporter,
+                        const struct sim_export_stats *stats) {
+    if (!stats->sink_unseen || stats->delivered == 0) {
+        return WG_SINK_SIMULATED;
+    }
+    if (c->scenario->exporters[exporter].contents != NULL) {
+        return WG_SINK_TOLD;
+    }
+    return sim_storage_checks_compared_state(c->plugins.storage_checks, exporter) ? WG_SINK_COMPARED
+                                                                                  : WG_SINK_UNSEEN;
 }
 
 /* In a run that was stopped early, a missing record may still be on its way, and the other counts
@@ -126,7 +133,7 @@ static void fill_exports(struct sim_cluster *c, struct wg_run_result *r) {
         struct wg_result_export *e = &r->exports[i];
         *e = (struct wg_result_export){.exporter = copy_text(c->exporters[exporter].id),
                                        .partition = partition,
-                                       .sink = sink_of(&stats),
+                                       .sink = sink_of(c, exporter, &stats),
                                        .accepted = stats.accepted,
                                        .delivered = stats.delivered,
                                        .duplicates = stats.duplicates,
@@ -245,6 +252,17 @@ static void fill_file_counters(const struct sim_files_report *files, struct wg_r
     }
 }
 
+static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_result *r) {
+    struct sim_storage_counters s = sim_storage_checks_counters(c->plugins.storage_checks);
+    const char *const names[] = {"documentsCompared", "referenceRuns", "statesCompared"};
+    const uint64_t values[] = {s.documents_compared, s.reference_runs, s.states_compared};
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (values[i] > 0) {
+            add_counter(r, "sink.", names[i], values[i]);
+        }
+    }
+}
+
 static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
     const struct sim_fault_counters *f = sim_fault_plan_counters(c->faults);
     for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
@@ -295,6 +313,7 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
     if (c->plugins.opened_with_metadata > 0) {
         add_counter(r, "exporter.", "openedWithMetadata", c->plugins.opened_with_metadata);
     }
+    fill_storage_counters(c, r);
     add_counter(r, "engine.", "steps", c->steps);
     if (c->assertions > 0) {
         add_counter(r, "engine.", "assertionsReported", c->assertions);

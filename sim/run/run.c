@@ -71,7 +71,10 @@ static int simulate(struct sim_cluster *c, char *message, size_t size) {
         return status;
     }
     sim_run_folder_clear(options->folder);
-    sim_phases_run(c);
+    sim_plugins_prepare_sinks(c);
+    if (!c->failed_start) {
+        sim_phases_run(c);
+    }
     if (c->failed_start) {
         snprintf(message, size, "%.500s", c->error);
         return c->bad_input ? SIM_RUN_BAD_INPUT : SIM_RUN_INTERNAL;

@@ -18,6 +18,7 @@ static struct sim_document *add(struct judge_deque *documents,
 
 static void set_content(struct sim_document *document, const void *bytes, size_t len) {
     document->bytes = len;
+    document->text = bytes;
     document->record.hash = wg_digest_bytes(bytes, len, 0);
 }
 

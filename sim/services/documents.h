@@ -8,6 +8,7 @@
 struct sim_document {
     struct sim_held_record record; /* position 0: it names none */
     size_t bytes;
+    const char *text; /* in the request; NULL if the record has no document of its own */
 };
 
 /* Fills the empty deque of struct sim_document. The body is JSON objects: one, an array of them, or

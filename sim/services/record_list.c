@@ -55,6 +55,16 @@ static void show(const struct sim_record_list *list, const struct sim_service_re
     sim_answer_printf(answer, "]}");
 }
 
+static void show_documents(struct sim_record_list *list) {
+    for (uint32_t i = 0; i < list->documents.count; i++) {
+        const struct sim_document *document = sim_list_document(list, i);
+        if (document->text != NULL) {
+            struct wg_exporter_str text = {document->text, document->bytes}, none = {NULL, 0};
+            sim_service_show_document(list->service, &document->record, text, none);
+        }
+    }
+}
+
 static bool can_store(struct sim_record_list *list, struct sim_service_answer *answer) {
     if (sim_service_suffers(list->service, SIM_TROUBLE_READ_ONLY)) {
         sim_answer_error(answer, 403, "read_only", "the disk is full, nothing is written");
@@ -68,6 +78,7 @@ static bool can_store(struct sim_record_list *list, struct sim_service_answer *a
             return false;
         }
     }
+    show_documents(list);
     return true;
 }
 

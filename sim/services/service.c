@@ -266,6 +266,14 @@ void sim_service_holds(struct sim_service *service, const struct sim_held_record
     ports->fact(ports->ctx, &fact);
 }
 
+void sim_service_show_document(struct sim_service *service, const struct sim_held_record *record,
+                               struct wg_exporter_str text, struct wg_exporter_str replaced) {
+    const struct sim_services_ports *ports = &service->all->ports;
+    if (ports->document != NULL) {
+        ports->document(ports->ctx, record, text, replaced);
+    }
+}
+
 void sim_service_missed_alert(struct sim_service *service, const struct sim_held_record *record) {
     sim_judges_missed_alert(service->all->ports.judges, record->exporter, record->partition,
                             record->position);

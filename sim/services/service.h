@@ -159,6 +159,10 @@ struct sim_held_record {
     wg_position position;
     uint64_t hash; /* of its document; 0 = it has none of its own, as when records are merged */
 };
+/* Hands the document of a record to the content check. `replaced`: the document with other content
+ * that it overwrites, if the service has kept that; else empty. */
+void sim_service_show_document(struct sim_service *service, const struct sim_held_record *record,
+                               struct wg_exporter_str text, struct wg_exporter_str replaced);
 /* What is known about the writer of a document. */
 struct sim_origin {
     uint32_t numbering; /* equal if the writers' counters continue each other */

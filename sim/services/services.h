@@ -43,6 +43,9 @@ struct sim_services_ports {
     void *ctx;
     int64_t (*wall_ms)(void *ctx);
     void (*fact)(void *ctx, const struct sim_fact *fact);
+    /* See sim_service_show_document. May be NULL. */
+    void (*document)(void *ctx, const struct sim_held_record *record, struct wg_exporter_str text,
+                     struct wg_exporter_str replaced);
     /* Call sim_services_due with the same numbers then. */
     void (*set_timer)(void *ctx, wg_time at, uint32_t what, uint64_t which);
     bool (*is_cut)(void *ctx, wg_node_id node, bool outwards);

@@ -6,7 +6,8 @@
 bool sim_names_run(const char *text) {
     return text != NULL &&
            (strstr(text, SIM_RUN_FOLDER) != NULL || strstr(text, SIM_RUN_ID) != NULL ||
-            strstr(text, "WAGGLE_RUN_FOLDER") != NULL || strstr(text, "WAGGLE_RUN_ID") != NULL);
+            strstr(text, "WAGGLE_RUN_FOLDER") != NULL ||
+            strstr(text, SIM_RUN_ID_VARIABLE) != NULL);
 }
 
 enum sim_storage_kind sim_exporter_storage(const struct sim_exporter_options *exporter) {

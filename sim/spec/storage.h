@@ -8,6 +8,7 @@
 
 #define SIM_RUN_FOLDER "${run.folder}"
 #define SIM_RUN_ID "${run.id}"
+#define SIM_RUN_ID_VARIABLE "WAGGLE_RUN_ID"
 
 /* How a run gets an empty sink. */
 enum sim_storage_kind {

@@ -205,6 +205,9 @@ def wrong_contents_are_refused() -> None:
 
 def a_storage_that_was_not_empty_is_noticed() -> None:
     run = Run(FOLDER, "sink: { contents: 'ls \"${run.folder}\"; echo 1 99999999' }")
+    assert run.code == 2 and "is not empty at the start" in run.result["error"], run.result
+    # A file in the run's folder is not listed at the start, so the checker finds the stray record.
+    run = Run(FOLDER, "sink: { contents: 'ls \"${run.folder}\"/; echo 1 99999999' }")
     assert run.found() == {("ack-soundness", "configuration")}, run.result
 
 

@@ -55,6 +55,7 @@ LAYERS = {
     "sim/real_sink": None,
     "sim/tcp_proxy": ["sim/base", "sim/os"],
     "sim/exporter_host": None,
+    "sim/storage_checks": None,
     "sim/workload": None,
     "sim/observers": None,
     "sim/cluster": None,

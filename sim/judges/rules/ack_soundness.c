@@ -12,8 +12,23 @@
  * Where somebody tells what an exporter's own storage holds, that is the truth: it must have all
  * that the exporter had been handed and had acknowledged when its process died.
  *
- * Memory: the export ledger's. */
+ * Memory: the export ledger's, and a bit per record once a listing has lacked one. */
 #include "sim/judges/rule.h"
+#include "sim/judges/stored.h"
+
+#define LOST "acked-record-lost"
+
+/* Of one partition and exporter, for the review after a reference run. */
+struct losses {
+    struct judge_bits positions; /* that some listing lacked */
+    uint32_t reported;           /* violations */
+};
+
+static struct losses *losses_of(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+    return judge_state(b, RULE_ACK_SOUNDNESS, (p - 1) * b->setup->exporter_count + exporter);
+}
+
+static void release(void *state) { judge_bits_free(&((struct losses *)state)->positions); }
 
 static void on_unsound(struct sim_judges *b, wg_node_id node, wg_partition_id p, uint32_t exporter,
                        wg_position acked, wg_position missing) {
@@ -43,7 +58,7 @@ static void on_ack(struct sim_judges *b, const struct sim_fact *fact) {
 
 /* Records up to `last` that are not among the entries though they must be; the first of them. */
 static uint64_t count_lost(const struct judge_ledger *ledger, const struct sim_fact *fact,
-                           wg_position last, wg_position *ret_first) {
+                           wg_position last, struct losses *losses, wg_position *ret_first) {
     const struct sim_stored *entries = fact->ptr;
     uint64_t at = 0, lost = 0;
     for (wg_position i = 1; i <= last; i++) {
@@ -54,6 +69,7 @@ static uint64_t count_lost(const struct judge_ledger *ledger, const struct sim_f
         if (!held && judge_bits_get(&ledger->owed, (uint64_t)i)) {
             *ret_first = lost == 0 ? i : *ret_first;
             lost++;
+            judge_bits_set(&losses->positions, (uint64_t)i);
         }
     }
     return lost;
@@ -68,6 +84,16 @@ static uint64_t count_again(const struct sim_fact *fact) {
     return again;
 }
 
+static void report_loss(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
+                        wg_position first, uint64_t lost) {
+    judge_violate(b, RULE_ACK_SOUNDNESS, sim_reason_position(LOST, first), SIM_BLAME_PLUGIN, p,
+                  (int32_t)exporter,
+                  "exporter %s had acknowledged %lld when its process died, but record %lld is "
+                  "not in its storage (%llu such records)",
+                  judge_exporter_id(b, exporter), (long long)judge_ledger(b, p, exporter)->max_ack,
+                  (long long)first, (unsigned long long)lost);
+}
+
 static void on_storage(struct sim_judges *b, const struct sim_fact *fact) {
     const struct sim_stored *entries = fact->ptr;
     uint32_t exporter = (uint32_t)fact->a;
@@ -79,14 +105,14 @@ static void on_storage(struct sim_judges *b, const struct sim_fact *fact) {
         judge_stale_rows_listed(&ledger->stale_rows, entries, fact->b, last);
     }
     ledger->stats.stored_again = count_again(fact) - judge_stale_rows_distinct(&ledger->stale_rows);
-    uint64_t lost = count_lost(ledger, fact, last, &first);
+    struct losses *losses = losses_of(b, fact->partition, exporter);
+    if (losses->reported == 0 && losses->positions.words.count == 0) {
+        judge_bits_init(&losses->positions);
+    }
+    uint64_t lost = count_lost(ledger, fact, last, losses, &first);
     if (lost != 0) {
-        judge_violate(b, RULE_ACK_SOUNDNESS, sim_reason_position("acked-record-lost", first),
-                      SIM_BLAME_PLUGIN, fact->partition, (int32_t)exporter,
-                      "exporter %s had acknowledged %lld when its process died, but record %lld is "
-                      "not in its storage (%llu such records)",
-                      judge_exporter_id(b, exporter), (long long)ledger->max_ack, (long long)first,
-                      (unsigned long long)lost);
+        losses->reported++;
+        report_loss(b, fact->partition, exporter, first, lost);
     }
     wg_position highest = fact->b == 0 ? 0 : entries[fact->b - 1].position;
     if (highest > last && ledger->restored == 0) {
@@ -95,6 +121,44 @@ static void on_storage(struct sim_judges *b, const struct sim_fact *fact) {
                       "the storage of exporter %s holds record %lld, but there are only %lld: was "
                       "it empty at the start of the run?",
                       judge_exporter_id(b, exporter), (long long)highest, (long long)last);
+    }
+}
+
+bool sim_judges_found_loss(const struct sim_judges *b, uint32_t exporter) {
+    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+        if (losses_of(b, p, exporter)->reported > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void sim_judges_unselected(struct sim_judges *b, uint32_t exporter, wg_partition_id partition,
+                           wg_position position) {
+    if (partition >= 1 && position >= 1 && position <= judge_canon(b, partition)->last_position) {
+        judge_bits_set(&judge_ledger(b, partition, exporter)->tally.skipped, (uint64_t)position);
+    }
+}
+
+void sim_judges_review_losses(struct sim_judges *b, uint32_t exporter) {
+    uint32_t reported = 0;
+    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+        reported += losses_of(b, p, exporter)->reported;
+    }
+    judge_withdraw(b, RULE_ACK_SOUNDNESS, LOST, exporter, reported);
+    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+        const struct judge_bits *skipped = &judge_ledger(b, p, exporter)->tally.skipped;
+        const struct judge_bits *missing = &losses_of(b, p, exporter)->positions;
+        wg_position first = 0;
+        uint64_t lost = 0;
+        for (wg_position i = 1; i <= judge_canon(b, p)->last_position; i++) {
+            if (judge_bits_get(missing, (uint64_t)i) && !judge_bits_get(skipped, (uint64_t)i)) {
+                first = lost++ == 0 ? i : first;
+            }
+        }
+        if (lost != 0) {
+            report_loss(b, p, exporter, first, lost);
+        }
     }
 }
 
@@ -119,9 +183,13 @@ const struct judge_rule judge_ack_soundness_rule = {
         "Every acknowledgement. Records that the exporter itself has skipped need not be in its "
         "sink; those that the engine skipped are a matter for export-at-least-once. Of an exporter "
         "with storage of its own nobody sees whether it keeps what it accepts, unless "
-        "`sink: { contents }` tells it. After a restore, a reused position is checked only if "
-        "its number of rows has changed.",
+        "`sink: { contents }` tells it; records that it leaves out by a rule, also in a fault-free "
+        "run, are not lost. After a restore, a reused position is checked only if its "
+        "number of rows has changed.",
     .blame = "plugin; configuration for a storage that was not empty at the start",
+    .copies = JUDGE_PER_STREAM,
+    .bytes = sizeof(struct losses),
+    .release = release,
     .on = {.fact[SIM_FACT_PLUGIN_ACK] = on_ack,
            .unsound = on_unsound,
            .fact[SIM_FACT_STORAGE] = on_storage,

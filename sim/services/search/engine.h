@@ -98,6 +98,9 @@ void search_identify(const struct search_call *call, const text_view *marks,
 /* A document changes; either may be NULL. `gone`: what is told of a record that leaves it. */
 void search_tell_change(struct search_engine *engine, const struct search_version *before,
                         const struct search_version *after, enum sim_holding gone);
+/* For the content check: `after` is about to replace `before`, which may be NULL. */
+void search_show_document(struct search_engine *engine, const struct search_version *before,
+                          const struct search_version *after);
 /* The request has succeeded as a whole. */
 void search_tell_positions(const struct search_call *call);
 void search_forget_positions(struct search_engine *engine, wg_time after);

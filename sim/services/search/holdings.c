@@ -50,6 +50,19 @@ void search_identify(const struct search_call *call, const text_view *marks,
     version->value_type = (uint32_t)wg_hash_bytes(type.ptr, type.len, 0);
 }
 
+void search_show_document(struct search_engine *engine, const struct search_version *before,
+                          const struct search_version *after) {
+    if (after->record.position == 0) {
+        return;
+    }
+    bool changes = before != NULL && before->record.position == after->record.position &&
+                   before->record.partition == after->record.partition &&
+                   before->record.hash != after->record.hash && before->record.hash != 0 &&
+                   after->record.hash != 0;
+    sim_service_show_document(engine->service, &after->record, after->source,
+                              changes ? before->source : TEXT_NONE);
+}
+
 void search_tell_change(struct search_engine *engine, const struct search_version *before,
                         const struct search_version *after, enum sim_holding gone) {
     bool was = before != NULL && before->record.position != 0;

@@ -172,6 +172,7 @@ static void store(struct search_engine *engine, struct search_write *write,
         document != NULL ? document : search_index_add(write->target, write->id, write->routing);
     const struct search_version *alive = search_alive(document->newest);
     bool deletes = write->action == SEARCH_DELETE;
+    search_show_document(engine, alive, version);
     search_index_write(write->target, document, version);
     search_tell_change(engine, alive, version, deletes ? SIM_HOLD_DELETED : SIM_HOLD_OVERWRITTEN);
     write->written = document->newest;

@@ -1,0 +1,26 @@
+/* The commands under `sink` in a scenario: `contents`, `state` and `clear`. */
+#ifndef SIM_EXPORTER_HOST_SINK_COMMAND_H
+#define SIM_EXPORTER_HOST_SINK_COMMAND_H
+
+#include "sim/base/text.h"
+#include "sim/secrets/secrets.h"
+
+#define SIM_SINK_COMMAND_LIMIT_S 20 /* real seconds; then it is killed */
+
+struct sim_sink_command {
+    const char *command; /* for the shell */
+    const char *place;   /* where it is run; NULL = here */
+    const char *folder;  /* of the run; NULL = none */
+    const char *run_id;
+    const struct sim_secrets *secrets; /* masked in messages; may be NULL */
+};
+
+/* Appends the standard output, unmasked, and terminates it with a NUL. false: the command failed,
+ * and `message` says how. */
+bool sim_sink_command_run(const struct sim_sink_command *options, struct text *ret_output,
+                          char *message, size_t size);
+/* Writes the masked command, followed by `why`. */
+void sim_sink_command_complain(const struct sim_sink_command *options, const char *why,
+                               char *message, size_t size);
+
+#endif

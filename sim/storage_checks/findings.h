@@ -1,0 +1,40 @@
+/* What the storage checks found in a run. The list is recorded with the exporters' answers, so a
+ * replay reaches the same verdict without running a command or an exporter. */
+#ifndef SIM_STORAGE_CHECKS_FINDINGS_H
+#define SIM_STORAGE_CHECKS_FINDINGS_H
+
+#include "sim/base/text.h"
+#include "waggle/record.h"
+
+/* Recordings hold these numbers: add new ones at the end. */
+enum sim_finding_kind {
+    SIM_FOUND_DOCUMENTS_COMPARED, /* `number` of them */
+    SIM_FOUND_WRONG_CONTENT,      /* at position `number` */
+    SIM_FOUND_REFERENCE_RUNS,     /* `number` of them */
+    SIM_FOUND_STATE_COMPARED,
+    SIM_FOUND_STATE_NOT_CHECKED,
+    SIM_FOUND_LINES_MISSING,
+    SIM_FOUND_LINES_EXTRA,
+    SIM_FOUND_COLLISION,
+    SIM_FOUND_UNSELECTED, /* the exporter deliberately does not store position `number` */
+    SIM_FOUND_SELECTION   /* ends these: `number` records of the kinds in the text */
+};
+
+struct sim_finding {
+    uint32_t kind, exporter;
+    wg_partition_id partition;
+    uint32_t text_bytes; /* including the NUL */
+    int64_t number;
+};
+
+/* Each struct sim_finding is followed by its text. All-zero is empty. */
+struct sim_findings {
+    struct text bytes;
+};
+
+void sim_findings_add(struct sim_findings *findings, struct sim_finding finding, const char *text);
+/* Reads the finding at *offset and moves on; returns its text, or NULL after the last one. */
+const char *sim_findings_next(const struct sim_findings *findings, size_t *offset,
+                              struct sim_finding *ret_finding);
+
+#endif

@@ -1,0 +1,124 @@
+"""An exporter that writes to SQLite, in one of several designs, with or without a planted bug.
+
+args: `db` (a path), `design`, and `bug: true` for the design's bug."""
+
+import json
+import sqlite3
+import sys
+import uuid
+from contextlib import closing
+
+SCHEMA = """
+PRAGMA synchronous = OFF;
+CREATE TABLE IF NOT EXISTS seen(part, position, PRIMARY KEY(part, position));
+CREATE TABLE IF NOT EXISTS rows(id PRIMARY KEY, data);
+CREATE TABLE IF NOT EXISTS queue(message);
+"""
+
+
+class Exporter:
+    def __init__(self, call):
+        self.args, self.partition, self.pending = call["args"], call["partition"], []
+        self.bug = self.args.get("bug", False)
+        self.now = 0
+
+    def mark(self, db, record):
+        """Whether the record is new."""
+        insert = "INSERT OR IGNORE INTO seen VALUES(?, ?)"
+        return db.execute(insert, (self.partition, record["position"])).rowcount == 1
+
+    def put(self, db, record, data):
+        self.mark(db, record)
+        db.execute("REPLACE INTO rows VALUES(?, ?)", (f"{self.partition}-{record['position']}", data))
+
+    def counter(self, db, record):
+        """The bug: a record that is delivered again is counted again."""
+        if self.mark(db, record) or self.bug:
+            upsert = "INSERT INTO rows VALUES(?, 1) ON CONFLICT DO UPDATE SET data = data + 1"
+            db.execute(upsert, (record["valueType"],))
+
+    def queue(self, db, record):
+        """The bug, in `export`: it acknowledges before it sends."""
+        db.execute("INSERT INTO queue VALUES(?)", (f"{record['key']} {record['intent']}",))
+
+    def projection(self, db, record):
+        """One row for each element. The bug: a history that grows with every delivery."""
+        if record["valueType"] == "PROCESS_INSTANCE" and (self.mark(db, record) or self.bug):
+            upsert = "INSERT INTO rows VALUES(?, ?) ON CONFLICT DO UPDATE SET data = data || excluded.data"
+            db.execute(upsert, (record["key"], record["intent"] + ";"))
+
+    def stamped(self, db, record):
+        self.put(db, record, f"id={uuid.uuid4().hex}" if self.bug else f"at={self.now}")
+
+    def by_position(self, db, record):
+        """The bug: the key is the position alone."""
+        key = record["position"] if self.bug else f"{self.partition}-{record['position']}"
+        db.execute("REPLACE INTO rows VALUES(?, ?)", (key, record["key"]))
+
+    def latest(self, db, record):
+        """Correct, but the result depends on which partition writes last."""
+        db.execute("REPLACE INTO rows VALUES(?, ?)", (record["valueType"], record["key"]))
+
+    def charset(self, db, record):
+        text = json.dumps(record, ensure_ascii=False)
+        self.put(db, record, text.encode(self.args.get("charset", "utf-8"), "replace"))
+
+    def keys(self, db, record):
+        """A flat row. The bug: the key goes through a double."""
+        key = int(float(record["key"])) if self.bug else str(record["key"])
+        row = {"partition": self.partition, "position": record["position"], "key": key, "size": 2**63}
+        self.put(db, record, json.dumps(row))
+
+    def redacted(self, db, record):
+        if "worker" in record["value"]:
+            record["value"]["worker"] = "hidden"
+        self.put(db, record, json.dumps(record))
+
+    def select(self, db, record):
+        keep = {
+            "jobs": record["valueType"] == "JOB",
+            "processes": record["value"].get("bpmnElementType") == "PROCESS",
+            "nothing": False,
+            "most": record["position"] % 7 != 0,
+            "ascii": json.dumps(record, ensure_ascii=False).isascii(),
+        }[self.args["keep"]]
+        if keep:
+            self.put(db, record, record["intent"])
+
+    def flush(self):
+        if not self.pending:
+            return []
+        with closing(sqlite3.connect(self.args["db"])) as db:
+            db.executescript(SCHEMA)
+            with db:
+                for record in self.pending:
+                    getattr(self, self.args["design"])(db, record)
+        last, self.pending = self.pending[-1]["position"], []
+        return [{"do": "ack", "position": last}]
+
+    def export(self, record):
+        actions = [] if self.pending else [{"do": "schedule", "timer": 1, "delayNs": 2 * 10**9}]
+        self.pending.append(record)
+        if self.bug and self.args["design"] in ("queue", "select"):
+            actions.append({"do": "ack", "position": record["position"]})
+        return actions
+
+
+def serve():
+    instances = {}
+    for line in sys.stdin.buffer:
+        call = json.loads(line)
+        answer = {"call": call["call"], "result": "ok"}
+        if call["do"] == "configure":
+            instances[call["instance"]] = Exporter(call)
+            answer["features"] = ["instances"]
+            answer["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": None}]
+        elif call["do"] == "export":
+            answer["actions"] = instances[call["instance"]].export(call["record"])
+        elif call["do"] == "timer":
+            instances[call["instance"]].now = call["now"]
+            answer["actions"] = instances[call["instance"]].flush()
+        print(json.dumps(answer), flush=True)
+
+
+serve()

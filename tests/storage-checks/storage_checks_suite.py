@@ -1,0 +1,239 @@
+#!/usr/bin/env python3
+"""Reference runs, `sink.clear` and content checks find planted bugs and pass the fixed exporters.
+
+usage: storage_checks_suite.py WAGGLE [unittest arguments]
+"""
+
+import json
+import os
+import shutil
+import sqlite3
+import subprocess
+import sys
+import tempfile
+import unittest
+from contextlib import closing
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path.append(str(HERE.parent / "lib"))
+import cases  # type: ignore  # noqa: E402
+
+WAGGLE = str(Path(sys.argv[1]).resolve())
+OWN = "${run.folder}/sink.db"
+RESTART = [{"at": "5s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "2s"}]
+ZURICH = {"json": '{"valueType": "JOB", "intent": "CREATED", "value": {"worker": "Z\\u00fcrich"}}'}
+BIG_KEY = {"json": '{"valueType": "JOB", "intent": "CREATED", "key": 9007199254740993, "value": {}}'}
+
+
+def query(select, db=OWN):
+    return f'sqlite3 -separator " " "{db}" "{select}"'
+
+
+ROWS = query("SELECT * FROM rows")
+SEEN = query("SELECT * FROM seen") + " 2>/dev/null || true"
+DOCUMENTS = query("SELECT data FROM rows") + " 2>/dev/null || true"
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.folder)
+        shutil.copy(HERE / "planted_exporter.py", self.folder)
+
+    def write(self, args, sink, partitions=1, faults=RESTART, **more):
+        exporter = {
+            "id": "it",
+            "type": "stdio",
+            "command": [sys.executable, "-B", "-S", "planted_exporter.py"],
+            "args": {"db": OWN, **args},
+            "sink": sink,
+        }
+        scenario = {
+            "apiVersion": "waggle/v1alpha1",
+            "name": "case",
+            "cluster": {"brokers": 1, "replicationFactor": 1, "partitions": partitions},
+            "workload": [{"process": "one-task", "rate": "1/s", "until": "8s", "trickle": "4s"}],
+            "exporters": [exporter],
+            "faults": faults,
+            "verify": "brief",
+            **more,
+        }
+        (self.folder / "case.yaml").write_text(json.dumps(scenario))
+
+    def waggle(self, *arguments, code, **environment):
+        done = subprocess.run(
+            [WAGGLE, *arguments],
+            cwd=self.folder,
+            env={**os.environ, **environment},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        self.said = done.stdout + done.stderr
+        self.assertEqual(done.returncode, code, self.said)
+
+    def play(self, args, sink, code=0, options=("--seed", "1"), **more):
+        self.write(args, sink, **more)
+        self.waggle("run", "case.yaml", "--out", "out", *options, code=code)
+        if code > 1:
+            return None
+        return json.loads((self.folder / "out/results.ndjson").read_text().splitlines()[-1])
+
+    def fails(self, args, sink, invariant, reason, **more):
+        violation = self.play(args, sink, code=1, **more)["violations"][0]
+        found = (violation["invariant"], violation["reason"], violation["blame"])
+        self.assertEqual(found, (invariant, reason, "plugin"), self.said)
+        return violation["message"]
+
+    def passes(self, args, sink, proof, **more):
+        result = self.play(args, sink, **more)
+        self.assertGreater(result["counters"].get(proof, 0), 0, self.said)
+        self.assertNotIn("sink not seen", self.said)
+        return result
+
+    def not_checked(self, args, sink, **more):
+        result = self.play(args, sink, **more)
+        return " ".join(entry["reason"] for entry in result["not_checked"])
+
+
+class State(Case):
+    def test_counter(self):
+        self.passes({"design": "counter"}, {"state": ROWS}, "sink.statesCompared")
+        message = self.fails({"design": "counter", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing")
+        self.assertRegex(message, r"missing: `\w+ \d+`.* extra: `\w+ \d+`")
+
+    def test_run_keeps_its_storage_and_replays_without_the_exporter(self):
+        message = self.fails({"design": "counter", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing")
+        run = self.folder / "out/runs/case/1"
+        with closing(sqlite3.connect(run / "storage/sink.db")) as db:
+            (count,) = db.execute("SELECT data FROM rows WHERE id = 'JOB'").fetchone()
+        self.assertIn(f"\n+ JOB {count}\n", (run / "state-it.diff").read_text())
+        (self.folder / "planted_exporter.py").write_text("raise SystemExit(3)")
+        self.waggle("replay", "case.yaml", "--seed", "1", "--answers", str(run / "answers.bin"), code=1)
+        self.assertIn(message, self.said)
+
+    def test_projection(self):
+        self.passes({"design": "projection"}, {"state": ROWS}, "sink.statesCompared", partitions=2)
+        self.fails({"design": "projection", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing")
+
+    def test_queue(self):
+        state = query("SELECT * FROM queue")
+        self.fails({"design": "queue"}, {"state": state}, "sink-state", "lines-extra")
+        at_least = {"state": state, "stateMatch": "atLeast"}
+        self.passes({"design": "queue"}, at_least, "sink.statesCompared")
+        # The position is stored in a snapshot while the exporter still holds the messages.
+        faults = [{"after": {"event": "snapshot.taken"}, "fault": "broker.kill", "target": "all", "for": "2s"}]
+        workload = [{"process": "one-task", "rate": "2/s", "until": "70s", "trickle": "4s"}]
+        cluster = {"brokers": 1, "replicationFactor": 1, "snapshotPeriod": "1m"}
+        more = {"faults": faults, "workload": workload, "cluster": cluster}
+        self.fails({"design": "queue", "bug": True}, at_least, "sink-state", "lines-missing", **more)
+
+    def test_generated_values_blame_nobody(self):
+        for args, pattern in (({}, r"at=\d+"), ({"bug": True}, "id=[0-9a-f]{32}")):
+            args = {"design": "stamped", **args}
+            self.assertRegex(self.not_checked(args, {"state": ROWS}), "two fault-free runs.*`1-.*stateIgnore")
+            self.passes(args, {"state": ROWS, "stateIgnore": [pattern]}, "sink.statesCompared")
+
+    def test_collision_between_partitions(self):
+        sink = {"state": ROWS}
+        self.passes({"design": "by_position"}, sink, "sink.statesCompared", partitions=2)
+        self.fails({"design": "by_position", "bug": True}, sink, "sink-state", "partitions-collide", partitions=2)
+        self.play({"design": "latest"}, sink, partitions=2)
+
+    def test_state_that_shows_nothing_is_not_a_check(self):
+        self.assertIn("as for an empty sink", self.not_checked({"design": "counter"}, {"state": "echo total 0"}))
+
+    def test_disabled_range_is_left_out(self):
+        steps = [
+            {"at": "3s", "do": "disableExporter", "exporter": "it"},
+            {"at": "6s", "do": "enableExporter", "exporter": "it"},
+        ]
+        self.passes({"design": "counter"}, {"state": ROWS}, "sink.statesCompared", faults=[], steps=steps)
+
+    def test_secrets_are_masked(self):
+        self.write({"design": "counter", "bug": True}, {"state": ROWS + ' | sed "s/$/ ${env.DB_PASSWORD}/"'})
+        self.waggle("run", "case.yaml", "--seed", "1", "--out", "out", code=1, DB_PASSWORD="hunter2hunter2")
+        self.assertNotIn("hunter2", self.said)
+        for path in (self.folder / "out").rglob("*"):
+            self.assertFalse(path.is_file() and b"hunter2" in path.read_bytes(), path)
+
+
+class Selection(Case):
+    def test_selection_by_a_rule_passes_and_is_named(self):
+        for keep, kind in (("jobs", "every PROCESS_INSTANCE record"), ("processes", "bpmnElementType SERVICE_TASK")):
+            self.assertIn(kind, self.not_checked({"design": "select", "keep": keep}, {"contents": SEEN}))
+
+    def test_loss_without_a_rule_fails(self):
+        for keep in ("nothing", "most", "ascii"):
+            args = {"design": "select", "keep": keep}
+            self.fails(args, {"contents": SEEN}, "ack-soundness", "acked-record-lost", records=[ZURICH])
+
+    def test_selected_records_can_still_be_lost(self):
+        args = {"design": "select", "keep": "jobs", "bug": True}
+        self.fails(args, {"contents": SEEN}, "ack-soundness", "acked-record-lost")
+
+    def test_state_needs_no_rule(self):
+        self.passes({"design": "select", "keep": "most"}, {"contents": SEEN, "state": ROWS}, "sink.statesCompared")
+
+
+class SharedSink(Case):
+    ARGS = {"design": "counter", "db": "shared.db"}
+    STATE = query("SELECT * FROM rows", "shared.db")
+
+    def test_cleared_runs_do_not_overlap(self):
+        sink = {"state": self.STATE, "clear": "rm -f shared.db"}
+        self.passes(self.ARGS, sink, "sink.statesCompared", options=("--seeds", "3", "-j", "3"))
+        self.fails({**self.ARGS, "bug": True}, sink, "sink-state", "lines-missing")
+
+    def test_without_clear(self):
+        self.assertIn("sink.clear", self.not_checked(self.ARGS, {"state": self.STATE}))
+        for sink in ({"state": self.STATE}, {"contents": query("SELECT * FROM seen", "shared.db")}):
+            self.play(self.ARGS, sink, code=2)
+            self.assertIn("is not empty at the start", self.said)
+
+    def test_clear_that_fails_or_does_nothing(self):
+        self.play(self.ARGS, {"state": self.STATE, "clear": "echo no such table >&2; exit 3"}, code=2)
+        self.assertIn("no such table", self.said)
+        self.play(self.ARGS, {"state": self.STATE, "clear": "true"}, code=2)
+        self.assertIn("not empty after sink.clear", self.said)
+
+    def test_run_id(self):
+        state = "test $WAGGLE_RUN_ID = '${run.id}' && " + query("SELECT * FROM rows", "${run.id}.db")
+        self.passes({"design": "counter", "db": "${run.id}.db"}, {"state": state}, "sink.statesCompared")
+        names = [path.stem for path in self.folder.glob("*.db")]
+        self.assertEqual(len(names), 2)
+        for name in names:
+            self.assertRegex(name, "^[a-z][a-z0-9]+$")
+
+    def test_no_foreign_code(self):
+        self.write(self.ARGS, {"state": "touch ran", "clear": "touch ran"})
+        self.waggle("run", "case.yaml", "--seed", "1", "--no-foreign-code", code=5)
+        self.assertIn("`sink.clear` is refused", self.said)
+        self.assertFalse((self.folder / "ran").exists())
+
+
+class Content(Case):
+    SINK = {"contents": DOCUMENTS}
+
+    def test_charset(self):
+        self.passes({"design": "charset"}, self.SINK, "sink.documentsCompared", records=[ZURICH])
+        for charset, stored in (("ascii", "Z?rich"), ("latin-1", "Z\ufffdrich")):
+            args = {"design": "charset", "charset": charset}
+            message = self.fails(args, self.SINK, "sink-content", "value-differs", records=[ZURICH])
+            self.assertIn(f'value.worker: expected "Z\u00fcrich", stored "{stored}"', message)
+
+    def test_large_keys(self):
+        self.passes({"design": "keys"}, self.SINK, "sink.documentsCompared", records=[BIG_KEY])
+        args = {"design": "keys", "bug": True}
+        message = self.fails(args, self.SINK, "sink-content", "value-differs", records=[BIG_KEY])
+        self.assertIn("key: expected 9007199254740993, stored 9007199254740992", message)
+
+    def test_deliberate_change(self):
+        self.fails({"design": "redacted"}, self.SINK, "sink-content", "value-differs", records=[ZURICH])
+        sink = {**self.SINK, "contentIgnore": [r"\.worker$"]}
+        self.passes({"design": "redacted"}, sink, "sink.documentsCompared", records=[ZURICH])
+
+
+if __name__ == "__main__":
+    cases.main(sys.argv[2:])

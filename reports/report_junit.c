@@ -117,6 +117,10 @@ static void print_case(const struct wg_run_result *run, FILE *out) {
     if (run->more_skipped > 0) {
         fprintf(out, "      <skipped>and %u more seeds, which are not listed</skipped>\n",
                 run->more_skipped);
+    } else if (run->verdict == WG_SKIPPED && run->error != NULL) {
+        fputs("      <skipped message=\"", out);
+        print_escaped(run->error, out);
+        fputs("\"/>\n", out);
     } else if (run->verdict == WG_SKIPPED) {
         fputs("      <skipped/>\n", out);
     } else {

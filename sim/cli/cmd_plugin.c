@@ -9,10 +9,17 @@
 
 #define SEED_MAX ((UINT64_C(1) << 53) - 1)
 #define WORKERS_MAX 256
+#define BACKLOG_MAX 1000000
 
 enum option {
     ARGS,
     CONTENTS,
+    STATE,
+    STATE_MATCH,
+    STATE_IGNORE,
+    CONTENT_IGNORE,
+    CLEAR,
+    PROXY,
     CLASS,
     EXPORTER,
     FORMAT,
@@ -22,7 +29,13 @@ enum option {
     WORKERS,
     LEAKS,
     RECORDS,
+    WORKLOAD,
     ONLY,
+    SKIP,
+    EXHAUSTIVE,
+    REQUIRE_COMPLETE,
+    MAX_BACKLOG,
+    HTML,
     JUNIT,
     TIME,
     RUNS,
@@ -32,22 +45,41 @@ enum option {
 
 static const struct cli_option options[] = {
     [ARGS] = {"args", 0, "YAML", "the exporter's args, such as '{ batch: 10 }'"},
-    [CONTENTS] = {"contents", 0, "COMMAND", "prints what its own storage holds (sink.contents)"},
+    [CONTENTS] = {"contents", 0, "COMMAND", "command that lists the stored records"},
+    [STATE] = {"state", 0, "COMMAND",
+               "command that prints the sink's state, which is compared with a fault-free run"},
+    [STATE_MATCH] = {"state-match", 0, "equal|at-least",
+                     "at-least allows repeated lines, as in a queue (equal)"},
+    [STATE_IGNORE] = {"state-ignore", 0, "REGEX", "generated values in the state; repeatable"},
+    [CONTENT_IGNORE] = {"content-ignore", 0, "REGEX",
+                        "properties that the exporter changes on purpose; repeatable"},
+    [CLEAR] = {"clear", 0, "COMMAND", "command that empties the sink before each run"},
+    [PROXY] = {"proxy", 0, "HOST:PORT",
+               "inject faults in front of this server; connect to ${sink.host}:${sink.port}"},
     [CLASS] = {"class", 0, "NAME", "the exporter's class in a JAR"},
     [EXPORTER] = {"exporter", 0, "ID", "which exporter of a scenario"},
-    [FORMAT] = {"format", 0, "human|json", "what is written to stdout"},
-    [RUN_TIMEOUT] = {"run-timeout", 0, "D", "a call that takes so long hangs (10s; isolated: 30s)"},
-    [OUT] = {"out", 0, "DIR", "where scenarios and findings go (waggle-out/TIME-PID)"},
-    [SEED] = {"seed", 0, "S", "another seed gives other runs (1)"},
-    [WORKERS] = {"j", 'j', "N", "runs at a time (all processors; isolated exporters: 1)"},
-    [LEAKS] = {"leaks", 0, "check|ignore", "whether lost memory is a finding (check)"},
-    [RECORDS] = {"records", 0, "hostile|log", "whether records are made up too (hostile)"},
-    [ONLY] = {"only", 0, "NAME,...", "test: plays these situations only"},
-    [JUNIT] = {"junit", 0, "FILE", "test: writes JUnit XML too"},
-    [TIME] = {"time", 0, "D", "fuzz: searches for so long (1m)"},
-    [RUNS] = {"runs", 0, "N", "fuzz: ends after so many runs"},
+    [FORMAT] = {"format", 0, "human|json", "format of the standard output (human)"},
+    [RUN_TIMEOUT] = {"run-timeout", 0, "D",
+                     "report a hang when a call exceeds this duration (10s; isolated: 30s)"},
+    [OUT] = {"out", 0, "DIR", "folder for scenarios and findings (waggle-out/TIME-PID)"},
+    [SEED] = {"seed", 0, "S", "another seed gives other runs and other fault points (1)"},
+    [WORKERS] = {"j", 'j', "N", "parallel runs (all processors; 1 if runs share a sink)"},
+    [LEAKS] = {"leaks", 0, "check|ignore", "whether leaks are findings (check)"},
+    [RECORDS] = {"records", 0, "hostile|log", "whether generated records are used too (hostile)"},
+    [WORKLOAD] = {"workload", 0, "built-in|own",
+                  "own: use the processes and workload of the target scenario (built-in)"},
+    [ONLY] = {"only", 0, "NAME,...", "test: run only these test cases"},
+    [SKIP] = {"skip", 0, "NAME,...", "test: leave out these test cases"},
+    [EXHAUSTIVE] = {"exhaustive", 0, NULL, "test: try every fault point"},
+    [REQUIRE_COMPLETE] = {"require-complete", 0, NULL, "test: fail if a case was not tested"},
+    [MAX_BACKLOG] = {"max-backlog", 0, "N",
+                     "test: records that the exporter may buffer during an outage (20000)"},
+    [HTML] = {"html", 0, "FILE", "test: where the HTML page goes (card.html in --out)"},
+    [JUNIT] = {"junit", 0, "FILE", "test: also write JUnit XML"},
+    [TIME] = {"time", 0, "D", "fuzz: how long to search (1m)"},
+    [RUNS] = {"runs", 0, "N", "fuzz: stop after this many runs"},
     [SHRINK] = {"shrink", 0, "D|off", "fuzz: time for shrinking a finding (20s)"},
-    [CORPUS] = {"corpus", 0, "DIR", "fuzz: where libFuzzer keeps inputs from one time to the next"},
+    [CORPUS] = {"corpus", 0, "DIR", "fuzz: folder in which libFuzzer keeps its inputs"},
 };
 
 #define UP_TO(option) ((2u << (option)) - 1)
@@ -59,7 +91,7 @@ static const struct verb {
 } verbs[] = {
     {"info", cli_plugin_info, UP_TO(RUN_TIMEOUT)},
     {"test", cli_plugin_test, UP_TO(JUNIT)},
-    {"fuzz", cli_plugin_fuzz, UP_TO(CORPUS) & ~(1u << ONLY | 1u << JUNIT)},
+    {"fuzz", cli_plugin_fuzz, UP_TO(WORKLOAD) | (UP_TO(CORPUS) & ~UP_TO(JUNIT))},
 };
 
 struct arguments {
@@ -73,9 +105,23 @@ static bool take_either(const char *value, const char *no, const char *yes, bool
     return *ret || strcmp(value, no) == 0;
 }
 
+/* The list has room for all arguments. */
+static bool append(const char **list, const char *value) {
+    while (*list != NULL) {
+        list++;
+    }
+    *list = value;
+    return value[0] != '\0';
+}
+
 static bool take_value(struct cli_bench *bench, enum option option, const char *value) {
     const char **texts[] = {[ARGS] = &bench->given.args,
                             [CONTENTS] = &bench->given.contents,
+                            [STATE] = &bench->given.state,
+                            [CLEAR] = &bench->given.clear,
+                            [PROXY] = &bench->given.proxy,
+                            [SKIP] = &bench->skip,
+                            [HTML] = &bench->html,
                             [CLASS] = &bench->given.class_name,
                             [EXPORTER] = &bench->given.exporter,
                             [OUT] = &bench->out,
@@ -89,6 +135,21 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return take_either(value, "check", "ignore", &bench->ignores_leaks);
     case RECORDS:
         return take_either(value, "hostile", "log", &bench->given.log_only);
+    case STATE_MATCH:
+        return take_either(value, "equal", "at-least", &bench->given.state_at_least);
+    case WORKLOAD:
+        return take_either(value, "built-in", "own", &bench->given.own_workload);
+    case STATE_IGNORE:
+        return append(bench->given.state_ignore, value);
+    case CONTENT_IGNORE:
+        return append(bench->given.content_ignore, value);
+    case EXHAUSTIVE:
+        return bench->is_exhaustive = true;
+    case REQUIRE_COMPLETE:
+        return bench->requires_complete = true;
+    case MAX_BACKLOG:
+        return cli_parse_u64(value, BACKLOG_MAX, &bench->given.max_backlog) &&
+               bench->given.max_backlog > 0;
     case SEED:
         return cli_parse_u64(value, SEED_MAX, &bench->seed);
     case WORKERS:
@@ -119,7 +180,7 @@ static bool take_word(struct arguments *arguments, const char *word) {
             return true;
         }
     }
-    cli_usage_error("plugin can info, test and fuzz, not %s", word);
+    cli_usage_error("unknown subcommand \"%s\"; expected info, test or fuzz", word);
     return false;
 }
 
@@ -181,9 +242,11 @@ static int run_verb(struct arguments *arguments) {
 static int run(const struct cli *cli, int argc, char **argv) {
     struct arguments arguments = {
         .bench = {.cli = cli, .seed = 1, .time_ns = WG_MINUTE, .shrink_ns = 20 * WG_SECOND}};
-    const char **words = sim_must_zeros((size_t)argc * sizeof *words);
+    const char **words = sim_must_zeros(3 * (size_t)argc * sizeof *words);
     int status;
     arguments.bench.given.words = words;
+    arguments.bench.given.state_ignore = words + argc;
+    arguments.bench.given.content_ignore = words + 2 * (size_t)argc;
     if (cli_parse(&cli_command_plugin, argc, argv, take, &arguments, &status)) {
         status = run_verb(&arguments);
     }

@@ -332,6 +332,8 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.hooks = &sim_cluster_sink_hooks;
     options.proxy_hooks = &sim_cluster_proxy_hooks;
     options.holds_calls = sim_scenario_holds_calls(c->scenario);
+    options.checks_close = c->scenario->checks_close != 0;
+    options.max_backlog = c->scenario->max_backlog;
     options.services = c->services;
     options.ctx = c;
     options.partition_count = c->partition_count;

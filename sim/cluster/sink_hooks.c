@@ -30,7 +30,12 @@ static const uint64_t *hits(void *ctx, uint32_t kind, const struct sim_operation
     return c->hooks->fault_hits(c, kind, operation);
 }
 
-const struct sim_sink_hooks sim_cluster_sink_hooks = {report_event, is_awaited, resume_at, hits};
+static void killed(void *ctx, const struct sim_operation *operation) {
+    sim_cluster_note_hit(ctx, "kill", operation);
+}
+
+const struct sim_sink_hooks sim_cluster_sink_hooks = {report_event, is_awaited, resume_at, hits,
+                                                      killed};
 
 bool sim_scenario_holds_calls(const struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->fault_count; i++) {

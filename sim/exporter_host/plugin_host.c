@@ -46,7 +46,7 @@ void sim_plugin_fact(const struct wg_exporter_ctx *ctx, enum sim_fact_kind kind,
 
 void sim_plugin_breach(const struct wg_exporter_ctx *ctx, enum sim_breach breach, int64_t value,
                        const char *format, ...) {
-    char text[160];
+    char text[400];
     if (ctx->call == NULL) {
         return;
     }
@@ -151,6 +151,10 @@ static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
     if (action == NULL) {
         return WG_EXPORTER_RETRY;
     }
+    if (position > ctx->acknowledged) {
+        ctx->acknowledged = position;
+        ctx->backlog = 0;
+    }
     action->position = position;
     action->has_metadata = metadata.ptr != NULL;
     if (action->has_metadata && metadata.len > 0) {
@@ -161,7 +165,7 @@ static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
     sim_plugin_fact(ctx, SIM_FACT_PLUGIN_ACK, (uint64_t)position, 0, action->metadata.ptr,
                     action->metadata.len);
     if (ctx->process != NULL) {
-        sim_sink_hold(ctx, SIM_TRIGGER_EXPORTER_ACK);
+        sim_sink_acknowledgement(ctx, position);
     }
     return WG_EXPORTER_OK;
 }
@@ -231,6 +235,7 @@ static int32_t skip(struct wg_exporter_ctx *ctx, int64_t position) {
                           (long long)ctx->call->record->position);
         return WG_EXPORTER_FATAL;
     }
+    ctx->backlog -= ctx->backlog > 0;
     sim_plugin_fact(ctx, SIM_FACT_PLUGIN_SKIP, (uint64_t)position, 0, NULL, 0);
     return WG_EXPORTER_OK;
 }

@@ -3,6 +3,7 @@
 #define SIM_WORLD_PLUGIN_INTERNAL_H
 
 #include "sim/exporter_host/plugin_door.h"
+#include "sim/exporter_host/instance_checks.h"
 #include "sim/exporter_host/plugin_file.h"
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/exporter_host/plugin_process.h"
@@ -24,6 +25,7 @@ struct sim_plugin_broker {
     struct sim_plugin_process *process; /* of isolated exporters; NULL = there are none */
     const struct wg_exporter_plugin **plugins; /* by exporter */
     struct sim_plugin_door *doors;             /* by exporter */
+    struct sim_closed_instances *closed;       /* by exporter */
     struct wg_exporter_ctx **instances;        /* by instance number; NULL = none */
     uint32_t instance_capacity;
     struct wg_exporter_ctx *line;   /* isolated instances in a call; the first has the turn */
@@ -42,7 +44,7 @@ struct sim_plugin_port {
     uint32_t absent; /* bit per exporter: not in the configuration of processes that start now */
     struct sim_plugin_broker *brokers;
     uint32_t broker_count;
-    uint64_t injected_errors;
+    uint64_t injected_errors, resources_checked;
     struct wg_env json_env; /* memory of `json` */
     struct wg_text json;    /* answer of record_json, reused */
     struct sim_call_stack *spare_stacks[SIM_SPARE_STACKS];
@@ -97,6 +99,10 @@ struct wg_exporter_ctx {
     struct sim_plugin_http *http; /* NULL before its first request */
     struct sim_proxy_call proxy_call;
     struct sim_proxy_progress proxy_progress;
+    pid_t pid;                    /* of the process in which it lives; 0 = the simulator's */
+    bool was_closed;
+    wg_position acknowledged;     /* the highest position */
+    uint64_t backlog;             /* records accepted since then, if the scenario limits them */
     char operation[SIM_OPERATION_TEXT]; /* the last one on its storage */
 };
 

@@ -132,7 +132,8 @@ void sim_plugin_port_note_stored(struct sim_plugin_port *port, uint32_t exporter
 }
 
 struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port *port) {
-    struct sim_plugin_counters counters = {.injected_errors = port->injected_errors};
+    struct sim_plugin_counters counters = {.injected_errors = port->injected_errors,
+                                           .resources_checked = port->resources_checked};
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         struct sim_sink_counters sink = sim_sink_counters(port->sinks[i]);
         counters.sink_refusals += sink.refusals;
@@ -199,6 +200,9 @@ static void instance_free(struct wg_exporter_ctx *ctx) {
         ctx->plugin->destroy(ctx->self);
     }
     tell_outside(ctx);
+    if (ctx->port->options.checks_close) {
+        sim_check_resources(ctx);
+    }
     sim_plugin_actions_clear(ctx);
     free(ctx->actions);
     sim_sink_session_done(&ctx->session);
@@ -253,8 +257,10 @@ static void close_tried(struct sim_plugin_port *port, wg_node_id node,
     struct wg_plugin_call call = {.exporter = ctx->exporter, .kind = WG_PLUGIN_CLOSE};
     before(port, node, &call, 0);
     enter(ctx, SIM_IN_CREATE);
-    (void)ctx->plugin->close(ctx->self);
+    ctx->error[0] = '\0';
+    int32_t result = ctx->plugin->close(ctx->self);
     enter(ctx, SIM_IN_OFF);
+    sim_check_unopened_close(ctx, result);
     after(port, node, &call);
 }
 
@@ -339,6 +345,7 @@ enum wg_loader_code sim_plugin_port_start_broker(struct sim_plugin_port *port, w
     broker->loader = wg_loader_new();
     broker->plugins = sim_must(calloc(count + 1u, sizeof(struct wg_exporter_plugin *)));
     broker->doors = sim_must(calloc(count + 1u, sizeof *broker->doors));
+    broker->closed = sim_must(calloc(count + 1u, sizeof *broker->closed));
     broker->up = true;
     enum wg_loader_code code = wg_loader_check_ids(port->specs, count, message, size);
     for (uint32_t i = 0; i < count && code == WG_LOADER_OK; i++) {
@@ -434,8 +441,10 @@ void sim_plugin_port_end_broker(struct sim_plugin_port *port, wg_node_id node) {
     destroy_doomed(port, node);
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         sim_door_close(&broker->doors[i]);
+        sim_resources_done(&broker->closed[i].resources);
     }
     free(broker->doors);
+    free(broker->closed);
     wg_loader_free(broker->loader);
     free(broker->plugins);
     broker->loader = NULL;
@@ -519,6 +528,7 @@ static int32_t enter_plugin(struct wg_exporter_ctx *ctx) {
         return call_timer(ctx);
     case WG_PLUGIN_CLOSE:
         enter(ctx, SIM_IN_CLOSE);
+        ctx->was_closed = true;
         return ctx->plugin->close(ctx->self);
     default:
         return WG_EXPORTER_RETRY;
@@ -579,8 +589,8 @@ static enum wg_plugin_result judge_answer(struct wg_exporter_ctx *ctx, int32_t a
     }
     if (answer == WG_EXPORTER_FATAL && !ctx->hangs) {
         sim_plugin_breach(ctx, SIM_BREACH_FATAL, position,
-                          "answered FATAL to its %s call (position %lld)", name,
-                          (long long)position);
+                          "answered FATAL to its %s call (position %lld)%s%s", name,
+                          (long long)position, ctx->error[0] == '\0' ? "" : ": ", ctx->error);
     } else if (answer != WG_EXPORTER_RETRY && !ctx->hangs) {
         sim_plugin_breach(ctx, SIM_BREACH_RESULT, answer,
                           "answered %d to its %s call, which is no result of it", answer, name);
@@ -619,6 +629,9 @@ static enum wg_plugin_result tell_return(struct sim_plugin_port *port,
     }
     bool accepted = call->kind == WG_PLUGIN_EXPORT && result == WG_PLUGIN_OK;
     port->accepted[ctx->exporter] = port->accepted[ctx->exporter] || accepted;
+    if (port->options.max_backlog != 0 && accepted) {
+        sim_check_backlog(ctx);
+    }
     if (!ctx->hangs) {
         sim_plugin_fact(ctx, SIM_FACT_PLUGIN_RETURN,
                         (uint64_t)call->kind << 8 | (uint64_t)result, position, NULL, 0);

@@ -54,6 +54,7 @@ struct sim_sink_hooks {
     void (*resume_at)(void *ctx, wg_node_id node, wg_node_id process,
                       const struct wg_plugin_call *call, wg_time at);
     const uint64_t *(*hits)(void *ctx, uint32_t kind, const struct sim_operation *operation);
+    void (*killed)(void *ctx, const struct sim_operation *operation);
 };
 
 /* Everything is borrowed for the life of the port. */
@@ -81,6 +82,8 @@ struct sim_plugin_port_options {
     const struct sim_sink_hooks *hooks; /* NULL = operations are no events, and no fault hits */
     const struct sim_proxy_hooks *proxy_hooks; /* needed if an exporter has a proxy */
     bool holds_calls;                    /* some fault begins in the middle of a call */
+    bool checks_close;                   /* instance_checks.h */
+    uint64_t max_backlog;                /* 0 = no limit */
     struct sim_watchers *watchers;       /* set by the port */
     struct sim_traced_files *files;      /* likewise; may be NULL */
     /* A document of the default sink, or of the last output of `contents`. May be NULL. */
@@ -159,6 +162,7 @@ const char *sim_plugin_call_name(uint32_t kind);
 /* What the faults below achieved, over all exporters. */
 struct sim_plugin_counters {
     uint64_t injected_errors, sink_refusals, sink_slowed;
+    uint64_t resources_checked; /* processes in which enough instances were closed to see a leak */
 };
 struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port *port);
 

@@ -299,6 +299,7 @@ static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx 
     struct remote *remote = sim_must(calloc(1, sizeof *remote));
     struct sim_plugin_process *process = ctx->process;
     *remote = (struct remote){.ctx = ctx, .process = process, .number = process->instances++};
+    ctx->pid = process->pid;
     struct wg_call_head head = {.kind = WG_CALL_CREATE,
                                 .exporter = ctx->exporter,
                                 .instance = remote->number,

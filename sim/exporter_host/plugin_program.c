@@ -221,6 +221,7 @@ static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx 
         programs->port->fail(programs->port->ctx, message);
         return NULL;
     }
+    ctx->pid = process->talk.pipe.pid;
     struct instance *instance = sim_must(malloc(sizeof *instance));
     *instance = (struct instance){.ctx = ctx,
                                   .programs = programs,

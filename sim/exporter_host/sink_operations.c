@@ -26,16 +26,30 @@ static bool can_hold(const struct wg_exporter_ctx *ctx) {
     return ctx->process != NULL && ctx->wait.stack != NULL && !ctx->wait.is_cut_off;
 }
 
+static struct sim_operation operation_of(const struct wg_exporter_ctx *ctx) {
+    return (struct sim_operation){.exporter = ctx->exporter,
+                                  .node = ctx->node,
+                                  .call = ctx->call,
+                                  .description = ctx->operation};
+}
+
 static void hold(struct wg_exporter_ctx *ctx) {
     const struct sim_plugin_port_options *port = &ctx->port->options;
     wg_time until = ctx->now + ctx->spent + 1; /* after everything that is due now */
     port->hooks->resume_at(port->ctx, ctx->node, ctx->broker, ctx->call, until);
     sim_wait_until(ctx, until);
+    if (ctx->wait.is_cut_off) {
+        struct sim_operation operation = operation_of(ctx);
+        port->hooks->killed(port->ctx, &operation);
+    }
 }
 
-void sim_sink_hold(struct wg_exporter_ctx *ctx, uint32_t event) {
+void sim_sink_acknowledgement(struct wg_exporter_ctx *ctx, int64_t position) {
     const struct sim_plugin_port_options *port = &ctx->port->options;
-    if (can_hold(ctx) && port->holds_calls && port->hooks->is_awaited(port->ctx, event)) {
+    if (can_hold(ctx) && port->holds_calls &&
+        port->hooks->is_awaited(port->ctx, SIM_TRIGGER_EXPORTER_ACK)) {
+        snprintf(ctx->operation, sizeof ctx->operation, "acknowledgement of position %lld",
+                 (long long)position);
         hold(ctx);
     }
 }
@@ -76,10 +90,7 @@ const uint64_t *sim_sink_fault_hits(struct wg_exporter_ctx *ctx, uint32_t fault_
         return NULL;
     }
     record(ctx, SIM_TAPE_HIT, fault_kind, "");
-    struct sim_operation operation = {.exporter = ctx->exporter,
-                                      .node = ctx->node,
-                                      .call = ctx->call,
-                                      .description = ctx->operation};
+    struct sim_operation operation = operation_of(ctx);
     return port->hooks->hits(port->ctx, fault_kind, &operation);
 }
 

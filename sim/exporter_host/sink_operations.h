@@ -24,8 +24,8 @@ const uint64_t *sim_sink_fault_hits(struct wg_exporter_ctx *ctx, uint32_t fault_
 /* Added to `fault_kind`: a fault whose first parameter is this word cannot hit the operation. */
 #define SIM_HIT_EXCEPT(word) (UINT32_C(0x10000) << (word))
 #define SIM_HIT_KIND(fault_kind) ((fault_kind) & 0xffffu)
-/* Holds the call if a fault waits for `event`, which has just been reported in another way. */
-void sim_sink_hold(struct wg_exporter_ctx *ctx, uint32_t event);
+/* The instance acknowledges: holds it if a fault waits for that. */
+void sim_sink_acknowledgement(struct wg_exporter_ctx *ctx, int64_t position);
 /* In a replay: repeats the next recorded entry if it is an operation or a hit. */
 bool sim_sink_replay_next(struct wg_exporter_ctx *ctx);
 

@@ -11,5 +11,7 @@ const struct wg_result_violation *kit_main_violation(const struct wg_run_result 
 const char *kit_advice(const struct wg_result_violation *violation);
 /* Whether it has stored where judges could not look. */
 bool kit_sink_is_unseen(const struct wg_run_result *run);
+/* Whether the advice of the test case that found the violation is worth adding. */
+bool kit_advice_fits_case(const struct wg_result_violation *violation);
 
 #endif

@@ -1,173 +1,217 @@
-/* Marks each situation. One that did not come about is skipped, never passed. */
+/* The report card as text and as JSON. */
 #include "sim/kit/card.h"
 
-#include "reports/figures.h"
 #include "reports/logs.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/text_stream.h"
+#include "sim/os/files.h"
 
 #include <inttypes.h>
 
 #define LOGS_SHOWN 3u
-#define INDENT 9
+#define INDENT 11
 
-static uint64_t times_met(const struct kit_mark *mark, const struct kit_target *target) {
-    struct kit_text text;
-    kit_put_for_target(mark->situation->proof.counter, target, kit_text_open(&text));
-    char *name = kit_text_close(&text);
-    uint64_t times = 0;
-    for (uint32_t i = 0; i < mark->run->counter_count; i++) {
-        const struct wg_result_counter *counter = &mark->run->counters[i];
-        times += strcmp(counter->name, name) == 0 ? counter->value : 0;
-    }
-    free(name);
-    return times;
+static bool is_not_tested(const struct kit_mark *mark) {
+    return mark->verdict == WG_SKIPPED && !mark->does_not_apply;
 }
 
-/* Of the exporter under test, over all partitions. */
-struct totals {
-    uint64_t delivered, duplicates;
-    struct wg_figure stored_twice;
-    bool is_external; /* its storage */
-};
-
-static struct totals totals_of(const struct wg_run_result *run, const struct kit_target *target) {
-    struct totals totals = {0};
-    for (uint32_t i = 0; i < run->export_count; i++) {
-        const struct wg_result_export *row = &run->exports[i];
-        if (strcmp(row->exporter, target->exporter->id) == 0) {
-            totals.delivered += row->delivered;
-            totals.duplicates += row->duplicates;
-            totals.is_external = totals.is_external || row->sink != WG_SINK_SIMULATED;
-        }
+struct kit_card_totals kit_card_totals(const struct kit_card *card) {
+    struct kit_card_totals totals = {0};
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        totals.passed += mark->verdict == WG_PASSED;
+        totals.failed += mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
+        totals.skipped += mark->verdict == WG_SKIPPED;
+        totals.not_tested += is_not_tested(mark);
     }
-    totals.stored_twice = wg_run_figures(run, target->exporter->id).of[WG_FIGURE_STORED_TWICE];
     return totals;
 }
 
-static enum wg_verdict weigh_clean_run(struct kit_mark *mark, const struct kit_target *target,
-                                       FILE *out) {
-    struct totals totals = totals_of(mark->run, target);
-    uint64_t delivered = totals.delivered, duplicates = totals.duplicates;
-    if ((totals.stored_twice.value > 0 || !totals.stored_twice.known) &&
-        mark->situation->without_duplicate_check != NULL) {
-        mark->shown = mark->situation->without_duplicate_check;
-    }
-    if (delivered == 0) {
-        fputs("its filter takes no record of this load", out);
-    } else if (mark->situation->checks_leaks && !target->checks_leaks) {
-        fputs("needs LeakSanitizer, and a shared object that is not isolated", out);
-    } else if (mark->situation->needs_simulated_sink && totals.is_external) {
-        fputs("not checked: external storage keeps even unsynced data in a simulated power loss",
-              out);
-    } else if (times_met(mark, target) == 0) {
-        fputs(mark->situation->proof.otherwise, out);
-    } else if (mark->situation->records != NULL) {
-        fprintf(out, "%" PRIu64 " of %" PRIu64 " records", times_met(mark, target), delivered);
-        return WG_PASSED;
-    } else {
-        fprintf(out, "%" PRIu64 " records, %" PRIu64 " again", delivered - duplicates, duplicates);
-        if (totals.stored_twice.value > 0) {
-            fprintf(out, ", %" PRIu64 " stored twice", totals.stored_twice.value);
+bool kit_card_sees_sink(const struct kit_card *card) {
+    for (uint32_t i = 0; i < card->count; i++) {
+        if (kit_sink_is_unseen(&card->marks[i].job.result)) {
+            return false;
         }
-        return WG_PASSED;
     }
-    return WG_SKIPPED;
+    return true;
 }
 
-struct kit_mark kit_mark_of(const struct kit_situation *situation, const struct kit_target *target,
-                            const struct wg_run_result *run) {
-    struct kit_mark mark = {
-        .situation = situation, .run = run, .verdict = run->verdict, .shown = situation->expected};
+const char *kit_mark_word(const struct kit_mark *mark) {
+    static const char *const words[] = {"passed", "FAILED", "ERROR", "not tested"};
+    return mark->does_not_apply ? "n/a" : words[mark->verdict];
+}
+
+char *kit_mark_advice(const struct kit_mark *mark) {
+    const struct wg_result_violation *violation = kit_mark_violation(mark);
+    return kit_advice_fits_case(violation)
+               ? cli_text("%s %s", kit_advice(violation), mark->advice)
+               : sim_must_copy(kit_advice(violation));
+}
+
+/* --- what was not checked --------------------------------------------------------------------- */
+
+static bool has_same_remedy(const struct kit_mark *a, const struct kit_mark *b) {
+    if (!is_not_tested(b) || (a->option == NULL) != (b->option == NULL)) {
+        return false;
+    }
+    return a->option != NULL ? strcmp(a->option, b->option) == 0
+                             : strcmp(a->happened, b->happened) == 0;
+}
+
+/* The cases that share the remedy of `first`; NULL if an earlier one has it. To be freed. */
+static char *describe_untested(const struct kit_card *card, const struct kit_mark *first) {
+    for (const struct kit_mark *mark = card->marks; mark < first; mark++) {
+        if (has_same_remedy(first, mark)) {
+            return NULL;
+        }
+    }
     struct kit_text text;
     FILE *out = kit_text_open(&text);
-    mark.violation = kit_main_violation(run);
-    if (mark.violation != NULL) {
-        mark.verdict = WG_FAILED;
-        fprintf(out, "%s (blame: %s): %s", mark.violation->invariant, mark.violation->blame,
-                mark.violation->message);
-    } else if (run->verdict == WG_ERROR || run->verdict == WG_SKIPPED) {
-        fputs(run->error == NULL ? "not played" : run->error, out);
-    } else {
-        mark.verdict = weigh_clean_run(&mark, target, out);
+    fputs("not tested", out);
+    for (const struct kit_mark *mark = first; mark < card->marks + card->count; mark++) {
+        if (has_same_remedy(first, mark)) {
+            fprintf(out, "%s %s", mark == first ? ":" : ",", mark->name);
+        }
     }
-    mark.happened = kit_text_close(&text);
-    return mark;
+    fprintf(out, first->option != NULL ? "; use %s" : "; %s",
+            first->option != NULL ? first->option : first->happened);
+    return kit_text_close(&text);
 }
 
-void kit_mark_done(struct kit_mark *mark) {
-    free(mark->happened);
-    free(mark->repeat);
+/* Whether the entry is the first of its check among the runs that passed. */
+static bool is_first_of_check(const struct kit_card *card,
+                              const struct wg_result_not_checked *entry) {
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        const struct wg_run_result *run = &mark->job.result;
+        for (uint32_t i = 0; mark->verdict == WG_PASSED && i < run->not_checked_count; i++) {
+            if (strcmp(run->not_checked[i].check, entry->check) == 0) {
+                return &run->not_checked[i] == entry;
+            }
+        }
+    }
+    return false;
 }
 
-/* What is wrong without any fault is wrong everywhere, and is told once. */
-static bool fails_as_without_faults(const struct kit_mark *mark, const struct kit_mark *first) {
-    return mark != first && first->situation == &kit_situations[0] && first->violation != NULL &&
-           mark->violation != NULL &&
-           strcmp(mark->violation->invariant, first->violation->invariant) == 0;
+static void put_owned(char *line, void (*put)(const char *line, FILE *out), FILE *out) {
+    if (line != NULL) {
+        put(line, out);
+    }
+    free(line);
+}
+
+void kit_card_limits(const struct kit_card *card, void (*put)(const char *line, FILE *out),
+                     FILE *out) {
+    const struct kit_mark *end = card->marks + card->count;
+    if (card->is_enumerated) {
+        put_owned(cli_text("fault points: %" PRIu64 " of %" PRIu64 " tried%s", card->tried,
+                           card->points,
+                           card->tried < card->points ? "; --exhaustive tries all" : ""),
+                  put, out);
+    }
+    if (!kit_card_sees_sink(card)) {
+        put(KIT_SINK_NOT_SEEN, out);
+    }
+    for (const struct kit_mark *mark = card->marks; mark < end; mark++) {
+        const struct wg_run_result *run = &mark->job.result;
+        for (uint32_t i = 0; i < run->not_checked_count; i++) {
+            if (is_first_of_check(card, &run->not_checked[i])) {
+                put_owned(cli_text("not checked in %s: %s: %s", mark->name,
+                                   run->not_checked[i].check, run->not_checked[i].reason),
+                          put, out);
+            }
+        }
+    }
+    for (const struct kit_mark *mark = card->marks; mark < end; mark++) {
+        put_owned(is_not_tested(mark) ? describe_untested(card, mark) : NULL, put, out);
+    }
+}
+
+/* --- text ------------------------------------------------------------------------------------- */
+
+static void print_line(const char *line, FILE *out) {
+    wg_print_safe(line, out);
+    fputc('\n', out);
+}
+
+static void print_labelled(const char *label, const char *text, FILE *out) {
+    fprintf(out, "%*s%-10s", INDENT, "", label);
+    print_line(text, out);
 }
 
 static void print_failure(const struct kit_mark *mark, FILE *out) {
-    fprintf(out, "\n%*sexpected: it %s\n%*shappened: ", INDENT, "", mark->situation->expected,
-            INDENT, "");
-    wg_print_safe(mark->happened, out);
+    fprintf(out, "%s\n%*sexpected: it %s\n", mark->name, INDENT, "", mark->expected);
+    wg_hits_print(&mark->job.result, INDENT, out);
+    print_labelled("happened:", mark->happened, out);
+    wg_logs_print(&mark->job.result, LOGS_SHOWN, INDENT, out);
+    if (mark->verdict == WG_FAILED) {
+        char *advice = kit_mark_advice(mark);
+        print_labelled("advice:", advice, out);
+        free(advice);
+    }
+    print_labelled("repeat:", mark->repeat, out);
+}
+
+void kit_card_print_mark(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
+    fprintf(out, "%-*s", INDENT, kit_mark_word(mark));
+    if (mark->verdict == WG_PASSED) {
+        fprintf(out, "%-21s %s (%s)\n", mark->name, mark->expected, mark->happened);
+    } else if (mark->verdict == WG_SKIPPED) {
+        fprintf(out, "%-21s ", mark->name);
+        wg_print_safe(mark->happened, out);
+        fprintf(out, "%s%s\n", mark->option == NULL ? "" : "; use ",
+                mark->option == NULL ? "" : mark->option);
+    } else if (kit_mark_fails_as_steady(mark, card->marks)) {
+        fprintf(out, "%-21s %s, as in %s\n", mark->name, kit_mark_violation(mark)->invariant,
+                card->marks->name);
+    } else {
+        print_failure(mark, out);
+    }
+    fflush(out);
+}
+
+void kit_card_print_end(const struct kit_card *card, FILE *out) {
+    struct kit_card_totals totals = kit_card_totals(card);
     fputc('\n', out);
-    wg_logs_print(mark->run, LOGS_SHOWN, INDENT, out);
-    if (mark->violation != NULL) {
-        fprintf(out, "%*sadvice:   %s %s\n", INDENT, "", kit_advice(mark->violation),
-                mark->situation->advice);
-    }
-    fprintf(out, "%*srepeat:   %s\n", INDENT, "", mark->repeat);
+    kit_card_limits(card, print_line, out);
+    fprintf(out, "%u passed, %u failed, %u skipped\n", totals.passed, totals.failed,
+            totals.skipped);
 }
 
-static bool is_sink_unseen(const struct kit_mark *marks, uint32_t count) {
-    bool unseen = false;
-    for (uint32_t i = 0; i < count; i++) {
-        unseen = unseen || kit_sink_is_unseen(marks[i].run);
-    }
-    return unseen;
+/* --- JSON ------------------------------------------------------------------------------------- */
+
+static json_t *points_json(uint64_t points, uint64_t tried) {
+    return json_pack("{sIsI}", "total", (json_int_t)points, "tried", (json_int_t)tried);
 }
 
-void kit_card_print(const struct kit_mark *marks, uint32_t count, FILE *out) {
-    static const char *const words[] = {"passed", "FAILED", "ERROR", "skipped"};
-    uint32_t totals[KIT_COUNT(words)] = {0};
-    for (const struct kit_mark *mark = marks; mark < marks + count; mark++) {
-        const struct kit_situation *situation = mark->situation;
-        totals[mark->verdict]++;
-        fprintf(out, "%-*s", INDENT, words[mark->verdict]);
-        if (mark->verdict == WG_PASSED) {
-            fprintf(out, "%-21s %s (%s)\n", situation->name, mark->shown, mark->happened);
-        } else if (mark->verdict == WG_SKIPPED) {
-            fprintf(out, "%-21s %s\n", situation->name, mark->happened);
-        } else if (fails_as_without_faults(mark, marks)) {
-            fprintf(out, "%-21s %s, as in %s\n", situation->name, mark->violation->invariant,
-                    marks->situation->name);
-        } else {
-            fputs(situation->name, out);
-            print_failure(mark, out);
-        }
+static json_t *mark_json(const struct kit_mark *mark) {
+    json_t *one = json_pack("{sssssssoso}", "name", mark->name, "verdict",
+                            wg_verdict_name(mark->verdict), "expected", mark->expected, "happened",
+                            wg_json_text(mark->happened), "repeat", wg_json_text(mark->repeat));
+    if (mark->verdict == WG_FAILED) {
+        char *advice = kit_mark_advice(mark);
+        json_object_update_new(one, json_pack("{ssssso}", "invariant",
+                                              kit_mark_violation(mark)->invariant, "advice", advice,
+                                              "fault_hits", wg_hits_to_json(&mark->job.result)));
+        free(advice);
+    } else if (mark->verdict == WG_SKIPPED) {
+        json_object_update_new(
+            one, json_pack("{sbss?}", "applies", !mark->does_not_apply, "option", mark->option));
     }
-    fprintf(out, "\n%s%u passed, %u failed, %u skipped\n",
-            is_sink_unseen(marks, count) ? KIT_SINK_NOT_SEEN "\n" : "", totals[WG_PASSED],
-            totals[WG_FAILED] + totals[WG_ERROR], totals[WG_SKIPPED]);
+    if (mark->points > 0) {
+        json_object_set_new(one, "fault_points", points_json(mark->points, mark->tried));
+    }
+    return one;
 }
 
-json_t *kit_card_json(const struct kit_mark *marks, uint32_t count) {
+json_t *kit_card_json(const struct kit_card *card) {
     json_t *list = json_array();
-    for (const struct kit_mark *mark = marks; mark < marks + count; mark++) {
-        json_t *one = json_pack("{sssssssoso}", "name", mark->situation->name, "verdict",
-                                wg_verdict_name(mark->verdict), "expected", mark->shown,
-                                "happened", wg_json_text(mark->happened),
-                                "repeat", wg_json_text(mark->repeat));
-        if (mark->violation != NULL) {
-            json_object_update_new(
-                one, json_pack("{ssss++}", "invariant", mark->violation->invariant, "advice",
-                               kit_advice(mark->violation), " ", mark->situation->advice));
-        }
-        json_array_append_new(list, one);
+    for (uint32_t i = 0; i < card->count; i++) {
+        json_array_append_new(list, mark_json(&card->marks[i]));
     }
-    return json_pack("{sssbso}", "schema", "waggle.plugin-test/1", "sink_seen",
-                     !is_sink_unseen(marks, count), "situations", list);
+    return json_pack("{sssbsbso?so}", "schema", "waggle.plugin-test/1", "sink_seen",
+                     kit_card_sees_sink(card), "complete", kit_card_totals(card).not_tested == 0,
+                     "fault_points",
+                     card->is_enumerated ? points_json(card->points, card->tried) : NULL,
+                     "situations", list);
 }

@@ -1,26 +1,35 @@
-/* The report card of `waggle plugin test`. */
+/* The report card of `waggle plugin test`, and its text, JSON and HTML forms. */
 #ifndef SIM_KIT_CARD_H
 #define SIM_KIT_CARD_H
 
-#include "sim/kit/situations.h"
+#include "sim/kit/marks.h"
 
-#define KIT_SINK_NOT_SEEN                                                                          \
-    "sink not seen: only calls and positions are judged; --contents has losses found too"
-
-struct kit_mark {
-    const struct kit_situation *situation;
-    const struct wg_run_result *run;
-    enum wg_verdict verdict;                     /* SKIPPED: the situation did not come about */
-    const struct wg_result_violation *violation; /* FAILED */
-    const char *shown;                           /* PASSED: the claim that was checked */
-    char *happened;
-    char *repeat; /* the line to paste; set by the caller, freed here */
+struct kit_card {
+    const char *exporter; /* what the user named */
+    uint64_t seed;
+    struct kit_mark *marks;
+    uint32_t count;
+    bool is_enumerated;     /* `points` is known */
+    uint64_t points, tried; /* fault points */
 };
 
-struct kit_mark kit_mark_of(const struct kit_situation *situation, const struct kit_target *target,
-                            const struct wg_run_result *run);
-void kit_mark_done(struct kit_mark *mark);
-void kit_card_print(const struct kit_mark *marks, uint32_t count, FILE *out);
-json_t *kit_card_json(const struct kit_mark *marks, uint32_t count);
+struct kit_card_totals {
+    uint32_t passed, failed, skipped;
+    uint32_t not_tested; /* those of the skipped that apply to the exporter */
+};
+struct kit_card_totals kit_card_totals(const struct kit_card *card);
+bool kit_card_sees_sink(const struct kit_card *card);
+/* "passed", "FAILED", "ERROR", "not tested" or "n/a". */
+const char *kit_mark_word(const struct kit_mark *mark);
+/* For a failed case; to be freed. */
+char *kit_mark_advice(const struct kit_mark *mark);
+/* Calls `put` with each sentence about what the card did not check. */
+void kit_card_limits(const struct kit_card *card, void (*put)(const char *line, FILE *out),
+                     FILE *out);
+
+void kit_card_print_mark(const struct kit_card *card, const struct kit_mark *mark, FILE *out);
+void kit_card_print_end(const struct kit_card *card, FILE *out);
+json_t *kit_card_json(const struct kit_card *card);
+void kit_card_html(const struct kit_card *card, FILE *out);
 
 #endif

@@ -389,6 +389,17 @@ json_t *kit_records_with_odd_numbers(const struct wg_record_filter *filter) {
     return list;
 }
 
+json_t *kit_records_with_delicate_values(const struct wg_record_filter *filter) {
+    json_int_t key = (INT64_C(1) << 53) + 1; /* keys of partition 4 and above are like this */
+    json_t *list = json_array();
+    add_each_type(list, filter, json_string("Z\xc3\xbcrich \xe6\x97\xa5\xf0\x9f\x90\x9d"));
+    add_each_type(list, filter, json_integer(key));
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_object_set_new(json_array_get(list, i), "key", json_integer(key + 2 * (json_int_t)i));
+    }
+    return list;
+}
+
 /* Where users put what they like: variables, and messages of errors. */
 static bool may_be_huge(const struct wg_property *property) {
     return property->kind == WG_P_DOC || strcmp(property->name, "value") == 0 ||

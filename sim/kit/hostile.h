@@ -16,6 +16,8 @@ json_t *kit_records_of_all_types(const struct wg_record_filter *filter);
 json_t *kit_records_unknown(const struct wg_record_filter *filter);
 json_t *kit_records_with_odd_texts(const struct wg_record_filter *filter);
 json_t *kit_records_with_odd_numbers(const struct wg_record_filter *filter);
+/* Nothing that a database may reject: only non-ASCII text, and keys that a double cannot hold. */
+json_t *kit_records_with_delicate_values(const struct wg_record_filter *filter);
 /* One of 3 MiB; a broker takes 4. */
 json_t *kit_records_huge(const struct wg_record_filter *filter);
 

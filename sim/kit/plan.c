@@ -9,6 +9,7 @@
 
 #define FAULTS_MAX 5u
 #define SETTING_BYTES 32u
+#define GENERIC_LENGTH (sizeof "sink.down" - 1)
 #define LEADER ", target: { leaderOf: 1 }"
 
 static const char *const faults[] = {
@@ -28,24 +29,52 @@ static const char *const faults[] = {
     "network.partition" LEADER, /* last: not with one broker */
 };
 
-/* Those after which a right exporter has lost nothing. */
-static const char *const service_faults[] = {"service.answerLoss", "service.reset",
-                                             "service.busy",       "service.error",
-                                             "service.blackHole",  "service.truncated"};
+/* Those after which a correct exporter has lost nothing. */
+static const char *const service_faults[] = {
+    "service.answerLoss", "service.reset",     "service.busy",     "service.error",
+    "service.truncated",  "service.tooLarge",  "service.denied",   "service.readOnly",
+    "service.itemBusy",   "service.itemError", "service.blackHole"};
+static const char *const tcp_faults[] = {"tcp.reset, times: 1", "tcp.reset",
+                                         "tcp.responseLoss, times: 1", "tcp.responseLoss"};
+static const char *const file_faults[] = {"file.error, times: 1", "file.error, errno: ENOSPC",
+                                          "file.shortWrite, times: 1", "file.syncError, times: 1"};
 
-static const char *choose_fault(struct kit_input *input, uint32_t brokers, bool has_service) {
-    uint32_t common = KIT_COUNT(faults) - (brokers == 1);
-    uint32_t chosen = kit_choose(input, common + (has_service ? KIT_COUNT(service_faults) : 0));
-    return chosen < common ? faults[chosen] : service_faults[chosen - common];
+#define CANDIDATES_MAX (KIT_COUNT(faults) + KIT_COUNT(service_faults) + 2 * KIT_COUNT(tcp_faults))
+
+static uint32_t add_sink_faults(const struct kit_target *target, const char **list) {
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < KIT_COUNT(service_faults); i++) {
+        /* A client of its own would wait for its timeout in real time. */
+        bool is_slow = target->exporter->isolated != 0 && i + 1 == KIT_COUNT(service_faults);
+        if (!is_slow && kit_target_fits_fault(target, service_faults[i])) {
+            list[count++] = service_faults[i];
+        }
+    }
+    for (uint32_t i = 0; target->exporter->proxy != NULL && i < 2 * KIT_COUNT(tcp_faults); i++) {
+        list[count++] = tcp_faults[i / 2];
+    }
+    for (uint32_t i = 0; kit_target_has_files(target) && i < 2 * KIT_COUNT(file_faults); i++) {
+        list[count++] = file_faults[i / 2];
+    }
+    return count;
 }
 
-static void put_faults(struct kit_input *input, uint32_t brokers, bool has_service,
+static const char *choose_fault(struct kit_input *input, uint32_t brokers,
+                                const struct kit_target *target) {
+    const char *list[CANDIDATES_MAX];
+    uint32_t count = KIT_COUNT(faults) - (brokers == 1);
+    memcpy(list, faults, sizeof faults);
+    count += add_sink_faults(target, list + count);
+    return list[kit_choose(input, count)];
+}
+
+static void put_faults(struct kit_input *input, uint32_t brokers, const struct kit_target *target,
                        uint32_t seconds, FILE *out) {
     static const char *const lengths[] = {"1s", "100ms", "3s", "8s", "20s"};
     uint32_t count = kit_choose(input, FAULTS_MAX + 1);
     fputs(count == 0 ? "" : "faults:\n", out);
     for (uint32_t i = 0; i < count; i++) {
-        const char *fault = choose_fault(input, brokers, has_service);
+        const char *fault = choose_fault(input, brokers, target);
         uint32_t when = kit_choose(input, 256);
         if (when % 8 == 7) {
             fprintf(out, "  - { after: { event: exporter.ack, nth: %u }", 1 + when / 64);
@@ -56,7 +85,7 @@ static void put_faults(struct kit_input *input, uint32_t brokers, bool has_servi
     }
 }
 
-static char *make_setting(struct kit_input *input, bool small, bool has_service) {
+static char *make_setting(struct kit_input *input, bool small, const struct kit_target *target) {
     static const uint32_t lengths[] = {2, 5, 10, 20};
     uint32_t brokers = kit_choose(input, 2) == 1 && !small ? 3 : 1;
     uint32_t partitions = kit_choose(input, 4) == 3 ? 2 : 1;
@@ -74,7 +103,7 @@ static char *make_setting(struct kit_input *input, bool small, bool has_service)
             "workload: [{ process: one-task, rate: %u/s, until: %us, failures: 20%%, "
             "variables: 16B, trickle: 4s }]\n",
             rate, seconds);
-    put_faults(input, brokers, has_service, seconds, out);
+    put_faults(input, brokers, target, seconds, out);
     return kit_text_close(&text);
 }
 
@@ -86,7 +115,7 @@ struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_in
     plan.seed = 1 + kit_choose(&head, 256);
     plan.neighbour = kit_choose(&head, 8) == 7 ? "mode: fails, chance: 3, mendAfter: 20s" : NULL;
     plan.records_from = kit_choose(&head, small ? 16 : 256);
-    plan.yaml = make_setting(&head, small, target->exporter->service != 0);
+    plan.yaml = make_setting(&head, small, target);
     plan.records = target->log_only ? NULL : kit_records_of_input(&target->traits.filter, &rest);
     return plan;
 }
@@ -102,18 +131,26 @@ void kit_plan_done(struct kit_plan *plan) {
     *plan = (struct kit_plan){0};
 }
 
+/* What stands for `sink.down` and `sink.slow` with this exporter's sink; NULL = these themselves.
+ */
+static const char *fault_for(const struct kit_target *target, const char *text) {
+    bool is_down = strncmp(text, "sink.down", GENERIC_LENGTH) == 0;
+    if (target->exporter->service != 0 && is_down) {
+        return "service.refused";
+    }
+    if (target->exporter->service != 0 && strncmp(text, "sink.slow", GENERIC_LENGTH) == 0) {
+        return "service.slow";
+    }
+    return is_down && kit_target_has_files(target) ? "file.error" : NULL;
+}
+
 void kit_put_for_target(const char *text, const struct kit_target *target, FILE *out) {
-    static const char *const renamed[][2] = {{"sink.down", "service.refused"},
-                                             {"sink.slow", "service.slow"}};
     while (*text != '\0') {
-        uint32_t i = target->exporter->service == 0 ? KIT_COUNT(renamed) : 0;
-        while (i < KIT_COUNT(renamed) && strncmp(text, renamed[i][0], strlen(renamed[i][0])) != 0) {
-            i++;
-        }
-        if (i < KIT_COUNT(renamed)) {
-            fputs(renamed[i][1], out);
-            text += strlen(renamed[i][0]);
-        } else if (*text == '@') {
+        const char *fault = fault_for(target, text);
+        if (fault != NULL) {
+            fputs(fault, out);
+            text += GENERIC_LENGTH;
+        } else if (text[0] == '@' && (text[1] == ',' || text[1] == ' ')) {
             fprintf(out, "\"%s\"", target->exporter->id);
             text++;
         } else {

@@ -23,8 +23,8 @@ struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_in
                                   bool small);
 struct kit_plan kit_plan_of_seed(const struct kit_target *target, uint64_t seed);
 void kit_plan_done(struct kit_plan *plan);
-/* Writes `text` with the exporter's id for `@`; if its sink is a service, with the faults of
- * services for those of sinks. */
+/* Writes `text` with the exporter's id for `@`; if its sink is a service or files, with their
+ * faults for `sink.down` and `sink.slow`. */
 void kit_put_for_target(const char *text, const struct kit_target *target, FILE *out);
 /* The text of its scenario, to be freed. */
 char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *target,

@@ -15,20 +15,22 @@ struct cli_bench {
     /* as asked for */
     const struct cli *cli;
     struct kit_target_words given;
-    const char *out, *only, *corpus, *junit;
+    const char *out, *only, *skip, *corpus, *junit, *html;
     uint64_t seed, runs, workers; /* runs 0 = as many as time allows */
     int64_t time_ns, shrink_ns, run_timeout_ns;
-    bool json, ignores_leaks;
+    bool json, ignores_leaks, is_exhaustive, requires_complete;
     bool is_scratch; /* its folder is a temporary one */
     /* once it is open */
     struct kit_target target;
     char folder[PATH_MAX - 128];
+    bool default_workers; /* -j was not given */
     bool has_libfuzzer, was_probed;
     int stopped; /* exit code after a signal, or when workers or files cannot be made; else 0 */
 };
 
 /* Loads and checks the target, and makes the folder. An exit code. */
 int cli_bench_open(struct cli_bench *bench);
+uint64_t cli_bench_processors(void);
 void cli_bench_path(const struct cli_bench *bench, const char *name, char path[PATH_MAX]);
 /* Writes the plan as NAME.yaml and loads it. false: it is no valid scenario (said on stderr if
  * `complain`), or the bench has stopped. */

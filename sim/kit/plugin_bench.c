@@ -6,6 +6,7 @@
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/spec/storage.h"
 #include "sim/sweep/exporter_files.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/preload.h"
@@ -160,12 +161,20 @@ static int bring_sanitizer(struct cli_bench *bench) {
     return status;
 }
 
+uint64_t cli_bench_processors(void) {
+    long processors = sysconf(_SC_NPROCESSORS_ONLN);
+    return processors < 1 ? 1 : (uint64_t)processors;
+}
+
 /* An isolated exporter may be slow to start, and may have one server for all runs. */
 static void set_defaults(struct cli_bench *bench) {
-    bool isolated = bench->target.exporter->isolated != 0 || bench->target.exporter->url != NULL;
-    long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    if (bench->workers == 0) {
-        bench->workers = isolated || processors < 1 ? 1 : (uint64_t)processors;
+    const struct sim_exporter_options *exporter = bench->target.exporter;
+    bool isolated = exporter->isolated != 0 || exporter->url != NULL;
+    bool shares_nothing = exporter->service != 0 ||
+                          sim_exporter_storage(exporter) == SIM_STORAGE_PER_RUN;
+    bench->default_workers = bench->workers == 0;
+    if (bench->default_workers) {
+        bench->workers = isolated && !shares_nothing ? 1 : cli_bench_processors();
     }
     if (bench->run_timeout_ns == 0) {
         bench->run_timeout_ns = (isolated ? 30 : 10) * WG_SECOND;
@@ -197,7 +206,8 @@ int cli_bench_open(struct cli_bench *bench) {
     if (status != CLI_OK) {
         return status;
     }
-    if ((bench->junit != NULL && !cli_can_write_file(bench->junit)) || !make_folder(bench)) {
+    if ((bench->junit != NULL && !cli_can_write_file(bench->junit)) ||
+        (bench->html != NULL && !cli_can_write_file(bench->html)) || !make_folder(bench)) {
         return CLI_USAGE;
     }
     kit_target_set_folder(&bench->target, bench->folder);

@@ -10,7 +10,7 @@
 #include "reports/text.h"
 #include "sim/base/memory.h"
 #include "sim/kit/advice.h"
-#include "sim/kit/card.h"
+#include "sim/kit/marks.h"
 #include "sim/run/run.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/shrink/shrinking.h"
@@ -257,6 +257,7 @@ static void print_human(const struct fuzz *fuzz, const json_t *finding, bool ran
         printf("FOUND %s (blame: %s): ", text_in(finding, "invariant"), text_in(finding, "blame"));
         wg_print_safe(text_in(finding, "happened"), stdout);
         fputc('\n', stdout);
+        wg_hits_print(&fuzz->result, 2, stdout);
         wg_logs_print(&fuzz->result, LOGS_SHOWN, 2, stdout);
         if (ran_last) {
             show_printed(fuzz->bench);

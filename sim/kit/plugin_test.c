@@ -1,118 +1,270 @@
-/* `waggle plugin test`: plays the situations, one run each, and prints the report card. */
+/* `waggle plugin test`: the fault-free case first, then the others, then the enumerated ones. */
 #include "sim/kit/plugin.h"
 
 #include "sim/base/memory.h"
-#include "sim/kit/advice.h"
-#include "sim/kit/card.h"
+#include "sim/base/text.h"
+#include "sim/kit/fault_points.h"
+#include "sim/kit/text_stream.h"
+#include "sim/kit/trials.h"
+#include "sim/os/files.h"
+#include "sim/run/run.h"
+#include "sim/spec/storage.h"
 #include "sim/sweep/outcome.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
+#include <unistd.h>
 
-/* Each costs the whole time limit, and one more would tell nothing new. */
-#define HANGS_MAX 3u
+#define CARD_FILE "card.html"
+#define STEADY_INSTANCES "client.instancesCreated"
 
-struct test {
-    struct cli_bench *bench;
-    struct cli_sweep sweep;
-    struct kit_mark *marks; /* by job */
-    uint32_t hangs;
+/* Test cases that are run together. */
+struct batch {
+    struct kit_test *test;
+    const struct kit_case **cases;
+    struct kit_mark **marks;
+    struct cli_job **jobs;
+    uint32_t count;
+    bool is_shown;
 };
 
-static bool choose_named(const char *name, size_t len, bool *chosen) {
-    for (uint32_t i = 0; i < kit_situation_count; i++) {
-        if (strlen(kit_situations[i].name) == len && !memcmp(kit_situations[i].name, name, len)) {
-            chosen[i] = true;
+/* --- names ------------------------------------------------------------------------------------ */
+
+/* Of all test cases; NULL after the last. */
+static const char *name_at(uint32_t index, const char **ret_expected) {
+    if (index < kit_case_count()) {
+        *ret_expected = kit_case_at(index)->expected;
+        return kit_case_at(index)->name;
+    }
+    index -= kit_case_count();
+    *ret_expected = index < kit_family_count ? kit_families[index].expected : "no faults";
+    return index < kit_family_count    ? kit_families[index].name
+           : index == kit_family_count ? KIT_LOGS_CASE
+                                       : NULL;
+}
+
+static bool is_known(text_view wanted) {
+    const char *name, *expected;
+    for (uint32_t i = 0; (name = name_at(i, &expected)) != NULL; i++) {
+        if (text_is(wanted, name)) {
             return true;
         }
     }
-    fprintf(stderr, "waggle: no situation is called '%.*s'; there are:\n", (int)len, name);
-    for (uint32_t i = 0; i < kit_situation_count; i++) {
-        fprintf(stderr, "  %-21s %s\n", kit_situations[i].name, kit_situations[i].expected);
+    fprintf(stderr, "waggle: unknown test case '%.*s'; the cases are:\n", (int)wanted.len,
+            wanted.ptr);
+    for (uint32_t i = 0; (name = name_at(i, &expected)) != NULL; i++) {
+        fprintf(stderr, "  %-21s %s\n", name, expected);
     }
     return false;
 }
 
-static bool make_jobs(struct test *test) {
-    struct cli_bench *bench = test->bench;
-    bool *chosen = sim_must_zeros(kit_situation_count * sizeof *chosen), good = true;
-    for (const char *at = bench->only; good && at != NULL && *at != '\0'; at += strspn(at, ", ")) {
+static bool are_known(const char *list) {
+    for (const char *at = list; at != NULL && *at != '\0'; at += strspn(at, ", ")) {
         size_t len = strcspn(at, ", ");
-        good = choose_named(at, len, chosen);
+        if (!is_known(text_between(at, at + len))) {
+            return false;
+        }
         at += len;
     }
-    for (uint32_t i = 0; good && i < kit_situation_count; i++) {
-        bool fits = !kit_situations[i].needs_service || bench->target.exporter->service != 0;
-        fits = fits && (kit_situations[i].records == NULL || !bench->target.log_only);
-        if (fits && (bench->only == NULL || chosen[i])) {
-            struct kit_plan plan = kit_situation_plan(&kit_situations[i], &bench->target);
-            uint32_t n = test->sweep.job_count++;
-            plan.seed = bench->seed;
-            test->marks[n].situation = &kit_situations[i];
-            good = cli_bench_job(bench, &plan, kit_situations[i].name, true, &test->sweep.jobs[n]);
-            kit_plan_done(&plan);
+    return true;
+}
+
+static bool wants_enumeration(const struct kit_test *test) {
+    bool wanted = test->bench->only != NULL && kit_test_wants(test, KIT_LOGS_CASE);
+    for (uint32_t i = 0; i < kit_family_count; i++) {
+        wanted = wanted || kit_test_wants(test, kit_families[i].name);
+    }
+    return wanted;
+}
+
+/* --- single runs ------------------------------------------------------------------------------ */
+
+static bool take_case(void *ctx, uint32_t index, bool doubt) {
+    struct batch *batch = ctx;
+    struct kit_mark *mark = batch->marks[index];
+    if (doubt) {
+        kit_mark_unconfirmed(mark);
+    } else {
+        kit_mark_case(mark, batch->cases[index], &batch->test->bench->target);
+    }
+    if (batch->is_shown) {
+        kit_test_show(batch->test, mark);
+    }
+    return true;
+}
+
+static void add_case(struct batch *batch, const struct kit_case *test, struct kit_mark *mark) {
+    struct cli_bench *bench = batch->test->bench;
+    struct kit_plan plan = kit_case_plan(test, &bench->target);
+    plan.seed = bench->seed;
+    if (cli_bench_job(bench, &plan, test->name, true, &mark->job)) {
+        batch->cases[batch->count] = test;
+        batch->marks[batch->count] = mark;
+        batch->jobs[batch->count++] = &mark->job;
+    }
+    kit_plan_done(&plan);
+}
+
+static void run_batch(struct batch *batch) {
+    batch->test->progress.total += batch->count;
+    kit_run_trials(batch->test, &(struct kit_trials){batch->jobs, batch->count, true, take_case,
+                                                     batch});
+    batch->count = 0;
+}
+
+/* What the other cases need to know about the exporter. */
+static void learn_from(const struct wg_run_result *steady, struct cli_bench *bench) {
+    struct kit_target *target = &bench->target;
+    target->steady_records = steady->exported;
+    target->steady_instances = kit_counter(steady, STEADY_INSTANCES);
+    target->has_external_storage = target->exporter->url != NULL ||
+                                   (steady->export_count > 0 &&
+                                    steady->exports[0].sink != WG_SINK_SIMULATED);
+    target->writes_files = kit_counter(steady, "reached.file.operation") > 0;
+    if (bench->default_workers && steady->verdict == WG_PASSED && !target->has_external_storage) {
+        bench->workers = cli_bench_processors();
+    }
+}
+
+static void add_other_cases(struct batch *batch) {
+    struct kit_test *test = batch->test;
+    const struct kit_target *target = &test->bench->target;
+    for (uint32_t i = 1; i < kit_case_count() && test->bench->stopped == 0; i++) {
+        const struct kit_case *each = kit_case_at(i);
+        if (!kit_test_wants(test, each->name) || !kit_case_fits(each, target)) {
+            continue;
+        }
+        struct kit_mark *mark = kit_test_add(test, each->name, each->expected, each->advice);
+        if (each->claim == KIT_CLAIM_RESOURCES && test->bench->ignores_leaks) {
+            kit_mark_not_applicable(mark, "switched off by --leaks ignore");
+        } else if (each->needs_simulated_sink && target->has_external_storage) {
+            kit_mark_not_applicable(mark, "with external storage, the enumerated kills cover this");
+        } else if (each->not_for_files && kit_target_has_files(target)) {
+            kit_mark_not_applicable(mark, "the exporter writes to local files");
+        } else {
+            add_case(batch, each, mark);
         }
     }
-    free(chosen);
-    return good;
 }
 
-static void count_hang(void *ctx, const struct cli_job *job) {
-    struct test *test = ctx;
-    const struct wg_result_violation *violation = kit_main_violation(&job->result);
-    test->hangs += violation != NULL && strcmp(violation->invariant, "plugin-hang") == 0 &&
-                   job->result.wall_ns >= test->sweep.run_timeout_ns;
-    test->sweep.max_fail = test->hangs >= HANGS_MAX ? 1 : 0;
+static void run_cases(struct kit_test *test) {
+    const struct kit_case *first = kit_case_at(0);
+    struct kit_mark hidden = {0};
+    struct batch batch = {.test = test, .is_shown = kit_test_wants(test, first->name)};
+    struct kit_mark *steady =
+        batch.is_shown ? kit_test_add(test, first->name, first->expected, first->advice) : &hidden;
+    batch.cases = sim_must_zeros(kit_case_count() * sizeof(struct kit_case *));
+    batch.marks = sim_must_zeros(kit_case_count() * sizeof(struct kit_mark *));
+    batch.jobs = sim_must_zeros(kit_case_count() * sizeof(struct cli_job *));
+    add_case(&batch, first, steady);
+    run_batch(&batch);
+    learn_from(&steady->job.result, test->bench);
+    batch.is_shown = true;
+    add_other_cases(&batch);
+    run_batch(&batch);
+    if (wants_enumeration(test) && !kit_test_is_over(test)) {
+        kit_enumerate(test, &steady->job.result);
+    }
+    cli_bench_job_done(&hidden.job, true);
+    free(hidden.happened);
+    free(batch.cases);
+    free(batch.marks);
+    free(batch.jobs);
 }
 
-static int write_junit(const struct test *test) {
-    FILE *out = fopen(test->bench->junit, "w");
+/* --- reports ---------------------------------------------------------------------------------- */
+
+static void put_junit(const struct kit_test *test, FILE *out) {
+    struct cli_sweep sweep = {.job_count = test->card.count, .workers = 1};
+    sweep.jobs = sim_must_zeros((sweep.job_count + 1) * sizeof *sweep.jobs);
+    for (uint32_t i = 0; i < sweep.job_count; i++) {
+        const struct kit_mark *mark = &test->card.marks[i];
+        struct wg_run_result *run = &sweep.jobs[i].result;
+        *run = mark->job.result;
+        run->scenario = (char *)(uintptr_t)mark->name;
+        run->seed = test->bench->seed;
+        run->verdict = mark->verdict;
+        run->error = mark->verdict == WG_SKIPPED ? mark->happened : run->error;
+        run->replay = mark->repeat;
+    }
+    struct wg_report report = cli_report_of(test->bench->cli, &sweep);
+    wg_report_junit(&report, out);
+    free((void *)report.runs);
+    free(sweep.jobs);
+}
+
+static void put_html(const struct kit_test *test, FILE *out) { kit_card_html(&test->card, out); }
+
+static int write_report(const struct kit_test *test, const char *path,
+                        void (*put)(const struct kit_test *test, FILE *out)) {
+    FILE *out = fopen(path, "w");
     if (out != NULL) {
-        struct wg_report report = cli_report_of(test->bench->cli, &test->sweep);
-        wg_report_junit(&report, out);
-        free((void *)report.runs);
+        put(test, out);
     }
     if (out == NULL || fclose(out) != 0) {
-        fprintf(stderr, "waggle: cannot write %s: %s\n", test->bench->junit, strerror(errno));
+        fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
         return CLI_INTERNAL;
     }
     return CLI_OK;
 }
 
-static int play(struct test *test) {
+static int exit_of(const struct kit_test *test) {
+    struct kit_card_totals totals = kit_card_totals(&test->card);
+    int status = totals.failed > 0 || (test->bench->requires_complete && totals.not_tested > 0)
+                     ? CLI_FAILED
+                 : totals.passed == 0 ? CLI_NOTHING
+                                      : CLI_OK;
+    for (uint32_t i = 0; i < test->card.count; i++) {
+        struct kit_mark *mark = &test->card.marks[i];
+        if (mark->verdict == WG_ERROR) {
+            status = cli_worse(status, cli_sweep_exit(&(struct cli_sweep){.jobs = &mark->job,
+                                                                          .job_count = 1}));
+        }
+    }
+    return status;
+}
+
+static int report(struct kit_test *test) {
     struct cli_bench *bench = test->bench;
-    uint32_t count = test->sweep.job_count, skipped = 0;
-    fprintf(stderr, "waggle: situations to play: %u; their scenarios are in %s\n", count,
-            bench->folder);
-    cli_bench_run(bench, &test->sweep);
-    for (uint32_t i = 0; i < count; i++) {
-        struct cli_job *job = &test->sweep.jobs[i];
-        test->marks[i] = kit_mark_of(test->marks[i].situation, &bench->target, &job->result);
-        test->marks[i].repeat = cli_bench_repeat_line(bench, job);
-        job->result.verdict = test->marks[i].verdict;
-        skipped += job->result.verdict == WG_SKIPPED;
+    char path[PATH_MAX];
+    cli_bench_path(bench, CARD_FILE, path);
+    const char *html = bench->html != NULL ? bench->html : path;
+    if (test->card.count > 0) {
+        kit_test_show(test, &test->card.marks[test->card.count - 1]);
     }
+    int status = cli_worse(exit_of(test), write_report(test, html, put_html));
+    fprintf(stderr, "waggle: the report card as a page: %s\n", html);
     if (bench->json) {
-        cli_bench_print_json(kit_card_json(test->marks, count));
+        cli_bench_print_json(kit_card_json(&test->card));
     } else {
-        kit_card_print(test->marks, count, stdout);
+        kit_card_print_end(&test->card, stdout);
     }
-    int status = skipped == count ? CLI_NOTHING : cli_sweep_exit(&test->sweep);
-    return bench->junit == NULL ? status : cli_worse(status, write_junit(test));
+    return bench->junit == NULL ? status
+                                : cli_worse(status, write_report(test, bench->junit, put_junit));
 }
 
 int cli_plugin_test(struct cli_bench *bench) {
-    struct test test = {.bench = bench};
-    test.sweep = (struct cli_sweep){.finished = count_hang, .ctx = &test};
-    test.sweep.worker.run_dir = bench->folder;
-    test.sweep.jobs = sim_must_zeros(kit_situation_count * sizeof *test.sweep.jobs);
-    test.marks = sim_must_zeros(kit_situation_count * sizeof *test.marks);
-    int status = make_jobs(&test) ? play(&test) : CLI_USAGE;
-    for (uint32_t i = 0; i < test.sweep.job_count; i++) {
-        kit_mark_done(&test.marks[i]);
-        cli_bench_job_done(&test.sweep.jobs[i], true);
+    if (!are_known(bench->only) || !are_known(bench->skip)) {
+        return CLI_USAGE;
     }
-    free(test.marks);
-    free(test.sweep.jobs);
+    struct kit_test test = {.bench = bench, .messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)};
+    test.card.exporter = bench->given.words[bench->given.count - 1];
+    test.card.seed = bench->seed;
+    test.card.marks =
+        sim_must_zeros((kit_case_count() + kit_family_count + 1) * sizeof *test.card.marks);
+    fprintf(stderr, "waggle: the scenarios of the test cases are written to %s\n", bench->folder);
+    cli_progress_start(&test.progress, 0, false);
+    run_cases(&test);
+    bool is_broken = bench->stopped == CLI_USAGE || bench->stopped == CLI_INTERNAL;
+    int status = is_broken ? bench->stopped : report(&test);
+    for (uint32_t i = 0; i < test.card.count; i++) {
+        struct kit_mark *mark = &test.card.marks[i];
+        cli_bench_job_done(&mark->job, true);
+        free(mark->happened);
+        free(mark->repeat);
+    }
+    free(test.card.marks);
+    close(test.messages);
     return status;
 }

@@ -3,6 +3,7 @@
 #include "sim/kit/target.h"
 
 #include "reports/result_json.h"
+#include "sim/faults/fault.h"
 #include "sim/kit/text_stream.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/paths.h"
@@ -17,6 +18,9 @@
 #include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#define DEFAULT_MAX_BACKLOG 20000u
+#define USUAL_RECORDS 15u /* of one instance of the built-in process */
 
 static bool ends_with(const char *text, const char *end) {
     size_t len = strlen(text), end_len = strlen(end);
@@ -62,6 +66,40 @@ static void put_code(const struct kit_target_words *given, FILE *out) {
     }
 }
 
+static bool has_items(const char *const *list) { return list != NULL && list[0] != NULL; }
+
+static bool has_sink_options(const struct kit_target_words *given) {
+    return given->contents != NULL || given->proxy != NULL || given->state != NULL ||
+           given->clear != NULL || given->state_at_least || has_items(given->state_ignore) ||
+           has_items(given->content_ignore);
+}
+
+static void put_list(const char *key, const char *const *list, FILE *out) {
+    if (has_items(list)) {
+        fprintf(out, "\n      %s:", key);
+        for (; *list != NULL; list++) {
+            put_quoted("\n        - ", *list, out);
+        }
+    }
+}
+
+static void put_sink(const struct kit_target_words *given, FILE *out) {
+    const char *const keys[][2] = {{"contents", given->contents},
+                                   {"proxy", given->proxy},
+                                   {"state", given->state},
+                                   {"clear", given->clear},
+                                   {"stateMatch", given->state_at_least ? "atLeast" : NULL}};
+    fputs("\n    sink:", out);
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        if (keys[i][1] != NULL) {
+            fprintf(out, "\n      %s", keys[i][0]);
+            put_quoted(": ", keys[i][1], out);
+        }
+    }
+    put_list("stateIgnore", given->state_ignore, out);
+    put_list("contentIgnore", given->content_ignore, out);
+}
+
 static void parse_words(const struct kit_target_words *given, struct sim_scenario **ret,
                         struct sim_diagnostics *diagnostics) {
     struct kit_text text;
@@ -70,8 +108,8 @@ static void parse_words(const struct kit_target_words *given, struct sim_scenari
           "exporters:\n  - id: mine\n    ",
           out);
     put_code(given, out);
-    if (given->contents != NULL) {
-        put_quoted("\n    sink:\n      contents: ", given->contents, out);
+    if (has_sink_options(given)) {
+        put_sink(given, out);
     }
     if (given->args != NULL) {
         fputs("\n    args:\n      ", out);
@@ -88,10 +126,15 @@ static bool load_source(const struct kit_target_words *given, struct sim_scenari
     const char *only = given->count == 1 ? given->words[0] : "";
     bool is_scenario = ends_with(only, ".yaml") || ends_with(only, ".yml");
     if (ends_with(only, ".jar") != (given->class_name != NULL)) {
-        return refuse("a JAR needs --class with the name of its exporter, and nothing else does");
+        return refuse(
+            "a JAR needs --class with the name of its exporter; no other target takes it");
     }
-    if (is_scenario && (given->args != NULL || given->contents != NULL)) {
-        return refuse("--args and --contents do not go with a scenario: it has keys for them");
+    if (is_scenario && (given->args != NULL || has_sink_options(given))) {
+        return refuse("--args, --contents, --state, --clear and --proxy cannot be used with a "
+                      "scenario: set `args` and `sink` of its exporter instead");
+    }
+    if (!is_scenario && given->own_workload) {
+        return refuse("--workload own needs a scenario as the target");
     }
     struct sim_diagnostics diagnostics = {0};
     if (is_scenario) {
@@ -164,6 +207,22 @@ static char *yaml_of(const struct sim_scenario *source, const struct sim_exporte
     return kit_text_close(&text);
 }
 
+static char *block_of(const struct sim_scenario *source, const char *folder, const char *head) {
+    struct kit_text text;
+    sim_scenario_dump_into(source, folder, kit_text_open(&text));
+    char *dump = kit_text_close(&text);
+    copy_block(dump, head, kit_text_open(&text));
+    free(dump);
+    return kit_text_close(&text);
+}
+
+static void take_workload(struct kit_target *target, const char *folder) {
+    free(target->processes);
+    free(target->workload);
+    target->processes = block_of(target->source, folder, "\nprocesses:");
+    target->workload = block_of(target->source, folder, "\nworkload:");
+}
+
 /* Without a scenario file, the exporter's own file identifies the checkout (origin.h). NULL if no
  * word names a file below the working directory. */
 static char *file_in_project(const struct kit_target_words *given, const char *project) {
@@ -191,7 +250,14 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
         sim_secrets_export(ret_target->source->secrets);
         ret_target->source->origin = file_in_project(given, ret_target->source->project);
     }
+    if (given->own_workload && ret_target->source->workload_count == 0) {
+        return refuse("--workload own: the scenario has no workload");
+    }
+    if (given->own_workload) {
+        take_workload(ret_target, NULL);
+    }
     ret_target->exporter = exporter;
+    ret_target->max_backlog = given->max_backlog == 0 ? DEFAULT_MAX_BACKLOG : given->max_backlog;
     ret_target->yaml = yaml_of(ret_target->source, exporter, NULL);
     /* What `camunda` stores is compared with the log, so it has to get the log. */
     ret_target->log_only =
@@ -202,13 +268,39 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
 void kit_target_set_folder(struct kit_target *target, const char *folder) {
     free(target->yaml);
     target->yaml = yaml_of(target->source, target->exporter, folder);
+    if (target->workload != NULL) {
+        take_workload(target, folder);
+    }
 }
 
 void kit_target_done(struct kit_target *target) {
     sim_scenario_free(target->source);
     free(target->yaml);
+    free(target->processes);
+    free(target->workload);
 }
 
 bool kit_target_is_in_process(const struct kit_target *target) {
     return target->exporter->path != NULL && target->exporter->isolated == 0;
+}
+
+bool kit_target_has_files(const struct kit_target *target) {
+    const struct sim_exporter_options *exporter = target->exporter;
+    return exporter->service == 0 && exporter->url == NULL && exporter->proxy == NULL &&
+           (exporter->contents != NULL || exporter->state != NULL) &&
+           (!target->has_external_storage || target->writes_files);
+}
+
+bool kit_target_fits_fault(const struct kit_target *target, const char *fault) {
+    uint32_t service = target->exporter->service;
+    return service != 0 && sim_fault_fits_service(sim_fault_row((uint32_t)sim_fault_find(fault)),
+                                                  target->source, service - 1);
+}
+
+uint64_t kit_instances_for(const struct kit_target *target, uint64_t records) {
+    uint64_t entries = target->workload == NULL ? 1 : target->source->workload_count;
+    if (target->steady_records == 0) {
+        return records / USUAL_RECORDS / entries + 1;
+    }
+    return records * target->steady_instances / target->steady_records / entries + 1;
 }

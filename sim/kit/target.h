@@ -10,7 +10,11 @@ struct kit_target_words {
     const char **words; /* a shared object, JAR, scenario or built-in type; else a command */
     uint32_t count;
     const char *args, *contents, *class_name, *exporter;
-    bool log_only;
+    const char *proxy, *state, *clear;
+    const char **state_ignore, **content_ignore; /* each ends with NULL; may be NULL */
+    bool state_at_least;
+    bool log_only, own_workload;
+    uint64_t max_backlog;
 };
 
 /* What the exporter says of itself. */
@@ -26,7 +30,12 @@ struct kit_target {
     char *yaml; /* `services:`, then `exporters:` with this one */
     bool checks_leaks;
     bool log_only;            /* it gets no made-up records */
+    char *processes, *workload; /* these keys of the source, with --workload own; else NULL */
+    uint64_t max_backlog;
     struct kit_traits traits; /* after kit_probe */
+    /* After the fault-free run of a report card. */
+    uint64_t steady_records, steady_instances;
+    bool has_external_storage, writes_files;
 };
 
 /* false after a message on stderr. To be done in both cases. */
@@ -36,6 +45,12 @@ void kit_target_set_folder(struct kit_target *target, const char *folder);
 void kit_target_done(struct kit_target *target);
 /* Whether it is a shared object in the simulator's own process. */
 bool kit_target_is_in_process(const struct kit_target *target);
+/* Whether it stores in files, as far as its configuration tells. */
+bool kit_target_has_files(const struct kit_target *target);
+/* Whether the `service.*` fault with that name fits its sink. */
+bool kit_target_fits_fault(const struct kit_target *target, const char *fault);
+/* How many process instances give it about so many records. */
+uint64_t kit_instances_for(const struct kit_target *target, uint64_t records);
 /* Configures the first exporter of `scenario` for partition 1, in a process of its own that gets
  * `seconds`. false: it did not live through that; the filter then takes everything. */
 bool kit_probe(const struct sim_scenario *scenario, unsigned seconds, struct kit_traits *ret);

@@ -310,6 +310,10 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
     if (c->plugins.stand_ins != NULL) {
         add_counter(r, "exporter.", "standIns", sim_stand_ins_count(c->plugins.stand_ins));
     }
+    if (c->scenario->checks_close != 0) {
+        add_counter(r, "exporter.", "resourcesChecked",
+                    sim_plugin_port_counters(c->port).resources_checked);
+    }
     if (c->plugins.opened_with_metadata > 0) {
         add_counter(r, "exporter.", "openedWithMetadata", c->plugins.opened_with_metadata);
     }

@@ -127,6 +127,10 @@ void sim_stand_in_dump(uint64_t from, const char *json, FILE *out) {
 
 void sim_dump_records(const struct sim_scenario *scenario, FILE *out) {
     fputs(scenario->checks_leaks != 0 ? "leaks: check\n" : "", out);
+    fputs(scenario->checks_close != 0 ? "close: check\n" : "", out);
+    if (scenario->max_backlog != 0) {
+        fprintf(out, "maxBacklog: %" PRIu64 "\n", scenario->max_backlog);
+    }
     fputs(scenario->brief_verify != 0 ? "verify: brief\n" : "", out);
     fputs(scenario->stand_in_count == 0 ? "" : "records:\n", out);
     for (uint32_t i = 0; i < scenario->stand_in_count; i++) {

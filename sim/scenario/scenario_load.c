@@ -91,6 +91,13 @@ static const struct sim_field top_fields[] = {
     {"leaks", sim_read_word, SCENARIO(checks_leaks), 0, 0, false, &leak_words,
      "`check`: LeakSanitizer looks for memory that shared objects have lost; not isolated ones.",
      "ignore", NULL, 0},
+    {"close", sim_read_word, SCENARIO(checks_close), 0, 0, false, &leak_words,
+     "`check`: closing an instance that was never opened must succeed, and threads and descriptors "
+     "must not grow with each of six instances that one broker process closes.",
+     "ignore", NULL, 0},
+    {"maxBacklog", sim_read_count64, SCENARIO(max_backlog), 1, 1000000000, false, NULL,
+     "The most records that an instance of an exporter may accept without acknowledging any.",
+     "no limit", NULL, 0},
     {"verify", sim_read_word, SCENARIO(brief_verify), 0, 0, false, &verify_words,
      "`brief`: after healing there is no further load, and the run ends once everything is "
      "exported. Log compaction is then not checked.",

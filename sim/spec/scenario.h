@@ -320,6 +320,8 @@ struct sim_scenario {
     struct sim_stand_in *stand_ins; /* `records:` */
     uint32_t stand_in_count;
     uint32_t checks_leaks;
+    uint32_t checks_close;
+    uint64_t max_backlog;  /* records; 0 = no limit */
     uint32_t brief_verify; /* `verify: brief` */
     bool budget_exceed; /* budget: exceed */
     wg_time duration;   /* least end of chaos; 0 = from the rest */

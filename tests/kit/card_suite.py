@@ -33,6 +33,7 @@ class Card(Bench):
         marks = self.marks(0, *buggy("none"), "--leaks", "ignore")
         self.assertGreaterEqual(len(marks), 25)
         self.assertEqual([name for name in marks if marks[name]["verdict"] != "passed"], ["leaks"])
+        self.assertGreater(marks["each-outage"]["fault_points"]["tried"], 20)
         for name in ("re-delivery", "kill-in-mid-flush", "kill-at-acknowledge"):
             self.assertRegex(marks[name]["happened"], r", [1-9]\d* again")
 
@@ -67,7 +68,7 @@ class Card(Bench):
     def test_an_exporter_that_blocks_is_given_up(self):
         marks = self.marks(1, "faulty", "--args", "mode: blocks", "--run-timeout", "2s", "-j1")
         self.assertEqual([one["verdict"] for one in marks.values()].count("failed"), 3)
-        self.assertEqual(marks["chaos"]["happened"], "not played")
+        self.assertEqual(marks["chaos"]["happened"], "not run")
 
 
 class Usage(Bench):
@@ -80,21 +81,21 @@ class Usage(Bench):
     def test_a_failure_says_what_to_do_and_its_line_can_be_pasted(self):
         words = ["--only", "gaps", "--out", "it's out", "--junit", "j.xml"]
         card = self.waggle(1, "plugin", "test", *buggy("gap"), *words).stdout
-        self.assertRegex(card, r"(?s)expected: it takes.*happened: liveness.*log of mine.*advice: ")
+        self.assertRegex(card, r"(?s)expected: it accepts.*happened: liveness.*log of mine.*advice: ")
         line = card.split("repeat:")[1].splitlines()[0]
         self.assertIn("refuses record 24 ", self.shell(1, line).stdout)
         self.assertEqual(len(ElementTree.parse(self.folder / "j.xml").findall(".//failure")), 1)
 
     def test_what_did_not_come_about_is_not_passed(self):
         card = self.waggle(4, "plugin", "test", "recorder", "--only", "metadata-round-trip").stdout
-        self.assertRegex(card, "skipped +metadata-round-trip +it stores no metadata")
+        self.assertRegex(card, "n/a +metadata-round-trip +the exporter stores no metadata")
 
     def test_wrong_input_is_named(self):
         template = built(ROOT / "exporters/template/exporter.c")
         gallery = ROOT / "scenarios/gallery/loses.yaml"
         for code, words, complaint in (
             (2, ["test"], "and an exporter"),
-            (2, ["try", "recorder"], "not try"),
+            (2, ["try", "recorder"], 'unknown subcommand "try"'),
             (5, ["info", "missing.so"], "No such file"),
             (2, ["info", "mine.jar"], "--class"),
             (2, ["info", template, "--args", "batch: 0"], "a number from 1 to 1000"),

@@ -36,7 +36,7 @@ class Storage(Bench):
     def test_the_card_finds_an_early_acknowledgement_only_where_it_can_see(self):
         words = ["plugin", "test", sqlite(), "--only", "kill-at-acknowledge", "--args"]
         early = f"{{ {ARGS}, acks: early }}"
-        self.assertIn("sink not seen", self.waggle(0, *words, early).stdout)
+        self.assertIn("sink not seen", self.waggle(4, *words, early).stdout)
         self.assertIn("ack-soundness", self.waggle(1, *words, early, "--contents", ROWS).stdout)
 
     def test_every_report_says_that_the_sink_is_not_seen(self):

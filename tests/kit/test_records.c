@@ -8,8 +8,8 @@
 #include <cmocka.h>
 
 #include "sim/exporter_host/stand_ins.h"
+#include "sim/kit/cases.h"
 #include "sim/kit/hostile.h"
-#include "sim/kit/situations.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/spec/stand_in.h"
 #include "waggle/codec/values.h"
@@ -77,10 +77,11 @@ static void so_do_inputs_of_one_byte_and_any_length(void **state) {
 static void so_do_the_situations(void **state) {
     struct kit_target target = recorder();
     (void)state;
-    for (uint32_t i = 0; i < kit_situation_count; i++) {
-        if (kit_situations[i].records != kit_records_unknown && !kit_situations[i].needs_service) {
-            uint32_t count = check(kit_situation_plan(&kit_situations[i], &target), &target);
-            assert_int_equal(count > 0, kit_situations[i].records != NULL);
+    for (uint32_t i = 0; i < kit_case_count(); i++) {
+        const struct kit_case *test = kit_case_at(i);
+        if (test->records != kit_records_unknown && kit_case_fits(test, &target)) {
+            uint32_t count = check(kit_case_plan(test, &target), &target);
+            assert_int_equal(count > 0, test->records != NULL);
         }
     }
     kit_target_done(&target);

@@ -55,6 +55,12 @@ static const char *reason_id(enum sim_breach breach) {
         return "invalid-metric";
     case SIM_BREACH_NO_TIMEOUT:
         return "no-timeout";
+    case SIM_BREACH_BACKLOG:
+        return "backlog-unbounded";
+    case SIM_BREACH_RESOURCES:
+        return "resources-outlive-close";
+    case SIM_BREACH_UNOPENED_CLOSE:
+        return "close-without-open-fails";
     }
     return "unknown";
 }

@@ -32,7 +32,16 @@ final class ExporterController implements Controller {
   }
 
   @Override
-  public synchronized void updateLastExportedRecordPosition(long exported, byte[] bytes) {
+  public void updateLastExportedRecordPosition(long exported, byte[] bytes) {
+    advance(exported, bytes);
+    if (Conversation.isInCallOf(this)) {
+      ArrayNode actions = Json.MAPPER.createArrayNode();
+      drainAcknowledgement(actions);
+      Conversation.send(actions);
+    }
+  }
+
+  private synchronized void advance(long exported, byte[] bytes) {
     if (exported > position) {
       position = exported;
       if (bytes != null) {
@@ -84,19 +93,23 @@ final class ExporterController implements Controller {
     }
   }
 
-  /** Timers end with close and with an open that fails. */
-  synchronized void drainTo(ArrayNode actions, boolean withTimers) {
+  private synchronized void drainAcknowledgement(ArrayNode actions) {
     if (position > toldPosition) {
       ObjectNode ack = Json.action(actions, "ack").put("position", position);
       if (hasNewMetadata) {
         ack.put("metadataBase64", metadata);
       }
     }
+    toldPosition = position;
+    hasNewMetadata = false;
+  }
+
+  /** Timers end with close and with an open that fails. */
+  synchronized void drainTo(ArrayNode actions, boolean withTimers) {
+    drainAcknowledgement(actions);
     if (withTimers) {
       actions.addAll(timerActions);
     }
-    toldPosition = position;
-    hasNewMetadata = false;
     timerActions.removeAll();
   }
 }

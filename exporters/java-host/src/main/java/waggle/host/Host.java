@@ -33,6 +33,7 @@ public final class Host {
     var answers = new FileOutputStream(FileDescriptor.out);
     System.setIn(InputStream.nullInputStream());
     System.setOut(System.err);
+    Conversation.connect(calls, answers);
     var host = new Host();
     int status = 0;
     try {
@@ -63,10 +64,16 @@ public final class Host {
         answer.putArray("features").add("instances").add("idle");
         instances.put(number, new Instance(loader(call.path("jarPath").asText()), call));
       } else {
+        Conversation.beginCall(call.path("call").asLong(), instances.get(number).controller());
         dispatch(instances.get(number), what, call, line);
       }
     } catch (Throwable failure) {
       answer.put("result", "retry").put("reason", Logs.describe(failure));
+    }
+    Conversation.endCall();
+    String misuse = Lifetime.takeMisuse();
+    if (misuse != null) {
+      answer.put("result", "fatal").put("reason", misuse);
     }
     Thread.interrupted(); // an exporter's interrupt must not reach the next call
     ArrayNode actions = answer.putArray("actions");
@@ -87,11 +94,20 @@ public final class Host {
     switch (what) {
       case "open" -> instance.open(
           call.path("position").asLong(), call.path("metadataBase64").binaryValue());
-      case "export" -> instance.export(Records.of(call.path("record"), recordText(line)));
+      case "export" -> export(instance, call.path("record"), recordText(line));
       case "timer" -> instance.timer(call.path("timer").asLong());
       case "idle" -> instance.idle();
       case "close" -> instance.close();
       default -> throw new IllegalStateException("build the Java host again: it lacks " + what);
+    }
+  }
+
+  private static void export(Instance instance, JsonNode record, String text) {
+    var lifetime = new Lifetime(record.path("position").asLong());
+    try {
+      instance.export(Records.of(record, text, lifetime));
+    } finally {
+      lifetime.end();
     }
   }
 

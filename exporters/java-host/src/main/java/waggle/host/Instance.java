@@ -32,6 +32,10 @@ final class Instance {
     context.describeFilter(Json.action(actions, "filter"));
   }
 
+  ExporterController controller() {
+    return controller;
+  }
+
   void enter() {
     Thread.currentThread().setContextClassLoader(loader);
   }

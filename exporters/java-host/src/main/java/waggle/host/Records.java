@@ -30,26 +30,32 @@ final class Records implements InvocationHandler {
 
   private final JsonNode tree;
   private final String text; // of a whole record; null for its parts
+  private final Lifetime lifetime;
 
-  private Records(JsonNode tree, String text) {
+  private Records(JsonNode tree, String text, Lifetime lifetime) {
     this.tree = tree;
     this.text = text;
+    this.lifetime = lifetime;
   }
 
-  static Record<?> of(JsonNode tree, String text) {
-    return (Record<?>) view(Record.class, tree, text);
+  static Record<?> of(JsonNode tree, String text, Lifetime lifetime) {
+    return (Record<?>) view(Record.class, new Records(tree, text, lifetime));
   }
 
-  private static Object view(Class<?> type, JsonNode tree, String text) {
-    return Proxy.newProxyInstance(
-        type.getClassLoader(), new Class<?>[] {type}, new Records(tree, text));
+  private static Object view(Class<?> type, Records handler) {
+    return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
+  }
+
+  private Object part(Class<?> type, JsonNode value) {
+    return view(type, new Records(value, null, lifetime));
   }
 
   @Override
   public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+    lifetime.check(method.getName());
     return switch (method.getName()) {
       case "toJson", "toString" -> text != null ? text : tree.toString();
-      case "copyOf" -> proxy;
+      case "copyOf" -> of(tree, text, Lifetime.UNLIMITED);
       case "hashCode" -> tree.hashCode();
       case "equals" -> arguments[0] instanceof Proxy other
           && Proxy.getInvocationHandler(other) instanceof Records that && tree.equals(that.tree);
@@ -61,7 +67,7 @@ final class Records implements InvocationHandler {
     Property property = PROPERTIES.computeIfAbsent(method, Records::propertyOf);
     JsonNode value = tree.path(property.name());
     if (text != null && property.name().equals("value")) {
-      return view(mapping().getValueClass(), value, null);
+      return part(mapping().getValueClass(), value);
     }
     if (property.type().hasRawClass(Intent.class)) {
       Object intent =
@@ -69,7 +75,7 @@ final class Records implements InvocationHandler {
       return intent != null ? intent : Intent.UNKNOWN;
     }
     if (property.name().equals("commandValue") && value.isObject() && mapping() != null) {
-      return view(mapping().getValueClass(), value, null);
+      return part(mapping().getValueClass(), value);
     }
     if (value.isMissingNode() && property.name().equals("tenantId")) {
       return TenantOwned.DEFAULT_TENANT_IDENTIFIER;
@@ -105,7 +111,7 @@ final class Records implements InvocationHandler {
     return null;
   }
 
-  private static Object convert(JsonNode value, JavaType type) throws IOException {
+  private Object convert(JsonNode value, JavaType type) throws IOException {
     if (type.isCollectionLikeType()) {
       Collection<Object> items =
           type.hasRawClass(Set.class) ? new LinkedHashSet<>() : new ArrayList<>();
@@ -122,7 +128,7 @@ final class Records implements InvocationHandler {
       return entries;
     }
     if (type.isInterface()) {
-      return value.isNull() ? null : view(type.getRawClass(), value, null);
+      return value.isNull() ? null : part(type.getRawClass(), value);
     }
     if (type.isEnumType()) {
       return constant(type.getRawClass(), value.asText(), "UNSPECIFIED", "UNKNOWN", "SBE_UNKNOWN");

@@ -1,0 +1,58 @@
+package waggle.host;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Sends an acknowledgement in the middle of a call and waits for its result. Waggle can then kill
+ * the JVM before the exporter's next statement, which may be the commit.
+ */
+final class Conversation {
+  private static BufferedReader calls;
+  private static OutputStream answers;
+  private static volatile Thread caller;
+  private static ExporterController current;
+  private static long number;
+
+  private Conversation() {}
+
+  static void connect(BufferedReader in, OutputStream out) {
+    calls = in;
+    answers = out;
+    caller = Thread.currentThread();
+  }
+
+  static void beginCall(long call, ExporterController controller) {
+    number = call;
+    current = controller;
+  }
+
+  static void endCall() {
+    current = null;
+  }
+
+  static boolean isInCallOf(ExporterController controller) {
+    return Thread.currentThread() == caller && current == controller;
+  }
+
+  static void send(ArrayNode actions) {
+    if (actions.isEmpty()) {
+      return;
+    }
+    ObjectNode answer = Json.MAPPER.createObjectNode().put("call", number);
+    answer.set("actions", actions);
+    try {
+      answers.write((answer + "\n").getBytes(StandardCharsets.UTF_8));
+      if (calls.readLine() != null) {
+        return;
+      }
+    } catch (IOException failure) {
+      failure.printStackTrace();
+    }
+    Runtime.getRuntime().halt(0); // Waggle is gone
+  }
+}

@@ -1,0 +1,67 @@
+/* See instance_checks.h. What /proc showed is recorded, so that a replay has the same verdict. */
+#include "sim/exporter_host/instance_checks.h"
+
+#include "sim/exporter_host/plugin_internal.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+void sim_check_backlog(struct wg_exporter_ctx *ctx) {
+    uint64_t most = ctx->port->options.max_backlog;
+    if (++ctx->backlog == most + 1) {
+        sim_plugin_breach(ctx, SIM_BREACH_BACKLOG, ctx->call->record->position,
+                          "has accepted more than %" PRIu64 " records since its last "
+                          "acknowledgement, and still accepts more: its backlog has no bound",
+                          most);
+    }
+}
+
+void sim_check_unopened_close(struct wg_exporter_ctx *ctx, int32_t result) {
+    if (ctx->port->options.checks_close && result != WG_EXPORTER_OK) {
+        struct wg_plugin_call call = {.exporter = ctx->exporter, .kind = WG_PLUGIN_CLOSE};
+        ctx->call = &call;
+        ctx->partition = 1; /* a violation belongs to a partition */
+        sim_plugin_breach(ctx, SIM_BREACH_UNOPENED_CLOSE, 0,
+                          "fails in close if it was never opened%s%s",
+                          ctx->error[0] == '\0' ? "" : ": ", ctx->error);
+        ctx->partition = INT32_MIN;
+        ctx->call = NULL;
+    }
+}
+
+/* Leaves `what` empty unless something has leaked. */
+static void find_leak(struct wg_exporter_ctx *ctx, struct sim_resources *history, char *what,
+                      size_t size) {
+    struct sim_plugin_tape *tape = ctx->process == NULL ? NULL : ctx->port->options.tape;
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (!sim_plugin_tape_replays(tape)) {
+        if (sim_resources_sample(history, ctx->pid, what, size)) {
+            sim_plugin_tape_put(tape, SIM_TAPE_LEAK, what, strlen(what));
+        }
+    } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_LEAK) &&
+               sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
+        snprintf(what, size, "%.*s", (int)len, (const char *)bytes);
+    }
+}
+
+void sim_check_resources(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_port *port = ctx->port;
+    bool is_built_in = port->options.exporters[ctx->exporter].path == NULL;
+    struct sim_closed_instances *closed = &port->brokers[ctx->broker].closed[ctx->exporter];
+    char what[100] = "";
+    if (!ctx->was_closed || ctx->call == NULL) {
+        return;
+    }
+    port->resources_checked += ++closed->count == SIM_RESOURCE_SAMPLES;
+    if (!is_built_in) { /* those have no way to create any */
+        find_leak(ctx, &closed->resources, what, sizeof what);
+    }
+    if (what[0] != '\0') {
+        sim_plugin_breach(ctx, SIM_BREACH_RESOURCES, 0,
+                          "leaves a %s behind each time it is closed (%u times in a row)", what,
+                          SIM_RESOURCE_SAMPLES - 1);
+    }
+}

@@ -1,0 +1,238 @@
+/* Test cases about load, brokers, operators and records. Most have one broker and little load,
+ * because each start of a broker may start a JVM. */
+#include "sim/kit/cases.h"
+#include "sim/kit/hostile.h"
+
+#define THREE "brokers: 3"
+
+#define GOT_RECORDS "reached.exporter.export", KIT_NO_RECORDS, false
+#define RESTARTED "reached.broker.restart", "no broker restarted", false
+#define STOOD_IN "exporter.standIns", "the exporter's filter accepts no such record", true
+#define FIRED(fault) "fault.fired." fault, "the fault was not injected", false
+#define KILL_AT(time, length)                                                                      \
+    "faults:\n  - { at: " time ", fault: broker.kill, target: { leaderOf: 1 }, for: " length " }\n"
+
+const struct kit_case kit_broker_cases[] = {
+    {.name = "steady",
+     .expected = "stores and acknowledges every record when nothing goes wrong",
+     .advice = "Fix this case first: all others build on it.",
+     .proof = {GOT_RECORDS}},
+    {.name = "content",
+     .expected = "stores values unchanged, including non-ASCII text and keys above 2^53",
+     .advice = "Use UTF-8 everywhere, and never pass a 64-bit key through a double.",
+     .records = kit_records_with_delicate_values,
+     .proof = {STOOD_IN},
+     .claim = KIT_CLAIM_CONTENT},
+    {.name = "quiet-log",
+     .expected = "acknowledges a batch that never fills up",
+     .advice = "Flush from a timer too, and schedule it again each time.",
+     .workload = "rate: 2/m, until: 3m",
+     .proof = {GOT_RECORDS},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "burst",
+     .expected = "stores thousands of records that arrive at once",
+     .advice = "Flush by count and by bytes, not by time alone.",
+     .workload = "burst: { size: 100, every: 5s }, until: 9s",
+     .proof = {GOT_RECORDS}},
+    {.name = "two-partitions",
+     .expected = "keeps two partitions of one broker apart",
+     .advice = "Instances share globals, and positions repeat across partitions: keep state in the "
+               "instance, and identify a record by partition and position.",
+     .cluster = KIT_ONE_BROKER ", partitions: 2",
+     .yaml = KILL_AT("10s", "2s"),
+     .proof = {RESTARTED}},
+    {.name = "restart",
+     .expected = "is closed, and continues after a restart",
+     .advice = "In close, acknowledge only what a last flush has made durable.",
+     .yaml = "faults:\n"
+             "  - { at: 10s, fault: broker.stop, target: { leaderOf: 1 }, for: 2s }\n",
+     .proof = {RESTARTED}},
+    {.name = "kill",
+     .expected = "loses nothing when its broker is killed",
+     .advice = "A killed broker does not call close: never acknowledge what is only in memory.",
+     .yaml = "steps: [{ at: 10s, do: takeSnapshot }]\n" KILL_AT("10300ms", "2s"),
+     .proof = {RESTARTED}},
+    {.name = "kill-at-acknowledge",
+     .expected = "has stored every record at the moment it acknowledges it",
+     .advice = "Commit first, then acknowledge.",
+     .yaml = "faults:\n"
+             "  - { after: { event: exporter.ack, nth: 2 }, fault: broker.kill, for: 2s }\n",
+     .proof = {"fault.fired.broker.kill", "the exporter acknowledges too rarely", false},
+     .claim = KIT_CLAIM_ACKNOWLEDGED},
+    {.name = "crash-loop",
+     .expected = "makes progress although its broker is killed repeatedly",
+     .advice = "Open must cope with what a killed instance left: locks, half-written files, tables "
+               "that exist.",
+     .yaml = "faults:\n"
+             "  - { at: 3s, fault: broker.kill, target: all, for: 1s }\n"
+             "  - { at: 9s, fault: broker.kill, target: all, for: 1s }\n"
+             "  - { at: 15s, fault: broker.kill, target: all, for: 1s }\n",
+     .proof = {RESTARTED}},
+    {.name = "power-loss",
+     .expected = "loses nothing when its broker's power fails",
+     .advice = "Sync files before you acknowledge.",
+     .yaml = "steps: [{ at: 9s, do: takeSnapshot }]\n"
+             "faults: [{ at: 10s, fault: cluster.powerLoss, for: 2s }]\n",
+     .proof = {RESTARTED},
+     .claim = KIT_CLAIM_SYNCED},
+    {.name = "failover",
+     .expected = "continues on another broker",
+     .advice = "The next leader has the acknowledged position and metadata, and nothing else of "
+               "this instance.",
+     .cluster = THREE,
+     .yaml = KILL_AT("10s", "8s"),
+     .proof = {RESTARTED}},
+    {.name = "leader-cut-off",
+     .expected = "is closed on an isolated leader while another instance is opened",
+     .advice =
+         "For a moment two instances may write for one partition: hold no lock between calls.",
+     .cluster = THREE,
+     .yaml = "faults:\n"
+             "  - { at: 8s, fault: network.partition, target: { leaderOf: 1 }, for: 8s }\n",
+     .proof = {FIRED("network.partition")}},
+    {.name = "frozen-leader",
+     .expected = "does no harm when it wakes up after another broker has taken over",
+     .advice =
+         "A late flush of the old leader must not undo or collide with what the new one wrote.",
+     .cluster = THREE,
+     .yaml = "faults:\n"
+             "  - { at: 8s, fault: broker.pause, target: { leaderOf: 1 }, for: 8s }\n",
+     .proof = {FIRED("broker.pause")}},
+    {.name = "re-delivery",
+     .expected = "writes the same when acknowledged records are delivered again",
+     .advice = "Brokers keep positions in snapshots only, so writes must be idempotent: upsert by "
+               "partition and position, and do not increment counters or store the current time.",
+     .yaml = KILL_AT("19s", "1s"),
+     .proof = {RESTARTED},
+     .claim = KIT_CLAIM_STATE},
+    {.name = "metadata-round-trip",
+     .expected = "reads the metadata that it stored with a position",
+     .advice = "Metadata is bytes without a closing NUL, valid during the call, and as old as the "
+               "stored position.",
+     .yaml = "steps: [{ at: 12s, do: takeSnapshot }]\n" KILL_AT("15s", "2s"),
+     .proof = {"exporter.openedWithMetadata", "the exporter stores no metadata", true},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "neighbour-open-fails",
+     .expected = "is opened and closed without a record, because another exporter fails to open",
+     .advice = "With no record yet there is nothing to flush, and no position to acknowledge.",
+     .neighbour = "mode: open-fails, mendAfter: 12s",
+     .proof = {GOT_RECORDS},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "neighbour-refuses",
+     .expected = "waits while another exporter rejects records",
+     .advice = "Timers keep firing while no record comes, and the last record may come again.",
+     .neighbour = "mode: fails, chance: 3, mendAfter: 20s",
+     .proof = {"reached.exporter.error", "no record was rejected", false},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "close-without-open",
+     .expected = "closes without an error although it was never opened",
+     .advice = "Brokers close the instance that only validates the configuration: close must not "
+               "need what open creates.",
+     .cluster = KIT_ONE_BROKER ", quirks: [unopened-exporters-are-closed]",
+     .workload = "rate: 2/s, until: 2s",
+     .yaml = "verify: brief\nclose: check\n",
+     .proof = {GOT_RECORDS},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "pause",
+     .expected = "continues after exporting was paused",
+     .advice = "No record comes during a pause, and many come after it.",
+     .yaml = "faults: [{ at: 5s, fault: exporting.pause, for: 10s }]\n",
+     .proof = {FIRED("exporting.pause")},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "soft-pause",
+     .expected = "exports while its acknowledgements are held back",
+     .advice = "In a soft pause the stored position stands still: do not wait for it to move.",
+     .yaml = "faults: [{ at: 5s, fault: exporting.softPause, for: 10s }]\n",
+     .proof = {FIRED("exporting.softPause")},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "disable-and-enable",
+     .expected = "starts again in the middle of the log",
+     .advice = "Enabled again, an exporter has no position and no metadata, and sees the end of "
+               "process instances whose start it missed.",
+     .yaml = "faults: [{ at: 5s, fault: exporter.disable, exporter: @, for: 6s }]\n",
+     .neighbour = "mode: none", /* alone it would begin with the oldest record */
+     .proof = {FIRED("exporter.disable")},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "gaps",
+     .expected = "accepts positions with gaps between them",
+     .advice = "Filters and skipped records leave gaps: never wait for position + 1.",
+     .cluster = KIT_ONE_BROKER ", skipRecords: [1, 2, 20, 21, 22, 23, 100]",
+     .proof = {GOT_RECORDS},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "clock-jumps",
+     .expected = "continues when the clock jumps back an hour and ahead a day",
+     .advice = "Timestamps do not rise with positions. Wait with timers, not by comparing clocks.",
+     .yaml = "faults:\n"
+             "  - { at: 4s, fault: clock.jump, by: -1h, target: all, for: 5s }\n"
+             "  - { at: 12s, fault: clock.jump, by: 25h, target: all, for: 5s }\n",
+     .proof = {FIRED("clock.jump")},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "rejections",
+     .expected = "accepts rejected commands, incidents and cancellations",
+     .advice = "A rejection has the intent of its command, and often no key: check the record "
+               "type.",
+     .workload = "rate: 3/s, until: 20s, mistakes: 50%, cancels: 30%, errors: 20%",
+     .proof = {GOT_RECORDS},
+     .claim = KIT_CLAIM_CALLS,
+     .needs_built_in_load = true},
+    {.name = "every-type",
+     .expected = "accepts each value type and intent, with empty values",
+     .advice = "Filter out what you do not store in configure, or pass it to skip.",
+     .records = kit_records_of_all_types,
+     .proof = {STOOD_IN},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "unknown-type",
+     .expected = "accepts value types, intents and properties of a later version",
+     .advice = "Store or skip what you do not know, and index no table by its number.",
+     .records = kit_records_unknown,
+     .proof = {STOOD_IN},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "huge-record",
+     .expected = "accepts a record of 3 MiB",
+     .advice = "Size buffers by the record. Truncate or skip a record that the sink can never "
+               "take: if you reject it, the partition stops for ever.",
+     .records = kit_records_huge,
+     .proof = {STOOD_IN},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "odd-texts",
+     .expected = "accepts quotes, line breaks, NUL, % and emoji in every string",
+     .advice = "Strings have a length and no closing NUL. Bind or escape them, and never use one "
+               "as a format.",
+     .records = kit_records_with_odd_texts,
+     .proof = {STOOD_IN},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "odd-numbers",
+     .expected = "accepts 0, -1 and the limits of 32 and 64 bits in every number",
+     .advice = "Keys need 64 bits, which a double does not have; -1 means none.",
+     .records = kit_records_with_odd_numbers,
+     .proof = {STOOD_IN},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "leaks",
+     .expected = "releases its resources when it is closed, also after failed calls",
+     .advice = "Stop threads and close connections and files in close. In C, also free memory on "
+               "the paths that return RETRY, and in destroy: close may not be called.",
+     .workload = "rate: 2/s, until: 50s",
+     .yaml = "close: check\nverify: brief\n"
+             "faults:\n"
+             "  - { at: 3s, fault: sink.down, for: 3s }\n"
+             "  - { at: 9s, fault: broker.stop, target: all, for: 1s }\n"
+             "  - { at: 14s, fault: broker.kill, target: all, for: 1s }\n"
+             "  - { at: 20s, fault: exporter.disable, exporter: @, for: 2s }\n"
+             "  - { at: 25s, fault: exporter.disable, exporter: @, for: 2s }\n"
+             "  - { at: 30s, fault: exporter.disable, exporter: @, for: 2s }\n"
+             "  - { at: 35s, fault: exporter.disable, exporter: @, for: 2s }\n"
+             "  - { at: 40s, fault: exporter.disable, exporter: @, for: 2s }\n"
+             "  - { at: 45s, fault: exporter.disable, exporter: @, for: 2s }\n",
+     .neighbour = "mode: none",
+     .proof = {"exporter.resourcesChecked", "the exporter was not closed often enough", false},
+     .claim = KIT_CLAIM_RESOURCES},
+    {.name = "chaos",
+     .expected = "loses nothing under random faults",
+     .advice = "`waggle shrink` with this scenario and seed finds the faults that are needed.",
+     .cluster = THREE,
+     .workload = "rate: 2/s, until: 40s",
+     .yaml = "nemesis:\n  until: 40s\n  every: { mean: 5s }\n"
+             "  weights: { broker.kill: 2, broker.stop: 1, network.partition: 1, sink.down: 2 }\n",
+     .proof = {"reached.fault.begin", "no fault was drawn", false}},
+};
+const uint32_t kit_broker_case_count = KIT_COUNT(kit_broker_cases);

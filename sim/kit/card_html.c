@@ -1,0 +1,102 @@
+/* The report card as one HTML page: failures first, then the limits, then every case. */
+#include "reports/html/html.h"
+#include "reports/logs.h"
+#include "sim/base/version.h"
+#include "sim/kit/card.h"
+#include "sim/kit/text_stream.h"
+
+#include <inttypes.h>
+
+#define LOGS_SHOWN 3u
+
+static void put_head(const struct kit_card *card, FILE *out) {
+    struct kit_card_totals totals = kit_card_totals(card);
+    wg_html(out, "<p class=\"meta\">Report card · %s · %s</p>\n", card->exporter,
+            wg_phrase("seed %" PRIu64, card->seed).text);
+    if (totals.failed > 0) {
+        wg_html(out, "<h1><span class=\"bad\">%u of %u test cases failed</span></h1>\n",
+                totals.failed, card->count);
+    } else if (totals.not_tested > 0) {
+        wg_html(out, "<h1>No failures, but %u of %u cases were not tested</h1>\n",
+                totals.not_tested, card->count);
+    } else {
+        wg_html(out, "<h1>All %u test cases that apply passed</h1>\n", totals.passed);
+    }
+    fputs("<dl class=\"figures\">\n", out);
+    wg_html_figure(out, "Passed", wg_phrase("%u", totals.passed).text, "claims were checked");
+    wg_html_figure(out, "Failed", wg_phrase("%u", totals.failed).text, "");
+    wg_html_figure(out, "Not tested", wg_phrase("%u", totals.not_tested).text,
+                   wg_phrase("%u more do not apply", totals.skipped - totals.not_tested).text);
+    wg_html_figure(out, "Fault points tried", wg_phrase("%" PRIu64, card->tried).text,
+                   card->is_enumerated ? wg_phrase("of %" PRIu64, card->points).text
+                                       : "not enumerated");
+    fputs("</dl>\n", out);
+}
+
+static void put_entry(const char *term, const char *text, FILE *out) {
+    wg_html(out, "<dt>%s</dt><dd>%s</dd>\n", term, text);
+}
+
+static void put_failure(const struct kit_mark *mark, FILE *out) {
+    const struct wg_run_result *run = &mark->job.result;
+    struct kit_text text;
+    wg_html(out, "<h2 id=\"%s\">%s</h2>\n<dl class=\"news\">\n<dt>Expected</dt><dd>It %s.</dd>\n",
+            mark->name, mark->name, mark->expected);
+    for (uint32_t i = 0; i < run->hit_count; i++) {
+        wg_hit_print(&run->hits[i], kit_text_open(&text));
+        put_entry("Injected", kit_text_close(&text), out);
+        free(text.bytes);
+    }
+    put_entry("Happened", mark->happened, out);
+    for (uint32_t i = run->log_count > LOGS_SHOWN ? run->log_count - LOGS_SHOWN : 0;
+         i < run->log_count; i++) {
+        put_entry("Logged", run->logs[i].text, out);
+    }
+    if (mark->verdict == WG_FAILED) {
+        char *advice = kit_mark_advice(mark);
+        put_entry("Advice", advice, out);
+        free(advice);
+    }
+    fputs("</dl>\n", out);
+    wg_html_copy(out, mark->repeat);
+}
+
+static void put_limit(const char *line, FILE *out) {
+    wg_html(out, "<li>%s</li>\n", line);
+}
+
+static void put_cases(const struct kit_card *card, FILE *out) {
+    fputs("<h2>All test cases</h2>\n<div class=\"table\"><table class=\"cases\">\n"
+          "<thead><tr><th>Result</th><th>Case</th><th>The exporter ...</th></tr></thead>\n",
+          out);
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        bool failed = mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
+        wg_html(out, "<tr><td class=\"%s\">%s</td><td>%s</td><td>%s<br><span class=\"soft\">%s",
+                failed ? "bad" : "", kit_mark_word(mark), mark->name, mark->expected,
+                mark->happened);
+        if (mark->option != NULL) {
+            wg_html(out, "; use <code>%s</code>", mark->option);
+        }
+        fputs("</span></td></tr>\n", out);
+    }
+    fputs("</table></div>\n", out);
+}
+
+void kit_card_html(const struct kit_card *card, FILE *out) {
+    struct kit_text limits;
+    wg_html_begin(out, wg_phrase("Report card of %s", card->exporter).text);
+    put_head(card, out);
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        if ((mark->verdict == WG_FAILED || mark->verdict == WG_ERROR) &&
+            !kit_mark_fails_as_steady(mark, card->marks)) {
+            put_failure(mark, out);
+        }
+    }
+    kit_card_limits(card, put_limit, kit_text_open(&limits));
+    if (kit_text_close(&limits)[0] != '\0') {
+        fprintf(out, "<h2>Limits of this card</h2>\n<ul class=\"seeds\">\n%s</ul>\n", limits.bytes);
+    }
+    free(limits.bytes);
+    put_cases(card, out);
+    wg_html_end(out, "waggle " CLI_VERSION);
+}

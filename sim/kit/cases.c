@@ -1,0 +1,93 @@
+/* From a test case to the plan of its run. */
+#include "sim/kit/cases.h"
+
+#include "sim/faults/fault.h"
+#include "sim/kit/text_stream.h"
+
+#include <inttypes.h>
+
+#define USUAL_LOAD "failures: 20%"
+#define SHORT_LOAD USUAL_LOAD ", workers: { timeout: 1s }"
+#define MANY_INCIDENTS "failures: 50%" /* for an exporter that accepts only those */
+#define FLOOD_SECONDS 50u
+#define FLOOD_INSTANCES_MAX 20000u
+
+uint32_t kit_case_count(void) { return kit_broker_case_count + kit_sink_case_count; }
+
+const struct kit_case *kit_case_at(uint32_t index) {
+    return index < kit_broker_case_count ? &kit_broker_cases[index]
+                                         : &kit_sink_cases[index - kit_broker_case_count];
+}
+
+bool kit_case_fits(const struct kit_case *test, const struct kit_target *target) {
+    if (test->records != NULL && target->log_only) {
+        return false;
+    }
+    return test->service_fault == NULL || kit_target_fits_fault(target, test->service_fault);
+}
+
+/* The case's arrivals take the place of those in each entry of the scenario's workload. */
+static void put_own_load(const struct kit_target *target, const char *load, FILE *out) {
+    static const char rest[] = ", failures: ";
+    fprintf(out, "%sworkload:\n", target->processes);
+    for (const char *entry = strstr(target->workload, "  - "); entry != NULL;
+         entry = strstr(entry + 1, "  - {")) {
+        const char *tail = strstr(entry, rest);
+        fprintf(out, "%.*s, %s, trickle: 4s%.*s\n", (int)strcspn(entry, ","), entry, load,
+                (int)strcspn(tail, "\n"), tail);
+    }
+}
+
+static void put_cluster(const char *cluster, FILE *out) {
+    fprintf(out, "cluster: { %s, distributionInterval: 2s }\n",
+            cluster == NULL ? KIT_ONE_BROKER : cluster);
+}
+
+static void put_built_in_load(const char *load, const char *keys, FILE *out) {
+    fprintf(out, "workload: [{ process: one-task, %s, %s, variables: 16B, trickle: 4s }]\n", load,
+            keys);
+}
+
+static const char *or_default(const char *load) {
+    return load == NULL ? "rate: 2/s, until: 20s" : load;
+}
+
+void kit_put_setting(const struct kit_target *target, const char *cluster, const char *load,
+                     bool is_short, FILE *out) {
+    put_cluster(cluster, out);
+    if (target->workload != NULL) {
+        put_own_load(target, or_default(load), out);
+    } else {
+        put_built_in_load(or_default(load), is_short ? SHORT_LOAD : USUAL_LOAD, out);
+    }
+}
+
+/* For a quarter more records than the exporter may accept. 0 = that would take too many. */
+static uint64_t flood_instances(const struct kit_target *target) {
+    uint64_t instances = kit_instances_for(target, target->max_backlog + target->max_backlog / 4);
+    return instances > FLOOD_INSTANCES_MAX ? 0 : instances;
+}
+
+struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target) {
+    struct kit_text text;
+    FILE *out = kit_text_open(&text);
+    if (test->floods) {
+        char load[80];
+        snprintf(load, sizeof load, "rate: %" PRIu64 "/s, until: %us",
+                 flood_instances(target) / FLOOD_SECONDS + 1, FLOOD_SECONDS);
+        kit_put_setting(target, test->cluster, load, false, out);
+        fprintf(out, "maxBacklog: %" PRIu64 "\n", target->max_backlog);
+    } else if (test->records != NULL || test->needs_built_in_load) {
+        put_cluster(test->cluster, out);
+        put_built_in_load(or_default(test->workload),
+                          test->records == NULL ? USUAL_LOAD : MANY_INCIDENTS, out);
+    } else {
+        kit_put_setting(target, test->cluster, test->workload, false, out);
+    }
+    fputs(test->yaml == NULL ? "" : test->yaml, out);
+    return (struct kit_plan){
+        .yaml = kit_text_close(&text),
+        .neighbour = test->neighbour,
+        .records = test->records == NULL ? NULL : test->records(&target->traits.filter),
+        .checks_leaks = test->claim == KIT_CLAIM_RESOURCES && target->checks_leaks};
+}

@@ -1,0 +1,59 @@
+/* The test cases of `waggle plugin test` that consist of one run each. */
+#ifndef SIM_KIT_CASES_H
+#define SIM_KIT_CASES_H
+
+#include "sim/kit/plan.h"
+
+/* What must be observable for a case to be checked. */
+enum kit_claim {
+    KIT_CLAIM_STORED,       /* nothing is lost: the stored records, or the sink's state */
+    KIT_CLAIM_CALLS,        /* only calls and acknowledgements */
+    KIT_CLAIM_ACKNOWLEDGED, /* the stored records at the moment of a kill */
+    KIT_CLAIM_STATE,        /* everything that the exporter writes */
+    KIT_CLAIM_CONTENT,      /* whole documents */
+    KIT_CLAIM_SYNCED,       /* the stored records, and a power loss that reaches them */
+    KIT_CLAIM_RESOURCES     /* memory, threads and descriptors */
+};
+
+/* A counter of the result that shows that the case did what it says. */
+struct kit_proof {
+    const char *counter;
+    const char *otherwise; /* why it may stay 0; NULL = the sink fault hit nothing */
+    bool is_optional;      /* at 0 the case does not apply to this exporter */
+};
+
+struct kit_case {
+    const char *name, *expected, *advice;
+    const char *cluster;  /* its keys; NULL = one broker */
+    const char *workload; /* its keys; NULL = a light one for 20 s */
+    const char *yaml;     /* faults and steps, or NULL; as in a plan, and `neighbour` too */
+    const char *neighbour;
+    json_t *(*records)(const struct wg_record_filter *filter);
+    struct kit_proof proof;
+    enum kit_claim claim;
+    /* The case exists only for exporters whose simulated service this fault fits. */
+    const char *service_fault;
+    bool needs_built_in_load;
+    bool needs_simulated_sink;
+    bool not_for_files; /* its fault has no counterpart for files */
+    bool floods;        /* offers more records than --max-backlog */
+};
+
+/* The first one has no faults. */
+uint32_t kit_case_count(void);
+const struct kit_case *kit_case_at(uint32_t index);
+bool kit_case_fits(const struct kit_case *test, const struct kit_target *target);
+/* The YAML of cluster and workload. `cluster` and `load` are keys; NULL = the defaults.
+ * `is_short`: the built-in workers stop polling, and so writing records, soon after the load. */
+void kit_put_setting(const struct kit_target *target, const char *cluster, const char *load,
+                     bool is_short, FILE *out);
+struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target);
+
+/* The tables: broker_cases.c and sink_cases.c. */
+extern const struct kit_case kit_broker_cases[], kit_sink_cases[];
+extern const uint32_t kit_broker_case_count, kit_sink_case_count;
+
+#define KIT_ONE_BROKER "brokers: 1, replicationFactor: 1"
+#define KIT_NO_RECORDS "the exporter's filter accepts no record of this load"
+
+#endif

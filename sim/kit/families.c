@@ -1,0 +1,142 @@
+/* The table of enumerated test cases. A family exists for an exporter if one of its events occurs
+ * in a fault-free run. */
+#include "sim/kit/fault_points.h"
+
+#define SHORT (1u << KIT_LOG_SHORT)
+#define FULL (1u << KIT_LOG_FULL)
+#define ALL (SHORT | FULL | 1u << KIT_LOG_RESTARTED)
+
+#define ONCE ", times: 1, for: 2s"
+#define CERTAIN ", probability: 100%"
+#define KILL "broker.kill, for: 1s"
+#define POWER_LOSS "broker.powerLoss, for: 1s"
+#define AFTER_HIT(delay, fault)                                                                    \
+    "{ after: { event: sink.fault, delay: " delay " }, fault: " fault " }"
+
+#define AT(when, what, where) .event = (when), .fault = (what), .logs = (where)
+#define RESUMED .replay = KIT_REPLAY_LATEST
+#define THEN_KILL RESUMED, .then = AFTER_HIT("1200ms", KILL)
+#define IN_PAIRS .in_pairs = true
+
+#define KEEP_BATCH                                                                                 \
+    "Keep a batch until the sink has confirmed it, and acknowledge only then. After a failure, "   \
+    "write it again in a way that is idempotent."
+
+const struct kit_family kit_families[] = {
+    {.name = "each-restart",
+     .expected = "loses nothing in a restart at any record, from any stored position",
+     .advice = "After a restart, records come again from an earlier acknowledged position. Make "
+               "writes idempotent, and keep nothing in memory that you need afterwards.",
+     .injections = {{AT("exporter.export", KILL, SHORT)},
+                    {AT("exporter.export", KILL, SHORT | FULL), RESUMED},
+                    {AT("exporter.export", KILL, SHORT), .replay = KIT_REPLAY_EACH},
+                    {AT("exporter.export", "broker.stop, for: 1s", SHORT), RESUMED}}},
+    {.name = "each-acknowledgement",
+     .expected = "has made every record durable at the moment it acknowledges it",
+     .advice = "Commit and sync first, then acknowledge.",
+     .claim = KIT_CLAIM_ACKNOWLEDGED,
+     .injections = {{AT("exporter.ack", POWER_LOSS, ALL)}}},
+    {.name = "each-late-flush",
+     .expected = "does no harm when a deposed leader flushes after its successor has moved on",
+     .advice = "An old instance may still write its buffer. Do not let an older record overwrite "
+               "what a newer one stored: compare positions in the sink.",
+     .claim = KIT_CLAIM_STATE,
+     .injections = {{AT("exporter.export", "broker.pause, for: 8s", 1u << KIT_LOG_REPLICATED)}}},
+    {.name = "each-outage",
+     .expected = "loses nothing when its sink goes down at any record",
+     .advice = KEEP_BATCH,
+     .injections = {{AT("exporter.export", "sink.down, for: 3s", SHORT | FULL)},
+                    {AT("exporter.export", "sink.down, for: 1500ms", SHORT), IN_PAIRS}}},
+
+    {.name = "each-file-error",
+     .expected = "loses nothing when any file operation fails",
+     .advice = "Check the result of every write, sync, rename and close. " KEEP_BATCH,
+     .injections = {{AT("file.operation", "file.error, errno: EIO" ONCE, ALL)},
+                    {AT("file.operation", "file.error, errno: ENOSPC, for: 3s", SHORT | FULL)},
+                    {AT("file.sync", "file.syncError" ONCE, SHORT | FULL)},
+                    {AT("file.sync", "file.syncError" ONCE, SHORT),
+                     .then = AFTER_HIT("1ms", POWER_LOSS)},
+                    {AT("file.operation", "file.error, errno: EIO" ONCE, SHORT), THEN_KILL}}},
+    {.name = "each-short-write",
+     .expected = "loses nothing when a write stores only part of its bytes",
+     .advice = "write() may return less than it was given: continue with the rest. If that fails, "
+               "remove the partial data before you write again.",
+     .injections = {{AT("file.write", "file.shortWrite" ONCE, SHORT | FULL)}}},
+    {.name = "each-file-kill",
+     .expected = "recovers from a kill at any file operation",
+     .advice = "Make each update atomic: use a transaction, or write a temporary file and rename "
+               "it. In open, repair or remove what a killed instance left.",
+     .injections = {{AT("file.operation", KILL, ALL), RESUMED},
+                    {AT("file.operation", KILL, SHORT)}}},
+    {.name = "each-power-loss",
+     .expected = "recovers from a power loss at any file operation",
+     .advice = "Sync a file before you rename it and before you acknowledge, and sync the folder "
+               "after a rename. In open, remove a torn last line.",
+     .injections = {{AT("file.operation", POWER_LOSS, ALL), RESUMED}}},
+
+    {.name = "each-reset",
+     .expected = "loses nothing when its connection is reset at any request",
+     .advice = "Discard a broken connection and open a new one. " KEEP_BATCH,
+     .injections = {{AT("tcp.request", "tcp.reset" ONCE, ALL)},
+                    {AT("tcp.request", "tcp.reset, point: inside" ONCE, SHORT)},
+                    {AT("tcp.request", "tcp.refuse, for: 3s", ALL)},
+                    {AT("tcp.connect", "tcp.refuse, for: 3s", ALL)},
+                    {AT("tcp.request", "tcp.reset" ONCE, SHORT), THEN_KILL}}},
+    {.name = "each-lost-response",
+     .expected = "loses nothing when any response is lost",
+     .advice = "A request without a response may have taken effect, even a commit. " KEEP_BATCH,
+     .injections = {{AT("tcp.response", "tcp.responseLoss" ONCE, ALL)},
+                    {AT("tcp.response", "tcp.responseLoss" ONCE, SHORT), THEN_KILL}}},
+    {.name = "each-request-kill",
+     .expected = "recovers from a kill at any request or response",
+     .advice = "Write what belongs together in one transaction, and acknowledge after its commit.",
+     .injections = {{AT("tcp.request", KILL, SHORT | FULL), RESUMED},
+                    {AT("tcp.response", KILL, SHORT)},
+                    {AT("http.served", KILL, SHORT | FULL), RESUMED},
+                    {AT("http.sent", KILL, SHORT)}}},
+    {.name = "each-stall",
+     .expected = "gives up a stalled request, and loses nothing of its backlog",
+     .advice = "Set a timeout on every request. After a timeout, keep the batch and all records "
+               "that were queued behind it.",
+     .slow_points = 2,
+     .injections = {{AT("tcp.response", "tcp.stall" ONCE, FULL)}}},
+    {.name = "each-late-request",
+     .expected = "stores the same when a request arrives after its own retry",
+     .advice = "A request that failed may still be carried out later. Do not let it overwrite "
+               "newer data: compare positions in the sink.",
+     .claim = KIT_CLAIM_STATE,
+     .injections = {{AT("tcp.request", "tcp.lateRequest" ONCE, SHORT | FULL)}}},
+    {.name = "each-half-open",
+     .expected = "replaces a connection that has gone silent",
+     .advice = "Set a timeout on every request, and open a new connection after it.",
+     .slow_points = 1,
+     .injections = {{AT("tcp.request", "tcp.halfOpen" ONCE, SHORT)}}},
+
+    {.name = "each-failed-request",
+     .expected = "loses nothing when any HTTP request fails",
+     .advice = "Check the status and the body of every response. " KEEP_BATCH,
+     .injections = {{AT("http.sent", "service.error" ONCE, ALL)},
+                    {AT("http.sent", "service.busy" CERTAIN ONCE, SHORT | FULL)},
+                    {AT("http.sent", "service.reset" CERTAIN ONCE, SHORT | FULL)},
+                    {AT("http.sent", "service.answerLoss" CERTAIN ONCE, ALL)},
+                    {AT("http.sent", "service.refused" ONCE, SHORT)},
+                    {AT("http.sent", "service.denied" ONCE, SHORT)},
+                    {AT("http.sent", "service.tooLarge, limit: 1B" ONCE, SHORT | FULL)},
+                    {AT("http.sent", "service.truncated" CERTAIN ONCE, SHORT)},
+                    {AT("http.sent", "service.readOnly" ONCE, SHORT)},
+                    {AT("http.sent", "service.itemBusy, probability: 30%" ONCE, SHORT | FULL)},
+                    {AT("http.sent", "service.itemError" CERTAIN ONCE, SHORT | FULL)},
+                    {AT("http.sent", "service.error" ONCE, SHORT), THEN_KILL}}},
+    {.name = "each-request-pair",
+     .expected = "loses nothing when two HTTP requests fail",
+     .advice = "A retry, and each part of a split batch, can fail too. " KEEP_BATCH,
+     .injections = {{AT("http.sent", "service.error" ONCE, SHORT), IN_PAIRS},
+                    {AT("http.sent", "service.answerLoss" CERTAIN ONCE, SHORT), IN_PAIRS},
+                    {AT("http.sent", "service.error, times: 5, for: 1m", SHORT | FULL)},
+                    {AT("http.sent", "service.tooLarge, limit: 1B" ONCE, SHORT | FULL),
+                     .then = AFTER_HIT("1us", "service.error" ONCE)},
+                    {AT("http.sent", "service.itemBusy, probability: 30%, times: 3, for: 2s",
+                        SHORT),
+                     .then = AFTER_HIT("1us", "service.itemError, probability: 50%, for: 3s")}}},
+};
+const uint32_t kit_family_count = KIT_COUNT(kit_families);

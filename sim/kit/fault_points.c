@@ -1,0 +1,193 @@
+/* Counts fault points, chooses among them, and turns one into a plan. */
+#include "sim/kit/fault_points.h"
+
+#include "sim/kit/marks.h"
+#include "sim/kit/text_stream.h"
+
+#include <inttypes.h>
+
+#define SHORT_RECORDS 64u
+#define FULL_RECORDS 1200u
+#define SHORT_SECONDS 6u
+#define SNAPSHOT_EVERY_MS 500u
+#define SNAPSHOT_MOMENTS 6u /* of KIT_REPLAY_EACH: one each second of the short log */
+
+static uint64_t clamp(uint64_t value, uint64_t least, uint64_t most) {
+    return value < least ? least : value > most ? most : value;
+}
+
+static void put_log(const struct kit_target *target, enum kit_log log, FILE *out) {
+    char load[80];
+    if (log == KIT_LOG_FULL) {
+        snprintf(load, sizeof load, "burst: { size: %" PRIu64 ", every: 1s }, until: 1500ms",
+                 clamp(kit_instances_for(target, FULL_RECORDS), 10, 200));
+    } else {
+        uint64_t instances = clamp(kit_instances_for(target, SHORT_RECORDS), 4, 60);
+        snprintf(load, sizeof load, "burst: { size: %" PRIu64 ", every: 1300ms }, until: %us",
+                 (instances + 3) / 4, SHORT_SECONDS);
+    }
+    kit_put_setting(target,
+                    log == KIT_LOG_REPLICATED ? "brokers: 3, partitions: 2"
+                                              : KIT_ONE_BROKER ", partitions: 2",
+                    load, true, out);
+    fputs("verify: brief\nfaults:\n", out);
+    if (log == KIT_LOG_RESTARTED) {
+        fputs("  - { at: 2800ms, fault: broker.stop, target: all, for: 200ms }\n", out);
+    }
+}
+
+struct kit_plan kit_log_plan(const struct kit_target *target, enum kit_log log) {
+    struct kit_text text;
+    FILE *out = kit_text_open(&text);
+    put_log(target, log, out);
+    fputs(log == KIT_LOG_RESTARTED ? "" : "  []\n", out);
+    return (struct kit_plan){.yaml = kit_text_close(&text)};
+}
+
+/* --- counting --------------------------------------------------------------------------------- */
+
+static bool fits(const struct kit_injection *injection, const struct kit_target *target) {
+    char fault[40];
+    snprintf(fault, sizeof fault, "%.*s", (int)strcspn(injection->fault, ","), injection->fault);
+    if (injection->in_pairs && target->exporter->isolated != 0) {
+        return false;
+    }
+    if (strcmp(fault, "sink.down") == 0) { /* the others have families of their own */
+        return !target->has_external_storage && target->exporter->service == 0;
+    }
+    return strncmp(fault, "service.", strlen("service.")) != 0 ||
+           kit_target_fits_fault(target, fault);
+}
+
+static uint64_t points_of(const struct kit_injection *injection, uint64_t events) {
+    if (injection->in_pairs) {
+        return events * (events + 1) / 2; /* a retry adds an occurrence */
+    }
+    return injection->replay == KIT_REPLAY_EACH ? events * SNAPSHOT_MOMENTS : events;
+}
+
+static void add_groups(struct kit_points *points, const struct kit_family *family,
+                       const struct kit_injection *injection,
+                       const struct wg_run_result *const runs[KIT_LOG_COUNT]) {
+    char counter[64];
+    snprintf(counter, sizeof counter, "reached.%s", injection->event);
+    for (uint32_t log = 0; log < KIT_LOG_COUNT; log++) {
+        uint64_t events = (injection->logs >> log & 1) == 0 ? 0 : kit_counter(runs[log], counter);
+        if (events > 0) {
+            points->groups =
+                sim_must_realloc(points->groups, (points->count + 1) * sizeof *points->groups);
+            points->groups[points->count++] = (struct kit_point_group){
+                family, injection, (enum kit_log)log, events, points_of(injection, events), 0};
+        }
+    }
+}
+
+struct kit_points kit_points_of(const struct kit_target *target,
+                                const struct wg_run_result *const runs[KIT_LOG_COUNT]) {
+    struct kit_points points = {0};
+    for (const struct kit_family *family = kit_families; family < kit_families + kit_family_count;
+         family++) {
+        for (const struct kit_injection *each = family->injections; each->event != NULL; each++) {
+            if (fits(each, target)) {
+                add_groups(&points, family, each, runs);
+            }
+        }
+    }
+    return points;
+}
+
+void kit_points_drop(struct kit_points *points, const struct kit_family *family) {
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < points->count; i++) {
+        if (points->groups[i].family != family) {
+            points->groups[kept++] = points->groups[i];
+        }
+    }
+    points->count = kept;
+}
+
+/* Single faults at the operations of the short log are the cheapest runs, and find the most. */
+static uint64_t share_of(const struct kit_point_group *group) {
+    bool is_at_operation = strncmp(group->injection->event, "exporter.", strlen("exporter.")) != 0;
+    return group->log == KIT_LOG_SHORT && group->injection->then == NULL && is_at_operation ? 3 : 1;
+}
+
+uint64_t kit_points_choose(struct kit_points *points, uint64_t budget) {
+    uint64_t total = 0, before;
+    do {
+        before = total;
+        for (struct kit_point_group *group = points->groups;
+             group < points->groups + points->count; group++) {
+            uint32_t slow = budget == UINT64_MAX ? 0 : group->family->slow_points;
+            uint64_t most = slow != 0 ? clamp(slow, 0, group->points) : group->points;
+            uint64_t more =
+                clamp(clamp(share_of(group), 0, most - group->chosen), 0, budget - total);
+            group->chosen += more;
+            total += more;
+        }
+    } while (total > before);
+    return total;
+}
+
+/* --- one point -------------------------------------------------------------------------------- */
+
+static uint64_t common_divisor(uint64_t a, uint64_t b) {
+    return b == 0 ? a : common_divisor(b, a % b);
+}
+
+/* A permutation with steps of about 0.618 of the range. Any prefix of it is spread over the run,
+ * and does not fall into step with an exporter's repeating sequence of operations. */
+static uint64_t point_at(const struct kit_point_group *group, uint64_t index, uint64_t seed) {
+    uint64_t step = group->points * 618 / 1000 + 1;
+    if (group->chosen == group->points) {
+        return index;
+    }
+    while (common_divisor(step, group->points * 6) != 1) {
+        step++;
+    }
+    return (wg_hash_mix(seed, group->points) % group->points + index * step) % group->points;
+}
+
+static void put_fault(const struct kit_injection *injection, uint64_t nth, FILE *out) {
+    fprintf(out, "  - { after: { event: %s, nth: %" PRIu64 " }, fault: %s }\n", injection->event,
+            nth, injection->fault);
+}
+
+static void put_pair(const struct kit_injection *injection, uint64_t point, FILE *out) {
+    uint64_t second = 1;
+    for (; point >= second; second++) {
+        point -= second;
+    }
+    put_fault(injection, point + 1, out);
+    put_fault(injection, second + 1, out);
+}
+
+static void put_snapshots(uint32_t first_ms, uint32_t count, FILE *out) {
+    fputs("steps:\n", out);
+    for (uint32_t i = 0; i < count; i++) {
+        fprintf(out, "  - { at: %ums, do: takeSnapshot }\n", first_ms + i * SNAPSHOT_EVERY_MS);
+    }
+}
+
+struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit_point_group *group,
+                               uint64_t index, uint64_t seed) {
+    const struct kit_injection *injection = group->injection;
+    uint64_t point = point_at(group, index, seed);
+    struct kit_text text;
+    FILE *out = kit_text_open(&text);
+    put_log(target, group->log, out);
+    if (injection->in_pairs) {
+        put_pair(injection, point, out);
+    } else {
+        put_fault(injection, point % group->events + 1, out);
+    }
+    if (injection->then != NULL) {
+        fprintf(out, "  - %s\n", injection->then);
+    }
+    if (injection->replay == KIT_REPLAY_LATEST) {
+        put_snapshots(1450, (SHORT_SECONDS + 1) * 1000 / SNAPSHOT_EVERY_MS, out);
+    } else if (injection->replay == KIT_REPLAY_EACH) {
+        put_snapshots(1450 + (uint32_t)(point / group->events) * 1000, 1, out);
+    }
+    return (struct kit_plan){.yaml = kit_text_close(&text), .seed = seed};
+}

@@ -1,0 +1,74 @@
+/* The enumerated test cases of `waggle plugin test`: one fault at each operation of a short run.
+ *
+ * A fault-free run of each log counts the events at which a fault can begin. A fault point is then
+ * an ordinary scenario that waits for the nth such event. */
+#ifndef SIM_KIT_FAULT_POINTS_H
+#define SIM_KIT_FAULT_POINTS_H
+
+#include "sim/kit/cases.h"
+
+enum kit_log {
+    KIT_LOG_SHORT,     /* about 64 records in two partitions */
+    KIT_LOG_RESTARTED, /* the same with a restart, so that close and open have operations */
+    KIT_LOG_FULL,      /* a burst that fills batches */
+    KIT_LOG_REPLICATED, /* the short one on three brokers */
+    KIT_LOG_COUNT
+};
+
+/* What the broker has stored of the acknowledgements when it restarts. */
+enum kit_replay {
+    KIT_REPLAY_ALL,    /* no snapshot: every record is delivered again */
+    KIT_REPLAY_LATEST, /* frequent snapshots: only unacknowledged ones are */
+    KIT_REPLAY_EACH    /* one snapshot, at each of several earlier moments */
+};
+
+/* One fault at each occurrence of an event. */
+struct kit_injection {
+    const char *event;
+    const char *fault; /* name, and further keys */
+    uint32_t logs;     /* bit per enum kit_log */
+    enum kit_replay replay;
+    const char *then; /* a further entry of `faults`, or NULL */
+    bool in_pairs;    /* every pair of occurrences; only where runs are cheap */
+};
+
+#define KIT_INJECTIONS_MAX 16
+
+struct kit_family {
+    const char *name, *expected, *advice;
+    enum kit_claim claim;
+    /* Each point waits for a client's timeout in real time: only so many by default. 0 = none. */
+    uint32_t slow_points;
+    struct kit_injection injections[KIT_INJECTIONS_MAX]; /* up to the first without an event */
+};
+
+extern const struct kit_family kit_families[];
+extern const uint32_t kit_family_count;
+
+/* All points of one injection on one log. */
+struct kit_point_group {
+    const struct kit_family *family;
+    const struct kit_injection *injection;
+    enum kit_log log;
+    uint64_t events, points;
+    uint64_t chosen; /* how many of the points are to be tried */
+};
+
+struct kit_points {
+    struct kit_point_group *groups; /* in the order of kit_families */
+    uint32_t count;
+};
+
+/* The plan of the fault-free run of a log. */
+struct kit_plan kit_log_plan(const struct kit_target *target, enum kit_log log);
+/* `runs`: the fault-free run of each log. The caller frees `groups`. */
+struct kit_points kit_points_of(const struct kit_target *target,
+                                const struct wg_run_result *const runs[KIT_LOG_COUNT]);
+void kit_points_drop(struct kit_points *points, const struct kit_family *family);
+/* Chooses `budget` points, evenly over the groups; UINT64_MAX = all. Returns how many. */
+uint64_t kit_points_choose(struct kit_points *points, uint64_t budget);
+/* The plan of the group's chosen point number `index`; the seed decides which points are chosen. */
+struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit_point_group *group,
+                               uint64_t index, uint64_t seed);
+
+#endif

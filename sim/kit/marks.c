@@ -1,0 +1,241 @@
+/* Decides the verdict of a test case. A case passes only if its claim was checked. */
+#include "sim/kit/marks.h"
+
+#include "reports/figures.h"
+#include "sim/kit/advice.h"
+#include "sim/kit/text_stream.h"
+#include "sim/os/files.h"
+#include "sim/spec/storage.h"
+
+#include <inttypes.h>
+
+#define LISTS_RECORDS "--contents COMMAND"
+#define SHOWS_SINK "--contents COMMAND or --state COMMAND"
+
+uint64_t kit_counter(const struct wg_run_result *run, const char *name) {
+    uint64_t sum = 0;
+    for (uint32_t i = 0; i < run->counter_count; i++) {
+        sum += strcmp(run->counters[i].name, name) == 0 ? run->counters[i].value : 0;
+    }
+    return sum;
+}
+
+const struct wg_result_violation *kit_mark_violation(const struct kit_mark *mark) {
+    return mark->verdict == WG_FAILED ? kit_main_violation(&mark->job.result) : NULL;
+}
+
+bool kit_mark_fails_as_steady(const struct kit_mark *mark, const struct kit_mark *first) {
+    const struct wg_result_violation *own = kit_mark_violation(mark);
+    const struct wg_result_violation *steady = kit_mark_violation(first);
+    return mark != first && first->name == kit_case_at(0)->name && own != NULL && steady != NULL &&
+           strcmp(own->invariant, steady->invariant) == 0;
+}
+
+static void set_verdict(struct kit_mark *mark, enum wg_verdict verdict, char *happened) {
+    free(mark->happened);
+    mark->verdict = verdict;
+    mark->happened = happened;
+    mark->option = NULL;
+}
+
+void kit_mark_not_tested(struct kit_mark *mark, const char *reason, const char *option) {
+    set_verdict(mark, WG_SKIPPED, sim_must_copy(reason));
+    mark->option = option;
+}
+
+void kit_mark_passed(struct kit_mark *mark, char *happened) {
+    set_verdict(mark, WG_PASSED, happened);
+}
+
+void kit_mark_not_applicable(struct kit_mark *mark, const char *reason) {
+    kit_mark_not_tested(mark, reason, NULL);
+    mark->does_not_apply = true;
+}
+
+bool kit_mark_failure(struct kit_mark *mark) {
+    const struct wg_run_result *run = &mark->job.result;
+    const struct wg_result_violation *violation = kit_main_violation(run);
+    if (violation != NULL) {
+        set_verdict(mark, WG_FAILED,
+                    cli_text("%s (blame: %s): %s", violation->invariant, violation->blame,
+                             violation->message));
+    } else if (run->verdict == WG_ERROR) {
+        set_verdict(mark, WG_ERROR, sim_must_copy(run->error == NULL ? "error" : run->error));
+    }
+    return violation != NULL || run->verdict == WG_ERROR;
+}
+
+/* Of the exporter under test, over all partitions. */
+struct totals {
+    uint64_t delivered, duplicates, stored_twice;
+    bool is_external; /* its storage */
+};
+
+static struct totals totals_of(const struct wg_run_result *run, const struct kit_target *target) {
+    struct totals totals = {.is_external = target->exporter->url != NULL};
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        const struct wg_result_export *row = &run->exports[i];
+        if (strcmp(row->exporter, target->exporter->id) == 0) {
+            totals.delivered += row->delivered;
+            totals.duplicates += row->duplicates;
+            totals.is_external = totals.is_external || row->sink != WG_SINK_SIMULATED;
+        }
+    }
+    totals.stored_twice =
+        wg_run_figures(run, target->exporter->id).of[WG_FIGURE_STORED_TWICE].value;
+    return totals;
+}
+
+/* Why the run did not make that check; NULL = it does not say. */
+static const char *excuse_for(const struct wg_run_result *run, const char *check) {
+    for (uint32_t i = 0; i < run->not_checked_count; i++) {
+        if (strncmp(run->not_checked[i].check, check, strlen(check)) == 0) {
+            return run->not_checked[i].reason;
+        }
+    }
+    return NULL;
+}
+
+static bool reject(struct kit_mark *mark, const char *reason, const char *option) {
+    kit_mark_not_tested(mark, reason, option);
+    return false;
+}
+
+static bool can_check_state(struct kit_mark *mark, const struct kit_target *target,
+                            const struct wg_run_result *run, const char *option) {
+    const char *excuse = excuse_for(run, "sink-state");
+    if (target->exporter->state == NULL) {
+        return reject(mark,
+                      target->exporter->contents == NULL
+                          ? "the sink is not visible"
+                          : "only stored positions are visible, not counters or other state",
+                      option);
+    }
+    if (excuse != NULL || kit_counter(run, "sink.referenceRuns") == 0) {
+        bool is_shared = sim_exporter_storage(target->exporter) == SIM_STORAGE_SHARED;
+        return reject(mark, excuse != NULL ? excuse : "there was no reference run",
+                      is_shared ? "--clear COMMAND" : "--state-ignore REGEX");
+    }
+    return true;
+}
+
+static bool can_check_power_loss(struct kit_mark *mark, const struct kit_target *target,
+                                 const struct wg_run_result *run) {
+    const char *excuse = excuse_for(run, "file");
+    if (kit_counter(run, "file.powerLosses") > 0 ||
+        (target->exporter->proxy != NULL && excuse == NULL)) {
+        return true;
+    }
+    return excuse != NULL ? reject(mark, excuse, NULL)
+                          : reject(mark, "the exporter wrote no file that Waggle can roll back",
+                                   "--proxy HOST:PORT, or files in ${run.folder}");
+}
+
+bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
+                        const struct kit_target *target, const struct wg_run_result *run) {
+    bool lists_records = target->exporter->contents != NULL;
+    if (claim == KIT_CLAIM_CONTENT && kit_counter(run, "sink.documentsCompared") == 0) {
+        return reject(mark, "no stored document is visible",
+                      "--contents COMMAND that prints the stored JSON documents");
+    }
+    if (!totals_of(run, target).is_external) {
+        return true;
+    }
+    switch (claim) {
+    case KIT_CLAIM_ACKNOWLEDGED:
+        return lists_records || reject(mark, "the stored records are not visible", LISTS_RECORDS);
+    case KIT_CLAIM_STATE:
+        return can_check_state(mark, target, run, "--state COMMAND");
+    case KIT_CLAIM_STORED:
+        return lists_records || can_check_state(mark, target, run, SHOWS_SINK);
+    case KIT_CLAIM_SYNCED:
+        return (lists_records || can_check_state(mark, target, run, SHOWS_SINK)) &&
+               can_check_power_loss(mark, target, run);
+    default:
+        return true;
+    }
+}
+
+static uint64_t times_proved(const struct kit_mark *mark, const struct kit_case *test,
+                             const struct kit_target *target) {
+    struct kit_text text;
+    kit_put_for_target(test->proof.counter, target, kit_text_open(&text));
+    char *name = kit_text_close(&text);
+    uint64_t times = kit_counter(&mark->job.result, name);
+    free(name);
+    return times;
+}
+
+static void mark_without_proof(struct kit_mark *mark, const struct kit_case *test,
+                               const struct kit_target *target, bool is_external) {
+    const char *excuse = excuse_for(&mark->job.result, "file");
+    if (test->proof.is_optional) {
+        kit_mark_not_applicable(mark, test->proof.otherwise);
+    } else if (test->proof.otherwise != NULL) {
+        kit_mark_not_tested(mark, test->proof.otherwise, NULL);
+    } else if (!is_external || target->exporter->proxy != NULL || target->exporter->url != NULL) {
+        kit_mark_not_tested(mark, "the fault hit no operation of the exporter", NULL);
+    } else if (excuse != NULL && kit_target_has_files(target)) {
+        kit_mark_not_tested(mark, excuse, NULL);
+    } else {
+        kit_mark_not_tested(mark, "Waggle cannot make this sink fail",
+                            "--proxy HOST:PORT, or files in ${run.folder}");
+    }
+}
+
+static char *describe_pass(const struct kit_mark *mark, const struct kit_case *test,
+                           const struct kit_target *target, struct totals totals) {
+    struct kit_text text;
+    FILE *out = kit_text_open(&text);
+    if (test->records != NULL) {
+        fprintf(out, "%" PRIu64 " of %" PRIu64 " records", times_proved(mark, test, target),
+                totals.delivered);
+    } else if (test->floods) {
+        fprintf(out, "accepted %" PRIu64 " records", totals.delivered - totals.duplicates);
+    } else {
+        fprintf(out, "%" PRIu64 " records, %" PRIu64 " again", totals.delivered - totals.duplicates,
+                totals.duplicates);
+    }
+    if (totals.stored_twice > 0) {
+        fprintf(out, ", %" PRIu64 " stored twice", totals.stored_twice);
+    }
+    if (test->claim == KIT_CLAIM_RESOURCES) {
+        fputs(target->checks_leaks ? "; memory, threads and descriptors"
+                                   : "; threads and descriptors only, not memory",
+              out);
+    }
+    return kit_text_close(&text);
+}
+
+/* Whether the load had more records for the exporter than it may accept. */
+static bool was_flooded(const struct kit_mark *mark, const struct kit_target *target) {
+    uint64_t instances = kit_counter(&mark->job.result, "client.instancesCreated");
+    return instances >= kit_instances_for(target, target->max_backlog);
+}
+
+void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
+                   const struct kit_target *target) {
+    const struct wg_run_result *run = &mark->job.result;
+    struct totals totals = totals_of(run, target);
+    if (kit_mark_failure(mark)) {
+        return;
+    }
+    if (run->verdict == WG_SKIPPED) {
+        kit_mark_not_tested(mark, "not run", NULL);
+    } else if (totals.delivered == 0 && !test->floods) {
+        kit_mark_not_tested(mark, KIT_NO_RECORDS, "a scenario as the target, and --workload own");
+    } else if (times_proved(mark, test, target) == 0) {
+        mark_without_proof(mark, test, target, totals.is_external);
+    } else if (test->floods && !was_flooded(mark, target)) {
+        kit_mark_not_tested(mark, "the exporter's filter accepts too few records",
+                            "a lower --max-backlog N");
+    } else if (kit_mark_can_check(mark, test->claim, target, run)) {
+        kit_mark_passed(mark, describe_pass(mark, test, target, totals));
+    }
+    if (mark->verdict == WG_SKIPPED && test->claim == KIT_CLAIM_STATE && totals.stored_twice > 0) {
+        char *reason = cli_text("%s; %" PRIu64 " records were stored twice", mark->happened,
+                                totals.stored_twice);
+        kit_mark_not_tested(mark, reason, mark->option);
+        free(reason);
+    }
+}

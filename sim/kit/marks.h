@@ -1,0 +1,41 @@
+/* One line of the report card: the verdict on a test case, and why. */
+#ifndef SIM_KIT_MARKS_H
+#define SIM_KIT_MARKS_H
+
+#include "sim/kit/cases.h"
+#include "sim/sweep/sweep.h"
+
+#define KIT_SINK_NOT_SEEN                                                                          \
+    "sink not seen: only calls and positions were checked; --contents or --state finds losses"
+
+struct kit_mark {
+    const char *name, *expected, *advice;
+    struct cli_job job;      /* the run that decided; owns its scenario and result */
+    enum wg_verdict verdict; /* SKIPPED: the claim was not checked */
+    bool does_not_apply;     /* SKIPPED: this exporter cannot have the defect */
+    const char *option;      /* SKIPPED: what would test it, or NULL */
+    char *happened;
+    char *repeat;           /* the command that reproduces the run, or NULL */
+    uint64_t points, tried; /* fault points of an enumerated case */
+};
+
+/* The sum of the run's counters with that name. */
+uint64_t kit_counter(const struct wg_run_result *run, const char *name);
+/* The violation that fails the exporter's test case, or NULL. */
+const struct wg_result_violation *kit_mark_violation(const struct kit_mark *mark);
+/* Whether `first` is the fault-free case, and the mark fails in the same way. */
+bool kit_mark_fails_as_steady(const struct kit_mark *mark, const struct kit_mark *first);
+/* These set the verdict. `reason` is copied. */
+void kit_mark_not_tested(struct kit_mark *mark, const char *reason, const char *option);
+void kit_mark_not_applicable(struct kit_mark *mark, const char *reason);
+void kit_mark_passed(struct kit_mark *mark, char *happened); /* takes it over */
+/* If the run failed or ended in an error, sets the verdict and returns true. */
+bool kit_mark_failure(struct kit_mark *mark);
+/* If `run` could not check such a claim, marks the case as not tested and returns false. */
+bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
+                        const struct kit_target *target, const struct wg_run_result *run);
+/* Sets the verdict from the result of the mark's job. */
+void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
+                   const struct kit_target *target);
+
+#endif

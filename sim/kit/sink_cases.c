@@ -1,0 +1,202 @@
+/* Test cases in which the sink fails. `sink.down` and `sink.slow` stand for the faults that fit the
+ * exporter's sink (kit_put_for_target). */
+#include "sim/kit/cases.h"
+
+#define HIT(fault) "fault.effect." fault, NULL, false
+#define ONLY_IF(fault, reason) "fault.effect." fault, reason, true
+
+#define OF_SERVICE(fault, keys)                                                                    \
+    .service_fault = (fault), .yaml = "verify: brief\nfaults: [{ fault: " fault ", " keys " }]\n"
+#define REQUESTS(fault, keys) OF_SERVICE(fault, "at: 4s, for: 12s" keys), .proof = {HIT(fault)}
+#define SOME_REQUESTS(fault, keys, reason)                                                         \
+    OF_SERVICE(fault, keys), .proof = {ONLY_IF(fault, reason)}
+/* The service destroys data, so the exporter only has to continue. */
+#define DESTROYS(fault, keys, tolerated)                                                           \
+    .service_fault = (fault), .proof = {"fault.fired." fault, "the fault was not injected", false},\
+    .yaml = "verify: brief\nfaults: [{ fault: " fault ", " keys " }]\ntolerate:\n" tolerated
+#define TOLERATE(invariant, whose)                                                                 \
+    "  - { invariant: " invariant ", " whose ", max: 20, reason: \"caused by the service\" }\n"
+#define LOSSES TOLERATE("sink-loss", "blame: sink") TOLERATE("operator-view", "blame: sink")
+#define DUPLICATES                                                                                 \
+    TOLERATE("sink-duplicates", "exporter: @") TOLERATE("operator-view", "exporter: @")
+
+#define CHECK_STATUS "Acknowledge only after a 2xx response. Keep the batch and retry otherwise."
+#define CHECK_ITEMS                                                                                \
+    "A bulk response has status 200 although items failed: check `errors`, and send the failed "   \
+    "items again before you acknowledge."
+#define NO_UPDATES "the exporter sends no updates"
+#define NO_SCHEMA "the exporter does not change templates or mappings"
+#define WHILE_OPENING(fault)                                                                       \
+    .service_fault = (fault), .proof = {ONLY_IF(fault, NO_SCHEMA)},                                \
+    .cluster = KIT_ONE_BROKER ", quirks: [failed-open-is-tried-again]",                            \
+    .yaml = "verify: brief\nfaults:\n  - { at: 0s, fault: " fault ", for: 14s }\n"                 \
+            "  - { at: 5s, fault: broker.kill, target: all, for: 1s }\n"
+
+const struct kit_case kit_sink_cases[] = {
+    {.name = "sink-down",
+     .expected = "acknowledges nothing new while its sink is down, and catches up",
+     .advice = "Check the result of each write and flush. If one fails, keep the batch, report "
+               "the failure, and reconnect at the next attempt.",
+     .yaml = "faults: [{ at: 5s, fault: sink.down, for: 12s }]\n",
+     .proof = {HIT("sink.down")}},
+    {.name = "sink-flaps",
+     .expected = "loses nothing when its sink fails between write and flush",
+     .advice = "A failed flush leaves the batch pending: retry it, from the timer too.",
+     .yaml = "faults:\n"
+             "  - { after: { event: exporter.export, nth: 3 }, fault: sink.down, for: 3s }\n"
+             "  - { after: { event: exporter.export, nth: 17 }, fault: sink.down, for: 3s }\n"
+             "  - { after: { event: exporter.export, nth: 41 }, fault: sink.down, for: 3s }\n"
+             "  - { after: { event: exporter.export, nth: 99 }, fault: sink.down, for: 11s }\n",
+     .proof = {HIT("sink.down")}},
+    {.name = "open-fails",
+     .expected = "recovers when it is opened while its sink is down",
+     .advice = "Let open fail, and release what it has created: the same instance may be opened "
+               "again.",
+     .cluster = KIT_ONE_BROKER ", quirks: [failed-open-is-tried-again]",
+     .yaml = "faults:\n"
+             "  - { at: 5s, fault: broker.kill, target: { leaderOf: 1 }, for: 1s }\n"
+             "  - { at: 5s, fault: sink.down, for: 14s }\n",
+     .proof = {HIT("sink.down")}},
+    {.name = "close-with-sink-down",
+     .expected = "loses nothing when it is closed while its sink is down",
+     .advice = "If the last flush fails, acknowledge nothing: the records are delivered again.",
+     .yaml = "faults:\n"
+             "  - { at: 8s, fault: sink.down, for: 7s }\n"
+             "  - { at: 10s, fault: broker.stop, target: { leaderOf: 1 }, for: 2s }\n",
+     .proof = {HIT("sink.down")}},
+    {.name = "slow-sink",
+     .expected = "catches up after its sink was slow",
+     .advice = "Write in batches: each flush holds up all exporters of the partition.",
+     .yaml = "faults: [{ at: 4s, fault: sink.slow, for: 12s }]\n",
+     .proof = {HIT("sink.slow")},
+     .not_for_files = true},
+    {.name = "kill-in-mid-flush",
+     .expected = "is killed while it waits for a flush, and stores that batch again",
+     .advice = "A batch may be in the sink although no response arrived: make writes idempotent.",
+     .yaml = "faults:\n"
+             "  - { at: 0s, fault: sink.slow, latency: 200ms, for: 10s }\n"
+             "  - { after: { event: exporter.flush, nth: 2, delay: 100ms }, fault: broker.kill, "
+             "for: 2s }\n",
+     .proof = {"fault.fired.broker.kill", NULL, false},
+     .needs_simulated_sink = true},
+    {.name = "long-outage",
+     .expected = "stops accepting records when its sink is down for long",
+     .advice = "Limit the buffer. When it is full, fail the export call: the broker keeps the "
+               "records on disk and delivers them again.",
+     .yaml = "verify: brief\n"
+             "faults: [{ at: 0s, fault: sink.down, for: 62s }]\n"
+             "steps: [{ at: 61s, do: disableExporter, exporter: @ }]\n",
+     .neighbour = "mode: none",
+     .proof = {HIT("sink.down")},
+     .claim = KIT_CLAIM_CALLS,
+     .floods = true},
+
+    {.name = "answer-lost",
+     .expected = "sends a request again when its response is lost",
+     .advice = "No response does not mean no effect: make requests idempotent.",
+     REQUESTS("service.answerLoss", ", probability: 70%")},
+    {.name = "service-errors",
+     .expected = "retries after 503",
+     .advice = CHECK_STATUS,
+     REQUESTS("service.error", "")},
+    {.name = "service-silent",
+     .expected = "gives up a request that gets no response, and sends it again",
+     .advice = "Each request needs a timeout.",
+     REQUESTS("service.blackHole", "")},
+    {.name = "service-resets",
+     .expected = "retries when the connection is reset",
+     .advice = "Keep the batch until a response confirms it, and open a new connection.",
+     REQUESTS("service.reset", ", probability: 70%")},
+    {.name = "service-busy",
+     .expected = "retries after 429",
+     .advice = "429 is a client error, but it asks for a retry. " CHECK_STATUS,
+     REQUESTS("service.busy", ", probability: 70%")},
+    {.name = "service-too-large",
+     .expected = "splits or retries a request after 413",
+     .advice = "Split the batch, or retry it. Never drop it.",
+     REQUESTS("service.tooLarge", ", limit: 256B")},
+    {.name = "service-splits",
+     .expected = "loses nothing when only its larger requests get 413",
+     .advice = "When you split a batch, send every part, and acknowledge after the last one.",
+     SOME_REQUESTS("service.tooLarge", "at: 4s, for: 12s, limit: 4KiB", "its requests are small")},
+    {.name = "service-denies",
+     .expected = "retries after 401",
+     .advice = "Credentials expire and are renewed. " CHECK_STATUS,
+     REQUESTS("service.denied", "")},
+    {.name = "service-read-only",
+     .expected = "retries while the service rejects writes",
+     .advice = "A full disk at the service is temporary: keep the batch and retry.",
+     REQUESTS("service.readOnly", "")},
+    {.name = "response-truncated",
+     .expected = "loses nothing when the body of a response is cut short",
+     .advice = "Treat a response that you cannot read as a failure.",
+     REQUESTS("service.truncated", ", probability: 70%")},
+    {.name = "document-rejected",
+     .expected = "does not lose a document that is rejected with 400 for a while",
+     .advice = "Retry, or pass the one record to skip. If you drop such documents on purpose, "
+               "leave this case out with --skip.",
+     OF_SERVICE("service.mappingError", "at: 4s, for: 8s"),
+     .proof = {HIT("service.mappingError")}},
+    {.name = "service-restarts",
+     .expected = "continues after the service has restarted",
+     .advice = "Open a new connection, and retry.",
+     DESTROYS("service.restart", "at: 8s, for: 4s", LOSSES)},
+    {.name = "service-restored",
+     .expected = "continues after the service was restored from an older copy",
+     .advice = "Do not rely on finding earlier documents in the service.",
+     DESTROYS("service.restore", "at: 8s, for: 6s", LOSSES)},
+    {.name = "items-busy",
+     .expected = "retries the items of a bulk that got 429",
+     .advice = CHECK_ITEMS,
+     SOME_REQUESTS("service.itemBusy", "at: 4s, for: 12s, probability: 20%", "it sends no bulks")},
+    {.name = "items-fail",
+     .expected = "retries the items of a bulk that got 503",
+     .advice = CHECK_ITEMS,
+     SOME_REQUESTS("service.itemError", "at: 4s, for: 12s, probability: 20%", "it sends no bulks")},
+    {.name = "items-unreadable",
+     .expected = "retries a bulk whose response is cut short",
+     .advice = "If you cannot read a bulk response, you do not know which items failed: retry.",
+     .service_fault = "service.itemBusy",
+     .yaml = "verify: brief\nfaults:\n"
+             "  - { at: 4s, fault: service.itemBusy, probability: 20%, for: 12s }\n"
+             "  - { at: 4s, fault: service.truncated, probability: 70%, for: 12s }\n",
+     .proof = {ONLY_IF("service.itemBusy", "it sends no bulks")}},
+    {.name = "index-missing",
+     .expected = "retries when its index does not exist",
+     .advice = "Create the index, or retry after 404.",
+     SOME_REQUESTS("service.noAutoCreate", "at: 0s, for: 8s", "it creates its indices itself")},
+    {.name = "document-missing",
+     .expected = "retries an update that got 404",
+     .advice = CHECK_ITEMS,
+     SOME_REQUESTS("service.documentMissing", "at: 4s, for: 12s, probability: 30%", NO_UPDATES)},
+    {.name = "version-conflict",
+     .expected = "retries an update that got 409",
+     .advice = CHECK_ITEMS,
+     SOME_REQUESTS("service.versionConflict", "at: 4s, for: 12s, probability: 30%", NO_UPDATES)},
+    {.name = "template-rejected",
+     .expected = "loses nothing when its templates are rejected for a while",
+     .advice = "Fail the call, and put the template again at the next attempt.",
+     WHILE_OPENING("service.templateRefused")},
+    {.name = "schema-unacknowledged",
+     .expected = "loses nothing when a change of the schema is not acknowledged",
+     .advice = "`acknowledged: false` means that the change may still take effect.",
+     WHILE_OPENING("service.notAcknowledged")},
+    {.name = "late-refresh",
+     .expected = "does not rely on searches seeing its writes at once",
+     .advice = "Searches see a write only after the next refresh: read by ID instead.",
+     REQUESTS("service.lateRefresh", ", delay: 5s")},
+    {.name = "templates-lost",
+     .expected = "continues after the search engine has lost its templates",
+     .advice = "Existing indices keep working: continue to write.",
+     OF_SERVICE("service.templateLoss", "at: 8s"),
+     .proof = {ONLY_IF("service.templateLoss", NO_SCHEMA)}},
+    {.name = "index-deleted",
+     .expected = "continues after one of its indices was deleted",
+     .advice = "Retention policies delete indices: create them again.",
+     DESTROYS("service.expire", "at: 8s", LOSSES)},
+    {.name = "index-rollover",
+     .expected = "continues when its writes go to new indices",
+     .advice = "After a rollover, earlier documents are in another index.",
+     DESTROYS("service.rollover", "at: 8s", DUPLICATES)},
+};
+const uint32_t kit_sink_case_count = KIT_COUNT(kit_sink_cases);

@@ -1,0 +1,174 @@
+/* See trials.h. Jobs run in parallel but are taken in their order, so that a verdict does not
+ * depend on the number of workers. A failure pauses the sweep until it has been confirmed. */
+#include "sim/kit/trials.h"
+
+#include "sim/kit/advice.h"
+#include "sim/os/files.h"
+#include "sim/run/run.h"
+#include "sim/spec/storage.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#define HANGS_MAX 3u /* each costs the whole time limit, and one more would show nothing new */
+#define CONFIRMATIONS 3u
+
+struct state {
+    struct kit_test *test;
+    const struct kit_trials *trials;
+    struct cli_sweep sweep;
+    uint32_t started, taken;
+    bool is_ended;
+};
+
+bool kit_test_is_over(const struct kit_test *test) {
+    return test->bench->stopped != 0 || test->hangs >= HANGS_MAX;
+}
+
+static bool is_listed(const char *list, const char *name) {
+    for (const char *at = list; *at != '\0'; at += strspn(at, ", ")) {
+        size_t len = strcspn(at, ", ");
+        if (len == strlen(name) && memcmp(at, name, len) == 0) {
+            return true;
+        }
+        at += len;
+    }
+    return false;
+}
+
+bool kit_test_wants(const struct kit_test *test, const char *name) {
+    const struct cli_bench *bench = test->bench;
+    return (bench->only == NULL || is_listed(bench->only, name)) &&
+           (bench->skip == NULL || !is_listed(bench->skip, name));
+}
+
+struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const char *expected,
+                              const char *advice) {
+    struct kit_mark *mark = &test->card.marks[test->card.count++];
+    *mark = (struct kit_mark){.name = name, .expected = expected, .advice = advice};
+    kit_mark_not_tested(mark, "not run", NULL);
+    return mark;
+}
+
+void kit_test_show(struct kit_test *test, struct kit_mark *mark) {
+    for (; &test->card.marks[test->printed] <= mark; test->printed++) {
+        struct kit_mark *each = &test->card.marks[test->printed];
+        if (each->job.scenario != NULL) {
+            each->repeat = cli_bench_repeat_line(test->bench, &each->job);
+        }
+        if (test->progress.terminal) {
+            dprintf(test->messages, "\r\033[K");
+        }
+        if (!test->bench->json) {
+            kit_card_print_mark(&test->card, each, stdout);
+        }
+    }
+}
+
+void kit_mark_unconfirmed(struct kit_mark *mark) {
+    kit_mark_failure(mark);
+    char *reason = cli_text("one run of %s failed, but %u repetitions did not: %s",
+                            mark->job.scenario->path, CONFIRMATIONS, mark->happened);
+    kit_mark_not_tested(mark, reason, NULL);
+    free(reason);
+}
+
+/* --- confirming ------------------------------------------------------------------------------- */
+
+static bool has_failed(const struct cli_job *job) {
+    return kit_main_violation(&job->result) != NULL || job->result.verdict == WG_ERROR;
+}
+
+static bool timed_out(const struct kit_test *test, const struct cli_job *job) {
+    const struct wg_result_violation *violation = kit_main_violation(&job->result);
+    return violation != NULL && strcmp(violation->invariant, "plugin-hang") == 0 &&
+           job->result.wall_ns >= test->bench->run_timeout_ns;
+}
+
+static bool needs_confirmation(const struct kit_test *test, const struct cli_job *job) {
+    const struct kit_target *target = &test->bench->target;
+    struct kit_mark probe = {.job = *job, .verdict = WG_FAILED};
+    bool can_repeat = target->exporter->isolated == 0
+                          ? target->exporter->url == NULL
+                          : target->exporter->service != 0 ||
+                                (target->exporter->contents == NULL &&
+                                 target->exporter->state == NULL) ||
+                                sim_exporter_storage(target->exporter) != SIM_STORAGE_SHARED;
+    return can_repeat && kit_main_violation(&job->result) != NULL && !timed_out(test, job) &&
+           !kit_mark_fails_as_steady(&probe, test->card.marks);
+}
+
+static bool is_confirmed(struct kit_test *test, struct cli_job *job) {
+    for (uint32_t i = 0; i < CONFIRMATIONS && test->bench->stopped == 0; i++) {
+        struct cli_job again = {.scenario = job->scenario, .seed = job->seed, .foreign = true};
+        struct cli_sweep sweep = {.jobs = &again, .job_count = 1};
+        sweep.worker.run_dir = test->bench->folder;
+        cli_bench_run(test->bench, &sweep);
+        if (kit_main_violation(&again.result) != NULL) {
+            wg_run_result_done(&job->result);
+            job->result = again.result;
+            return true;
+        }
+        wg_run_result_done(&again.result);
+    }
+    return false;
+}
+
+/* --- running ---------------------------------------------------------------------------------- */
+
+static struct cli_job *next_job(void *ctx) {
+    struct state *state = ctx;
+    return state->trials->jobs[state->started++];
+}
+
+static struct cli_job *due_job(const struct state *state) {
+    bool is_due = !state->is_ended && state->taken < state->started &&
+                  state->trials->jobs[state->taken]->done;
+    return is_due ? state->trials->jobs[state->taken] : NULL;
+}
+
+static void take(struct state *state, bool doubt) {
+    state->is_ended = !state->trials->take(state->trials->ctx, state->taken++, doubt);
+}
+
+static void show_progress(struct kit_test *test, bool failed) {
+    int muted = dup(STDERR_FILENO);
+    dup2(test->messages, STDERR_FILENO);
+    cli_progress_update(&test->progress, test->progress.done + 1, test->progress.failed + failed);
+    cli_bench_unmute(muted);
+}
+
+static void on_finished(void *ctx, const struct cli_job *job) {
+    struct state *state = ctx;
+    state->sweep.max_fail |= has_failed(job);
+    while (due_job(state) != NULL && !has_failed(due_job(state))) {
+        take(state, false);
+    }
+    show_progress(state->test, has_failed(job));
+}
+
+static void take_paused(struct state *state) {
+    struct kit_test *test = state->test;
+    for (struct cli_job *job = due_job(state); job != NULL; job = due_job(state)) {
+        if (job->status == SIM_RUN_BAD_INPUT) {
+            test->bench->stopped = cli_usage_error("%s", job->result.error);
+            return;
+        }
+        test->hangs += timed_out(test, job);
+        take(state, needs_confirmation(test, job) && !is_confirmed(test, job));
+    }
+}
+
+void kit_run_trials(struct kit_test *test, const struct kit_trials *trials) {
+    struct state state = {.test = test, .trials = trials};
+    while (state.started < trials->count && !state.is_ended && !kit_test_is_over(test)) {
+        state.sweep = (struct cli_sweep){.next_job = next_job,
+                                         .source = &state,
+                                         .pending = trials->count - state.started,
+                                         .finished = on_finished,
+                                         .ctx = &state};
+        state.sweep.worker.run_dir = trials->keeps_files ? test->bench->folder : NULL;
+        cli_bench_run(test->bench, &state.sweep);
+        take_paused(&state);
+    }
+}

@@ -34,7 +34,7 @@ class Exporter:
         self.is_open = False
 
     def send(self, *words):
-        parts = [f"*{len(words)}\r\n"] + [f"${len(word)}\r\n{word}\r\n" for word in words]
+        parts = [f"*{len(words)}\r\n"] + [f"${len(word.encode())}\r\n{word}\r\n" for word in words]
         self.connection.sendall("".join(parts).encode())
 
     def receive(self):

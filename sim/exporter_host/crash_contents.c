@@ -1,9 +1,12 @@
 /* The command gets a copy of the folder: `sqlite3`, for one, checkpoints a write-ahead log, which
  * the crash model would not see.
  *
- * A crash may leave a torn line, which a correct exporter repairs later, and which may hide the
- * lines behind it from the command. So the command also gets a copy without unfinished appends, and
- * a record counts as stored if either copy has it. Neither can have a record that was lost. */
+ * After a fault has disturbed the files, a correct exporter may need its `open` to recover them. So
+ * a partition is checked after that, but before its first export could store lost records again.
+ *
+ * A torn line may be repaired even later, and may hide the lines behind it from the command. So the
+ * command also gets a copy without unfinished appends, and a record counts as stored if either copy
+ * has it. Neither can have a record that was lost. */
 #include "sim/exporter_host/crash_contents.h"
 
 #include "sim/base/memory.h"
@@ -125,8 +128,8 @@ bool sim_crash_contents_read(struct sim_traced_files *files,
     }
     struct sim_image_summary summary =
         sim_image_summarize(files->tracer.folder, &files->tracer.model.data);
-    files->is_disturbed |= !is_final && summary.has_unfinished_text; /* a kill between two writes */
-    const struct reading reading = {files, *options, files->is_disturbed, message, size};
+    files->report.is_disturbed |= !is_final && summary.has_unfinished_text; /* by a kill */
+    const struct reading reading = {files, *options, files->report.is_disturbed, message, size};
     struct listing listing = {NULL, 0, {false, false}};
     if (!read_both(&reading, is_final, summary, &listing)) {
         return false;
@@ -147,28 +150,66 @@ bool sim_crash_contents_read(struct sim_traced_files *files,
     return true;
 }
 
-bool sim_crash_contents_are_conclusive(struct sim_traced_files *files) {
+/* --- when it runs ----------------------------------------------------------------------------- */
+
+static struct sim_stored_partition *partition_of(const struct sim_traced_files *files,
+                                                 uint32_t exporter, wg_partition_id partition) {
+    return &files->partitions[exporter * files->port->options.partition_count + partition - 1];
+}
+
+static void set_awaiting_repair(struct sim_traced_files *files, uint32_t exporter, bool awaits) {
+    for (wg_partition_id p = 1; p <= files->port->options.partition_count; p++) {
+        partition_of(files, exporter, p)->awaits_repair = awaits;
+    }
+}
+
+bool sim_crash_contents_are_due(struct sim_traced_files *files, uint32_t exporter, bool is_final) {
+    if (files == NULL) {
+        return true;
+    }
+    if (files->resuming != NULL) {
+        return files->resuming->exporter == exporter;
+    }
+    bool awaits_repair = !is_final && sim_plugin_port_files(files->port)->is_disturbed;
+    set_awaiting_repair(files, exporter, awaits_repair);
+    return !awaits_repair;
+}
+
+bool sim_crash_contents_are_conclusive(struct sim_traced_files *files, uint32_t exporter) {
     if (files == NULL || !sim_plugin_port_files(files->port)->is_inconclusive) {
         return true;
     }
-    files->awaits_repair = true;
-    files->was_opened = files->is_too_late = false;
+    if (files->resuming == NULL) {
+        set_awaiting_repair(files, exporter, true);
+    } else {
+        files->report.unread++;
+    }
     return false;
 }
 
-void sim_crash_contents_before_call(struct sim_traced_files *files, wg_node_id node,
-                                    const struct wg_plugin_call *call) {
-    files->was_opened |= call->kind == WG_PLUGIN_OPEN;
-    if (call->kind != WG_PLUGIN_EXPORT) {
-        return;
+bool sim_crash_contents_cover(const struct sim_traced_files *files, uint32_t exporter,
+                              wg_partition_id partition) {
+    return files == NULL || !partition_of(files, exporter, partition)->awaits_repair;
+}
+
+void sim_crash_contents_note_ack(struct sim_traced_files *files,
+                                 const struct wg_exporter_ctx *ctx) {
+    if (files != NULL) {
+        partition_of(files, ctx->exporter, (wg_partition_id)ctx->partition)->has_ack = true;
     }
-    wg_position *exported = &files->exported[call->partition];
-    *exported = call->record->position > *exported ? call->record->position : *exported;
-    if (files->awaits_repair && files->was_opened) {
-        bool was_too_late = files->is_too_late;
-        files->awaits_repair = false;
-        sim_plugin_look_at_storage(files->port, node);
-        files->is_too_late = files->awaits_repair;
-        files->report.unread += files->is_too_late && !was_too_late;
+}
+
+void sim_crash_contents_before_export(struct sim_traced_files *files,
+                                      const struct wg_exporter_ctx *ctx, wg_position position) {
+    struct sim_stored_partition *partition =
+        partition_of(files, ctx->exporter, (wg_partition_id)ctx->partition);
+    wg_position *exported = &files->exported[ctx->partition];
+    *exported = position > *exported ? position : *exported;
+    bool is_due = partition->awaits_repair && partition->has_ack;
+    partition->awaits_repair = false;
+    if (is_due) {
+        files->resuming = ctx;
+        sim_plugin_look_at_storage(files->port, ctx->node);
+        files->resuming = NULL;
     }
 }

@@ -8,6 +8,7 @@
  *  4. What a plugin must not do is refused, or bent into what exporter.h says, and told as a
  *     breach: nobody has to guess why nothing happened. */
 #include "sim/base/text.h"
+#include "sim/exporter_host/crash_contents.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/plugin_metrics.h"
 
@@ -165,6 +166,7 @@ static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
     sim_plugin_fact(ctx, SIM_FACT_PLUGIN_ACK, (uint64_t)position, 0, action->metadata.ptr,
                     action->metadata.len);
     if (ctx->process != NULL) {
+        sim_crash_contents_note_ack(ctx->port->options.files, ctx);
         sim_sink_acknowledgement(ctx, position);
     }
     return WG_EXPORTER_OK;

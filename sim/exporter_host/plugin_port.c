@@ -695,8 +695,8 @@ void sim_plugin_port_call(struct sim_plugin_port *port, wg_node_id node,
         destroy(port, slot, call, now);
         return;
     }
-    if (ctx->process != NULL && port->options.files != NULL) {
-        sim_crash_contents_before_call(port->options.files, ctx->node, call);
+    if (ctx->process != NULL && port->options.files != NULL && call->kind == WG_PLUGIN_EXPORT) {
+        sim_crash_contents_before_export(port->options.files, ctx, call->record->position);
     }
     begin_call(ctx, call, now, wall_ms);
     leave_plugin(ctx, run_call(port, ctx, call), ret_outcome);

@@ -69,7 +69,9 @@ static void tell(const struct sim_plugin_port *port, wg_node_id node, uint32_t e
                                 .b = at - from,
                                 .c = wg_hash_bytes(list + from, len, 0),
                                 .ptr = list + from};
-        port->options.fact(port->options.ctx, &fact);
+        if (sim_crash_contents_cover(port->options.files, exporter, p)) {
+            port->options.fact(port->options.ctx, &fact);
+        }
     }
 }
 
@@ -80,11 +82,12 @@ void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
         struct sim_stored *list = NULL;
         size_t count = 0;
         /* Before its first record there may be no storage to look at. */
-        if (exporter->contents == NULL || !port->accepted[i] || port->over) {
+        if (exporter->contents == NULL || !port->accepted[i] || port->over ||
+            !sim_crash_contents_are_due(port->options.files, i, node == WG_NODE_NONE)) {
             continue;
         }
         if (read_contents(port, i, node == WG_NODE_NONE, &list, &count, message, sizeof message)) {
-            if (sim_crash_contents_are_conclusive(port->options.files)) {
+            if (sim_crash_contents_are_conclusive(port->options.files, i)) {
                 tell(port, node, i, list, count);
             }
         } else {

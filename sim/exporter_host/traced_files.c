@@ -6,15 +6,16 @@
 #include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/traced_files_internal.h"
+#include "sim/os/real_time.h"
+#include "waggle/base/hash.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #define STREAM ((uint64_t)0x66696c65 << 16)
 #define HELD_MS_MAX 2000 /* real time for which another broker's call waits for a held thread */
-enum { SITE_STYLE = 1, SITE_SEED };
+enum { SITE_CRASH = 1 };
 
 struct sim_file_owner {
     struct sim_file_owner *next;
@@ -72,7 +73,7 @@ static bool announce(struct sim_traced_files *files, struct wg_exporter_ctx *cal
         link = &(*link)->next;
     }
     *link = held.next;
-    files->is_disturbed |= !is_alive;
+    files->report.is_disturbed |= !is_alive;
     return is_alive;
 }
 
@@ -82,22 +83,16 @@ static void release(struct sim_traced_files *files, struct wg_exporter_ctx *call
         int error = injected_error(caller, &stop->operation);
         bool is_short = error == 0 && stop->operation.can_be_short &&
                         sim_sink_fault_hits(caller, SIM_KIND_FILE_SHORT_WRITE) != NULL;
-        files->is_disturbed |= error != 0 || is_short;
+        files->report.is_disturbed |= error != 0 || is_short;
         sim_tracer_release(&files->tracer, stop, error, is_short);
     }
-}
-
-static int64_t real_ms(void) {
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
 /* The call that is awaited now may be blocked by a lock of a held thread. */
 static void release_overdue(struct sim_traced_files *files) {
     for (struct sim_held_stop *held = files->held; held != NULL; held = held->next) {
-        held->since_ms = held->since_ms == 0 ? real_ms() : held->since_ms;
-        if (real_ms() - held->since_ms >= HELD_MS_MAX) {
+        held->since_ms = held->since_ms == 0 ? sim_real_time_ms() : held->since_ms;
+        if (sim_real_time_ms() - held->since_ms >= HELD_MS_MAX) {
             sim_tracer_release(&files->tracer, held->stop, 0, false);
         }
     }
@@ -121,7 +116,7 @@ static int timeout_ms(void *self) {
     const struct sim_traced_files *files = self;
     for (const struct sim_held_stop *held = files->held; held != NULL; held = held->next) {
         if (sim_tracer_is_waiting(&files->tracer, held->stop) &&
-            (held->since_ms == 0 || real_ms() - held->since_ms >= HELD_MS_MAX)) {
+            (held->since_ms == 0 || sim_real_time_ms() - held->since_ms >= HELD_MS_MAX)) {
             return 0;
         }
     }
@@ -147,6 +142,8 @@ struct sim_traced_files *sim_traced_files_new(struct sim_plugin_port *port) {
     files->port = port;
     files->power_loss = power_loss;
     files->exported = sim_must_zeros((options->partition_count + 1u) * sizeof *files->exported);
+    files->partitions = sim_must_zeros((size_t)options->exporter_count * options->partition_count *
+                                       sizeof *files->partitions);
     files->is_live = !is_switched_off && !sim_plugin_tape_replays(options->tape);
     files->report.is_switched_off = is_switched_off;
     files->report.keeps_all = power_loss == SIM_POWER_LOSS_KEEP;
@@ -167,6 +164,7 @@ void sim_traced_files_free(struct sim_traced_files *files) {
         sim_watchers_remove(&files->port->watchers, &files->watcher);
         sim_tracer_done(&files->tracer);
     }
+    free(files->partitions);
     free(files->exported);
     free(files);
 }
@@ -183,8 +181,9 @@ static bool is_traced(const struct sim_traced_files *files, uint32_t exporter) {
     return files->is_live && has_files;
 }
 
-pid_t sim_traced_files_start(struct sim_traced_files *files, const struct sim_child_options *options,
-                             const void *programs, uint32_t exporter) {
+pid_t sim_traced_files_start(struct sim_traced_files *files,
+                             const struct sim_child_options *options, const void *programs,
+                             uint32_t exporter) {
     if (files == NULL || !is_traced(files, exporter)) {
         return sim_child_start(options);
     }
@@ -242,16 +241,18 @@ const struct sim_files_report *sim_plugin_port_files(struct sim_plugin_port *por
     return report;
 }
 
+/* The number of operations is mixed in, so that one seed gives different outcomes for power losses
+ * at different operations. */
 static struct sim_crash draw_crash(struct sim_traced_files *files) {
     if (!files->has_stream) {
         sim_stream_init(&files->stream, files->port->options.choices, SIM_CONCERN_SINK, STREAM);
         files->has_stream = true;
     }
-    bool tears = files->power_loss == SIM_POWER_LOSS_ANY
-                     ? sim_choose(&files->stream, SITE_STYLE, 2) == 1
-                     : files->power_loss == SIM_POWER_LOSS_TEAR;
-    return (struct sim_crash){.tears = tears,
-                              .seed = sim_choose(&files->stream, SITE_SEED, UINT32_MAX)};
+    uint32_t drawn = sim_choose(&files->stream, SITE_CRASH, UINT32_MAX);
+    uint64_t seed = wg_hash_mix(wg_hash_mix(drawn, files->tracer.stops), drawn);
+    bool tears = files->power_loss == SIM_POWER_LOSS_ANY ? drawn != 0 && (seed >> 32) % 2 == 1
+                                                         : files->power_loss == SIM_POWER_LOSS_TEAR;
+    return (struct sim_crash){.tears = tears, .seed = seed};
 }
 
 /* A cluster loses power broker by broker, at one moment. The last of them rolls the folder back. */
@@ -270,7 +271,7 @@ static void roll_back(struct sim_traced_files *files, struct sim_crash crash, wg
     files->report.under_living -= files->postponed;
     files->postponed = 0;
     files->report.power_losses++;
-    files->is_disturbed = true;
+    files->report.is_disturbed = true;
     sim_crash_model_power_loss(&tracer->model, tracer->folder, crash);
 }
 

@@ -22,11 +22,12 @@ struct sim_files_report {
     uint32_t power_failures; /* all that happened */
     uint32_t power_losses;   /* those that were applied to traced files */
     uint32_t under_living;   /* those that were not, because a process lived on */
-    uint32_t unread;         /* crashes after which `contents` worked too late or not at all */
+    uint32_t unread;         /* times that `contents` failed although the exporter was open again */
     uint8_t is_refused, is_switched_off, has_mapping, has_async_io;
     uint8_t keeps_all; /* sink.powerLoss is `keep` */
+    uint8_t is_disturbed;    /* a fault has left the files in a state that may need repair */
     uint8_t is_inconclusive; /* the last output of `contents` (crash_contents.h) */
-    uint8_t reserved[2];
+    uint8_t reserved;
 };
 
 struct sim_traced_files *sim_traced_files_new(struct sim_plugin_port *port);
@@ -35,8 +36,9 @@ void sim_traced_files_free(struct sim_traced_files *files);
 
 /* As sim_child_start and sim_child_end, for a process of `exporter` on the broker whose exporters
  * `programs` belongs to. */
-pid_t sim_traced_files_start(struct sim_traced_files *files, const struct sim_child_options *options,
-                             const void *programs, uint32_t exporter);
+pid_t sim_traced_files_start(struct sim_traced_files *files,
+                             const struct sim_child_options *options, const void *programs,
+                             uint32_t exporter);
 int sim_traced_files_end(struct sim_traced_files *files, pid_t pid);
 
 /* That broker has lost power, and its processes have been ended. */

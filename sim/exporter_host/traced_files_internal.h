@@ -6,6 +6,11 @@
 #include "sim/exporter_host/watchers.h"
 #include "sim/file_faults/tracer.h"
 
+struct sim_stored_partition {
+    bool has_ack;
+    bool awaits_repair; /* it has not been checked since a crash */
+};
+
 struct sim_traced_files {
     struct sim_plugin_port *port;
     bool is_live; /* `tracer` is in use: this is no replay, and tracing is not switched off */
@@ -17,15 +22,14 @@ struct sim_traced_files {
     uint32_t power_loss; /* enum sim_power_loss */
     bool has_stream;
     struct sim_stream stream;
-    wg_time failed_at;       /* the last power failure, */
-    uint32_t postponed;      /* and how many of that moment found a living process */
-    bool is_disturbed;       /* a fault has left the files in a state that may need repair */
+    wg_time failed_at;  /* the last power failure, */
+    uint32_t postponed; /* and how many of that moment found a living process */
+
     /* crash_contents.c */
+    struct sim_stored_partition *partitions; /* by exporter, then by partition */
     wg_position *exported; /* by partition: the highest position that an exporter was given */
     bool has_listed;       /* `contents` has printed a record */
-    bool awaits_repair;    /* it is to run again, before the first export after an open */
-    bool was_opened;
-    bool is_too_late;      /* it failed then too, so re-delivery may hide a loss */
+    const struct wg_exporter_ctx *resuming; /* whose first export after a crash comes next */
 };
 
 #endif

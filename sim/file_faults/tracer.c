@@ -9,6 +9,7 @@
 #include "sim/file_faults/syscall_table.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/ptrace.h>
@@ -194,7 +195,7 @@ int sim_tracer_end(struct sim_tracer *tracer, pid_t pid) {
     remove_task(tracer, root);
     tracer->processes--;
     for (reap(tracer); kill_descendants(tracer, pid); reap(tracer)) {
-        usleep(100);
+        poll(NULL, 0, 1);
     }
     return status;
 }
@@ -384,6 +385,9 @@ bool sim_tracer_next(struct sim_tracer *tracer, struct sim_file_stop *ret_stop) 
     info.si_pid = 0;
     if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT | __WALL) == 0 && info.si_pid != 0 &&
         has_ended(&info)) {
+        if (find(tracer, getpgid(info.si_pid)) != NULL) {
+            find_or_add(tracer, info.si_pid); /* it may have died before its first stop */
+        }
         reap(tracer);
     }
     return false;

@@ -1,5 +1,5 @@
 /* An undo log for each file: its durable length, and the durable contents of every sector that has
- * been overwritten or cut off since. An append therefore costs no memory, and a sync copies nothing.
+ * been overwritten or cut off since. So an append costs no memory, and a sync copies nothing.
  *
  * A change that was not announced, or that cannot be saved, survives a power loss. The model may
  * thus miss a loss, but it never invents one. */
@@ -237,7 +237,7 @@ void sim_unsynced_crash(struct sim_unsynced_data *data, const char *path, struct
     set_durable(file, length);
 }
 
-/* The end of the last complete line behind `from`; `from` if there is none or the file is binary. */
+/* The end of the last complete line behind `from`; `from` without one, or in a binary file. */
 static int64_t last_line_end(int fd, int64_t from, int64_t length) {
     char block[8 * SECTOR];
     while (length > from) {

@@ -142,7 +142,8 @@ static int spawn_traced(const struct sim_child_options *options, char **list, pi
     sigfillset(&blocked);
     sigdelset(&blocked, SIGTRAP);
     sigprocmask(SIG_SETMASK, &blocked, &before);
-    *ret_pid = clone(run_traced, stack + CHILD_STACK_BYTES, CLONE_VM | CLONE_VFORK | SIGCHLD, &start);
+    int flags = CLONE_VM | CLONE_VFORK | SIGCHLD;
+    *ret_pid = clone(run_traced, stack + CHILD_STACK_BYTES, flags, &start);
     int error = *ret_pid < 0 ? errno : start.error;
     if (*ret_pid > 0 && error != 0) {
         waitpid(*ret_pid, NULL, 0);

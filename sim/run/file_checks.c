@@ -58,7 +58,7 @@ static void note_power_losses(struct sim_cluster *c, const struct sim_files_repo
     note(c, NOT_TESTED "a power loss dropped nothing, because the exporter of another broker "
                        "was still running (use cluster.powerLoss)",
          report->under_living);
-    note(c, "sink.contents failed after a crash, until records had been exported again",
+    note(c, "sink.contents failed after a crash, although the exporter had been opened again",
          report->unread);
     if (report->operations == 0 && !has_proxy(c->scenario)) {
         note(c, NOT_TESTED "a power loss dropped nothing, because no file was written under "

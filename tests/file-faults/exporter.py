@@ -115,6 +115,25 @@ class Rewrite(Exporter):
             os.fsync(file.fileno())
 
 
+class Journal(Append):
+    """Syncs only a journal, from which `open` restores the file that is listed."""
+
+    def open(self, call):
+        self.listed, self.path = self.path, self.path + ".journal"
+        self.publish()
+        return []
+
+    def store(self):
+        super().store()
+        self.publish()
+
+    def publish(self):
+        lines = self.old_lines()
+        with open(self.listed + ".new", "wb") as file:
+            file.write(lines[: lines.rfind(b"\n") + 1])
+        os.rename(self.listed + ".new", self.listed)
+
+
 class Sqlite(Exporter):
     def open(self, call):
         with closing(self.connect()) as db:

@@ -3,8 +3,10 @@
 
 import json
 import subprocess
+import sys
 
 from file_runs import (
+    CAT,
     DOWN,
     LATE_POWER_LOSS,
     WAGGLE,
@@ -22,7 +24,7 @@ from file_runs import (
 
 KILL = {"fault": "broker.kill", "target": "all", **DOWN}
 # Stops at the first line that is no JSON, as jq does.
-STRICT = """cat "${run.folder}"/*.txt | python3 -S -c 'import json, sys
+STRICT = f"""{CAT} | "{sys.executable}" -S -c 'import json, sys
 for line in sys.stdin: print(json.dumps(json.loads(line)))'"""
 
 
@@ -62,7 +64,7 @@ class Defects(Case):
     def test_rewriting_in_place(self):
         self.is_found(python("Rewrite"), "kill")
 
-    def test_a_loss_that_re_delivery_would_hide(self):
+    def test_a_tear_loses_unsynced_records(self):
         faults = [LATE_POWER_LOSS]
         exporter = python("Append", defect="no-sync", sink={"powerLoss": "tear"})
         runs = [Run(exporter, faults, seed=seed) for seed in range(1, 5)]
@@ -74,14 +76,15 @@ class Correct(Case):
     """A sample; file_sweep_suite.py tries every operation."""
 
     def test_append_and_sync(self):
-        self.survives(python("Append"), step=4)
-
-    def test_write_sync_rename_sync(self):
-        self.survives(python("Rename"), ["power loss"], step=3)
+        self.survives(python("Append"), step=9)
 
     @needs_sqlite
     def test_the_example_in_c(self):
-        self.survives(sqlite_example(), step=17)
+        self.survives(sqlite_example(), step=47)
+
+    def test_recovery_in_open(self):
+        run = Run(python("Journal", sink={"powerLoss": "drop"}), [LATE_POWER_LOSS])
+        self.assertEqual((run.code, run.count("file.powerLosses"), run.untested), (0, 1, []), run)
 
     def test_a_torn_line_is_no_alarm(self):
         exporter = python("Append", contents=STRICT, sink={"powerLoss": "tear"})

@@ -70,15 +70,14 @@ def sqlite_example():
 
 
 def scenario(exporter, faults=(), brokers=1):
-    """About 60 records on two partitions, in three bursts."""
+    """Three bursts of records on two partitions. Without job workers, nothing follows them."""
     path = new_folder() / "scenario.yaml"
     keys = {
         "apiVersion": "waggle/v1alpha1",
         "name": "files",
         "cluster": {"brokers": brokers, "replicationFactor": brokers, "partitions": 2},
-        "workload": [
-            {"process": "one-task", "burst": {"size": 2, "every": "1300ms"}, "until": "3s"}
-        ],
+        "processes": [{"id": "wait", "steps": [{"timer": "pause", "after": "10ms"}]}],
+        "workload": [{"process": "wait", "burst": {"size": 2, "every": "1300ms"}, "until": "3s"}],
         "verify": "brief",
         "exporters": [exporter],
         "faults": list(faults),
@@ -118,31 +117,31 @@ class Run:
         return (first.get("invariant"), first.get("blame")) == ("ack-soundness", "plugin")
 
 
-def sweep(exporter, kind, step=1):
-    """One run for every `step`th operation that the fault can hit."""
+def sweep(exporter, clean, kind, step=1):
+    """One run for every `step`th operation of the `clean` run that the fault can hit."""
     event, fault = FAULTS[kind]
-    clean = Run(exporter)
     assert clean.code == 0 and clean.count(f"reached.{event}") > 0, clean
     then = [LATE_POWER_LOSS] if kind == "sync error" else []
-    for nth in range(1, clean.count(f"reached.{event}") + 1, step):
+    for nth in range(1 + step // 3, clean.count(f"reached.{event}") + 1, step):
         run = Run(exporter, [at(event, nth, **fault), *then])
         if [each["invariant"] for each in run.violations] == ["fault-target"]:
-            assert nth > 1, run
+            assert nth > step, run
             return  # the remaining operations come before or after the time for faults
         yield run
 
 
 class Case(unittest.TestCase):
     def survives(self, exporter, kinds=tuple(FAULTS), step=1):
+        clean = Run(exporter)
         for kind in kinds:
             with self.subTest(kind):
-                for run in sweep(exporter, kind, step):
+                for run in sweep(exporter, clean, kind, step):
                     self.assertEqual(run.code, 0, run)
                     self.assertEqual(run.count("file.powerLosses") > 0, kind in POWER_LOSSES, run)
 
     def is_found(self, exporter, kind):
         """Returns the first run that fails."""
-        for run in sweep(exporter, kind):
+        for run in sweep(exporter, Run(exporter), kind):
             if run.code != 0:
                 self.assertTrue(run.has_lost_records(), run)
                 return run

@@ -14,6 +14,9 @@ class Correct(Case):
     def test_write_sync_rename_sync(self):
         self.survives(python("Rename"))
 
+    def test_recovery_in_open(self):
+        self.survives(python("Journal"))
+
     def test_child_processes(self):
         self.survives(python("Shell"))
 

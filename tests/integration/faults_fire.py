@@ -12,8 +12,8 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import cases  # type: ignore
 
-# They need an exporter with external storage: tests/tcp.
-TESTED_ELSEWHERE = ("tcp.",)
+# They need an exporter with external storage: tests/tcp and tests/file-faults.
+TESTED_ELSEWHERE = ("tcp.", "file.")
 
 
 def counters(waggle, path, seeds):

@@ -1,6 +1,7 @@
 """An exporter that writes to SQLite, in one of several designs, with or without a planted bug.
 
-args: `db` (a path), `design`, and `bug: true` for the design's bug."""
+args: `db` (a path), `design`, and `bug: true` for the design's bug. With `url` it posts the
+records instead."""
 
 import json
 import sqlite3
@@ -88,13 +89,26 @@ class Exporter:
     def flush(self):
         if not self.pending:
             return []
+        if "url" in self.args:
+            self.post()
+        else:
+            self.commit()
+        last, self.pending = self.pending[-1]["position"], []
+        return [{"do": "ack", "position": last}]
+
+    def post(self):
+        from urllib import request  # slow to load, and most cases do not need it
+
+        lines = [json.dumps(record, ensure_ascii=False) + "\n" for record in self.pending]
+        body = "".join(lines).encode(self.args.get("charset", "utf-8"), "replace")
+        request.build_opener(request.ProxyHandler({})).open(self.args["url"], body, 10).close()
+
+    def commit(self):
         with closing(sqlite3.connect(self.args["db"])) as db:
             db.executescript(SCHEMA)
             with db:
                 for record in self.pending:
                     getattr(self, self.args["design"])(db, record)
-        last, self.pending = self.pending[-1]["position"], []
-        return [{"do": "ack", "position": last}]
 
     def export(self, record):
         actions = [] if self.pending else [{"do": "schedule", "timer": 1, "delayNs": 2 * 10**9}]

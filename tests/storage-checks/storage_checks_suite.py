@@ -4,6 +4,7 @@
 usage: storage_checks_suite.py WAGGLE [unittest arguments]
 """
 
+import http.server
 import json
 import os
 import shutil
@@ -11,6 +12,7 @@ import sqlite3
 import subprocess
 import sys
 import tempfile
+import threading
 import unittest
 from contextlib import closing
 from pathlib import Path
@@ -198,6 +200,27 @@ class SharedSink(Case):
         self.play(self.ARGS, {"state": self.STATE, "clear": "true"}, code=2)
         self.assertIn("not empty after sink.clear", self.said)
 
+    def test_http_server_behind_sink_url(self):
+        received = self.folder / "received"
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                with received.open("ab") as out:
+                    out.write(self.rfile.read(int(self.headers["Content-Length"])))
+                self.send_response(204)
+                self.end_headers()
+
+            def log_message(self, *_):
+                pass
+
+        server = http.server.HTTPServer(("127.0.0.1", 0), Handler)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        sink = {"url": f"http://127.0.0.1:{server.server_port}", "state": "cat received", "clear": ": > received"}
+        self.passes({"url": "${sink.url}"}, {**sink, "stateMatch": "atLeast"}, "sink.statesCompared")
+        self.fails({"url": "${sink.url}"}, sink, "sink-state", "lines-extra")
+
     def test_run_id(self):
         state = "test $WAGGLE_RUN_ID = '${run.id}' && " + query("SELECT * FROM rows", "${run.id}.db")
         self.passes({"design": "counter", "db": "${run.id}.db"}, {"state": state}, "sink.statesCompared")
@@ -222,6 +245,13 @@ class Content(Case):
             args = {"design": "charset", "charset": charset}
             message = self.fails(args, self.SINK, "sink-content", "value-differs", records=[ZURICH])
             self.assertIn(f'value.worker: expected "Z\u00fcrich", stored "{stored}"', message)
+
+    def test_simulated_service(self):
+        more = {"records": [ZURICH], "services": [{"id": "s", "type": "topic"}]}
+        args, sink = {"url": "${sink.url}"}, {"service": "s"}
+        self.passes(args, sink, "sink.documentsCompared", **more)
+        message = self.fails({**args, "charset": "ascii"}, sink, "sink-content", "value-differs", **more)
+        self.assertIn('stored "Z?rich"', message)
 
     def test_large_keys(self):
         self.passes({"design": "keys"}, self.SINK, "sink.documentsCompared", records=[BIG_KEY])

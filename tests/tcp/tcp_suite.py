@@ -63,6 +63,19 @@ def postgres_runs_repeat_whatever_the_port():
 
 
 @case
+def postgres_reference_runs_use_a_proxy_too():
+    rows = "FROM records WHERE run = 'cleared'"
+    commands = {"state": f"SELECT part, pos, md5(body) {rows}", "clear": f"DELETE {rows}"}
+    for sink in ({}, {"proxyPort": sink_servers.free_port()}):
+        exporter = postgres(**sink)
+        exporter["args"]["run"] = "cleared"
+        del exporter["sink"]["contents"]
+        exporter["sink"] |= {k: shlex.join([*database().client, q]) for k, q in commands.items()}
+        run = Run(exporter, once("tcp.reset", 5)).survives("tcp.reset", 1)
+        assert run.count("sink.statesCompared") == 1, run.result["counters"]
+
+
+@case
 def postgres_over_tls():
     server = database(*sink_servers.postgres_tls())
     exporter = postgres()

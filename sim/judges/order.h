@@ -45,7 +45,6 @@
     X(SINK_CONTENT, sink_content, __VA_ARGS__)                                                     \
     X(SINK_DUPLICATES, sink_duplicates, __VA_ARGS__)                                               \
     X(SINK_LOSS, sink_loss, __VA_ARGS__)                                                           \
-    X(SINK_STATE, sink_state, __VA_ARGS__)                                                         \
     X(PLUGIN_CONTRACT, plugin_contract, __VA_ARGS__)                                               \
     /* what clients and processes see */                                                           \
     X(CLIENT_MODEL, client_model, __VA_ARGS__)                                                     \
@@ -73,6 +72,8 @@
     X(BACKUP_RESTORABLE, backup_restorable, __VA_ARGS__)                                           \
     X(BACKUP_STATES, backup_states, __VA_ARGS__)                                                   \
     X(BACKUP_END, backup_end, __VA_ARGS__)                                                         \
-    X(BACKUP_KEPT, backup_kept, __VA_ARGS__)
+    X(BACKUP_KEPT, backup_kept, __VA_ARGS__)                                                       \
+    /* Stored results count by these numbers, so later additions follow here. */                   \
+    X(SINK_STATE, sink_state, __VA_ARGS__)
 
 #endif

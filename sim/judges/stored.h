@@ -7,36 +7,36 @@
 
 /* --- rules/sink_state.c --- */
 
-bool sim_judges_was_restored(const struct sim_judges *judges);
+bool sim_judges_was_restored(const struct sim_judges *b);
 /* Whether the exporter has acknowledged a record that it was offered. */
-bool sim_judges_is_settled(const struct sim_judges *judges, uint32_t exporter,
+bool sim_judges_is_settled(const struct sim_judges *b, uint32_t exporter,
                            wg_partition_id partition, wg_position position);
-void sim_judges_state_compared(struct sim_judges *judges);
-void sim_judges_state_differs(struct sim_judges *judges, uint32_t exporter, bool lacks_lines,
+void sim_judges_state_compared(struct sim_judges *b);
+void sim_judges_state_differs(struct sim_judges *b, uint32_t exporter, bool lacks_lines,
                               const char *lines);
-void sim_judges_partitions_collide(struct sim_judges *judges, uint32_t exporter,
+void sim_judges_partitions_collide(struct sim_judges *b, uint32_t exporter,
                                    const char *evidence);
 
 /* --- rules/sink_content.c --- */
 
-void sim_judges_documents_compared(struct sim_judges *judges, uint64_t count);
-void sim_judges_wrong_content(struct sim_judges *judges, uint32_t exporter,
+void sim_judges_documents_compared(struct sim_judges *b, uint64_t count);
+void sim_judges_wrong_content(struct sim_judges *b, uint32_t exporter,
                               wg_partition_id partition, wg_position position,
                               const char *difference);
 /* Adds the difference to the first violation that says only that this record was stored again
  * with other content. */
-void sim_judges_describe_change(struct sim_judges *judges, uint32_t exporter,
+void sim_judges_describe_change(struct sim_judges *b, uint32_t exporter,
                                 wg_partition_id partition, wg_position position,
                                 const char *difference);
 
 /* --- rules/ack_soundness.c --- */
 
 /* Whether a listing of the exporter's storage has lacked an acknowledged record. */
-bool sim_judges_found_loss(const struct sim_judges *judges, uint32_t exporter);
+bool sim_judges_found_loss(const struct sim_judges *b, uint32_t exporter);
 /* The exporter leaves that record out on purpose. Follow these calls with a review, which withdraws
  * the losses reported so far and reports those that remain. */
-void sim_judges_unselected(struct sim_judges *judges, uint32_t exporter, wg_partition_id partition,
+void sim_judges_unselected(struct sim_judges *b, uint32_t exporter, wg_partition_id partition,
                            wg_position position);
-void sim_judges_review_losses(struct sim_judges *judges, uint32_t exporter);
+void sim_judges_review_losses(struct sim_judges *b, uint32_t exporter);
 
 #endif

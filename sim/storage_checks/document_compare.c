@@ -3,7 +3,6 @@
  * A document that has the shape of a record must agree in every property that both have. In any
  * other document, such as the row of a projection, a name may have another meaning. There only the
  * record's type and intent must agree, and other values must not be recognisably damaged. */
-#define _GNU_SOURCE /* memmem */
 #include "sim/storage_checks/document_compare.h"
 
 #include "sim/exporter_host/lenient_json.h"

@@ -30,7 +30,9 @@ class Exporter:
 
     def put(self, db, record, data):
         self.mark(db, record)
-        db.execute("REPLACE INTO rows VALUES(?, ?)", (f"{self.partition}-{record['position']}", data))
+        db.execute(
+            "REPLACE INTO rows VALUES(?, ?)", (f"{self.partition}-{record['position']}", data)
+        )
 
     def counter(self, db, record):
         """The bug: a record that is delivered again is counted again."""
@@ -45,8 +47,10 @@ class Exporter:
     def projection(self, db, record):
         """One row for each element. The bug: a history that grows with every delivery."""
         if record["valueType"] == "PROCESS_INSTANCE" and (self.mark(db, record) or self.bug):
-            upsert = "INSERT INTO rows VALUES(?, ?) ON CONFLICT DO UPDATE SET data = data || excluded.data"
-            db.execute(upsert, (record["key"], record["intent"] + ";"))
+            append = "ON CONFLICT DO UPDATE SET data = data || excluded.data"
+            db.execute(
+                f"INSERT INTO rows VALUES(?, ?) {append}", (record["key"], record["intent"] + ";")
+            )
 
     def stamped(self, db, record):
         self.put(db, record, f"id={uuid.uuid4().hex}" if self.bug else f"at={self.now}")
@@ -67,7 +71,12 @@ class Exporter:
     def keys(self, db, record):
         """A flat row. The bug: the key goes through a double."""
         key = int(float(record["key"])) if self.bug else str(record["key"])
-        row = {"partition": self.partition, "position": record["position"], "key": key, "size": 2**63}
+        row = {
+            "partition": self.partition,
+            "position": record["position"],
+            "key": key,
+            "size": 2**63,
+        }
         self.put(db, record, json.dumps(row))
 
     def redacted(self, db, record):
@@ -97,7 +106,7 @@ class Exporter:
         return [{"do": "ack", "position": last}]
 
     def post(self):
-        from urllib import request  # slow to load, and most cases do not need it
+        from urllib import request  # noqa: PLC0415 (slow to load, and rarely needed)
 
         lines = [json.dumps(record, ensure_ascii=False) + "\n" for record in self.pending]
         body = "".join(lines).encode(self.args.get("charset", "utf-8"), "replace")

@@ -25,7 +25,9 @@ WAGGLE = str(Path(sys.argv[1]).resolve())
 OWN = "${run.folder}/sink.db"
 RESTART = [{"at": "5s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "2s"}]
 ZURICH = {"json": '{"valueType": "JOB", "intent": "CREATED", "value": {"worker": "Z\\u00fcrich"}}'}
-BIG_KEY = {"json": '{"valueType": "JOB", "intent": "CREATED", "key": 9007199254740993, "value": {}}'}
+BIG_KEY = {
+    "json": '{"valueType": "JOB", "intent": "CREATED", "key": 9007199254740993, "value": {}}'
+}
 
 
 def query(select, db=OWN):
@@ -35,6 +37,9 @@ def query(select, db=OWN):
 ROWS = query("SELECT * FROM rows")
 SEEN = query("SELECT * FROM seen") + " 2>/dev/null || true"
 DOCUMENTS = query("SELECT data FROM rows") + " 2>/dev/null || true"
+LISTED = {"contents": DOCUMENTS}
+SHARED = {"design": "counter", "db": "shared.db"}
+SHARED_ROWS = query("SELECT * FROM rows", "shared.db")
 
 
 class Case(unittest.TestCase):
@@ -102,22 +107,30 @@ class Case(unittest.TestCase):
 class State(Case):
     def test_counter(self):
         self.passes({"design": "counter"}, {"state": ROWS}, "sink.statesCompared")
-        message = self.fails({"design": "counter", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing")
+        message = self.fails(
+            {"design": "counter", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing"
+        )
         self.assertRegex(message, r"missing: `\w+ \d+`.* extra: `\w+ \d+`")
 
     def test_run_keeps_its_storage_and_replays_without_the_exporter(self):
-        message = self.fails({"design": "counter", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing")
+        message = self.fails(
+            {"design": "counter", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing"
+        )
         run = self.folder / "out/runs/case/1"
         with closing(sqlite3.connect(run / "storage/sink.db")) as db:
             (count,) = db.execute("SELECT data FROM rows WHERE id = 'JOB'").fetchone()
         self.assertIn(f"\n+ JOB {count}\n", (run / "state-it.diff").read_text())
         (self.folder / "planted_exporter.py").write_text("raise SystemExit(3)")
-        self.waggle("replay", "case.yaml", "--seed", "1", "--answers", str(run / "answers.bin"), code=1)
+        self.waggle(
+            "replay", "case.yaml", "--seed", "1", "--answers", str(run / "answers.bin"), code=1
+        )
         self.assertIn(message, self.said)
 
     def test_projection(self):
         self.passes({"design": "projection"}, {"state": ROWS}, "sink.statesCompared", partitions=2)
-        self.fails({"design": "projection", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing")
+        self.fails(
+            {"design": "projection", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing"
+        )
 
     def test_queue(self):
         state = query("SELECT * FROM queue")
@@ -125,37 +138,69 @@ class State(Case):
         at_least = {"state": state, "stateMatch": "atLeast"}
         self.passes({"design": "queue"}, at_least, "sink.statesCompared")
         # The position is stored in a snapshot while the exporter still holds the messages.
-        faults = [{"after": {"event": "snapshot.taken"}, "fault": "broker.kill", "target": "all", "for": "2s"}]
+        faults = [
+            {
+                "after": {"event": "snapshot.taken"},
+                "fault": "broker.kill",
+                "target": "all",
+                "for": "2s",
+            }
+        ]
         workload = [{"process": "one-task", "rate": "2/s", "until": "70s", "trickle": "4s"}]
         cluster = {"brokers": 1, "replicationFactor": 1, "snapshotPeriod": "1m"}
         more = {"faults": faults, "workload": workload, "cluster": cluster}
-        self.fails({"design": "queue", "bug": True}, at_least, "sink-state", "lines-missing", **more)
+        self.fails(
+            {"design": "queue", "bug": True}, at_least, "sink-state", "lines-missing", **more
+        )
 
     def test_generated_values_blame_nobody(self):
-        for args, pattern in (({}, r"at=\d+"), ({"bug": True}, "id=[0-9a-f]{32}")):
-            args = {"design": "stamped", **args}
-            self.assertRegex(self.not_checked(args, {"state": ROWS}), "two fault-free runs.*`1-.*stateIgnore")
+        for is_random, pattern in ((False, r"at=\d+"), (True, "id=[0-9a-f]{32}")):
+            args = {"design": "stamped", "bug": is_random}
+            self.assertRegex(
+                self.not_checked(args, {"state": ROWS}), "two fault-free runs.*`1-.*stateIgnore"
+            )
             self.passes(args, {"state": ROWS, "stateIgnore": [pattern]}, "sink.statesCompared")
 
     def test_collision_between_partitions(self):
         sink = {"state": ROWS}
         self.passes({"design": "by_position"}, sink, "sink.statesCompared", partitions=2)
-        self.fails({"design": "by_position", "bug": True}, sink, "sink-state", "partitions-collide", partitions=2)
+        self.fails(
+            {"design": "by_position", "bug": True},
+            sink,
+            "sink-state",
+            "partitions-collide",
+            partitions=2,
+        )
         self.play({"design": "latest"}, sink, partitions=2)
 
     def test_state_that_shows_nothing_is_not_a_check(self):
-        self.assertIn("as for an empty sink", self.not_checked({"design": "counter"}, {"state": "echo total 0"}))
+        self.assertIn(
+            "as for an empty sink",
+            self.not_checked({"design": "counter"}, {"state": "echo total 0"}),
+        )
+
+    def test_command_that_fails(self):
+        absent = {"state": query("SELECT * FROM later")}
+        self.assertIn("no such table: later", self.not_checked({"design": "counter"}, absent))
+        self.play({"design": "counter"}, {"state": "./missing-script"}, code=2)
 
     def test_disabled_range_is_left_out(self):
         steps = [
             {"at": "3s", "do": "disableExporter", "exporter": "it"},
             {"at": "6s", "do": "enableExporter", "exporter": "it"},
         ]
-        self.passes({"design": "counter"}, {"state": ROWS}, "sink.statesCompared", faults=[], steps=steps)
+        self.passes(
+            {"design": "counter"}, {"state": ROWS}, "sink.statesCompared", faults=[], steps=steps
+        )
 
     def test_secrets_are_masked(self):
-        self.write({"design": "counter", "bug": True}, {"state": ROWS + ' | sed "s/$/ ${env.DB_PASSWORD}/"'})
-        self.waggle("run", "case.yaml", "--seed", "1", "--out", "out", code=1, DB_PASSWORD="hunter2hunter2")
+        self.write(
+            {"design": "counter", "bug": True},
+            {"state": ROWS + ' | sed "s/$/ ${env.DB_PASSWORD}/"'},
+        )
+        self.waggle(
+            "run", "case.yaml", "--seed", "1", "--out", "out", code=1, DB_PASSWORD="hunter2hunter2"
+        )
         self.assertNotIn("hunter2", self.said)
         for path in (self.folder / "out").rglob("*"):
             self.assertFalse(path.is_file() and b"hunter2" in path.read_bytes(), path)
@@ -163,41 +208,52 @@ class State(Case):
 
 class Selection(Case):
     def test_selection_by_a_rule_passes_and_is_named(self):
-        for keep, kind in (("jobs", "every PROCESS_INSTANCE record"), ("processes", "bpmnElementType SERVICE_TASK")):
-            self.assertIn(kind, self.not_checked({"design": "select", "keep": keep}, {"contents": SEEN}))
+        for keep, kind in (
+            ("jobs", "every PROCESS_INSTANCE record"),
+            ("processes", "bpmnElementType SERVICE_TASK"),
+        ):
+            self.assertIn(
+                kind, self.not_checked({"design": "select", "keep": keep}, {"contents": SEEN})
+            )
 
     def test_loss_without_a_rule_fails(self):
         for keep in ("nothing", "most", "ascii"):
             args = {"design": "select", "keep": keep}
-            self.fails(args, {"contents": SEEN}, "ack-soundness", "acked-record-lost", records=[ZURICH])
+            self.fails(
+                args, {"contents": SEEN}, "ack-soundness", "acked-record-lost", records=[ZURICH]
+            )
 
     def test_selected_records_can_still_be_lost(self):
         args = {"design": "select", "keep": "jobs", "bug": True}
         self.fails(args, {"contents": SEEN}, "ack-soundness", "acked-record-lost")
 
     def test_state_needs_no_rule(self):
-        self.passes({"design": "select", "keep": "most"}, {"contents": SEEN, "state": ROWS}, "sink.statesCompared")
+        self.passes(
+            {"design": "select", "keep": "most"},
+            {"contents": SEEN, "state": ROWS},
+            "sink.statesCompared",
+        )
 
 
 class SharedSink(Case):
-    ARGS = {"design": "counter", "db": "shared.db"}
-    STATE = query("SELECT * FROM rows", "shared.db")
-
     def test_cleared_runs_do_not_overlap(self):
-        sink = {"state": self.STATE, "clear": "rm -f shared.db"}
-        self.passes(self.ARGS, sink, "sink.statesCompared", options=("--seeds", "3", "-j", "3"))
-        self.fails({**self.ARGS, "bug": True}, sink, "sink-state", "lines-missing")
+        sink = {"state": SHARED_ROWS, "clear": "rm -f shared.db"}
+        self.passes(SHARED, sink, "sink.statesCompared", options=("--seeds", "3", "-j", "3"))
+        self.fails({**SHARED, "bug": True}, sink, "sink-state", "lines-missing")
 
     def test_without_clear(self):
-        self.assertIn("sink.clear", self.not_checked(self.ARGS, {"state": self.STATE}))
-        for sink in ({"state": self.STATE}, {"contents": query("SELECT * FROM seen", "shared.db")}):
-            self.play(self.ARGS, sink, code=2)
+        self.assertIn("sink.clear", self.not_checked(SHARED, {"state": SHARED_ROWS}))
+        for sink in (
+            {"state": SHARED_ROWS},
+            {"contents": query("SELECT * FROM seen", "shared.db")},
+        ):
+            self.play(SHARED, sink, code=2)
             self.assertIn("is not empty at the start", self.said)
 
     def test_clear_that_fails_or_does_nothing(self):
-        self.play(self.ARGS, {"state": self.STATE, "clear": "echo no such table >&2; exit 3"}, code=2)
+        self.play(SHARED, {"state": SHARED_ROWS, "clear": "echo no such table >&2; exit 3"}, code=2)
         self.assertIn("no such table", self.said)
-        self.play(self.ARGS, {"state": self.STATE, "clear": "true"}, code=2)
+        self.play(SHARED, {"state": SHARED_ROWS, "clear": "true"}, code=2)
         self.assertIn("not empty after sink.clear", self.said)
 
     def test_http_server_behind_sink_url(self):
@@ -217,51 +273,63 @@ class SharedSink(Case):
         threading.Thread(target=server.serve_forever, daemon=True).start()
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
-        sink = {"url": f"http://127.0.0.1:{server.server_port}", "state": "cat received", "clear": ": > received"}
-        self.passes({"url": "${sink.url}"}, {**sink, "stateMatch": "atLeast"}, "sink.statesCompared")
+        sink = {
+            "url": f"http://127.0.0.1:{server.server_port}",
+            "state": "cat received",
+            "clear": ": > received",
+        }
+        self.passes(
+            {"url": "${sink.url}"}, {**sink, "stateMatch": "atLeast"}, "sink.statesCompared"
+        )
         self.fails({"url": "${sink.url}"}, sink, "sink-state", "lines-extra")
 
     def test_run_id(self):
-        state = "test $WAGGLE_RUN_ID = '${run.id}' && " + query("SELECT * FROM rows", "${run.id}.db")
-        self.passes({"design": "counter", "db": "${run.id}.db"}, {"state": state}, "sink.statesCompared")
+        state = "test $WAGGLE_RUN_ID = '${run.id}' && " + query(
+            "SELECT * FROM rows", "${run.id}.db"
+        )
+        self.passes(
+            {"design": "counter", "db": "${run.id}.db"}, {"state": state}, "sink.statesCompared"
+        )
         names = [path.stem for path in self.folder.glob("*.db")]
         self.assertEqual(len(names), 2)
         for name in names:
             self.assertRegex(name, "^[a-z][a-z0-9]+$")
 
     def test_no_foreign_code(self):
-        self.write(self.ARGS, {"state": "touch ran", "clear": "touch ran"})
+        self.write(SHARED, {"state": "touch ran", "clear": "touch ran"})
         self.waggle("run", "case.yaml", "--seed", "1", "--no-foreign-code", code=5)
         self.assertIn("`sink.clear` is refused", self.said)
         self.assertFalse((self.folder / "ran").exists())
 
 
 class Content(Case):
-    SINK = {"contents": DOCUMENTS}
-
     def test_charset(self):
-        self.passes({"design": "charset"}, self.SINK, "sink.documentsCompared", records=[ZURICH])
+        self.passes({"design": "charset"}, LISTED, "sink.documentsCompared", records=[ZURICH])
         for charset, stored in (("ascii", "Z?rich"), ("latin-1", "Z\ufffdrich")):
             args = {"design": "charset", "charset": charset}
-            message = self.fails(args, self.SINK, "sink-content", "value-differs", records=[ZURICH])
+            message = self.fails(args, LISTED, "sink-content", "value-differs", records=[ZURICH])
             self.assertIn(f'value.worker: expected "Z\u00fcrich", stored "{stored}"', message)
 
     def test_simulated_service(self):
         more = {"records": [ZURICH], "services": [{"id": "s", "type": "topic"}]}
         args, sink = {"url": "${sink.url}"}, {"service": "s"}
         self.passes(args, sink, "sink.documentsCompared", **more)
-        message = self.fails({**args, "charset": "ascii"}, sink, "sink-content", "value-differs", **more)
+        message = self.fails(
+            {**args, "charset": "ascii"}, sink, "sink-content", "value-differs", **more
+        )
         self.assertIn('stored "Z?rich"', message)
 
     def test_large_keys(self):
-        self.passes({"design": "keys"}, self.SINK, "sink.documentsCompared", records=[BIG_KEY])
+        self.passes({"design": "keys"}, LISTED, "sink.documentsCompared", records=[BIG_KEY])
         args = {"design": "keys", "bug": True}
-        message = self.fails(args, self.SINK, "sink-content", "value-differs", records=[BIG_KEY])
+        message = self.fails(args, LISTED, "sink-content", "value-differs", records=[BIG_KEY])
         self.assertIn("key: expected 9007199254740993, stored 9007199254740992", message)
 
     def test_deliberate_change(self):
-        self.fails({"design": "redacted"}, self.SINK, "sink-content", "value-differs", records=[ZURICH])
-        sink = {**self.SINK, "contentIgnore": [r"\.worker$"]}
+        self.fails(
+            {"design": "redacted"}, LISTED, "sink-content", "value-differs", records=[ZURICH]
+        )
+        sink = {**LISTED, "contentIgnore": [r"\.worker$"]}
         self.passes({"design": "redacted"}, sink, "sink.documentsCompared", records=[ZURICH])
 
 

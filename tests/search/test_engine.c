@@ -1,5 +1,8 @@
 /* The simulated search engine: the requests that a real one answers alike, then time and faults. */
+#include "exporters/common/dates.h"
+#include "sim/services/search/date_formats.h"
 #include "tests/search/small_world.h"
+#include "waggle/base/hash.h"
 
 #include <jansson.h>
 #include <setjmp.h>
@@ -102,6 +105,110 @@ static void what_is_not_simulated_is_refused(void **unused) {
     assert_int_equal(ask("POST /r/_bulk", "{\"index\":{}}\n{}"), 400);
 }
 
+static bool is_not_simulated(const char *request, const char *body, const char *name) {
+    ask(request, body);
+    return strstr(world.answer.body.ptr, name) != NULL &&
+           strstr(world.answer.not_simulated, name) != NULL;
+}
+
+static void what_is_not_simulated_is_named_and_told_from_mistakes(void **unused) {
+    (void)unused;
+    static const char *const cases[][3] = {
+        {"GET /_nodes", "", "_nodes"},
+        {"POST /r/_doc?pipeline=p", "{}", "pipeline"},
+        {"POST /r/_bulk", "{\"index\":{\"pipeline\":\"p\"}}\n{}\n", "pipeline"},
+        {"POST /r/_bulk", "{\"update\":{\"_id\":\"1\"}}\n{\"script\":\"\"}\n", "script"},
+        {"PUT /a", "{\"settings\":{\"default_pipeline\":\"p\"}}", "default_pipeline"},
+        {"PUT /a", "{\"aliases\":{\"b\":{\"filter\":{}}}}", "filter"},
+        {"PUT /r/_mapping", "{\"properties\":{\"a\":{\"type\":\"text\",\"copy_to\":\"b\"}}}",
+         "copy_to"},
+        {"PUT /r/_mapping", "{\"properties\":{\"a\":{\"type\":\"date\",\"format\":\"MMM\"}}}",
+         "MMM"},
+        {"PUT /_index_template/t", "{\"index_patterns\":\"t\",\"data_stream\":{}}", "data_stream"},
+        {"POST /r/_count", "{\"query\":{\"term\":{\"k\":\"A\"}}}", "normalizer"}};
+    assert_int_equal(ask("PUT /r", "{\"mappings\":{\"properties\":"
+                                   "{\"k\":{\"type\":\"keyword\",\"normalizer\":\"lowercase\"}}}}"),
+                     200);
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        assert_true(is_not_simulated(cases[i][0], cases[i][1], cases[i][2]));
+    }
+    world.options.is_opensearch = true;
+    assert_int_equal(ask("PUT /a", "{\"settings\":{\"index.lifecycle.name\":\"p\"}}"), 400);
+    assert_string_equal(world.answer.not_simulated, "");
+    assert_int_equal(ask("GET /_ilm/policy/p", ""), 400);
+    assert_string_equal(world.answer.not_simulated, "");
+}
+
+static uint32_t post_as(const char *headers) {
+    struct sim_service_request request = {
+        .method = "POST", .path = "/r/_doc", .query = "", .headers = headers, .body = "{}",
+        .body_bytes = 2};
+    search_engine_serve(&world.engine, &request, &world.answer);
+    return world.answer.status;
+}
+
+static void each_flavor_takes_its_own_media_types(void **unused) {
+    (void)unused;
+    static const char elastic[] = "Content-Type: application/vnd.elasticsearch+json; "
+                                  "compatible-with=8\n";
+    assert_int_equal(post_as(elastic), 201);
+    assert_int_equal(post_as("content-type: Application/JSON;charset=UTF-8\r\n"), 201);
+    assert_int_equal(post_as("Content-Type: text/plain\n"), 406);
+    assert_int_equal(post_as("Accept: */*\n"), 406);
+    world.options.is_opensearch = true;
+    assert_int_equal(post_as(elastic), 406);
+}
+
+static void a_hit_shows_only_what_was_asked_for(void **unused) {
+    (void)unused;
+    struct text out = {.ptr = NULL};
+    search_put_source(
+        &out, text_of("{\"a\":[{\"b\":1,\"c\":2},{\"c\":3}],\"d\":{\"e\":4,\"f\":5},\"g\":6}"),
+        text_of("{\"includes\":[\"a.b\",\"d\"],\"excludes\":\"*.f\"}"));
+    assert_string_equal(text_terminate(&out), "{\"a\":[{\"b\":1}],\"d\":{\"e\":4}}");
+    text_free(&out);
+}
+
+static void a_date_is_read_as_it_was_written(void **unused) {
+    (void)unused;
+    static const char *const formats[][2] = {{"dd/MM/yyyy HH:mm:ss.SSS", "dd/MM/yyyy HH:mm:ss.SSS"},
+                                             {DATE_ISO, "basic_date || strict_date_time"},
+                                             {"yyyyMMdd'T'HHmmss.SSS'Z'", "basic_date_time"}};
+    struct text date = {.ptr = NULL};
+    for (uint64_t seed = 0; seed < 900; seed++, date.len = 0) {
+        int64_t ms = (int64_t)(wg_hash_mix(seed, 1) % UINT64_C(9000000000000)), read = -1;
+        text_view format = text_of(formats[seed % 3][1]);
+        assert_true(date_format(&date, formats[seed % 3][0], ms));
+        assert_true(search_date_parse(format, text_all(&date), &read));
+        assert_int_equal(read, ms);
+        assert_false(search_date_parse(format, (text_view){date.ptr, date.len - 1}, &read));
+    }
+    text_free(&date);
+}
+
+static void normalized_escapes_mean_the_same(void **unused) {
+    (void)unused;
+    static const char *const pieces[] = {
+        "u",       "\\\\",    "\\/",     "\\\"",           "\\u0022",
+        "\\u005C", "\\u000a", "\\u20ac", "\\ud83d\\ude00", "00e9"};
+    struct text json = {.ptr = NULL}, buffer = {.ptr = NULL};
+    for (uint64_t seed = 0; seed < 900; seed++, json.len = 0) {
+        text_add(&json, "[\"");
+        for (uint64_t i = 0; i < 6; i++) {
+            text_add(&json, pieces[wg_hash_mix(seed, i) % (sizeof pieces / sizeof pieces[0])]);
+        }
+        text_add(&json, "\"]");
+        text_view normal = search_normalize_escapes(text_all(&json), &buffer);
+        json_t *before = json_loadb(json.ptr, json.len, 0, NULL);
+        json_t *after = json_loadb(normal.ptr, normal.len, 0, NULL);
+        assert_true(json_equal(before, after));
+        json_decref(before);
+        json_decref(after);
+    }
+    text_free(&json);
+    text_free(&buffer);
+}
+
 static void searches_see_writes_after_the_refresh(void **unused) {
     (void)unused;
     put_record(1, 1);
@@ -190,6 +297,12 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(it_answers_as_a_real_one, begin, end),
         cmocka_unit_test_setup_teardown(what_is_not_simulated_is_refused, begin, end),
+        cmocka_unit_test_setup_teardown(what_is_not_simulated_is_named_and_told_from_mistakes,
+                                        begin, end),
+        cmocka_unit_test_setup_teardown(each_flavor_takes_its_own_media_types, begin, end),
+        cmocka_unit_test(a_hit_shows_only_what_was_asked_for),
+        cmocka_unit_test(a_date_is_read_as_it_was_written),
+        cmocka_unit_test(normalized_escapes_mean_the_same),
         cmocka_unit_test_setup_teardown(searches_see_writes_after_the_refresh, begin, end),
         cmocka_unit_test_setup_teardown(judges_hear_what_happens_to_records, begin, end),
         cmocka_unit_test_setup_teardown(a_restart_forgets_what_was_not_synced, begin, end),

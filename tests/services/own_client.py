@@ -32,6 +32,8 @@ def is_confirmed(response, record):
     if "receipt" in HABITS:
         got = (response.status, response.getheader("Content-Type"), body.decode())
         return got == (202, "text/plain", f"1 up to 1/{record['position']}")
+    if "dies" in HABITS:
+        sys.exit(f"Error: status {response.status}")
     if "no-content" in HABITS:
         return (response.status, body) == (204, b"")
     return "careless" in HABITS or json.loads(body).get("stored") == 1

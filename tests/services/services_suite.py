@@ -520,6 +520,9 @@ class Loopback(Case):
     def test_what_is_not_simulated_is_not_blamed_on_the_exporter(self):
         run = self.play(own_client(HABITS="br"))
         self.violates(run, "liveness", "configuration", r"not to blame.*\[br\] is not simulated")
+        run = self.play(own_client(HABITS="br dies"))
+        self.violates(run, "plugin-crash", "configuration", "status 415.*not to blame")
+        self.violates(self.play(own_client(HABITS="dies")), "plugin-crash", "plugin", "200$")
 
     def test_a_scenario_sets_the_response(self):
         body = "${count} up to ${partitionId}/${position}"

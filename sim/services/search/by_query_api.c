@@ -32,7 +32,9 @@ static void work_on(struct search_call *call, struct search_write write,
     if (status != 409 || !proceeds) {
         call->status = status > call->status ? status : call->status;
         text_comma(out);
-        text_format(out, "{\"id\":\"%.*s\",\"status\":%u,\"cause\":", TEXT_ARG(hit->id), status);
+        text_format(
+            out, "{\"index\":\"%.*s\",\"type\":\"_doc\",\"id\":\"%.*s\",\"status\":%u,\"cause\":",
+            TEXT_ARG(write.index), TEXT_ARG(hit->id), status);
         search_put_error(out, &call->refusal);
         text_add(out, "}");
     }
@@ -52,9 +54,10 @@ static bool work_on_all(struct search_call *call, text_view indices, text_view q
     }
     text_format(out,
                 "],\"total\":%zu,\"created\":%zu,\"updated\":%zu,\"deleted\":%zu,\"version_"
-                "conflicts\":%zu}",
+                "conflicts\":%zu,\"batches\":%d,\"noops\":0,\"retries\":{\"bulk\":0,\"search\":0},"
+                "\"throttled_millis\":0,\"requests_per_second\":-1.0,\"throttled_until_millis\":0}",
                 hits.count, tally.created, deletes ? 0 : tally.changed, deletes ? tally.changed : 0,
-                tally.conflicts);
+                tally.conflicts, hits.count > 0);
     free(hits.items);
     return found;
 }
@@ -69,7 +72,7 @@ bool search_serve_reindex(struct search_call *call) {
         text_comma(&indices);
         text_put(&indices, scan_text(name.value));
     }
-    bool is_valid = (indices.len > 0 && write.index.len > 0 &&
+    bool is_valid = (indices.len > 0 && scan_begins(scan_get(dest, "index"), '"') &&
                      !search_name_fits(text_all(&indices), write.index)) ||
                     search_refuse(&call->refusal, 400, "action_request_validation_exception",
                                   "a reindex needs two different indices");

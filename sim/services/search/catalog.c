@@ -82,34 +82,50 @@ struct search_entry *search_entry_named(const struct search_engine *engine,
     return NULL;
 }
 
-void search_set_alias(struct search_index *index, text_view alias, bool on) {
-    struct text aliases = {.ptr = NULL};
-    text_put(&aliases, on ? alias : TEXT_NONE);
-    for (text_view rest = text_all(&index->aliases); rest.len > 0;) {
+static void set_listed(struct text *list, text_view name, bool on) {
+    struct text names = {.ptr = NULL};
+    text_put(&names, on ? name : TEXT_NONE);
+    for (text_view rest = text_all(list); rest.len > 0;) {
         text_view other = text_cut(&rest, ',');
-        if (!text_equal(other, alias)) {
-            text_comma(&aliases);
-            text_put(&aliases, other);
+        if (!text_equal(other, name)) {
+            text_comma(&names);
+            text_put(&names, other);
         }
     }
-    text_free(&index->aliases);
-    index->aliases = aliases;
+    text_free(list);
+    *list = names;
 }
 
-/* The "index." before the name of a setting may be left out. */
-static text_view setting(text_view settings, const char *name) {
-    text_view value = scan_path(settings, text_of(name));
-    return value.len > 0 ? value : scan_path(settings, text_of(name + strlen("index.")));
+void search_add_alias(struct search_index *index, text_view alias, text_view options) {
+    text_view writes = scan_text(scan_get(options, "is_write_index"));
+    set_listed(&index->aliases, alias, true);
+    set_listed(&index->write_aliases, alias, text_is(writes, "true"));
+    set_listed(&index->read_aliases, alias, text_is(writes, "false"));
+}
+
+void search_remove_alias(struct search_index *index, text_view alias) {
+    set_listed(&index->aliases, alias, false);
+    set_listed(&index->write_aliases, alias, false);
+    set_listed(&index->read_aliases, alias, false);
+}
+
+static int64_t field_limit_of(const struct search_index *index) {
+    return scan_int_or(search_setting(&index->settings, "mapping.total_fields.limit"),
+                       SEARCH_USUAL_FIELD_LIMIT);
 }
 
 void search_apply_settings(struct search_index *index, text_view settings) {
-    text_view policy = setting(settings, "index.lifecycle.name");
-    int64_t shards = scan_int_or(setting(settings, "index.number_of_shards"), 0);
-    if (policy.len > 0) {
+    bool had_policy = search_setting(&index->settings, "lifecycle.name").len > 0;
+    search_settings_merge(&index->settings, settings);
+    text_view policy = search_setting(&index->settings, "lifecycle.name");
+    int64_t shards = scan_int_or(search_setting(&index->settings, "number_of_shards"), 0);
+    if (had_policy || policy.len > 0) {
         index->policy.len = 0;
         text_put(&index->policy, scan_begins(policy, '"') ? scan_text(policy) : TEXT_NONE);
     }
-    if (index->mapping == NULL && shards >= 1 && shards <= MOST_SHARDS) {
+    if (index->mapping != NULL) {
+        search_mapping_set_limit(index->mapping, field_limit_of(index));
+    } else if (shards >= 1 && shards <= MOST_SHARDS) {
         index->shards = (uint32_t)shards;
     }
 }
@@ -143,11 +159,23 @@ static const struct search_entry *strongest_claim(const struct search_engine *en
     return strongest;
 }
 
+bool search_check_layer(const struct search_engine *engine, text_view layer,
+                        struct search_refusal *refusal) {
+    for (struct scan alias = scan_members(scan_get(layer, "aliases")); scan_next(&alias);) {
+        if (!search_knows_all(alias.value, "is_write_index", refusal)) {
+            return false;
+        }
+    }
+    return search_knows_all(layer, "settings,mappings,aliases", refusal) &&
+           search_settings_check(engine, scan_get(layer, "settings"), refusal);
+}
+
+/* Its settings and aliases have been checked. */
 static void apply_layer(struct search_index *index, text_view layer, struct text *mappings) {
     struct text merged = {.ptr = NULL};
     search_apply_settings(index, scan_get(layer, "settings"));
     for (struct scan alias = scan_members(scan_get(layer, "aliases")); scan_next(&alias);) {
-        search_set_alias(index, alias.name, true);
+        search_add_alias(index, alias.name, alias.value);
     }
     scan_merge(&merged, text_all(mappings), scan_get(layer, "mappings"));
     text_free(mappings);
@@ -198,14 +226,19 @@ struct search_index *search_create_index(struct search_engine *engine, text_view
                       count);
         return NULL;
     }
+    if (!search_check_layer(engine, body, refusal)) {
+        return NULL;
+    }
     struct search_index *index = sim_must_zeros(sizeof *index);
     struct text mappings = {.ptr = NULL};
     text_put(&index->name, name);
+    text_add(&index->settings,
+             "{\"index\":{\"number_of_shards\":\"1\",\"number_of_replicas\":\"1\"}}");
     index->shards = 1;
     index->created_at = engine->now;
     apply_templates(engine, index, &mappings);
     apply_layer(index, body, &mappings);
-    index->mapping = search_mapping_new(text_all(&mappings), refusal);
+    index->mapping = search_mapping_new(text_all(&mappings), field_limit_of(index), refusal);
     text_free(&mappings);
     if (index->mapping == NULL) {
         search_index_free(index);

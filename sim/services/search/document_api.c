@@ -45,7 +45,8 @@ static bool read_option(struct search_write *write, text_view name, text_view va
     } else if (text_is(name, "if_seq_no")) {
         write->if_seq_no = value;
     } else {
-        return text_is(name, "retry_on_conflict") || text_is(name, "if_primary_term");
+        return text_is(name, "retry_on_conflict") || text_is(name, "if_primary_term") ||
+               (text_is(name, "require_alias") && text_is(value, "false"));
     }
     return true;
 }
@@ -76,6 +77,21 @@ static bool read_action(text_view line, struct search_write *write) {
     return option.complete && behind(behind(option.at, end, '}'), end, '}') == end;
 }
 
+static bool refuse_action(struct search_call *call, text_view line, size_t number) {
+    struct scan action = scan_members(line);
+    scan_next(&action);
+    for (struct scan option = scan_members(action.value); scan_next(&option);) {
+        if (search_name_fits(text_of("pipeline,require_*,dynamic_templates,_source,list_*"),
+                             option.name)) {
+            return search_not_simulated(&call->refusal, ILLEGAL,
+                                        "[%.*s] of a bulk item is not simulated",
+                                        TEXT_ARG(option.name));
+        }
+    }
+    return search_refuse(&call->refusal, 400, ILLEGAL, "line [%zu] is no action: %.*s", number,
+                         TEXT_ARG(line));
+}
+
 static text_view next_line(text_view *rest) {
     text_view line = text_cut(rest, '\n');
     return line.len == 0
@@ -85,7 +101,7 @@ static text_view next_line(text_view *rest) {
 
 static bool read_bulk(struct search_call *call, size_t *count) {
     struct search_engine *engine = call->engine;
-    text_view rest = call->body;
+    text_view rest = call->body, routing = search_parameter(call, "routing");
     if (rest.len > 0 && rest.ptr[rest.len - 1] != '\n') {
         return search_refuse(&call->refusal, 400, ILLEGAL, "a bulk must end with a newline");
     }
@@ -97,10 +113,9 @@ static bool read_bulk(struct search_call *call, size_t *count) {
         engine->items =
             sim_must_grow(engine->items, &engine->item_capacity, *count + 1, sizeof *engine->items);
         struct search_write *write = &engine->items[(*count)++];
-        *write = (struct search_write){.index = call->names[0]};
+        *write = (struct search_write){.index = call->names[0], .routing = routing};
         if (!read_action(line, write)) {
-            return search_refuse(&call->refusal, 400, ILLEGAL, "line [%zu] is no action: %.*s",
-                                 number, TEXT_ARG(line));
+            return refuse_action(call, line, number);
         }
         if (!is_valid(write, &call->refusal)) {
             return false;
@@ -235,25 +250,108 @@ bool search_serve_write(struct search_call *call) {
     return done;
 }
 
-/* Unlike a search, it sees what has not been refreshed. */
-bool search_serve_get(struct search_call *call) {
-    struct text *out = &call->engine->out;
+struct lookup {
+    text_view indices, id, routing;
+    const struct search_index *index; /* where it was found */
+    const struct search_version *version;
+};
+
+/* Unlike a search, it sees what has not been refreshed. False = refused. */
+static bool look_up(struct search_call *call, struct lookup *lookup) {
     for (struct search_index *index = call->engine->indices; index != NULL; index = index->next) {
+        if (!search_index_is_meant(index, lookup->indices)) {
+            continue;
+        }
         const struct search_document *document =
-            search_index_find(index, call->names[1], search_parameter(call, "routing"));
-        if (document != NULL && search_alive(document->newest) != NULL &&
-            search_index_is_meant(index, call->names[0])) {
-            put_address(out, text_all(&index->name), document->id);
-            put_version(out, document->newest);
-            text_format(out, ",\"found\":true,\"_source\":%.*s}",
-                        TEXT_ARG(document->newest->source));
+            search_index_find(index, lookup->id, lookup->routing);
+        if (!search_check_routing(call, index, lookup->routing)) {
+            return false;
+        }
+        if (document != NULL && search_alive(document->newest) != NULL) {
+            lookup->index = index;
+            lookup->version = document->newest;
             return true;
         }
     }
-    call->status = 404;
-    put_address(out, call->names[0], call->names[1]);
-    text_add(out, ",\"found\":false}");
-    return search_all_exist(call, call->names[0]);
+    return search_all_exist(call, lookup->indices);
+}
+
+static void put_lookup(struct text *out, const struct lookup *lookup) {
+    if (lookup->version == NULL) {
+        put_address(out, lookup->indices, lookup->id);
+        text_add(out, ",\"found\":false}");
+        return;
+    }
+    put_address(out, text_all(&lookup->index->name), lookup->id);
+    put_version(out, lookup->version);
+    if (lookup->routing.len > 0) {
+        text_format(out, ",\"_routing\":\"%.*s\"", TEXT_ARG(lookup->routing));
+    }
+    text_format(out, ",\"found\":true,\"_source\":%.*s}", TEXT_ARG(lookup->version->source));
+}
+
+static struct lookup lookup_of(const struct search_call *call) {
+    return (struct lookup){.indices = call->names[0],
+                           .id = call->names[1],
+                           .routing = search_parameter(call, "routing")};
+}
+
+bool search_serve_get(struct search_call *call) {
+    struct lookup lookup = lookup_of(call);
+    bool good = look_up(call, &lookup);
+    call->status = lookup.version == NULL ? 404 : 200;
+    put_lookup(&call->engine->out, &lookup);
+    return good;
+}
+
+bool search_serve_source(struct search_call *call) {
+    struct lookup lookup = lookup_of(call);
+    if (!look_up(call, &lookup)) {
+        return false;
+    }
+    if (lookup.version == NULL) {
+        return search_refuse(&call->refusal, 404, "resource_not_found_exception",
+                             "there is no document [%.*s]", TEXT_ARG(lookup.id));
+    }
+    text_put(&call->engine->out, lookup.version->source);
+    return true;
+}
+
+/* A member that is a string, without its quotes. */
+static text_view string_or(text_view object, const char *name, text_view otherwise) {
+    text_view value = scan_get(object, name);
+    return scan_begins(value, '"') ? scan_text(value) : otherwise;
+}
+
+bool search_serve_multi_get(struct search_call *call) {
+    struct text *out = &call->engine->out;
+    text_view ids = scan_get(call->body, "ids");
+    text_add(out, "{\"docs\":[");
+    for (struct scan item = scan_items(ids.len > 0 ? ids : scan_get(call->body, "docs"));
+         scan_next(&item);) {
+        struct lookup lookup = lookup_of(call);
+        text_view id = ids.len > 0 ? item.value : scan_get(item.value, "_id");
+        lookup.indices = string_or(item.value, "_index", lookup.indices);
+        lookup.routing = string_or(item.value, "routing", lookup.routing);
+        lookup.id = scan_begins(id, '{') || scan_begins(id, '[') ? TEXT_NONE : scan_text(id);
+        if (!search_knows_all(item.value, "_index,_id,routing", &call->refusal)) {
+            return false;
+        }
+        if (lookup.indices.len == 0 || lookup.id.len == 0) {
+            return search_refuse(&call->refusal, 400, INVALID, "index or id is missing");
+        }
+        text_comma(out);
+        if (look_up(call, &lookup)) {
+            put_lookup(out, &lookup);
+        } else {
+            put_address(out, lookup.indices, lookup.id);
+            text_add(out, ",\"error\":");
+            search_put_error(out, &call->refusal);
+            text_add(out, "}");
+        }
+    }
+    text_add(out, "]}");
+    return search_knows_all(call->body, "ids,docs", &call->refusal);
 }
 
 /* What an exporter gives to sink_put need not be JSON: a digest stands for it. */

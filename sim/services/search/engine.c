@@ -53,6 +53,7 @@ void search_engine_done(struct search_engine *engine) {
     text_free(&engine->out);
     text_free(&engine->merged);
     text_free(&engine->path);
+    text_free(&engine->body);
     text_free(&engine->scratch);
 }
 

@@ -39,7 +39,7 @@ struct search_engine {
     uint64_t made_ids, expired_indices;
     struct search_write *items; /* of a bulk */
     size_t item_capacity;
-    struct text out, merged, path, scratch;
+    struct text out, merged, path, scratch, body;
     /* Hears of an index before retention deletes it; may be NULL. */
     void (*expires)(void *ctx, const struct search_index *index);
     void *ctx;
@@ -83,13 +83,36 @@ bool search_all_exist(struct search_call *call, text_view patterns);
 struct search_index *search_index_named(const struct search_engine *engine, text_view name);
 struct search_entry *search_entry_named(const struct search_engine *engine,
                                         enum search_entry_kind kind, text_view name);
+/* Checks the settings and aliases in the body of an index, or in the `template` of a template. */
+bool search_check_layer(const struct search_engine *engine, text_view layer,
+                        struct search_refusal *refusal);
 /* With what its templates say, and then `body`. NULL = refused. */
 struct search_index *search_create_index(struct search_engine *engine, text_view name,
                                          text_view body, struct search_refusal *refusal);
 void search_delete_index(struct search_engine *engine, struct search_index *index,
                          enum sim_holding how);
-void search_set_alias(struct search_index *index, text_view alias, bool on);
+/* `options`: a JSON object, or none. */
+void search_add_alias(struct search_index *index, text_view alias, text_view options);
+void search_remove_alias(struct search_index *index, text_view alias);
+/* They have been checked. */
 void search_apply_settings(struct search_index *index, text_view settings);
+
+/* --- settings.c --- */
+bool search_settings_check(const struct search_engine *engine, text_view json,
+                           struct search_refusal *refusal);
+void search_settings_merge(struct text *settings, text_view json);
+/* Of merged settings; `name` is without "index.". */
+text_view search_setting(const struct text *settings, const char *name);
+
+/* --- request_body.c --- */
+/* Also chooses the media type of the response. */
+bool search_check_media_types(struct search_call *call);
+/* JSON in which equal strings are equal bytes, control characters aside; in `buffer` if need be. */
+text_view search_normalize_escapes(text_view body, struct text *buffer);
+
+/* --- source_filter.c --- */
+/* `fields`: the value of `_source` in a search. */
+void search_put_source(struct text *out, text_view source, text_view fields);
 
 /* --- holdings.c: what the judges are told --- */
 /* Fills in which record a document with those marks is. */
@@ -121,12 +144,20 @@ struct search_write {
 };
 /* False: call->refusal says why not. */
 bool search_write(struct search_call *call, struct search_write *write);
+bool search_check_routing(struct search_call *call, const struct search_index *index,
+                          text_view routing);
 void search_put_error(struct text *out, const struct search_refusal *refusal);
+/* The whole body of a response that is an error. */
+void search_put_failure(struct text *out, const struct search_refusal *refusal);
 
 /* --- what routes lead to; false = refused --- */
 bool search_serve_bulk(struct search_call *call);
 bool search_serve_write(struct search_call *call); /* variant: the action */
 bool search_serve_get(struct search_call *call);
+bool search_serve_source(struct search_call *call);
+bool search_serve_multi_get(struct search_call *call);
+bool search_serve_about(struct search_call *call);
+bool search_serve_health(struct search_call *call);
 bool search_serve_sink_flush(struct search_call *call);
 bool search_serve_search(struct search_call *call);
 bool search_serve_count(struct search_call *call);
@@ -136,7 +167,9 @@ bool search_serve_put_entry(struct search_call *call); /* variant of these three
 bool search_serve_get_entry(struct search_call *call);
 bool search_serve_delete_entry(struct search_call *call);
 bool search_serve_create_index(struct search_call *call);
-bool search_serve_describe(struct search_call *call);
+enum search_part { SEARCH_ALL_PARTS, SEARCH_ITS_MAPPING, SEARCH_ITS_SETTINGS };
+bool search_serve_describe(struct search_call *call); /* variant: the part */
+bool search_serve_get_aliases(struct search_call *call); /* variant: which name is the alias */
 bool search_serve_aliases(struct search_call *call);
 enum search_change {
     SEARCH_DROP,
@@ -150,6 +183,8 @@ enum search_change {
     SEARCH_UNMANAGE
 };
 bool search_serve_change(struct search_call *call); /* variant: what is done to indices */
+/* "true", or "false" under a fault. */
+const char *search_acknowledged(struct search_call *call);
 bool search_acknowledge(struct search_call *call);
 
 #endif

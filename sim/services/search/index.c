@@ -47,6 +47,9 @@ void search_index_free(struct search_index *index) {
     search_mapping_free(index->mapping);
     text_free(&index->name);
     text_free(&index->aliases);
+    text_free(&index->write_aliases);
+    text_free(&index->read_aliases);
+    text_free(&index->settings);
     text_free(&index->policy);
     free(index->documents);
     free(index->slots);

@@ -28,6 +28,8 @@ struct search_index {
     struct search_index *next; /* a younger one */
     struct text name;
     struct text aliases; /* with commas between them */
+    struct text write_aliases, read_aliases; /* those with `is_write_index` true, and false */
+    struct text settings;
     struct text policy;  /* of its retention */
     struct search_mapping *mapping;
     uint32_t shards;

@@ -8,30 +8,57 @@ bool search_serve_create_index(struct search_call *call) {
         search_refuse(&call->refusal, 400, "resource_already_exists_exception",
                       "index [%.*s] already exists", TEXT_ARG(call->names[0]));
         call->status = 400;
-        text_add(&call->engine->out, "{\"status\":400,\"error\":");
-        search_put_error(&call->engine->out, &call->refusal);
-        text_add(&call->engine->out, "}");
+        search_put_failure(&call->engine->out, &call->refusal);
         return true;
     }
-    return search_create_index(call->engine, call->names[0], call->body, &call->refusal) != NULL &&
-           search_acknowledge(call);
+    if (search_create_index(call->engine, call->names[0], call->body, &call->refusal) == NULL) {
+        return false;
+    }
+    const char *acknowledged = search_acknowledged(call);
+    text_format(&call->engine->out,
+                "{\"acknowledged\":%s,\"shards_acknowledged\":%s,\"index\":\"%.*s\"}", acknowledged,
+                acknowledged, TEXT_ARG(call->names[0]));
+    return true;
 }
 
-static void describe(const struct search_index *index, struct text *out) {
-    text_comma(out);
-    text_format(out, "\"%.*s\":{\"aliases\":{", TEXT_ARG(index->name));
+/* Those that fit the patterns, or all without any; returns whether there was one. */
+static bool put_aliases(const struct search_index *index, text_view patterns, struct text *out) {
+    bool any = false;
+    text_add(out, "\"aliases\":{");
     for (text_view rest = text_all(&index->aliases); rest.len > 0;) {
         text_view alias = text_cut(&rest, ',');
+        bool writes = search_name_fits(text_all(&index->write_aliases), alias);
+        if (patterns.len > 0 && !search_name_fits(patterns, alias)) {
+            continue;
+        }
         text_comma(out);
-        text_format(out, "\"%.*s\":{}", TEXT_ARG(alias));
+        text_format(out, "\"%.*s\":{", TEXT_ARG(alias));
+        if (writes || search_name_fits(text_all(&index->read_aliases), alias)) {
+            text_format(out, "\"is_write_index\":%s", writes ? "true" : "false");
+        }
+        text_add(out, "}");
+        any = true;
     }
-    text_add(out, "},\"mappings\":");
-    search_mapping_print(index->mapping, out);
-    text_format(out, ",\"settings\":{\"index\":{\"number_of_shards\":\"%u\"", index->shards);
-    if (index->policy.len > 0) {
-        text_format(out, ",\"lifecycle\":{\"name\":\"%.*s\"}", TEXT_ARG(index->policy));
+    text_add(out, "}");
+    return any;
+}
+
+static void describe(const struct search_index *index, int part, struct text *out) {
+    text_comma(out);
+    text_format(out, "\"%.*s\":{", TEXT_ARG(index->name));
+    if (part == SEARCH_ALL_PARTS) {
+        put_aliases(index, TEXT_NONE, out);
     }
-    text_add(out, "}}}");
+    if (part != SEARCH_ITS_SETTINGS) {
+        text_comma(out);
+        text_add(out, "\"mappings\":");
+        search_mapping_print(index->mapping, out);
+    }
+    if (part != SEARCH_ITS_MAPPING) {
+        text_comma(out);
+        text_format(out, "\"settings\":%.*s", TEXT_ARG(index->settings));
+    }
+    text_add(out, "}");
 }
 
 bool search_serve_describe(struct search_call *call) {
@@ -39,11 +66,47 @@ bool search_serve_describe(struct search_call *call) {
     for (const struct search_index *index = call->engine->indices; index != NULL;
          index = index->next) {
         if (search_index_is_meant(index, call->names[0])) {
-            describe(index, &call->engine->out);
+            describe(index, call->variant, &call->engine->out);
         }
     }
     text_add(&call->engine->out, "}");
     return search_all_exist(call, call->names[0]);
+}
+
+bool search_serve_get_aliases(struct search_call *call) {
+    struct text *out = &call->engine->out;
+    text_view wanted = call->names[call->variant], indices = call->names[1 - call->variant];
+    text_add(out, "{");
+    for (const struct search_index *index = call->engine->indices; index != NULL;
+         index = index->next) {
+        size_t before = out->len;
+        text_comma(out);
+        text_format(out, "\"%.*s\":{", TEXT_ARG(index->name));
+        bool is_shown = put_aliases(index, wanted, out) || wanted.len == 0;
+        text_add(out, "}");
+        out->len = is_shown && search_index_is_meant(index, indices) ? out->len : before;
+    }
+    bool is_missing =
+        out->len == 1 && wanted.len > 0 && memchr(wanted.ptr, '*', wanted.len) == NULL;
+    text_add(out, "}");
+    return search_all_exist(call, indices) &&
+           (!is_missing || search_refuse(&call->refusal, 404, "aliases_not_found_exception",
+                                         "alias [%.*s] missing", TEXT_ARG(wanted)));
+}
+
+static bool change_settings(struct search_call *call, struct search_index *index) {
+    text_view wrapped = scan_get(call->body, "settings");
+    text_view json = wrapped.len > 0 ? wrapped : call->body;
+    if (scan_path(json, text_of("index.number_of_shards")).len > 0 ||
+        scan_get(json, "number_of_shards").len > 0) {
+        return search_refuse(&call->refusal, 400, "illegal_argument_exception",
+                             "[index.number_of_shards] of an index cannot be changed");
+    }
+    if (!search_settings_check(call->engine, json, &call->refusal)) {
+        return false;
+    }
+    search_apply_settings(index, json);
+    return true;
 }
 
 static bool change(struct search_call *call, struct search_index *index) {
@@ -60,18 +123,18 @@ static bool change(struct search_call *call, struct search_index *index) {
         call->engine->flushed_at = call->engine->now;
         break;
     case SEARCH_SETTINGS:
-        if (call->engine->options->is_opensearch &&
-            scan_path(call->body, text_of("index.lifecycle.name")).len > 0) {
-            return search_refuse(&call->refusal, 400, "settings_exception",
-                                 "OpenSearch has no setting [index.lifecycle.name]");
-        }
-        search_apply_settings(index, call->body);
-        break;
+        return change_settings(call, index);
     case SEARCH_MAPPING:
         return search_mapping_extend(index->mapping, call->body, &call->refusal);
     case SEARCH_ALIAS:
+        if (!search_knows_all(call->body, "is_write_index,index,indices,alias,aliases",
+                              &call->refusal)) {
+            return false;
+        }
+        search_add_alias(index, call->names[1], call->body);
+        break;
     case SEARCH_UNALIAS:
-        search_set_alias(index, call->names[1], call->variant == SEARCH_ALIAS);
+        search_remove_alias(index, call->names[1]);
         break;
     default:
         index->policy.len = 0;
@@ -108,23 +171,38 @@ bool search_serve_change(struct search_call *call) {
     return true;
 }
 
+/* `call->body` is the action, which names one or several of each. */
+static bool change_aliases(struct search_call *call) {
+    text_view indices = scan_get(call->body, "indices"), aliases = scan_get(call->body, "aliases");
+    indices = indices.len > 0 ? indices : scan_get(call->body, "index");
+    aliases = aliases.len > 0 ? aliases : scan_get(call->body, "alias");
+    if (indices.len == 0 || aliases.len == 0) {
+        return search_refuse(&call->refusal, 400, "illegal_argument_exception",
+                             "[index] or [alias] is missing");
+    }
+    for (struct scan index = scan_items(indices); scan_next(&index);) {
+        for (struct scan alias = scan_items(aliases); scan_next(&alias);) {
+            call->names[0] = scan_text(index.value);
+            call->names[1] = scan_text(alias.value);
+            if (!scan_begins(index.value, '"') || !scan_begins(alias.value, '"')) {
+                return search_refuse(&call->refusal, 400, "illegal_argument_exception",
+                                     "[index] or [alias] is no name");
+            }
+            if (!change_all(call)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 bool search_serve_aliases(struct search_call *call) {
     for (struct scan item = scan_items(scan_get(call->body, "actions")); scan_next(&item);) {
         struct scan action = scan_members(item.value);
         scan_next(&action);
-        text_view index = scan_get(action.value, "index"), alias = scan_get(action.value, "alias");
-        if (!search_knows_all(item.value, "add,remove", &call->refusal) ||
-            !search_knows_all(action.value, "index,alias", &call->refusal)) {
-            return false;
-        }
-        if (!scan_begins(index, '"') || !scan_begins(alias, '"')) {
-            return search_refuse(&call->refusal, 400, "illegal_argument_exception",
-                                 "[index] or [alias] is missing");
-        }
         call->variant = text_is(action.name, "add") ? SEARCH_ALIAS : SEARCH_UNALIAS;
-        call->names[0] = scan_text(index);
-        call->names[1] = scan_text(alias);
-        if (!change_all(call)) {
+        call->body = action.value;
+        if (!search_knows_all(item.value, "add,remove", &call->refusal) || !change_aliases(call)) {
             return false;
         }
     }

@@ -3,6 +3,7 @@
 #include "sim/services/search/query.h"
 
 #include "exporters/common/dates.h"
+#include "sim/services/search/date_formats.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -15,7 +16,7 @@ struct clause {
     enum test test;
     struct clause *parts, *last_part, *next;
     text_view path;
-    enum search_type type;
+    struct search_indexing indexing;
     struct search_term *terms;
     size_t count, capacity;
 };
@@ -24,6 +25,7 @@ struct compiler {
     const struct search_mapping *mapping;
     int64_t now_ms;
     struct search_refusal *refusal;
+    text_view format; /* of the range being compiled */
 };
 
 /* A whole number that is ordered as the fraction is. */
@@ -36,7 +38,23 @@ static bool rank_of(text_view text, int64_t *ret_rank) {
     return end != digits;
 }
 
-bool search_term_of(enum search_type type, text_view value, struct search_term *ret_term) {
+bool search_indexing_of(const struct search_mapping *mapping, text_view *path,
+                        struct search_indexing *ret_indexing, struct search_refusal *refusal) {
+    *ret_indexing = text_is(*path, "_id") ? (struct search_indexing){.type = SEARCH_KEYWORD}
+                                          : search_mapping_indexing(mapping, path);
+    if (search_name_fits(text_of("_index,_routing,_seq_no,_version,_ignored"), *path)) {
+        return search_not_simulated(refusal, MALFORMED, "a search by [%.*s] is not simulated",
+                                    TEXT_ARG(*path));
+    }
+    return ret_indexing->unsearchable_by == NULL ||
+           search_not_simulated(refusal, MALFORMED,
+                                "a search by field [%.*s], which has [%s], is not simulated",
+                                TEXT_ARG(*path), ret_indexing->unsearchable_by);
+}
+
+bool search_term_of(const struct search_indexing *indexing, text_view value,
+                    struct search_term *ret_term) {
+    enum search_type type = indexing->type;
     text_view text = scan_text(value);
     *ret_term = (struct search_term){.number = 0};
     if (value.len == 0 || value.ptr[0] == 'n') {
@@ -50,11 +68,11 @@ bool search_term_of(enum search_type type, text_view value, struct search_term *
     case SEARCH_DOUBLE:
         return rank_of(text, &ret_term->number);
     case SEARCH_DATE:
-        return scan_int(text, &ret_term->number) || date_parse(text, &ret_term->number);
+        return search_date_parse(indexing->format, text, &ret_term->number);
     default:
         ret_term->text =
             type == SEARCH_JOIN && value.ptr[0] == '{' ? scan_text(scan_get(value, "name")) : text;
-        return type != SEARCH_UNINDEXED;
+        return type != SEARCH_UNINDEXED && !search_is_ignored(indexing, text);
     }
 }
 
@@ -98,17 +116,30 @@ static bool is_date_math(const struct compiler *compiler, text_view text, int64_
 static bool add_test(const struct compiler *compiler, struct clause *whole, enum test test,
                      text_view path, text_view values) {
     struct clause *part = add_part(whole, test);
-    part->type =
-        text_is(path, "_id") ? SEARCH_KEYWORD : search_mapping_type(compiler->mapping, &path);
+    if (!search_indexing_of(compiler->mapping, &path, &part->indexing, compiler->refusal)) {
+        return false;
+    }
+    struct search_indexing given = {
+        .type = part->indexing.type,
+        .format = compiler->format.len > 0 ? compiler->format : part->indexing.format};
     part->path = path;
     for (struct scan item = scan_items(values);
-         part->type != SEARCH_UNINDEXED && scan_next(&item);) {
+         given.type != SEARCH_UNINDEXED && scan_next(&item);) {
         part->terms =
             sim_must_grow(part->terms, &part->capacity, part->count + 1, sizeof *part->terms);
         struct search_term *term = &part->terms[part->count++];
-        if (!search_term_of(part->type, item.value, term) &&
-            !(part->type == SEARCH_DATE &&
-              is_date_math(compiler, scan_text(item.value), &term->number))) {
+        text_view text = scan_text(item.value);
+        bool is_date = given.type == SEARCH_DATE;
+        if (is_date && is_date_math(compiler, text, &term->number)) {
+            continue;
+        }
+        if (scan_begins(item.value, '{') ||
+            (is_date && search_name_fits(text_of("now*,*||*"), text))) {
+            return search_not_simulated(compiler->refusal, MALFORMED,
+                                        "a comparison with %.*s is not simulated",
+                                        TEXT_ARG(item.value));
+        }
+        if (!search_term_of(&given, item.value, term)) {
             return search_refuse(compiler->refusal, 400, MALFORMED,
                                  "field [%.*s] cannot be compared with %.*s", TEXT_ARG(path),
                                  TEXT_ARG(item.value));
@@ -121,9 +152,15 @@ static bool add_range(const struct compiler *compiler, struct clause *whole, tex
                       text_view bounds) {
     static const char *const names[] = {"gt", "gte", "lt", "lte"};
     struct clause *all = add_part(whole, ALL_OF);
+    struct compiler own = *compiler;
+    own.format = scan_text(scan_get(bounds, "format"));
+    if (!search_date_format_is_simulated(own.format)) {
+        return search_not_simulated(compiler->refusal, MALFORMED,
+                                    "the format [%.*s] is not simulated", TEXT_ARG(own.format));
+    }
     for (enum test test = ABOVE; test <= AT_MOST; test++) {
         text_view bound = scan_get(bounds, names[test - ABOVE]);
-        if (bound.len > 0 && !add_test(compiler, all, test, path, bound)) {
+        if (bound.len > 0 && !add_test(&own, all, test, path, bound)) {
             return false;
         }
     }
@@ -153,8 +190,8 @@ static bool add_bool(const struct compiler *compiler, struct clause *whole, text
               least = scan_text(scan_get(body, "minimum_should_match"));
     struct scan first = scan_items(should);
     if (least.len > 0 && !text_is(least, "1")) {
-        return search_refuse(compiler->refusal, 400, MALFORMED,
-                             "[minimum_should_match] is simulated only as 1");
+        return search_not_simulated(compiler->refusal, MALFORMED,
+                                    "[minimum_should_match] is simulated only as 1");
     }
     bool needs_one = scan_next(&first) && (least.len > 0 || all->parts == NULL);
     return (!needs_one || add_queries(compiler, add_part(all, ANY_OF), should)) &&
@@ -180,8 +217,9 @@ static bool add_query(const struct compiler *compiler, struct clause *whole, tex
                         TEXT_NONE);
     }
     if (!search_name_fits(text_of("term,terms,match,range"), kind.name) || !scan_next(&field)) {
-        return search_refuse(compiler->refusal, 400, MALFORMED,
-                             "the query [%.*s] is empty or not simulated", TEXT_ARG(kind.name));
+        return search_not_simulated(compiler->refusal, MALFORMED,
+                                    "the query [%.*s] is empty, unknown or not simulated",
+                                    TEXT_ARG(kind.name));
     }
     if (text_is(kind.name, "range")) {
         return add_range(compiler, whole, field.name, field.value);
@@ -245,7 +283,7 @@ static bool passes(const struct clause *clause, const struct search_term *term) 
         bool holds = order == 0  ? test != ABOVE && test != BELOW
                      : order > 0 ? test == ABOVE || test == AT_LEAST
                                  : test >= BELOW;
-        if (clause->type == SEARCH_TEXT && test < ABOVE
+        if (clause->indexing.type == SEARCH_TEXT && test < ABOVE
                 ? text_matches(test, term->text, clause->terms[i].text)
                 : holds) {
             return true;
@@ -265,11 +303,25 @@ static bool some_value_passes(const struct clause *clause, text_view value, text
         }
         return false;
     }
-    if (path.len > 0 && value.len > 0) {
-        text_view inner = scan_find(value, text_cut(&path, '.'));
-        return some_value_passes(clause, inner, path);
+    if (path.len == 0) {
+        return search_term_of(&clause->indexing, value, &term) && passes(clause, &term);
     }
-    return search_term_of(clause->type, value, &term) && passes(clause, &term);
+    /* A name may stand for several steps, with dots between them. */
+    for (struct scan member = scan_members(value); scan_next(&member);) {
+        size_t len = member.name.len;
+        if (len > path.len || (len < path.len && path.ptr[len] != '.') ||
+            !text_equal(member.name, (text_view){path.ptr, len})) {
+            continue;
+        }
+        if (len == path.len) {
+            return some_value_passes(clause, member.value, TEXT_NONE);
+        }
+        if (some_value_passes(clause, member.value,
+                              text_between(path.ptr + len + 1, path.ptr + path.len))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool matches(const struct clause *clause, text_view id, text_view source) {
@@ -287,8 +339,9 @@ static bool matches(const struct clause *clause, text_view id, text_view source)
 
 static bool find_in(struct search_call *call, struct search_index *index, text_view query,
                     struct search_hits *hits) {
-    struct compiler compiler = {index->mapping, sim_service_wall_ms(call->engine->service),
-                                &call->refusal};
+    struct compiler compiler = {.mapping = index->mapping,
+                                .now_ms = sim_service_wall_ms(call->engine->service),
+                                .refusal = &call->refusal};
     struct clause root = {.test = ALL_OF};
     bool understood = query.len == 0 || add_query(&compiler, &root, query);
     for (size_t i = 0; understood && i < index->count; i++) {

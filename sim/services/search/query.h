@@ -10,7 +10,11 @@ struct search_term {
     text_view text;
 };
 /* False: it is null, or nothing of that type. */
-bool search_term_of(enum search_type type, text_view value, struct search_term *ret_term);
+bool search_term_of(const struct search_indexing *indexing, text_view value,
+                    struct search_term *ret_term);
+/* As search_mapping_indexing, and knows `_id`. False: the field cannot be searched here. */
+bool search_indexing_of(const struct search_mapping *mapping, text_view *path,
+                        struct search_indexing *ret_indexing, struct search_refusal *refusal);
 int search_term_order(const struct search_term *a, const struct search_term *b);
 
 struct search_hit {

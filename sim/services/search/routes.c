@@ -2,22 +2,40 @@
 #include "sim/services/search/engine.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 
-static bool serve_about(struct search_call *call) {
-    text_format(&call->engine->out,
-                "{\"name\":\"waggle\",\"cluster_name\":\"waggle\",\"version\":{%s}}",
-                call->engine->options->is_opensearch
-                    ? "\"distribution\":\"opensearch\",\"number\":\"2.19.0\""
-                    : "\"number\":\"8.13.0\"");
-    return true;
-}
+#define ILLEGAL "illegal_argument_exception"
 
-static bool serve_health(struct search_call *call) {
-    text_add(&call->engine->out,
-             "{\"cluster_name\":\"waggle\",\"status\":\"green\",\"timed_out\":false}");
-    return true;
-}
+/* Parameters that are simulated or change nothing here; `filter_path` may be answered with more. */
+#define COMMON "pretty,human,error_trace,filter_path"
+#define TIMEOUTS "timeout,master_timeout,cluster_manager_timeout,wait_for_active_shards"
+#define INDICES "ignore_unavailable,allow_no_indices,expand_wildcards"
+#define WRITING TIMEOUTS ",refresh,routing"
+#define READING "routing,preference"
+
+static const struct {
+    bool (*serve)(struct search_call *call);
+    const char *names;
+} parameters[] = {
+    {search_serve_bulk, WRITING},
+    {search_serve_write,
+     WRITING ",op_type,version,version_type,if_seq_no,if_primary_term,retry_on_conflict"},
+    {search_serve_get, READING ",realtime"},
+    {search_serve_source, READING ",realtime"},
+    {search_serve_multi_get, READING ",realtime"},
+    {search_serve_search, READING "," INDICES ",from,size,typed_keys,timeout,request_cache,"
+                                  "search_type,allow_partial_search_results,batched_reduce_size,"
+                                  "max_concurrent_shard_requests,ccs_minimize_roundtrips,"
+                                  "ignore_throttled"},
+    {search_serve_count, READING "," INDICES},
+    {search_serve_reindex, TIMEOUTS ",refresh,slices,requests_per_second,wait_for_completion"},
+    {search_serve_delete_by_query, WRITING "," INDICES ",conflicts,slices,scroll_size,"
+                                           "requests_per_second,wait_for_completion"},
+    {search_serve_put_entry, TIMEOUTS ",create,cause,if_seq_no,if_primary_term"},
+    {search_serve_health, TIMEOUTS ",local,wait_for_*"},
+    {search_serve_change, TIMEOUTS "," INDICES ",force,wait_if_ongoing"},
+    {NULL, TIMEOUTS "," INDICES ",local"}};
 
 /* In a path, "@" stands for indices and "*" for any name. */
 static const struct route {
@@ -52,6 +70,11 @@ static const struct route {
     {"POST", "@/_update/*", search_serve_write, SEARCH_UPDATE},
     {"DELETE", "@/_doc/*", search_serve_write, SEARCH_DELETE},
     {"GET,HEAD", "@/_doc/*", search_serve_get, 0},
+    {"GET,HEAD", "@/_source/*", search_serve_source, 0},
+    {"GET,POST", "_mget", search_serve_multi_get, 0},
+    {"GET,POST", "@/_mget", search_serve_multi_get, 0},
+    {"GET", "_index_template", search_serve_get_entry, SEARCH_TEMPLATE},
+    {"GET", "_component_template", search_serve_get_entry, SEARCH_COMPONENT},
     {"GET,POST", "_search", search_serve_search, 0},
     {"GET,POST", "_count", search_serve_count, 0},
     {"GET,POST", "@/_count", search_serve_count, 0},
@@ -60,17 +83,24 @@ static const struct route {
     {"GET,POST", "@/_flush", search_serve_change, SEARCH_FLUSH},
     {"GET,HEAD", "@", search_serve_describe, 0},
     {"DELETE", "@", search_serve_change, SEARCH_DROP},
-    {"GET", "@/_mapping", search_serve_describe, 0},
+    {"GET", "@/_mapping", search_serve_describe, SEARCH_ITS_MAPPING},
     {"PUT,POST", "@/_mapping", search_serve_change, SEARCH_MAPPING},
-    {"GET", "@/_settings", search_serve_describe, 0},
+    {"GET", "@/_settings", search_serve_describe, SEARCH_ITS_SETTINGS},
     {"PUT", "@/_settings", search_serve_change, SEARCH_SETTINGS},
-    {"GET", "@/_alias", search_serve_describe, 0},
-    {"GET,HEAD", "_alias/@", search_serve_describe, 0},
+    {"GET", "_mapping", search_serve_describe, SEARCH_ITS_MAPPING},
+    {"GET", "_settings", search_serve_describe, SEARCH_ITS_SETTINGS},
+    {"GET", "_alias", search_serve_get_aliases, 0},
+    {"GET,HEAD", "_alias/*", search_serve_get_aliases, 0},
+    {"GET,HEAD", "@/_alias", search_serve_get_aliases, 1},
+    {"GET,HEAD", "@/_alias/*", search_serve_get_aliases, 1},
+    {"PUT,POST", "@/_aliases/*", search_serve_change, SEARCH_ALIAS},
+    {"DELETE", "@/_aliases/*", search_serve_change, SEARCH_UNALIAS},
     {"PUT,POST", "@/_alias/*", search_serve_change, SEARCH_ALIAS},
     {"DELETE", "@/_alias/*", search_serve_change, SEARCH_UNALIAS},
     {"POST", "_aliases", search_serve_aliases, 0},
-    {"GET,HEAD", "", serve_about, 0},
-    {"GET", "_cluster/health", serve_health, 0},
+    {"GET,HEAD", "", search_serve_about, 0},
+    {"GET", "_cluster/health", search_serve_health, 0},
+    {"GET", "_cluster/health/@", search_serve_health, 0},
 };
 
 /* Decodes a URL's `%41`, escapes as JSON does, and writes a newline, which cannot occur otherwise
@@ -107,8 +137,9 @@ text_view search_parameter(const struct search_call *call, const char *name) {
 bool search_knows_all(text_view object, const char *known, struct search_refusal *refusal) {
     for (struct scan member = scan_members(object); scan_next(&member);) {
         if (!search_name_fits(text_of(known), member.name)) {
-            return search_refuse(refusal, 400, "parsing_exception",
-                                 "[%.*s] is unknown or not simulated", TEXT_ARG(member.name));
+            return search_not_simulated(refusal, "parsing_exception",
+                                        "[%.*s] is unknown or not simulated",
+                                        TEXT_ARG(member.name));
         }
     }
     return true;
@@ -132,17 +163,33 @@ static bool follows(const struct route *route, text_view path, struct search_cal
            !search_name_fits(text_of(others), text_of(route->path));
 }
 
+static bool knows_parameters(const struct route *route, struct search_call *call) {
+    size_t row = 0;
+    while (parameters[row].serve != NULL && parameters[row].serve != route->serve) {
+        row++;
+    }
+    for (text_view rest = call->parameters; rest.len > 0;) {
+        text_view pair = text_cut(&rest, '\n'), value = pair;
+        text_view name = text_cut(&value, '=');
+        bool is_known = name.len == 0 || search_name_fits(text_of(COMMON), name) ||
+                        search_name_fits(text_of(parameters[row].names), name);
+        if (!is_known || text_is(pair, "wait_for_completion=false")) {
+            return search_not_simulated(&call->refusal, ILLEGAL,
+                                        "the parameter [%.*s] is unknown or not simulated",
+                                        TEXT_ARG(is_known ? pair : name));
+        }
+    }
+    return true;
+}
+
 static bool follow(const struct route *route, struct search_call *call) {
-    static const char *const unknown[] = {"q", "sort", "scroll", "pipeline"};
     text_view refresh = search_parameter(call, "refresh");
     call->refreshes = refresh.len > 0 && !text_is(refresh, "false");
     call->variant = route->variant;
-    for (size_t i = 0; i < sizeof unknown / sizeof unknown[0]; i++) {
-        if (search_parameter(call, unknown[i]).len > 0) {
-            return search_refuse(&call->refusal, 400, "illegal_argument_exception",
-                                 "the parameter [%s] is not simulated", unknown[i]);
-        }
+    if (!search_check_media_types(call) || !knows_parameters(route, call)) {
+        return false;
     }
+    call->body = search_normalize_escapes(call->body, &call->engine->body);
     if (route->serve != search_serve_bulk && call->body.len > 0) {
         call->body = scan_whole(call->body);
         if (!scan_begins(call->body, '{')) {
@@ -167,10 +214,16 @@ static bool dispatch(struct search_call *call) {
             return follow(&routes[i], call);
         }
     }
-    return search_refuse(&call->refusal, 400, "illegal_argument_exception",
-                         "no handler found for %s %s in the simulated %s", request->method,
-                         request->path,
-                         call->engine->options->is_opensearch ? "OpenSearch" : "Elasticsearch");
+    bool is_opensearch = call->engine->options->is_opensearch;
+    if (search_name_fits(text_of(is_opensearch ? "/_ilm/*" : "/_plugins/*"),
+                         text_of(request->path))) {
+        return search_refuse(&call->refusal, 400, ILLEGAL,
+                             "no handler found for %s %s in the simulated %s", request->method,
+                             request->path, is_opensearch ? "OpenSearch" : "Elasticsearch");
+    }
+    return search_not_simulated(&call->refusal, ILLEGAL,
+                                "no handler found for %s %s: it is unknown or not simulated",
+                                request->method, request->path);
 }
 
 void search_engine_serve(struct search_engine *engine, const struct sim_service_request *request,
@@ -185,12 +238,17 @@ void search_engine_serve(struct search_engine *engine, const struct sim_service_
     bool served =
         request->document_bytes != NULL ? search_serve_sink_flush(&call) : dispatch(&call);
     answer->status = served ? call.status : call.refusal.status;
+    snprintf(answer->not_simulated, sizeof answer->not_simulated, "%.*s", SIM_REASON_MAX - 1,
+             call.refusal.not_simulated);
     if (strcmp(request->method, "HEAD") == 0) {
         return;
     }
     if (!served) {
         sim_answer_error(answer, call.refusal.status, call.refusal.type, "%s", call.refusal.reason);
-    } else if (engine->out.len > 0) {
+        answer->body.len = engine->out.len = 0;
+        search_put_failure(&engine->out, &call.refusal);
+    }
+    if (engine->out.len > 0) {
         sim_answer_append(answer, engine->out.ptr, engine->out.len);
     }
 }

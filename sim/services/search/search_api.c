@@ -24,6 +24,38 @@ struct ranked {
     struct search_term terms[MOST_KEYS];
 };
 
+/* The lowest of the indices that are searched. */
+static int64_t window_of(const struct search_call *call) {
+    int64_t least = INT64_MAX;
+    for (const struct search_index *index = call->engine->indices; index != NULL;
+         index = index->next) {
+        if (search_index_is_meant(index, call->names[0])) {
+            int64_t own =
+                scan_int_or(search_setting(&index->settings, "max_result_window"), WINDOW);
+            least = own >= 0 && own < least ? own : least;
+        }
+    }
+    return least == INT64_MAX ? WINDOW : least;
+}
+
+static bool can_sort_by(struct search_call *call, text_view key) {
+    for (const struct search_index *index = call->engine->indices; index != NULL;
+         index = index->next) {
+        struct search_indexing indexing = {.type = SEARCH_UNINDEXED};
+        text_view path = key;
+        if (search_index_is_meant(index, call->names[0]) &&
+            !search_indexing_of(index->mapping, &path, &indexing, &call->refusal)) {
+            return false;
+        }
+        if (indexing.type == SEARCH_TEXT || search_name_fits(text_of("_doc,_score"), key)) {
+            return search_not_simulated(&call->refusal, ILLEGAL,
+                                        "sorting by [%.*s], a text or no field, is not simulated",
+                                        TEXT_ARG(key));
+        }
+    }
+    return true;
+}
+
 static bool read_page(struct search_call *call, struct page *page) {
     text_view body = call->body;
     *page = (struct page){
@@ -33,26 +65,31 @@ static bool read_page(struct search_call *call, struct page *page) {
         .after = scan_get(body, "search_after"),
         .fields = scan_get(body, "_source"),
         .with_seq_no = text_is(scan_get(body, "seq_no_primary_term"), "true")};
-    if (page->from < 0 || page->size < 0 || page->from > WINDOW - page->size) {
-        return search_refuse(&call->refusal, 400, ILLEGAL, "from + size must be at most [%d]",
-                             WINDOW);
+    int64_t window = window_of(call);
+    if (page->from < 0 || page->size < 0 || page->from > window - page->size) {
+        return search_refuse(&call->refusal, 400, ILLEGAL, "from + size must be at most [%lld]",
+                             (long long)window);
     }
     for (struct scan key = scan_items(scan_get(body, "sort")); scan_next(&key); page->key_count++) {
         struct scan field = scan_members(key.value);
         if (page->key_count == MOST_KEYS) {
-            return search_refuse(&call->refusal, 400, ILLEGAL,
-                                 "more than %d sort keys are not simulated", MOST_KEYS);
+            return search_not_simulated(&call->refusal, ILLEGAL,
+                                        "more than %d sort keys are not simulated", MOST_KEYS);
         }
         page->keys[page->key_count] = scan_next(&field) ? field.name : scan_text(key.value);
         text_view order =
             scan_begins(field.value, '{') ? scan_get(field.value, "order") : field.value;
-        page->descends[page->key_count] = text_is(order, "\"desc\"");
+        page->descends[page->key_count] = text_is(order, "\"desc\"") || text_is(order, "\"DESC\"");
+        if (!search_knows_all(field.value, "order,unmapped_type", &call->refusal) ||
+            !can_sort_by(call, page->keys[page->key_count])) {
+            return false;
+        }
     }
-    return search_knows_all(page->fields, "", &call->refusal) &&
-           search_knows_all(
-               body,
-               "query,from,size,sort,search_after,_source,seq_no_primary_term,track_total_hits",
-               &call->refusal);
+    return search_knows_all(page->fields, "includes,excludes", &call->refusal) &&
+           search_knows_all(body,
+                            "query,from,size,sort,search_after,_source,seq_no_primary_term,track_"
+                            "total_hits,timeout",
+                            &call->refusal);
 }
 
 /* By the hit's own values, or by those of `search_after` as its index would read them. */
@@ -61,9 +98,17 @@ static struct ranked rank(const struct page *page, const struct search_hit *hit,
     struct scan item = scan_items(given);
     for (size_t i = 0; i < page->key_count; i++) {
         text_view path = page->keys[i];
-        enum search_type type = search_mapping_type(hit->index->mapping, &path);
-        text_view value = scan_next(&item) ? item.value : scan_path(hit->version->source, path);
-        ranked.values[i] = search_term_of(type, value, &ranked.terms[i]) ? value : TEXT_NONE;
+        struct search_indexing indexing = search_mapping_indexing(hit->index->mapping, &path);
+        bool is_given = scan_next(&item);
+        text_view value = is_given ? item.value : scan_path(hit->version->source, path);
+        if (text_is(path, "_id")) {
+            ranked.terms[i].text = is_given ? scan_text(value) : hit->id;
+            ranked.values[i] = hit->id;
+            continue;
+        }
+        /* A hit shows a date in milliseconds, and so it comes back. */
+        indexing.format = is_given && !scan_begins(value, '"') ? TEXT_NONE : indexing.format;
+        ranked.values[i] = search_term_of(&indexing, value, &ranked.terms[i]) ? value : TEXT_NONE;
     }
     return ranked;
 }
@@ -85,27 +130,6 @@ static bool ranks_before(const void *one, const void *other, const void *page) {
     return order_of(one, other, page) < 0;
 }
 
-/* Of a field within an object the whole object is shown. */
-static void put_source(struct text *out, text_view source, text_view fields) {
-    text_add(out, ",\"_source\":");
-    if (fields.len == 0 || text_is(fields, "true")) {
-        text_put(out, source);
-        return;
-    }
-    text_add(out, "{");
-    for (struct scan member = scan_members(source); scan_next(&member);) {
-        for (struct scan field = scan_items(fields); scan_next(&field);) {
-            text_view path = scan_text(field.value);
-            if (search_name_fits(text_cut(&path, '.'), member.name)) {
-                text_comma(out);
-                text_put(out, text_between(member.name.ptr - 1, member.at));
-                break;
-            }
-        }
-    }
-    text_add(out, "}");
-}
-
 static void put_hit(struct text *out, const struct page *page, const struct ranked *ranked) {
     const struct search_hit *hit = ranked->hit;
     text_comma(out);
@@ -118,14 +142,17 @@ static void put_hit(struct text *out, const struct page *page, const struct rank
         text_format(out, ",\"_seq_no\":%lld,\"_primary_term\":1", (long long)hit->version->seq_no);
     }
     if (!text_is(page->fields, "false")) {
-        put_source(out, hit->version->source, page->fields);
+        text_add(out, ",\"_source\":");
+        search_put_source(out, hit->version->source, page->fields);
     }
     for (size_t i = 0; i < page->key_count; i++) {
         text_view path = page->keys[i];
         text_add(out, i == 0 ? ",\"sort\":[" : ",");
         if (ranked->values[i].len == 0) {
             text_add(out, "null");
-        } else if (search_mapping_type(hit->index->mapping, &path) == SEARCH_DATE) {
+        } else if (text_is(path, "_id")) {
+            text_format(out, "\"%.*s\"", TEXT_ARG(hit->id));
+        } else if (search_mapping_indexing(hit->index->mapping, &path).type == SEARCH_DATE) {
             text_int(out, ranked->terms[i].number);
         } else {
             text_put(out, ranked->values[i]);
@@ -161,8 +188,10 @@ bool search_serve_search(struct search_call *call) {
             hits.count > WINDOW && !text_is(scan_get(call->body, "track_total_hits"), "true");
         text_format(out,
                     "{\"took\":1,\"timed_out\":false," SHARDS
-                    ",\"hits\":{\"total\":{\"value\":%zu,\"relation\":\"%s\"},\"hits\":[",
-                    is_capped ? (size_t)WINDOW : hits.count, is_capped ? "gte" : "eq");
+                    ",\"hits\":{\"total\":{\"value\":%zu,\"relation\":\"%s\"},"
+                    "\"max_score\":%s,\"hits\":[",
+                    is_capped ? (size_t)WINDOW : hits.count, is_capped ? "gte" : "eq",
+                    hits.count > 0 ? "1.0" : "null");
         put_page(out, &page, &hits);
         text_add(out, "]}}");
     }

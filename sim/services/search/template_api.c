@@ -5,9 +5,48 @@
 
 #define ILLEGAL "illegal_argument_exception"
 
+const char *search_acknowledged(struct search_call *call) {
+    return sim_service_suffers(call->engine->service, SIM_TROUBLE_NOT_ACKNOWLEDGED) ? "false"
+                                                                                    : "true";
+}
+
 bool search_acknowledge(struct search_call *call) {
-    bool is_late = sim_service_suffers(call->engine->service, SIM_TROUBLE_NOT_ACKNOWLEDGED);
-    text_add(&call->engine->out, is_late ? "{\"acknowledged\":false}" : "{\"acknowledged\":true}");
+    text_format(&call->engine->out, "{\"acknowledged\":%s}", search_acknowledged(call));
+    return true;
+}
+
+/* Whether the shortest name that fits a pattern of one template fits a pattern of the other. */
+static bool reaches_into(text_view one, text_view other, struct text *name) {
+    for (struct scan mine = scan_items(scan_get(one, "index_patterns")); scan_next(&mine);) {
+        name->len = 0;
+        for (text_view rest = scan_text(mine.value); rest.len > 0;) {
+            text_put(name, text_cut(&rest, '*'));
+        }
+        for (struct scan its = scan_items(scan_get(other, "index_patterns")); scan_next(&its);) {
+            if (search_name_fits(scan_text(its.value), text_all(name))) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool overlaps_none(struct search_call *call) {
+    struct search_engine *engine = call->engine;
+    int64_t priority = scan_int_or(scan_get(call->body, "priority"), 0);
+    for (const struct search_entry *entry = engine->entries; entry != NULL; entry = entry->older) {
+        text_view other = text_all(&entry->body);
+        if (entry->kind == SEARCH_TEMPLATE && entry->until == WG_TIME_NEVER &&
+            !text_equal(text_all(&entry->name), call->names[0]) &&
+            scan_int_or(scan_get(other, "priority"), 0) == priority &&
+            (reaches_into(call->body, other, &engine->scratch) ||
+             reaches_into(other, call->body, &engine->scratch))) {
+            return search_refuse(&call->refusal, 400, ILLEGAL,
+                                 "the patterns of template [%.*s] overlap with those of [%.*s], "
+                                 "which has the same priority",
+                                 TEXT_ARG(call->names[0]), TEXT_ARG(entry->name));
+        }
+    }
     return true;
 }
 
@@ -22,8 +61,16 @@ static bool is_sound_template(struct search_call *call) {
                                  TEXT_ARG(scan_text(part.value)));
         }
     }
+    text_view layer = scan_get(call->body, "template");
+    if (!search_knows_all(call->body, "index_patterns,template,composed_of,priority,version,_meta",
+                          &call->refusal) ||
+        !search_check_layer(call->engine, layer, &call->refusal) ||
+        (call->variant == SEARCH_TEMPLATE && !overlaps_none(call))) {
+        return false;
+    }
+    /* The limit on fields may come from another template. */
     struct search_mapping *mapping =
-        search_mapping_new(scan_path(call->body, text_of("template.mappings")), &call->refusal);
+        search_mapping_new(scan_get(layer, "mappings"), INT32_MAX, &call->refusal);
     bool is_sound = mapping != NULL;
     search_mapping_free(mapping);
     return is_sound;
@@ -117,6 +164,43 @@ bool search_serve_put_entry(struct search_call *call) {
     return search_acknowledge(call);
 }
 
+static void put_layer(text_view layer, struct text *out) {
+    text_add(out, "{");
+    for (struct scan member = scan_members(layer); scan_next(&member);) {
+        struct text settings = {.ptr = NULL};
+        if (text_is(member.name, "settings")) {
+            search_settings_merge(&settings, member.value);
+        }
+        text_comma(out);
+        text_format(out, "\"%.*s\":", TEXT_ARG(member.name));
+        text_put(out, settings.len > 0 ? text_all(&settings) : member.value);
+        text_free(&settings);
+    }
+    text_add(out, "}");
+}
+
+/* As real engines show it: patterns and components are lists, and settings have one form. */
+static void put_template(const struct search_entry *entry, struct text *out) {
+    text_view body = text_all(&entry->body), layer = scan_get(body, "template");
+    text_view patterns = scan_get(body, "index_patterns");
+    text_add(out, "{");
+    for (struct scan member = scan_members(body); scan_next(&member);) {
+        text_comma(out);
+        text_format(out, "\"%.*s\":", TEXT_ARG(member.name));
+        if (member.value.ptr == patterns.ptr && scan_begins(patterns, '"')) {
+            text_format(out, "[%.*s]", TEXT_ARG(patterns));
+        } else if (member.value.ptr == layer.ptr) {
+            put_layer(layer, out);
+        } else {
+            text_put(out, member.value);
+        }
+    }
+    if (entry->kind == SEARCH_TEMPLATE && scan_get(body, "composed_of").len == 0) {
+        text_add(out, ",\"composed_of\":[]");
+    }
+    text_add(out, "}");
+}
+
 static bool list_templates(struct search_call *call) {
     struct text *out = &call->engine->out;
     const char *kind = call->variant == SEARCH_TEMPLATE ? "index_template" : "component_template";
@@ -125,15 +209,16 @@ static bool list_templates(struct search_call *call) {
     for (const struct search_entry *entry = call->engine->entries; entry != NULL;
          entry = entry->older) {
         if ((int)entry->kind == call->variant && entry->until == WG_TIME_NEVER &&
-            search_name_fits(call->names[0], text_all(&entry->name))) {
+            (call->names[0].len == 0 || search_name_fits(call->names[0], text_all(&entry->name)))) {
             text_comma(out);
-            text_format(out, "{\"name\":\"%.*s\",\"%s\":%.*s}", TEXT_ARG(entry->name), kind,
-                        TEXT_ARG(entry->body));
+            text_format(out, "{\"name\":\"%.*s\",\"%s\":", TEXT_ARG(entry->name), kind);
+            put_template(entry, out);
+            text_add(out, "}");
             any = true;
         }
     }
     text_add(out, "]}");
-    return any || refuse_missing(call);
+    return any || call->names[0].len == 0 || refuse_missing(call);
 }
 
 bool search_serve_get_entry(struct search_call *call) {
@@ -146,11 +231,20 @@ bool search_serve_get_entry(struct search_call *call) {
     }
     text_view policy = scan_get(text_all(&entry->body), "policy");
     policy = policy.len > 0 ? policy : text_of("{}");
-    text_format(&call->engine->out,
-                entry->kind == SEARCH_ILM_POLICY
-                    ? "{\"%.*s\":{\"version\":%lld,\"policy\":%.*s}}"
-                    : "{\"_id\":\"%.*s\",\"_seq_no\":%lld,\"_primary_term\":1,\"policy\":%.*s}",
-                TEXT_ARG(entry->name), (long long)entry->seq_no, TEXT_ARG(policy));
+    struct text *out = &call->engine->out;
+    long long version = entry->seq_no + 1;
+    if (entry->kind == SEARCH_ILM_POLICY) {
+        int64_t age_ms = (call->engine->now - entry->from) / WG_MS;
+        text_format(out, "{\"%.*s\":{\"version\":%lld,\"modified_date\":\"", TEXT_ARG(entry->name),
+                    version);
+        date_format(out, DATE_ISO, sim_service_wall_ms(call->engine->service) - age_ms);
+        text_format(out, "\",\"policy\":%.*s}}", TEXT_ARG(policy));
+    } else {
+        text_format(out,
+                    "{\"_id\":\"%.*s\",\"_version\":%lld,\"_seq_no\":%lld,\"_primary_term\":1,"
+                    "\"policy\":%.*s}",
+                    TEXT_ARG(entry->name), version, version - 1, TEXT_ARG(policy));
+    }
     return true;
 }
 

@@ -5,21 +5,30 @@
 #define TOMBSTONE_TIME WG_MINUTE /* for which a deleted document keeps its version */
 #define CONFLICT "version_conflict_engine_exception"
 
-/* An alias can be written to if it has one index. */
+/* An alias can be written to if it has one write index, or one index that is not marked otherwise.
+ */
 static struct search_index *index_for(struct search_call *call, text_view name, bool may_create) {
     struct search_engine *engine = call->engine;
     struct search_index *found = search_index_named(engine, name);
-    uint32_t aliased = 0;
+    struct search_index *marked = NULL;
+    uint32_t aliased = 0, writable = 0;
     for (struct search_index *index = found == NULL ? engine->indices : NULL; index != NULL;
          index = index->next) {
         if (search_name_fits(text_all(&index->aliases), name)) {
             found = index;
             aliased++;
         }
+        if (search_name_fits(text_all(&index->write_aliases), name)) {
+            marked = index;
+            writable++;
+        }
     }
-    if (aliased > 1) {
+    if (writable == 1) {
+        return marked;
+    }
+    if (aliased > 1 || (aliased == 1 && search_name_fits(text_all(&found->read_aliases), name))) {
         search_refuse(&call->refusal, 400, "illegal_argument_exception",
-                      "the alias [%.*s] has several indices", TEXT_ARG(name));
+                      "the alias [%.*s] has no single write index", TEXT_ARG(name));
         return NULL;
     }
     if (found == NULL &&
@@ -185,6 +194,13 @@ static void store(struct search_engine *engine, struct search_write *write,
     }
 }
 
+bool search_check_routing(struct search_call *call, const struct search_index *index,
+                          text_view routing) {
+    return routing.len > 0 || !search_mapping_needs_routing(index->mapping) ||
+           search_refuse(&call->refusal, 400, "routing_missing_exception",
+                         "routing is required for [%.*s]", TEXT_ARG(index->name));
+}
+
 bool search_write(struct search_call *call, struct search_write *write) {
     struct search_engine *engine = call->engine;
     write->target = target_of(call, write);
@@ -193,7 +209,8 @@ bool search_write(struct search_call *call, struct search_write *write) {
         text_format(&engine->scratch, "made-%015llu", (unsigned long long)++engine->made_ids);
         write->id = text_all(&engine->scratch);
     }
-    if (write->target == NULL || !is_spared(call, write)) {
+    if (write->target == NULL || !search_check_routing(call, write->target, write->routing) ||
+        !is_spared(call, write)) {
         return false;
     }
     struct search_document *document = search_index_find(write->target, write->id, write->routing);
@@ -228,4 +245,13 @@ void search_put_error(struct text *out, const struct search_refusal *refusal) {
     text_format(out, "{\"type\":\"%s\",\"reason\":\"", refusal->type);
     text_escaped(out, text_of(refusal->reason));
     text_add(out, "\"}");
+}
+
+void search_put_failure(struct text *out, const struct search_refusal *refusal) {
+    text_add(out, "{\"error\":");
+    search_put_error(out, refusal);
+    out->len--; /* the object goes on */
+    text_add(out, ",\"root_cause\":[");
+    search_put_error(out, refusal);
+    text_format(out, "]},\"status\":%u}", refusal->status);
 }

@@ -51,6 +51,27 @@
       </dependencies>
     </profile>
     <profile>
+      <!-- The JSON APIs behind both clients are EPL-2.0. -->
+      <id>search-clients</id>
+      <dependencies>
+        <dependency>
+          <groupId>co.elastic.clients</groupId>
+          <artifactId>elasticsearch-java</artifactId>
+          <version>8.13.4</version>
+        </dependency>
+        <dependency>
+          <groupId>org.opensearch.client</groupId>
+          <artifactId>opensearch-java</artifactId>
+          <version>2.9.0</version>
+        </dependency>
+        <dependency>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
+          <version>2.16.1</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>spring</id>
       <dependencies>
         <dependency>

@@ -1,0 +1,84 @@
+#!/usr/bin/env python3
+"""The official Java clients against the simulated search engine, through an exporter's port.
+
+usage: search_clients_suite.py WAGGLE"""
+
+import sys
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
+from harness import ONE_BROKER, Run, case, main, must, new_folder, scenario
+from java_tools import fetch, java, jdk
+
+SOURCE = Path(__file__).resolve().parent / "java" / "Calls.java.in"
+LIFECYCLE = """
+    expect("put policy", true, () -> c.ilm().putLifecycle(b -> b.name("p").policy(p ->
+        p.phases(h -> h.delete(d -> d.minAge(t -> t.time("30d")))))).acknowledged());
+    expect("get policy", 1, () -> c.ilm().getLifecycle(b -> b.name("p")).get("p").version());
+"""
+# An exporter that runs its arguments when it is opened, and stores no records.
+LAUNCHER = """
+import json, os, subprocess, sys
+for line in sys.stdin:
+    call = json.loads(line)
+    actions = []
+    if call["do"] == "open":
+        with open(os.environ["RESULTS"], "w") as results:
+            subprocess.run([*sys.argv[1:], os.environ["SINK"]], stdout=results, check=True)
+    elif call["do"] == "configure":
+        actions = [{"do": "filter", "recordTypes": None, "valueTypes": ["DEPLOYMENT"]}]
+    elif call["do"] == "export":
+        actions = [{"do": "ack", "position": call["record"]["position"]}]
+    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)
+"""
+
+
+def check(flavor, **names):
+    folder, libraries = new_folder(), fetch("search-clients") / "*"
+    source = SOURCE.read_text(encoding="utf-8")
+    for name, value in names.items():
+        source = source.replace(f"@{name}@", value)
+    (folder / "Calls.java").write_text(source, encoding="utf-8")
+    must(jdk() / "bin" / "javac", "-cp", libraries, "-d", folder, folder / "Calls.java")
+    calls = [*map(str, java(libraries, folder)), "-Xmx200m", "Calls"]
+    exporter = {
+        "id": "calls",
+        "type": "stdio",
+        "command": [sys.executable, "-c", LAUNCHER, *calls],
+        "environment": {"SINK": "${sink.url}", "RESULTS": str(folder / "results")},
+        "sink": {"service": "search"},
+    }
+    services = [{"id": "search", "type": "search", "flavor": flavor}]
+    Run(scenario(exporter, cluster=ONE_BROKER, services=services)).passes()
+    lines = (folder / "results").read_text(encoding="utf-8").splitlines()
+    assert [line for line in lines if not line.startswith("ok ")] == [], lines
+    assert len(lines) == source.count('expect("'), lines
+
+
+@case
+def the_client_of_elasticsearch():
+    check(
+        "elasticsearch",
+        ROOT="co.elastic.clients",
+        PACKAGE="co.elastic.clients.elasticsearch",
+        PRODUCT="Elasticsearch",
+        ERROR="ElasticsearchException",
+        REST="org.elasticsearch.client",
+        MORE=LIFECYCLE,
+    )
+
+
+@case
+def the_client_of_opensearch():
+    check(
+        "opensearch",
+        ROOT="org.opensearch.client",
+        PACKAGE="org.opensearch.client.opensearch",
+        PRODUCT="OpenSearch",
+        ERROR="OpenSearchException",
+        REST="org.opensearch.client",
+        MORE="",
+    )
+
+
+main()

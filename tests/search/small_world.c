@@ -46,6 +46,14 @@ void sim_service_holds(struct sim_service *service, const struct sim_held_record
     service->told[how]++;
 }
 
+void sim_service_show_document(struct sim_service *service, const struct sim_held_record *record,
+                               struct wg_exporter_str text, struct wg_exporter_str replaced) {
+    (void)service;
+    (void)record;
+    (void)text;
+    (void)replaced;
+}
+
 void sim_service_refuses(struct sim_service *service, const char *format, ...) {
     (void)service;
     (void)format;

@@ -4,6 +4,8 @@ import io.camunda.zeebe.exporter.api.Exporter;
 import io.camunda.zeebe.exporter.api.context.Context;
 import io.camunda.zeebe.exporter.api.context.Controller;
 import io.camunda.zeebe.protocol.record.Record;
+import io.camunda.zeebe.protocol.record.RecordType;
+import io.camunda.zeebe.protocol.record.ValueType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,7 +18,7 @@ import java.time.Duration;
  * Appends positions to a file for each partition and syncs it. Each batch starts on a new line, so
  * that it is not joined to a torn one. With {@code careless: true} nothing is synced.
  */
-public final class Append implements Exporter {
+public final class Append implements Exporter, Context.RecordFilter {
   private final StringBuilder pending = new StringBuilder();
   private Controller controller;
   private boolean careless;
@@ -27,6 +29,17 @@ public final class Append implements Exporter {
   public void configure(Context context) {
     Object given = context.getConfiguration().getArguments().get("careless");
     careless = "true".equals(String.valueOf(given));
+    context.setFilter(this);
+  }
+
+  @Override
+  public boolean acceptType(RecordType type) {
+    return true;
+  }
+
+  @Override
+  public boolean acceptValue(ValueType type) {
+    return type == ValueType.PROCESS_INSTANCE;
   }
 
   @Override

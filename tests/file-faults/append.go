@@ -19,6 +19,7 @@ type call struct {
 }
 
 var later = object{"do": "schedule", "timer": 1, "delayNs": time.Second}
+var only = object{"do": "filter", "recordTypes": nil, "valueTypes": []string{"PROCESS_INSTANCE"}}
 
 func store(setup call, pending []int64) error {
 	path := fmt.Sprintf("%s/%d.txt", os.Getenv("WAGGLE_RUN_FOLDER"), setup.Partition)
@@ -46,6 +47,7 @@ func main() {
 		switch {
 		case next.Do == "configure":
 			setup = next
+			actions = append(actions, only)
 		case next.Do == "export":
 			if pending = append(pending, next.Record.Position); len(pending) == 1 {
 				actions = append(actions, later)

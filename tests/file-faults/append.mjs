@@ -35,7 +35,10 @@ async function flush() {
 for await (const line of createInterface({ input: process.stdin })) {
   const call = JSON.parse(line);
   const actions = [];
-  if (call.do === "configure") setup = call;
+  if (call.do === "configure") {
+    setup = call;
+    actions.push({ do: "filter", recordTypes: null, valueTypes: ["PROCESS_INSTANCE"] });
+  }
   if (call.do === "export" && pending.push(call.record.position) === 1) actions.push(later);
   if (call.do === "timer" && pending.length > 0) actions.push(await flush());
   console.log(JSON.stringify({ call: call.call, result: "ok", actions }));

@@ -23,7 +23,7 @@ class Exporter:
         self.args, self.partition, self.pending = call["args"], call["partition"], {}
         self.folder, self.defect = self.args["folder"], self.args.get("defect")
         self.path = f"{self.folder}/{self.partition}.txt"
-        return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": None}]
+        return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["PROCESS_INSTANCE"]}]
 
     def open(self, call):
         return []

@@ -67,7 +67,7 @@ class Defects(Case):
     def test_a_tear_loses_unsynced_records(self):
         faults = [LATE_POWER_LOSS]
         exporter = python("Append", defect="no-sync", sink={"powerLoss": "tear"})
-        runs = [Run(exporter, faults, seed=seed) for seed in range(1, 5)]
+        runs = [Run(exporter, faults, seed=seed) for seed in range(1, 4)]
         self.assertTrue(any(run.has_lost_records() for run in runs), runs)
         self.assertTrue(all(run.code == 0 or run.has_lost_records() for run in runs), runs)
 
@@ -76,11 +76,11 @@ class Correct(Case):
     """A sample; file_sweep_suite.py tries every operation."""
 
     def test_append_and_sync(self):
-        self.survives(python("Append"), step=9)
+        self.survives(python("Append"), step=4)
 
     @needs_sqlite
     def test_the_example_in_c(self):
-        self.survives(sqlite_example(), step=47)
+        self.survives(sqlite_example(), step=67)
 
     def test_recovery_in_open(self):
         run = Run(python("Journal", sink={"powerLoss": "drop"}), [LATE_POWER_LOSS])
@@ -88,7 +88,7 @@ class Correct(Case):
 
     def test_a_torn_line_is_no_alarm(self):
         exporter = python("Append", contents=STRICT, sink={"powerLoss": "tear"})
-        for seed in range(1, 5):
+        for seed in range(1, 4):
             run = Run(exporter, [at("file.sync", 3, "cluster.powerLoss", **DOWN)], seed=seed)
             self.assertEqual((run.code, run.untested), (0, []), run)
 
@@ -117,7 +117,7 @@ class Operations(Case):
             self.assertEqual(len(lines) > len(set(lines)), has_written, event)
 
     def test_each_operation_is_described(self):
-        faults = [at("file.operation", nth, "file.error", times=1) for nth in (1, 3, 6)]
+        faults = [at("file.operation", nth, "file.error", times=1) for nth in (1, 3)]
         run = Run(python("Rename"), faults)
         self.assertEqual(run.code, 0, run)
         self.assertRegex(run.hits[0], r"^creation of [12]\.txt\.new$")

@@ -31,7 +31,7 @@ class Languages(Case):
 
     @unittest.skipUnless(shutil.which("node"), "tool: Node.js is missing")
     def test_node(self):
-        self.check(lambda **args: program(["node", HERE / "append.mjs"], **args), step=5)
+        self.check(lambda **args: program(["node", HERE / "append.mjs"], **args), step=3)
 
     def test_java(self):
         from java_tools import host, jdk  # type: ignore
@@ -41,7 +41,7 @@ class Languages(Case):
         subprocess.run(compiler, check=True)
         subprocess.run([tools / "jar", "cf", "append.jar", "probe"], cwd=folder, check=True)
         keys = {"id": "it", "jarPath": str(folder / "append.jar"), "className": "probe.Append"}
-        self.check(lambda **args: {**keys, "args": args, "sink": {"contents": CAT}}, step=7)
+        self.check(lambda **args: {**keys, "args": args, "sink": {"contents": CAT}}, step=4)
 
 
 if __name__ == "__main__":

@@ -70,7 +70,7 @@ def sqlite_example():
 
 
 def scenario(exporter, faults=(), brokers=1):
-    """Three bursts of records on two partitions. Without job workers, nothing follows them."""
+    """Two bursts of records on two partitions."""
     path = new_folder() / "scenario.yaml"
     keys = {
         "apiVersion": "waggle/v1alpha1",
@@ -122,7 +122,8 @@ def sweep(exporter, clean, kind, step=1):
     event, fault = FAULTS[kind]
     assert clean.code == 0 and clean.count(f"reached.{event}") > 0, clean
     then = [LATE_POWER_LOSS] if kind == "sync error" else []
-    for nth in range(1 + step // 3, clean.count(f"reached.{event}") + 1, step):
+    count = clean.count(f"reached.{event}")
+    for nth in range(min(1 + step // 3, count), count + 1, step):
         run = Run(exporter, [at(event, nth, **fault), *then])
         if [each["invariant"] for each in run.violations] == ["fault-target"]:
             assert nth > step, run

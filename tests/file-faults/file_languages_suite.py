@@ -10,6 +10,8 @@ import unittest
 from file_runs import CAT, HERE, LATE_POWER_LOSS, Case, Run, main, new_folder, program
 
 sys.path.append(str(HERE.parent / "programs"))
+from java_tools import host, jdk  # type: ignore
+
 DROP = {"powerLoss": "drop"}
 
 
@@ -34,10 +36,8 @@ class Languages(Case):
         self.check(lambda **args: program(["node", HERE / "append.mjs"], **args), step=3)
 
     def test_java(self):
-        from java_tools import host, jdk  # type: ignore
-
         folder, tools = new_folder(), jdk() / "bin"
-        compiler = [tools / "javac", "-cp", host(), "-d", folder, HERE / "Append.java"]
+        compiler = [tools / "javac", "-nowarn", "-cp", host(), "-d", folder, HERE / "Append.java"]
         subprocess.run(compiler, check=True)
         subprocess.run([tools / "jar", "cf", "append.jar", "probe"], cwd=folder, check=True)
         keys = {"id": "it", "jarPath": str(folder / "append.jar"), "className": "probe.Append"}

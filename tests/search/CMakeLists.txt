@@ -15,6 +15,6 @@ add_test(NAME search_suite COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_D
 set_tests_properties(search_suite PROPERTIES TIMEOUT 600 LABELS integration)
 if(MICROHTTPD_FOUND AND NOT WG_SANITIZE)
   add_test(NAME search_clients COMMAND Python3::Interpreter
-                                       ${CMAKE_CURRENT_SOURCE_DIR}/search_clients_suite.py $<TARGET_FILE:waggle>)
+                                       ${PROJECT_SOURCE_DIR}/tests/programs/search_clients_suite.py $<TARGET_FILE:waggle>)
   set_tests_properties(search_clients PROPERTIES TIMEOUT 600 LABELS integration)
 endif()

@@ -4,13 +4,11 @@
 usage: search_clients_suite.py WAGGLE"""
 
 import sys
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
-from harness import ONE_BROKER, Run, case, main, must, new_folder, scenario
+from harness import HERE, ONE_BROKER, Run, case, main, must, new_folder, scenario
 from java_tools import fetch, java, jdk
 
-SOURCE = Path(__file__).resolve().parent / "java" / "Calls.java.in"
+SOURCE = HERE / "java" / "SearchCalls.java.in"
 LIFECYCLE = """
     expect("put policy", true, () -> c.ilm().putLifecycle(b -> b.name("p").policy(p ->
         p.phases(h -> h.delete(d -> d.minAge(t -> t.time("30d")))))).acknowledged());

@@ -361,6 +361,7 @@ static struct excuse excuse_of(const struct sim_cluster *c, wg_partition_id p, b
     excuse.held = full && sim_overload_is_held(c, p, story, sizeof excuse.story, &excuse.holder);
     excuse.unfit = !excuse.held && (full || sim_overload_is_slow(c, p, story, sizeof excuse.story));
     excuse.stalled = !excuse.held && !excuse.unfit && sim_judges_refuser(c->judges, p) < 0 &&
+                     (c->services == NULL || !sim_services_throttle(c->services, p)) &&
                      is_stalled(c, p, story, sizeof excuse.story);
     return excuse;
 }

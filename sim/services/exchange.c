@@ -299,14 +299,15 @@ static void take_answer(struct sim_exchange *x, const struct sim_service_answer 
                                              .body_bytes = head ? 0 : answer->body.len};
 }
 
-/* An exporter that sends megabytes again and again, although they are too large for good, would
- * take minutes of real time until the run gives up on it. So each repeat is rejected more slowly.
- */
+/* An isolated exporter that sends megabytes again and again, although they are too large for good,
+ * would take minutes of real time until the run gives up on it. So each repeat is rejected more
+ * slowly. */
 static wg_time throttle(const struct sim_exchange *x) {
     struct sim_writer *writer =
         sim_writer_of(x->service->all, x->caller.exporter, x->caller.partition);
     if (x->response.status != 413 || x->request.body_bytes <= THROTTLED_BYTES ||
-        x->hits[0] != NULL) {
+        x->hits[0] != NULL ||
+        !sim_service_scenario(x->service)->exporters[x->caller.exporter].isolated) {
         writer->throttle = 0;
         return 0;
     }

@@ -301,6 +301,15 @@ void sim_service_note_not_simulated(struct sim_service *service, uint32_t export
     ports->not_simulated(ports->ctx, exporter, writer->not_simulated);
 }
 
+bool sim_services_throttle(const struct sim_services *services, wg_partition_id partition) {
+    for (uint32_t e = 0; e < services->ports.scenario->exporter_count; e++) {
+        if (sim_writer_of(services, e, partition)->throttle > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 const char *sim_services_not_simulated(const struct sim_services *services, uint32_t exporter) {
     return sim_writer_of(services, exporter, 1)->not_simulated;
 }

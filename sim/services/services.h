@@ -123,6 +123,8 @@ const char *sim_services_settling(const struct sim_services *services);
 const char *sim_services_refusal(const struct sim_services *services, uint32_t exporter,
                                  wg_partition_id partition);
 
+/* Whether calls in that partition are slow only because they repeat an oversized request. */
+bool sim_services_throttle(const struct sim_services *services, wg_partition_id partition);
 /* The last request of that exporter that was rejected only because something in it is not
  * simulated, as a phrase; "" = none. What goes wrong afterwards is not the exporter's fault. */
 const char *sim_services_not_simulated(const struct sim_services *services, uint32_t exporter);

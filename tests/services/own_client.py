@@ -20,6 +20,7 @@ connection = http.client.HTTPConnection(
 def request(record):
     headers = {"Authorization": "Bearer " + os.environ["HOOK_TOKEN"]}
     body = os.environ.get("BODY", "RECORD").replace("RECORD", json.dumps(record)).encode()
+    body = body.replace(b"PADDING", b" " * (2 << 20) + b"{}") if b"PADDING" in body else body
     for name, compress in {"gzip": gzip.compress, "deflate": zlib.compress, "br": bytes}.items():
         if name in HABITS:
             headers["Content-Encoding"] = name

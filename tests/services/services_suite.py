@@ -260,7 +260,7 @@ class Services(Case):
 class Reports(Case):
     def report(self, name):
         (run,) = self.runs(ROOT / "scenarios" / "services" / f"{name}.yaml")
-        self.assertEqual(run["verdict"], "passed")
+        self.assertEqual(run["verdict"], "passed", run["violations"])
         return run
 
     def test_insert_only(self):
@@ -523,6 +523,12 @@ class Loopback(Case):
         run = self.play(own_client(HABITS="br dies"))
         self.violates(run, "plugin-crash", "configuration", "status 415.*not to blame")
         self.violates(self.play(own_client(HABITS="dies")), "plugin-crash", "plugin", "200$")
+
+    def test_an_oversized_request_is_repeated_less_and_less_often(self):
+        exporter = own_client(BODY="[RECORD,PADDING]")
+        run = self.play(exporter, service={"maxRequestSize": "1MiB"})
+        self.violates(run, "liveness", "plugin", "413")
+        self.assertLess(figure(run, "requests"), 30)
 
     def test_a_scenario_sets_the_response(self):
         body = "${count} up to ${partitionId}/${position}"

@@ -95,7 +95,9 @@ class Correct(Case):
     def test_half_a_line_after_a_kill_is_no_alarm(self):
         faults = [at("file.write", 3, "file.shortWrite", times=1), at("file.write", 4, **KILL)]
         run = Run(python("Append", contents=STRICT), faults)
-        self.assertEqual((run.code, run.untested, len(run.hits)), (0, [], 1), run)
+        self.assertEqual((run.code, run.untested), (0, []), run)
+        whole, rest = (int(hit.split()[2]) for hit in run.hits)
+        self.assertEqual(rest, whole - whole // 2, run)
 
     def test_a_kill_loses_no_written_data(self):
         run = Run(python("Append", defect="no-sync"), [at("file.write", 4, **KILL)])

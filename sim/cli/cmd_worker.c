@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/cli/cli.h"
 #include "sim/cluster/run_folder.h"
+#include "sim/exporter_host/program_pool.h"
 #include "sim/live/live_session.h"
 #include "sim/run/run.h"
 #include "sim/run/sanitizer.h"
@@ -53,6 +54,7 @@ struct worker {
     bool coverage;
     bool live;         /* its one run is visited by HTTP clients */
     wg_time live_step; /* live_session.h */
+    bool is_validated;
     bool keep_storage; /* of exporters, also of runs that passed */
     struct sim_black_box *box;
     FILE *answers, *drawn;
@@ -65,6 +67,7 @@ static const struct cli_option options[] = {
     {"perturb", 0, NULL, NULL},   {"twice", 0, NULL, NULL},     {"trace", 0, NULL, NULL},
     {"report-assertions", 0, NULL, NULL}, {"timelines", 0, NULL, NULL},
     {"history", 0, NULL, NULL}, {"coverage", 0, NULL, NULL}, {"live", 0, "NS", NULL},
+    {"validated", 0, NULL, NULL}, {"reuse-programs", 0, NULL, NULL},
     {"answers", 0, "FILE", NULL}, {"keep-storage", 0, NULL, NULL}, {"until", 0, "WHERE", NULL},
     {"drawn", 0, "FILE", NULL},
 };
@@ -89,6 +92,10 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     } else if (strcmp(option->name, "drawn") == 0) {
         worker->drawn = fopen(value, "wbe");
         return worker->drawn != NULL;
+    } else if (strcmp(option->name, "validated") == 0) {
+        worker->is_validated = true;
+    } else if (strcmp(option->name, "reuse-programs") == 0) {
+        sim_program_pool_enable();
     } else if (strcmp(option->name, "keep-storage") == 0) {
         worker->keep_storage = true;
     } else if (strcmp(option->name, "no-shortcuts") == 0) {
@@ -298,6 +305,7 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
                                   .trace = worker->trace ? stdout : NULL,
                                   .drawn = worker->drawn,
                                   .black_box = worker->box,
+                                  .is_validated = worker->is_validated,
                                   .perturb_memory = worker->perturb};
     if (files && !worker->timelines && !worker->histories && may_store(worker->scenario)) {
         run.timeline = run.history = run.record_choices = run.only_failed = true;

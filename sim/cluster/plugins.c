@@ -367,9 +367,11 @@ static int status_of_loader(enum wg_loader_code code) {
 }
 
 int sim_plugins_validate(struct sim_cluster *c, char *message, size_t size) {
-    enum wg_loader_code code =
-        sim_plugin_port_start_broker(c->port, 0, 1, sim_cluster_wall_ms(c), message, size);
-    sim_plugin_port_end_broker(c->port, 0);
+    enum wg_loader_code code = WG_LOADER_OK;
+    if (!c->run->is_validated) {
+        code = sim_plugin_port_start_broker(c->port, 0, 1, sim_cluster_wall_ms(c), message, size);
+        sim_plugin_port_end_broker(c->port, 0);
+    }
     /* Not here: what it brings to light is a mistake of the exporter, not of its configuration. */
     bool close = (sim_cluster_quirks(c) & wg_quirk_bit(WG_QUIRK_CLOSE_UNOPENED)) != 0;
     sim_plugin_port_close_tried(c->port, close);

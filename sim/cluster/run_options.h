@@ -48,6 +48,7 @@ struct sim_run_options {
     bool perturb_memory;      /* fill fresh and freed memory with noise */
     const char *until;        /* where it stops (until.h), NULL = at its end */
     bool until_traps;         /* ... for a debugger, and may go on */
+    bool is_validated;        /* the exporters are known to load and to accept their args */
     bool brief;               /* no trickle of load after healing: for searching, not for proof */
 };
 

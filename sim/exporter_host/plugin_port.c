@@ -376,6 +376,7 @@ void sim_plugin_port_finish(struct sim_plugin_port *port) {
     sim_proxies_check_use(port);
     for (uint32_t i = 0; i < port->broker_count; i++) {
         if (port->brokers[i].process != NULL) {
+            sim_programs_retire(sim_plugin_process_programs(port->brokers[i].process));
             sim_plugin_process_kill(port->brokers[i].process);
         }
     }

@@ -7,6 +7,7 @@
 #include "exporters/loader/launch.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_internal.h"
+#include "sim/exporter_host/program_pool.h"
 #include "sim/exporter_host/program_talk.h"
 #include "waggle/codec/base64.h"
 
@@ -22,6 +23,7 @@ struct process {
     const json_t *program;
     struct sim_program_talk talk;
     int64_t instances; /* made so far */
+    struct instance *living;
     bool is_shared;
 };
 
@@ -34,12 +36,13 @@ struct sim_programs {
 };
 
 struct instance {
+    struct instance *next; /* of its process */
     struct wg_exporter_ctx *ctx;
     struct sim_programs *programs;
     struct process *process;
     int64_t number;
     wg_position accepted, acknowledged;
-    bool wants_idle, idle_is_scheduled;
+    bool wants_idle, idle_is_scheduled, is_open;
 };
 
 static struct wg_exporter_str view_of(const char *text) {
@@ -64,7 +67,8 @@ static struct process *process_for(struct sim_programs *programs, uint32_t expor
         .next = programs->processes, .program = program, .talk.port = programs->port};
     process->talk.pipe = (struct sim_program_pipe){
         .files = programs->port->files, .programs = programs, .exporter = exporter};
-    if (!sim_program_talk_start(&process->talk, program, why, sizeof why)) {
+    process->is_shared = sim_program_pool_take(&process->talk, program, &process->instances);
+    if (!process->is_shared && !sim_program_talk_start(&process->talk, program, why, sizeof why)) {
         snprintf(message, size, "exporter \"%s\": %s", programs->port->exporters[exporter].id, why);
         free(process);
         return NULL;
@@ -223,18 +227,25 @@ static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx 
     }
     ctx->pid = process->talk.pipe.pid;
     struct instance *instance = sim_must(malloc(sizeof *instance));
-    *instance = (struct instance){.ctx = ctx,
+    *instance = (struct instance){.next = process->living,
+                                  .ctx = ctx,
                                   .programs = programs,
                                   .process = process,
                                   .number = ++process->instances,
                                   .accepted = WG_POSITION_NONE,
                                   .acknowledged = WG_POSITION_NONE};
+    process->living = instance;
     return instance;
 }
 
 static void destroy(void *self) {
     struct instance *instance = self;
     if (!instance->programs->over && instance->process->is_shared) {
+        struct instance **link = &instance->process->living;
+        while (*link != instance) {
+            link = &(*link)->next;
+        }
+        *link = instance->next;
         converse(instance, (struct stdio_call){.kind = STDIO_DESTROY});
     } else if (!instance->programs->over) {
         end_process(instance->programs, instance->process);
@@ -276,6 +287,7 @@ static int32_t open_it(void *self) {
                               .metadata = metadata,
                               .metadata_base64 = view_of(encoded)};
     int32_t result = converse(instance, call);
+    instance->is_open = true;
     free(encoded);
     return result;
 }
@@ -307,7 +319,57 @@ static int32_t on_timer(void *self, uint32_t timer) {
 }
 
 static int32_t close_it(void *self) {
+    ((struct instance *)self)->is_open = false;
     return converse(self, (struct stdio_call){.kind = STDIO_CLOSE});
+}
+
+/* --- back to the pool ------------------------------------------------------------------------- */
+
+/* A call after the end of the run: its actions are not carried out. */
+static bool call_afterwards(struct instance *instance, enum stdio_call_kind kind) {
+    struct stdio_answer answer;
+    bool answered = ask(instance, (struct stdio_call){.kind = kind}, &answer);
+    while (answered && answer.goes_on) {
+        json_t *results = sim_must(json_array());
+        for (uint32_t i = 0; i < answer.action_count; i++) {
+            json_array_append_new(results, result_value(answer.actions[i].kind, WG_EXPORTER_OK));
+        }
+        stdio_answer_done(&answer);
+        answered =
+            ask(instance, (struct stdio_call){.kind = STDIO_RESULTS, .results = results}, &answer);
+        json_decref(results);
+    }
+    if (answered) {
+        stdio_answer_done(&answer);
+    }
+    return answered;
+}
+
+/* Only if closing has nothing left to store, so that it cannot hide a loss that a kill would show. */
+static bool empty_out(struct process *process) {
+    bool is_idle = process->is_shared;
+    for (const struct instance *each = process->living; each != NULL; each = each->next) {
+        is_idle = is_idle && each->accepted <= each->acknowledged && each->ctx->wait.stack == NULL;
+    }
+    for (struct instance *each = process->living; is_idle && each != NULL; each = each->next) {
+        is_idle = (!each->is_open || call_afterwards(each, STDIO_CLOSE)) &&
+                  call_afterwards(each, STDIO_DESTROY);
+    }
+    return is_idle;
+}
+
+void sim_programs_retire(struct sim_programs *programs) {
+    struct process **link = &programs->processes;
+    while (*link != NULL && sim_program_pool_serves(programs->port)) {
+        struct process *process = *link;
+        if (empty_out(process) &&
+            sim_program_pool_put(&process->talk, process->program, process->instances)) {
+            *link = process->next;
+            free(process);
+        } else {
+            link = &process->next;
+        }
+    }
 }
 
 /* --- a broker's programs ---------------------------------------------------------------------- */

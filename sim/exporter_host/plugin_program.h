@@ -14,6 +14,8 @@ struct sim_programs *sim_programs_new(const struct sim_plugin_port_options *port
 pid_t sim_programs_awaited(const struct sim_programs *programs);
 /* Ends all their processes at once. Instances may still be destroyed, which they do not hear of. */
 void sim_programs_kill(struct sim_programs *programs);
+/* At the end of a run, before the kill: gives idle processes to the pool, if that is on. */
+void sim_programs_retire(struct sim_programs *programs);
 void sim_programs_free(struct sim_programs *programs);
 
 /* As wg_loader_find, of the exporter with that number. Starts its program. */

@@ -34,7 +34,7 @@ struct sim_held_stop {
 /* --- operations ------------------------------------------------------------------------------- */
 
 static bool is_callers(const struct sim_file_owner *owner, const struct wg_exporter_ctx *caller) {
-    if (caller == NULL || caller->process == NULL ||
+    if (owner == NULL || caller == NULL || caller->process == NULL ||
         sim_plugin_process_programs(caller->process) != owner->programs) {
         return false;
     }
@@ -169,7 +169,10 @@ void sim_traced_files_free(struct sim_traced_files *files) {
     free(files);
 }
 
-static bool is_traced(const struct sim_traced_files *files, uint32_t exporter) {
+bool sim_traced_files_traces(const struct sim_traced_files *files, uint32_t exporter) {
+    if (files == NULL) {
+        return false;
+    }
     const struct sim_plugin_port_options *options = &files->port->options;
     bool has_files = false;
     for (uint32_t i = 0; i < options->exporter_count; i++) {
@@ -184,7 +187,7 @@ static bool is_traced(const struct sim_traced_files *files, uint32_t exporter) {
 pid_t sim_traced_files_start(struct sim_traced_files *files,
                              const struct sim_child_options *options, const void *programs,
                              uint32_t exporter) {
-    if (files == NULL || !is_traced(files, exporter)) {
+    if (!sim_traced_files_traces(files, exporter)) {
         return sim_child_start(options);
     }
     struct sim_file_owner *owner = sim_must_alloc(sizeof *owner);
@@ -200,20 +203,41 @@ pid_t sim_traced_files_start(struct sim_traced_files *files,
     return pid;
 }
 
-int sim_traced_files_end(struct sim_traced_files *files, pid_t pid) {
-    if (files == NULL || !files->is_live) {
-        return sim_child_end(pid);
-    }
-    int status = sim_tracer_end(&files->tracer, pid);
+static void forget_owner(struct sim_traced_files *files, pid_t pid) {
     for (struct sim_file_owner **link = &files->owners; *link != NULL; link = &(*link)->next) {
         struct sim_file_owner *owner = *link;
         if (owner->pid == pid) {
             *link = owner->next;
             free(owner);
-            break;
+            return;
         }
     }
+}
+
+int sim_traced_files_end(struct sim_traced_files *files, pid_t pid) {
+    bool is_live = files != NULL && files->is_live;
+    int status = sim_tracer_end(is_live ? &files->tracer : NULL, pid);
+    if (is_live) {
+        forget_owner(files, pid);
+    }
     return status;
+}
+
+void sim_traced_files_leave(struct sim_traced_files *files, pid_t pid) {
+    if (files != NULL && files->is_live) {
+        sim_tracer_set_owner(&files->tracer, pid, NULL);
+        forget_owner(files, pid);
+    }
+}
+
+void sim_traced_files_adopt(struct sim_traced_files *files, pid_t pid, const void *programs,
+                            uint32_t exporter) {
+    if (sim_traced_files_traces(files, exporter)) {
+        struct sim_file_owner *owner = sim_must_alloc(sizeof *owner);
+        *owner = (struct sim_file_owner){files->owners, pid, programs, exporter};
+        files->owners = owner;
+        sim_tracer_set_owner(&files->tracer, pid, owner);
+    }
 }
 
 /* --- power loss ------------------------------------------------------------------------------- */

@@ -40,6 +40,11 @@ pid_t sim_traced_files_start(struct sim_traced_files *files,
                              const struct sim_child_options *options, const void *programs,
                              uint32_t exporter);
 int sim_traced_files_end(struct sim_traced_files *files, pid_t pid);
+bool sim_traced_files_traces(const struct sim_traced_files *files, uint32_t exporter);
+/* A process lives on after this run, or joins it from an earlier one (program_pool.h). */
+void sim_traced_files_leave(struct sim_traced_files *files, pid_t pid);
+void sim_traced_files_adopt(struct sim_traced_files *files, pid_t pid, const void *programs,
+                            uint32_t exporter);
 
 /* That broker has lost power, and its processes have been ended. */
 void sim_plugin_port_power_loss(struct sim_plugin_port *port, wg_node_id node, wg_time now);

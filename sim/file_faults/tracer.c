@@ -43,20 +43,23 @@ struct sim_task {
     struct running *running;
 };
 
-static struct sim_task *find(const struct sim_tracer *tracer, pid_t tid) {
-    struct sim_task *task = tracer->tasks;
+/* ptrace ties threads to this process, not to one of its tracers. */
+static struct sim_task *tasks;
+
+static struct sim_task *find(pid_t tid) {
+    struct sim_task *task = tasks;
     while (task != NULL && task->tid != tid) {
         task = task->next;
     }
     return task;
 }
 
-static struct sim_task *find_or_add(struct sim_tracer *tracer, pid_t tid) {
-    struct sim_task *task = find(tracer, tid);
+static struct sim_task *find_or_add(pid_t tid) {
+    struct sim_task *task = find(tid);
     if (task == NULL) {
         task = sim_must_alloc(sizeof *task);
-        *task = (struct sim_task){.next = tracer->tasks, .tid = tid};
-        tracer->tasks = task;
+        *task = (struct sim_task){.next = tasks, .tid = tid};
+        tasks = task;
     }
     return task;
 }
@@ -70,12 +73,13 @@ static void end_running(struct sim_task *task) {
 }
 
 static void remove_task(struct sim_tracer *tracer, struct sim_task *task) {
-    struct sim_task **link = &tracer->tasks;
+    struct sim_task **link = &tasks;
     while (*link != task) {
         link = &(*link)->next;
     }
     *link = task->next;
-    if (task->running != NULL) { /* its outcome is unknown, so nothing before it can be undone */
+    /* The outcome of a running operation is unknown, so nothing before it can be undone. */
+    if (tracer != NULL && task->running != NULL) {
         sim_crash_model_commit_names(&tracer->model);
     }
     end_running(task);
@@ -102,8 +106,13 @@ void sim_tracer_init(struct sim_tracer *tracer, const char *folder) {
 
 void sim_tracer_done(struct sim_tracer *tracer) {
     sigset_t child;
-    while (tracer->tasks != NULL) {
-        remove_task(tracer, tracer->tasks);
+    for (struct sim_task *task = tasks, *next; task != NULL; task = next) {
+        next = task->next;
+        if (task->root == 0 || task->owner != NULL) {
+            remove_task(tracer, task);
+        } else {
+            end_running(task);
+        }
     }
     sim_crash_model_free(&tracer->model);
     free(tracer->folder);
@@ -136,7 +145,7 @@ pid_t sim_tracer_start(struct sim_tracer *tracer, struct sim_child_options optio
     options.become_traced = become_traced;
     pid_t pid = tracer->is_refused ? -1 : sim_child_start(&options);
     if (pid > 0 && attach(pid)) {
-        struct sim_task *task = find_or_add(tracer, pid);
+        struct sim_task *task = find_or_add(pid);
         task->root = pid;
         task->owner = owner;
         task->has_started = true;
@@ -160,7 +169,7 @@ static bool has_ended(const siginfo_t *info) {
 /* Removes those that have ended, except for the processes that were started: sim_child_end reaps
  * them. A thread whose number another thread has taken over in an exec is gone without a report. */
 static void reap(struct sim_tracer *tracer) {
-    for (struct sim_task *task = tracer->tasks, *next; task != NULL; task = next) {
+    for (struct sim_task *task = tasks, *next; task != NULL; task = next) {
         siginfo_t info = {.si_pid = 0};
         int options = WEXITED | WNOHANG | __WALL;
         next = task->next;
@@ -175,9 +184,9 @@ static void reap(struct sim_tracer *tracer) {
     }
 }
 
-static bool kill_descendants(const struct sim_tracer *tracer, pid_t root) {
+static bool kill_descendants(pid_t root) {
     bool has_any = false;
-    for (const struct sim_task *task = tracer->tasks; task != NULL; task = task->next) {
+    for (const struct sim_task *task = tasks; task != NULL; task = task->next) {
         if (task->root == root && task->tid != root) {
             kill(task->tid, SIGKILL); /* not reaped yet, so nobody else has the number */
             has_any = true;
@@ -188,16 +197,30 @@ static bool kill_descendants(const struct sim_tracer *tracer, pid_t root) {
 
 int sim_tracer_end(struct sim_tracer *tracer, pid_t pid) {
     int status = sim_child_end(pid);
-    struct sim_task *root = find(tracer, pid);
+    struct sim_task *root = find(pid);
     if (root == NULL) {
         return status;
     }
+    if (tracer != NULL && root->owner != NULL) {
+        tracer->processes--;
+    }
     remove_task(tracer, root);
-    tracer->processes--;
-    for (reap(tracer); kill_descendants(tracer, pid); reap(tracer)) {
+    for (reap(tracer); kill_descendants(pid); reap(tracer)) {
         poll(NULL, 0, 1);
     }
     return status;
+}
+
+void sim_tracer_set_owner(struct sim_tracer *tracer, pid_t pid, const void *owner) {
+    for (struct sim_task *task = tasks; task != NULL; task = task->next) {
+        task->owner = task->root == pid ? owner : task->owner;
+    }
+    if (find(pid) == NULL) {
+        tracer->is_refused = true;
+    } else {
+        tracer->processes = owner == NULL ? tracer->processes - 1 : tracer->processes + 1;
+    }
+    tracer->has_more = true; /* it may have stopped while nobody was listening */
 }
 
 /* --- operations ------------------------------------------------------------------------------- */
@@ -242,8 +265,8 @@ static bool note_operation(struct sim_crash_model *model,
     }
 }
 
-static struct sim_task *waiting_at(const struct sim_tracer *tracer, uint64_t id) {
-    struct sim_task *task = tracer->tasks;
+static struct sim_task *waiting_at(uint64_t id) {
+    struct sim_task *task = tasks;
     while (task != NULL && task->waits_at != id) {
         task = task->next;
     }
@@ -251,13 +274,14 @@ static struct sim_task *waiting_at(const struct sim_tracer *tracer, uint64_t id)
 }
 
 bool sim_tracer_is_waiting(const struct sim_tracer *tracer, const struct sim_file_stop *stop) {
-    return waiting_at(tracer, stop->id) != NULL;
+    (void)tracer;
+    return waiting_at(stop->id) != NULL;
 }
 
 void sim_tracer_release(struct sim_tracer *tracer, const struct sim_file_stop *stop, int error,
                         bool is_short) {
     const struct sim_file_operation *operation = &stop->operation;
-    struct sim_task *task = waiting_at(tracer, stop->id);
+    struct sim_task *task = waiting_at(stop->id);
     if (task == NULL) {
         return;
     }
@@ -328,12 +352,12 @@ static bool on_syscall(struct sim_tracer *tracer, struct sim_task *task,
 /* --- stops ------------------------------------------------------------------------------------ */
 
 /* The child's first stop and its parent's report come in either order. It runs after both. */
-static void on_child(struct sim_tracer *tracer, const struct sim_task *parent) {
+static void on_child(const struct sim_task *parent) {
     unsigned long tid = 0;
     if (sim_ptrace(PTRACE_GETEVENTMSG, parent->tid, 0, (uintptr_t)&tid) != 0) {
         return;
     }
-    struct sim_task *child = find_or_add(tracer, (pid_t)tid);
+    struct sim_task *child = find_or_add((pid_t)tid);
     child->root = parent->root;
     child->owner = parent->owner;
     child->stops_always = parent->stops_always;
@@ -343,7 +367,7 @@ static void on_child(struct sim_tracer *tracer, const struct sim_task *parent) {
 }
 
 static bool on_stop(struct sim_tracer *tracer, pid_t tid, int status, struct sim_file_stop *stop) {
-    struct sim_task *task = find_or_add(tracer, tid);
+    struct sim_task *task = find_or_add(tid);
     int event = status >> 8, signal = 0;
     if (!task->has_started && status == SIGSTOP) {
         task->has_started = true;
@@ -358,7 +382,7 @@ static bool on_stop(struct sim_tracer *tracer, pid_t tid, int status, struct sim
         task->waits_at = 0; /* this may have been the number of another thread */
         end_running(task);
     } else if (event != 0) {
-        on_child(tracer, task);
+        on_child(task);
     } else {
         signal = status;
     }

@@ -21,7 +21,6 @@ struct sim_tracer {
     char *folder; /* without symbolic links */
     int fd;       /* readable when sim_tracer_next has work */
     struct sim_crash_model model;
-    struct sim_task *tasks;
     uint64_t stops;      /* operations so far */
     uint32_t processes;  /* started and not yet ended */
     bool is_refused;     /* the system does not allow tracing */
@@ -32,14 +31,17 @@ struct sim_tracer {
 };
 
 void sim_tracer_init(struct sim_tracer *tracer, const char *folder);
-/* All processes must have been ended. */
+/* All processes must have been ended, or be without an owner. */
 void sim_tracer_done(struct sim_tracer *tracer);
 
 /* As sim_child_start. If tracing is refused, the process is started without it. */
 pid_t sim_tracer_start(struct sim_tracer *tracer, struct sim_child_options options,
                        const void *owner);
-/* As sim_child_end, for any child. Also kills traced processes that have left its group. */
+/* As sim_child_end, for any child. Also kills traced processes that have left its group.
+ * `tracer` may be NULL for a process that has no owner. */
 int sim_tracer_end(struct sim_tracer *tracer, pid_t pid);
+/* A process without an owner (NULL) outlives this tracer, and a later one can give it a new one. */
+void sim_tracer_set_owner(struct sim_tracer *tracer, pid_t pid, const void *owner);
 
 /* Lets threads go on until one is about to make an operation, which then waits for
  * sim_tracer_release. false: none is. Does not block. */

@@ -5,7 +5,6 @@
 #include "sim/kit/fault_points.h"
 #include "sim/kit/trials.h"
 #include "sim/os/files.h"
-#include "sim/spec/storage.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -238,9 +237,7 @@ static bool can_enumerate(const struct kit_test *test, struct kit_mark *mark,
                             NULL);
         return false;
     }
-    if (target->has_external_storage &&
-        sim_exporter_storage(target->exporter) == SIM_STORAGE_SHARED &&
-        (target->exporter->contents != NULL || target->exporter->state != NULL)) {
+    if (!kit_target_can_repeat(target)) {
         kit_mark_not_tested(mark, "no fault points were tried, because each needs an empty sink",
                             "--clear COMMAND");
         return false;

@@ -23,6 +23,7 @@ struct cli_bench {
     /* once it is open */
     struct kit_target target;
     char folder[PATH_MAX - 128];
+    bool reuses_programs; /* until a failure turns out to depend on that */
     bool default_workers; /* -j was not given */
     bool has_libfuzzer, was_probed;
     int stopped; /* exit code after a signal, or when workers or files cannot be made; else 0 */

@@ -54,8 +54,9 @@ bool cli_bench_job(struct cli_bench *bench, const struct kit_plan *plan, const c
     }
     sim_diagnostics_done(&diagnostics);
     free(text);
-    *ret_job = (struct cli_job){
-        .scenario = scenario, .seed = plan->seed, .foreign = bench->target.exporter->path != NULL};
+    *ret_job = (struct cli_job){.scenario = scenario,
+                                .seed = plan->seed,
+                                .foreign = kit_target_is_in_process(&bench->target)};
     return scenario != NULL && bench->stopped == 0;
 }
 
@@ -89,6 +90,7 @@ void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep) {
     sweep->workers = (uint32_t)bench->workers;
     sweep->run_timeout_ns = bench->run_timeout_ns;
     sweep->quiet = true;
+    sweep->worker.is_validated = sweep->worker.run_dir == NULL; /* a recording needs the trial */
     int saved = cli_bench_mute(bench);
     cli_sweep_run(sweep);
     cli_bench_unmute(saved);
@@ -172,6 +174,7 @@ static void set_defaults(struct cli_bench *bench) {
     bool isolated = exporter->isolated != 0 || exporter->url != NULL;
     bool shares_nothing = exporter->service != 0 ||
                           sim_exporter_storage(exporter) == SIM_STORAGE_PER_RUN;
+    bench->reuses_programs = exporter->program_json != NULL && kit_target_can_repeat(&bench->target);
     bench->default_workers = bench->workers == 0;
     if (bench->default_workers) {
         bench->workers = isolated && !shares_nothing ? 1 : cli_bench_processors();

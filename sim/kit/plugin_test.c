@@ -108,8 +108,7 @@ static void add_case(struct batch *batch, const struct kit_case *test, struct ki
 
 static void run_batch(struct batch *batch) {
     batch->test->progress.total += batch->count;
-    kit_run_trials(batch->test, &(struct kit_trials){batch->jobs, batch->count, true, take_case,
-                                                     batch});
+    kit_run_trials(batch->test, &(struct kit_trials){batch->jobs, batch->count, take_case, batch});
     batch->count = 0;
 }
 

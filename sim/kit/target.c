@@ -11,6 +11,7 @@
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"
 #include "sim/secrets/environment.h"
+#include "sim/spec/storage.h"
 
 #include <jansson.h>
 #include <limits.h>
@@ -282,6 +283,12 @@ void kit_target_done(struct kit_target *target) {
 
 bool kit_target_is_in_process(const struct kit_target *target) {
     return target->exporter->path != NULL && target->exporter->isolated == 0;
+}
+
+bool kit_target_can_repeat(const struct kit_target *target) {
+    const struct sim_exporter_options *exporter = target->exporter;
+    bool is_visible = exporter->contents != NULL || exporter->state != NULL;
+    return !is_visible || sim_exporter_storage(exporter) != SIM_STORAGE_SHARED;
 }
 
 bool kit_target_has_files(const struct kit_target *target) {

@@ -5,7 +5,6 @@
 #include "sim/kit/advice.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
-#include "sim/spec/storage.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -19,6 +18,7 @@ struct state {
     struct cli_sweep sweep;
     uint32_t started, taken;
     bool is_ended;
+    bool has_reused; /* processes of programs, in the last sweep */
 };
 
 bool kit_test_is_over(const struct kit_test *test) {
@@ -85,33 +85,47 @@ static bool timed_out(const struct kit_test *test, const struct cli_job *job) {
            job->result.wall_ns >= test->bench->run_timeout_ns;
 }
 
-static bool needs_confirmation(const struct kit_test *test, const struct cli_job *job) {
-    const struct kit_target *target = &test->bench->target;
+static bool needs_confirmation(const struct state *state, const struct cli_job *job) {
+    const struct kit_test *test = state->test;
     struct kit_mark probe = {.job = *job, .verdict = WG_FAILED};
-    bool can_repeat = target->exporter->isolated == 0
-                          ? target->exporter->url == NULL
-                          : target->exporter->service != 0 ||
-                                (target->exporter->contents == NULL &&
-                                 target->exporter->state == NULL) ||
-                                sim_exporter_storage(target->exporter) != SIM_STORAGE_SHARED;
-    return can_repeat && kit_main_violation(&job->result) != NULL && !timed_out(test, job) &&
-           !kit_mark_fails_as_steady(&probe, test->card.marks);
+    if (!has_failed(job) || kit_mark_fails_as_steady(&probe, test->card.marks)) {
+        return false;
+    }
+    return state->has_reused ||
+           (kit_target_can_repeat(&test->bench->target) && job->result.verdict != WG_ERROR &&
+            !timed_out(test, job));
 }
 
-static bool is_confirmed(struct kit_test *test, struct cli_job *job) {
-    for (uint32_t i = 0; i < CONFIRMATIONS && test->bench->stopped == 0; i++) {
-        struct cli_job again = {.scenario = job->scenario, .seed = job->seed, .foreign = true};
-        struct cli_sweep sweep = {.jobs = &again, .job_count = 1};
-        sweep.worker.run_dir = test->bench->folder;
-        cli_bench_run(test->bench, &sweep);
-        if (kit_main_violation(&again.result) != NULL) {
-            wg_run_result_done(&job->result);
-            job->result = again.result;
-            return true;
+/* Runs the job in new processes, and keeps the files of a failure. */
+static struct cli_job repeat(struct kit_test *test, const struct cli_job *job) {
+    struct cli_job again = {.scenario = job->scenario, .seed = job->seed, .foreign = true};
+    struct cli_sweep sweep = {.jobs = &again, .job_count = 1};
+    sweep.worker.run_dir = test->bench->folder;
+    cli_bench_run(test->bench, &sweep);
+    return again;
+}
+
+static void replace_result(struct cli_job *job, const struct cli_job *again) {
+    wg_run_result_done(&job->result);
+    job->result = again->result;
+    job->status = again->status;
+}
+
+/* Whether the job has failed although it passes in new processes. */
+static bool is_in_doubt(struct state *state, struct cli_job *job) {
+    struct kit_test *test = state->test;
+    for (uint32_t i = 1; i <= CONFIRMATIONS && test->bench->stopped == 0; i++) {
+        struct cli_job again = repeat(test, job);
+        /* A reused process keeps globals and environment: only the new ones count then. */
+        bool was_reuse = i == CONFIRMATIONS && state->has_reused;
+        if (has_failed(&again) || was_reuse) {
+            test->bench->reuses_programs &= has_failed(&again);
+            replace_result(job, &again);
+            return false;
         }
         wg_run_result_done(&again.result);
     }
-    return false;
+    return true;
 }
 
 /* --- running ---------------------------------------------------------------------------------- */
@@ -150,12 +164,13 @@ static void on_finished(void *ctx, const struct cli_job *job) {
 static void take_paused(struct state *state) {
     struct kit_test *test = state->test;
     for (struct cli_job *job = due_job(state); job != NULL; job = due_job(state)) {
+        bool doubt = needs_confirmation(state, job) && is_in_doubt(state, job);
         if (job->status == SIM_RUN_BAD_INPUT) {
             test->bench->stopped = cli_usage_error("%s", job->result.error);
             return;
         }
         test->hangs += timed_out(test, job);
-        take(state, needs_confirmation(test, job) && !is_confirmed(test, job));
+        take(state, doubt);
     }
 }
 
@@ -167,7 +182,10 @@ void kit_run_trials(struct kit_test *test, const struct kit_trials *trials) {
                                          .pending = trials->count - state.started,
                                          .finished = on_finished,
                                          .ctx = &state};
-        state.sweep.worker.run_dir = trials->keeps_files ? test->bench->folder : NULL;
+        state.has_reused = state.sweep.worker.reuses_programs = test->bench->reuses_programs;
+        if (!kit_target_can_repeat(&test->bench->target)) {
+            state.sweep.worker.run_dir = test->bench->folder;
+        }
         cli_bench_run(test->bench, &state.sweep);
         take_paused(&state);
     }

@@ -19,7 +19,6 @@ struct kit_test {
 struct kit_trials {
     struct cli_job **jobs;
     uint32_t count;
-    bool keeps_files; /* of failed runs */
     /* Told of each job in their order. `doubt`: it failed once, but not again; its result is then
      * that of the failure. Returns whether to continue. */
     bool (*take)(void *ctx, uint32_t index, bool doubt);

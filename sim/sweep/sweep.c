@@ -383,7 +383,8 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
     }
     if (slot->process.pid == 0) {
         slot->used_foreign = false;
-        slot->process.secrets = job->foreign ? job->scenario->secrets : NULL;
+        slot->process.secrets =
+            job->foreign || sim_scenario_is_isolated(job->scenario) ? job->scenario->secrets : NULL;
         if (!cli_worker_spawn(&slot->process, &state->sweep->worker)) {
             state->sweep->broken = true;
             return false;

@@ -96,6 +96,12 @@ static void list_arguments(const struct cli_worker_options *options, char **argu
         add_argument(arguments, &count, "--drawn");
         add_argument(arguments, &count, options->drawn_path);
     }
+    if (options->is_validated) {
+        add_argument(arguments, &count, "--validated");
+    }
+    if (options->reuses_programs) {
+        add_argument(arguments, &count, "--reuse-programs");
+    }
     if (options->keep_storage) {
         add_argument(arguments, &count, "--keep-storage");
     }

@@ -17,6 +17,8 @@ struct cli_worker_options {
     const char *until;        /* where a run stops (until.h); NULL = at its end */
     const char *drawn_path;   /* for what the nemesis draws (run.h); NULL = nowhere */
     bool silent;              /* what it and its plugins print is dropped */
+    bool is_validated;        /* runs skip the trial start of their exporters */
+    bool reuses_programs;     /* program_pool.h */
     bool keep_storage;        /* of exporters, also of runs that passed */
     uint32_t shortcuts_off; /* flags, see sim/world/shortcuts.h */
     bool perturb, twice, trace;

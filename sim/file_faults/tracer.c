@@ -409,8 +409,8 @@ bool sim_tracer_next(struct sim_tracer *tracer, struct sim_file_stop *ret_stop) 
     info.si_pid = 0;
     if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT | __WALL) == 0 && info.si_pid != 0 &&
         has_ended(&info)) {
-        if (find(tracer, getpgid(info.si_pid)) != NULL) {
-            find_or_add(tracer, info.si_pid); /* it may have died before its first stop */
+        if (find(getpgid(info.si_pid)) != NULL) {
+            find_or_add(info.si_pid); /* it may have died before its first stop */
         }
         reap(tracer);
     }

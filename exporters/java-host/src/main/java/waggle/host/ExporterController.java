@@ -41,7 +41,8 @@ final class ExporterController implements Controller {
     }
   }
 
-  private synchronized void advance(long exported, byte[] bytes) {
+  /** The new position leaves with the answer, after the actions so far. */
+  synchronized void advance(long exported, byte[] bytes) {
     if (exported > position) {
       position = exported;
       if (bytes != null) {

@@ -56,7 +56,7 @@ final class Instance {
     // Its filter has narrowed since configure. A broker moves past such a record if none waits.
     Json.action(actions, "skip").put("position", position);
     if (controller.getLastExportedRecordPosition() >= accepted) {
-      controller.updateLastExportedRecordPosition(position);
+      controller.advance(position, null);
     }
   }
 

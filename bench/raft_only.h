@@ -1,5 +1,5 @@
 /* A driver for raft alone: nodes with journal, meta store, simulated disk and network, no stream
- * processor and no exporters. For the speed rows of docs/BENCHMARKS.md. */
+ * processor and no exporters. For the speed rows of docs/contributing/benchmarks.md. */
 #ifndef BENCH_RAFT_ONLY_H
 #define BENCH_RAFT_ONLY_H
 

@@ -7,7 +7,8 @@
  * Everything is bounded; a line that does not fit is refused with a stable code. Texts are UTF-8,
  * numbers whole and exact to 64 bits. An unknown key, or one that comes twice, is an error.
  *
- * docs/PROGRAMS.md lists the keys. Results and actions mean what they mean in waggle/exporter.h. */
+ * docs/reference/programs.md lists the keys. Results and actions mean what they mean in
+ * waggle/exporter.h. */
 #ifndef WG_EXPORTERS_STDIO_PROTOCOL_H
 #define WG_EXPORTERS_STDIO_PROTOCOL_H
 

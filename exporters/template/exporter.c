@@ -1,4 +1,4 @@
-/* A small, complete exporter in C: copy it and make it yours. docs/EXPORTERS.md explains each rule.
+/* A complete exporter in C to copy and adapt. docs/reference/exporter-api.md explains each rule.
  *
  *   cc -std=c11 -Wall -Wextra -fPIC -shared $(pkg-config --cflags waggle-exporter) exporter.c -o libmine.so
  *

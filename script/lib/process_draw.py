@@ -1,4 +1,4 @@
-"""Random processes: trees of everything that docs/PROCESSES.md knows, within its limits.
+"""Random processes: trees of everything that docs/reference/processes.md knows, within its limits.
 
 A process is drawn with a subset of the kinds of steps (swarm testing), a number of steps, and a time
 that all its timers may wait together. `cost` says how many records an instance makes, roughly: who

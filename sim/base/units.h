@@ -1,5 +1,6 @@
 /* Numbers, durations, sizes, rates and percentages as users write them. Scenarios, the arguments
- * of built-in exporters and flags all use this parser; docs/SCENARIOS.md describes the syntax. */
+ * of built-in exporters and flags all use this parser; docs/reference/scenarios.md describes the
+ * syntax. */
 #ifndef SIM_CLI_UNITS_H
 #define SIM_CLI_UNITS_H
 

@@ -78,8 +78,10 @@ static bool explain_quirk(const char *word) {
     if (quirk < 0) {
         return false;
     }
-    printf("%s (quirk of Zeebe 8.6)\n\nWhat 8.6 does: %s.\n\nOn with `behaviour: zeebe-8.6`, or alone:\n\n"
-           "    cluster:\n      quirks: [%s]\n\ndocs/FIDELITY.md tells what is documented, and what it costs.\n",
+    printf("%s (quirk of Zeebe 8.6)\n\nWhat 8.6 does: %s.\n\nOn with `behaviour: zeebe-8.6`, or "
+           "alone:\n\n"
+           "    cluster:\n      quirks: [%s]\n\ndocs/reference/fidelity.md tells what is "
+           "documented, and what it costs.\n",
            word, wg_quirk_effect((enum wg_quirk)quirk), word);
     return true;
 }

@@ -1,5 +1,5 @@
-/* The exporters of one broker process that are programs or JARs (docs/PROGRAMS.md). To the port
- * they are plugins like any others. */
+/* The exporters of one broker process that are programs or JARs (docs/reference/programs.md). To
+ * the port they are plugins like any others. */
 #ifndef SIM_WORLD_PLUGIN_PROGRAM_H
 #define SIM_WORLD_PLUGIN_PROGRAM_H
 

@@ -1,4 +1,4 @@
-/* The TCP proxies of a run, one for each exporter with `sink.proxy` (docs/STORAGE-TCP.md).
+/* The TCP proxies of a run, one for each exporter with `sink.proxy` (docs/reference/tcp-faults.md).
  *
  * Invariants
  *  1. All that a run learns from a proxy is recorded, and a replay opens no socket.

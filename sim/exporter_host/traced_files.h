@@ -1,5 +1,5 @@
 /* The files of isolated exporters below the run's folder: their operations are events that faults
- * can hit, and a power loss rolls back what is not synced (docs/STORAGE-FILES.md).
+ * can hit, and a power loss rolls back what is not synced (docs/reference/file-faults.md).
  *
  * A replay traces nothing; it takes what happened from the recording. Every function accepts NULL
  * for `files`, which means that no exporter of the run has files to trace. */

@@ -1,4 +1,4 @@
-/* What a power loss does to a folder of real files (docs/STORAGE-FILES.md).
+/* What a power loss does to a folder of real files (docs/reference/file-faults.md).
  *
  * The contents of a file are durable once it is synced (unsynced_data.h). Changes of names persist
  * in order, and any sync or unlink commits all that were made before it. */

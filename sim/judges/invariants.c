@@ -17,7 +17,8 @@ static const struct sim_invariant found_by_run[] = {
      NULL,
      "engine; plugin if it was handed everything or blocks the others; configuration if exporters "
      "are still working off their backlog, if disks are full and the engine could not have made "
-     "room (docs/INVARIANTS.md says when), if commits lag more than 5 s behind the load, or if "
+     "room (docs/reference/invariants.md says when),"
+     " if commits lag more than 5 s behind the load, or if "
      "one exporter call takes longer than the run waits"},
     {"plugin-hang", "Every plugin call returns.", NULL, "plugin"},
     {"plugin-crash", "No plugin call ends its process.", NULL, "plugin"},

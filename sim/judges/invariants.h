@@ -1,6 +1,6 @@
 /* All invariants by id, and what each demands: those of the judges, and those that the run itself
- * finds broken. `explain`, `list`, the reader of scenarios and docs/INVARIANTS.md take them from
- * here. */
+ * finds broken. `explain`, `list`, the reader of scenarios and docs/reference/invariants.md take
+ * them from here. */
 #ifndef SIM_JUDGES_INVARIANTS_H
 #define SIM_JUDGES_INVARIANTS_H
 

@@ -23,7 +23,7 @@ enum judge_copies {
 };
 
 struct judge_rule {
-    /* What `waggle explain` and docs/INVARIANTS.md show. */
+    /* What `waggle explain` and docs/reference/invariants.md show. */
     const char *id;
     const char *demand; /* what must hold */
     const char *scope;  /* of what, and what is excepted */

@@ -38,7 +38,8 @@ static inline uint64_t judge_read(struct judge_cursor *cursor, uint32_t bytes) {
 }
 struct wg_bytes judge_take(struct judge_cursor *cursor, uint64_t bytes);
 
-/* The term that the bytes of raft.meta name; 0 = they are none, or name none (docs/FORMATS.md). */
+/* The term that the bytes of raft.meta name; 0 = they are none, or name none
+ * (docs/reference/formats.md). */
 #define JUDGE_META_BYTES 256u
 #define JUDGE_META_TEMPLATE 6u
 static inline wg_term judge_meta_term(struct wg_bytes bytes) {

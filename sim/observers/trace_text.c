@@ -1,5 +1,5 @@
 /* Facts and claims as text, one line each: "[   12.345678] n1 p1 ROLE a b c d". The legend is
- * docs/ARCHITECTURE.md. Only for people: nothing reads it back. */
+ * docs/contributing/architecture.md. Only for people: nothing reads it back. */
 #include "sim/observers/trace_text.h"
 
 static const char *const claim_names[] = {

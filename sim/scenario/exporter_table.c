@@ -46,7 +46,8 @@ static const struct sim_words modes = {mode_names, SIM_COUNT_OF(mode_names)};
 static const char *const place_names[] = {"configure", "open", "export", "timer", "close"};
 static const struct sim_words places = {place_names, SIM_COUNT_OF(place_names)};
 static const struct sim_field faulty_rows[] = {
-    ARG("mode", SIM_SHAPE_BY_READER, 0, &modes, "Its bad habit (docs/EXPORTERS.md).", "none", NULL),
+    ARG("mode", SIM_SHAPE_BY_READER, 0, &modes, "Its bad habit (docs/reference/exporter-api.md).",
+        "none", NULL),
     ARG("in", SIM_SHAPE_BY_READER, 0, &places, "The call in which it strikes, for modes that can move.",
         "export", NULL),
     ARG("nth", SIM_SHAPE_ARG_COUNT, 1, NULL, "It strikes from this call of an instance on.", "1",
@@ -77,7 +78,7 @@ static const struct sim_field webhook_rows[] = {
         NULL, NULL),
     ARG("token", SIM_SHAPE_TEXT, 0, NULL, "Sent as `Authorization: Bearer`.", NULL, NULL),
     ARG("strategy", SIM_SHAPE_BY_READER, 0, &strategies,
-        "What becomes of an alert that fails (docs/SERVICES.md).", "once", NULL),
+        "What becomes of an alert that fails (docs/reference/services.md).", "once", NULL),
     ARG("attempts", SIM_SHAPE_ARG_COUNT, 1, NULL, "retry: tries of one alert.", "5", NULL),
     ARG("maxPending", SIM_SHAPE_ARG_COUNT, 1, NULL,
         "once, retry: alerts in memory; further ones are dropped.", "1000", NULL),

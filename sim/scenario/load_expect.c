@@ -90,7 +90,7 @@ static const struct sim_field ratio_rows[] = {
 static const struct sim_field records_rows[] = {
     THAT,
     {"figure", sim_read_word, EXPECT(record_figure), 0, 0, true, &sim_record_figures,
-     "Which figure (docs/REPORTS.md). If it is unknown, the run fails.", NULL, NULL, 0},
+     "Which figure (docs/reference/reports.md). If it is unknown, the run fails.", NULL, NULL, 0},
     EXPORTER,
     {"min", sim_read_count64, EXPECT(min), 0, COUNT_MAX, false, NULL,
      "Its least value, for each exporter.", NULL, NULL, 0},
@@ -147,7 +147,8 @@ static const struct sim_field service_rows[] = {
     {"service", sim_read_service, EXPECT(service), 0, 0, true, NULL, "The id of a service.", NULL,
      NULL, SIM_SHAPE_TEXT},
     {"figure", sim_read_text, EXPECT(figure), 0, 0, true, NULL,
-     "One of its figures at the end of the run, such as `lost` (docs/SERVICES.md).", NULL, NULL, 0},
+     "One of its figures at the end of the run, such as `lost` (docs/reference/services.md).", NULL,
+     NULL, 0},
     {"min", sim_read_count64, EXPECT(min), 0, COUNT_MAX, false, NULL, "Its least value.", NULL,
      NULL, 0},
     {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL, "Its largest value.", NULL,

@@ -1,4 +1,4 @@
-/* `processes:` models of what clients start (docs/PROCESSES.md). */
+/* `processes:` models of what clients start (docs/reference/processes.md). */
 #include "sim/base/memory.h"
 #include "sim/scenario/bpmn_loading.h"
 

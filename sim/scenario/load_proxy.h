@@ -1,4 +1,4 @@
-/* `sink.proxy` and the keys that belong to it (docs/STORAGE-TCP.md). */
+/* `sink.proxy` and the keys that belong to it (docs/reference/tcp-faults.md). */
 #ifndef SIM_SCENARIO_LOAD_PROXY_H
 #define SIM_SCENARIO_LOAD_PROXY_H
 

@@ -1,4 +1,4 @@
-/* Finds the secrets of a scenario while it is loaded (docs/SECRETS.md). */
+/* Finds the secrets of a scenario while it is loaded (docs/reference/secrets.md). */
 #ifndef SIM_SCENARIO_LOAD_SECRETS_H
 #define SIM_SCENARIO_LOAD_SECRETS_H
 

@@ -50,7 +50,8 @@ static SIM_TABLE(response_keys, response_rows);
 
 static const struct sim_field service_rows[] = {
     {"id", sim_read_name, SERVICE(id), 0, 0, true, NULL, "Its name; unique among the services."},
-    {"type", sim_read_word, SERVICE(kind), 0, 0, true, &kinds, "What it is (docs/SERVICES.md)."},
+    {"type", sim_read_word, SERVICE(kind), 0, 0, true, &kinds,
+     "What it is (docs/reference/services.md)."},
     {"latency", sim_read_latency, SERVICE(latency), 0, DAY, false, NULL,
      "From a request to its answer: a least time, and the mean of what comes on top.", "3ms"},
     {"maxRequestSize", sim_read_size, SERVICE(max_request_bytes), 1, GIB, false, NULL,

@@ -70,19 +70,20 @@ static const struct sim_field top_fields[] = {
     {"cluster", sim_read_cluster, 0, 0, 0, false, NULL, "The brokers and what they run on.", NULL,
      &sim_cluster_keys, 0},
     {"processes", sim_read_processes, 0, 0, 0, false, NULL,
-     "Models of processes besides the built-in `one-task` (docs/PROCESSES.md); up to 16 entries.",
+     "Models of processes besides the built-in `one-task` (docs/reference/processes.md); up to 16 "
+     "entries.",
      NULL, &sim_process_keys, SIM_SHAPE_LIST},
     {"workload", sim_read_workload, 0, 0, 0, false, NULL, "What clients ask for; up to 16 entries.",
      NULL, &sim_workload_keys, SIM_SHAPE_LIST},
     {"services", sim_read_services, 0, 0, 0, false, NULL,
-     "Simulated systems that exporters write to (docs/SERVICES.md); up to 16 entries.", NULL,
-     &sim_service_keys, SIM_SHAPE_LIST},
+     "Simulated systems that exporters write to (docs/reference/services.md); up to 16 entries.",
+     NULL, &sim_service_keys, SIM_SHAPE_LIST},
     {"exporters", sim_read_exporters, 0, 0, 0, false, NULL,
      "Who gets the records, in this order; up to 16 entries.", NULL, &sim_exporter_keys,
      SIM_SHAPE_EXPORTERS},
     {"exportersFrom", sim_read_exporters_from, 0, 0, 0, false, NULL,
      "A broker's application.yaml, relative to this file, whose exporters join `exporters` "
-     "(docs/JARS.md).",
+     "(docs/reference/java.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"records", sim_read_records, 0, 0, 0, false, NULL,
      "Records that each exporter gets in each partition in place of its next ones, if its filter "
@@ -104,8 +105,8 @@ static const struct sim_field top_fields[] = {
      "full", NULL, 0},
     {"faults", sim_read_faults, 0, 0, 0, false, NULL, "What goes wrong, and when.", NULL,
      &sim_fault_keys, SIM_SHAPE_FAULTS},
-    {"nemesis", sim_read_nemesis, 0, 0, 0, false, NULL,
-     "Faults at random, drawn from the seed.", NULL, &sim_nemesis_keys, 0},
+    {"nemesis", sim_read_nemesis, 0, 0, 0, false, NULL, "Faults at random, drawn from the seed.",
+     NULL, &sim_nemesis_keys, 0},
     {"steps", sim_read_steps, 0, 0, 0, false, NULL, "What an operator does, and when.", NULL,
      &sim_step_keys, SIM_SHAPE_LIST},
     {"expect", sim_read_expects, 0, 0, 0, false, NULL,
@@ -121,7 +122,7 @@ static const struct sim_field top_fields[] = {
      &seed_keys, 0},
     {"origin", sim_read_mapping, 0, 0, 0, false, NULL,
      "Written by Waggle into the copies that it keeps, so that they work in another checkout "
-     "(docs/SWEEPS.md).",
+     "(docs/reference/sweeps.md).",
      NULL, &sim_origin_keys, 0},
 };
 SIM_TABLE(sim_top_keys, top_fields);

@@ -10,7 +10,8 @@
 #define SWITCH(key, standard) FLAG(key, "Such records.", standard)
 #define SECTION(key, about, table) ARG(key, SIM_SHAPE_BY_READER, 0, NULL, about, NULL, &table)
 #define QUIRKS(words)                                                                              \
-    ARG("quirks", SIM_SHAPE_NAMES, 0, &words, "Known defects (docs/SEARCH.md).", NULL, NULL)
+    ARG("quirks", SIM_SHAPE_NAMES, 0, &words, "Known defects (docs/reference/search.md).", NULL,   \
+        NULL)
 #define URL                                                                                        \
     TEXT("url", "Addresses of its sink with commas between them; else the sink's own.", NULL)
 #define LOGIN                                                                                      \

@@ -1,4 +1,4 @@
-/* See detect.h. docs/SECRETS.md lists the names; keep both in step. */
+/* See detect.h. docs/reference/secrets.md lists the names; keep both in step. */
 #include "sim/secrets/detect.h"
 
 #include "sim/base/memory.h"

@@ -1,4 +1,4 @@
-/* The secrets of one scenario, and masking them (docs/SECRETS.md).
+/* The secrets of one scenario, and masking them (docs/reference/secrets.md).
  *
  * Exporters, servers and checkers always work on the real bytes. Masking is applied only to copies
  * that leave the run: log lines, printed output, messages and recordings. It overwrites a secret

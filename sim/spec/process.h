@@ -1,5 +1,6 @@
-/* Processes as a scenario describes them (docs/PROCESSES.md): lists of steps with branches, so that
- * every split is joined and every path ends. sim/workload compiles them to the engine's form. */
+/* Processes as a scenario describes them (docs/reference/processes.md): lists of steps with
+ * branches, so that every split is joined and every path ends. sim/workload compiles them to the
+ * engine's form. */
 #ifndef SIM_SCENARIO_PROCESS_H
 #define SIM_SCENARIO_PROCESS_H
 

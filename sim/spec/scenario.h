@@ -109,7 +109,8 @@ struct sim_workload_options {
     uint32_t
         mistake_per_million; /* of instances: a client sends a command with a wrong key besides */
     uint32_t error_per_million;  /* of jobs: an error is thrown */
-    uint32_t poison_per_million; /* of instances: their timers fail unexpectedly (docs/PROCESSES.md) */
+    uint32_t poison_per_million; /* of instances: their timers fail unexpectedly
+                                    (docs/reference/processes.md) */
     struct sim_worker_options workers;
     struct sim_message_options messages;
     wg_time redeploy; /* a new version of the process is deployed that often; 0 = never */

@@ -11,8 +11,8 @@ enum sim_comparison {
     SIM_DOCUMENT_DIFFERS
 };
 
-/* Properties may be added, dropped or encoded differently (docs/STORAGE-CHECKS.md). For the first
- * one that differs, appends "PROPERTY: expected VALUE, stored VALUE". */
+/* Properties may be added, dropped or encoded differently (docs/reference/storage-checks.md). For
+ * the first one that differs, appends "PROPERTY: expected VALUE, stored VALUE". */
 enum sim_comparison sim_document_compare(text_view record, text_view document,
                                          const struct sim_matchers *ignore,
                                          const struct sim_secrets *secrets, struct text *ret_text);

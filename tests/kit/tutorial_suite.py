@@ -1,4 +1,4 @@
-"""With Waggle installed into an empty folder: docs/TUTORIAL.md, command by command, and plugins
+"""With Waggle installed into an empty folder: docs/guides/c-exporter.md, command by command, and plugins
 with libFuzzer in them."""
 
 import re
@@ -31,7 +31,7 @@ class Installed(Bench):
 
     def test_the_tutorial_prints_what_it_shows(self):
         self.need_leak_sanitizer()  # as gdb does, it needs ptrace
-        tutorial = list(steps((ROOT / "docs/TUTORIAL.md").read_text()))
+        tutorial = list(steps((ROOT / "docs/guides/c-exporter.md").read_text()))
         self.assertGreaterEqual(len(tutorial), 10)
         for command, lines in tutorial:
             red = "(blame: plugin)" in "".join(lines)

@@ -56,9 +56,9 @@ def detected_in(table: str) -> set[str]:
 
 
 def wrong_in(source: Path) -> tuple[int, list[str]]:
-    keys = keys_of((source / "docs/SCENARIOS.md").read_text(encoding="utf-8"))
+    keys = keys_of((source / "docs/reference/scenarios.md").read_text(encoding="utf-8"))
     known = {
-        "judge": judges_of((source / "docs/INVARIANTS.md").read_text(encoding="utf-8")),
+        "judge": judges_of((source / "docs/reference/invariants.md").read_text(encoding="utf-8")),
         "test": tests_in(source),
         "bug": detected_in((source / "tests/mutants/results.tsv").read_text(encoding="utf-8")),
     }

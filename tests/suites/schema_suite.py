@@ -169,7 +169,7 @@ def check_args(binary, schema, failures):
 
 
 def check_pages(binary, failures):
-    for page, form in (("SCENARIOS", "md"), ("INVARIANTS", "invariants")):
+    for page, form in (("reference/scenarios", "md"), ("reference/invariants", "invariants")):
         with open(os.path.join(ROOT, "docs", f"{page}.md"), encoding="utf-8") as file:
             if file.read() != waggle(binary, "schema", "--format", form):
                 failures.append(f"docs/{page}.md is not what `waggle schema --format {form}` writes; write it anew")

@@ -15,18 +15,18 @@ sys.path.insert(0, str(ROOT / "tests" / "suites"))
 from backup_suite import make_backup  # type: ignore
 from wire_suite import ENTRY, RECORD, Bench, zdb_entries  # type: ignore
 
-PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/*.md"))]
+PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/**/*.md"))]
 IDLE = SMALL + "duration: 1s\nseeds: { demo: 1, ci: 2, nightly: 16 }\n"
 RED_ON_PURPOSE = r"^waggle (run|replay) my-exporter"
 # A pattern for "PAGE: COMMAND", and the test that runs such commands with all that it needs.
 ELSEWHERE = {
     r"waggle live-api": "tests/integration/live_api.py",
-    r"^TUTORIAL.md: ": "tests/kit/tutorial_suite.py",
-    r"^PROGRAMS.md: ": "tests/programs/templates_suite.py",
+    r"^c-exporter.md: ": "tests/kit/tutorial_suite.py",
+    r"^programs.md: ": "tests/programs/templates_suite.py",
     r"waggle plugin test \S+.jar": "tests/programs/java_suite.py",
     r"waggle plugin (info|test) libmine": "tests/kit/card_suite.py",
     r"waggle plugin fuzz libmine": "tests/kit/fuzz_suite.py",
-    r"^EXPORTERS.md: ": "tests/package/installed_suite.py",
+    r"^exporter-api.md: ": "tests/package/installed_suite.py",
 }
 
 
@@ -52,7 +52,7 @@ def two_sweeps(case):
 STAND_INS = {
     "scenarios/": lambda case: case.scenario("idle", IDLE),
     "my-exporter.yaml": lambda case: case.shell(f"mv -n {case.scenario('my-exporter', RED)} ."),
-    "> docs/": lambda case: case.shell("mkdir docs"),
+    "> docs/": lambda case: case.shell("mkdir -p docs/reference"),
     "order.bpmn": lambda case: case.write(
         "order.bpmn", (ROOT / "scenarios" / "processes" / "review.bpmn").read_text()
     ),

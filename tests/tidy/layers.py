@@ -128,14 +128,14 @@ def check_includes(path, text):
 
 def check_folders(root):
     """Each layer exists, is described, and outside the engine and the exporters has a library."""
-    with open(os.path.join(root, "docs/ARCHITECTURE.md"), encoding="utf-8") as file:
+    with open(os.path.join(root, "docs/contributing/architecture.md"), encoding="utf-8") as file:
         table = "".join(line for line in file if line.startswith("|"))
     findings = []
     for name in LAYERS:
         if not os.path.isdir(os.path.join(root, name)):
             findings.append(f"tests/tidy/layers.py: there is no folder {name}")
         if f"`{name}/`" not in table:
-            findings.append(f"docs/ARCHITECTURE.md: the table of folders lacks `{name}/`")
+            findings.append(f"docs/contributing/architecture.md: the table of folders lacks `{name}/`")
         has_library = os.path.exists(os.path.join(root, name, "CMakeLists.txt"))
         if name.startswith(("sim/", "reports")) and not has_library:
             findings.append(f"{name}: it has no CMakeLists.txt")

@@ -1,4 +1,4 @@
-// A small, complete exporter in Go: copy it and change store. docs/PROGRAMS.md has the rules.
+// A small, complete exporter in Go: copy it and change store. docs/reference/programs.md has the rules.
 //
 // It stores each event as a JSON document in Waggle's sink, a batch at a time, and acknowledges a
 // batch once that is durable.

@@ -1,4 +1,4 @@
-/* Writes docs/INVARIANTS.md from what the judges say of themselves. */
+/* Writes docs/reference/invariants.md from what the judges say of themselves. */
 #include "sim/cli/reference/schema.h"
 #include "sim/judges/invariants.h"
 

@@ -9,7 +9,7 @@
 /* Room for what cli_field_value and cli_param_value write; lists of words can be long. */
 /* A JSON Schema (draft-07, which editors know). */
 void cli_schema_json(FILE *out);
-/* docs/SCENARIOS.md and docs/INVARIANTS.md. */
+/* docs/reference/scenarios.md and docs/reference/invariants.md. */
 void cli_schema_page(FILE *out);
 void cli_invariants_page(FILE *out);
 

@@ -1,4 +1,4 @@
-/* The format as a page for people: docs/SCENARIOS.md. */
+/* The format as a page for people: docs/reference/scenarios.md. */
 #include "sim/cli/reference/schema.h"
 #include "sim/judges/invariants.h"
 #include "sim/scenario/exporter_table.h"
@@ -22,7 +22,7 @@ static const char opening[] =
     "quotes.\n"
     "- Times count from the end of warm-up, when all partitions are led.\n"
     "- Relative paths are relative to the file.\n"
-    "- All invariants (`INVARIANTS.md`) are always on.\n"
+    "- All invariants (`invariants.md`) are always on.\n"
     "\n"
     "The smallest scenario:\n"
     "\n"

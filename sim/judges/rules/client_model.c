@@ -12,7 +12,7 @@
  * ERROR CREATED with its key) is stuck by intention: it need not wait for anything.
  *
  * Scope: requests and replies of all runs; instances when there is a workload. Processes of
- * scenarios are made of steps that always lead on (docs/PROCESSES.md), so an instance waits for a
+ * scenarios are made of steps that always lead on, so an instance waits for a
  * job or a timer or is completed. A request without an answer, or with an error code, is maybe.
  * Keys in replies are not compared: a reply leaves before its follow-ups are committed, and if its
  * leader loses that tail the command is executed again, with other keys perhaps. An answered

@@ -1,4 +1,5 @@
-/* BPMN 2.0 files become the engine's compact form (docs/PROCESSES.md has what they may hold). */
+/* BPMN 2.0 files become the engine's compact form (docs/reference/processes.md has what they may
+ * hold). */
 #ifndef SIM_SCENARIO_BPMN_H
 #define SIM_SCENARIO_BPMN_H
 

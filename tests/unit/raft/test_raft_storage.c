@@ -1,5 +1,5 @@
 /* What a replica does when its disk does not: writes, syncs and reads that fail, a full disk, a
- * damaged log or snapshot (reference: engine 1.2, 1.6, 1.8, 1.9; docs/FIDELITY.md). */
+ * damaged log or snapshot. */
 #include "harness.h"
 
 #include "cmocka_all.h"

@@ -48,7 +48,7 @@ static void every_quirk_has_a_name_and_a_row(void **state) {
         assert_true(strlen(wg_quirk_effect((enum wg_quirk)quirk)) > 20);
         snprintf(row, sizeof row, "\n| `%s` |", name);
         if (strstr(page, row) == NULL) {
-            fail_msg("docs/FIDELITY.md has no row for %s", name);
+            fail_msg("docs/reference/fidelity.md has no row for %s", name);
         }
     }
     assert_int_equal(wg_quirk_find("no-such-quirk"), -1);

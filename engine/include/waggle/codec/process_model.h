@@ -1,9 +1,10 @@
 /* The compact form of a process: what the engine runs. It is compiled outside from a readable text
- * and travels at the end of the deployed resource (docs/PROCESSES.md), so that the deployment's
- * record carries both. Element 0 is the process itself; sequence flows are elements too, those that
- * leave one node stand next to each other, and every node but start events, boundary events and
- * what a multi-instance body repeats is entered by flows. Each element names the one around it,
- * which has a lower number. A body and what it repeats have the same id, as in Zeebe.
+ * and travels at the end of the deployed resource (docs/reference/processes.md), so that the
+ * deployment's record carries both. Element 0 is the process itself; sequence flows are elements
+ * too, those that leave one node stand next to each other, and every node but start events,
+ * boundary events and what a multi-instance body repeats is entered by flows. Each element names
+ * the one around it, which has a lower number. A body and what it repeats have the same id, as in
+ * Zeebe.
  *
  * Bytes: "WGM1", u8 number of elements, u8 0, u16 length of the texts, the elements (struct
  * wg_model_element as it is in memory, little-endian), the texts.

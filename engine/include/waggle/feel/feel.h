@@ -1,4 +1,4 @@
-/* FEEL, the language of expressions in BPMN models, as Zeebe evaluates it (docs/FEEL.md).
+/* FEEL, the language of expressions in BPMN models, as Zeebe evaluates it (docs/reference/feel.md).
  *
  * Takes: the text of an expression, without its leading `=`, and variables in MessagePack.
  * Gives: a value in MessagePack, or the message for an incident.

@@ -31,6 +31,7 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON) # for clang-tidy
 set(WG_SANITIZE "" CACHE STRING "sanitizers, e.g. address,undefined")
 option(WG_COVERAGE "count line and branch coverage" OFF)
 option(WG_FUZZ "build libFuzzer targets (clang)" OFF)
+option(WG_WERROR "treat compiler warnings as errors, as script/test does" OFF)
 option(WG_LTO "link-time optimisation" OFF)
 # With link-time optimisation, each test program would optimise the libraries again.
 include(CMakeDependentOption)
@@ -38,7 +39,10 @@ cmake_dependent_option(WG_UNIT_TESTS "build the C unit tests and the fuzz replay
 set(WG_PROFILE "" CACHE STRING "generate or use: the two passes of `script/build tuned` (gcc)")
 
 if(PROJECT_IS_TOP_LEVEL)
-  add_compile_options(-Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Werror)
+  add_compile_options(-Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes)
+  if(WG_WERROR)
+    add_compile_options(-Werror)
+  endif()
 endif()
 add_compile_options(-fno-strict-aliasing -fvisibility=hidden)
 if(WG_SANITIZE)
@@ -52,11 +56,21 @@ if(WG_COVERAGE)
   add_compile_options(--coverage)
   add_link_options(--coverage)
 endif()
+if(WG_LTO AND NOT WG_LTO_WORKS)
+  # clang needs llvm-ar and a linker plugin for it, which distributions package separately.
+  include(CheckIPOSupported)
+  check_ipo_supported(RESULT supported LANGUAGES C)
+  set(WG_LTO_WORKS ${supported} CACHE INTERNAL "")
+  if(NOT supported)
+    message(STATUS "This toolchain lacks link-time optimisation: building without it")
+    set(WG_LTO OFF)
+  endif()
+endif()
 if(WG_LTO)
   set(CMAKE_INTERPROCEDURAL_OPTIMIZATION ON)
 endif()
 
-find_program(WG_LLD ld.lld-14) # links the many test programs faster
+find_program(WG_LLD ld.lld) # links the many test programs faster
 find_program(WG_CCACHE ccache)
 if(PROJECT_IS_TOP_LEVEL AND WG_CCACHE AND NOT CMAKE_C_COMPILER_LAUNCHER AND NOT WG_PROFILE)
   set(CMAKE_C_COMPILER_LAUNCHER ${WG_CCACHE})
@@ -81,7 +95,9 @@ pkg_check_modules(ZSTD REQUIRED libzstd)
 pkg_check_modules(ZLIB REQUIRED zlib)
 pkg_check_modules(MICROHTTPD libmicrohttpd>=0.9.75) # `waggle live-api`; also loaded when needed
 if(PROJECT_IS_TOP_LEVEL)
-  pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
+  pkg_check_modules(CMOCKA IMPORTED_TARGET cmocka)
+  # Suites import what script/bootstrap installs, which another Python on the path would lack.
+  find_program(Python3_EXECUTABLE python3 HINTS /usr/bin)
   pkg_check_modules(MSGPACK IMPORTED_TARGET msgpack) # tests and benchmarks compare with it
   pkg_check_modules(SQLITE IMPORTED_TARGET sqlite3) # an example exporter stores in it
 endif()
@@ -172,7 +188,9 @@ add_subdirectory(sim)
 get_property(libraries GLOBAL PROPERTY WG_LIBRARIES)
 set_property(GLOBAL PROPERTY WG_PRODUCT_LIBRARIES ${libraries})
 add_subdirectory(packaging)
-if(PROJECT_IS_TOP_LEVEL)
+if(PROJECT_IS_TOP_LEVEL AND NOT (CMOCKA_FOUND AND Python3_EXECUTABLE))
+  message(STATUS "The tests need cmocka and Python 3 (see script/bootstrap): building only the program")
+elseif(PROJECT_IS_TOP_LEVEL)
   enable_testing()
   add_custom_target(unit_tests)
   include_directories(engine) # tests may use internal headers

@@ -20,6 +20,8 @@ install(FILES ${PROJECT_BINARY_DIR}/waggle.bash RENAME waggle
 # For CMake and for pkg-config. From lib/pkgconfig up to the prefix, so that the installed tree may be moved.
 file(RELATIVE_PATH WG_PC_UP /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)
 configure_file(waggle-exporter.pc.in waggle-exporter.pc @ONLY)
+include(clang-runtimes.cmake)
+wg_clang_runtimes(WG_CLANG_RUNTIMES)
 configure_file(waggle-fuzz.pc.in waggle-fuzz.pc @ONLY)
 set(config ${CMAKE_INSTALL_LIBDIR}/cmake/waggle)
 configure_package_config_file(waggle-config.cmake.in waggle-config.cmake INSTALL_DESTINATION ${config}
@@ -55,9 +57,9 @@ install(DIRECTORY ${top}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING
 # `cpack` in the build folder makes a .deb and a .tar.gz.
 set(CPACK_GENERATOR DEB TGZ)
 set(CPACK_PACKAGE_CONTACT "Waggle maintainers")
-set(CPACK_PACKAGE_DESCRIPTION "Waggle simulates a whole cluster in virtual time, breaks it on purpose, and judges what
-exporters received and what the log kept. With the header, templates and scenarios for
-those who write an exporter.")
+set(CPACK_PACKAGE_DESCRIPTION "Waggle simulates a cluster in virtual time, injects faults, and checks what exporters
+received and what the log kept. It includes the header, templates and scenarios for
+exporter authors.")
 set(CPACK_RESOURCE_FILE_LICENSE ${top}/LICENSE)
 set(CPACK_STRIP_FILES ON)
 string(TOLOWER waggle-${PROJECT_VERSION}-${CMAKE_SYSTEM_NAME}-${CMAKE_SYSTEM_PROCESSOR} CPACK_PACKAGE_FILE_NAME)
@@ -66,4 +68,8 @@ set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # Loaded when a command first needs them, so no tool can see them.
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libcurl4, libssl3, libzstd1, zlib1g, libmicrohttpd12, liblsan0")
+configure_file(archive/README.txt.in README.txt @ONLY)
+set(CPACK_WAGGLE_ARCHIVE_FILES ${CMAKE_CURRENT_BINARY_DIR}/README.txt
+                               ${CMAKE_CURRENT_SOURCE_DIR}/archive/check-requirements)
+set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_SOURCE_DIR}/archive/add-files.cmake)
 include(CPack)

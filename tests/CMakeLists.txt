@@ -1,5 +1,3 @@
-# Suites import what script/bootstrap installs, which another Python on the path would lack.
-find_program(Python3_EXECUTABLE python3 HINTS /usr/bin)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # The command over a simulator that does what a scenario's name asks for (crashes, hangs, ...). With link-time

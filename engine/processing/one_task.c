@@ -6,8 +6,15 @@
 
 _Static_assert(WG_ONE_TASK_TASK == 3, "as below");
 
+/* The texts have no terminating NUL, about which newer compilers warn unless they are told. */
+#if __has_attribute(nonstring)
+#define UNTERMINATED __attribute__((nonstring))
+#else
+#define UNTERMINATED
+#endif
+
 struct texts {
-    char process[8], start[5], to_task[7], task[4], to_end[6], end[3], type[4];
+    UNTERMINATED char process[8], start[5], to_task[7], task[4], to_end[6], end[3], type[4];
 };
 
 enum { PROCESS, START, TO_TASK, TASK, TO_END, END, COUNT };

@@ -241,6 +241,7 @@ static wg_status to_document(struct wg_step *step, struct collect *collect,
     wg_mp_write_map(&out, collect->count);
     collect->out = &out;
     collect_all(step->state, collect);
+    collect->out = NULL;
     *ret_document = wg_writer_bytes(&out);
     return out.failed ? WG_FULL : WG_OK;
 }

@@ -1,4 +1,5 @@
-# For .github/workflows/. Yours to fill in: an image with waggle.
+# For .github/workflows/. Build an image from Waggle's packaging/Containerfile, push it to your
+# registry, and replace registry.example.com/waggle with its name.
 name: waggle
 on: [push, pull_request]
 permissions:
@@ -13,7 +14,7 @@ jobs:
         shard: [1, 2, 3, 4]
     steps:
       - uses: actions/checkout@v4
-      # A red run (1) is for the merge to tell.
+      # Exit code 1 means a failed run, which the merge job reports.
       - run: >-
           waggle run scenarios/ --profile ci --shard ${{ matrix.shard }}/${{ strategy.job-total }}
           --out shards/${{ matrix.shard }} || [ $? -eq 1 ]

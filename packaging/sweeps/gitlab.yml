@@ -1,9 +1,10 @@
-# For .gitlab-ci.yml. Yours to fill in: an image with waggle.
+# For .gitlab-ci.yml. Build an image from Waggle's packaging/Containerfile, push it to your
+# registry, and replace registry.example.com/waggle with its name.
 waggle-shard:
   image: registry.example.com/waggle
   parallel: 4
   script:
-    # A red run (1) is for the merge to tell.
+    # Exit code 1 means a failed run, which the merge job reports.
     - waggle run scenarios/ --profile ci --shard auto --out shards/$CI_NODE_INDEX || [ $? -eq 1 ]
   artifacts:
     when: always

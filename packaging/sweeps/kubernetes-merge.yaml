@@ -1,4 +1,4 @@
-# Merges what kubernetes-shards.yaml has left. Its log is the report, and it fails if the sweep is red.
+# Merges the results of kubernetes-shards.yaml. Its log is the report, and it fails if a run failed.
 apiVersion: batch/v1
 kind: Job
 metadata:

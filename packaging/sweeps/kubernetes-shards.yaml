@@ -1,6 +1,8 @@
 # A sweep as an indexed job (Kubernetes 1.29 or later). When it has ended, complete or failed, apply
-# kubernetes-merge.yaml. Yours to fill in: an image with waggle and scenarios/ in its working
-# directory, and an empty ReadWriteMany volume.
+# kubernetes-merge.yaml. You provide an empty ReadWriteMany volume, and an image that adds your
+# scenarios to the one built from Waggle's packaging/Containerfile:
+#   FROM registry.example.com/waggle
+#   COPY scenarios/ /work/scenarios/
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -12,7 +14,7 @@ spec:
   backoffLimitPerIndex: 3 # a pod that was evicted resumes
   podFailurePolicy:
     rules:
-      - action: FailIndex # a verdict would only come again
+      - action: FailIndex # a retry would give the same result
         onExitCodes: { operator: In, values: [1, 2, 3, 4, 5] }
   template:
     spec:

@@ -48,7 +48,7 @@ class Installed(Bench):
 
     def by_pkg_config(self):
         flags = "$(pkg-config --cflags --libs waggle-fuzz)"
-        self.shell(0, f"clang-14 -fPIC -shared '{BUGGY}' {flags} -o libmine.so")
+        self.shell(0, f"clang -fPIC -shared '{BUGGY}' {flags} -o libmine.so")
         return "libmine.so"
 
     def test_libfuzzer_finds_a_lost_record(self):
@@ -56,7 +56,7 @@ class Installed(Bench):
 
     def test_secrets_are_masked_in_the_log_of_libfuzzer(self):
         flags = "$(pkg-config --cflags --libs waggle-fuzz)"
-        self.shell(0, f"clang-14 -fPIC -shared '{ROOT}/tests/artifacts/leaky.c' {flags} -o a.so")
+        self.shell(0, f"clang -fPIC -shared '{ROOT}/tests/artifacts/leaky.c' {flags} -o a.so")
         words = ["--args", "password: made-up-marker", "--runs", "4", "--shrink", "off"]
         self.waggle(1, "plugin", "fuzz", "a.so", *words, "--out", "out")
         self.assertIn('"password":"****', (self.folder / "out/libfuzzer.txt").read_text())
@@ -76,7 +76,7 @@ class Installed(Bench):
             "cmake_minimum_required(VERSION 3.16)\nproject(mine C)\n"
             f'find_package(waggle REQUIRED)\nwaggle_add_fuzzer(mine "{BUGGY}")\n'
         )
-        self.shell(0, "CC=clang-14 cmake -B build && cmake --build build")
+        self.shell(0, "CC=clang cmake -B build && cmake --build build")
         self.assertIn("heap-buffer-overflow", self.finding("build/libmine.so", "overflow"))
         self.need_leak_sanitizer()
         self.assertIn("plugin-memory", self.finding("build/libmine.so", "leak"))

@@ -20,12 +20,12 @@ FILES = ["bin/waggle", "include/waggle/exporter.h", "share/waggle/template/expor
          "share/waggle/go/exporter.go", "share/waggle/java-host/build"]
 STRICT = ["-Wall", "-Wextra", "-Werror", "-pedantic"]
 # compiler, its standards, a file that is nothing but the header
-COMPILERS = [("cc", ["-std=c99", "-std=c11"], "alone.c"), ("clang-14", ["-std=c11"], "alone.c"),
+COMPILERS = [("cc", ["-std=c99", "-std=c11"], "alone.c"), ("clang", ["-std=c11"], "alone.c"),
              ("c++", ["-std=c++11", "-std=c++17", "-std=c++20"], "alone.cpp"),
-             ("clang++-14", ["-std=c++17"], "alone.cpp")]
+             ("clang++", ["-std=c++17"], "alone.cpp")]
 # compiler, standard, template
-PLUGINS = [("cc", "-std=c11", "exporter.c"), ("clang-14", "-std=c11", "exporter.c"),
-           ("c++", "-std=c++17", "exporter.cpp"), ("clang++-14", "-std=c++17", "exporter.cpp")]
+PLUGINS = [("cc", "-std=c11", "exporter.c"), ("clang", "-std=c11", "exporter.c"),
+           ("c++", "-std=c++17", "exporter.cpp"), ("clang++", "-std=c++17", "exporter.cpp")]
 
 
 class Suite:

@@ -222,7 +222,7 @@ def main():
     for finding in findings:
         print(finding)
     if any(": line of " in finding for finding in findings):
-        print("to wrap line N of a file, comments too: clang-format-14 -i --lines=N:N FILE")
+        print("to wrap line N of a file, comments too: clang-format -i --lines=N:N FILE")
     print(f"tidy: {files} files, {len(findings)} findings")
     return 1 if findings else 0
 

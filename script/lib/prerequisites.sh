@@ -1,0 +1,47 @@
+# shellcheck shell=sh
+# What building the program needs. These functions look for the tools and libraries themselves,
+# so it does not matter which package manager installed them.
+
+has_cmake() {
+    cmake --version 2>/dev/null |
+        awk -F '[ .]' 'NR == 1 { ok = $3 > 3 || ($3 == 3 && $4 >= 25) } END { exit !ok }'
+}
+
+has_compiler() {
+    # shellcheck disable=SC2086 # CC may have several words
+    echo '#include <stdio.h>' | ${CC:-cc} -E - >/dev/null 2>&1
+}
+
+has_library() {
+    pkg-config --exists "$1" 2>/dev/null
+}
+
+# Prints one line for each missing requirement: "DEBIAN PACKAGES:description".
+missing_requirements() {
+    has_cmake || echo "cmake:CMake 3.25 or later"
+    command -v ninja >/dev/null || echo "ninja-build:Ninja"
+    has_compiler || echo "gcc libc6-dev:a C compiler, gcc or clang (${CC:-cc} does not work)"
+    command -v pkg-config >/dev/null || echo "pkg-config:pkg-config, which finds the libraries"
+    has_library yaml-0.1 || echo "libyaml-dev:libyaml"
+    has_library libxml-2.0 || echo "libxml2-dev:libxml2"
+    has_library jansson || echo "libjansson-dev:Jansson"
+    has_library 'libcurl >= 7.85' || echo "libcurl4-openssl-dev:libcurl 7.85 or later"
+    has_library 'libcrypto >= 3' || echo "libssl-dev:OpenSSL 3"
+    has_library libzstd || echo "libzstd-dev:Zstandard"
+    has_library zlib || echo "zlib1g-dev:zlib"
+}
+
+# The same for what the program can be built without.
+missing_options() {
+    has_library 'libmicrohttpd >= 0.9.75' ||
+        echo "libmicrohttpd-dev:libmicrohttpd 0.9.75 or later (optional, for serving HTTP)"
+}
+
+# Both read the lines above.
+package_names() {
+    cut -d : -f 1 | tr '\n' ' '
+}
+
+descriptions() {
+    sed -n 's/^\([^:]*\):\(.*\)/  \2 [Debian: \1]/p'
+}

@@ -114,6 +114,9 @@ add_test(NAME nemesis_words COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_
                                    ${PROJECT_SOURCE_DIR})
 add_test(NAME cluster_keys COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/cluster_keys.py
                                    ${PROJECT_SOURCE_DIR})
+add_test(NAME cli_pages COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/package/cli_pages_suite.py
+                                $<TARGET_FILE:waggle>)
+add_test(NAME scripts COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/package/scripts_suite.py)
 add_test(NAME skips COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/lib/skips_suite.py $<TARGET_FILE:waggle>)
 add_test(NAME large_variables COMMAND waggle run ${CMAKE_CURRENT_SOURCE_DIR}/integration/large-variables.yaml
                                       --seeds 3 --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/large-variables)

@@ -6,4 +6,4 @@ set_target_properties(waggle PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINAR
 # Manual page and completion say what the program knows of its commands.
 add_custom_command(TARGET waggle POST_BUILD
                    COMMAND waggle __pages man > ${PROJECT_BINARY_DIR}/waggle.1
-                   COMMAND waggle __pages bash > ${PROJECT_BINARY_DIR}/waggle.bash VERBATIM)
+                   COMMAND waggle completion bash > ${PROJECT_BINARY_DIR}/waggle.bash VERBATIM)

@@ -11,7 +11,7 @@ static const struct cli_command *const commands[] = {
     &cli_command_plugin, &cli_command_libfuzzer,
     &cli_command_record, &cli_command_journal, &cli_command_backup,  &cli_command_restore,
     &cli_command_live_api, &cli_command_doctor, &cli_command_version, &cli_command_worker,
-    &cli_command_exporters, &cli_command_pages,
+    &cli_command_exporters, &cli_command_pages, &cli_command_completion,
 };
 #define COMMAND_COUNT (sizeof commands / sizeof commands[0])
 
@@ -46,7 +46,7 @@ static void print_overview(FILE *out) {
     const struct cli_command *command;
     fprintf(out, "%s\n", cli_about);
     for (size_t i = 0; (command = cli_command_shown(i)) != NULL; i++) {
-        fprintf(out, "  waggle %-8s %s\n", command->name, command->summary);
+        fprintf(out, "  waggle %-10s %s\n", command->name, command->summary);
     }
     fprintf(out, "\n`waggle help COMMAND` shows a command's options.\n%s", cli_exit_codes);
 }

@@ -1,4 +1,4 @@
-/* `__pages`: writes the man page or the shell's completion, when Waggle is built. */
+/* `__pages`: writes the man page when Waggle is built. */
 #include "sim/cli/cli.h"
 #include "sim/cli/pages.h"
 
@@ -10,11 +10,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
         cli_man_page(stdout);
         return CLI_OK;
     }
-    if (argc == 2 && strcmp(argv[1], "bash") == 0) {
-        cli_bash_completion(stdout);
-        return CLI_OK;
-    }
-    return cli_usage_error("__pages takes man or bash");
+    return cli_usage_error("__pages takes man");
 }
 
 const struct cli_command cli_command_pages = {"__pages", "", NULL, NULL, 0, run};

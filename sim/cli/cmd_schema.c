@@ -1,20 +1,23 @@
 /* `waggle schema`: the scenario format, written from the tables that the reader uses, and the
  * invariants, from the judges. */
 #include "sim/cli/cli.h"
+#include "sim/cli/pages.h"
 #include "sim/cli/reference/schema.h"
 
 #include <string.h>
 
 static const struct cli_option options[] = {
-    {"format", 0, "json|md|invariants",
-     "JSON Schema for editors (default), the reference page, or the page of invariants"},
+    {"format", 0, "json|md|invariants|cli",
+     "JSON Schema for editors (default), or the page on scenarios, invariants or commands"},
 };
 
 static const struct {
     const char *name;
     void (*write)(FILE *out);
-} formats[] = {
-    {"json", cli_schema_json}, {"md", cli_schema_page}, {"invariants", cli_invariants_page}};
+} formats[] = {{"json", cli_schema_json},
+               {"md", cli_schema_page},
+               {"invariants", cli_invariants_page},
+               {"cli", cli_reference_page}};
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     size_t *format = ctx;
@@ -44,8 +47,8 @@ static int run(const struct cli *cli, int argc, char **argv) {
 
 const struct cli_command cli_command_schema = {
     "schema",
-    "[--format json|md|invariants]",
-    "writes the scenario format as JSON Schema or as a reference page, or the invariants",
+    "[--format json|md|invariants|cli]",
+    "prints the scenario format as JSON Schema, or a reference page as Markdown",
     options,
     sizeof options / sizeof options[0],
     run};

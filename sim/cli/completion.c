@@ -21,15 +21,15 @@ static void put_values(const char *text, FILE *out) {
     }
 }
 
-/* The words in "dump|verify DIR | import DUMP DIR"; none in "[--format json|md]". */
+/* The words in "[bash|zsh]"; none in "[--format json|md]". */
 static void put_first_words(const char *arguments, FILE *out) {
-    while (*arguments != '\0' && *arguments != '[') {
-        size_t len = strcspn(arguments, " |");
+    while (*arguments != '\0' && strncmp(arguments, "[-", 2) != 0) {
+        size_t len = strcspn(arguments, " |[]");
         if (len > 0 && arguments[0] != '-' && strspn(arguments, letters) == len) {
             fprintf(out, "%.*s ", (int)len, arguments);
         }
         arguments += len;
-        arguments += strspn(arguments, " |");
+        arguments += *arguments != '\0';
     }
 }
 
@@ -67,7 +67,13 @@ static void put_command(const struct cli_command *command, FILE *out) {
     fprintf(out, "    '%s '*' -'*) choices='", command->name);
     put_options(command, out);
     fprintf(out, "' ;;\n    '%s 2 '*) choices='", command->name);
-    put_first_words(command->arguments, out);
+    const struct cli_subcommand *sub;
+    for (size_t i = 0; (sub = cli_subcommand(command, i)) != NULL; i++) {
+        put_word(out, sub->name);
+    }
+    if (cli_subcommand(command, 0) == NULL) {
+        put_first_words(command->arguments, out);
+    }
     if (strcmp(command->name, "explain") == 0) {
         cli_words_walk(put_word, out);
     }
@@ -76,21 +82,21 @@ static void put_command(const struct cli_command *command, FILE *out) {
 
 void cli_bash_completion(FILE *out) {
     const struct cli_command *command;
-    fputs("# Completion for bash; for zsh after `autoload -U bashcompinit; bashcompinit`.\n"
+    fputs("# Tab completion for waggle.\n"
           "_waggle() {\n"
           "  local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]} choices=''\n"
           "  if [ \"$COMP_CWORD\" -eq 1 ] || [ \"$COMP_CWORD$before\" = 2help ]; then\n"
-          "    choices='help ",
+          "    choices='",
           out);
-    for (size_t i = 0; (command = cli_command_shown(i)) != NULL; i++) {
+    for (size_t i = 0; (command = cli_command_documented(i)) != NULL; i++) {
         put_word(out, command->name);
     }
     fputs("'\n  else\n    case \"${COMP_WORDS[1]} $before\" in\n", out);
-    for (size_t i = 0; (command = cli_command_shown(i)) != NULL; i++) {
+    for (size_t i = 0; (command = cli_command_documented(i)) != NULL; i++) {
         put_arguments(command, out);
     }
     fputs("    *) case \"${COMP_WORDS[1]} $COMP_CWORD $word\" in\n", out);
-    for (size_t i = 0; (command = cli_command_shown(i)) != NULL; i++) {
+    for (size_t i = 0; (command = cli_command_documented(i)) != NULL; i++) {
         put_command(command, out);
     }
     fputs("    esac ;;\n    esac\n  fi\n"

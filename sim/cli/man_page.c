@@ -39,12 +39,32 @@ static void put_option(const struct cli_option *option, FILE *out) {
     fputc('\n', out);
 }
 
+static void put_subcommands(const struct cli_command *command, FILE *out) {
+    const struct cli_subcommand *sub;
+    for (size_t i = 0; (sub = cli_subcommand(command, i)) != NULL; i++) {
+        fprintf(out, ".TP\n\\fBwaggle %s %s\\fR %s\n", command->name, sub->name, sub->arguments);
+        put(sub->summary, out);
+        fputc('\n', out);
+    }
+}
+
+static void put_exit_codes(FILE *out) {
+    const struct cli_exit_meaning *status;
+    for (size_t i = 0; (status = cli_exit_meaning(i)) != NULL; i++) {
+        fprintf(out, ".TP\n.B %d\n", status->code);
+        put(status->meaning, out);
+        fputc('\n', out);
+    }
+    fputs(".PP\n" CLI_EXIT_PRECEDENCE "\n", out);
+}
+
 static void put_command(const struct cli_command *command, FILE *out) {
     fprintf(out, ".SS waggle %s ", command->name);
     put(command->arguments, out);
     fputc('\n', out);
     put(command->summary, out);
     fputc('\n', out);
+    put_subcommands(command, out);
     for (size_t i = 0; i < command->option_count; i++) {
         if (command->options[i].help != NULL) {
             put_option(&command->options[i], out);
@@ -61,12 +81,12 @@ void cli_man_page(FILE *out) {
           out);
     put(cli_about, out);
     fputs(".SH COMMANDS\n", out);
-    for (size_t i = 0; (command = cli_command_shown(i)) != NULL; i++) {
+    for (size_t i = 0; (command = cli_command_documented(i)) != NULL; i++) {
         put_command(command, out);
     }
     fputs(".SH EXIT STATUS\n", out);
-    put(cli_exit_codes, out);
-    fputs(".SH FILES\nTemplates for exporters and scenarios are in share/waggle, the manual is in\n"
-          "share/doc/waggle, both beside the bin that holds the program.\n",
+    put_exit_codes(out);
+    fputs(".SH FILES\nExporter templates and example scenarios are in share/waggle, and the\n"
+          "manual is in share/doc/waggle. Both paths are relative to the installation prefix.\n",
           out);
 }

@@ -2,8 +2,29 @@
 #ifndef SIM_CLI_PAGES_H
 #define SIM_CLI_PAGES_H
 
+#include "sim/cli/cli.h"
+
 #include <stdio.h>
 
+#define CLI_EXIT_PRECEDENCE                                                                        \
+    "If several codes apply, the first in this order is used: 3, 130 or 143, 1, 5, 2, 4, 0."
+
+struct cli_subcommand {
+    const char *command, *name, *arguments, *summary;
+};
+
+struct cli_exit_meaning {
+    int code;
+    const char *meaning;
+};
+
+/* Each of these returns NULL after the last entry. The commands include `help`. */
+const struct cli_command *cli_command_documented(size_t index);
+const struct cli_subcommand *cli_subcommand(const struct cli_command *command, size_t index);
+const struct cli_exit_meaning *cli_exit_meaning(size_t index);
+
+/* docs/reference/cli.md */
+void cli_reference_page(FILE *out);
 /* waggle(1) */
 void cli_man_page(FILE *out);
 /* Completion for bash, which zsh can read too. */

@@ -33,6 +33,19 @@ def output(done: subprocess.CompletedProcess[str]) -> str:
     return f"exit {done.returncode}\n{done.stdout}{done.stderr}"
 
 
+def archive_states_requirements(suite: Suite, prefix: Path) -> None:
+    """A library that the program starts to need must be added to the README and to the check."""
+    check = prefix / "check-requirements"
+    done = run([str(check)], prefix)
+    suite.check("check-requirements accepts this system", done.returncode == 0, output(done))
+    headers = run(["objdump", "-p", "bin/waggle"], prefix).stdout
+    needed = re.findall(r"NEEDED +(?!lib[cm]\.|ld-)(\S+)", headers)
+    packages = dict(re.findall(r"(\S+)\) echo (\S+) ;;", check.read_text()))
+    readme = (prefix / "README.txt").read_text()
+    unstated = [name for name in needed if name not in packages or packages[name] not in readme]
+    suite.check("the .tar.gz names its libraries", bool(needed) and not unstated, headers)
+
+
 def unpack(suite: Suite, cmake: str, build: Path, scratch: Path) -> dict[str, Path]:
     """The prefixes in which Waggle then lies, by the package it came from."""
     cpack = str(Path(cmake).with_name("cpack"))
@@ -54,6 +67,7 @@ def unpack(suite: Suite, cmake: str, build: Path, scratch: Path) -> dict[str, Pa
         )
     run(["dpkg-deb", "--extract", str(deb), "root"], scratch)
     run(["tar", "-xf", str(archive)], scratch)
+    archive_states_requirements(suite, scratch / archive.name[: -len(".tar.gz")])
     return {".deb": scratch / "root" / "usr", ".tar.gz": scratch / archive.name[: -len(".tar.gz")]}
 
 

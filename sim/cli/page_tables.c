@@ -1,0 +1,54 @@
+/* What the man page, the reference page and the completion need besides the table of commands. */
+#include "sim/cli/pages.h"
+
+#include <string.h>
+
+static const struct cli_subcommand subcommands[] = {
+    {"plugin", "info", "TARGET", "loads an exporter and prints what it declares"},
+    {"plugin", "test", "TARGET", "runs the test cases against an exporter and reports each result"},
+    {"plugin", "fuzz", "TARGET", "searches for faults and records that make an exporter fail"},
+    {"record", "decode", "[FILES...]", "converts binary records to the JSON that exporters see"},
+    {"record", "encode", "[FILES...]", "converts that JSON to binary records"},
+    {"journal", "dump", "DIR", "prints the records in a journal's segment files"},
+    {"journal", "verify", "DIR", "checks a journal's segment files for damage"},
+    {"journal", "import", "DUMP DIR", "creates segment files from a zdb dump"},
+    {"backup", "list", "", "lists the backups in a store"},
+    {"backup", "status", "ID", "shows the state of one backup"},
+    {"backup", "verify", "[ID]", "checks whether a restore could read the backups"},
+};
+
+static const struct cli_exit_meaning exit_meanings[] = {
+    {CLI_OK, "Success: every check passed. An empty shard also exits with 0."},
+    {CLI_FAILED, "A check failed, such as an invariant or an expectation."},
+    {CLI_USAGE, "The command line or an input is invalid."},
+    {CLI_INTERNAL, "An internal error occurred, or a run was not deterministic."},
+    {CLI_NOTHING, "Nothing was selected to run."},
+    {CLI_FOREIGN, "An exporter's code could not be loaded."},
+    {CLI_INTERRUPTED, "Interrupted by SIGINT (Ctrl-C). The partial result is valid."},
+    {CLI_TERMINATED, "Terminated by SIGTERM. The partial result is valid."},
+};
+
+static const struct cli_command help_entry = {
+    .name = "help",
+    .arguments = "[COMMAND]",
+    .summary = "lists the commands, or the options of one command",
+};
+
+const struct cli_command *cli_command_documented(size_t index) {
+    const struct cli_command *command = cli_command_shown(index);
+    bool follows_last = command == NULL && cli_command_shown(index - 1) != NULL;
+    return follows_last ? &help_entry : command;
+}
+
+const struct cli_subcommand *cli_subcommand(const struct cli_command *command, size_t index) {
+    for (size_t i = 0; i < sizeof subcommands / sizeof subcommands[0]; i++) {
+        if (strcmp(subcommands[i].command, command->name) == 0 && index-- == 0) {
+            return &subcommands[i];
+        }
+    }
+    return NULL;
+}
+
+const struct cli_exit_meaning *cli_exit_meaning(size_t index) {
+    return index < sizeof exit_meanings / sizeof exit_meanings[0] ? &exit_meanings[index] : NULL;
+}

@@ -1,0 +1,126 @@
+"""script/bootstrap, script/build and script/test, in a copy where the tools they call are fakes."""
+
+import contextlib
+import os
+import select
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
+
+BASIC_TOOLS = "dirname readlink uname awk sed cut tr env cat grep mkdir tail rm"
+TIMEOUT = 60  # only reached when a test fails
+
+
+class Scripts(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copytree(cases.ROOT / "script", self.root / "script")
+        (self.root / "bin").mkdir()
+        for tool in BASIC_TOOLS.split():
+            (self.root / "bin" / tool).symlink_to(shutil.which(tool) or tool)
+        self.fake("bin/cmake", "echo cmake version 3.31.6")
+        self.fake("bin/ninja", "")
+        self.fake("bin/cc", "cat")
+        self.fake("bin/id", "echo 0")
+        self.fake("bin/pkg-config", f'! grep -qxF "${{2%% *}}" {self.root}/absent')
+        self.lacks()
+
+    def fake(self, name, body):
+        path = self.root / name
+        path.unlink(missing_ok=True)
+        path.write_text(f"#!/bin/sh\n{body}\n")
+        path.chmod(0o755)
+
+    def lacks(self, *libraries):
+        (self.root / "absent").write_text("".join(f"{name}\n" for name in libraries))
+
+    def script(self, status, name, *arguments, **environment):
+        done = subprocess.run(
+            [self.root / "script" / name, *arguments],
+            env={"PATH": str(self.root / "bin"), **environment},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        self.assertEqual(done.returncode, status, done.stderr)
+        return done.stderr
+
+    def installed_by(self, *arguments):
+        self.fake("bin/apt-get", '[ "$1" = update ] || { shift 3; echo "$@" >asked; : >absent; }')
+        self.script(0, "bootstrap", *arguments)
+        return (self.root / "asked").read_text().split()
+
+    def test_without_apt_a_complete_system_is_accepted(self):
+        self.lacks("libmicrohttpd")
+        self.assertEqual(self.script(0, "bootstrap", "--program"), "")
+
+    def test_without_apt_the_missing_parts_are_named(self):
+        self.lacks("jansson", "libzstd")
+        self.fake("bin/cmake", "echo cmake version 3.22.1")
+        named = [line.split()[0] for line in self.script(1, "run").splitlines()[1:]]
+        self.assertEqual(named, ["CMake", "Jansson", "Zstandard"])
+
+    def test_another_operating_system_is_sent_to_the_container(self):
+        self.fake("bin/uname", "echo Darwin")
+        self.assertIn("container", self.script(1, "run"))
+
+    def test_the_program_installs_only_what_it_lacks(self):
+        self.lacks("yaml-0.1")
+        self.assertEqual(self.installed_by("--program"), ["libyaml-dev"])
+
+    def test_the_tests_install_everything_without_naming_a_version(self):
+        self.lacks("yaml-0.1", "libmicrohttpd")
+        packages = self.installed_by()
+        for name in ("libyaml-dev", "libmicrohttpd-dev", "clang", "libcmocka-dev", "postgresql"):
+            self.assertIn(name, packages)
+        self.assertNotRegex(" ".join(packages), r"-\d\d\b")
+
+    def test_a_warning_fails_only_the_build_of_the_tests(self):
+        self.fake(
+            "bin/cmake",
+            'case "$*" in *WERROR=ON) : >strict ;; *WERROR=OFF) rm strict ;;\n'
+            '--build*) [ ! -e strict ] || { echo "error: x [-Werror=shadow]"; exit 1; } ;; esac',
+        )
+        self.script(0, "build", "release")
+        self.assertIn("-Werror", self.script(1, "build", "release", WAGGLE_WERROR="1"))
+        self.script(0, "build", "release")
+
+    def test_ctrl_c_ends_the_background_jobs_and_their_children(self):
+        """Each job keeps a pipe open, which reaches its end when the last of them has exited."""
+        reader, writer = os.pipe()
+        self.addCleanup(os.close, reader)
+        for name in ("script/bootstrap", "script/build", "script/determinism", "bin/ctest"):
+            self.fake(name, "")
+        for name in ("lint", "fuzz"):
+            self.fake(f"script/{name}", f"sleep {2 * TIMEOUT} & echo >/dev/fd/{writer}; wait")
+        self.fake("script/real-servers", f"echo >/dev/fd/{writer}; exec sleep {2 * TIMEOUT}")
+        with subprocess.Popen(
+            [self.root / "script/test", "--full"],
+            env={"PATH": f"{self.root}/bin:{os.environ['PATH']}"},
+            pass_fds=[writer],
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            start_new_session=True,
+            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),  # noqa: PLW1509
+        ) as test:
+            os.close(writer)
+            try:
+                self.assertEqual([self.next_byte(reader) for _ in range(3)], [b"\n"] * 3)
+            finally:
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(test.pid, signal.SIGINT)
+        self.assertEqual(self.next_byte(reader), b"", "a background job is still running")
+        self.assertEqual(test.returncode, 130)
+
+    def next_byte(self, reader):
+        return os.read(reader, 1) if select.select([reader], [], [], TIMEOUT)[0] else None
+
+
+cases.main()

@@ -16,13 +16,13 @@ static const struct cli_command *const commands[] = {
 #define COMMAND_COUNT (sizeof commands / sizeof commands[0])
 
 const char cli_about[] =
-    "waggle simulates a Zeebe-like cluster, breaks it on purpose, and judges what its\n"
-    "exporters received and what its log kept.\n";
+    "waggle simulates a Zeebe-like cluster, injects faults into it, and checks that its\n"
+    "exporters receive every record and that its log loses nothing.\n";
 
 const char cli_exit_codes[] =
-    "Exit codes: 0 all held, 1 an invariant or expectation failed, 2 usage or invalid\n"
-    "input, 3 internal error or non-determinism, 4 nothing selected, 5 foreign code could\n"
-    "not be loaded, 130 and 143 interrupted with a valid partial result.\n";
+    "Exit codes: 0 passed, 1 an invariant or expectation failed, 2 usage error or invalid\n"
+    "input, 3 internal error or non-determinism, 4 nothing selected, 5 an exporter could\n"
+    "not be loaded, 130 and 143 interrupted (the partial result is valid).\n";
 
 const struct cli_command *cli_command_shown(size_t index) {
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
@@ -59,8 +59,8 @@ static int refuse(const char *name) {
     }
     const char *nearest = sim_nearest(name, names, count);
     return nearest == NULL
-               ? cli_usage_error("no command is called %s; see `waggle help`", name)
-               : cli_usage_error("no command is called %s; did you mean %s?", name, nearest);
+               ? cli_usage_error("unknown command %s; see `waggle help`", name)
+               : cli_usage_error("unknown command %s; did you mean %s?", name, nearest);
 }
 
 static int help(int argc, char **argv) {

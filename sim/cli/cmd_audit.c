@@ -26,10 +26,12 @@ struct arguments {
 };
 
 static const struct cli_option options[] = {
-    {"format", 0, "human|json|html", "what is written to stdout"},
-    {"reporter", 0, "html=F|json=F", "writes a report to file F as well"},
-    {"unfiltered", 0, NULL, "the exporter takes all records, so that every gap is a loss"},
-    {"partition", 0, "N", "of a printed log that does not name it (default: by its keys)"},
+    {"format", 0, "human|json|html", "Format of the standard output (default: human)"},
+    {"reporter", 0, "html=F|json=F", "Also write a report to file F"},
+    {"unfiltered", 0, NULL,
+     "Assume that the exporter has no record filter, so that every gap is a loss"},
+    {"partition", 0, "N",
+     "Partition of a log dump that does not name one (default: derived from its keys)"},
     {"sort-bytes", 0, "N", NULL},
 };
 
@@ -139,7 +141,8 @@ static int report(const struct arguments *arguments, const struct wg_audit *audi
 
 static int audit_all(const struct arguments *arguments) {
     if (arguments->count == 0) {
-        return cli_usage_error("audit needs files or folders with records; - is stdin");
+        return cli_usage_error(
+            "audit needs files or folders that contain records; use - for stdin");
     }
     struct wg_audit *audit = wg_audit_new(&arguments->options);
     cli_audit_paths(audit, arguments->paths, arguments->count);
@@ -162,10 +165,10 @@ static int run(const struct cli *cli, int argc, char **argv) {
     return status;
 }
 
-const struct cli_command cli_command_audit = {
-    "audit",
-    "FILES-OR-FOLDERS...",
-    "finds duplicates, gaps and disorder in real records (1: there is a defect)",
-    options,
-    sizeof options / sizeof options[0],
-    run};
+const struct cli_command cli_command_audit = {"audit",
+                                              "FILES-OR-FOLDERS...",
+                                              "Find duplicate, missing and out-of-order records in "
+                                              "real exporter output (exit code 1 on a defect)",
+                                              options,
+                                              sizeof options / sizeof options[0],
+                                              run};

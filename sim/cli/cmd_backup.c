@@ -23,10 +23,10 @@ struct arguments {
 };
 
 static const struct cli_option options[] = {
-    {"store", 0, "DIR", "a folder with backups"},
+    {"store", 0, "DIR", "Folder that contains the backups"},
     {"config", 0, "FILE",
-     "the broker's application.yaml; variables such as ZEEBE_BROKER_DATA_BACKUP_STORE override it"},
-    {"format", 0, "FORMAT", "human (default) or json"},
+     "The broker's application.yaml; variables such as ZEEBE_BROKER_DATA_BACKUP_STORE override it"},
+    {"format", 0, "FORMAT", "Output format: human (default) or json"},
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
@@ -314,11 +314,11 @@ static int run(const struct cli *cli, int argc, char **argv) {
                                            : "at most one ID");
     }
     if (arguments.dir != NULL && arguments.config != NULL) {
-        return cli_usage_error("--store and --config exclude each other");
+        return cli_usage_error("--store and --config are mutually exclusive");
     }
     if (arguments.id_text != NULL &&
         (!cli_parse_u64(arguments.id_text, INT64_MAX, &arguments.id) || arguments.id == 0)) {
-        return cli_usage_error("%s: the ID of a backup is a whole number from 1 on",
+        return cli_usage_error("%s: a backup ID must be a positive integer",
                                arguments.id_text);
     }
     status = open_source(&arguments, &source) ? act(&arguments, &source) : CLI_USAGE;
@@ -330,7 +330,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_backup = {
     "backup",
     "list | status ID | verify [ID]",
-    "backups in a store: what there is, in which state, and whether a restore could read them",
+    "List the backups in a store, show their status, or verify that they can be restored",
     options,
     sizeof options / sizeof options[0],
     run};

@@ -16,7 +16,7 @@ struct arguments {
 };
 
 static const struct cli_option options[] = {
-    {"quiet", 0, NULL, "say nothing when all is well"},
+    {"quiet", 0, NULL, "Print nothing if all scenarios are valid"},
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
@@ -55,7 +55,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_check = {
     "check",
     "FILES-OR-FOLDERS...",
-    "reads scenarios and reports every mistake with its place",
+    "Validate scenarios and report every error with its line and column",
     options,
     sizeof options / sizeof options[0],
     run};

@@ -33,6 +33,6 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_completion = {
     .name = "completion",
     .arguments = "[bash|zsh]",
-    .summary = "prints a script for tab completion in bash (the default) or zsh",
+    .summary = "Print a script for tab completion in bash (the default) or zsh",
     .run = run,
 };

@@ -30,7 +30,7 @@ static int compare(const struct arguments *arguments, const struct wg_result_fil
     }
     cli_print_provenance_changes(arguments->paths[0], arguments->paths[1], stdout);
     struct wg_result_diff diff = wg_result_diff(&files[0], &files[1], stdout);
-    printf("%u same, %u changed (%u with another verdict), %u gone, %u new\n", diff.same,
+    printf("%u same, %u changed (%u with a different verdict), %u gone, %u new\n", diff.same,
            diff.changed, diff.verdicts, diff.gone, diff.added);
     if (diff.skipped > 0) {
         puts("runs that both sweeps skipped were not compared");
@@ -64,11 +64,10 @@ static int run(const struct cli *cli, int argc, char **argv) {
     return status;
 }
 
-const struct cli_command cli_command_diff = {
-    "diff",
-    "RUN RUN",
-    "what changed between two run directories or result files (1: a verdict changed or a run is "
-    "gone)",
-    NULL,
-    0,
-    run};
+const struct cli_command cli_command_diff = {"diff",
+                                             "RUN RUN",
+                                             "Compare two run directories or result files (exit "
+                                             "code 1 if a verdict changed or a run is missing)",
+                                             NULL,
+                                             0,
+                                             run};

@@ -46,7 +46,7 @@ static void check_libraries(struct doctor *doctor) {
     yaml_get_version(&major, &minor, &patch);
     bool old_yaml = major == 0 && minor < 2;
     say(doctor, old_yaml ? WARN : OK, "libyaml", "%d.%d.%d%s", major, minor, patch,
-        old_yaml ? ": 0.2 or later is what is tested" : "");
+        old_yaml ? ": only 0.2 and later are tested" : "");
     bool other = strncmp(jansson_version_str(), JANSSON_VERSION, strlen(JANSSON_VERSION)) != 0;
     say(doctor, other ? WARN : OK, "jansson", "%s%s%s", jansson_version_str(),
         other ? ", built with " : "", other ? JANSSON_VERSION : "");
@@ -57,7 +57,7 @@ static void check_processors(struct doctor *doctor) {
     long pages = sysconf(_SC_PHYS_PAGES);
     long page = sysconf(_SC_PAGE_SIZE);
     say(doctor, count > 1 ? OK : WARN, "processors", "%ld%s", count,
-        count > 1 ? "" : ": seeds run one after the other");
+        count > 1 ? "" : ": seeds cannot run in parallel");
     uint64_t memory = pages > 0 && page > 0 ? (uint64_t)pages * (uint64_t)page : 0;
     uint64_t wanted = (uint64_t)(count > 0 ? count : 1) * WORKER_MEMORY / 4;
     say(doctor, memory >= wanted ? OK : WARN, "memory", "%" PRIu64 " MiB%s", memory / MIB,
@@ -68,13 +68,13 @@ static void check_limit(struct doctor *doctor, const char *what, unsigned resour
                         rlim_t unit, const char *unit_name) {
     struct rlimit limit;
     if (getrlimit(resource, &limit) != 0) {
-        say(doctor, WARN, what, "cannot be asked: %s", strerror(errno));
+        say(doctor, WARN, what, "cannot read the limit: %s", strerror(errno));
     } else if (limit.rlim_cur == RLIM_INFINITY) {
         say(doctor, OK, what, "unlimited");
     } else {
         say(doctor, limit.rlim_cur >= least ? OK : FAIL, what, "%" PRIu64 "%s%s",
             (uint64_t)(limit.rlim_cur / unit), unit_name,
-            limit.rlim_cur >= least ? "" : ": too little, see `ulimit -a`");
+            limit.rlim_cur >= least ? "" : ": too low, see `ulimit -a`");
     }
 }
 
@@ -83,13 +83,13 @@ static void check_temporary(struct doctor *doctor) {
     struct statvfs space;
     FILE *file = tmpfile();
     if (file == NULL) {
-        say(doctor, FAIL, "tmp", "no temporary file can be made: %s", strerror(errno));
+        say(doctor, FAIL, "tmp", "cannot create a temporary file: %s", strerror(errno));
         return;
     }
     int status = fstatvfs(fileno(file), &space);
     fclose(file);
     if (status != 0) {
-        say(doctor, WARN, "tmp", "its space cannot be asked: %s", strerror(errno));
+        say(doctor, WARN, "tmp", "cannot determine the free space: %s", strerror(errno));
         return;
     }
     uint64_t free_bytes = (uint64_t)space.f_bavail * space.f_frsize;
@@ -100,8 +100,8 @@ static void check_temporary(struct doctor *doctor) {
 static void check_folder(struct doctor *doctor) {
     bool writable = access(".", W_OK) == 0;
     say(doctor, writable ? OK : WARN, "folder", "%s", writable
-            ? "run directories can be made here"
-            : "this folder cannot be written; use --out");
+            ? "run directories can be created here"
+            : "this folder is not writable; use --out");
 }
 
 /* A worker is this binary, started again, with a black box in shared memory. */
@@ -110,7 +110,7 @@ static void check_workers(struct doctor *doctor) {
     void *memory = box >= 0 && ftruncate(box, 4096) == 0
                        ? mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, box, 0)
                        : MAP_FAILED;
-    say(doctor, memory == MAP_FAILED ? FAIL : OK, "black box", "%s",
+    say(doctor, memory == MAP_FAILED ? FAIL : OK, "crash info", "%s",
         memory == MAP_FAILED ? strerror(errno) : "shared memory works");
     if (memory != MAP_FAILED) {
         munmap(memory, 4096);
@@ -122,7 +122,8 @@ static void check_workers(struct doctor *doctor) {
     bool started = version != NULL;
     free(version);
     say(doctor, started ? OK : FAIL, "workers", "%s",
-        started ? "this program can start itself" : "this program cannot start /proc/self/exe");
+        started ? "worker processes can be started"
+                : "cannot start /proc/self/exe as a worker process");
 }
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
@@ -155,4 +156,4 @@ static int run(const struct cli *cli, int argc, char **argv) {
 }
 
 const struct cli_command cli_command_doctor = {
-    "doctor", "", "checks whether this machine is fit to run", NULL, 0, run};
+    "doctor", "", "Check that this machine meets Waggle's requirements", NULL, 0, run};

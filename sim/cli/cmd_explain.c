@@ -19,7 +19,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     const char **word = ctx;
     (void)option;
     if (*word != NULL) {
-        cli_usage_error("explain takes one word at a time");
+        cli_usage_error("explain takes one name at a time");
         return false;
     }
     *word = value;
@@ -68,8 +68,10 @@ static bool explain_situation(const char *word) {
     if (number < 0) {
         return false;
     }
-    printf("%s (situation)\n\n%s\n\nHow often runs met it: `reached` in results.json.\n", word,
-           sim_situation_row((uint32_t)number)->what);
+    printf("%s (coverage point)\n\n"
+           "%s\n\n"
+           "`reached` in results.json counts how often the runs reached it.\n",
+           word, sim_situation_row((uint32_t)number)->what);
     return true;
 }
 
@@ -78,10 +80,12 @@ static bool explain_quirk(const char *word) {
     if (quirk < 0) {
         return false;
     }
-    printf("%s (quirk of Zeebe 8.6)\n\nWhat 8.6 does: %s.\n\nOn with `behaviour: zeebe-8.6`, or "
-           "alone:\n\n"
-           "    cluster:\n      quirks: [%s]\n\ndocs/reference/fidelity.md tells what is "
-           "documented, and what it costs.\n",
+    printf("%s (quirk of Zeebe 8.6)\n\n"
+           "Behaviour of 8.6: %s.\n\n"
+           "Enable it with `behaviour: zeebe-8.6`, or individually:\n\n"
+           "    cluster:\n"
+           "      quirks: [%s]\n\n"
+           "docs/reference/fidelity.md describes the documented behaviour and the consequences.\n",
            word, wg_quirk_effect((enum wg_quirk)quirk), word);
     return true;
 }
@@ -114,8 +118,10 @@ static bool explain_event(const char *word) {
         return false;
     }
     const struct sim_trigger_row *row = sim_trigger_row((uint32_t)event);
-    printf("%s (event)\n\nIt happens when %s.\n\n    faults:\n      - { after: { event: %s, nth: 3 "
-           "}, fault: broker.kill, for: 10s }\n",
+    printf("%s (event)\n\n"
+           "Occurs when %s.\n\n"
+           "    faults:\n"
+           "      - { after: { event: %s, nth: 3 }, fault: broker.kill, for: 10s }\n",
            word, row->what, row->name);
     return true;
 }
@@ -163,7 +169,9 @@ static bool explain_key(const char *word) {
         print_keys(field->table);
     }
     for (uint32_t i = 0; field->shape == SIM_SHAPE_EXPECTS && i < sim_expect_kinds.count; i++) {
-        printf("\nkeys with that: %s\n", sim_expect_kinds.names[i]);
+        printf("\n"
+               "matching keys: %s\n",
+               sim_expect_kinds.names[i]);
         print_keys(sim_expect_keys(i));
     }
     return true;
@@ -221,10 +229,10 @@ static int refuse(const char *word) {
         sim_nearest(word, (const char *const *)vocabulary.words, vocabulary.count);
     int status =
         nearest == NULL
-            ? cli_usage_error("%s is no error code, invariant, situation, fault, "
-                              "event, exporter type, quirk or key of a scenario; see `waggle list`",
+            ? cli_usage_error("%s is not an error code, invariant, coverage point, fault, event, "
+                              "exporter type, quirk or scenario key; see `waggle list`",
                               word)
-            : cli_usage_error("nothing is called %s; did you mean %s?", word, nearest);
+            : cli_usage_error("unknown name %s; did you mean %s?", word, nearest);
     for (size_t i = 0; i < vocabulary.count; i++) {
         free(vocabulary.words[i]);
     }
@@ -239,8 +247,8 @@ static int run(const struct cli *cli, int argc, char **argv) {
         return status;
     }
     if (word == NULL) {
-        return cli_usage_error("explain needs a word, such as WG0107, disk.full, export-order or "
-                               "cluster.disk");
+        return cli_usage_error(
+            "explain needs a name, such as WG0107, disk.full, export-order or cluster.disk");
     }
     /* Some words mean more than one thing (`duplicates`, `snapshot`); keys come last. */
     static bool (*const kinds[])(const char *word) = {explain_error, explain_invariant,
@@ -257,8 +265,8 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_explain = {
     "explain",
     "WORD",
-    "tells about an error code, an invariant, a situation, a fault, an event, an exporter type, a "
-    "quirk or a key",
+    "Describe an error code, invariant, coverage point, fault, event, exporter type, quirk or "
+    "scenario key",
     NULL,
     0,
     run};

@@ -14,7 +14,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     (void)argv;
     prctl(PR_SET_PDEATHSIG, SIGKILL); /* it has no life but the simulator's */
     if (wg_serve_exporters(CHANNEL_FD) != 0) {
-        return cli_usage_error("__exporters is started by waggle itself");
+        return cli_usage_error("__exporters is an internal command");
     }
     return CLI_OK;
 }

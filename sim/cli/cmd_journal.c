@@ -26,12 +26,13 @@ struct arguments {
 };
 
 static const struct cli_option options[] = {
-    {"partition", 0, "N", "dump: partition to print (default: the one of the first key)"},
-    {"entries", 0, NULL, "dump: a line for entries without records, too"},
-    {"exact", 0, NULL, "dump: what that JSON does not show as well"},
-    {"flushed", 0, "INDEX", "last flushed index (default: from the meta file, if there is one)"},
-    {"segment-bytes", 0, "N", "import: size of a segment (1048576)"},
-    {"quiet", 0, NULL, "verify: say nothing when all is well"},
+    {"partition", 0, "N", "dump: partition ID to print (default: derived from the first key)"},
+    {"entries", 0, NULL, "dump: also print a line for each entry that has no records"},
+    {"exact", 0, NULL, "dump: also print the fields that exporter JSON omits"},
+    {"flushed", 0, "INDEX",
+     "Last flushed index (default: read from the meta file, if there is one)"},
+    {"segment-bytes", 0, "N", "import: segment size in bytes (default: 1048576)"},
+    {"quiet", 0, NULL, "verify: print nothing if the journal is valid"},
 };
 
 static bool take_option(struct arguments *arguments, const char *name, const char *value) {
@@ -248,7 +249,7 @@ static int import_entries(struct wg_env *env, struct cli_journal_writer *writer,
         count++;
     }
     if (result == CLI_JSON_END && count == 0) {
-        return cli_usage_error("%s: no list of entries in it", path);
+        return cli_usage_error("%s: contains no list of entries", path);
     }
     return result == CLI_JSON_END ? CLI_OK : CLI_USAGE;
 }
@@ -264,7 +265,7 @@ static bool is_free_of_segments(const char *dir) {
     }
     bool empty = files.count == 0;
     if (!empty) {
-        cli_usage_error("%s: there is a journal already", dir);
+        cli_usage_error("%s: a journal already exists here", dir);
     }
     cli_journal_free(&files);
     return empty;
@@ -325,7 +326,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_journal = {
     "journal",
     "dump|verify DIR | import DUMP DIR",
-    "prints or checks the segment files of a journal, or makes some from a dump of zdb",
+    "Print or verify the segment files of a journal, or create them from a zdb dump",
     options,
     sizeof options / sizeof options[0],
     run};

@@ -22,13 +22,13 @@ struct arguments {
 };
 
 static const struct cli_option options[] = {
-    {"faults", 0, NULL, "faults, their parameters, effect and healing"},
-    {"events", 0, NULL, "events for `after:` and `reached`"},
-    {"exporters", 0, NULL, "built-in exporter types and their arguments"},
-    {"invariants", 0, NULL, "what must always hold"},
-    {"situations", 0, NULL, "what a sweep counts to tell whether it was ever tried"},
-    {"quirks", 0, NULL, "what `behaviour: zeebe-8.6` does differently, for `quirks:`"},
-    {"errors", 0, NULL, "codes of scenario errors"},
+    {"faults", 0, NULL, "List faults with their parameters, effect and healing"},
+    {"events", 0, NULL, "List the events that `after:` and `reached` accept"},
+    {"exporters", 0, NULL, "List built-in exporter types and their arguments"},
+    {"invariants", 0, NULL, "List the invariants that every run is checked against"},
+    {"situations", 0, NULL, "List the coverage points that a sweep counts"},
+    {"quirks", 0, NULL, "List the behaviours that `behaviour: zeebe-8.6` or `quirks:` enable"},
+    {"errors", 0, NULL, "List the error codes for invalid scenarios"},
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
@@ -68,7 +68,7 @@ static void list_faults(void) {
         printf("%s (%s%s)\n  %s\n  healing: %s\n", row->name, targets[row->targets],
                row->is_momentary ? "" : ", for: a duration", row->effect, row->healing);
         if (row->by_name) {
-            puts("  weights: by name only, `all` leaves it out");
+            puts("  weights: must be listed by name; `all` does not include it");
         }
         for (uint32_t i = 0; i < SIM_FAULT_PARAMS; i++) {
             if (row->params[i].name != NULL) {
@@ -207,7 +207,7 @@ const struct cli_command cli_command_list = {
     "list",
     "FILES-OR-FOLDERS... | --faults | --events | --exporters | --invariants | --situations | "
     "--quirks | --errors",
-    "shows scenarios, or what they can use",
+    "List scenarios, or the faults, events, exporters and other names that they can use",
     options,
     sizeof options / sizeof options[0],
     run};

@@ -15,16 +15,18 @@
 #define STEP "1000000000"
 
 static const struct cli_option options[] = {
-    {"seed", 0, "S", "the seed of the run (default: the scenario's first one)"},
-    {"port", 0, "P", "where the API is served, up to 65535 (default: a free port)"},
-    {"host", 0, "ADDRESS", "on which address (127.0.0.1)"},
+    {"seed", 0, "S", "Seed of the run (default: the scenario's first seed)"},
+    {"port", 0, "P", "Port to serve the API on, up to 65535 (default: a free port)"},
+    {"host", 0, "ADDRESS", "Address to listen on (default: 127.0.0.1)"},
     {"step", 0, "D|real",
-     "virtual time from an answer to the next request (1s); real: as much as has passed"},
-    {"run-timeout", 0, "D", "a run whose virtual time stands still that long hangs (30s)"},
+     "Virtual time between a response and the next request (default: 1s); real: the elapsed wall "
+     "time"},
+    {"run-timeout", 0, "D",
+     "Report a hang if virtual time does not advance for this much wall time (default: 30s)"},
     {"format", 0, "human|json|ndjson",
-     "how the result is written to stdout, behind the API's address"},
-    {"no-foreign-code", 0, NULL, "refuses scenarios that name shared objects"},
-    {"out", 0, "DIR", "run directory (default: waggle-out/<time>-<process>)"},
+     "Format of the result, which is printed after the API's address"},
+    {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
+    {"out", 0, "DIR", "Run directory (default: waggle-out/<time>-<process>)"},
 };
 
 struct arguments {
@@ -109,7 +111,8 @@ static int serve(const struct cli *cli, struct arguments *arguments,
     }
     if (!is_loopback(&address)) {
         fprintf(stderr,
-                "waggle: warning: whoever can reach %s can steer this run; there is no password\n",
+                "waggle: warning: anyone who can reach %s can control this run; there is no "
+                "authentication\n",
                 arguments->host);
     }
     int fd = listen_on(arguments->host, (uint16_t)arguments->port, &address);
@@ -165,7 +168,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_live_api = {
     "live-api",
     "SCENARIO",
-    "runs a scenario and serves its management API over HTTP",
+    "Run a scenario and serve its management API over HTTP",
     options,
     sizeof options / sizeof options[0],
     run};

@@ -19,12 +19,13 @@
 #include <unistd.h>
 
 static const struct cli_option options[] = {
-    {"out", 0, "DIR", "run directory of the whole (default: waggle-out/<time>-<process>)"},
-    {"format", 0, "human|json|ndjson", "what is written to stdout"},
-    {"reporter", 0, CLI_REPORTER_FORMS, "as with `waggle run`; repeatable"},
-    {"allow-missing", 0, NULL, "the runs of missing and unfinished shards count as skipped"},
-    {"require-complete", 0, NULL, "fails if any run was skipped"},
-    {"require-reached", 0, NULL, "fails if a fault, a situation or a judge was never reached"},
+    {"out", 0, "DIR", "Run directory for the merged result (default: waggle-out/<time>-<process>)"},
+    {"format", 0, "human|json|ndjson", "Format of the standard output (default: human)"},
+    {"reporter", 0, CLI_REPORTER_FORMS, "Also write a report, as `waggle run` does; repeatable"},
+    {"allow-missing", 0, NULL, "Count the runs of missing and unfinished shards as skipped"},
+    {"require-complete", 0, NULL, "Fail if any run was skipped"},
+    {"require-reached", 0, NULL,
+     "Fail if a fault, coverage point or invariant was never exercised"},
 };
 
 struct merge {
@@ -72,14 +73,14 @@ static bool read_shards(struct merge *merge) {
             good = false;
         } else if (!state.ended) {
             fprintf(stderr,
-                    "waggle: shard %" PRIu64 " in %s is unfinished; `waggle run --resume` "
-                    "goes on with it\n",
+                    "waggle: shard %" PRIu64
+                    " in %s is unfinished; `waggle run --resume` continues it\n",
                     dir->shard.number, dir->path);
             missing = true;
         }
     }
     if (good && missing && !merge->allow_missing) {
-        cli_usage_error("nothing was merged; --allow-missing merges what is there");
+        cli_usage_error("nothing was merged; use --allow-missing to merge the available shards");
         return false;
     }
     return good;
@@ -163,8 +164,8 @@ static bool add_up(struct merge *merge) {
     cli_planned_collect(merge->planned, &merge->sweep);
     if (!our_tables && !cli_shards_sum_reached(&merge->shards, reached) &&
         merge->arguments.require_reached) {
-        cli_usage_error("--require-reached cannot be checked: a shard of another version has no "
-                        "results.json that says what it reached");
+        cli_usage_error("--require-reached cannot be checked: a shard from another version has no "
+                        "coverage data in results.json");
         return false;
     }
     return true;
@@ -231,7 +232,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 
 const struct cli_command cli_command_merge = {"merge",
                                               "RUNS-OR-FOLDERS...",
-                                              "adds the shards of a sweep up to one result",
+                                              "Merge the shards of a sweep into one result",
                                               options,
                                               sizeof options / sizeof options[0],
                                               run};

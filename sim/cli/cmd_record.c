@@ -28,15 +28,17 @@ struct arguments {
 };
 
 static const struct cli_option options[] = {
-    {"from", 0, "FORM", "decode: auto (default), hex, base64 or binary"},
-    {"to", 0, "FORM", "encode: hex (default), base64 or binary"},
-    {"partition", 0, "N", "decode: partition to print, where keys do not tell"},
-    {"exact", 0, NULL, "decode: what that JSON does not show as well, so that encode gives it back"},
-    {"as", 0, "KIND", "decode: records (default), or raft-message, one message in each input"},
-    {"frame", 0, NULL, "encode: one journal frame around all records"},
-    {"index", 0, "N", "encode --frame: its index (1)"},
-    {"term", 0, "N", "encode --frame: its term (1)"},
-    {"complete", 0, NULL, "encode: add the defaults of properties that are missing"},
+    {"from", 0, "FORM", "decode: input encoding: auto (default), hex, base64 or binary"},
+    {"to", 0, "FORM", "encode: output encoding: hex (default), base64 or binary"},
+    {"partition", 0, "N", "decode: partition ID to print if the keys do not determine it"},
+    {"exact", 0, NULL,
+     "decode: also print the fields that exporter JSON omits, so that encode restores the same "
+     "bytes"},
+    {"as", 0, "KIND", "decode: records (default), or raft-message for one Raft message per input"},
+    {"frame", 0, NULL, "encode: wrap all records in one journal frame"},
+    {"index", 0, "N", "encode --frame: index of the entry (default: 1)"},
+    {"term", 0, "N", "encode --frame: term of the entry (default: 1)"},
+    {"complete", 0, NULL, "encode: fill in missing properties with their defaults"},
 };
 
 static bool take_number(const char *name, const char *value, uint64_t least, uint64_t most,
@@ -190,12 +192,12 @@ static int decode_input(const struct arguments *arguments, const char *path,
 
 static const char *what_text_is(const struct cli_bytes *text, enum cli_form wanted) {
     if (text->len > 0 && (text->ptr[0] == '{' || text->ptr[0] == '[')) {
-        return "JSON already; `record encode` turns it into bytes";
+        return "already JSON; use `record encode` to convert it to bytes";
     }
     if (wanted != CLI_FORM_AUTO) {
         return wanted == CLI_FORM_HEX ? "not hexadecimal" : "not base64";
     }
-    return "text, but neither hexadecimal (as of xxd, xxd -p or hexdump -Cv) nor base64";
+    return "text, but neither hexadecimal (as printed by xxd, xxd -p or hexdump -Cv) nor base64";
 }
 
 static int decode_file(const struct arguments *arguments, const char *path, struct wg_text *text) {
@@ -205,7 +207,7 @@ static int decode_file(const struct arguments *arguments, const char *path, stru
     }
     int status = CLI_USAGE;
     if (bytes.len == 0) {
-        cli_usage_error("%s: offset 0: it is empty", path);
+        cli_usage_error("%s: offset 0: the input is empty", path);
     } else if (!cli_decode_form(&bytes, arguments->from)) {
         cli_usage_error("%s: this is %s", path, what_text_is(&bytes, arguments->from));
     } else {
@@ -432,7 +434,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_record = {
     "record",
     "decode|encode [FILES...]",
-    "turns Zeebe's bytes into the JSON of its exporters, and back (no file: stdin)",
+    "Convert Zeebe's binary records to exporter JSON and back (reads stdin if no file is given)",
     options,
     sizeof options / sizeof options[0],
     run};

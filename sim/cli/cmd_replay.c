@@ -31,17 +31,18 @@ struct arguments {
 };
 
 static const struct cli_option options[] = {
-    {"seed", 0, "S", "the seed of the run"},
-    {"choices", 0, "FILE", "recorded choices to follow instead of the seed"},
+    {"seed", 0, "S", "Seed of the run"},
+    {"choices", 0, "FILE", "Follow recorded random choices instead of the seed"},
     {"answers", 0, "FILE",
-     "what isolated exporters answered in that run: they are not called again"},
-    {"until", 0, "WHERE", "stops at " SIM_UNTIL_FORMS},
-    {"trace", 0, NULL, "writes the trace to stdout, before the result"},
-    {"format", 0, "human|json", "what is written to stdout"},
-    {"run-timeout", 0, "D", "a run whose virtual time stands still that long hangs (30s)"},
-    {"no-foreign-code", 0, NULL, "refuses scenarios that name shared objects"},
+     "Use the recorded responses of isolated exporters instead of calling them"},
+    {"until", 0, "WHERE", "Stop at " SIM_UNTIL_FORMS},
+    {"trace", 0, NULL, "Print the trace to stdout before the result"},
+    {"format", 0, "human|json", "Format of the standard output (default: human)"},
+    {"run-timeout", 0, "D",
+     "Report a hang if virtual time does not advance for this much wall time (default: 30s)"},
+    {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
     {"assertions", 0, "stop|report",
-     "what a failed engine assertion does: end the run, or only be counted (stop)"},
+     "Whether a failed engine assertion ends the run or is only counted (default: stop)"},
     {"shortcuts", 0, SIM_SHORTCUT_WORDS, NULL},
     {"perturb", 0, NULL, NULL},
 };
@@ -58,7 +59,7 @@ static bool take_until(struct arguments *arguments, const char *value) {
     if (sim_until_parse(value, &until)) {
         return true;
     }
-    cli_usage_error("--until takes " SIM_UNTIL_FORMS ", not %s (`waggle list` has the names)",
+    cli_usage_error("--until takes " SIM_UNTIL_FORMS ", not %s (`waggle list` shows the names)",
                     value);
     return false;
 }
@@ -180,13 +181,13 @@ static int replay(const struct cli *cli, const struct arguments *arguments,
 static int check_answers(const struct arguments *arguments, const struct sim_scenario *scenario) {
     bool isolated = sim_scenario_is_isolated(scenario);
     if (isolated && arguments->answers == NULL) {
-        return cli_usage_error(
-            "%s has isolated exporters, which are not called again: replay needs "
-            "--answers RUN_DIRECTORY/runs/%s/SEED/" SIM_ANSWERS_FILE ", which failed runs leave",
-            scenario->path, scenario->name);
+        return cli_usage_error("%s has isolated exporters, which a replay does not call: replay "
+                               "needs --answers RUN_DIRECTORY/runs/%s/SEED/" SIM_ANSWERS_FILE
+                               ", which is saved for failed runs",
+                               scenario->path, scenario->name);
     }
     if (!isolated && arguments->answers != NULL) {
-        return cli_usage_error("%s has no isolated exporter whose answers could be replayed",
+        return cli_usage_error("%s has no isolated exporter whose responses could be replayed",
                                scenario->path);
     }
     return CLI_OK;
@@ -264,7 +265,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_replay = {
     "replay",
     "SCENARIO --seed S",
-    "repeats one run and shows all that is known about it",
+    "Reproduce one run and show its details",
     options,
     sizeof options / sizeof options[0],
     run};

@@ -16,9 +16,9 @@ struct arguments {
 };
 
 static const struct cli_option options[] = {
-    {"out", 'o', "FILE", "where the page goes; - is stdout (" WG_PAGE_FILE " in the last RUN)"},
-    {"scenario", 0, "NAME", "only the runs of that scenario"},
-    {"seed", 0, "S", "only the run with that seed"},
+    {"out", 'o', "FILE", "Output file; - for stdout (default: " WG_PAGE_FILE " in the last RUN)"},
+    {"scenario", 0, "NAME", "Include only the runs of this scenario"},
+    {"seed", 0, "S", "Include only the run with this seed"},
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
@@ -40,7 +40,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
 
 static int report(struct arguments *arguments) {
     if (arguments->count == 0) {
-        return cli_usage_error("report needs a run directory or a file of results");
+        return cli_usage_error("report needs a run directory or a result file");
     }
     for (uint32_t i = 0; i < arguments->count && arguments->request.out != NULL; i++) {
         cli_run_dir_add_as_input(arguments->paths[i]);
@@ -69,7 +69,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_report = {
     "report",
     "RUN...",
-    "writes one HTML page about the last run directory, compared with those before it",
+    "Write an HTML report on the last run directory given, compared with the earlier ones",
     options,
     sizeof options / sizeof options[0],
     run};

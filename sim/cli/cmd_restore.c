@@ -24,10 +24,11 @@ struct arguments {
 };
 
 static const struct cli_option options[] = {
-    {"backupId", 0, "ID", "which backup"},
+    {"backupId", 0, "ID", "ID of the backup to restore"},
     {"config", 0, "FILE",
-     "the broker's application.yaml; variables such as CAMUNDA_CLUSTER_NODEID override it"},
-    {"dry-run", 0, NULL, "print the settings, check directory and manifests, and write nothing"},
+     "The broker's application.yaml; variables such as CAMUNDA_CLUSTER_NODEID override it"},
+    {"dry-run", 0, NULL,
+     "Print the settings and check the directory and manifests without writing anything"},
     /* Options of Camunda's restore, which are only here to be rejected by name. */
     {"from", 0, "TIME", NULL},
     {"to", 0, "TIME", NULL},
@@ -41,7 +42,7 @@ static bool take_id(struct arguments *arguments, const char *value) {
         return false;
     }
     if (!is_number) {
-        cli_usage_error("%s: the ID of a backup is a whole number from 1 on", value);
+        cli_usage_error("%s: a backup ID must be a positive integer", value);
     }
     arguments->id = id;
     return is_number;
@@ -151,7 +152,7 @@ static wg_status restore_into(struct job *job, const char *stage) {
     if (!cli_tree_disk_open(env, stage)) {
         return WG_IO;
     }
-    const char *reason = "another restore is at work there";
+    const char *reason = "another restore is in progress there";
     struct wg_restore *restore = wg_restore_new(env, &restore_options);
     wg_status status = env->disk_ops->lock(env->disk);
     if (status == WG_OK) {
@@ -269,7 +270,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_restore = {
     "restore",
     "--backupId=ID",
-    "restores the data directory of one broker from a backup; to be run for each of them",
+    "Restore one broker's data directory from a backup; run it once per broker",
     options,
     sizeof options / sizeof options[0],
     run};

@@ -46,8 +46,8 @@ static bool has_same_plan(const json_t *plan, const char *run_dir) {
     bool same = json_equal(plan, before);
     if (!same) {
         char *difference = cli_plan_difference(plan, before);
-        cli_usage_error("cannot resume: %s holds a sweep with %s", run_dir,
-                        difference != NULL ? difference : "another --shard, or a merge");
+        cli_usage_error("cannot resume: %s contains a sweep with %s", run_dir,
+                        difference != NULL ? difference : "a different --shard, or merged shards");
         free(difference);
     }
     json_decref(before);
@@ -193,7 +193,8 @@ static int run(const struct cli *cli, int argc, char **argv) {
         if (arguments->path_count == 0) {
             status = cli_usage_error("run needs scenario files or folders");
         } else if (arguments->resume && arguments->out == NULL) {
-            status = cli_usage_error("--resume needs the command as it was, with its --out DIR");
+            status =
+                cli_usage_error("--resume needs the original command, including its --out DIR");
         } else {
             status = cli_select(arguments->paths, arguments->path_count, &selection);
         }
@@ -207,5 +208,9 @@ static int run(const struct cli *cli, int argc, char **argv) {
 }
 
 const struct cli_command cli_command_run = {
-    "run", "FILES-OR-FOLDERS...", "runs scenarios with many seeds and judges them",
-    cli_run_options, CLI_RUN_OPTIONS, run};
+    "run",
+    "FILES-OR-FOLDERS...",
+    "Run scenarios with many seeds and check every run against the invariants",
+    cli_run_options,
+    CLI_RUN_OPTIONS,
+    run};

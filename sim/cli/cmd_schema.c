@@ -8,7 +8,7 @@
 
 static const struct cli_option options[] = {
     {"format", 0, "json|md|invariants|cli",
-     "JSON Schema for editors (default), or the page on scenarios, invariants or commands"},
+     "JSON Schema for editors (default), or the reference for scenarios, invariants or commands"},
 };
 
 static const struct {
@@ -48,7 +48,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_schema = {
     "schema",
     "[--format json|md|invariants|cli]",
-    "prints the scenario format as JSON Schema, or a reference page as Markdown",
+    "Print the scenario format as JSON Schema, or a reference page as Markdown",
     options,
     sizeof options / sizeof options[0],
     run};

@@ -24,14 +24,17 @@
 #define BUDGET_NS INT64_C(50000000000)
 
 static const struct cli_option options[] = {
-    {"seed", 0, "S", "the seed with which the scenario fails"},
+    {"seed", 0, "S", "Seed with which the scenario fails"},
     {"out", 0, "FILE",
-     "for the result (default: a new " WG_SHRUNK_FILE ", or in the run's folder)"},
-    {"time-budget", 0, "D", "for each failure; then the smallest so far is the result (50s)"},
-    {"run-timeout", 0, "D", "a run whose virtual time stands still that long hangs (30s)"},
-    {"format", 0, "human|json", "the result itself, or a line of figures about it"},
-    {"no-foreign-code", 0, NULL, "refuses scenarios that name shared objects"},
-    {"assertions", 0, "stop|report", "as it was when the run failed (stop)"},
+     "File for the shrunk scenario (default: a new " WG_SHRUNK_FILE ", or in the run's folder)"},
+    {"time-budget", 0, "D",
+     "Time limit per failure; the smallest scenario found by then is kept (default: 50s)"},
+    {"run-timeout", 0, "D",
+     "Report a hang if virtual time does not advance for this much wall time (default: 30s)"},
+    {"format", 0, "human|json",
+     "Print the shrunk scenario (human) or one line of statistics (json)"},
+    {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
+    {"assertions", 0, "stop|report", "Use the same value as in the failed run (default: stop)"},
 };
 
 static void print_json(const struct cli_shrink *shrink) {
@@ -95,7 +98,7 @@ static int shrink_file(const struct cli *cli, const struct cli_run_arguments *ar
 static int shrink_stored(const struct cli *cli, const struct cli_run_arguments *arguments,
                          const struct wg_run_result *run) {
     if (!cli_is_scenario_name(run->scenario)) {
-        return cli_usage_error("%s: a result names no scenario", arguments->paths[0]);
+        return cli_usage_error("%s: a result has no scenario name", arguments->paths[0]);
     }
     char path[4096];
     char *folder = cli_run_dir_of_run(arguments->paths[0], run);
@@ -138,7 +141,8 @@ static int shrink_run_dir(const struct cli *cli, const struct cli_run_arguments 
     struct cli_kinds kinds = {0};
     char message[4400];
     if (arguments->out != NULL) {
-        return cli_usage_error("--out is for one scenario; a run directory keeps its own results");
+        return cli_usage_error("--out applies only to a single scenario; for a run directory, "
+                               "results are written into it");
     }
     if (!wg_result_file_read(arguments->paths[0], &results, message, sizeof message)) {
         return cli_usage_error("%s", message);
@@ -165,10 +169,10 @@ static int check_out(const char *file, bool named) {
     struct stat info;
     bool exists = lstat(file, &info) == 0;
     if (exists && !named) {
-        return cli_usage_error("%s is there already; name a file with --out", file);
+        return cli_usage_error("%s already exists; choose a file with --out", file);
     }
     if (exists && !S_ISREG(info.st_mode)) {
-        return cli_usage_error("--out takes a regular file, which %s is not", file);
+        return cli_usage_error("--out must be a regular file, but %s is not", file);
     }
     char *copy = cli_text("%s", file);
     const char *folder = dirname(copy);
@@ -212,9 +216,10 @@ static int run(const struct cli *cli, int argc, char **argv) {
     return shrink_asked(cli, &arguments);
 }
 
-const struct cli_command cli_command_shrink = {"shrink",
-                                               "FILE --seed S | RUN",
-                                               "makes a small scenario that fails in the same way",
-                                               options,
-                                               sizeof options / sizeof options[0],
-                                               run};
+const struct cli_command cli_command_shrink = {
+    "shrink",
+    "FILE --seed S | RUN",
+    "Reduce a failing scenario to a smaller one that fails in the same way",
+    options,
+    sizeof options / sizeof options[0],
+    run};

@@ -25,4 +25,4 @@ static int run(const struct cli *cli, int argc, char **argv) {
 }
 
 const struct cli_command cli_command_version = {
-    "version", "", "prints the version and the plugin ABI it speaks", NULL, 0, run};
+    "version", "", "Print the version and the supported exporter ABI", NULL, 0, run};

@@ -275,7 +275,7 @@ static bool is_comparable(const struct worker *worker, const struct wg_run_resul
 static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const char *path) {
     struct wg_run_result result = {0};
     if (!load(worker, path)) {
-        set_error(&result, "the scenario changed while it was run");
+        set_error(&result, "the scenario changed while it was running");
         answer(worker, SIM_RUN_INTERNAL, 0, &result);
         wg_run_result_done(&result);
         return;
@@ -350,7 +350,7 @@ static int validate_built_in(const struct sim_scenario *scenario, char *message,
 
 static void validate_job(struct worker *worker, const char *path, bool only_built_in) {
     struct wg_run_result result = {0};
-    char message[1000] = "the scenario changed while it was checked";
+    char message[1000] = "the scenario changed while it was being checked";
     memset(worker->box, 0, sizeof *worker->box);
     worker->box->position = -1;
     int status = SIM_RUN_INTERNAL;
@@ -394,7 +394,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     void *box = mmap(NULL, sizeof *worker.box, PROT_READ | PROT_WRITE, MAP_SHARED, BOX_FD, 0);
     worker.answers = fdopen(ANSWERS_FD, "w");
     if (box == MAP_FAILED || worker.answers == NULL) {
-        return cli_usage_error("__worker is started by waggle itself");
+        return cli_usage_error("__worker is an internal command");
     }
     worker.box = box;
     forget_tunables();

@@ -75,8 +75,10 @@ static void put_command(const struct cli_command *command, FILE *out) {
 void cli_man_page(FILE *out) {
     const struct cli_command *command;
     fputs(".TH WAGGLE 1 \"\" \"Waggle " CLI_VERSION "\" \"User Commands\"\n"
-          ".SH NAME\nwaggle \\- chaos simulator for record exporters\n"
-          ".SH SYNOPSIS\n\\fBwaggle\\fR \\fICOMMAND\\fR [\\fIARGUMENTS\\fR]\n"
+          ".SH NAME\n"
+          "waggle \\- chaos simulator for Zeebe and Camunda exporters\n"
+          ".SH SYNOPSIS\n"
+          "\\fBwaggle\\fR \\fICOMMAND\\fR [\\fIARGUMENTS\\fR]\n"
           ".SH DESCRIPTION\n",
           out);
     put(cli_about, out);

@@ -16,38 +16,44 @@
 #define RUN_TIMEOUT_NS INT64_C(30000000000)
 
 const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
-    {"bpmn", 0, "FILE", "runs a BPMN file in a small scenario with one failover; repeatable"},
-    {"seed", 0, "S", "one run of each scenario with this seed"},
-    {"seeds", 0, "A..B|N", "seeds number A to B, or the first N, of each scenario"},
-    {"profile", 0, "demo|ci|nightly", "as many seeds as each scenario says (default: demo)"},
-    {"j", 'j', "N", "workers (default: one per processor)"},
+    {"bpmn", 0, "FILE", "Run a BPMN file in a small scenario with one failover; repeatable"},
+    {"seed", 0, "S", "Run each scenario once with this seed"},
+    {"seeds", 0, "A..B|N", "Run each scenario's seeds number A to B, or its first N seeds"},
+    {"profile", 0, "demo|ci|nightly",
+     "Use the number of seeds that each scenario sets for this profile (default: demo)"},
+    {"j", 'j', "N", "Number of parallel workers (default: one per processor)"},
     {"shard", 0, "I/N|auto|auto/N",
-     "only the runs of part I (from 1) of N; auto asks Slurm, Kubernetes or GitLab"},
-    {"resume", 0, NULL, "goes on with the sweep in --out, if there is one"},
-    {"retries", 0, "N", "makes each red run N times more, to tell flaky from firm (0)"},
-    {"repeat", 0, "P%", "share of green runs that are made twice and compared (2%)"},
-    {"shrink", 0, "D|off", "wall time for shrinking the first failure of each kind (20s)"},
-    {"max-fail", 0, "N", "start nothing more after N failed runs"},
+     "Run only shard I (from 1) of N; auto reads it from Slurm, Kubernetes or GitLab variables"},
+    {"resume", 0, NULL, "Continue the sweep in --out, if there is one"},
+    {"retries", 0, "N", "Rerun each failed run N times to detect flakiness (default: 0)"},
+    {"repeat", 0, "P%",
+     "Percentage of passed runs that are run twice to check determinism (default: 2%)"},
+    {"shrink", 0, "D|off",
+     "Wall time limit for shrinking the first failure of each kind (default: 20s)"},
+    {"max-fail", 0, "N", "Start no more runs after N have failed"},
     {"time-budget", 0, "D",
-     "start no run after this wall time, and stop running ones 8s later (default: no limit)"},
-    {"run-timeout", 0, "D", "a run whose virtual time stands still that long hangs (30s)"},
-    {"format", 0, "human|json|ndjson", "what is written to stdout"},
+     "Start no run after this wall time, and stop running ones 8s later (default: no limit)"},
+    {"run-timeout", 0, "D",
+     "Report a hang if virtual time does not advance for this much wall time (default: 30s)"},
+    {"format", 0, "human|json|ndjson", "Format of the standard output (default: human)"},
     {"reporter", 0, CLI_REPORTER_FORMS,
-     "writes a report to file F, or GitHub annotations, as well; repeatable"},
-    {"no-foreign-code", 0, NULL, "refuses scenarios that name shared objects"},
-    {"out", 0, "DIR", "run directory (default: waggle-out/<time>-<process>)"},
-    {"timelines", 0, "failed|all", "of which runs a short story is kept (failed)"},
+     "Also write a report to file F, or GitHub annotations; repeatable"},
+    {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
+    {"out", 0, "DIR", "Run directory (default: waggle-out/<time>-<process>)"},
+    {"timelines", 0, "failed|all", "Which runs save a timeline (default: failed)"},
     {"history", 0, NULL,
-     "keeps the requests of every run (requests.ndjson), not only of failed ones"},
+     "Save client requests (requests.ndjson) for every run, not only for failed ones"},
     {"keep-storage", 0, NULL,
-     "keeps what exporters have stored in the folder of their run, also if it passed"},
-    {"coverage", 0, NULL, "counts records by type and intent, rejections and states of elements"},
+     "Keep the data that exporters stored in the run's folder, even if the run passed"},
+    {"coverage", 0, NULL, "Count records by type and intent, rejections, and element states"},
     {"require-reached", 0, NULL,
-     "fails if a fault, a situation or a judge was never reached (`waggle list --situations`)"},
-    {"require-complete", 0, NULL, "fails if any run was skipped, as for lack of time"},
-    {"quiet", 0, NULL, "no progress"},
+     "Fail if a fault, coverage point or invariant was never exercised (see `waggle list "
+     "--situations`)"},
+    {"require-complete", 0, NULL,
+     "Fail if any run was skipped, for example because the time budget ran out"},
+    {"quiet", 0, NULL, "Do not print progress"},
     {"assertions", 0, "stop|report",
-     "what a failed engine assertion does: end the run, or only be counted (stop)"},
+     "Whether a failed engine assertion ends the run or is only counted (default: stop)"},
     {"shortcuts", 0, SIM_SHORTCUT_WORDS, NULL},
     {"perturb", 0, NULL, NULL},
     {"twice", 0, NULL, NULL},
@@ -74,7 +80,7 @@ static bool complain(const struct cli_option *option, const char *value) {
 /* `--seed` and `--seeds` say different things about the same. */
 static bool take_source(struct cli_run_arguments *arguments, enum cli_seed_source source) {
     if (arguments->seed_source != CLI_SEEDS_OF_PROFILE && arguments->seed_source != source) {
-        cli_usage_error("--seed and --seeds exclude each other");
+        cli_usage_error("--seed and --seeds are mutually exclusive");
         return false;
     }
     arguments->seed_source = source;
@@ -217,7 +223,7 @@ bool cli_run_extras(struct cli_run_arguments *arguments) {
     arguments->shrink_ns = SHRINK_NS;
     arguments->repeat_percent = REPEAT_PERCENT;
     if (shrink != NULL && shrink[0] != '\0' && !parse_shrink(shrink, &arguments->shrink_ns)) {
-        cli_usage_error("WAGGLE_SHRINK takes a time such as 20s, or off, not %s", shrink);
+        cli_usage_error("WAGGLE_SHRINK takes a duration such as 20s, or off, not %s", shrink);
         return false;
     }
     if (repeat != NULL && repeat[0] != '\0' && !parse_percent(repeat, &arguments->repeat_percent)) {

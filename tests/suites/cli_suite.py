@@ -613,7 +613,7 @@ def init_writes_a_scenario_that_runs_and_overwrites_nothing(b):
     with open(os.path.join(b.folder, "scenario.yaml"), encoding="utf-8") as file:
         before = file.read()
     _, err = b.run("init", "scenario.yaml", expect=2)
-    assert "is there already; nothing was written" in err
+    assert "already exists; nothing was written" in err
     with open(os.path.join(b.folder, "scenario.yaml"), encoding="utf-8") as file:
         assert file.read() == before and before.count("#") > 5
     b.run("init", "other.yaml")
@@ -640,7 +640,7 @@ def diff_says_what_changed(b):
     b.run("run", ".", "--seeds", "2", "--out", "one", "--quiet")
     b.run("run", ".", "--seeds", "2", "--out", "same", "--quiet")
     out, _ = b.run("diff", "one", "same")
-    assert out == "4 same, 0 changed (0 with another verdict), 0 gone, 0 new\n", out
+    assert out == "4 same, 0 changed (0 with a different verdict), 0 gone, 0 new\n", out
     b.run("diff", "one/results.json", "same")
     path = os.path.join(b.folder, "same", "results.json")
     with open(path, encoding="utf-8") as file:

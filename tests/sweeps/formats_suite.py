@@ -47,7 +47,7 @@ class Faked(Case):
             self.write("lines", form)
             self.assertRegex(self.waggle("diff o <(cat lines)"), "^3 same, 0 changed")
         self.write("lines", lines[0].replace('"passed"', '"error"'))
-        self.assertIn("(1 with another verdict), 2 gone", self.waggle("diff o lines", 1))
+        self.assertIn("(1 with a different verdict), 2 gone", self.waggle("diff o lines", 1))
         for form, says in [
             (text[:-40], "lines:3: "),
             (f"{lines[0]}\n{{}}\n", "lines:2: not a run"),

@@ -81,7 +81,7 @@ expect:
         self.waggle("shrink scenarios", 2, "results.json")
         self.assertEqual([path.name for path in self.folder.iterdir()], ["scenarios"])
         self.write("shrunk.yaml", "mine")
-        self.waggle(f"shrink {green} --seed 1", 2, "is there already")
+        self.waggle(f"shrink {green} --seed 1", 2, "already exists")
 
     def test_what_does_not_repeat_gives_3(self):
         odd = (

@@ -9,11 +9,11 @@ static const struct cli_subcommand subcommands[] = {
     {"plugin", "fuzz", "TARGET", "searches for faults and records that make an exporter fail"},
     {"record", "decode", "[FILES...]", "converts binary records to the JSON that exporters see"},
     {"record", "encode", "[FILES...]", "converts that JSON to binary records"},
-    {"journal", "dump", "DIR", "Print the records in a journal's segment files"},
+    {"journal", "dump", "DIR", "prints the records in a journal's segment files"},
     {"journal", "verify", "DIR", "checks a journal's segment files for damage"},
     {"journal", "import", "DUMP DIR", "creates segment files from a zdb dump"},
-    {"backup", "list", "", "List the backups in a store"},
-    {"backup", "status", "ID", "Show the state of one backup"},
+    {"backup", "list", "", "lists the backups in a store"},
+    {"backup", "status", "ID", "shows the state of one backup"},
     {"backup", "verify", "[ID]", "checks whether a restore could read the backups"},
 };
 

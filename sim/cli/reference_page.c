@@ -9,8 +9,7 @@ static const char introduction[] =
     "`waggle schema --format cli` generates this page, and a test keeps it up to date.\n"
     "`waggle help COMMAND` and `man waggle` show the same options.\n\n"
     "An option's value follows a space or `=`. Everything after `--` is an argument, even if it\n"
-    "starts with a dash. Every command accepts `--help`. Parentheses at the end of a description\n"
-    "usually hold the default.\n\n"
+    "starts with a dash. Every command accepts `--help`.\n\n"
     "| Command | Description |\n|---|---|\n";
 
 /* Text for a paragraph or a table cell. What stands between backquotes is already code. */

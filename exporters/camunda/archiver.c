@@ -45,7 +45,7 @@ static void begin_copy(struct camunda *self) {
 static enum camunda_progress delete_originals(struct camunda *self) {
     int64_t found = scan_int_or(scan_get(self->client.answer, "total"), -1);
     if (found < 0) {
-        client_fail(&self->client, "the answer does not say what was copied");
+        client_fail(&self->client, "the response does not say what was copied");
         return CAMUNDA_FAILED;
     }
     if (found == 0) {

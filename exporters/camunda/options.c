@@ -17,7 +17,7 @@ static void read_bounded(struct exporter_args *args, json_t *object, const char 
     snprintf(path, sizeof path, "%s.%s", section, key);
     exporter_args_int(args, object, key, path, 1, value);
     if (*value > most) {
-        exporter_args_fail(args, "%s: at most %lld is possible", path, (long long)most);
+        exporter_args_fail(args, "%s: must be at most %lld", path, (long long)most);
         *value = most;
     }
 }
@@ -80,8 +80,8 @@ static void read_age(struct exporter_args *args, json_t *history, const char *ke
     if (value != NULL && (!date_parse_age(text_of(text), ms) || *ms < least_ms)) {
         exporter_args_fail(
             args,
-            "history.%s: a time of at least %llds is needed, such as \"5m\", \"1h\" or \"1d\"", key,
-            (long long)least_ms / 1000);
+            "history.%s: expected a duration of at least %llds, such as \"5m\", \"1h\" or \"1d\"",
+            key, (long long)least_ms / 1000);
     }
     json_object_del(history, key);
 }

@@ -68,7 +68,7 @@ enum camunda_progress camunda_refresh(struct camunda *self, struct camunda_task 
 bool camunda_hits(struct camunda *self, text_view *ret_hits) {
     *ret_hits = scan_path(self->client.answer, text_of("hits.hits"));
     return scan_begins(*ret_hits, '[') ||
-           client_fail(&self->client, "the answer to a search has no hits");
+           client_fail(&self->client, "the search response has no hits");
 }
 
 int64_t camunda_hit_number(text_view hit, const char *field) {

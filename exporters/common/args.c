@@ -31,7 +31,7 @@ bool exporter_args_parse(struct exporter_args *args, struct wg_exporter_str json
     if (args->root == NULL) {
         exporter_args_fail(args, "args: %s", error.text);
     } else if (!json_is_object(args->root)) {
-        exporter_args_fail(args, "args: an object is needed");
+        exporter_args_fail(args, "args: expected an object");
     }
     return !args->failed;
 }
@@ -58,7 +58,8 @@ void exporter_args_int(struct exporter_args *args, json_t *object, const char *k
         return;
     }
     if (!json_is_integer(found) || json_integer_value(found) < least) {
-        exporter_args_fail(args, "%s: a whole number of at least %" PRId64 " is needed", path, least);
+        exporter_args_fail(args, "%s: expected a whole number of at least %" PRId64 "", path,
+                           least);
     } else {
         *value = json_integer_value(found);
     }
@@ -79,7 +80,7 @@ void exporter_args_duration(struct exporter_args *args, json_t *object, const ch
         ns = json_integer_value(found) * 1000 * MS;
     }
     if (ns < 0 || ns > INT64_MAX / 2) {
-        exporter_args_fail(args, "%s: a duration such as \"50ms\" or \"1s\" is needed", path);
+        exporter_args_fail(args, "%s: expected a duration such as \"50ms\" or \"1s\"", path);
     } else {
         *value = ns;
     }
@@ -120,7 +121,7 @@ void exporter_args_bool(struct exporter_args *args, json_t *object, const char *
     if (json_is_boolean(found) || strcmp(word, "true") == 0 || strcmp(word, "false") == 0) {
         *value = json_is_true(found) || word[0] == 't';
     } else if (found != NULL) {
-        exporter_args_fail(args, "%s: true or false is needed", path);
+        exporter_args_fail(args, "%s: expected true or false", path);
     }
     json_decref(found);
 }
@@ -131,7 +132,7 @@ void exporter_args_text(struct exporter_args *args, json_t *object, const char *
     if (json_is_string(found) && json_string_length(found) < room) {
         snprintf(value, room, "%s", json_string_value(found));
     } else if (found != NULL) {
-        exporter_args_fail(args, "%s: a text of at most %zu bytes is needed", path, room - 1);
+        exporter_args_fail(args, "%s: expected a string of at most %zu bytes", path, room - 1);
     }
     json_decref(found);
 }
@@ -140,7 +141,7 @@ void exporter_args_flags(struct exporter_args *args, const char *key, const char
                          uint32_t *bits) {
     json_t *list = take(args, args->root, key);
     if (list != NULL && !json_is_array(list)) {
-        exporter_args_fail(args, "%s: a list of names is needed", key);
+        exporter_args_fail(args, "%s: expected a list of names", key);
     }
     for (size_t i = 0; i < json_array_size(list); i++) {
         json_t *one = json_pack("{sO}", key, json_array_get(list, i));
@@ -160,7 +161,7 @@ void exporter_args_leave(struct exporter_args *args, json_t *object, const char 
 json_t *exporter_args_enter(struct exporter_args *args, json_t *object, const char *key) {
     json_t *found = take(args, object, key);
     if (found != NULL && !json_is_object(found)) {
-        exporter_args_fail(args, "%s: an object is needed", key);
+        exporter_args_fail(args, "%s: expected an object", key);
         json_decref(found);
         return NULL;
     }
@@ -183,7 +184,7 @@ void exporter_args_size(struct exporter_args *args, json_t *object, const char *
     int64_t size = json_is_string(found) ? parse_size(json_string_value(found))
                                          : json_integer_value(found);
     if (size < 1) {
-        exporter_args_fail(args, "%s: a size such as \"64KiB\" or a number of bytes is needed",
+        exporter_args_fail(args, "%s: expected a size such as \"64KiB\" or a number of bytes",
                            path);
     } else {
         *bytes = size;
@@ -211,7 +212,7 @@ static void read_names(struct exporter_args *args, json_t *filter, const char *k
     }
     memset(mask, 0, words * sizeof *mask);
     if (!json_is_array(list)) {
-        exporter_args_fail(args, "filter.%s: a list of names is needed", key);
+        exporter_args_fail(args, "filter.%s: expected a list of names", key);
     }
     for (size_t i = 0; i < json_array_size(list); i++) {
         const char *name = json_string_value(json_array_get(list, i));

@@ -45,7 +45,7 @@ bool search_bulk_was_taken(struct search_client *client, size_t count) {
                            count, TEXT_ARG(type), TEXT_ARG(reason));
     }
     return told == count ||
-           client_fail(client, "the answer tells of %zu items, not of %zu", told, count);
+           client_fail(client, "the response lists %zu items instead of %zu", told, count);
 }
 
 bool search_bulk_flush(struct search_bulk *bulk, struct search_client *client,

@@ -84,7 +84,7 @@ static bool hear(struct search_client *client, int32_t result,
         turn_to_next_url(client);
     }
     if (client->status == 0) {
-        return client_fail(client, "no answer (%.*s)", TEXT_ARG(response->error));
+        return client_fail(client, "no response (%.*s)", TEXT_ARG(response->error));
     }
     if (client->status < 200 || client->status >= 300) {
         text_view error = scan_get(client->answer, "error");
@@ -93,7 +93,7 @@ static bool hear(struct search_client *client, int32_t result,
                            TEXT_ARG(reason));
     }
     return scan_begins(client->answer, '{') ||
-           client_fail(client, "the answer is no whole JSON object");
+           client_fail(client, "the response is not a complete JSON object");
 }
 
 static bool exchange(struct search_client *client, const struct wg_exporter_http_request *request) {
@@ -124,7 +124,7 @@ bool client_send_bulk(struct search_client *client, text_view lines, const int64
 bool client_start(struct search_client *client, uint32_t timer) {
     struct wg_exporter_http_request request = request_of(client, text_all(&client->body));
     return client->host->http_start(client->ctx, &request, timer) == WG_EXPORTER_OK ||
-           client_fail(client, "the host did not take the request");
+           client_fail(client, "the host did not accept the request");
 }
 
 bool client_take(struct search_client *client, uint32_t timer) {
@@ -143,7 +143,7 @@ bool client_answer_is_complete(struct search_client *client) {
             (text_is(member.name, "_shards") &&
              scan_int_or(scan_get(member.value, "failed"), 0) != 0) ||
             (text_is(member.name, "failures") && scan_next(&failure))) {
-            return client_fail(client, "it was done only in part (%.*s: %.*s)",
+            return client_fail(client, "the request succeeded only in part (%.*s: %.*s)",
                                TEXT_ARG(member.name), TEXT_ARG(member.value));
         }
     }

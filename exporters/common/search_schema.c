@@ -12,7 +12,7 @@ void schema_check_urls(struct exporter_args *args, const char *path, const char 
     for (const char *at = urls; *at != 0; at += strspn(at, ", ")) {
         if (strncmp(at, "http://", 7) != 0 && strncmp(at, "https://", 8) != 0 && *at != '$') {
             exporter_args_fail(
-                args, "%s: an address that begins with http:// or https:// is needed", path);
+                args, "%s: expected a URL that begins with http:// or https://", path);
         }
         at += strcspn(at, ", ");
     }
@@ -22,8 +22,8 @@ void schema_check_name(struct exporter_args *args, const char *path, text_view n
     for (size_t i = 0; i < name.len; i++) {
         if (strchr(PLAIN, name.ptr[i]) == NULL || strchr("-_", name.ptr[0]) != NULL) {
             exporter_args_fail(args,
-                               "%s: \"%.*s\" cannot name an index: take small letters and digits, "
-                               "with - or . between them",
+                               "%s: \"%.*s\" is not a valid index name: use lowercase letters and "
+                               "digits, separated by - or .",
                                path, TEXT_ARG(name));
         }
     }
@@ -44,11 +44,12 @@ void schema_read_retention(struct exporter_args *args, json_t *object,
     if (!date_parse_age(text_of(retention->minimum_age), &ms) ||
         strstr(retention->minimum_age, "ms") != NULL) {
         exporter_args_fail(
-            args, "retention.minimumAge: a number with d, h, m or s is needed, such as \"30d\"");
+            args,
+            "retention.minimumAge: expected a number followed by d, h, m or s, such as \"30d\"");
     }
     size_t plain = strspn(retention->policy, PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
     if (plain == 0 || retention->policy[plain] != 0) {
-        exporter_args_fail(args, "retention.policyName: letters, digits, -, _ and . are needed");
+        exporter_args_fail(args, "retention.policyName: expected only letters, digits, -, _ and .");
     }
 }
 
@@ -102,7 +103,7 @@ bool schema_send(struct search_client *client) {
     if (done && (text_is(scan_get(client->answer, "acknowledged"), "false") ||
                  text_is(scan_get(client->answer, "failures"), "true"))) {
         client_fail(client, "%.*s", TEXT_ARG(client->answer));
-        client_log(client, CLIENT_WARNING, "a change of the schema was not confirmed");
+        client_log(client, CLIENT_WARNING, "a schema change was not acknowledged");
     }
     return done;
 }

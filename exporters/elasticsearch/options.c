@@ -30,13 +30,13 @@ static void read_filter(struct exporter_args *args, json_t *index, struct es_opt
 static void check_names(struct exporter_args *args, const struct es_options *options) {
     struct text date = {.ptr = NULL};
     if (options->prefix[0] == 0 || strchr(options->prefix, '_') != NULL) {
-        exporter_args_fail(
-            args, "index.prefix: a text without \"_\" is needed, which parts the name of an index");
+        exporter_args_fail(args, "index.prefix: expected a string without \"_\", which separates "
+                                 "the parts of an index name");
     }
     schema_check_name(args, "index.prefix", text_of(options->prefix));
     if (!date_format(&date, options->date_pattern, 0)) {
         exporter_args_fail(args,
-                           "index.indexSuffixDatePattern: \"%s\" is no pattern of yyyy, MM, dd, "
+                           "index.indexSuffixDatePattern: \"%s\" is not a pattern of yyyy, MM, dd, "
                            "HH, mm, ss, YYYY and ww",
                            options->date_pattern);
     }
@@ -93,7 +93,7 @@ int32_t es_options_read(struct es_options *options, struct search_client *client
     if (options->bulk.memory_limit > MUCH_MEMORY) {
         client->host->log(
             client->ctx, CLIENT_WARNING,
-            text_of("bulk.memoryLimit is above the 100 MiB that a search engine takes"));
+            text_of("bulk.memoryLimit is above the 100 MiB that a search engine accepts"));
     }
     return exporter_args_apply(&args, client->host, client->ctx, &filter);
 }

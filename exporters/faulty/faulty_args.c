@@ -72,7 +72,7 @@ static void read_place(struct faulty *faulty, struct exporter_args *args,
     faulty->place = mode->place;
     faulty->times = mode->times;
     if (json_object_get(args->root, "in") != NULL && !mode->movable) {
-        exporter_args_fail(args, "in: mode \"%s\" has its place", mode->name);
+        exporter_args_fail(args, "in: mode \"%s\" always affects the same call", mode->name);
         return;
     }
     exporter_args_choice(args, args->root, "in", "in", place_names, &faulty->place);
@@ -93,7 +93,7 @@ static void read_partitions(struct faulty *faulty, struct exporter_args *args) {
         }
     }
     if (count == 0) {
-        exporter_args_fail(args, "partitions: a list of numbers from 1 to 63 is needed");
+        exporter_args_fail(args, "partitions: expected a list of numbers from 1 to 63");
     }
     json_object_del(args->root, "partitions");
 }
@@ -101,7 +101,7 @@ static void read_partitions(struct faulty *faulty, struct exporter_args *args) {
 static void read_chance(struct faulty *faulty, struct exporter_args *args) {
     exporter_args_int(args, args->root, "chance", "chance", 1, &faulty->chance);
     if (faulty->chance > 100) {
-        exporter_args_fail(args, "chance: percent, so at most 100");
+        exporter_args_fail(args, "chance: expected a percentage of at most 100");
     }
 }
 

@@ -85,8 +85,8 @@ bool wg_java_find(char ret_path[static PATH_MAX], char *message, size_t size) {
                                     find_along_path(ret_path) || find_installed(ret_path);
     if (!found) {
         snprintf(message, size,
-                 "JARs need Java %d or later, and there is none in %s: name its folder in "
-                 "WAGGLE_JAVA_HOME",
+                 "JARs need Java %d or later, and there is none in %s: set WAGGLE_JAVA_HOME to its "
+                 "folder",
                  JAVA_LEAST, home != NULL ? home : "JAVA_HOME, PATH or /usr/lib/jvm");
     }
     return found;

@@ -138,7 +138,7 @@ static const char *missing_function(const struct wg_exporter_plugin *plugin) {
 static const char *check_table(const struct wg_exporter_plugin *plugin, char *reason,
                                size_t size) {
     if (plugin == NULL) {
-        snprintf(reason, size, "it does not work with this host (ABI %u.%u)",
+        snprintf(reason, size, "it is not compatible with this host (ABI %u.%u)",
                  WG_EXPORTER_ABI_MAJOR, WG_EXPORTER_ABI_MINOR);
         return reason;
     }
@@ -148,7 +148,7 @@ static const char *check_table(const struct wg_exporter_plugin *plugin, char *re
         return reason;
     }
     if (plugin->struct_size < TABLE_BYTES_MIN) {
-        snprintf(reason, size, "its table has %u bytes, at least %zu are needed",
+        snprintf(reason, size, "its function table has %u bytes; at least %zu are required",
                  plugin->struct_size, TABLE_BYTES_MIN);
         return reason;
     }

@@ -150,7 +150,7 @@ enum wg_loader_code wg_private_copy_load(const char *path, struct wg_private_cop
     bool elf = is_elf(fd);
     if (!elf || !is_complete(fd)) {
         close(fd);
-        snprintf(reason, size, "%s", elf ? "the file is cut short" : "not a shared object");
+        snprintf(reason, size, "%s", elf ? "the file is truncated" : "not a shared object");
         return WG_LOADER_NOT_SHARED_OBJECT;
     }
     char name[NAME_BYTES];

@@ -278,7 +278,8 @@ static int32_t use_http(struct wg_exporter_ctx *ctx, struct wg_ask ask,
     free(packed);
     if (ask.b != 0 && !wg_unpack_response(answer.text, response)) {
         response->outcome = WG_EXPORTER_HTTP_BROKEN;
-        response->error = text_of("an isolated exporter gets at most 16 MiB of answers in a call");
+        response->error =
+            text_of("an isolated exporter can receive at most 16 MiB of responses in one call");
         return WG_EXPORTER_RETRY;
     }
     return (int32_t)answer.number;

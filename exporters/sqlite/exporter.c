@@ -77,7 +77,7 @@ static int read_args(struct exporter *exporter, struct wg_exporter_str args) {
 static int32_t configure(void *self) {
     struct exporter *exporter = self;
     if (!read_args(exporter, exporter->host->args_json(exporter->ctx))) {
-        return complain(exporter, "args need a `folder`, and `bulk` is a number above 0");
+        return complain(exporter, "args need a `folder`, and `bulk` must be a positive number");
     }
     exporter->rows = calloc(exporter->bulk, sizeof *exporter->rows);
     return exporter->rows == NULL ? WG_EXPORTER_RETRY : WG_EXPORTER_OK;

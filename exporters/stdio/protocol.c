@@ -58,7 +58,7 @@ static bool take_text(const json_t *object, const char *key, struct wg_exporter_
                       struct stdio_error *error) {
     const json_t *value = json_object_get(object, key);
     if (!json_is_string(value)) {
-        return fail(error, STDIO_ERROR_FIELD, "`%s` must be a text", key);
+        return fail(error, STDIO_ERROR_FIELD, "`%s` must be a string", key);
     }
     *text = (struct wg_exporter_str){json_string_value(value), json_string_length(value)};
     return true;
@@ -96,7 +96,7 @@ static bool only_keys(const json_t *object, const char *const *keys, struct stdi
             i++;
         }
         if (keys[i] == NULL) {
-            return fail(error, STDIO_ERROR_FIELD, "`%.60s` is not known here", key);
+            return fail(error, STDIO_ERROR_FIELD, "unknown field `%.60s`", key);
         }
     }
     return true;
@@ -106,18 +106,18 @@ static json_t *parse_line(const char *line, size_t len, struct stdio_error *erro
     json_error_t reason;
     len -= len > 0 && line[len - 1] == '\n';
     if (len >= STDIO_MAX_LINE_BYTES) {
-        fail(error, STDIO_ERROR_TOO_LONG, "a line has at most %u bytes", STDIO_MAX_LINE_BYTES);
+        fail(error, STDIO_ERROR_TOO_LONG, "a line may have at most %u bytes", STDIO_MAX_LINE_BYTES);
         return NULL;
     }
     if (len > 0 && memchr(line, '\n', len) != NULL) {
-        fail(error, STDIO_ERROR_SYNTAX, "one object needs one line");
+        fail(error, STDIO_ERROR_SYNTAX, "each object must be on a single line");
         return NULL;
     }
     json_t *root = json_loadb(line, len, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, &reason);
     if (root == NULL) {
         fail(error, STDIO_ERROR_SYNTAX, "column %d: %.90s", reason.position, reason.text);
     } else if (!json_is_object(root)) {
-        fail(error, STDIO_ERROR_SYNTAX, "a line must hold an object");
+        fail(error, STDIO_ERROR_SYNTAX, "a line must contain a JSON object");
         json_decref(root);
         root = NULL;
     }
@@ -143,13 +143,14 @@ static char *write_line(json_t *root, bool good, size_t *ret_len, struct stdio_e
     char *line = good ? json_dumps(root, JSON_COMPACT) : NULL;
     json_decref(root);
     if (line == NULL) {
-        fail(error, STDIO_ERROR_FIELD, "a field is not what it must be, or a text no UTF-8");
+        fail(error, STDIO_ERROR_FIELD,
+             "a field has the wrong type, or a string is not valid UTF-8");
         return NULL;
     }
     size_t len = strlen(line);
     char *grown = len + 1 > STDIO_MAX_LINE_BYTES ? NULL : realloc(line, len + 2);
     if (grown == NULL) {
-        fail(error, STDIO_ERROR_TOO_LONG, "a line has at most %u bytes", STDIO_MAX_LINE_BYTES);
+        fail(error, STDIO_ERROR_TOO_LONG, "a line may have at most %u bytes", STDIO_MAX_LINE_BYTES);
         free(line);
         return NULL;
     }
@@ -218,7 +219,7 @@ bool stdio_call_read(const char *line, size_t len, struct stdio_call *ret_call,
     }
     int kind = find_name(call_names, STDIO_CALL_KINDS, json_object_get(call.root, "do"));
     call.kind = kind < 0 ? STDIO_CLOSE : (enum stdio_call_kind)kind;
-    if (kind < 0 ? !fail(reterr, STDIO_ERROR_KIND, "`do` names no call")
+    if (kind < 0 ? !fail(reterr, STDIO_ERROR_KIND, "`do` is not a known call")
                  : !take_number(call.root, "call", 1, &call.call, reterr) ||
                        !take_number(call.root, "now", INT64_MIN, &call.now_ms, reterr) ||
                        (json_object_get(call.root, "instance") != NULL &&
@@ -321,11 +322,11 @@ static bool take_mask(const json_t *object, const char *key, size_t bound, uint6
             const char *name = json_string_value(each);
             number = bound == RECORD_TYPES ? exporter_record_type(name) : exporter_value_type(name);
             if (number < 0) {
-                return fail(error, STDIO_ERROR_KIND, "`%.60s` is none of the `%s`", name, key);
+                return fail(error, STDIO_ERROR_KIND, "`%.60s` is not one of the `%s`", name, key);
             }
         }
         if (number < 0 || number >= (json_int_t)bound) {
-            return fail(error, STDIO_ERROR_RANGE, "`%s` holds what is no number below %zu", key,
+            return fail(error, STDIO_ERROR_RANGE, "`%s` must contain only numbers below %zu", key,
                         bound);
         }
         mask[number / 64] |= (uint64_t)1 << (number % 64);
@@ -376,7 +377,8 @@ static bool read_ack(const json_t *object, struct stdio_action *action,
     action->is_base64 = json_object_get(object, "metadataBase64") != NULL;
     action->has_text = is_text || action->is_base64;
     if (is_text && action->is_base64) {
-        return fail(error, STDIO_ERROR_FIELD, "`metadata` and `metadataBase64` exclude each other");
+        return fail(error, STDIO_ERROR_FIELD,
+                    "`metadata` and `metadataBase64` are mutually exclusive");
     }
     return take_number(object, "position", 0, &action->number, error) &&
            take_optional(object, metadata_key(action), &action->text, error) &&
@@ -398,7 +400,7 @@ static bool read_log(const json_t *object, struct stdio_action *action,
     int level = find_name(level_names, LEVELS, json_object_get(object, "level"));
     action->number = level;
     action->has_text = true;
-    return (level >= 0 || fail(error, STDIO_ERROR_KIND, "`level` names no level")) &&
+    return (level >= 0 || fail(error, STDIO_ERROR_KIND, "`level` is not a known log level")) &&
            take_text(object, "text", &action->text, error);
 }
 
@@ -431,7 +433,7 @@ static bool read_action(const json_t *object, struct stdio_action *action,
                         struct stdio_error *error) {
     int kind = find_name(action_names, STDIO_ACTION_KINDS, json_object_get(object, "do"));
     if (kind < 0) {
-        return fail(error, STDIO_ERROR_KIND, "`do` names no action");
+        return fail(error, STDIO_ERROR_KIND, "`do` is not a known action");
     }
     action->kind = (enum stdio_action_kind)kind;
     if (!only_keys(object, action_keys[kind], error)) {
@@ -517,7 +519,8 @@ static bool read_actions(const json_t *list, struct stdio_answer *answer,
         return fail(error, STDIO_ERROR_FIELD, "`actions` must be a list");
     }
     if (json_array_size(list) > STDIO_MAX_ACTIONS) {
-        return fail(error, STDIO_ERROR_TOO_MANY, "at most %u actions", STDIO_MAX_ACTIONS);
+        return fail(error, STDIO_ERROR_TOO_MANY, "at most %u actions are allowed",
+                    STDIO_MAX_ACTIONS);
     }
     answer->owned = calloc(json_array_size(list) + 1, sizeof *answer->owned);
     if (answer->owned == NULL) {
@@ -544,7 +547,7 @@ static bool read_features(const json_t *list, struct stdio_answer *answer,
     for (size_t i = 0; i < json_array_size(list); i++) {
         int feature = find_name(feature_names, FEATURES, json_array_get(list, i));
         if (feature < 0) {
-            return fail(error, STDIO_ERROR_KIND, "`features` are instances and idle");
+            return fail(error, STDIO_ERROR_KIND, "`features` may contain only instances and idle");
         }
         answer->features |= 1u << feature;
     }

@@ -4,7 +4,7 @@ project(my-exporter LANGUAGES C) # CXX for exporter.cpp
 
 find_package(waggle REQUIRED)
 waggle_add_exporter(mine exporter.c)
-# Beside the scenario, which names it ./libmine.so.
+# Put the library next to the scenario, which loads ./libmine.so.
 set_target_properties(mine PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 
 enable_testing()

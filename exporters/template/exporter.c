@@ -6,7 +6,7 @@
  *     - { id: mine, path: ./libmine.so, args: { batch: 10 } }
  *
  * It stores each event as a JSON document in the host's sink, a batch at a time, and acknowledges a
- * batch once the sink has made it durable. Commands and rejections are not taken. */
+ * batch once the sink has made it durable. Commands and rejections are filtered out. */
 #include <waggle/exporter.h>
 
 #include <stdlib.h>
@@ -15,7 +15,7 @@
 enum { FLUSH_TIMER = 1 };
 static const int64_t FLUSH_AFTER_NS = 1000000000;
 
-/* One per partition, on each broker that has a replica of it. */
+/* One instance per partition, on each broker that has a replica of that partition. */
 struct mine {
     const struct wg_exporter_host *host;
     struct wg_exporter_ctx *ctx;
@@ -29,9 +29,10 @@ static void say(const struct mine *mine, int32_t level, const char *words) {
     mine->host->log(mine->ctx, level, text);
 }
 
-/* --- life ---------------------------------------------------------------------------------- */
+/* --- lifecycle ----------------------------------------------------------------------------- */
 
-/* Cheap and without effects outside: broker start makes an instance only to try its args. */
+/* Keep this cheap and free of side effects: a starting broker creates an instance only to validate
+ * the args. */
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
     struct mine *mine = calloc(1, sizeof *mine);
     if (mine != NULL) {
@@ -43,11 +44,11 @@ static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx 
     return mine;
 }
 
-/* Frees memory, nothing else: the host answers no questions any more. */
+/* Only frees memory: host functions must not be called here. */
 static void destroy(void *instance) { free(instance); }
 
-/* args is a JSON object. A real exporter uses a JSON library and refuses what it does not know; one
- * key is found by hand here to keep the example free of libraries. -1 = not a number of 1..1000. */
+/* args is a JSON object. A real exporter should use a JSON library and reject unknown keys; this
+ * example avoids the dependency. Returns -1 unless `batch` is a number from 1 to 1000. */
 static long read_batch(struct wg_exporter_str args) {
     static const char key[] = "\"batch\":";
     char text[256];
@@ -64,12 +65,12 @@ static long read_batch(struct wg_exporter_str args) {
     return batch >= 1 && batch <= 1000 ? batch : -1;
 }
 
-/* On leaders and followers. What is wrong with the args must come out here, in words. */
+/* Called on leaders and followers. Validate the args here and log what is wrong. */
 static int32_t configure(void *instance) {
     struct mine *mine = instance;
     mine->batch = read_batch(mine->host->args_json(mine->ctx));
     if (mine->batch < 0) {
-        say(mine, 0, "batch: a number from 1 to 1000 is needed");
+        say(mine, 0, "batch: expected a number from 1 to 1000");
         return WG_EXPORTER_FATAL;
     }
     struct wg_exporter_filter filter;
@@ -80,13 +81,13 @@ static int32_t configure(void *instance) {
     return mine->host->set_filter(mine->ctx, &filter);
 }
 
-/* On leaders only, before the first record. A sink that is away is a reason to answer RETRY. */
+/* Called on the leader before the first record. Return RETRY if the sink is unavailable. */
 static int32_t open_it(void *instance) {
     (void)instance;
     return WG_EXPORTER_OK;
 }
 
-/* --- work ---------------------------------------------------------------------------------- */
+/* --- exporting ----------------------------------------------------------------------------- */
 
 static int32_t flush(struct mine *mine) {
     if (mine->pending == 0) {
@@ -97,7 +98,7 @@ static int32_t flush(struct mine *mine) {
         return result; /* still pending: nothing is lost, nothing is acknowledged */
     }
     mine->pending = 0;
-    struct wg_exporter_str keep = {NULL, 0}; /* metadata as it is */
+    struct wg_exporter_str keep = {NULL, 0}; /* keep the metadata */
     return mine->host->acknowledge(mine->ctx, mine->last_position, keep);
 }
 
@@ -109,16 +110,16 @@ static int32_t store(struct mine *mine, const struct wg_exporter_record *record)
     }
     mine->last_position = record->position;
     mine->pending++;
-    /* The last records of a quiet hour must not wait for the next one. */
+    /* Flush on a timer too, so that an incomplete batch does not wait for more records. */
     return mine->pending == 1 ? mine->host->schedule(mine->ctx, FLUSH_TIMER, FLUSH_AFTER_NS)
                               : WG_EXPORTER_OK;
 }
 
-/* `record` and all it points to are gone when this returns. */
+/* `record` and all it points to are valid only during this call. */
 static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
     struct mine *mine = instance;
-    /* A record comes again if we answered RETRY, or if another exporter of the broker did: what we
-     * have stored already must not be stored twice. */
+    /* A record is redelivered if this or another exporter of the broker returned RETRY. Stay
+     * idempotent: do not store it twice. */
     if (record->position > mine->last_position) {
         int32_t result = store(mine, record);
         if (result != WG_EXPORTER_OK) {
@@ -131,7 +132,7 @@ static int32_t export_record(void *instance, const struct wg_exporter_record *re
 static int32_t on_timer(void *instance, uint32_t timer) {
     struct mine *mine = instance;
     if (timer == FLUSH_TIMER && flush(mine) != WG_EXPORTER_OK) {
-        /* An error here would end the director and all exporters of the partition: try later. */
+        /* Returning an error would restart all exporters of the partition, so retry later. */
         return mine->host->schedule(mine->ctx, FLUSH_TIMER, FLUSH_AFTER_NS);
     }
     return WG_EXPORTER_OK;
@@ -140,7 +141,7 @@ static int32_t on_timer(void *instance, uint32_t timer) {
 /* The last chance to flush and acknowledge. A killed broker does not call it. */
 static int32_t close_it(void *instance) { return flush(instance); }
 
-/* --- the table ----------------------------------------------------------------------------- */
+/* --- function table ------------------------------------------------------------------------ */
 
 const struct wg_exporter_plugin *waggle_exporter(uint32_t host_abi_major,
                                                  uint32_t host_abi_minor) {

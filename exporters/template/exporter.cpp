@@ -1,4 +1,4 @@
-// The exporter of exporter.c in C++: a class per instance, and no exception may cross the line.
+// The exporter of exporter.c in C++: one object per instance; no exception may cross the C ABI.
 //
 //   c++ -std=c++17 -Wall -Wextra -fPIC -shared $(pkg-config --cflags waggle-exporter) exporter.cpp -o libmine.so
 #include <waggle/exporter.h>
@@ -20,12 +20,12 @@ std::string_view view(wg_exporter_str text) {
 
 wg_exporter_str text(std::string_view words) { return {words.data(), words.size()}; }
 
-// One per partition, on each broker that has a replica of it.
+// One instance per partition, on each broker that has a replica of that partition.
 class Exporter {
 public:
     Exporter(const wg_exporter_host *host, wg_exporter_ctx *ctx) : host_(host), ctx_(ctx) {}
 
-    // On leaders and followers. What is wrong with the args must come out here, in words.
+    // Called on leaders and followers. Validate the args here and log what is wrong.
     std::int32_t configure() {
         batch_ = read_batch(std::string(view(host_->args_json(ctx_))));
         wg_exporter_filter filter;
@@ -36,12 +36,12 @@ public:
         return host_->set_filter(ctx_, &filter);
     }
 
-    // On leaders only, before the first record. A sink that is away is a reason to answer RETRY.
+    // Called on the leader before the first record. Return RETRY if the sink is unavailable.
     std::int32_t open() { return WG_EXPORTER_OK; }
 
-    // The record and all it points to are gone when this returns.
+    // The record and all it points to are valid only during this call.
     std::int32_t export_record(const wg_exporter_record &record) {
-        // It comes again if we answered RETRY, or if another exporter did: store it once.
+        // A record is redelivered if this or another exporter returned RETRY: store it once.
         if (record.position > last_position_) {
             if (std::int32_t result = store(record); result != WG_EXPORTER_OK) {
                 return result;
@@ -52,7 +52,7 @@ public:
 
     std::int32_t on_timer(std::uint32_t timer) {
         if (timer == flush_timer && flush() != WG_EXPORTER_OK) {
-            // An error here would end the director and all exporters of the partition: try later.
+            // Returning an error would restart all exporters of the partition, so retry later.
             return host_->schedule(ctx_, flush_timer, flush_after_ns);
         }
         return WG_EXPORTER_OK;
@@ -64,7 +64,7 @@ public:
     void complain(const char *words) { host_->log(ctx_, 0, text(words)); }
 
 private:
-    // A real exporter uses a JSON library and refuses what it does not know.
+    // A real exporter should use a JSON library and reject unknown keys.
     static long read_batch(const std::string &args) {
         constexpr std::string_view key = "\"batch\":";
         const std::size_t at = args.find(key);
@@ -73,7 +73,7 @@ private:
         }
         const long batch = std::strtol(args.c_str() + at + key.size(), nullptr, 10);
         if (batch < 1 || batch > 1000) {
-            throw std::invalid_argument("batch: a number from 1 to 1000 is needed");
+            throw std::invalid_argument("batch: expected a number from 1 to 1000");
         }
         return batch;
     }
@@ -85,7 +85,7 @@ private:
             return result;
         }
         last_position_ = record.position;
-        // The last records of a quiet hour must not wait for the next one.
+        // Flush on a timer too, so that an incomplete batch does not wait for more records.
         return ++pending_ == 1 ? host_->schedule(ctx_, flush_timer, flush_after_ns)
                                : WG_EXPORTER_OK;
     }
@@ -98,7 +98,7 @@ private:
             return result; // still pending: nothing is lost, nothing is acknowledged
         }
         pending_ = 0;
-        return host_->acknowledge(ctx_, last_position_, {nullptr, 0}); // metadata as it is
+        return host_->acknowledge(ctx_, last_position_, {nullptr, 0}); // keep the metadata
     }
 
     const wg_exporter_host *host_;
@@ -108,7 +108,7 @@ private:
     std::int64_t last_position_ = -1;
 };
 
-// Whatever is thrown ends here: as an answer, and as a line for the user.
+// Converts any exception to a result code and a log message.
 template <typename Call> std::int32_t guarded(void *instance, Call call) noexcept {
     auto &exporter = *static_cast<Exporter *>(instance);
     try {

@@ -1,10 +1,10 @@
-# Question: does my exporter keep its promises when leaders die, the network parts and its sink fails?
+# Question: does my exporter store every record despite crashes, network partitions and sink outages?
 #
 #   waggle run scenario.yaml                 a few seeds
-#   waggle run scenario.yaml --seeds 1000    an evening's worth
+#   waggle run scenario.yaml --seeds 1000    a thorough sweep
 apiVersion: waggle/v1alpha1
 name: my-exporter
-question: Does my exporter keep its promises when leaders die, the network parts and its sink fails?
+question: Does my exporter store every record despite crashes, network partitions and sink outages?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 10/s, until: 2m, failures: 2% }
@@ -23,5 +23,5 @@ nemesis:
     sink.down: 2
     exporter.error: 1
 expect:
-  - { that: logBytes, per: replica, at: end, max: 8MiB, because: what is acknowledged is deleted }
+  - { that: logBytes, per: replica, at: end, max: 8MiB, because: acknowledged records are compacted }
 seeds: { demo: 3, ci: 20, nightly: 1000 }

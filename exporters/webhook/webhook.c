@@ -185,9 +185,9 @@ static void log_failure(const struct webhook *hook, const struct line *line,
     struct text text = {0};
     if (is_last) {
         text_format(&text,
-                    "the alert of record %lld is given up: ", (long long)line->alert->position);
+                    "giving up on the alert for record %lld: ", (long long)line->alert->position);
     } else {
-        text_add(&text, "an alert will be tried again: ");
+        text_add(&text, "an alert will be retried: ");
     }
     if (response->outcome == WG_EXPORTER_HTTP_ANSWERED) {
         text_format(&text, "status %d", response->status);
@@ -243,7 +243,7 @@ static int32_t export_record(void *instance, const struct wg_exporter_record *re
     bool is_alert = record->record_type == WG_EVENT && record->intent == WG_INCIDENT_CREATED;
     if (is_alert && hook->pending >= hook->max_pending) {
         hook->host->log(hook->ctx, LOG_ERROR,
-                        text_of("an alert is dropped: maxPending others wait"));
+                        text_of("an alert was dropped: maxPending alerts are already waiting"));
     } else if (is_alert && !enqueue(hook, record)) {
         return WG_EXPORTER_RETRY;
     }
@@ -262,7 +262,7 @@ static int32_t open_hook(void *instance) {
 static int32_t close_hook(void *instance) {
     struct webhook *hook = instance;
     if (hook->pending > 0 && hook->strategy != UNTIL_DELIVERED) {
-        hook->host->log(hook->ctx, LOG_ERROR, text_of("closed with alerts that are not delivered"));
+        hook->host->log(hook->ctx, LOG_ERROR, text_of("closed with undelivered alerts"));
     }
     return WG_EXPORTER_OK;
 }

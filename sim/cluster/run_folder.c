@@ -111,7 +111,7 @@ bool sim_run_folder_open(struct sim_run_folder *folder, const struct sim_run_opt
     sim_run_id_export(folder->id);
     folder->storage = make_storage(folder, run->output_dir);
     if (folder->storage == NULL) {
-        snprintf(message, size, "cannot make a folder for exporters in %s%s: %s",
+        snprintf(message, size, "cannot create a folder for exporters in %s%s: %s",
                  folder->temporary ? sim_scratch_root() : run->output_dir,
                  folder->temporary ? " (TMPDIR)" : "", strerror(errno));
         return false;

@@ -106,7 +106,7 @@ void sim_until_call(struct sim_cluster *c, uint32_t broker, const struct wg_plug
         (uint64_t)call->record->position == c->until.position) {
         char what[200];
         snprintf(what, sizeof what,
-                 "record %" PRIu64 " of partition %u is handed to exporter %s on broker %u",
+                 "record %" PRIu64 " of partition %u is delivered to exporter %s on broker %u",
                  c->until.position, call->partition, c->exporters[call->exporter].id, broker);
         stop(c, what);
     }

@@ -121,7 +121,8 @@ static void serve_live(struct wg_exporter_ctx *ctx, struct http_door *server) {
         if ((ctx->phase & SIM_IN_RUNNING) != 0) {
             pass_on(ctx, server, came);
         } else {
-            http_door_answer(server, 503, "{\"message\":\"the sink answers from open to close\"}");
+            http_door_answer(server, 503,
+                             "{\"message\":\"the sink is available only between open and close\"}");
         }
     }
 }

@@ -100,8 +100,9 @@ static bool can_send(struct wg_exporter_ctx *ctx, const struct wg_exporter_http_
     }
     if (options->exporters[ctx->exporter].sink == SIM_SINK_OWN) {
         snprintf(message, sizeof message,
-                 "exporter \"%s\" makes HTTP requests: give it `sink: { service: ... }` or "
-                 "`sink: { url: ... }`", options->exporters[ctx->exporter].id);
+                 "exporter \"%s\" makes HTTP requests: set `sink: { service: ... }` or `sink: { "
+                 "url: ... }`",
+                 options->exporters[ctx->exporter].id);
         options->fail(options->ctx, message);
         return false;
     }
@@ -185,7 +186,7 @@ static bool prepare(struct wg_exporter_http_response *response) {
                                                    .outcome = WG_EXPORTER_HTTP_NOT_SENT,
                                                    .headers = view_of(NULL),
                                                    .body = view_of(NULL),
-                                                   .error = view_of("refused by the host")};
+                                                   .error = view_of("rejected by the host")};
     return true;
 }
 

@@ -418,7 +418,8 @@ enum wg_loader_code sim_programs_find(struct sim_programs *programs, uint32_t ex
     const struct sim_plugin_exporter *options = &programs->port->exporters[exporter];
     programs->described[exporter] = json_loads(program_json, 0, NULL);
     if (programs->described[exporter] == NULL) {
-        snprintf(message, size, "exporter \"%s\": the folder of the run is no UTF-8", options->id);
+        snprintf(message, size, "exporter \"%s\": the folder of the run is not valid UTF-8",
+                 options->id);
         return WG_LOADER_MISSING;
     }
     *ret_plugin = &plugin;

@@ -32,11 +32,11 @@ struct sim_plugin_tape {
 static const char *check_head(FILE *file, uint64_t seed) {
     char line[80] = "", *end = line;
     if (fgets(line, sizeof line, file) == NULL || strncmp(line, HEAD, sizeof HEAD - 1) != 0) {
-        return "holds no answers of exporters";
+        return "contains no recorded exporter responses";
     }
     uint64_t recorded = strtoull(line + sizeof HEAD - 1, &end, 10);
-    return *end != '\n'                     ? "holds no answers of exporters"
-           : seed != 0 && recorded != seed ? "holds the answers of a run with another seed"
+    return *end != '\n'                     ? "contains no recorded exporter responses"
+           : seed != 0 && recorded != seed ? "was recorded with a different seed"
                                            : NULL;
 }
 

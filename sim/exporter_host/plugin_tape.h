@@ -21,7 +21,7 @@ void sim_plugin_tape_free(struct sim_plugin_tape *tape);
 void sim_plugin_tape_set_secrets(struct sim_plugin_tape *tape, const struct sim_secrets *secrets);
 bool sim_plugin_tape_replays(const struct sim_plugin_tape *tape);
 
-#define SIM_TAPE_STRAY "the recorded answers are those of another run"
+#define SIM_TAPE_STRAY "the recorded responses belong to a different run"
 
 /* What an entry is about: the same call must ask for it. */
 enum sim_tape_kind {

@@ -92,7 +92,7 @@ static struct wg_exporter_str ask_live(struct sim_program_talk *talk, struct wg_
     case SIM_PIPE_LINE:
         return answer;
     case SIM_PIPE_TOO_LONG:
-        breach(talk, "%s: a line has at most %u bytes", stdio_error_name(STDIO_ERROR_TOO_LONG),
+        breach(talk, "%s: a line may have at most %u bytes", stdio_error_name(STDIO_ERROR_TOO_LONG),
                STDIO_MAX_LINE_BYTES);
     case SIM_PIPE_CLOSED:
         breach(talk, "it closed its standard output");
@@ -141,11 +141,13 @@ static void understand(struct sim_program_talk *talk, struct wg_exporter_str lin
         /* In place, and before the line is truncated: the run ends here. */
         sim_secrets_mask(talk->port->secrets, (char *)(uintptr_t)line.ptr, line.len);
         breach(talk, "%s: %s, in the line: %.*s", stdio_error_name(error.code),
-               is_chatter ? "standard output is for answers, print to standard error" : error.what,
+               is_chatter
+                   ? "standard output is reserved for protocol responses; log to standard error"
+                   : error.what,
                line.len < QUOTED_BYTES ? (int)line.len : QUOTED_BYTES, line.ptr);
     }
     if (ret_answer->call != talk->calls) {
-        breach(talk, "it answered call %" PRId64 " and not call %" PRId64, ret_answer->call,
+        breach(talk, "it responded to call %" PRId64 " instead of call %" PRId64, ret_answer->call,
                talk->calls);
     }
 }
@@ -177,7 +179,7 @@ bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call
     if (line == NULL) {
         return stop(talk, error.what);
     }
-    leave_words(talk, "it has never answered; does it flush its standard output after each line?");
+    leave_words(talk, "it has never responded; does it flush its standard output after each line?");
     struct wg_exporter_str answer = ask_live(talk, (struct wg_exporter_str){line, len});
     leave_words(talk, "");
     free(line);

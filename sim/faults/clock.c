@@ -28,7 +28,8 @@ const struct sim_fault_row sim_faults_of_clock[] = {
     {.kind = 25,
      .name = "clock.jump",
      .effect = "The broker's wall clock jumps; its monotonic clock does not.",
-     .healing = "The wall clock jumps back, or stays (then: stays) until the end of chaos.",
+     .healing = "The wall clock jumps back, or with `then: stays` keeps its offset until the chaos "
+                "phase ends.",
      .targets = SIM_TARGETS_BROKER,
      .params = {{"by", SIM_UNIT_SIGNED_DURATION, (uint64_t)WG_MS,
                  (uint64_t)(366 * 24 * 60 * WG_MINUTE), (uint64_t)(60 * WG_MINUTE), NULL, false,
@@ -39,9 +40,9 @@ const struct sim_fault_row sim_faults_of_clock[] = {
      .felt = felt_jump},
     {.kind = 26,
      .name = "clock.drift",
-     .effect = "The broker's clocks run fast (or slow, when negative): timers as well.",
-     .healing =
-         "The clocks run at the right pace again; the wall clock is put right at the end of chaos.",
+     .effect = "The broker's clocks and timers run fast, or slow if the value is negative.",
+     .healing = "The clocks run at normal speed again; the wall clock is corrected when the chaos "
+                "phase ends.",
      .targets = SIM_TARGETS_BROKER,
      .params = {{"ppm", SIM_UNIT_PPM, 1, 500000, 200, NULL, false, 10, 200000}},
      .holds_up = true,

@@ -179,8 +179,8 @@ static uint64_t felt_misdirect(const struct sim_cluster *c) {
 const struct sim_fault_row sim_faults_of_damage[] = {
     {.kind = 17,
      .name = "broker.wipe",
-     .effect = "The broker's process dies and its data directory is emptied.",
-     .healing = "The broker starts again with nothing and gets everything from the others.",
+     .effect = "The broker's process is killed and its data directory is wiped.",
+     .healing = "The broker restarts empty and replicates everything from the other brokers.",
      .targets = SIM_TARGETS_BROKER,
      .takes_down = true,
      .destroys = true,
@@ -190,9 +190,9 @@ const struct sim_fault_row sim_faults_of_damage[] = {
     {.kind = 23,
      .name = "disk.bitRot",
      .effect =
-         "Bits of the broker's stored files flip, while the process is down or under its feet.",
+         "Bits flip in the broker's stored files, while the process is either down or running.",
      .healing =
-         "None by itself; at the end of the run an operator wipes a partition that has given up.",
+         "None; at the end of the run an operator wipes any partition that has failed permanently.",
      .targets = SIM_TARGETS_BROKER,
      .params = {SIM_PARAM_WORD("file", files),
                 SIM_PARAM_WORD("where", where),
@@ -205,9 +205,9 @@ const struct sim_fault_row sim_faults_of_damage[] = {
      .felt = felt_rot},
     {.kind = 24,
      .name = "disk.misdirectedWrite",
-     .effect = "A write turns out to have landed at another place of its file or in another file.",
+     .effect = "A write is misdirected to another offset in its file or to another file.",
      .healing =
-         "None by itself; at the end of the run an operator wipes a partition that has given up.",
+         "None; at the end of the run an operator wipes any partition that has failed permanently.",
      .targets = SIM_TARGETS_BROKER,
      .params = {SIM_PARAM_WORD("file", files),
                 {"writes", SIM_UNIT_COUNT, 1, 1000, 1, NULL, false, 1, 100},

@@ -116,8 +116,8 @@ const struct sim_fault_row sim_faults_of_management[] = {
     {.kind = 27,
      .name = "exporting.pause",
      .effect = "An operator pauses exporting on all replicas that are up.",
-     .healing =
-         "The operator resumes exporting; replicas that were down are resumed when all is healed.",
+     .healing = "The operator resumes exporting; replicas that were down are resumed when all "
+                "faults are healed.",
      .targets = SIM_TARGETS_ALL,
      .begin = pause,
      .end = resume,
@@ -125,10 +125,10 @@ const struct sim_fault_row sim_faults_of_management[] = {
      .felt = felt_pause},
     {.kind = 28,
      .name = "exporting.softPause",
-     .effect = "An operator soft-pauses exporting on all replicas that are up: records flow, "
-               "positions stand still.",
-     .healing =
-         "The operator resumes exporting; replicas that were down are resumed when all is healed.",
+     .effect = "An operator soft-pauses exporting on all replicas that are up: records are "
+               "exported, but exporter positions do not advance.",
+     .healing = "The operator resumes exporting; replicas that were down are resumed when all "
+                "faults are healed.",
      .targets = SIM_TARGETS_ALL,
      .begin = soft_pause,
      .end = resume,
@@ -137,8 +137,8 @@ const struct sim_fault_row sim_faults_of_management[] = {
     {.kind = 29,
      .name = "processing.pause",
      .effect = "An operator pauses processing on all replicas that are up.",
-     .healing =
-         "The operator resumes processing; replicas that were down are resumed when all is healed.",
+     .healing = "The operator resumes processing; replicas that were down are resumed when all "
+                "faults are healed.",
      .targets = SIM_TARGETS_ALL,
      .begin = pause_processing,
      .end = resume_processing,
@@ -147,16 +147,17 @@ const struct sim_fault_row sim_faults_of_management[] = {
     {.kind = 30,
      .name = "cluster.rebalance",
      .effect = "An operator asks every leader that is not its partition's primary to step down.",
-     .healing = "None is needed: others are elected.",
+     .healing = "None is needed: new leaders are elected.",
      .targets = SIM_TARGETS_ALL,
      .is_momentary = true,
      .begin = rebalance,
      .felt = felt_rebalance},
     {.kind = 32,
      .name = "exporter.disable",
-     .effect = "An operator disables the exporter: one broker after the other, those that are "
-               "down when they are back.",
-     .healing = "The operator enables it again; records of the time between it does not get.",
+     .effect = "An operator disables the exporter on one broker after another; brokers that are "
+               "down follow when they restart.",
+     .healing = "The operator enables the exporter again; it does not receive the records written "
+                "in between.",
      .targets = SIM_TARGETS_EXPORTER,
      .begin = disable,
      .end = enable,
@@ -164,9 +165,10 @@ const struct sim_fault_row sim_faults_of_management[] = {
      .felt = felt_disabled},
     {.kind = 33,
      .name = "exporter.unconfigure",
-     .effect = "The exporter leaves the brokers' configuration, which each reads when it starts.",
-     .healing = "It is in the configuration again; at the end of the run an operator restarts "
-                "brokers that have not read it since.",
+     .effect = "The exporter is removed from the brokers' configuration, which takes effect when "
+               "each broker restarts.",
+     .healing = "The exporter is added back; at the end of the run an operator restarts the "
+                "brokers that still use the old configuration.",
      .targets = SIM_TARGETS_EXPORTER,
      .add = add_unconfigured,
      .felt = felt_unconfigured},

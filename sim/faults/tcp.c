@@ -21,8 +21,7 @@ const struct sim_fault_row sim_faults_of_tcp[] = {
      .healing = "The server accepts connections again."},
     {OF_TCP(SIM_PROXY_RESET, "tcp.reset"),
      .effect = "The connection is reset before a request reaches the server, or after half of it.",
-     .healing = "Requests reach the server again.",
-     .params = {SIM_PARAM_WORD("point", points)}},
+     .healing = "Requests reach the server again.", .params = {SIM_PARAM_WORD("point", points)}},
     {OF_TCP(SIM_PROXY_RESPONSE_LOSS, "tcp.responseLoss"),
      .effect = "The server handles a request, and the connection is reset instead of its response.",
      .healing = "Responses arrive again."},
@@ -41,8 +40,7 @@ const struct sim_fault_row sim_faults_of_tcp[] = {
                  .mild = 1,
                  .harsh = 10}}},
     {OF_TCP(SIM_PROXY_HALF_OPEN, "tcp.halfOpen"),
-     .effect = "Connections that were open when it began drop requests and stay silent; new ones "
-               "work.",
-     .healing = "None for the connections that were hit.",
-     .begin = mark_connections},
+     .effect = "Connections that were open when the fault began drop requests and stay silent; new "
+               "ones work.",
+     .healing = "None for the connections that were hit.", .begin = mark_connections},
     {.name = NULL}};

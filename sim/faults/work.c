@@ -62,13 +62,14 @@ void sim_work_begins(const struct sim_actor *actor) {
 const struct sim_fault_row sim_faults_of_work[] = {
     {.kind = 35,
      .name = "broker.powerLossAtWork",
-     .effect = "The broker's machine loses power in the middle of the next job of that sort, if "
-               "one begins meanwhile.",
-     .healing = "The machine comes back and the broker starts on what its disk kept.",
+     .effect = "The broker's machine loses power in the middle of the next operation of the "
+               "selected kind, if one starts during the fault.",
+     .healing =
+         "The machine powers on and the broker starts with the data that survived on its disk.",
      .targets = SIM_TARGETS_BROKER,
      .params = {SIM_PARAM_WORD("job", works)},
      .by_name = true,
      .takes_down = true,
      .longest = 60 * WG_SECOND, /* snapshots are taken once a minute or less */
-     .tick = cut_power}, /* when it has been set off */
+     .tick = cut_power},        /* when it has been set off */
     {.name = NULL}};

@@ -36,6 +36,6 @@ void sim_assertion_failed(const char *file, int line, const char *what, wg_node_
     if (current != NULL && current->words != NULL) {
         snprintf(current->words, current->size, "%s", text);
     }
-    fprintf(stderr, "waggle: a bug of the simulator: %s\n", text);
+    fprintf(stderr, "waggle: internal error: %s\n", text);
     abort();
 }

@@ -78,10 +78,11 @@ static void search_guided(struct fuzz *fuzz) {
     struct cli_bench *bench = fuzz->bench;
     if (cli_plugin_libfuzzer(bench, bench->time_ns / 4 * 3, &fuzz->guided_runs, &fuzz->plan) &&
         !plan_fails(fuzz, &fuzz->plan)) {
-        fprintf(stderr,
-                "waggle: libFuzzer stopped at an input that passes in a fresh process (globals "
-                "outlive its runs): see %s/libfuzzer.txt. Going on by seeds.\n",
-                bench->folder);
+        fprintf(
+            stderr,
+            "waggle: libFuzzer stopped at an input that passes in a fresh process (global state "
+            "persists between its runs); see %s/libfuzzer.txt. Continuing with random seeds.\n",
+            bench->folder);
         kit_plan_done(&fuzz->plan);
     }
 }
@@ -144,7 +145,7 @@ static void search_by_seeds(struct fuzz *fuzz) {
         search_batch(fuzz, (uint32_t)(left < batch ? left : batch));
         if (cli_monotonic_ns() - told_ns >= NEWS_EVERY) {
             told_ns = cli_monotonic_ns();
-            fprintf(stderr, "waggle: %" PRIu64 " runs by seeds so far\n", fuzz->seeded_runs);
+            fprintf(stderr, "waggle: %" PRIu64 " seeded runs so far\n", fuzz->seeded_runs);
         }
     }
 }
@@ -199,7 +200,7 @@ static bool write_finding(struct fuzz *fuzz, struct cli_job *ret_job) {
     }
     bool again = bench->stopped == 0 && job_fails(fuzz, ret_job);
     if (!again && bench->stopped == 0) {
-        fputs("waggle: the finding does not come each time: the exporter is not deterministic\n",
+        fputs("waggle: the finding does not always reproduce: the exporter is not deterministic\n",
               stderr);
     }
     return again;
@@ -239,7 +240,7 @@ static json_t *describe_finding(const struct fuzz *fuzz, const struct cli_job *j
         "{sssssosssosIso}", "invariant", v == NULL ? "error" : v->invariant, "blame",
         v == NULL ? "unknown" : v->blame, "happened",
         wg_json_text(v == NULL ? fuzz->result.error : v->message), "advice",
-        v == NULL ? "A plugin may have damaged the process: build it with AddressSanitizer."
+        v == NULL ? "The exporter may have corrupted memory: build it with AddressSanitizer."
                   : kit_advice(v),
         "scenario", wg_json_text(job->scenario->path), "seed", (json_int_t)job->seed, "repeat",
         wg_json_text(repeat));
@@ -269,13 +270,13 @@ static void print_human(const struct fuzz *fuzz, const json_t *finding, bool ran
     const char *without = fuzz->bench->stopped != 0 ? "stopped after " : "nothing found in ";
     fputs(fuzz->found ? "found after " : without, stdout);
     if (fuzz->bench->has_libfuzzer) {
-        printf("%" PRIu64 " runs by libFuzzer and ", fuzz->guided_runs);
+        printf("%" PRIu64 " libFuzzer runs and ", fuzz->guided_runs);
     }
-    printf("%" PRIu64 " runs by seeds", fuzz->seeded_runs);
+    printf("%" PRIu64 " seeded runs", fuzz->seeded_runs);
     if (fuzz->unfit_runs > 0) {
         printf("; %" PRIu64 " of them failed with blame: configuration", fuzz->unfit_runs);
     }
-    puts(fuzz->bench->target.checks_leaks ? "" : "; small leaks were not looked for");
+    puts(fuzz->bench->target.checks_leaks ? "" : "; small leaks were not checked");
 }
 
 static int exit_of(const struct fuzz *fuzz) {
@@ -285,7 +286,7 @@ static int exit_of(const struct fuzz *fuzz) {
     bool tried = fuzz->seeded_runs == 0 ? fuzz->guided_runs > 0
                                         : fuzz->records > 0 && fuzz->unfit_runs < fuzz->seeded_runs;
     if (!tried && fuzz->bench->stopped == 0) {
-        fputs("waggle: no run could judge the exporter; `waggle plugin test` tells why\n", stderr);
+        fputs("waggle: no run could check the exporter; `waggle plugin test` shows why\n", stderr);
     }
     return tried ? CLI_OK : CLI_NOTHING;
 }
@@ -295,7 +296,7 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
     struct cli_job job = {0};
     if (bench->corpus != NULL && !bench->has_libfuzzer) {
         return cli_usage_error(
-            "--corpus needs a plugin that is built with libFuzzer, not isolated");
+            "--corpus needs a shared object that is built with libFuzzer and is not isolated");
     }
     if (bench->has_libfuzzer) {
         search_guided(&fuzz);

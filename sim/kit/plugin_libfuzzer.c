@@ -184,12 +184,14 @@ bool cli_plugin_libfuzzer(struct cli_bench *bench, int64_t ns, uint64_t *ret_run
         return false;
     }
     remove(input);
-    fprintf(stderr, "waggle: libFuzzer searches; it writes to %s/" LOG_FILE "\n", bench->folder);
+    fprintf(stderr, "waggle: fuzzing with libFuzzer; its output goes to %s/" LOG_FILE "\n",
+            bench->folder);
     bool clean = run_libfuzzer(bench, ns, corpus) == 0;
     *ret_runs = runs_in_log(bench);
     bool found = !clean && read_plan(bench, input, ret_plan);
     if (!clean && !found) {
-        fputs("waggle: libFuzzer has failed without an input. Going on by seeds.\n", stderr);
+        fputs("waggle: libFuzzer failed without saving an input. Continuing with random seeds.\n",
+              stderr);
     }
     return found;
 }

@@ -128,7 +128,7 @@ static bool load_source(const struct kit_target_words *given, struct sim_scenari
     bool is_scenario = ends_with(only, ".yaml") || ends_with(only, ".yml");
     if (ends_with(only, ".jar") != (given->class_name != NULL)) {
         return refuse(
-            "a JAR needs --class with the name of its exporter; no other target takes it");
+            "a JAR needs --class with the exporter's class name; --class applies only to JARs");
     }
     if (is_scenario && (given->args != NULL || has_sink_options(given))) {
         return refuse("--args, --contents, --state, --clear and --proxy cannot be used with a "
@@ -165,7 +165,7 @@ static struct sim_exporter_options *pick(const struct sim_scenario *source, cons
     if (count == 1) {
         return picked;
     }
-    fprintf(stderr, "waggle: %s: name one of its exporters with --exporter:", source->path);
+    fprintf(stderr, "waggle: %s: choose one of its exporters with --exporter:", source->path);
     for (uint32_t i = 0; i < source->exporter_count; i++) {
         fprintf(stderr, " %s", source->exporters[i].id);
     }

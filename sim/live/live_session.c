@@ -124,7 +124,7 @@ static bool take(struct live *live, const struct http_request *request, wg_time 
     if (full) {
         free(name);
         http_door_answer(live->door, 503,
-                         "{\"message\":\"a run takes no more requests than that\"}");
+                         "{\"message\":\"the run has reached its limit of requests\"}");
         return false;
     }
     record(live, name, request->body, now);
@@ -147,7 +147,7 @@ static bool next(void *ctx, wg_time now) {
         const struct http_request *request = http_door_next(live->door, LOOK_EVERY_MS);
         over = __atomic_load_n(&live->options.box->stop, __ATOMIC_RELAXED) != 0;
         if (request != NULL && is_shutdown(request)) {
-            http_door_answer(live->door, 200, "{\"message\":\"the run goes to its end\"}");
+            http_door_answer(live->door, 200, "{\"message\":\"the run will continue to its end\"}");
             over = true;
         } else if (request != NULL && !over) {
             found = take(live, request, now);
@@ -170,14 +170,14 @@ static void answer(void *ctx, uint32_t status, const char *body) {
 
 const struct sim_session *live_session_new(const struct live_options *options) {
     struct live *live = sim_must_zeros(sizeof *live);
-    const char *why = "the HTTP server does not start";
+    const char *why = "cannot start the HTTP server";
     live->options = *options;
     live->session = (struct sim_session){.ctx = live, .next = next, .answer = answer};
     live->file = fopen(options->file, "a");
     live->door = http_door_is_there(&why) ? http_door_open(options->socket) : NULL;
     live->answered_ns = real_ns();
     if (live->file == NULL || live->door == NULL) {
-        fprintf(stderr, "waggle: %s\n", live->file == NULL ? "cannot write requests down" : why);
+        fprintf(stderr, "waggle: %s\n", live->file == NULL ? "cannot record the requests" : why);
         live_session_free(&live->session);
         return NULL;
     }

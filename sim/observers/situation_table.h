@@ -8,11 +8,11 @@
 /* number, name, sentence */
 #define SIM_SITUATION_MAP(X)                                                                       \
     /* --- a broker process ends: killed, panicked or without power --- */                         \
-    X(LEADER_DIES, "leader-dies", "A process that led a partition died.")                          \
+    X(LEADER_DIES, "leader-dies", "A partition leader's process died.")                            \
     X(DIES_BEFORE_ACK, "leader-dies-between-flush-and-acknowledgement",                            \
-      "A leader died when a sink had records durably that its exporter had not acknowledged yet.") \
-    X(DIES_IN_CALL, "broker-dies-in-exporter-call",                                                \
-      "A process died while an exporter was working on a call.")                                   \
+      "A leader died while a sink held durable records that the exporter had not yet "             \
+      "acknowledged.")                                                                             \
+    X(DIES_IN_CALL, "broker-dies-in-exporter-call", "A process died during an exporter call.")     \
     X(DIES_UNCOMMITTED, "leader-dies-with-uncommitted-entries",                                    \
       "A leader died when its log held entries that were not committed.")                          \
     X(DIES_RECEIVING, "broker-dies-during-install",                                                \
@@ -22,32 +22,32 @@
     X(DIES_STARTING, "broker-dies-while-starting",                                                 \
       "A process died before all of its replicas had started.")                                    \
     X(MAJORITY_DOWN, "majority-down", "A partition lost its majority because a process died.")     \
-    X(ALL_DOWN, "all-brokers-down", "The last process that ran died.")                             \
+    X(ALL_DOWN, "all-brokers-down", "The last running process died.")                              \
     /* --- leaders --- */                                                                          \
     X(ROLE_ENDS_IN_CALL, "role-change-during-exporter-call",                                       \
-      "A leadership ended while an exporter was working on a call.")                               \
+      "A leader stepped down during an exporter call.")                                            \
     X(TWO_LEADERS, "two-leaders-at-once",                                                          \
-      "A replica became leader while another one still took itself for the leader.")               \
+      "A replica became leader while another one still considered itself leader.")                 \
     X(OLD_LEADER_WAKES, "stopped-leader-wakes-up-deposed",                                         \
-      "A leader's process stood still, and went on when another replica led.")                     \
+      "A leader's process was frozen and resumed after another replica had become leader.")        \
     X(LEADS_PAUSED, "leader-starts-with-exporting-paused",                                         \
-      "A new leader's exporters started while exporting was paused, softly or not.")               \
+      "A new leader's exporters started while exporting was paused or soft-paused.")               \
     X(FAULT_WITHOUT_LEADER, "fault-during-election",                                               \
       "A fault began while a partition had no leader.")                                            \
-    X(FAULTS_OVERLAP, "three-faults-at-once", "A fault began while two others held.")              \
+    X(FAULTS_OVERLAP, "three-faults-at-once", "A fault began while two others were active.")       \
     /* --- disks and clocks --- */                                                                 \
     X(FULL_IN_INSTALL, "disk-fills-during-install",                                                \
-      "A disk had no room for what a replica wrote while it was receiving a snapshot.")            \
+      "A replica ran out of disk space while it was receiving a snapshot.")                        \
     X(FULL_AT_LEADER, "disk-nearly-full-at-leader",                                                \
       "The free space of a leader's disk fell below a watermark.")                                 \
     X(FULL_EVERYWHERE, "all-disks-nearly-full",                                                    \
-      "The free space of every broker's disk lay below a watermark.")                              \
-    X(ERROR_AT_LEADER, "disk-error-at-leader", "A call of a leader's disk failed.")                \
+      "The free space of every broker's disk was below a watermark.")                              \
+    X(ERROR_AT_LEADER, "disk-error-at-leader", "A disk operation failed on a leader.")             \
     X(DAMAGED_DOWN, "disk-damaged-while-down",                                                     \
-      "Stored bytes of a broker changed while its process was not running.")                       \
+      "A broker's stored data changed while its process was not running.")                         \
     X(CLOCK_BACK_AT_LEADER, "clock-goes-back-at-leader", "A leader's wall clock was set back.")    \
     /* --- what clients and sinks see --- */                                                       \
-    X(OUTCOME_UNKNOWN, "request-outcome-unknown", "A client got no answer in time.")               \
+    X(OUTCOME_UNKNOWN, "request-outcome-unknown", "A client request timed out.")                   \
     X(EXPORTED_AGAIN, "record-exported-again-by-next-leader",                                      \
       "A broker exported a record that another broker had exported before.")
 

@@ -198,7 +198,7 @@ void http_send(struct http *http, const struct http_request *request, struct htt
         late.curl_easy_getinfo(http->curl, CURLINFO_REDIRECT_URL, &answer->location);
         late.curl_easy_getinfo(http->curl, CURLINFO_TOTAL_TIME, &answer->seconds);
     } else if (code == CURLE_WRITE_ERROR) {
-        answer->error = "the answer is too long";
+        answer->error = "the response is too long";
     } else {
         answer->error = http->error[0] != 0 ? http->error : late.curl_easy_strerror(code);
     }

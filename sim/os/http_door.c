@@ -333,7 +333,7 @@ void http_door_close(struct http_door *door) {
     shutdown(door->socket, SHUT_RDWR);
     http_door_drop_withheld(door);
     while (door->first != NULL) {
-        http_door_answer(door, 503, "{\"message\":\"the run ends\"}");
+        http_door_answer(door, 503, "{\"message\":\"the run is ending\"}");
     }
     for (int i = 0; i < SENDING_ROUNDS && door->unsent > 0; i++) {
         http.MHD_run_wait(door->daemon, SENDING_MS);

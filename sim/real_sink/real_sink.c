@@ -133,15 +133,16 @@ static void make_url(struct real_sink *sink, const char *address, const char *as
     }
     if (own == 0) {
         snprintf(sink->problem, sizeof sink->problem,
-                 "its sink %.100s begins with neither http:// nor https://", address);
+                 "its sink %.100s must begin with http:// or https://", address);
         return;
     }
     if (other == own && strncasecmp(asked, url->ptr, own) == 0) {
         url->len = 0;
     } else if (other > 0) {
-        snprintf(sink->problem, sizeof sink->problem,
-                 "it asks another host than its sink %.100s; write ${sink.url} in its args",
-                 address);
+        snprintf(
+            sink->problem, sizeof sink->problem,
+            "it sends requests to a host other than its sink %.100s; use ${sink.url} in its args",
+            address);
     }
     if (asked[0] == '/' && url->ptr[url->len - 1] == '/') {
         asked++;

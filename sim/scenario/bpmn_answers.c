@@ -37,22 +37,22 @@ static const struct sim_words switches = {switch_names, SIM_COUNT_OF(switch_name
 
 static const struct sim_field answer_rows[] = {
     {"for", sim_read_text, ANSWER(subject), 0, 0, true, NULL,
-     "The id of an element, a job type, the name of a message or signal, the id of a decision or "
-     "of a "
-     "called process that is not given; the process's own id for its new instances.",
+     "What the response applies to: an element id, a job type, a message or signal name, a "
+     "decision id, or the id of a called process that is not provided. The process's own id "
+     "applies to its new instances.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"variables", read_variables, ANSWER(json), 0, 0, false, NULL,
-     "What is answered; for a decision, its result variable.", NULL, NULL, SIM_SHAPE_ARGS},
-    {"error", sim_read_text, ANSWER(error), 0, 0, false, NULL, "Job: this error code is thrown.",
-     NULL, NULL, SIM_SHAPE_TEXT},
+     "Variables in the response; for a decision, its result variable.", NULL, NULL, SIM_SHAPE_ARGS},
+    {"error", sim_read_text, ANSWER(error), 0, 0, false, NULL,
+     "For a job: the error code to throw.", NULL, NULL, SIM_SHAPE_TEXT},
     {"incident", sim_read_word, ANSWER(incident), 0, 0, false, &switches,
-     "Job: it fails once without retries; the incident is resolved.", "false", NULL, 0},
+     "For a job: fail once with no retries left; the incident is then resolved.", "false", NULL, 0},
     {"after", sim_read_duration, ANSWER(after), 0, (uint64_t)WG_MINUTE, false, NULL,
-     "How long the answer takes.", NULL, NULL, 0},
-    {"never", sim_read_word, ANSWER(never), 0, 0, false, &switches, "No answer comes.", "false",
-     NULL, 0},
+     "Delay before the response.", NULL, NULL, 0},
+    {"never", sim_read_word, ANSWER(never), 0, 0, false, &switches, "Never respond.", "false", NULL,
+     0},
     {"weight", sim_read_count, ANSWER(weight), 1, 100, false, NULL,
-     "Its share among the answers for the same element.", "1", NULL, 0},
+     "Relative weight among the responses for the same element.", "1", NULL, 0},
 };
 SIM_TABLE(sim_answer_keys, answer_rows);
 
@@ -64,7 +64,8 @@ static void read_answer(struct sim_loader *loader, const struct sim_yaml_node *n
     if (sim_load_fields(loader, node, answer_rows, SIM_COUNT_OF(answer_rows), answer) &&
         answer->never &&
         (answer->json != NULL || answer->error != NULL || answer->incident || answer->after > 0)) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`never` goes with `for` and `weight` only");
+        sim_load_error(loader, node, SIM_WG_CONFLICT,
+                       "`never` can only be combined with `for` and `weight`");
     }
 }
 
@@ -90,15 +91,16 @@ static void check_fit(struct sim_loader *loader, const struct sim_yaml_node *nod
     struct wg_bytes result = wg_model_property(model, at, WG_PROP_RESULT_VARIABLE);
     if ((answer->error != NULL || answer->incident) && kind != WG_MODEL_TASK &&
         kind != WG_MODEL_CALL) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`error` and `incident` are for jobs");
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`error` and `incident` apply only to jobs");
     } else if ((answer->never || answer->after > 0) && (at == 0 || kind == WG_MODEL_DECISION)) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`after` and `never` are for what waits");
+        sim_load_error(loader, node, SIM_WG_CONFLICT,
+                       "`after` and `never` apply only to elements that wait");
     } else if (kind == WG_MODEL_DECISION &&
                (variables == NULL || variables->item_count != 2 || answer->variables_len > 1024 ||
                 !wg_bytes_equal(wg_bytes_str(variables->items[0]->text), result))) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
-                       "this decision gives one variable, `%.*s`, of up to 1 KiB", (int)result.len,
-                       (const char *)result.ptr);
+                       "this decision returns one variable, `%.*s`, of up to 1 KiB",
+                       (int)result.len, (const char *)result.ptr);
     }
 }
 
@@ -125,7 +127,7 @@ static void check_answer(struct sim_loader *loader, const struct sim_yaml_node *
     if (!found) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, sim_find_key(node, "for"), SIM_WG_UNKNOWN_VALUE,
-                           "nothing that takes an answer is called `%.60s`", answer->subject);
+                           "no element that accepts a response is named `%.60s`", answer->subject);
         sim_help_nearest(entry, answer->subject, known, count);
     }
 }

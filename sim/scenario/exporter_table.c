@@ -12,11 +12,12 @@ static const char *const record_type_names[] = {"EVENT", "COMMAND", "COMMAND_REJ
 static const struct sim_words record_types = {record_type_names, SIM_COUNT_OF(record_type_names)};
 
 static const struct sim_field bulk_rows[] = {
-    ARG("size", SIM_SHAPE_ARG_COUNT, 1, NULL, "Records that are flushed together.", "1", NULL),
-    ARG("delay", SIM_SHAPE_ARG_DURATION, 0, NULL,
-        "A bulk that does not fill up is flushed after this time.", "1s", NULL),
-    ARG("memoryLimit", SIM_SHAPE_ARG_SIZE, 1, NULL, "A bulk of this many bytes is full.", "10MiB",
+    ARG("size", SIM_SHAPE_ARG_COUNT, 1, NULL, "Number of records that are flushed together.", "1",
         NULL),
+    ARG("delay", SIM_SHAPE_ARG_DURATION, 0, NULL, "An incomplete bulk is flushed after this time.",
+        "1s", NULL),
+    ARG("memoryLimit", SIM_SHAPE_ARG_SIZE, 1, NULL, "Flush a bulk when it reaches this size.",
+        "10MiB", NULL),
 };
 static SIM_TABLE(bulk_keys, bulk_rows);
 
@@ -29,9 +30,10 @@ static const struct sim_field filter_rows[] = {
 static SIM_TABLE(filter_keys, filter_rows);
 
 #define BULK_AND_FILTER                                                                            \
-    ARG("bulk", SIM_SHAPE_BY_READER, 0, NULL, "When records are flushed.", NULL, &bulk_keys),      \
-        ARG("filter", SIM_SHAPE_BY_READER, 0, NULL, "Which records it takes; all unless given.",   \
-            NULL, &filter_keys)
+    ARG("bulk", SIM_SHAPE_BY_READER, 0, NULL, "Controls when records are flushed.", NULL,          \
+        &bulk_keys),                                                                               \
+        ARG("filter", SIM_SHAPE_BY_READER, 0, NULL,                                                \
+            "Record filter; by default all records are exported.", NULL, &filter_keys)
 
 static const struct sim_field recorder_rows[] = {BULK_AND_FILTER};
 static SIM_TABLE(recorder_args, recorder_rows);
@@ -46,25 +48,33 @@ static const struct sim_words modes = {mode_names, SIM_COUNT_OF(mode_names)};
 static const char *const place_names[] = {"configure", "open", "export", "timer", "close"};
 static const struct sim_words places = {place_names, SIM_COUNT_OF(place_names)};
 static const struct sim_field faulty_rows[] = {
-    ARG("mode", SIM_SHAPE_BY_READER, 0, &modes, "Its bad habit (docs/reference/exporter-api.md).",
-        "none", NULL),
-    ARG("in", SIM_SHAPE_BY_READER, 0, &places, "The call in which it strikes, for modes that can move.",
-        "export", NULL),
-    ARG("nth", SIM_SHAPE_ARG_COUNT, 1, NULL, "It strikes from this call of an instance on.", "1",
-        NULL),
+    ARG("mode", SIM_SHAPE_BY_READER, 0, &modes,
+        "The failure mode (docs/reference/exporter-api.md).", "none", NULL),
+    ARG("in", SIM_SHAPE_BY_READER, 0, &places,
+        "The call that misbehaves, for modes that allow a choice.", "export", NULL),
+    ARG("nth", SIM_SHAPE_ARG_COUNT, 1, NULL, "The first call of each instance that misbehaves.",
+        "1", NULL),
     ARG("times", SIM_SHAPE_ARG_COUNT, 0, NULL,
-        "How many calls it strikes; 0 = all. The default depends on the mode.", NULL, NULL),
-    {"chance", NULL, 0, 1, 100, false, NULL, "With how many percent it then strikes.", "100", NULL,
-     SIM_SHAPE_ARG_COUNT},
+        "Number of calls that misbehave; 0 means all. The default depends on the mode.", NULL,
+        NULL),
+    {"chance", NULL, 0, 1, 100, false, NULL,
+     "Probability, in percent, that such a call misbehaves.", "100", NULL, SIM_SHAPE_ARG_COUNT},
     ARG("position", SIM_SHAPE_ARG_COUNT, 1, NULL,
-        "Instead of `nth` and `times`: it strikes for this record only.", NULL, NULL),
-    ARG("partitions", SIM_SHAPE_NUMBERS, 1, NULL, "It strikes in these partitions only.", NULL, NULL),
-    ARG("from", SIM_SHAPE_ARG_DURATION, 0, NULL, "Before this virtual time it behaves.", "0s", NULL),
+        "Instead of `nth` and `times`: misbehave only for the record at this position.", NULL,
+        NULL),
+    ARG("partitions", SIM_SHAPE_NUMBERS, 1, NULL, "Misbehave only in these partitions.", NULL,
+        NULL),
+    ARG("from", SIM_SHAPE_ARG_DURATION, 0, NULL, "Behave correctly before this virtual time.", "0s",
+        NULL),
     ARG("mendAfter", SIM_SHAPE_ARG_DURATION, 0, NULL,
-        "From this virtual time on it behaves (open-fails: 30s; else never).", NULL, NULL),
-    ARG("delay", SIM_SHAPE_ARG_DURATION, 0, NULL, "A time that the habit needs.", "50ms", NULL),
-    ARG("bytes", SIM_SHAPE_ARG_SIZE, 1, NULL, "A size that the habit needs.", "1MiB", NULL),
-    ARG("value", SIM_SHAPE_ARG_NUMBER, 0, NULL, "A number that the habit needs.", "42", NULL),
+        "Behave correctly again from this virtual time on (default: 30s for open-fails, otherwise "
+        "never).",
+        NULL, NULL),
+    ARG("delay", SIM_SHAPE_ARG_DURATION, 0, NULL, "Duration parameter of the failure mode.", "50ms",
+        NULL),
+    ARG("bytes", SIM_SHAPE_ARG_SIZE, 1, NULL, "Size parameter of the failure mode.", "1MiB", NULL),
+    ARG("value", SIM_SHAPE_ARG_NUMBER, 0, NULL, "Numeric parameter of the failure mode.", "42",
+        NULL),
     BULK_AND_FILTER,
 };
 static SIM_TABLE(faulty_args, faulty_rows);
@@ -74,28 +84,33 @@ static const struct sim_words strategies = {strategy_names, SIM_COUNT_OF(strateg
 static const char *const switch_names[] = {"false", "true"};
 static const struct sim_words switches = {switch_names, SIM_COUNT_OF(switch_names)};
 static const struct sim_field webhook_rows[] = {
-    ARG("url", SIM_SHAPE_TEXT, 0, NULL, "A path or a whole URL at its sink; else the sink's own.",
-        NULL, NULL),
+    ARG("url", SIM_SHAPE_TEXT, 0, NULL,
+        "A path or a full URL on the exporter's sink; defaults to the sink's URL.", NULL, NULL),
     ARG("token", SIM_SHAPE_TEXT, 0, NULL, "Sent as `Authorization: Bearer`.", NULL, NULL),
     ARG("strategy", SIM_SHAPE_BY_READER, 0, &strategies,
-        "What becomes of an alert that fails (docs/reference/services.md).", "once", NULL),
-    ARG("attempts", SIM_SHAPE_ARG_COUNT, 1, NULL, "retry: tries of one alert.", "5", NULL),
+        "How a failed alert is handled (docs/reference/services.md).", "once", NULL),
+    ARG("attempts", SIM_SHAPE_ARG_COUNT, 1, NULL, "For `retry`: maximum attempts per alert.", "5",
+        NULL),
     ARG("maxPending", SIM_SHAPE_ARG_COUNT, 1, NULL,
-        "once, retry: alerts in memory; further ones are dropped.", "1000", NULL),
-    ARG("timeout", SIM_SHAPE_ARG_DURATION, 0, NULL, "Of one request.", "10s", NULL),
-    ARG("backoff", SIM_SHAPE_ARG_DURATION, 0, NULL, "The pause after the first try.", "1s", NULL),
-    ARG("maxBackoff", SIM_SHAPE_ARG_DURATION, 0, NULL, "Pauses double up to this.", "10s", NULL),
+        "For `once` and `retry`: maximum alerts held in memory; further alerts are dropped.",
+        "1000", NULL),
+    ARG("timeout", SIM_SHAPE_ARG_DURATION, 0, NULL, "Timeout of each request.", "10s", NULL),
+    ARG("backoff", SIM_SHAPE_ARG_DURATION, 0, NULL, "Backoff after the first attempt.", "1s", NULL),
+    ARG("maxBackoff", SIM_SHAPE_ARG_DURATION, 0, NULL, "The backoff doubles up to this limit.",
+        "10s", NULL),
     ARG("followRedirects", SIM_SHAPE_BY_READER, 0, &switches,
-        "Whether a real receiver may send it elsewhere.", "false", NULL),
+        "Whether to follow redirects from a real receiver.", "false", NULL),
 };
 static SIM_TABLE(webhook_args, webhook_rows);
 
 const struct sim_exporter_type sim_exporter_types[] = {
-    {"recorder", "Puts every record into the simulated document sink.", &recorder_args},
-    {"ndjson", "Writes every record as a line of JSON to a file per partition in the run directory.",
+    {"recorder", "Stores every record in the simulated document sink.", &recorder_args},
+    {"ndjson",
+     "Writes every record as a line of JSON to a file per partition in the run directory.",
      &recorder_args},
-    {"faulty", "A recorder with one bad habit, to be caught by judges.", &faulty_args},
-    {"webhook", "Posts each incident that is created, and never holds up the other exporters.",
+    {"faulty", "A recorder with one deliberate bug, which the checkers should detect.",
+     &faulty_args},
+    {"webhook", "Posts an alert for each new incident, without blocking the other exporters.",
      &webhook_args},
     {"elasticsearch", "Writes every record as a document to Elasticsearch or OpenSearch.",
      &sim_elasticsearch_args},

@@ -88,7 +88,7 @@ static bool check_ambiguous(struct sim_loader *loader, const struct sim_yaml_nod
     }
     struct sim_diagnostic *entry =
         sim_load_error(loader, node, SIM_WG_AMBIGUOUS, "`%.60s` is %s", node->text, why);
-    sim_diagnostic_help(entry, "if a text is meant, write \"%.60s\" in quotes", node->text);
+    sim_diagnostic_help(entry, "if you mean a string, write \"%.60s\" in quotes", node->text);
     return false;
 }
 
@@ -111,7 +111,7 @@ static void append_plain(struct sim_loader *loader, const struct sim_yaml_node *
         if (whole && !fits_64_bits(node->text)) {
             struct sim_diagnostic *entry = sim_load_error(
                 loader, node, SIM_WG_JSON, "`%.60s` does not fit in 64 bits", node->text);
-            sim_diagnostic_help(entry, "if a text is meant, write it in quotes");
+            sim_diagnostic_help(entry, "if you mean a string, put it in quotes");
         }
         append_number(json, node->text);
     } else {

@@ -136,7 +136,7 @@ static void check_size(struct sim_loader *loader, const struct sim_yaml_node *no
         struct sim_diagnostic *entry = sim_load_error(
             loader, node, SIM_WG_RANGE, "%s: its deployment is larger than half a log segment",
             shown(process->file));
-        sim_diagnostic_help(entry, "give `logSegmentSize: %zuMiB` under `cluster`",
+        sim_diagnostic_help(entry, "set `logSegmentSize: %zuMiB` under `cluster`",
                             (bytes >> 19) + 1);
     }
 }
@@ -190,7 +190,7 @@ static struct sim_process *add_process(struct sim_loader *loader, const struct s
     }
     if (scenario->process_count == SIM_PROCESSES_MAX) {
         sim_load_error(loader, node, SIM_WG_RANGE,
-                       "more than %d processes with those that are called", SIM_PROCESSES_MAX);
+                       "more than %d processes, including called processes", SIM_PROCESSES_MAX);
         return NULL;
     }
     return &scenario->processes[scenario->process_count++];
@@ -242,8 +242,10 @@ static void check_called(struct sim_loader *loader, const struct sim_yaml_node *
         for (uint32_t j = 0; j < caller->answer_count; j++) {
             struct wg_bytes subject = wg_bytes_str(caller->answers[j].subject);
             if (wg_bytes_equal(subject, call) || (given != caller && wg_bytes_equal(subject, id))) {
-                sim_load_error(loader, sim_find_key(node, "answers")->items[j], SIM_WG_CONFLICT,
-                               "`%s` is given: answer its tasks in its own entry", given->id);
+                sim_load_error(
+                    loader, sim_find_key(node, "answers")->items[j], SIM_WG_CONFLICT,
+                    "`%s` is defined separately: put the `answers` for its tasks in its own entry",
+                    given->id);
             }
         }
     }
@@ -267,7 +269,7 @@ static void add_stand_ins(struct sim_loader *loader, const struct sim_yaml_node 
         if (process != NULL && !wg_model_is_expression(id)) {
             struct sim_diagnostic *entry = sim_load_error(
                 loader, node, SIM_WG_BPMN,
-                "`%s` calls `%s`, which is not given: a process of one task stands in for it",
+                "`%s` calls `%s`, which is not provided; a process with one task is used instead",
                 caller->id, process->id);
             sim_diagnostics_only_warn(loader->diagnostics, entry);
         }

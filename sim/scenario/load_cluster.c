@@ -74,24 +74,24 @@ static const struct sim_words costs = {cost_names, SIM_COUNT_OF(cost_names)};
 
 static const struct sim_field network_rows[] = {
     {"latency", sim_read_latency, CLUSTER(network), 0, 0, false, NULL,
-     "Time that a message takes: a least time, and the mean of what comes on top.",
+     "Message latency: a minimum (`base`) plus a random delay with mean `jitter`.",
      "{ base: 300us, jitter: 200us }", NULL, 0},
     {"loss", sim_read_percent, CLUSTER(network_loss), 0, 500000, false, NULL,
-     "Share of messages that are lost, all the time.", "0%", NULL, 0},
+     "Percentage of messages that are lost, even without a fault.", "0%", NULL, 0},
     {"duplicate", sim_read_percent, CLUSTER(network_duplicate), 0, 500000, false, NULL,
-     "Share of messages that arrive twice.", "0%", NULL, 0},
+     "Percentage of messages that are duplicated.", "0%", NULL, 0},
     {"reorder", sim_read_percent, CLUSTER(network_reorder), 0, 500000, false, NULL,
-     "Share of messages that are overtaken.", "0%", NULL, 0},
+     "Percentage of messages that are reordered.", "0%", NULL, 0},
 };
 static SIM_TABLE(network_keys, network_rows);
 
 static const struct sim_field free_space_rows[] = {
     {"processing", sim_read_size, CLUSTER(min_free_processing), 0, 1024 * GIB, false, NULL,
-     "With less free, commands are refused and processing stands still; 0B = no limit.",
+     "Below this much free space, commands are rejected and processing pauses; 0B means no limit.",
      "an eighth of the disk, at most 2GiB", NULL, 0},
     {"replication", sim_read_size, CLUSTER(min_free_replication), 0, 1024 * GIB, false, NULL,
-     "With less free, no new log segment is begun.", "a sixteenth of the disk, at most 1GiB", NULL,
-     0},
+     "Below this much free space, no new log segment is created.",
+     "a sixteenth of the disk, at most 1GiB", NULL, 0},
 };
 static SIM_TABLE(free_space_keys, free_space_rows);
 
@@ -99,10 +99,10 @@ static const struct sim_field disk_rows[] = {
     {"size", sim_read_size, CLUSTER(disk_bytes), MIB, 1024 * GIB, false, NULL,
      "Capacity of each broker's disk.", "64MiB (zeebe: 100GiB)", NULL, 0},
     {"freeSpace", sim_read_mapping, 0, 0, 0, false, NULL,
-     "Free space that a broker wants to keep, as Zeebe's data.disk.freeSpace.", NULL,
+     "Free space thresholds, as in Zeebe's data.disk.freeSpace.", NULL,
      &free_space_keys, 0},
     {"sync", sim_read_duration, CLUSTER(disk_sync), 0, NS(10 * WG_SECOND), false, NULL,
-     "Time of a flush.", "1ms", NULL, 0},
+     "Latency of a flush.", "1ms", NULL, 0},
     {"writePerKiB", sim_read_duration, CLUSTER(disk_write_per_kib), 0, NS(WG_SECOND), false, NULL,
      "Time to write 1 KiB.", "1us", NULL, 0},
 };
@@ -113,24 +113,23 @@ static const struct sim_words stores = {store_names, SIM_COUNT_OF(store_names)};
 
 static const struct sim_field backup_rows[] = {
     {"store", sim_read_word, CLUSTER(store.on), 0, 0, false, &stores,
-     "Whether there is a store of objects that backups can go to.", "none", NULL, 0},
+     "Whether the cluster has an object store for backups.", "none", NULL, 0},
     {"latency", sim_read_latency, CLUSTER(store.latency), 0, 0, false, NULL,
-     "Time from a call to its answer, whatever its size: a least time, and the mean of what comes "
-     "on top.",
+     "Latency of a store call, regardless of size: a minimum (`base`) plus a random delay with "
+     "mean `jitter`.",
      "{ base: 20ms, jitter: 10ms }", NULL, 0},
     {"bandwidth", sim_read_size, CLUSTER(store.bytes_per_second), KIB, 1024 * GIB, false, NULL,
-     "How much each broker can send or fetch in a second.", "100MiB", NULL, 0},
+     "Data that each broker can upload or download per second.", "100MiB", NULL, 0},
     {"answers", sim_read_word, CLUSTER(store.answers), 0, 0, false, &behaviours,
-     "What requests about backups are answered: what Zeebe's page on backups shows, or what 8.6 "
-     "says.",
+     "Which responses the backup API gives: those in Zeebe's documentation, or those of Zeebe 8.6.",
      "as `behaviour`", NULL, 0},
     {"every", sim_read_duration, CLUSTER(store.every), NS(WG_SECOND), NS(DAY), false, NULL,
-     "The operator takes a backup that often, with the next free ID, and asks again while nobody "
-     "leads; without it only steps take any.",
+     "Interval at which the operator takes a backup with the next free ID, retrying while a "
+     "partition has no leader. If unset, only `steps` take backups.",
      NULL, NULL, 0},
     {"keep", sim_read_duration, CLUSTER(store.keep), NS(WG_SECOND), NS(30 * DAY), false, NULL,
-     "When a newer backup is complete, those that are older than this are deleted, but never the "
-     "newest that could be restored; without it all stay.",
+     "When a newer backup completes, backups older than this are deleted, except the newest "
+     "restorable one. If unset, all are kept.",
      NULL, NULL, 0},
 };
 static SIM_TABLE(backup_keys, backup_rows);
@@ -174,7 +173,7 @@ static void read_quirks(struct sim_loader *loader, const struct sim_yaml_node *n
             ((struct sim_cluster_options *)target)->quirks |= wg_quirk_bit((enum wg_quirk)quirk);
         } else if (text != NULL) {
             struct sim_diagnostic *entry = sim_load_error(
-                loader, node->items[i], SIM_WG_UNKNOWN_VALUE, "no quirk is called `%.60s`", text);
+                loader, node->items[i], SIM_WG_UNKNOWN_VALUE, "unknown quirk `%.60s`", text);
             sim_help_nearest(entry, text, quirk_names, SIM_COUNT_OF(quirk_names));
         }
         sim_path_pop(loader, length);
@@ -192,15 +191,15 @@ static const struct sim_words algorithms = {algorithm_names, SIM_COUNT_OF(algori
 
 static const struct sim_field aimd_rows[] = {
     {"requestTimeout", sim_read_duration, LIMIT(expected_rtt), NS(WG_MS), NS(10 * WG_MINUTE), false,
-     NULL, "A request that takes longer lowers the limit.", "200ms", NULL, 0},
+     NULL, "A request that takes longer than this lowers the limit.", "200ms", NULL, 0},
     {"initialLimit", sim_read_count, LIMIT(initial), 1, 1000000, false, NULL,
-     "The limit of a new leader.", "100", NULL, 0},
+     "The limit that a new leader starts with.", "100", NULL, 0},
     {"minLimit", sim_read_count, LIMIT(least), 1, 1000000, false, NULL, "The lowest limit.", "1",
      NULL, 0},
     {"maxLimit", sim_read_count, LIMIT(most), 1, 1000000, false, NULL, "The highest limit.", "1000",
      NULL, 0},
     {"backoffRatio", sim_read_percent, LIMIT(backoff_per_million), 500000, 999999, false, NULL,
-     "What is left of the limit when it is lowered.", "90%", NULL, 0},
+     "Factor by which the limit is multiplied when it is lowered.", "90%", NULL, 0},
 };
 static SIM_TABLE(aimd_keys, aimd_rows);
 
@@ -216,22 +215,23 @@ static const struct sim_field append_fixed_rows[] = {
 static SIM_TABLE(append_fixed_keys, append_fixed_rows);
 
 static const struct sim_field request_rows[] = {
-    {"enabled", sim_read_word, LIMIT(enabled), 0, 0, false, &switches, "Whether there is a limit.",
-     "true", NULL, 0},
+    {"enabled", sim_read_word, LIMIT(enabled), 0, 0, false, &switches,
+     "Whether the limit is enforced.", "true", NULL, 0},
     {"algorithm", sim_read_word, LIMIT(algorithm), 0, 0, false, &algorithms,
-     "A limit that stays, or one that follows from how long requests take.",
-     "fixed (zeebe: aimd)", NULL, 0},
-    {"useWindowed", sim_read_word, LIMIT(windowed), 0, 0, false, &switches,
-     "Whether `aimd` looks at averages over a second instead of single requests.", "true", NULL, 0},
-    {"aimd", sim_read_mapping, 0, 0, 0, false, NULL, "Of the algorithm `aimd`.", NULL, &aimd_keys, 0},
-    {"fixed", sim_read_mapping, 0, 0, 0, false, NULL, "Of the algorithm `fixed`.", NULL, &fixed_keys,
+     "A fixed limit, or one that adapts to request latency (`aimd`).", "fixed (zeebe: aimd)", NULL,
      0},
+    {"useWindowed", sim_read_word, LIMIT(windowed), 0, 0, false, &switches,
+     "Whether `aimd` uses one-second averages instead of individual requests.", "true", NULL, 0},
+    {"aimd", sim_read_mapping, 0, 0, 0, false, NULL, "Settings of the `aimd` algorithm.", NULL,
+     &aimd_keys, 0},
+    {"fixed", sim_read_mapping, 0, 0, 0, false, NULL, "Settings of the `fixed` algorithm.", NULL,
+     &fixed_keys, 0},
 };
 static SIM_TABLE(request_keys, request_rows);
 
 static const struct sim_field append_rows[] = {
     {"enabled", sim_read_word, CLUSTER(append_limited), 0, 0, false, &switches,
-     "Whether there is a limit.", "true", NULL, 0},
+     "Whether the limit is enforced.", "true", NULL, 0},
     {"fixed", sim_read_mapping, 0, 0, 0, false, NULL, "The limit does not adapt.", NULL,
      &append_fixed_keys, 0},
 };
@@ -241,38 +241,38 @@ static SIM_TABLE(append_keys, append_rows);
 
 static const struct sim_field throttling_rows[] = {
     {"enabled", sim_read_word, WRITE(throttled), 0, 0, false, &switches,
-     "Whether the limit falls while exporters are behind.", "false", NULL, 0},
+     "Whether the limit is lowered while exporters lag.", "false", NULL, 0},
     {"acceptableBacklog", sim_read_count, WRITE(acceptable_backlog), 1, 1000000000, false, NULL,
-     "Records that may wait for export; with more, the limit falls.", "100000",
+     "Number of unexported records above which the limit is lowered.", "100000",
      NULL, 0},
     {"minimumLimit", sim_read_count, WRITE(minimum), 1, 1000000, false, NULL,
-     "It falls no lower, in records per second.", "100", NULL, 0},
+     "The lowest limit, in records per second.", "100", NULL, 0},
     {"resolution", sim_read_duration, WRITE(resolution), NS(WG_MS), NS(HOUR), false, NULL,
-     "How often it is looked at.", "15s", NULL, 0},
+     "How often the limit is adjusted.", "15s", NULL, 0},
 };
 static SIM_TABLE(throttling_keys, throttling_rows);
 
 static const struct sim_field write_rows[] = {
-    {"enabled", sim_read_word, WRITE(enabled), 0, 0, false, &switches, "Whether there is a limit.",
-     "false", NULL, 0},
+    {"enabled", sim_read_word, WRITE(enabled), 0, 0, false, &switches,
+     "Whether the limit is enforced.", "false", NULL, 0},
     {"limit", sim_read_count, WRITE(limit), 1, 1000000, false, NULL, "Records per second.", "1000",
      NULL, 0},
     {"rampUp", sim_read_duration, WRITE(ramp_up), 0, NS(30 * WG_MINUTE), false, NULL,
-     "A new leader's limit rises linearly to the full one in this time.",
-     "0s", NULL, 0},
-    {"throttling", sim_read_mapping, 0, 0, 0, false, NULL, "The limit follows what is exported.",
+     "Time over which a new leader's limit rises linearly to the full limit.", "0s", NULL, 0},
+    {"throttling", sim_read_mapping, 0, 0, 0, false, NULL, "Adapts the limit to the export rate.",
      NULL, &throttling_keys, 0},
 };
 static SIM_TABLE(write_keys, write_rows);
 
 static const struct sim_field flow_rows[] = {
     {"request", sim_read_mapping, 0, 0, 0, false, NULL,
-     "Client commands of a partition that are written and not yet processed.", NULL, &request_keys,
-     0},
+     "Limits the client commands per partition that are written but not yet processed.", NULL,
+     &request_keys, 0},
     {"append", sim_read_mapping, 0, 0, 0, false, NULL,
-     "Batches of a partition that are written and not yet committed.", NULL, &append_keys, 0},
+     "Limits the batches per partition that are written but not yet committed.", NULL, &append_keys,
+     0},
     {"write", sim_read_mapping, 0, 0, 0, false, NULL,
-     "Records of a partition that are written per second.", NULL, &write_keys, 0},
+     "Limits the records written per second to each partition.", NULL, &write_keys, 0},
 };
 static SIM_TABLE(flow_keys, flow_rows);
 
@@ -283,7 +283,7 @@ static void read_flow_control(struct sim_loader *loader, const struct sim_yaml_n
     if (limit->least > limit->most || limit->initial < limit->least ||
         limit->initial > limit->most) {
         sim_load_error(loader, node, SIM_WG_RANGE,
-                       "`minLimit`, `initialLimit` and `maxLimit` must be in that order");
+                       "`minLimit`, `initialLimit` and `maxLimit` must be in ascending order");
     }
     const struct wg_write_limit_options *writes =
         &((struct sim_cluster_options *)target)->write_limit;
@@ -333,8 +333,9 @@ static void read_skip_records(struct sim_loader *loader, const struct sim_yaml_n
 
 static const struct sim_field cluster_rows[] = {
     {"preset", sim_read_nothing, 0, 0, 0, false, &presets,
-     "Defaults of the other keys: `small` for short runs, `zeebe` as upstream.", "small", NULL,
-     0}, /* applied before the others */
+     "Sets the defaults of the other keys: `small` for short runs, `zeebe` for Zeebe's own "
+     "defaults.",
+     "small", NULL, 0}, /* applied before the others */
     {"brokers", sim_read_count, CLUSTER(brokers), 1, SIM_BROKERS_MAX, false, NULL,
      "Number of brokers.", "3", NULL, 0},
     {"partitions", sim_read_count, CLUSTER(partitions), 1, 1000, false, NULL,
@@ -342,40 +343,41 @@ static const struct sim_field cluster_rows[] = {
     {"replicationFactor", sim_read_count, CLUSTER(replication_factor), 1, WG_MAX_REPLICAS, false,
      NULL, "Replicas of each partition.", "3", NULL, 0},
     {"behaviour", sim_read_word, CLUSTER(behaviour), 0, 0, false, &behaviours,
-     "What Zeebe's documents say, or what the code of 8.6 does where it differs (`waggle list "
-     "--quirks`).",
+     "Follow Zeebe's documentation, or the actual behaviour of 8.6 where the two differ (`waggle "
+     "list --quirks`).",
      "documented", NULL, 0},
     {"quirks", read_quirks, 0, 0, 0, false, &quirk_words,
-     "Single differences of 8.6 that are on besides; docs/reference/fidelity.md tells what they "
-     "do.",
+     "Individual 8.6 behaviours to enable in addition; docs/reference/fidelity.md describes them.",
      "[]", NULL, SIM_SHAPE_NAMES},
     {"logSegmentSize", sim_read_size32, CLUSTER(segment_bytes), 64 * KIB, GIB, false, NULL,
      "Size of a segment file of the log.", "1MiB (zeebe: 128MiB)", NULL, 0},
     {"snapshotChunkSize", sim_read_size32, CLUSTER(snapshot_chunk_bytes), KIB, GIB, false, NULL,
-     "Size of the parts in which a snapshot is sent.", "64KiB (zeebe: 1GiB)", NULL, 0},
+     "Size of the chunks in which a snapshot is sent.", "64KiB (zeebe: 1GiB)", NULL, 0},
     {"snapshotPeriod", sim_read_duration, CLUSTER(snapshot_period), NS(WG_MINUTE), NS(DAY), false,
      NULL, "Time between two snapshots of a replica.", "1m (zeebe: 5m)", NULL, 0},
     {"distributionInterval", sim_read_duration, CLUSTER(distribution_interval), NS(WG_SECOND),
-     NS(HOUR), false, NULL, "How often a leader tells exporter positions to its followers.", "15s",
-     NULL, 0},
+     NS(HOUR), false, NULL, "How often a leader distributes exporter positions to its followers.",
+     "15s", NULL, 0},
     {"network", sim_read_mapping, 0, 0, 0, false, NULL, "The network between all nodes.", NULL,
      &network_keys, 0},
     {"disk", sim_read_mapping, 0, 0, 0, false, NULL, "The disk of each broker.", NULL, &disk_keys,
      0},
-    {"backup", sim_read_mapping, 0, 0, 0, false, NULL, "Where backups go.", NULL, &backup_keys, 0},
+    {"backup", sim_read_mapping, 0, 0, 0, false, NULL, "The backup store and schedule.", NULL,
+     &backup_keys, 0},
     {"flowControl", read_flow_control, 0, 0, 0, false, NULL,
-     "When a leader refuses commands for lack of capacity; names as in Zeebe's broker.flowControl.",
-     NULL, &flow_keys, 0},
+     "Backpressure: when a leader rejects commands. Names follow Zeebe's broker.flowControl.", NULL,
+     &flow_keys, 0},
     {"skipRecords", read_skip_records, 0, 0, 0, false, NULL,
-     "Positions that are exported to nobody, in any partition (Zeebe: exporting.skipRecords).",
-     "[]", NULL, SIM_SHAPE_NUMBERS},
+     "Positions that no exporter receives, in any partition (Zeebe: exporting.skipRecords).", "[]",
+     NULL, SIM_SHAPE_NUMBERS},
     {"costs", read_costs, 0, 0, 0, false, &costs,
-     "Virtual time that work takes: as measured, or none.", "default", NULL, 0},
+     "Virtual time that the broker's work takes: measured costs, or none.", "default", NULL, 0},
     {"deployments", read_deployments, 0, 0, 0, false, &deployments,
-     "Whom clients deploy to: each partition, or partition 1, which hands it on to the others.",
+     "Whether clients deploy to each partition, or to partition 1, which distributes the "
+     "deployment.",
      "eachPartition", NULL, 0},
     {"clockSkew", sim_read_duration, CLUSTER(clock_skew), 0, NS(DAY), false, NULL,
-     "Each broker's wall clock is off by up to this much, one way or the other.", "0s", NULL, 0},
+     "Maximum offset of each broker's wall clock, in either direction.", "0s", NULL, 0},
 };
 SIM_TABLE(sim_cluster_keys, cluster_rows);
 
@@ -419,7 +421,7 @@ static void read_type(struct sim_loader *loader, const struct sim_yaml_node *nod
         names[i] = sim_exporter_types[i].name;
     }
     struct sim_diagnostic *entry = sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE,
-                                                  "no exporter of type `%.60s` is built in", text);
+                                                  "unknown built-in exporter type `%.60s`", text);
     sim_help_nearest(entry, text, names, sim_exporter_type_count);
 }
 
@@ -464,30 +466,33 @@ static const struct sim_words tracings = {tracing_names, SIM_COUNT_OF(tracing_na
 
 static const struct sim_field sink_rows[] = {
     {"service", sim_read_service, EXPORTER(service), 0, 0, false, NULL,
-     "The id of the simulated service that gets its requests and documents.", NULL, NULL,
-     SIM_SHAPE_TEXT},
-    {"url", sim_read_url, EXPORTER(url), 0, 0, false, NULL,
-     "A real address that gets its requests; `${env.NAME}` is taken from the environment.", NULL,
+     "The id of the simulated service that receives the exporter's requests and documents.", NULL,
      NULL, SIM_SHAPE_TEXT},
+    {"url", sim_read_url, EXPORTER(url), 0, 0, false, NULL,
+     "The URL of a real server that receives the exporter's requests; `${env.NAME}` is read from "
+     "the environment.",
+     NULL, NULL, SIM_SHAPE_TEXT},
     {"proxy", sim_read_proxy, EXPORTER(proxy), 0, 0, false, NULL,
-     "`HOST:PORT` of its TCP server, which it reaches through a proxy at `${sink.host}` and "
-     "`${sink.port}` (docs/reference/tcp-faults.md). Such an exporter is isolated.",
+     "`HOST:PORT` of the exporter's TCP server, which it reaches through a proxy at `${sink.host}` "
+     "and `${sink.port}` (docs/reference/tcp-faults.md). Such an exporter is isolated.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"proxyPort", sim_read_count, EXPORTER(proxy_port), 1, 65535, false, NULL,
      "A fixed port for the proxy, for servers that advertise their address. Without it, a free "
      "port is used.",
      NULL, NULL, 0},
     {"stallLimit", sim_read_duration, EXPORTER(stall_limit), NS(WG_MS), NS(HOUR), false, NULL,
-     "With `proxy`: the real time in which its client must give up on a silent connection.", "30s",
-     NULL, 0},
+     "With `proxy`: the real time within which the exporter's client must time out on a silent "
+     "connection.",
+     "30s", NULL, 0},
     {"reconnectLimit", sim_read_duration, EXPORTER(reconnect_limit), 0, NS(HOUR), false, NULL,
-     "With `proxy`: the real time that it gets in a run to recover before it counts as stuck.",
+     "With `proxy`: the real time per run that the exporter has to recover before it counts as "
+     "stuck.",
      "10s", NULL, 0},
     {"latency", sim_read_latency, EXPORTER(sink_latency), 0, NS(HOUR), false, NULL,
-     "Time that a flush takes: a least time, and the mean of what comes on top.", "100us", NULL, 0},
+     "Flush latency: a minimum (`base`) plus a random delay with mean `jitter`.", "100us", NULL, 0},
     {"contents", sim_read_sink_command, EXPORTER(contents), 0, 0, false, NULL,
-     "For an exporter with storage of its own: a command, run in `directory`, that prints "
-     "`partition position` for each record in that storage. Such an exporter is isolated.",
+     "For an exporter with external storage: a command, run in `directory`, that prints `partition "
+     "position` for each record in that storage. Such an exporter is isolated.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"state", sim_read_sink_command, EXPORTER(state), 0, 0, false, NULL,
      "A command that prints the state of the sink, in any line order. The output is compared with "
@@ -506,7 +511,7 @@ static const struct sim_field sink_rows[] = {
      "A command that empties the sink. It runs before each run and each reference run.", NULL, NULL,
      SIM_SHAPE_TEXT},
     {"directory", sim_read_sink_directory, 0, 0, 0, false, NULL,
-     "Where `contents`, `state` and `clear` run, relative to this file.", ".", NULL,
+     "Working directory of `contents`, `state` and `clear`, relative to this file.", ".", NULL,
      SIM_SHAPE_TEXT},
     {"powerLoss", sim_read_word, EXPORTER(power_loss), 0, 0, false, &power_losses,
      "What a power loss does to unsynced data under `${run.folder}`; `any` drops or tears it "
@@ -521,33 +526,34 @@ static const char *const isolation_names[] = {"none", "process"};
 static const struct sim_words isolations = {isolation_names, SIM_COUNT_OF(isolation_names)};
 
 static const struct sim_field exporter_rows[] = {
-    {"id", sim_read_name, EXPORTER(id), 0, 0, true, NULL, "Its name; unique in the scenario.",
-     NULL, NULL, 0},
+    {"id", sim_read_name, EXPORTER(id), 0, 0, true, NULL,
+     "The exporter's name; unique in the scenario.", NULL, NULL, 0},
     {"type", read_type, EXPORTER(type), 0, 0, false, NULL,
      "A built-in exporter, or `stdio` for a program (docs/reference/programs.md).", NULL, NULL,
      SIM_SHAPE_TEXT},
     {"path", read_path, EXPORTER(path), 0, 0, false, NULL,
-     "A shared object, relative to this file; one of `type`, `path` and `jarPath` is needed.", NULL,
-     NULL, SIM_SHAPE_TEXT},
+     "A shared object, relative to this file; one of `type`, `path` and `jarPath` is required.",
+     NULL, NULL, SIM_SHAPE_TEXT},
     /* These five are read by sim_load_program. */
     {"command", sim_read_nothing, 0, 0, 0, false, NULL,
-     "Of `type: stdio`: the program and its arguments.", NULL, NULL, SIM_SHAPE_NESTED},
+     "For `type: stdio`: the program and its arguments.", NULL, NULL, SIM_SHAPE_NESTED},
     {"jarPath", sim_read_nothing, 0, 0, 0, false, NULL,
      "The JAR of a Java exporter, relative to this file (docs/reference/java.md).", NULL, NULL,
      SIM_SHAPE_TEXT},
     {"className", sim_read_nothing, 0, 0, 0, false, NULL, "The exporter's class in that JAR.", NULL,
      NULL, SIM_SHAPE_TEXT},
     {"directory", sim_read_nothing, 0, 0, 0, false, NULL,
-     "Where a program or a JAR starts, relative to this file.", ".", NULL, SIM_SHAPE_TEXT},
+     "Working directory of a program or a JAR, relative to this file.", ".", NULL, SIM_SHAPE_TEXT},
     {"environment", sim_read_nothing, 0, 0, 0, false, NULL,
      "Environment variables of a program or a JAR.", "{}", NULL, SIM_SHAPE_ARGS},
     {"args", sim_read_args, EXPORTER(args_json), 0, 0, false, NULL,
-     "Arguments of the exporter; it gets them as JSON.", "{}", NULL, SIM_SHAPE_ARGS},
-    {"sink", sim_read_mapping, 0, 0, 0, false, NULL, "The sink behind it.", NULL,
-     &sink_keys, 0},
+     "Arguments, passed to the exporter as JSON.", "{}", NULL, SIM_SHAPE_ARGS},
+    {"sink", sim_read_mapping, 0, 0, 0, false, NULL, "The system that the exporter writes to.",
+     NULL, &sink_keys, 0},
     {"isolate", sim_read_word, EXPORTER(isolated), 0, 0, false, &isolations,
-     "`process`: it lives in a process of its broker's, which is killed with the broker.", "none",
-     NULL, 0},
+     "`process`: run the exporter in a separate process for each broker, which is killed with that "
+     "broker.",
+     "none", NULL, 0},
 };
 SIM_TABLE(sim_exporter_keys, exporter_rows);
 
@@ -578,14 +584,14 @@ static void read_one_exporter(struct sim_loader *loader, const struct sim_yaml_n
     bool has_type = sim_find_key(node, "type") != NULL;
     bool has_path = sim_find_key(node, "path") != NULL;
     if (has_type && has_path) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`type` and `path` exclude each other");
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`type` and `path` are mutually exclusive");
     } else if (!has_type && !has_path) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_MISSING, "the key `type` or `path` is missing");
         sim_diagnostic_help(entry, "`type` names a built-in exporter, `path` a shared object");
     } else if (has_type && exporter->isolated != 0) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
-                       "built-in exporters have no storage of their own to be isolated with");
+                       "built-in exporters do not support `sink.contents` or `isolate`");
     } else if (exporter->place != NULL && exporter->isolated == 0) {
         sim_load_error(loader, node, SIM_WG_CONFLICT, "an exporter with `%s` is always isolated",
                        exporter->contents != NULL ? "contents"

@@ -57,23 +57,26 @@ void sim_read_invariant(struct sim_loader *loader, const struct sim_yaml_node *n
         ids[i] = sim_invariant_id(i);
     }
     struct sim_diagnostic *entry = sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE,
-                                                  "no invariant is called `%.60s`", text);
+                                                  "unknown invariant `%.60s`", text);
     const char *nearest = sim_nearest(text, ids, sim_invariant_count());
     if (nearest != NULL) {
         sim_diagnostic_help(entry, "did you mean `%s`?", nearest);
     } else {
-        sim_diagnostic_help(entry, "`waggle list --invariants` shows them all");
+        sim_diagnostic_help(entry, "`waggle list --invariants` lists them");
     }
 }
 
 #define THAT                                                                                       \
-    {"that", sim_read_nothing, 0, 0, 0, true, &sim_expect_kinds, "What is expected.", NULL, NULL, 0}
+    {                                                                                              \
+        "that", sim_read_nothing, 0, 0, 0, true, &sim_expect_kinds, "The kind of expectation.",    \
+            NULL, NULL, 0                                                                          \
+    }
 #define EXPORTER                                                                                   \
     {"exporter", sim_read_exporter, EXPECT(exporter), 0, 0, false, NULL,                           \
-     "Only of this exporter; of any unless given.", NULL, NULL, SIM_SHAPE_EXPORTER_ID}
+     "Restrict to this exporter; by default any exporter.", NULL, NULL, SIM_SHAPE_EXPORTER_ID}
 #define BECAUSE(required)                                                                          \
     {"because", sim_read_text, EXPECT(because), 0, 0, required, NULL,                              \
-     "Why it is expected; for readers.", NULL, NULL, 0}
+     "Why this is expected; for documentation only.", NULL, NULL, 0}
 
 static const struct sim_field ratio_rows[] = {
     THAT,
@@ -82,30 +85,33 @@ static const struct sim_field ratio_rows[] = {
      "Duplicates per distinct record (`per_record` in results), or per delivery (`per_delivery`).",
      "record", NULL, 0},
     {"min", sim_read_percent64, EXPECT(min), 0, 1000000, false, NULL,
-     "Least share of duplicates.", NULL, NULL, 0},
+     "Minimum duplicate ratio.", NULL, NULL, 0},
     {"max", sim_read_percent64, EXPECT(max), 0, 1000000, false, NULL,
-     "Largest share of duplicates.", NULL, NULL, 0},
+     "Maximum duplicate ratio.", NULL, NULL, 0},
     BECAUSE(false),
 };
 static const struct sim_field records_rows[] = {
     THAT,
     {"figure", sim_read_word, EXPECT(record_figure), 0, 0, true, &sim_record_figures,
-     "Which figure (docs/reference/reports.md). If it is unknown, the run fails.", NULL, NULL, 0},
+     "The metric to check (docs/reference/reports.md). The run fails if its value is unknown.",
+     NULL, NULL, 0},
     EXPORTER,
     {"min", sim_read_count64, EXPECT(min), 0, COUNT_MAX, false, NULL,
-     "Its least value, for each exporter.", NULL, NULL, 0},
+     "Minimum value, for each exporter.", NULL, NULL, 0},
     {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL,
-     "Its largest value, for each exporter.", NULL, NULL, 0},
+     "Maximum value, for each exporter.", NULL, NULL, 0},
     BECAUSE(false),
 };
 static const struct sim_field log_rows[] = {
     THAT,
-    {"per", read_per, 0, 0, 0, false, &pers, "Of what the bytes are counted.", "replica", NULL, 0},
-    {"at", read_at, 0, 0, 0, false, &ats, "At the end, or the most at any time.", "end", NULL, 0},
-    {"min", sim_read_size, EXPECT(min), 0, TIB, false, NULL, "Least size of the log.", NULL, NULL,
+    {"per", read_per, 0, 0, 0, false, &pers, "The size is measured for each replica.",
+     "replica", NULL, 0},
+    {"at", read_at, 0, 0, 0, false, &ats, "Check the size at the end of the run, or its peak.",
+     "end", NULL, 0},
+    {"min", sim_read_size, EXPECT(min), 0, TIB, false, NULL, "Minimum size of the log.", NULL, NULL,
      0},
-    {"max", sim_read_size, EXPECT(max), 0, TIB, false, NULL, "Largest size of the log.", NULL,
-     NULL, 0},
+    {"max", sim_read_size, EXPECT(max), 0, TIB, false, NULL, "Maximum size of the log.", NULL, NULL,
+     0},
     BECAUSE(false),
 };
 static const struct sim_field violation_rows[] = {
@@ -114,18 +120,18 @@ static const struct sim_field violation_rows[] = {
      "The invariant that must be violated.", NULL, NULL, SIM_SHAPE_INVARIANT},
     EXPORTER,
     {"blame", sim_read_word, EXPECT(blame), 0, 0, false, &sim_blame_words,
-     "Whose fault it must be; anybody's unless given.", NULL, NULL, 0},
+     "The blame that the violation must have; by default any.", NULL, NULL, 0},
     BECAUSE(true),
 };
 static const struct sim_field reached_rows[] = {
     THAT,
     {"event", sim_read_event, EXPECT(event), 0, 0, true, NULL,
-     "The event that must have happened.", NULL, NULL, 0},
+     "The event that must have occurred.", NULL, NULL, 0},
     EXPORTER,
     {"min", sim_read_count64, EXPECT(min), 0, COUNT_MAX, false, NULL,
-     "Least number of times; 0 when only `max` is given.", "1", NULL, 0},
+     "Minimum number of occurrences; 0 if only `max` is given.", "1", NULL, 0},
     {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL,
-     "Largest number of times.", NULL, NULL, 0},
+     "Maximum number of occurrences.", NULL, NULL, 0},
     BECAUSE(false),
 };
 static const struct sim_field answer_rows[] = {
@@ -133,13 +139,13 @@ static const struct sim_field answer_rows[] = {
     {"step", sim_read_count, EXPECT(step), 1, 1000, true, NULL,
      "Which entry of `steps`, counted from 1.", NULL, NULL, 0},
     {"status", sim_read_count, EXPECT(status), 0, 599, false, NULL,
-     "The HTTP status, 0 = no answer came; any unless given.", NULL, NULL, 0},
+     "The HTTP status, or 0 for no response; by default any.", NULL, NULL, 0},
     {"body", sim_read_text, EXPECT(body), 0, 0, false, NULL,
-     "A text that is somewhere in the answer's body.", NULL, NULL, 0},
+     "A string that the response body must contain.", NULL, NULL, 0},
     {"min", sim_read_count64, EXPECT(min), 0, COUNT_MAX, false, NULL,
-     "Least number of such answers; 0 when only `max` is given.", "1", NULL, 0},
+     "Minimum number of matching responses; 0 if only `max` is given.", "1", NULL, 0},
     {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL,
-     "Largest number of such answers.", NULL, NULL, 0},
+     "Maximum number of matching responses.", NULL, NULL, 0},
     BECAUSE(false),
 };
 static const struct sim_field service_rows[] = {
@@ -147,12 +153,12 @@ static const struct sim_field service_rows[] = {
     {"service", sim_read_service, EXPECT(service), 0, 0, true, NULL, "The id of a service.", NULL,
      NULL, SIM_SHAPE_TEXT},
     {"figure", sim_read_text, EXPECT(figure), 0, 0, true, NULL,
-     "One of its figures at the end of the run, such as `lost` (docs/reference/services.md).", NULL,
-     NULL, 0},
-    {"min", sim_read_count64, EXPECT(min), 0, COUNT_MAX, false, NULL, "Its least value.", NULL,
-     NULL, 0},
-    {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL, "Its largest value.", NULL,
-     NULL, 0},
+     "A metric of the service at the end of the run, such as `lost` (docs/reference/services.md).",
+     NULL, NULL, 0},
+    {"min", sim_read_count64, EXPECT(min), 0, COUNT_MAX, false, NULL, "Minimum value.", NULL, NULL,
+     0},
+    {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL, "Maximum value.", NULL, NULL,
+     0},
     BECAUSE(false),
 };
 static const struct sim_table tables[] = {
@@ -216,7 +222,7 @@ static void read_one_expect(struct sim_loader *loader, const struct sim_yaml_nod
     const struct sim_yaml_node *exporter = sim_find_key(node, "exporter");
     if (kind == SIM_EXPECT_REACHED && exporter != NULL &&
         !sim_trigger_row(expect->event)->of_exporter) {
-        sim_load_error(loader, exporter, SIM_WG_CONFLICT, "`%s` has nothing to do with exporters",
+        sim_load_error(loader, exporter, SIM_WG_CONFLICT, "`%s` does not apply to exporters",
                        sim_trigger_row(expect->event)->name);
     }
 }

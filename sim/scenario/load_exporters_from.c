@@ -58,9 +58,10 @@ static json_t *read_exporters(struct sim_loader *loader, const struct sim_yaml_n
         keep_files(loader->scenario, config->files);
     }
     if (exporters != NULL && json_object_size(exporters) == 0) {
-        sim_load_error(loader, node, SIM_WG_MISSING,
-                       "%.60s has nothing below zeebe.broker.exporters or camunda.data.exporters",
-                       node->text);
+        sim_load_error(
+            loader, node, SIM_WG_MISSING,
+            "%.60s has no exporters under zeebe.broker.exporters or camunda.data.exporters",
+            node->text);
     }
     sim_spring_free(config);
     return exporters;
@@ -139,8 +140,8 @@ static void complete(struct sim_loader *loader, const struct sim_yaml_node *node
             sim_load_error(loader, node, SIM_WG_MISSING,
                            "its exporter `%s` has no jarPath that ends in .jar", exporter->id);
         sim_diagnostic_help(entry,
-                            "add `{ id: %s, jarPath: ... }` to `exporters`, or for one that comes "
-                            "with the broker `{ id: %s, type: ... }`",
+                            "add `{ id: %s, jarPath: ... }` to `exporters`, or for one that is "
+                            "built into the broker `{ id: %s, type: ... }`",
                             exporter->id, exporter->id);
     }
     json_object_set(program, "className", class_name);
@@ -155,7 +156,8 @@ static void check_references(struct sim_loader *loader, const struct sim_yaml_no
         if (exporter->from_file && exporter->id != NULL &&
             json_object_get(exporters, exporter->id) == NULL) {
             sim_load_error(loader, node, SIM_WG_REFERENCE,
-                           "it has no exporter `%s`, to which exporters[%u] adds", exporter->id, i);
+                           "it has no exporter `%s` for exporters[%u] to override", exporter->id,
+                           i);
         }
     }
 }
@@ -170,7 +172,8 @@ SIM_READER(sim_read_exporters_from) {
     }
     json_t *path = sim_path_beside(scenario->path, text);
     if (path == NULL || strchr(json_string_value(path), '/') == NULL) {
-        sim_load_error(loader, node, SIM_WG_UNREADABLE, "its path is no UTF-8, or names no file");
+        sim_load_error(loader, node, SIM_WG_UNREADABLE,
+                       "its path is not valid UTF-8 or does not name a file");
         json_decref(path);
         return;
     }

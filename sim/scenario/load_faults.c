@@ -27,7 +27,7 @@ static int find_fault(struct sim_loader *loader, const struct sim_yaml_node *nod
         names[i] = sim_fault_row(i)->name;
     }
     struct sim_diagnostic *entry =
-        sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "no fault is called `%.60s`", text);
+        sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "unknown fault `%.60s`", text);
     sim_help_nearest(entry, text, names, count);
     return -1;
 }
@@ -38,11 +38,11 @@ static const struct sim_field after_rows[] = {
     {"event", sim_read_event, FAULT(event), 0, 0, true, NULL, "The event to wait for.", NULL, NULL,
      0},
     {"exporter", sim_read_exporter, FAULT(exporter), 0, 0, false, NULL,
-     "Only events of this exporter count.", NULL, NULL, SIM_SHAPE_EXPORTER_ID},
+     "Count only the events of this exporter.", NULL, NULL, SIM_SHAPE_EXPORTER_ID},
     {"nth", sim_read_count, FAULT(nth), 1, 1000000000, false, NULL,
-     "Which of these events it is, counted from the end of warm-up.", "1", NULL, 0},
+     "Which occurrence of the event, counted from the end of warm-up.", "1", NULL, 0},
     {"delay", sim_read_duration, FAULT(delay), 0, NS(MONTH), false, NULL,
-     "How long after the event it begins.", "0s", NULL, 0},
+     "Delay between the event and the start of the fault.", "0s", NULL, 0},
 };
 static SIM_TABLE(after_keys, after_rows);
 
@@ -57,7 +57,7 @@ static void read_after(struct sim_loader *loader, const struct sim_yaml_node *no
     }
     const struct sim_yaml_node *exporter = sim_find_key(node, "exporter");
     if (exporter != NULL && !sim_trigger_row(fault->event)->of_exporter) {
-        sim_load_error(loader, exporter, SIM_WG_CONFLICT, "`%s` has nothing to do with exporters",
+        sim_load_error(loader, exporter, SIM_WG_CONFLICT, "`%s` does not apply to exporters",
                        sim_trigger_row(fault->event)->name);
     }
 }
@@ -68,7 +68,7 @@ static void check_trigger(struct sim_loader *loader, const struct sim_yaml_node 
     if (at == after) {
         struct sim_diagnostic *entry = sim_load_error(
             loader, node, SIM_WG_TRIGGER,
-            at ? "`at` and `after` exclude each other" : "the key `at` or `after` is missing");
+            at ? "`at` and `after` are mutually exclusive" : "the key `at` or `after` is missing");
         sim_diagnostic_help(entry, "`at: 30s` fires at a time, `after: { event: ..., nth: 3 }` "
                                    "fires at an event");
     }
@@ -90,11 +90,11 @@ static void read_target_word(struct sim_loader *loader, const struct sim_yaml_no
 
 static const struct sim_field target_rows[] = {
     {"broker", sim_read_count, FAULT(target), 0, SIM_BROKERS_MAX - 1, false, NULL,
-     "The broker of this number, from 0.", NULL, NULL, 0},
+     "The broker with this number, counted from 0.", NULL, NULL, 0},
     {"leaderOf", sim_read_count, FAULT(target), 1, 1000, false, NULL,
-     "Whoever leads this partition when it happens.", NULL, NULL, 0},
+     "The leader of this partition at that moment.", NULL, NULL, 0},
     {"followerOf", sim_read_count, FAULT(target), 1, 1000, false, NULL,
-     "One of the followers of this partition when it happens.", NULL, NULL, 0},
+     "A follower of this partition at that moment.", NULL, NULL, 0},
 };
 SIM_TABLE(sim_target_keys, target_rows);
 
@@ -126,7 +126,7 @@ void sim_read_target(struct sim_loader *loader, const struct sim_yaml_node *node
     if (found != 1) {
         struct sim_diagnostic *entry = sim_load_error(
             loader, node, SIM_WG_CONFLICT,
-            "a target is exactly one of broker, leaderOf, followerOf");
+            "a target needs exactly one of broker, leaderOf and followerOf");
         sim_diagnostic_help(entry, "as in `target: { leaderOf: 1 }` or `target: random`");
     }
 }
@@ -140,7 +140,7 @@ static void read_group(struct sim_loader *loader, const struct sim_yaml_node *no
         return;
     }
     if (node->item_count == 0) {
-        sim_load_error(loader, node, SIM_WG_RANGE, "a group without brokers");
+        sim_load_error(loader, node, SIM_WG_RANGE, "a group must contain at least one broker");
     }
     for (uint32_t i = 0; i < node->item_count; i++) {
         uint32_t number = UINT32_MAX;
@@ -165,7 +165,7 @@ static void read_between(struct sim_loader *loader, const struct sim_yaml_node *
     }
     if (node->item_count != 2) {
         struct sim_diagnostic *entry =
-            sim_load_error(loader, node, SIM_WG_RANGE, "exactly two groups of brokers are needed");
+            sim_load_error(loader, node, SIM_WG_RANGE, "expected exactly two groups of brokers");
         sim_diagnostic_help(entry, "as in `between: [[0], [1, 2]]`");
         return;
     }
@@ -183,18 +183,19 @@ static void check_target(struct sim_loader *loader, const struct sim_yaml_node *
     bool between = sim_find_key(node, "between") != NULL;
     bool exporter = sim_find_key(node, "exporter") != NULL;
     if (target && between) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`target` and `between` exclude each other");
+        sim_load_error(loader, node, SIM_WG_CONFLICT,
+                       "`target` and `between` are mutually exclusive");
     }
     bool links = row->targets == SIM_TARGETS_LINKS;
     if (target && !links && row->targets != SIM_TARGETS_BROKER) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` has no target", row->name);
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` takes no `target`", row->name);
     }
     if (between && !links) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` does not cut groups apart",
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` takes no `between`",
                        row->name);
     }
     if (exporter && row->targets != SIM_TARGETS_EXPORTER) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` has nothing to do with exporters",
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` does not apply to exporters",
                        row->name);
     }
     /* After an event, the broker where it happened is the target unless another one is named. */
@@ -209,7 +210,7 @@ static void check_target(struct sim_loader *loader, const struct sim_yaml_node *
     }
     const struct sim_yaml_node *direction = sim_find_key(node, "direction");
     if (direction != NULL && !links) {
-        sim_load_error(loader, direction, SIM_WG_CONFLICT, "`%s` has no direction", row->name);
+        sim_load_error(loader, direction, SIM_WG_CONFLICT, "`%s` takes no `direction`", row->name);
     }
 }
 
@@ -296,34 +297,34 @@ static const char *const budget_names[] = {"exceed", "keep"};
 static const struct sim_words budgets = {budget_names, SIM_COUNT_OF(budget_names)};
 
 static const struct sim_field fault_rows[] = {
-    {"fault", sim_read_nothing, 0, 0, 0, true, NULL, "What happens.", NULL, NULL,
+    {"fault", sim_read_nothing, 0, 0, 0, true, NULL, "The fault to inject.", NULL, NULL,
      0}, /* read first, it decides the rest */
     {"at", sim_read_duration, FAULT(at), 0, NS(MONTH), false, NULL,
-     "When it begins, from the end of warm-up.", NULL, NULL, 0},
-    {"after", read_after, 0, 0, 0, false, NULL, "Begins at an event instead of a time.", NULL,
-     &after_keys, 0},
+     "Start time, counted from the end of warm-up.", NULL, NULL, 0},
+    {"after", read_after, 0, 0, 0, false, NULL, "Start after an event instead of at a fixed time.",
+     NULL, &after_keys, 0},
     {"target", sim_read_target, 0, 0, 0, false, NULL,
-     "Whom it hits. After an event, by default the broker where it happened.", NULL,
+     "The affected broker. With `after`, defaults to the broker where the event occurred.", NULL,
      &sim_target_keys, SIM_SHAPE_TARGET},
     {"between", read_between, 0, 0, 0, false, NULL,
-     "Two groups of brokers, as in [[0], [1, 2]]; `clients` is a member, too.", NULL, NULL,
+     "Two groups of brokers, as in [[0], [1, 2]]; a group may also contain `clients`.", NULL, NULL,
      SIM_SHAPE_GROUPS},
     {"direction", sim_read_word, FAULT(direction), 0, 0, false, &directions,
-     "Which way messages are hit; the first side is the first group or the target.", "both", NULL,
-     0},
+     "The direction of the affected messages; the first side is the first group or the target.",
+     "both", NULL, 0},
     {"exporter", sim_read_exporter, FAULT(exporter), 0, 0, false, NULL,
-     "The exporter whose calls or sink are hit; all unless given.", NULL, NULL,
+     "The exporter whose calls or sink are affected; by default all.", NULL, NULL,
      SIM_SHAPE_EXPORTER_ID},
     {"service", sim_read_service, FAULT(service), 0, 0, false, NULL,
-     "The service that is hit; unless given, all that the fault fits, and real sinks.", NULL, NULL,
-     SIM_SHAPE_TEXT},
+     "The affected service; by default all services that the fault applies to, and real sinks.",
+     NULL, NULL, SIM_SHAPE_TEXT},
     {"for", sim_read_duration, FAULT(duration), 1, NS(MONTH), false, NULL,
-     "How long it lasts; until everything is healed unless given.", NULL, NULL, 0},
+     "Duration of the fault; by default it lasts until all faults are healed.", NULL, NULL, 0},
     {"times", sim_read_count, FAULT(times), 1, 1000000, false, NULL,
-     "For faults that hit single operations on a sink: the most that it hits.", "no limit", NULL,
-     0},
+     "For faults that hit individual sink operations: the maximum number of operations to hit.",
+     "no limit", NULL, 0},
     {"budget", sim_read_word, FAULT(keeps_budget), 0, 0, false, &budgets,
-     "`keep`: like the nemesis, it spares a broker that a partition cannot do without.", "exceed",
+     "`keep`: like the nemesis, spare a broker that a partition cannot afford to lose.", "exceed",
      NULL, 0},
 };
 SIM_TABLE(sim_fault_keys, fault_rows);
@@ -362,12 +363,12 @@ static void read_one_fault(struct sim_loader *loader, const struct sim_yaml_node
         sim_check_proxy_fault(loader, node, fault);
         if (fault->times != 0 && !row->hits_operations) {
             sim_load_error(loader, node, SIM_WG_CONFLICT,
-                           "`%s` does not hit single operations, so it takes no `times`",
+                           "`%s` does not hit individual operations, so it takes no `times`",
                            row->name);
         }
         if (row->is_momentary && sim_find_key(node, "for") != NULL) {
-            sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` is over at once: no `for`",
-                           row->name);
+            sim_load_error(loader, node, SIM_WG_CONFLICT,
+                           "`%s` is instantaneous, so it takes no `for`", row->name);
         }
     }
 }
@@ -384,7 +385,7 @@ void sim_read_faults(struct sim_loader *loader, const struct sim_yaml_node *node
 
 static const struct sim_field every_rows[] = {
     {"mean", sim_read_duration, NEMESIS(every_mean), NS(100 * WG_MS), NS(MONTH), true, NULL,
-     "Mean time between two faults; drawn exponentially.", NULL, NULL, 0},
+     "Mean time between faults; intervals are exponentially distributed.", NULL, NULL, 0},
 };
 static SIM_TABLE(every_keys, every_rows);
 
@@ -428,7 +429,8 @@ static void read_weights(struct sim_loader *loader, const struct sim_yaml_node *
         sim_path_pop(loader, length);
     }
     if (sum == 0) {
-        sim_load_error(loader, node, SIM_WG_RANGE, "all weights are 0: nothing would happen");
+        sim_load_error(loader, node, SIM_WG_RANGE,
+                       "all weights are 0, so no fault would be injected");
     }
 }
 
@@ -437,16 +439,16 @@ static const struct sim_words strengths = {strength_names, SIM_COUNT_OF(strength
 
 static const struct sim_field nemesis_rows[] = {
     {"from", sim_read_duration, NEMESIS(from), 0, NS(MONTH), false, NULL,
-     "When the first fault may come.", "0s", NULL, 0},
+     "Earliest start of a fault.", "0s", NULL, 0},
     {"until", sim_read_duration, NEMESIS(until), 1, NS(MONTH), true, NULL,
-     "No fault begins later.", NULL, NULL, 0},
-    {"every", sim_read_mapping, 0, 0, 0, true, NULL, "How often faults come.", NULL, &every_keys,
-     0},
+     "Latest start of a fault.", NULL, NULL, 0},
+    {"every", sim_read_mapping, 0, 0, 0, true, NULL, "How often faults are injected.", NULL,
+     &every_keys, 0},
     {"weights", read_weights, 0, 0, 0, true, NULL,
-     "How often each fault is drawn in proportion to the others; 0 to 1000 each.", NULL, NULL,
-     SIM_SHAPE_WEIGHTS},
+     "Relative probability of each fault, from 0 to 1000.", NULL, NULL, SIM_SHAPE_WEIGHTS},
     {"strength", sim_read_word, NEMESIS(strength), 0, 0, false, &strengths,
-     "Parameters of faults: around their defaults, or from barely felt to brutal, each size alike.",
+     "Fault parameters: near their defaults (`usual`), or from mild to extreme with every order of "
+     "magnitude equally likely (`wide`).",
      "usual", NULL, 0},
 };
 SIM_TABLE(sim_nemesis_keys, nemesis_rows);

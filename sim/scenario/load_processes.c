@@ -20,8 +20,8 @@ static void read_short_name(struct sim_loader *loader, const struct sim_yaml_nod
     sim_read_name(loader, node, field, target);
     const char *name = *(char **)((char *)target + field->offset);
     if (name != NULL && strlen(name) > SIM_PROCESS_NAME_MAX) {
-        sim_load_error(loader, node, SIM_WG_RANGE, "names in processes have at most %d characters",
-                       SIM_PROCESS_NAME_MAX);
+        sim_load_error(loader, node, SIM_WG_RANGE,
+                       "names in processes can have at most %d characters", SIM_PROCESS_NAME_MAX);
     }
 }
 
@@ -31,13 +31,14 @@ static void read_kind(struct sim_loader *loader, const struct sim_yaml_node *nod
     struct sim_process_step *step = target;
     if (step->kind != SIM_STEP_NONE) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
-                       "a step is one of " KINDS);
+                       "a step must be one of " KINDS);
         return;
     }
     step->kind = (uint32_t)field->min;
     read_short_name(loader, node, field, target);
     if (step->id != NULL && (strcmp(step->id, "start") == 0 || strcmp(step->id, "end") == 0)) {
-        sim_load_error(loader, node, SIM_WG_NAME, "`%s` is the process's own event", step->id);
+        sim_load_error(loader, node, SIM_WG_NAME, "`%s` is reserved for the process's own event",
+                       step->id);
     }
 }
 
@@ -45,82 +46,85 @@ static const char *const switch_names[] = {"false", "true"};
 static const struct sim_words switches = {switch_names, SIM_COUNT_OF(switch_names)};
 
 static const struct sim_field step_rows[] = {
-    {"task", read_kind, STEP(id), SIM_STEP_TASK, 0, false, NULL, "A service task of this id.", NULL,
+    {"task", read_kind, STEP(id), SIM_STEP_TASK, 0, false, NULL, "A service task with this id.",
+     NULL, NULL, SIM_SHAPE_TEXT},
+    {"user", read_kind, STEP(id), SIM_STEP_USER, 0, false, NULL, "A user task with this id.", NULL,
      NULL, SIM_SHAPE_TEXT},
-    {"user", read_kind, STEP(id), SIM_STEP_USER, 0, false, NULL, "A user task of this id.", NULL, NULL,
-     SIM_SHAPE_TEXT},
     {"subprocess", read_kind, STEP(id), SIM_STEP_SUBPROCESS, 0, false, NULL,
-     "An embedded sub-process of this id.", NULL, NULL, SIM_SHAPE_TEXT},
-    {"timer", read_kind, STEP(id), SIM_STEP_TIMER, 0, false, NULL, "A timer of this id.", NULL,
+     "An embedded sub-process with this id.", NULL, NULL, SIM_SHAPE_TEXT},
+    {"timer", read_kind, STEP(id), SIM_STEP_TIMER, 0, false, NULL, "A timer with this id.", NULL,
      NULL, SIM_SHAPE_TEXT},
     {"message", read_kind, STEP(id), SIM_STEP_MESSAGE, 0, false, NULL,
-     "Waits for the message of this name.", NULL, NULL, SIM_SHAPE_TEXT},
+     "Waits for the message with this name.", NULL, NULL, SIM_SHAPE_TEXT},
     {"key", read_short_name, STEP(variable), 0, 0, false, NULL,
      "Message: the variable that holds the correlation key.", NULL, NULL, SIM_SHAPE_TEXT},
     {"parallel", read_kind, STEP(id), SIM_STEP_PARALLEL, 0, false, NULL,
-     "Branches that all run; it goes on when all are done.", NULL, NULL, SIM_SHAPE_TEXT},
+     "Branches that run in parallel; the process continues when all have completed.", NULL, NULL,
+     SIM_SHAPE_TEXT},
     {"choose", read_kind, STEP(id), SIM_STEP_CHOOSE, 0, false, NULL,
-     "Branches of which one runs.", NULL, NULL, SIM_SHAPE_TEXT},
-    {"type", read_short_name, STEP(type), 0, 0, false, NULL, "Task: the type of its jobs.", "work",
-     NULL, SIM_SHAPE_TEXT},
-    {"retries", sim_read_count, STEP(retries), 1, 100, false, NULL, "Task: attempts that a job has.",
-     "3", NULL, 0},
+     "Branches of which exactly one runs.", NULL, NULL, SIM_SHAPE_TEXT},
+    {"type", read_short_name, STEP(type), 0, 0, false, NULL, "Task: the job type.", "work", NULL,
+     SIM_SHAPE_TEXT},
+    {"retries", sim_read_count, STEP(retries), 1, 100, false, NULL,
+     "Task: the number of attempts per job.", "3", NULL, 0},
     {"after", sim_read_duration, STEP(after), NS(WG_MS), NS(30 * WG_SECOND), false, NULL,
      "Timer: how long it waits, in whole milliseconds.", NULL, NULL, 0},
-    {"branches", read_branches, 0, 0, 0, false, NULL, "Parallel: 2 to 8 lists of steps.", NULL, NULL,
-     SIM_SHAPE_NESTED},
+    {"branches", read_branches, 0, 0, 0, false, NULL, "Parallel: 2 to 8 lists of steps.", NULL,
+     NULL, SIM_SHAPE_NESTED},
     {"variable", read_short_name, STEP(variable), 0, 0, false, NULL,
-     "Choose: the variable that decides.", NULL, NULL, SIM_SHAPE_TEXT},
+     "Choose: the variable that selects the branch.", NULL, NULL, SIM_SHAPE_TEXT},
     {"cases", read_cases, 0, 0, 0, false, NULL,
-     "Choose: 1 to 8 mappings of `equals`, a whole number, and `steps`; the first that fits runs.",
+     "Choose: 1 to 8 mappings of `equals`, a whole number, and `steps`; the first match runs.",
      NULL, NULL, SIM_SHAPE_NESTED},
     {"otherwise", read_steps, STEP(otherwise), 0, 0, false, NULL,
-     "Choose: the steps that run if no case fits.", "[]", NULL, SIM_SHAPE_NESTED},
-    {"steps", read_steps, STEP(body), 0, 0, false, NULL, "Sub-process: what happens in it.", NULL,
-     NULL, SIM_SHAPE_NESTED},
+     "Choose: the steps that run if no case matches.", "[]", NULL, SIM_SHAPE_NESTED},
+    {"steps", read_steps, STEP(body), 0, 0, false, NULL, "Sub-process: its steps.", NULL, NULL,
+     SIM_SHAPE_NESTED},
     {"forEach", read_short_name, STEP(for_each), 0, 0, false, NULL,
-     "Task, user task, sub-process: the variable of a collection; it runs once for each item.", NULL,
-     NULL, SIM_SHAPE_TEXT},
+     "Task, user task, sub-process: a collection variable; the activity runs once for each item.",
+     NULL, NULL, SIM_SHAPE_TEXT},
     {"item", read_short_name, STEP(item), 0, 0, false, NULL,
-     "With `forEach`: the variable that gets the item.", NULL, NULL, SIM_SHAPE_TEXT},
+     "With `forEach`: the variable that receives the item.", NULL, NULL, SIM_SHAPE_TEXT},
     {"output", read_short_name, STEP(output), 0, 0, false, NULL,
-     "With `forEach`: the variable that gets a collection of results.", NULL, NULL, SIM_SHAPE_TEXT},
+     "With `forEach`: the variable that receives a collection of results.", NULL, NULL,
+     SIM_SHAPE_TEXT},
     {"result", read_short_name, STEP(result), 0, 0, false, NULL,
      "With `output`: the variable that holds the result for one item.", NULL, NULL, SIM_SHAPE_TEXT},
     {"sequential", sim_read_word, STEP(sequential), 0, 0, false, &switches,
-     "With `forEach`: one item after the other.", "false", NULL, 0},
+     "With `forEach`: process the items sequentially.", "false", NULL, 0},
     {"boundary", read_boundaries, 0, 0, 0, false, NULL,
-     "Task, user task, sub-process: up to 4 events that stand at it, each a mapping of `timer` (its "
-     "id), `after` and `interrupting`, of `error` (its id) and `code`, or of `message` (its name), "
-     "`key` and `interrupting`, and `steps`.", NULL, NULL,
-     SIM_SHAPE_NESTED},
+     "Task, user task, sub-process: up to 4 boundary events, each a mapping of `timer` (its id), "
+     "`after` and `interrupting`, of `error` (its id) and `code`, or of `message` (its name), "
+     "`key` and `interrupting`, and `steps`.",
+     NULL, NULL, SIM_SHAPE_NESTED},
 };
 static SIM_TABLE(step_keys, step_rows);
 
 static const struct sim_field case_rows[] = {
     {"equals", sim_read_count, offsetof(struct sim_process_list, equals), 0, 1000000, true, NULL,
-     "The number.", NULL, NULL, 0},
-    {"steps", read_steps, 0, 0, 0, true, NULL, "What runs then.", NULL, NULL, SIM_SHAPE_NESTED},
+     "The value to match.", NULL, NULL, 0},
+    {"steps", read_steps, 0, 0, 0, true, NULL, "The steps that run if the value matches.", NULL,
+     NULL, SIM_SHAPE_NESTED},
 };
 
 #define BOUNDARY(member) offsetof(struct sim_boundary, member)
 static const struct sim_field boundary_rows[] = {
-    {"timer", read_short_name, BOUNDARY(timer), 0, 0, false, NULL, "A timer of this id.", NULL, NULL,
-     SIM_SHAPE_TEXT},
-    {"error", read_short_name, BOUNDARY(error), 0, 0, false, NULL, "An error event of this id.", NULL,
+    {"timer", read_short_name, BOUNDARY(timer), 0, 0, false, NULL, "A timer with this id.", NULL,
      NULL, SIM_SHAPE_TEXT},
+    {"error", read_short_name, BOUNDARY(error), 0, 0, false, NULL, "An error event with this id.",
+     NULL, NULL, SIM_SHAPE_TEXT},
     {"code", read_short_name, BOUNDARY(code), 0, 0, false, NULL,
      "Error: the code that it catches; any if none is given.", NULL, NULL, SIM_SHAPE_TEXT},
-    {"message", read_short_name, BOUNDARY(message), 0, 0, false, NULL, "The message of this name.", NULL,
-     NULL, SIM_SHAPE_TEXT},
+    {"message", read_short_name, BOUNDARY(message), 0, 0, false, NULL,
+     "The message with this name.", NULL, NULL, SIM_SHAPE_TEXT},
     {"key", read_short_name, BOUNDARY(key), 0, 0, false, NULL,
      "Message: the variable that holds the correlation key.", NULL, NULL, SIM_SHAPE_TEXT},
     {"after", sim_read_duration, BOUNDARY(after), NS(WG_MS), NS(30 * WG_SECOND), false, NULL,
-     "Timer: when, in whole milliseconds.", NULL, NULL, 0},
+     "Timer: the delay, in whole milliseconds.", NULL, NULL, 0},
     {"interrupting", sim_read_word, BOUNDARY(interrupting), 0, 0, false, &switches,
-     "Timer, message: whether the activity ends.", "true", NULL, 0},
-    {"steps", read_steps, BOUNDARY(steps), 0, 0, false, NULL, "What follows.", "[]", NULL,
-     SIM_SHAPE_NESTED},
+     "Timer, message: whether the event interrupts the activity.", "true", NULL, 0},
+    {"steps", read_steps, BOUNDARY(steps), 0, 0, false, NULL, "The steps that follow the event.",
+     "[]", NULL, SIM_SHAPE_NESTED},
 };
 
 /* What each kind needs, and what only it takes. */
@@ -143,13 +147,13 @@ static void check_output(struct sim_loader *loader, const struct sim_yaml_node *
                          const struct sim_process_step *step) {
     const char *output = step->output;
     if ((output != NULL) != (step->result != NULL)) {
-        sim_load_error(loader, node, SIM_WG_MISSING, "`output` and `result` need each other");
+        sim_load_error(loader, node, SIM_WG_MISSING, "`output` and `result` must be used together");
     } else if (output != NULL &&
                (strcmp(output, step->result) == 0 || strcmp(output, "loopCounter") == 0 ||
                 (step->item != NULL && strcmp(output, step->item) == 0) ||
                 (step->for_each != NULL && strcmp(output, step->for_each) == 0))) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
-                       "`output` needs a variable that nothing else is in");
+                       "`output` needs a variable that is not used for anything else");
     }
 }
 
@@ -158,8 +162,8 @@ static void check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
     for (size_t i = 0; i < SIM_COUNT_OF(belongs); i++) {
         const struct sim_yaml_node *value = sim_find_key(node, belongs[i].key);
         if (value != NULL && belongs[i].kind != step->kind) {
-            sim_load_error(loader, value, SIM_WG_CONFLICT, "`%s` does not belong to such a step",
-                           belongs[i].key);
+            sim_load_error(loader, value, SIM_WG_CONFLICT,
+                           "`%s` does not apply to this kind of step", belongs[i].key);
         } else if (value == NULL && belongs[i].needed && belongs[i].kind == step->kind) {
             sim_load_error(loader, node, SIM_WG_MISSING, "the key `%s` is missing", belongs[i].key);
         }
@@ -168,10 +172,10 @@ static void check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
         const struct sim_yaml_node *value = sim_find_key(node, of_activities[i]);
         bool loops = i < 2 || sim_find_key(node, "forEach") != NULL;
         if (value != NULL && !sim_step_is_activity(step)) {
-            sim_load_error(loader, value, SIM_WG_CONFLICT, "`%s` does not belong to such a step",
-                           of_activities[i]);
+            sim_load_error(loader, value, SIM_WG_CONFLICT,
+                           "`%s` does not apply to this kind of step", of_activities[i]);
         } else if (value != NULL && !loops) {
-            sim_load_error(loader, value, SIM_WG_CONFLICT, "`%s` is for `forEach`",
+            sim_load_error(loader, value, SIM_WG_CONFLICT, "`%s` requires `forEach`",
                            of_activities[i]);
         }
     }
@@ -228,7 +232,7 @@ static void check_boundary(struct sim_loader *loader, const struct sim_yaml_node
     bool message = sim_find_key(node, "message") != NULL;
     if (timer + error + message != 1) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
-                       "an event at an activity is one of `timer`, `error` and `message`");
+                       "a boundary event must be one of `timer`, `error` and `message`");
         return;
     }
     for (size_t i = 0; i < SIM_COUNT_OF(of_boundaries); i++) {
@@ -236,8 +240,8 @@ static void check_boundary(struct sim_loader *loader, const struct sim_yaml_node
                     (message && of_boundaries[i].message);
         bool given = sim_find_key(node, of_boundaries[i].key) != NULL;
         if (given && !fits) {
-            sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` is for %s", of_boundaries[i].key,
-                           of_boundaries[i].kinds);
+            sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` applies only to %s",
+                           of_boundaries[i].key, of_boundaries[i].kinds);
         } else if (!given && fits && of_boundaries[i].needed) {
             sim_load_error(loader, node, SIM_WG_MISSING, "the key `%s` is missing",
                            of_boundaries[i].key);
@@ -329,7 +333,7 @@ static void note_name(struct ids *ids, const char *id, uint32_t line) {
     for (uint32_t i = 0; i < ids->count && id != NULL; i++) {
         if (strcmp(ids->seen[i], id) == 0) {
             sim_load_error(ids->loader, ids->node, SIM_WG_DUPLICATE_ID,
-                           "a second step with the id `%s`, in line %u", id, line);
+                           "duplicate step id `%s`, on line %u", id, line);
             return;
         }
     }
@@ -365,18 +369,19 @@ static void note_depth(const struct sim_process_list *list, uint32_t depth, uint
 
 static const struct sim_field process_rows[] = {
     {"id", read_short_name, offsetof(struct sim_process, id), 0, 0, false, NULL,
-     "Its id; unique in the scenario.", NULL, NULL, SIM_SHAPE_TEXT},
+     "The process id; unique in the scenario.", NULL, NULL, SIM_SHAPE_TEXT},
     {"steps", read_steps, offsetof(struct sim_process, steps), 0, 0, false, NULL,
-     "What happens, one after the other; up to 30 entries.", NULL, &step_keys, SIM_SHAPE_LIST},
+     "The steps, in order; up to 30 entries.", NULL, &step_keys, SIM_SHAPE_LIST},
     {"bpmn", sim_read_text, offsetof(struct sim_process, file), 0, 0, false, NULL,
-     "Instead of `id` and `steps`: a BPMN 2.0 file, its path relative to the scenario's folder.",
-     NULL, NULL, SIM_SHAPE_TEXT},
+     "Instead of `id` and `steps`: the path of a BPMN 2.0 file, relative to this file.", NULL, NULL,
+     SIM_SHAPE_TEXT},
     {"process", sim_read_text, offsetof(struct sim_process, pick), 0, 0, false, NULL,
-     "With `bpmn`: only the process of this id. Else all executable ones; `answers` are the first "
-     "one's.",
+     "With `bpmn`: use only the process with this id. By default all executable processes are "
+     "used, and `answers` apply to the first.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"answers", sim_read_answers, 0, 0, 0, false, NULL,
-     "With `bpmn`: what clients, workers, users and decisions say. What is not said is made up.",
+     "With `bpmn`: the responses of clients, workers, users and decisions. Unspecified responses "
+     "are generated.",
      NULL, &sim_answer_keys, SIM_SHAPE_LIST},
 };
 SIM_TABLE(sim_process_keys, process_rows);
@@ -396,11 +401,11 @@ static void check_process(struct sim_loader *loader, const struct sim_yaml_node 
     note_depth(&process->steps, 1, &deepest);
     if (deepest > SIM_PROCESS_DEPTH_MAX) {
         sim_load_error(loader, node, SIM_WG_RANGE,
-                       "sub-processes and `forEach` more than %d deep inside each other",
+                       "sub-processes and `forEach` are nested more than %d deep",
                        SIM_PROCESS_DEPTH_MAX - 1);
     }
     if (sim_process_wait(process) > SIM_PROCESS_WAIT_MAX) {
-        sim_load_error(loader, node, SIM_WG_RANGE, "all timers together wait longer than 60s");
+        sim_load_error(loader, node, SIM_WG_RANGE, "the timers add up to more than 60s");
     }
 }
 
@@ -428,7 +433,7 @@ static void read_process(struct sim_loader *loader, const struct sim_yaml_node *
         return;
     }
     if (process->pick != NULL || process->answer_count > 0) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`process` and `answers` are for `bpmn`");
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`process` and `answers` require `bpmn`");
     }
     check_process(loader, node, process);
     process->text = sim_process_text(process);
@@ -446,7 +451,7 @@ void sim_read_processes(struct sim_loader *loader, const struct sim_yaml_node *n
             const char *b = scenario->processes[j].id;
             if (a != NULL && b != NULL && strcmp(a, b) == 0) {
                 sim_load_error(loader, node->items[i], SIM_WG_DUPLICATE_ID,
-                               "a second process with the id `%s`", a);
+                               "duplicate process id `%s`", a);
             }
         }
     }

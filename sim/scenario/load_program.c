@@ -43,7 +43,8 @@ static json_t *place_of(struct sim_loader *loader, const struct sim_yaml_node *n
                         const char *text) {
     json_t *path = text == NULL ? NULL : sim_path_beside(loader->scenario->path, text);
     if (text != NULL && path == NULL) {
-        sim_load_error(loader, node, SIM_WG_JSON, "the name of this file's folder is no UTF-8");
+        sim_load_error(loader, node, SIM_WG_JSON,
+                       "the name of this file's folder is not valid UTF-8");
     }
     return path;
 }
@@ -55,7 +56,8 @@ static json_t *directory_of(struct sim_loader *loader, const struct sim_yaml_nod
 static json_t *jar_of(struct sim_loader *loader, const struct sim_yaml_node *node) {
     const char *text = sim_scalar_text(loader, node);
     if (text != NULL && !sim_is_jar_name(text)) {
-        sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "a broker wants it to end in .jar");
+        sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE,
+                       "a broker requires the path to end in .jar");
     }
     return place_of(loader, node, text);
 }
@@ -63,7 +65,7 @@ static json_t *jar_of(struct sim_loader *loader, const struct sim_yaml_node *nod
 static json_t *command_of(struct sim_loader *loader, const struct sim_yaml_node *node) {
     if (node->kind != SIM_YAML_SEQUENCE || node->item_count == 0) {
         struct sim_diagnostic *entry = sim_load_error(
-            loader, node, SIM_WG_WRONG_KIND, "a list of the program and its arguments is needed");
+            loader, node, SIM_WG_WRONG_KIND, "expected a list: the program and its arguments");
         sim_diagnostic_help(entry, "for example `command: [python3, exporter.py]`");
         return NULL;
     }
@@ -79,7 +81,8 @@ static json_t *environment_of(struct sim_loader *loader, const struct sim_yaml_n
     for (uint32_t i = 0; variables != NULL && i + 1 < node->item_count; i += 2) {
         const struct sim_yaml_node *name = node->items[i];
         if (name->len == 0 || strchr(name->text, '=') != NULL) {
-            sim_load_error(loader, name, SIM_WG_NAME, "`%.60s` cannot name a variable", name->text);
+            sim_load_error(loader, name, SIM_WG_NAME, "`%.60s` is not a valid variable name",
+                           name->text);
         }
         json_object_set_new(variables, name->text, word_of(loader, node->items[i + 1]));
     }
@@ -107,8 +110,8 @@ static void need(struct sim_loader *loader, const struct sim_yaml_node *node, co
 static void exclude(struct sim_loader *loader, const struct sim_yaml_node *node, const char *key,
                     const char *what) {
     if (has(node, key)) {
-        sim_load_error(loader, sim_find_key(node, key), SIM_WG_CONFLICT, "`%s` is not for %s", key,
-                       what);
+        sim_load_error(loader, sim_find_key(node, key), SIM_WG_CONFLICT,
+                       "`%s` does not apply to %s", key, what);
     }
 }
 

@@ -56,7 +56,7 @@ void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node
             }
         }
     } else if (exporter->service != 0 || exporter->url != NULL) {
-        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`proxy` and `%s` exclude each other",
+        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`proxy` and `%s` are mutually exclusive",
                        exporter->url != NULL ? "url" : "service");
     } else if (exporter->isolated == 0 && exporter->program_json == NULL) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,

@@ -52,7 +52,7 @@ static bool import_whole(json_t *object, struct wg_imported *ret_imported, char 
     uint8_t type = ret_imported->record.value_type;
     wg_imported_free(ret_imported);
     if (json_object_get(object, "valueType") == NULL || json_object_get(object, "intent") == NULL) {
-        snprintf(why, WG_IMPORT_WHY_BYTES, "valueType and intent are needed");
+        snprintf(why, WG_IMPORT_WHY_BYTES, "valueType and intent are required");
         return false;
     }
     add_defaults(json_object_get(object, "value"), &wg_value_schemas[type], type);
@@ -68,7 +68,7 @@ static SIM_READER(read_json) {
     json_error_t error;
     json_t *object = json_loadb(node->text, node->len, JSON_ALLOW_NUL, &error);
     if (object == NULL) {
-        sim_load_error(loader, node, SIM_WG_JSON, "not JSON, at its byte %d: %s", error.position,
+        sim_load_error(loader, node, SIM_WG_JSON, "invalid JSON at byte %d: %s", error.position,
                        error.text);
         return;
     }
@@ -88,11 +88,12 @@ static SIM_READER(read_json) {
 
 static const struct sim_field rows[] = {
     {"json", read_json, 0, 0, 0, true, NULL,
-     "The record as exporters write it, with `valueType` and `intent` at least. Positions are "
-     "those of the record that it stands in for; `key` and `timestamp` too, unless given.",
+     "The record in exporter JSON, with at least `valueType` and `intent`. It takes the positions "
+     "of the record that it replaces, and also that record's `key` and `timestamp` unless they are "
+     "given.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"from", sim_read_count64, offsetof(struct sim_stand_in, from), 1, 1000000000, false, NULL,
-     "It, and the entries behind it, wait until exporting has come to this position.", "1", NULL,
+     "This entry and the following ones wait until exporting has reached this position.", "1", NULL,
      0},
 };
 SIM_TABLE(sim_record_keys, rows);

@@ -182,9 +182,9 @@ static bool write_secret(void *ctx, const char *reference, FILE *out) {
     const char *value = sim_secret_from_environment(name);
     value = value != NULL ? value : find_original(resolver, name);
     if (value == NULL) {
-        struct sim_diagnostic *entry =
-            sim_load_error(loader, resolver->node, SIM_WG_REFERENCE,
-                           "the secret %.100s is not available; the exporter gets its name", name);
+        struct sim_diagnostic *entry = sim_load_error(
+            loader, resolver->node, SIM_WG_REFERENCE,
+            "the secret %.100s is not available; the exporter receives its name instead", name);
         sim_diagnostic_help(entry, "set " SIM_SECRET_VARIABLE "%.100s, or use the checkout", name);
         sim_diagnostics_only_warn(loader->diagnostics, entry);
         loader->scenario->has_unresolved_secrets = true;

@@ -38,57 +38,60 @@ static SIM_READER(read_body) {
 
 static const struct sim_field response_rows[] = {
     {"status", sim_read_count, SERVICE(response_status), 200, 299, false, NULL,
-     "Its status. Errors come from the `service.*` faults.", "200"},
+     "The HTTP status. Use the `service.*` faults for errors.", "200"},
     {"body", read_body, SERVICE(response_body), 0, 0, false, NULL,
-     "Its body, a text that may be empty. `${count}` is the number of records in the request; "
+     "The response body; may be empty. `${count}` is the number of records in the request; "
      "`${partitionId}` and `${position}` are those of the last one.",
      NULL, NULL, SIM_SHAPE_TEXT},
-    {"contentType", sim_read_text, SERVICE(response_type), 0, 0, false, NULL,
-     "Its `Content-Type`.", "application/json"},
+    {"contentType", sim_read_text, SERVICE(response_type), 0, 0, false, NULL, "Its `Content-Type`.",
+     "application/json"},
 };
 static SIM_TABLE(response_keys, response_rows);
 
 static const struct sim_field service_rows[] = {
-    {"id", sim_read_name, SERVICE(id), 0, 0, true, NULL, "Its name; unique among the services."},
+    {"id", sim_read_name, SERVICE(id), 0, 0, true, NULL,
+     "The service's name; unique among the services."},
     {"type", sim_read_word, SERVICE(kind), 0, 0, true, &kinds,
-     "What it is (docs/reference/services.md)."},
+     "The kind of system that is simulated (docs/reference/services.md)."},
     {"latency", sim_read_latency, SERVICE(latency), 0, DAY, false, NULL,
-     "From a request to its answer: a least time, and the mean of what comes on top.", "3ms"},
+     "Response latency: a minimum (`base`) plus a random delay with mean `jitter`.", "3ms"},
     {"maxRequestSize", sim_read_size, SERVICE(max_request_bytes), 1, GIB, false, NULL,
-     "Larger requests are refused with 413.", "100MiB"},
+     "Larger requests are rejected with 413.", "100MiB"},
     {"syncEvery", sim_read_duration, SERVICE(sync_every), 0, DAY, false, NULL,
-     "What it has answered for becomes durable that often; 0s = before it answers.", "0s"},
+     "How often acknowledged writes become durable; 0s means before the response is sent.", "0s"},
     {"duplicates", sim_read_word, SERVICE(forbids_duplicates), 0, 0, false, &duplicates,
-     "Whether it may hold a record twice; unless given, all but a search engine may."},
+     "Whether the service may store a record twice; by default all types except search may."},
     {"token", sim_read_text, SERVICE(token), 0, 0, false, NULL,
-     "Requests without it in their Authorization header are refused with 401."},
+     "Requests without it in their Authorization header are rejected with 401."},
     {"records", sim_read_text, SERVICE(records_path), 0, 0, false, NULL,
      "Not for search: where the records are in a request, as in `events` or `records.value`; "
      "found automatically unless given."},
     {"response", sim_read_mapping, 0, 0, 0, false, NULL,
      "Not for search: the response to a successful write.", NULL, &response_keys},
     {"refresh", sim_read_duration, SERVICE(refresh), 0, DAY, false, NULL,
-     "search: how long it takes until searches see a write.", "1s"},
+     "search: delay until a write becomes visible to searches.", "1s"},
     {"flavor", sim_read_word, SERVICE(is_opensearch), 0, 0, false, &flavors,
-     "search: which product it answers like.", "elasticsearch"},
+     "search: the product to emulate.", "elasticsearch"},
     {"indexPrefix", sim_read_text, SERVICE(index_prefix), 0, 0, false, NULL,
      "search: the prefix under which web applications look for their indices."},
     {"unique", sim_read_word, SERVICE(row_key), 0, 0, false, &row_keys,
-     "table: its unique key is partition and position, or the key of the record.", "position"},
+     "table: whether the unique key is partition and position, or the record's key.", "position"},
     {"onConflict", sim_read_word, SERVICE(ignores_conflicts), 0, 0, false, &conflicts,
-     "table: a row whose key it has fails the request with 409, or is dropped.", "refuse"},
+     "table: whether a row with an existing key fails the request with 409 or is dropped.",
+     "refuse"},
     {"maxMessageSize", sim_read_size, SERVICE(max_message_bytes), 1, GIB, false, NULL,
      "topic: a larger document fails the request with 413.", "1MiB"},
     {"capacity", sim_read_count, SERVICE(capacity), 1, 100000000, false, NULL,
-     "ring: how many records it keeps.", "10000"},
+     "ring: capacity, in records.", "10000"},
     {"readBatch", sim_read_count, SERVICE(read_batch), 1, 100000000, false, NULL,
-     "ring: how many records its reader takes at a time.", "100"},
+     "ring: number of records that the reader consumes at a time.", "100"},
     {"readEvery", sim_read_duration, SERVICE(read_every), MS, DAY, false, NULL,
-     "ring: how often its reader comes.", "100ms"},
+     "ring: how often the reader polls.", "100ms"},
     {"silence", sim_read_duration, SERVICE(silence), 0, DAY, false, NULL,
-     "receiver: it reports when no heartbeat has come for so long; 0s = never.", "0s"},
+     "receiver: report when no heartbeat has arrived for this long; 0s means never.", "0s"},
     {"canary", sim_read_text, SERVICE(canary), 0, 0, false, NULL,
-     "receiver: the process whose incidents are heartbeats; any alert is one unless given."},
+     "receiver: the process whose incidents are heartbeats; by default every alert is a "
+     "heartbeat."},
 };
 SIM_TABLE(sim_service_keys, service_rows);
 
@@ -167,11 +170,11 @@ static SIM_READER(read_one_service) {
     }
     if (service->response_type != NULL && strpbrk(service->response_type, "\r\n") != NULL) {
         sim_load_error(loader, sim_find_key(node, "response"), SIM_WG_UNKNOWN_VALUE,
-                       "a `contentType` is one line");
+                       "`contentType` must be a single line");
     }
     if (service->canary != NULL && !has_process(loader->scenario, service->canary)) {
         sim_load_error(loader, sim_find_key(node, "canary"), SIM_WG_REFERENCE,
-                       "no process is called `%.60s`", service->canary);
+                       "unknown process `%.60s`", service->canary);
     }
 }
 
@@ -194,7 +197,7 @@ SIM_READER(sim_read_services) {
         const char *id = scenario->services[i].id;
         if (id != NULL && find_service(scenario, id) != i + 1) {
             sim_load_error(loader, node->items[i], SIM_WG_DUPLICATE_ID,
-                           "two services are called `%s`", id);
+                           "duplicate service id `%s`", id);
         }
     }
 }
@@ -213,11 +216,11 @@ SIM_READER(sim_read_service) {
         count += ids[count] != NULL;
     }
     struct sim_diagnostic *entry =
-        sim_load_error(loader, node, SIM_WG_REFERENCE, "no service is called `%.60s`", text);
+        sim_load_error(loader, node, SIM_WG_REFERENCE, "unknown service `%.60s`", text);
     if (count > 0) {
         sim_help_nearest(entry, text, ids, count);
     } else {
-        sim_diagnostic_help(entry, "name it under `services`");
+        sim_diagnostic_help(entry, "define it under `services`");
     }
 }
 
@@ -227,7 +230,7 @@ void sim_check_service_fault(struct sim_loader *loader, const struct sim_yaml_no
     const struct sim_fault_row *row = sim_fault_row(kind);
     if (row->targets != SIM_TARGETS_SERVICE) {
         if (service != 0) {
-            sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` has nothing to do with services",
+            sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` does not apply to services",
                            row->name);
         }
         return;
@@ -279,7 +282,7 @@ SIM_READER(sim_read_url) {
     if ((!is_http && strstr(text, FROM_ENVIRONMENT) != text) || host_bytes == 0 ||
         strpbrk(text, " \t\r\n") != NULL) {
         struct sim_diagnostic *entry =
-            sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "this is no address of HTTP");
+            sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "not an HTTP or HTTPS URL");
         sim_diagnostic_help(entry, "as in http://localhost:9200, or \"${env.NAME}\"");
     } else if (has_literal_login(host, host_bytes)) {
         refuse_secret(loader, node);
@@ -381,12 +384,12 @@ void sim_load_sink(struct sim_loader *loader, const struct sim_yaml_node *node,
                            "`${sink.url}` needs `service` or `url` under `sink`");
         }
     } else if (exporter->service != 0 && (exporter->url != NULL || exporter->contents != NULL)) {
-        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`service` and `%s` exclude each other",
+        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`service` and `%s` are mutually exclusive",
                        exporter->url != NULL ? "url" : "contents");
     } else if (exporter->service != 0 && sink != NULL && sink->kind == SIM_YAML_MAPPING &&
                sim_find_key(sink, "latency") != NULL) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT,
-                       "the `latency` of a service is given under `services`");
+                       "set the `latency` of a service under `services`");
     } else if (exporter->type != NULL && strcmp(exporter->type, "stdio") != 0) {
         check_fit(loader, sink, exporter);
     }

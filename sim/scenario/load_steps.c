@@ -24,33 +24,32 @@ static const struct sim_words sinks = {sinks_names, SIM_COUNT_OF(sinks_names)};
 
 static const struct sim_field rows[] = {
     {"at", sim_read_duration, STEP(at), 0, NS(MONTH), true, NULL,
-     "When it is asked for, from the end of warm-up.", NULL, NULL, 0},
-    {"do", sim_read_word, STEP(action), 0, 0, true, &sim_step_words, "What is asked for.", NULL,
-     NULL, 0},
+     "Time of the request, counted from the end of warm-up.", NULL, NULL, 0},
+    {"do", sim_read_word, STEP(action), 0, 0, true, &sim_step_words, "The operation to perform.",
+     NULL, NULL, 0},
     {"partition", sim_read_count, STEP(partition), 1, 1000, false, NULL,
-     "Only of this partition's replicas; of all unless given.", NULL, NULL, 0},
+     "Apply only to this partition's replicas; by default to all.", NULL, NULL, 0},
     {"exporter", sim_read_exporter, STEP(exporter), 0, 0, false, NULL,
      "The exporter to enable or disable, on all brokers.", NULL, NULL, SIM_SHAPE_EXPORTER_ID},
     {"initializeFrom", sim_read_exporter, STEP(source), 0, 0, false, NULL,
-     "The exporter whose position and metadata an enabled one begins with.", NULL, NULL,
+     "The exporter from which a newly enabled one copies its position and metadata.", NULL, NULL,
      SIM_SHAPE_EXPORTER_ID},
     {"backup", sim_read_count64, STEP(backup), 1, INT64_MAX, false, NULL,
-     "The ID of the backup that is meant; `restoreBackup` without one takes the newest that is "
-     "complete.",
-     NULL, NULL, 0},
+     "The backup ID. Without one, `restoreBackup` uses the newest completed backup.", NULL, NULL,
+     0},
     {"sinks", sim_read_word, STEP(from_dump), 0, 0, false, &sinks,
-     "Of `restoreBackup`: sinks keep what they have, or go back to what the last `dumpSinks` found "
-     "in them. Then only a backup is restored that goes with the dump.",
+     "For `restoreBackup`: whether sinks keep their data or revert to the last `dumpSinks`. If "
+     "they revert, only a backup that is consistent with that dump is restored.",
      "keep", NULL, 0},
     {"request", sim_read_text, STEP(request), 0, 0, false, NULL,
-     "What is requested of the management API, such as `POST /backups`; broker 0 is asked for its "
-     "own "
-     "partitions.",
+     "A management API request, such as `POST /backups`. Requests about a broker's own partitions "
+     "go to broker 0.",
      NULL, NULL, 0},
-    {"body", sim_read_text, STEP(body), 0, 0, false, NULL, "The request's body: JSON.", NULL, NULL,
+    {"body", sim_read_text, STEP(body), 0, 0, false, NULL, "The request body, as JSON.", NULL, NULL,
      0},
-    {"target", read_target, 0, 0, 0, false, NULL, "Which brokers are asked; all unless given.",
-     "all", &sim_target_keys, SIM_SHAPE_TARGET},
+    {"target", read_target, 0, 0, 0, false, NULL,
+     "The brokers that receive the request; by default all.", "all", &sim_target_keys,
+     SIM_SHAPE_TARGET},
 };
 SIM_TABLE(sim_step_keys, rows);
 
@@ -74,13 +73,14 @@ static void check_backups(struct sim_loader *loader, const struct sim_yaml_node 
         sim_load_error(loader, node, SIM_WG_MISSING, "`%s` needs a `backup`", name);
     }
     if (!one && backup != NULL) {
-        sim_load_error(loader, backup, SIM_WG_CONFLICT, "`%s` is not about one backup", name);
+        sim_load_error(loader, backup, SIM_WG_CONFLICT, "`%s` takes no `backup`", name);
     }
     if (from != NULL && step->action != SIM_STEP_RESTORE_BACKUP) {
         sim_load_error(loader, from, SIM_WG_CONFLICT, "only `restoreBackup` can restore sinks");
     }
     if (backups && narrowed) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` is for all partitions", name);
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` always applies to all partitions",
+                       name);
     }
 }
 
@@ -94,7 +94,7 @@ static void check_request(struct sim_loader *loader, const struct sim_yaml_node 
     if (step->action != SIM_STEP_REQUEST) {
         if (request != NULL || body != NULL) {
             sim_load_error(loader, request != NULL ? request : body, SIM_WG_CONFLICT,
-                           "only a `request` has that");
+                           "`request` and `body` apply only to a `request` step");
         }
         return;
     }
@@ -102,11 +102,12 @@ static void check_request(struct sim_loader *loader, const struct sim_yaml_node 
         sim_load_error(loader, node, SIM_WG_MISSING, "`%s` needs a `request`", name);
     } else if (step->request != NULL && !sim_step_is_request(step->request)) {
         sim_load_error(loader, request, SIM_WG_UNKNOWN_VALUE,
-                       "a request is a method and a path, like `POST /backups`");
+                       "a request must be a method and a path, such as `POST /backups`");
     }
     for (size_t i = 0; i < SIM_COUNT_OF(others); i++) {
         if (sim_find_key(node, others[i]) != NULL) {
-            sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` says all in its `request`", name);
+            sim_load_error(loader, node, SIM_WG_CONFLICT,
+                           "`%s` takes all of its parameters from `request`", name);
         }
     }
 }
@@ -125,7 +126,8 @@ static void check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
         sim_load_error(loader, node, SIM_WG_MISSING, "`%s` needs an `exporter`", name);
     }
     if (exporters && (sim_find_key(node, "partition") != NULL || sim_find_key(node, "target") != NULL)) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` is for all brokers and partitions", name);
+        sim_load_error(loader, node, SIM_WG_CONFLICT,
+                       "`%s` always applies to all brokers and partitions", name);
     }
     check_request(loader, node, step);
     if (step->action == SIM_STEP_REQUEST) {
@@ -133,19 +135,21 @@ static void check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
     }
     check_backups(loader, node, step);
     if (!exporters && sim_find_key(node, "exporter") != NULL) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` has nothing to do with exporters", name);
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` does not apply to exporters", name);
     }
     if (step->action >= WG_ADMIN_KIND_COUNT && sim_find_key(node, "partition") != NULL) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` is of whole brokers", name);
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` applies to whole brokers", name);
     }
     if (step->action == SIM_STEP_EXPORTER_STATUS && sim_find_key(node, "target") != NULL) {
-        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` is of the whole cluster", name);
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` applies to the whole cluster", name);
     }
     if (source != NULL && step->action != WG_ADMIN_ENABLE_EXPORTER) {
-        sim_load_error(loader, source, SIM_WG_CONFLICT, "only `enableExporter` can begin as a copy");
+        sim_load_error(loader, source, SIM_WG_CONFLICT,
+                       "only `enableExporter` can be initialised from another exporter");
     }
     if (source != NULL && step->source >= 0 && step->source == step->exporter) {
-        sim_load_error(loader, source, SIM_WG_CONFLICT, "an exporter cannot begin as a copy of itself");
+        sim_load_error(loader, source, SIM_WG_CONFLICT,
+                       "an exporter cannot be initialised from itself");
     }
 }
 

@@ -19,7 +19,7 @@ void sim_check_run_names(struct sim_loader *loader, const struct sim_yaml_node *
         if (strncmp(at, SIM_RUN_FOLDER, strlen(SIM_RUN_FOLDER)) != 0 &&
             strncmp(at, SIM_RUN_ID, strlen(SIM_RUN_ID)) != 0) {
             struct sim_diagnostic *entry =
-                sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "`%.*s}` is not known here",
+                sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "unknown placeholder `%.*s}`",
                                (int)strcspn(at, "}\""), at);
             sim_diagnostic_help(entry, "`%s` is the folder of the run, and `%s` its unique name",
                                 SIM_RUN_FOLDER, SIM_RUN_ID);
@@ -96,7 +96,7 @@ void sim_check_sink_commands(struct sim_loader *loader, const struct sim_yaml_no
         }
     }
     if (exporter->service != 0 && (exporter->state != NULL || exporter->clear != NULL)) {
-        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`service` and `%s` exclude each other",
+        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`service` and `%s` are mutually exclusive",
                        exporter->state != NULL ? "state" : "clear");
     }
 }

@@ -19,7 +19,7 @@ static const struct sim_field rows[] = {
     {"blame", sim_read_word, TOLERATE(blame), 0, 0, false, &sim_blame_words,
      "Scope: only violations with this blame.", NULL, NULL, 0},
     {"max", sim_read_count, TOLERATE(max), 1, TOLERATED_MAX, true, NULL,
-     "More of them in one run are not tolerated.", NULL, NULL, 0},
+     "Maximum number of tolerated violations per run.", NULL, NULL, 0},
     {"reason", sim_read_text, TOLERATE(reason), 0, 0, true, NULL,
      "Why it is tolerated; shown in every summary.", NULL, NULL, 0},
 };
@@ -31,7 +31,8 @@ static void check_scope(struct sim_loader *loader, const struct sim_yaml_node *n
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_MISSING,
                            "the key `exporter`, `partition` or `blame` is missing");
-        sim_diagnostic_help(entry, "tolerate as little as possible: say whose violation it is");
+        sim_diagnostic_help(entry,
+                            "limit the scope so that unrelated violations still fail the run");
     }
 }
 

@@ -25,7 +25,7 @@ const char *sim_scalar_text(struct sim_loader *loader, const struct sim_yaml_nod
     if (why != NULL) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_AMBIGUOUS, "`%.60s` is %s", node->text, why);
-        sim_diagnostic_help(entry, "if a text is meant, write \"%.60s\" in quotes", node->text);
+        sim_diagnostic_help(entry, "if you mean a string, write \"%.60s\" in quotes", node->text);
         return NULL;
     }
     return node->text;
@@ -51,7 +51,7 @@ void sim_read_name(struct sim_loader *loader, const struct sim_yaml_node *node,
     if (length > NAME_MAX_LENGTH || strspn(text, allowed) != length || text[0] == '.' ||
         text[0] == '-') {
         struct sim_diagnostic *entry =
-            sim_load_error(loader, node, SIM_WG_NAME, "`%.90s` cannot be a name", text);
+            sim_load_error(loader, node, SIM_WG_NAME, "`%.90s` is not a valid name", text);
         sim_diagnostic_help(entry, "up to %d letters, digits, - _ . beginning with a letter or "
                                    "digit",
                             NAME_MAX_LENGTH);
@@ -241,7 +241,7 @@ void sim_read_word(struct sim_loader *loader, const struct sim_yaml_node *node,
         }
     }
     struct sim_diagnostic *entry =
-        sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "`%.60s` is not known here", text);
+        sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "unknown value `%.60s`", text);
     sim_help_nearest(entry, text, field->words->names, field->words->count);
 }
 
@@ -281,7 +281,7 @@ void sim_read_exporter(struct sim_loader *loader, const struct sim_yaml_node *no
         }
     }
     struct sim_diagnostic *entry =
-        sim_load_error(loader, node, SIM_WG_REFERENCE, "no exporter is called `%.60s`", text);
+        sim_load_error(loader, node, SIM_WG_REFERENCE, "unknown exporter `%.60s`", text);
     if (count > 0) {
         sim_help_nearest(entry, text, ids, count);
     }
@@ -303,15 +303,16 @@ void sim_read_event(struct sim_loader *loader, const struct sim_yaml_node *node,
         names[i] = sim_trigger_row(i)->name;
     }
     struct sim_diagnostic *entry =
-        sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "no event is called `%.60s`", text);
+        sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "unknown event `%.60s`", text);
     sim_help_nearest(entry, text, names, SIM_TRIGGER_COUNT);
 }
 
 void sim_read_later(struct sim_loader *loader, const struct sim_yaml_node *node,
                     const struct sim_field *field, void *target) {
     (void)target;
-    struct sim_diagnostic *entry = sim_load_error(
-        loader, node, SIM_WG_LATER, "`%s` is planned, but this version cannot do it", field->key);
+    struct sim_diagnostic *entry =
+        sim_load_error(loader, node, SIM_WG_LATER,
+                       "`%s` is planned but not supported by this version", field->key);
     sim_diagnostic_help(entry, "remove the key");
 }
 

@@ -63,7 +63,7 @@ bool sim_need_kind(struct sim_loader *loader, const struct sim_yaml_node *node,
     if (node->kind == (uint32_t)kind) {
         return true;
     }
-    sim_load_error(loader, node, SIM_WG_WRONG_KIND, "%s is needed here, not %s", names[kind],
+    sim_load_error(loader, node, SIM_WG_WRONG_KIND, "expected %s, found %s", names[kind],
                    names[node->kind]);
     return false;
 }

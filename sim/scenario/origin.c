@@ -17,7 +17,8 @@ static const struct sim_field origin_rows[] = {
      " If `waggle plugin` was given no scenario, the file of the exporter.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"workingDirectory", sim_read_nothing, 0, 0, 0, false, NULL,
-     "Where Waggle was started, relative to this file.", ".", NULL, SIM_SHAPE_TEXT},
+     "The directory in which Waggle was started, relative to this file.", ".", NULL,
+     SIM_SHAPE_TEXT},
 };
 SIM_TABLE(sim_origin_keys, origin_rows);
 

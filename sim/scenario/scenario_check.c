@@ -32,7 +32,7 @@ static void check_replication(struct sim_loader *loader, const struct sim_yaml_n
             "%u replicas do not fit on %u %s", cluster->replication_factor, cluster->brokers,
             cluster->brokers == 1 ? "broker" : "brokers");
         sim_diagnostic_help(entry, "%slower it or add brokers",
-                            at->kind == SIM_YAML_SCALAR ? "" : "replicationFactor is 3 unless given; ");
+                            at->kind == SIM_YAML_SCALAR ? "" : "replicationFactor defaults to 3; ");
         sim_path_pop(loader, length);
     }
 }
@@ -60,8 +60,9 @@ static void check_watermarks(struct sim_loader *loader, const struct sim_yaml_no
     const struct sim_cluster_options *cluster = &loader->scenario->cluster;
     size_t length = sim_path_push_key(loader, "cluster.disk.freeSpace");
     if (cluster->min_free_processing >= cluster->disk_bytes) {
-        sim_load_error(loader, place(root, "cluster", "disk"), SIM_WG_RANGE,
-                       "`processing` must be less than the disk's size: no command would be taken");
+        sim_load_error(
+            loader, place(root, "cluster", "disk"), SIM_WG_RANGE,
+            "`processing` must be less than the disk size, or every command would be rejected");
     } else if (cluster->min_free_processing > 0 &&
                cluster->min_free_replication > cluster->min_free_processing) {
         sim_load_error(loader, place(root, "cluster", "disk"), SIM_WG_CONFLICT,
@@ -79,7 +80,7 @@ static void check_exporter_ids(struct sim_loader *loader, const struct sim_yaml_
                 size_t length = sim_path_push_key(loader, "exporters");
                 sim_path_push_index(loader, i);
                 sim_load_error(loader, list->items[i], SIM_WG_DUPLICATE_ID,
-                               "a second exporter with the id `%s`", scenario->exporters[i].id);
+                               "duplicate exporter id `%s`", scenario->exporters[i].id);
                 sim_path_pop(loader, length);
                 break;
             }
@@ -91,8 +92,8 @@ static void check_something_happens(struct sim_loader *loader, const struct sim_
     const struct sim_scenario *scenario = loader->scenario;
     if (scenario->workload_count == 0 && scenario->duration == 0 && scenario->fault_count == 0) {
         struct sim_diagnostic *entry =
-            sim_load_error(loader, root, SIM_WG_MISSING, "nothing would happen");
-        sim_diagnostic_help(entry, "give a `workload` or at least a `duration`");
+            sim_load_error(loader, root, SIM_WG_MISSING, "the scenario does nothing");
+        sim_diagnostic_help(entry, "add a `workload` or at least a `duration`");
     }
 }
 
@@ -124,8 +125,8 @@ static void warn_late(struct sim_loader *loader, const struct sim_yaml_node *roo
     struct sim_diagnostic *entry = sim_load_error(
         loader, value, SIM_WG_LATE, "`%.40s` is more than 10m after the last workload, nemesis and `duration`",
         value->text);
-    sim_diagnostic_help(entry, "the run goes on until then without load; give a `duration` if that "
-                               "is meant");
+    sim_diagnostic_help(
+        entry, "the run continues without load until then; set `duration` if that is intended");
     sim_diagnostics_only_warn(loader->diagnostics, entry);
     sim_path_pop(loader, length);
 }
@@ -148,7 +149,7 @@ static void check_answers(struct sim_loader *loader, const struct sim_yaml_node 
             sim_load_error(loader, value, SIM_WG_REFERENCE, "there is no step %u", expect->step);
         } else if (!sim_step_has_answer(&scenario->steps[expect->step - 1])) {
             sim_load_error(loader, value, SIM_WG_CONFLICT,
-                           "the management API has no call for what step %u does", expect->step);
+                           "the management API has no endpoint for step %u", expect->step);
         }
         sim_path_pop(loader, length);
     }
@@ -181,10 +182,11 @@ static void warn_large(struct sim_loader *loader, const struct sim_yaml_node *ro
         size_t length = sim_path_push_key(loader, "workload");
         sim_path_push_index(loader, i);
         sim_path_push_key(loader, "variables");
-        struct sim_diagnostic *entry = sim_load_error(
-            loader, value, SIM_WG_TOO_LARGE,
-            "instances with `%.40s` are refused: variables need less than %u KiB, a quarter of a log "
-            "segment", value->text, most >> 10);
+        struct sim_diagnostic *entry =
+            sim_load_error(loader, value, SIM_WG_TOO_LARGE,
+                           "instances with `%.40s` are rejected: variables must be smaller than %u "
+                           "KiB, a quarter of a log segment",
+                           value->text, most >> 10);
         sim_diagnostic_help(entry, "lower them or raise `logSegmentSize` under `cluster`");
         sim_diagnostics_only_warn(loader->diagnostics, entry);
         sim_path_pop(loader, length);
@@ -210,14 +212,15 @@ static void check_peers(struct sim_loader *loader, const struct sim_yaml_node *r
     const struct sim_yaml_node *workload = sim_find_key(root, "workload");
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
         if (scenario->workloads[i].delete_after > 0 && scenario->workloads[i].redeploy == 0) {
-            sim_load_error(loader, workload->items[i], SIM_WG_MISSING,
-                           "`deleteAfter` needs `redeploy`: the first version stays");
+            sim_load_error(
+                loader, workload->items[i], SIM_WG_MISSING,
+                "`deleteAfter` requires `redeploy`, because the first version is never deleted");
         }
         if (scenario->workloads[i].redeploy > 0 && !scenario->cluster.distribute_deployments) {
             struct sim_diagnostic *entry = sim_load_error(
                 loader, workload->items[i], SIM_WG_CONFLICT,
-                "`redeploy` is for clusters that distribute deployments");
-            sim_diagnostic_help(entry, "give `deployments: distributed` under `cluster`");
+                "`redeploy` requires a cluster that distributes deployments");
+            sim_diagnostic_help(entry, "set `deployments: distributed` under `cluster`");
         }
     }
 }

@@ -28,7 +28,7 @@ static void read_version(struct sim_loader *loader, const struct sim_yaml_node *
     const char *text = sim_scalar_text(loader, node);
     if (text != NULL && strcmp(text, SIM_SCENARIO_API) != 0) {
         struct sim_diagnostic *entry = sim_load_error(
-            loader, node, SIM_WG_VERSION, "this waggle does not know the format `%.60s`", text);
+            loader, node, SIM_WG_VERSION, "unsupported format version `%.60s`", text);
         sim_diagnostic_help(entry, "write `apiVersion: %s`", SIM_SCENARIO_API);
     }
 }
@@ -51,11 +51,11 @@ static const struct sim_words verify_words = {verify_names, SIM_COUNT_OF(verify_
 
 static const struct sim_field seed_rows[] = {
     {"demo", sim_read_count, SCENARIO(seeds_demo), 1, 1000000, false, NULL,
-     "Runs with `--profile demo`.", "3", NULL, 0},
+     "Number of seeds for `--profile demo`.", "3", NULL, 0},
     {"ci", sim_read_count, SCENARIO(seeds_ci), 1, 1000000, false, NULL,
-     "Runs with `--profile ci`.", "50", NULL, 0},
+     "Number of seeds for `--profile ci`.", "50", NULL, 0},
     {"nightly", sim_read_count, SCENARIO(seeds_nightly), 1, 1000000, false, NULL,
-     "Runs with `--profile nightly`.", "5000", NULL, 0},
+     "Number of seeds for `--profile nightly`.", "5000", NULL, 0},
 };
 static SIM_TABLE(seed_keys, seed_rows);
 
@@ -64,60 +64,65 @@ static const struct sim_field top_fields[] = {
     {"apiVersion", read_version, 0, 0, 0, true, NULL, "The version of this format.", NULL, NULL,
      SIM_SHAPE_VERSION},
     {"name", sim_read_name, SCENARIO(name), 0, 0, true, NULL,
-     "What it is called; seeds and folders are named after it.", NULL, NULL, 0},
+     "The scenario's name; seeds and folder names are derived from it.", NULL, NULL, 0},
     {"question", sim_read_text, SCENARIO(description), 0, 0, false, NULL,
-     "Which question it answers.", NULL, NULL, 0},
-    {"cluster", sim_read_cluster, 0, 0, 0, false, NULL, "The brokers and what they run on.", NULL,
-     &sim_cluster_keys, 0},
+     "The question that the scenario answers.", NULL, NULL, 0},
+    {"cluster", sim_read_cluster, 0, 0, 0, false, NULL,
+     "The brokers, their disks and their network.", NULL, &sim_cluster_keys, 0},
     {"processes", sim_read_processes, 0, 0, 0, false, NULL,
-     "Models of processes besides the built-in `one-task` (docs/reference/processes.md); up to 16 "
-     "entries.",
+     "Process models in addition to the built-in `one-task` (docs/reference/processes.md); up to "
+     "16 entries.",
      NULL, &sim_process_keys, SIM_SHAPE_LIST},
-    {"workload", sim_read_workload, 0, 0, 0, false, NULL, "What clients ask for; up to 16 entries.",
-     NULL, &sim_workload_keys, SIM_SHAPE_LIST},
+    {"workload", sim_read_workload, 0, 0, 0, false, NULL,
+     "The load that clients generate; up to 16 entries.", NULL, &sim_workload_keys, SIM_SHAPE_LIST},
     {"services", sim_read_services, 0, 0, 0, false, NULL,
      "Simulated systems that exporters write to (docs/reference/services.md); up to 16 entries.",
      NULL, &sim_service_keys, SIM_SHAPE_LIST},
     {"exporters", sim_read_exporters, 0, 0, 0, false, NULL,
-     "Who gets the records, in this order; up to 16 entries.", NULL, &sim_exporter_keys,
-     SIM_SHAPE_EXPORTERS},
+     "The exporters, in the order in which they receive records; up to 16 entries.", NULL,
+     &sim_exporter_keys, SIM_SHAPE_EXPORTERS},
     {"exportersFrom", sim_read_exporters_from, 0, 0, 0, false, NULL,
-     "A broker's application.yaml, relative to this file, whose exporters join `exporters` "
+     "A broker's application.yaml, relative to this file, whose exporters are added to `exporters` "
      "(docs/reference/java.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"records", sim_read_records, 0, 0, 0, false, NULL,
-     "Records that each exporter gets in each partition in place of its next ones, if its filter "
-     "takes them; up to 1000 entries.",
+     "Records that each exporter receives in each partition instead of the next real ones, if its "
+     "filter accepts them; up to 1000 entries.",
      NULL, &sim_record_keys, SIM_SHAPE_LIST},
     {"leaks", sim_read_word, SCENARIO(checks_leaks), 0, 0, false, &leak_words,
-     "`check`: LeakSanitizer looks for memory that shared objects have lost; not isolated ones.",
+     "`check`: use LeakSanitizer to detect memory leaks in shared objects that are not isolated.",
      "ignore", NULL, 0},
     {"close", sim_read_word, SCENARIO(checks_close), 0, 0, false, &leak_words,
      "`check`: closing an instance that was never opened must succeed, and threads and descriptors "
      "must not grow with each of six instances that one broker process closes.",
      "ignore", NULL, 0},
     {"maxBacklog", sim_read_count64, SCENARIO(max_backlog), 1, 1000000000, false, NULL,
-     "The most records that an instance of an exporter may accept without acknowledging any.",
+     "The maximum number of records that an exporter instance may accept without acknowledging "
+     "any.",
      "no limit", NULL, 0},
     {"verify", sim_read_word, SCENARIO(brief_verify), 0, 0, false, &verify_words,
      "`brief`: after healing there is no further load, and the run ends once everything is "
      "exported. Log compaction is then not checked.",
      "full", NULL, 0},
-    {"faults", sim_read_faults, 0, 0, 0, false, NULL, "What goes wrong, and when.", NULL,
-     &sim_fault_keys, SIM_SHAPE_FAULTS},
-    {"nemesis", sim_read_nemesis, 0, 0, 0, false, NULL, "Faults at random, drawn from the seed.",
-     NULL, &sim_nemesis_keys, 0},
-    {"steps", sim_read_steps, 0, 0, 0, false, NULL, "What an operator does, and when.", NULL,
+    {"faults", sim_read_faults, 0, 0, 0, false, NULL,
+     "Faults to inject at a fixed time or after an event.", NULL, &sim_fault_keys,
+     SIM_SHAPE_FAULTS},
+    {"nemesis", sim_read_nemesis, 0, 0, 0, false, NULL,
+     "Injects random faults, chosen by the seed.", NULL, &sim_nemesis_keys, 0},
+    {"steps", sim_read_steps, 0, 0, 0, false, NULL, "Operator actions at fixed times.", NULL,
      &sim_step_keys, SIM_SHAPE_LIST},
     {"expect", sim_read_expects, 0, 0, 0, false, NULL,
-     "What must come true besides the invariants.", NULL, NULL, SIM_SHAPE_EXPECTS},
+     "Expectations that are checked in addition to the invariants.", NULL, NULL, SIM_SHAPE_EXPECTS},
     {"tolerate", sim_read_tolerates, 0, 0, 0, false, NULL,
      "Known violations that do not fail the run.", NULL, &sim_tolerate_keys, SIM_SHAPE_LIST},
     {"budget", read_budget, 0, 0, 0, false, &budgets,
-     "`keep`: a majority of each partition stays intact; `exceed`: only what survives is judged.",
+     "`keep`: a majority of each partition's replicas stays intact; `exceed`: faults may destroy "
+     "more, and only surviving data is checked.",
      "keep", NULL, 0},
     {"duration", sim_read_duration, SCENARIO(duration), NS(WG_SECOND), NS(MONTH), false, NULL,
-     "Least length of the chaos phase; else it ends with the last of the others.", NULL, NULL, 0},
+     "Minimum length of the chaos phase, which otherwise ends with the last workload, fault or "
+     "step.",
+     NULL, NULL, 0},
     {"seeds", sim_read_mapping, 0, 0, 0, false, NULL, "How many seeds each profile runs.", NULL,
      &seed_keys, 0},
     {"origin", sim_read_mapping, 0, 0, 0, false, NULL,

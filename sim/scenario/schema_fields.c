@@ -45,7 +45,7 @@ static const char *shape_text(enum sim_shape shape) {
     case SIM_SHAPE_ARG_COUNT:
         return "a whole number";
     case SIM_SHAPE_ARG_NUMBER:
-        return "a whole number, also negative";
+        return "a whole number, which may be negative";
     case SIM_SHAPE_NUMBERS:
         return "a list of whole numbers";
     case SIM_SHAPE_PROCESS:

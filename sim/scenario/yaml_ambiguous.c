@@ -63,23 +63,23 @@ static const char *ambiguous_number(const char *text) {
         return NULL;
     }
     if (strchr(text, '_') != NULL && only_contains(text, "0123456789_.eE+-abcdefABCDEFx:")) {
-        return "a number in YAML 1.1 and a text in 1.2";
+        return "a number in YAML 1.1 and a string in 1.2";
     }
     if (text[0] == '0' && strchr("xXobB", text[1]) != NULL && text[1] != '\0' &&
         only_contains(text + 2, "0123456789abcdefABCDEF")) {
-        return "not a decimal number in one version of YAML and a text in another";
+        return "not a decimal number in one version of YAML and a string in another";
     }
     if (text[0] == '0' && text[1] != '\0' && span_digits(text) == strlen(text)) {
         return "an octal number in YAML 1.1 and a decimal one in 1.2";
     }
     if (is_base_60(text)) {
-        return "a number to the base of 60 in YAML 1.1 and a text in 1.2";
+        return "a base-60 number in YAML 1.1 and a string in 1.2";
     }
     if (is_date(text)) {
-        return "a date in YAML 1.1 and a text in 1.2";
+        return "a date in YAML 1.1 and a string in 1.2";
     }
     if (is_half_float(text)) {
-        return "a text in YAML 1.1 and a number in 1.2";
+        return "a string in YAML 1.1 and a number in 1.2";
     }
     return NULL;
 }
@@ -91,13 +91,13 @@ const char *sim_yaml_ambiguous(const struct sim_yaml_node *node) {
         return NULL;
     }
     if (is_one_of(node->text, booleans, sizeof booleans / sizeof booleans[0])) {
-        return "a boolean in YAML 1.1 and a text in 1.2";
+        return "a boolean in YAML 1.1 and a string in 1.2";
     }
     if (strcmp(node->text, "~") == 0) {
-        return "a null that is easily taken for a text";
+        return "a null that is easily mistaken for a string";
     }
     if (strcmp(node->text, "=") == 0 || strcmp(node->text, "<<") == 0) {
-        return "a special key in YAML 1.1 and a text in 1.2";
+        return "a special key in YAML 1.1 and a string in 1.2";
     }
     return ambiguous_number(node->text);
 }

@@ -93,9 +93,9 @@ static bool blame_in_line(const char *text, uint32_t line, struct sim_diagnostic
             (found->behind == NULL || sign == 0 || strchr(found->behind, sign) != NULL)) {
             error->line = line;
             error->column = column;
-            snprintf(error->message, sizeof error->message, "not YAML: %s stands here",
+            snprintf(error->message, sizeof error->message, "not YAML: found %s",
                      found->name);
-            sim_diagnostic_help(error, "put %s in its place", found->remedy);
+            sim_diagnostic_help(error, "replace it with %s", found->remedy);
             return true;
         }
         if (*text == quote) {
@@ -139,7 +139,7 @@ static void explain(const char *text, struct sim_diagnostic *error) {
             return;
         }
         if (found != NULL) {
-            sim_diagnostic_help(error, "column %u has %s; put %s in its place", column, found->name,
+            sim_diagnostic_help(error, "column %u has %s; replace it with %s", column, found->name,
                                 found->remedy);
             return;
         }

@@ -51,7 +51,7 @@ static bool is_key_position(const struct sim_yaml_node *parent) {
 /* Checks a key that is about to be added to the innermost open mapping. */
 static void check_key(struct builder *builder, const struct sim_yaml_node *key, yaml_mark_t mark) {
     if (key->kind != SIM_YAML_SCALAR) {
-        complain(builder, SIM_WG_WRONG_KIND, mark, "a key must be a word");
+        complain(builder, SIM_WG_WRONG_KIND, mark, "a key must be a scalar");
         builder->stop = true;
         return;
     }
@@ -70,7 +70,7 @@ static void check_key(struct builder *builder, const struct sim_yaml_node *key, 
     struct sim_diagnostic *entry =
         sim_diagnostics_add(builder->diagnostics, SIM_WG_DUPLICATE_KEY, key->line, key->column, "",
                             "the key `%.60s` occurs twice", key->text);
-    sim_diagnostic_help(entry, "the first one is in line %u",
+    sim_diagnostic_help(entry, "the first one is on line %u",
                         (uint32_t)json_integer_value(earlier));
 }
 
@@ -130,7 +130,7 @@ static void add_alias(struct builder *builder, const yaml_event_t *event) {
             complain(builder, SIM_WG_SYNTAX, event->start_mark, "");
         snprintf(entry->message, sizeof entry->message,
                  found == NULL ? "no anchor `&%.40s` before this alias"
-                               : "the alias `*%.40s` is inside of what it stands for",
+                               : "the alias `*%.40s` refers to a node that contains it",
                  name);
         builder->stop = true;
         return;
@@ -192,7 +192,8 @@ static void handle(struct builder *builder, const yaml_event_t *event) {
         break;
     case YAML_DOCUMENT_START_EVENT:
         if (builder->tree->root != NULL) {
-            complain(builder, SIM_WG_SYNTAX, event->start_mark, "a second document in the file");
+            complain(builder, SIM_WG_SYNTAX, event->start_mark,
+                     "the file contains more than one YAML document");
             builder->stop = true;
         }
         break;

@@ -42,7 +42,7 @@ const char *shrink_obstacle(const struct sim_scenario *scenario, const struct wg
     }
     if (strcmp(cause->invariant, "fault-target") == 0 ||
         (is_expectation(cause) && exceeded_bound(scenario, cause) == NULL)) {
-        return "the run lacks something that its scenario asks for, as an empty one would";
+        return "the run only misses an expectation, which an empty scenario would miss too";
     }
     return NULL;
 }

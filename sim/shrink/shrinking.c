@@ -75,7 +75,7 @@ static bool run_once(struct bench *bench, const struct sim_scenario *scenario, u
                                            : CLI_TERMINATED;
     }
     if (number != 0) {
-        give_up(shrink, bench->status, "interrupted before there was a checked result");
+        give_up(shrink, bench->status, "interrupted before a result was verified");
     }
     if (!job.done || number != 0) {
         cli_jobs_done(&job, 1);
@@ -129,7 +129,8 @@ static void put_heading(const struct cli_shrink *shrink, const struct wg_result_
     fprintf(out, "\n# Shrunk from %s, seed %" PRIu64 ", which had %u fault%s.%s\n# waggle replay ",
             shrink->scenario->name, shrink->seed, shrink->faults_before,
             shrink->faults_before == 1 ? "" : "s",
-            shrink->cut_short ? " Cut short: `waggle shrink` goes on from here." : "");
+            shrink->cut_short ? " Stopped early: run `waggle shrink` on this file to continue."
+                              : "");
     put_comment(file, out);
     fprintf(out, " --seed %" PRIu64 "%s\n", shrink->shrunk_seed,
             shrink->assertions_report ? " --assertions report" : "");
@@ -172,11 +173,12 @@ static int check_and_write(struct bench *bench, const struct shrink_output *outp
     }
     int status;
     if (!ran) {
-        status = give_up(bench->shrink, CLI_NOTHING, "the result could not be checked");
+        status = give_up(bench->shrink, CLI_NOTHING, "the result could not be verified");
     } else if (runs[0].hash != runs[1].hash || !wg_fail_alike(&bench->failed, &runs[0]) ||
                !wg_fail_alike(&bench->failed, &runs[1])) {
-        status = give_up(bench->shrink, CLI_INTERNAL,
-                         "not deterministic: two replays of the result did not fail alike");
+        status =
+            give_up(bench->shrink, CLI_INTERNAL,
+                    "not deterministic: two replays of the result did not fail in the same way");
     } else {
         status = write_result(bench, output->text, &runs[0]);
     }
@@ -204,9 +206,9 @@ static int search(struct bench *bench) {
     shrink->has_nemesis = output.has_nemesis;
     shrink->cut_short = output.cut_short;
     if (!found) {
-        return output.cut_short
-                   ? give_up(shrink, CLI_NOTHING, "there was no time for a second run")
-                   : give_up(shrink, CLI_INTERNAL, "not deterministic: the failure did not repeat");
+        return output.cut_short ? give_up(shrink, CLI_NOTHING, "there was no time for a second run")
+                                : give_up(shrink, CLI_INTERNAL,
+                                          "not deterministic: the failure did not reproduce");
     }
     int status = check_and_write(bench, &output);
     free(output.text);
@@ -236,7 +238,7 @@ static char *name_of_result(const char *name) {
 
 int cli_shrink(struct cli_shrink *shrink) {
     if (cli_has_real_sink(shrink->scenario)) {
-        return give_up(shrink, CLI_NOTHING, "a run with a real sink is not made again");
+        return give_up(shrink, CLI_NOTHING, "a run with a real sink is never rerun");
     }
     struct bench bench = {.shrink = shrink, .renamed = *shrink->scenario};
     bench.folder = cli_scratch_folder();

@@ -9,47 +9,54 @@
 
 /* name, text, belongs to an exporter, what happened */
 #define SIM_TRIGGER_MAP(X)                                                                         \
-    X(EXPORTER_EXPORT, "exporter.export", true, "a record was handed to an exporter")              \
+    X(EXPORTER_EXPORT, "exporter.export", true, "a record was delivered to an exporter")           \
     X(EXPORTER_ACK, "exporter.ack", true, "an exporter acknowledged a position")                   \
     X(EXPORTER_FLUSH, "exporter.flush", true, "a sink made an exporter's documents durable")       \
     X(EXPORTER_ERROR, "exporter.error", true, "an export call failed")                             \
-    X(SNAPSHOT_TAKEN, "snapshot.taken", false, "a replica persisted a snapshot of its own")        \
-    X(SNAPSHOT_RECEIVED, "snapshot.received", false, "a replica persisted a snapshot it was sent") \
+    X(SNAPSHOT_TAKEN, "snapshot.taken", false,                                                     \
+      "a replica persisted a snapshot that it took itself")                                        \
+    X(SNAPSHOT_RECEIVED, "snapshot.received", false,                                               \
+      "a replica persisted a snapshot that it received")                                           \
     X(SNAPSHOT_CHUNK, "snapshot.chunk", false, "a leader sent a chunk of a snapshot")              \
     X(ROLE_LEADER, "role.leader", false, "a replica became leader")                                \
     X(LOG_COMPACTED, "log.compacted", false, "a replica deleted segments of its log")              \
-    X(DIRECTOR_RESTARTED, "director.restarted", false, "an exporter director opened actively")     \
+    X(DIRECTOR_RESTARTED, "director.restarted", false,                                             \
+      "an exporter director started in active mode")                                               \
     X(FAULT_BEGIN, "fault.begin", false, "a fault began")                                          \
-    X(BROKER_RESTART, "broker.restart", false, "a broker started again")                           \
+    X(BROKER_RESTART, "broker.restart", false, "a broker restarted")                               \
     X(PROCESSING_PAUSED, "processing.paused", false,                                               \
-      "a replica stopped processing: disk full, or by an operator")                                \
-    X(PROCESSING_RESUMED, "processing.resumed", false, "a replica went on processing")             \
-    X(EXPORTING_PAUSED, "exporting.paused", false, "a running director was paused or soft-paused") \
-    X(PARTITION_FAILED, "partition.failed", false, "a replica, or its leadership, gave up")        \
+      "a replica paused processing, because its disk was full or an operator asked")               \
+    X(PROCESSING_RESUMED, "processing.resumed", false, "a replica resumed processing")             \
+    X(EXPORTING_PAUSED, "exporting.paused", false,                                                 \
+      "a running exporter director was paused or soft-paused")                                     \
+    X(PARTITION_FAILED, "partition.failed", false, "a replica, or its leader role, failed")        \
     X(DISK_SYNC_LOST, "disk.syncLost", false,                                                      \
-      "a failed sync lost what had been written: no later sync will store it")                     \
+      "a failed sync lost written data, which no later sync will store")                           \
     X(BROKER_REFUSED, "broker.refused", false,                                                     \
       "a broker did not start: another process holds its data directory")                          \
     X(SNAPSHOT_STORING, "snapshot.storing", false,                                                 \
-      "a job began at whose end comes snapshot.taken")                                             \
+      "a replica started taking a snapshot (ends with snapshot.taken)")                            \
     X(SNAPSHOT_INSTALLING, "snapshot.installing", false,                                           \
-      "a job began at whose end comes snapshot.received")                                          \
-    X(LOG_COMPACTING, "log.compacting", false, "a job began at whose end comes log.compacted")     \
+      "a replica started persisting a received snapshot (ends with snapshot.received)")            \
+    X(LOG_COMPACTING, "log.compacting", false,                                                     \
+      "a replica started compacting its log (ends with log.compacted)")                            \
     X(CHECKPOINT_CREATED, "checkpoint.created", false,                                             \
-      "a partition's leader made the checkpoint of a backup")                                      \
+      "a partition's leader created the checkpoint of a backup")                                   \
     X(CHECKPOINT_CREATING, "checkpoint.creating", false,                                           \
-      "a job began at whose end comes checkpoint.created")                                         \
+      "a leader started creating a checkpoint (ends with checkpoint.created)")                     \
     X(BACKUP_STARTED, "backup.started", false, "a leader began to store a backup")                 \
     X(BACKUP_COMPLETED, "backup.completed", false, "a partition's backup is complete")             \
     X(BACKUP_FAILED, "backup.failed", false, "a partition's backup failed")                        \
     X(BACKUP_RESTORING, "backup.restoring", false,                                                 \
-      "a restore has asked the store for something, on that broker's machine")                     \
+      "a restore on that broker's machine has sent a request to the backup store")                 \
     X(BACKUP_RESTORED, "backup.restored", false, "all brokers have been restored and start")       \
     X(HTTP_SENT, "http.sent", true, "an exporter's request has left its broker")                   \
-    X(HTTP_ARRIVED, "http.arrived", true, "a request is at the sink, without an effect yet")       \
-    X(HTTP_SERVED, "http.served", true, "a request has had its effect, and no answer yet")         \
-    X(HTTP_ANSWERED, "http.answered", true, "an answer has reached its exporter")                  \
-    X(HTTP_UNANSWERED, "http.unanswered", true, "a request was refused, broke or timed out")       \
+    X(HTTP_ARRIVED, "http.arrived", true,                                                          \
+      "a request has reached the sink but has not yet taken effect")                               \
+    X(HTTP_SERVED, "http.served", true, "a request has taken effect but has no response yet")      \
+    X(HTTP_ANSWERED, "http.answered", true, "a response has reached its exporter")                 \
+    X(HTTP_UNANSWERED, "http.unanswered", true,                                                    \
+      "a request was rejected, lost its connection or timed out")                                  \
     X(FILE_OPERATION, "file.operation", true, "an exporter is about to change or sync a file")     \
     X(FILE_WRITE, "file.write", true, "an exporter is about to write to a file")                   \
     X(FILE_SYNC, "file.sync", true, "an exporter is about to sync a file")                         \

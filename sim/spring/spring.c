@@ -130,7 +130,8 @@ static bool put_resolved(struct sim_spring_config *config, json_t *tree, const c
     json_t *resolved = json_is_string(value) ? json_string(text) : json_deep_copy(value);
     free(text);
     if (resolved == NULL) {
-        snprintf(why, size, "the placeholders of `%.60s` have no end, or give no UTF-8",
+        snprintf(why, size,
+                 "the placeholders of `%.60s` are circular or do not expand to valid UTF-8",
                  strrchr(path, '.') == NULL ? path : strrchr(path, '.') + 1);
         return false;
     }

@@ -136,7 +136,8 @@ static json_t *value_of(struct reading *reading, int number, uint32_t depth) {
     reading->bytes += node->type == YAML_SCALAR_NODE ? node->data.scalar.length : 0;
     if (depth > DEPTH_MAX || ++reading->nodes > NODES_MAX ||
         reading->bytes > SIM_SPRING_MAX_BYTES) {
-        refuse(reading, number, "too deep, too large or over 10,000 values, aliases written out");
+        refuse(reading, number,
+               "too deeply nested, too large, or more than 10,000 values after expanding aliases");
     }
     if (reading->problem != NULL) {
         return json_null();
@@ -189,7 +190,7 @@ static void scan_events(struct reading *reading, const char *text, size_t len) {
            event.type != YAML_NO_EVENT) {
         depth += event.type == YAML_SEQUENCE_START_EVENT || event.type == YAML_MAPPING_START_EVENT;
         depth -= event.type == YAML_SEQUENCE_END_EVENT || event.type == YAML_MAPPING_END_EVENT;
-        reading->problem = depth > DEPTH_MAX ? "too deep" : NULL;
+        reading->problem = depth > DEPTH_MAX ? "too deeply nested" : NULL;
         reading->line = event.start_mark.line;
         if (event.type == YAML_SCALAR_EVENT) {
             note_tag(reading, &event);
@@ -207,7 +208,7 @@ json_t *sim_spring_documents(const char *text, size_t len, char *why, size_t siz
     begin(&parser, text, len);
     for (bool more = true; more && reading.problem == NULL;) {
         if (yaml_parser_load(&parser, &reading.document) == 0) {
-            reading.problem = parser.problem != NULL ? parser.problem : "no YAML";
+            reading.problem = parser.problem != NULL ? parser.problem : "not valid YAML";
             reading.line = parser.problem_mark.line;
             for (size_t i = 0; i < parser.problem_offset && i < len; i++) {
                 reading.line += text[i] == '\n'; /* of a wrong encoding it knows the byte only */

@@ -160,10 +160,10 @@ static uint8_t check_condition(struct folder *folder, const struct place *place,
     char version[VERSION_BYTES];
     bool there = fstatat(place->dir, place->name, &info, AT_SYMLINK_NOFOLLOW) == 0;
     if (call->if_absent && there) {
-        return say(folder, WG_STORE_EXISTS, "there is a file already", "");
+        return say(folder, WG_STORE_EXISTS, "the file already exists", "");
     }
     if (call->if_version != NULL && !there) {
-        return say(folder, WG_STORE_NOT_FOUND, "the file is gone", "");
+        return say(folder, WG_STORE_NOT_FOUND, "the file no longer exists", "");
     }
     if (call->if_version != NULL) {
         version_of(&info, version);
@@ -200,7 +200,7 @@ static uint8_t put_at(struct folder *folder, const struct place *place,
     uint64_t number;
     int fd = make_unfinished(place, &number);
     if (fd < 0) {
-        return fail(folder, "cannot make a file");
+        return fail(folder, "cannot create a file");
     }
     bool good = write_all(fd, call->content, 0) && fsync(fd) == 0;
     uint8_t result = good ? WG_STORE_OK : fail(folder, "cannot write the file");
@@ -219,7 +219,7 @@ static uint8_t begin_at(struct folder *folder, const struct place *place,
                         struct wg_store_answer *answer) {
     int fd = make_unfinished(place, &answer->upload);
     if (fd < 0) {
-        return fail(folder, "cannot make a file");
+        return fail(folder, "cannot create a file");
     }
     close(fd);
     return WG_STORE_OK;
@@ -373,7 +373,7 @@ static uint8_t serve(struct folder *folder, const struct wg_store_call *call,
         return list(folder, call, answer);
     }
     if (!folder_key_ok(call->key)) {
-        return say(folder, WG_STORE_DENIED, "no file of the store may be called so", "");
+        return say(folder, WG_STORE_DENIED, "invalid name for a file in the store", "");
     }
     if (call->kind == WG_STORE_GET) {
         return get(folder, call, answer);

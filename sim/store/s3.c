@@ -208,7 +208,7 @@ static uint8_t judge(struct s3 *s3, const struct http_answer *answer) {
     uint8_t result = result_of(answer->status < 300 ? 500 : answer->status, error.code);
     return say(s3, result, what,
                answer->status >= 300 && answer->status < 400
-                   ? "the bucket is elsewhere: check region and endpoint"
+                   ? "the bucket is in another location: check region and endpoint"
                    : error.message);
 }
 
@@ -260,7 +260,8 @@ static uint8_t get(struct s3 *s3, const struct wg_store_call *call,
     bool behind = answer.outcome == HTTP_ANSWERED && answer.status == 416;
     if (!whole && !part && !behind) {
         uint8_t result = judge(s3, &answer);
-        return result == WG_STORE_OK ? say(s3, WG_STORE_UNKNOWN, "no content came", "") : result;
+        return result == WG_STORE_OK ? say(s3, WG_STORE_UNKNOWN, "the response has no content", "")
+                                     : result;
     }
     /* A server may send the whole object instead. */
     size_t skip = whole ? call->offset : 0;
@@ -300,7 +301,7 @@ static uint8_t list_page(struct s3 *s3, const struct wg_store_call *call, const 
     }
     if (result == WG_STORE_OK && !s3_read_list(answer.body, answer.body_bytes, after, &s3->page) &&
         (s3->page.token == NULL || (token != NULL && strcmp(token, s3->page.token) == 0))) {
-        return say(s3, WG_STORE_DENIED, "the answer is no list of objects that can be followed",
+        return say(s3, WG_STORE_DENIED, "the response is not a valid object listing",
                    "");
     }
     return result;
@@ -356,7 +357,7 @@ static uint8_t begin(struct s3 *s3, const struct wg_store_call *call,
     }
     uint8_t result = ask(s3, &request, call->key, &answer);
     if (result == WG_STORE_OK && !s3_read_upload(answer.body, answer.body_bytes, upload->id)) {
-        return say(s3, WG_STORE_DENIED, "the answer names no upload", "");
+        return say(s3, WG_STORE_DENIED, "the response has no upload ID", "");
     }
     if (result == WG_STORE_OK) {
         ret_answer->upload = upload->number = ++s3->last_upload;
@@ -367,7 +368,7 @@ static uint8_t begin(struct s3 *s3, const struct wg_store_call *call,
 static uint8_t keep_etag(struct s3 *s3, struct s3_upload *upload, uint32_t part) {
     const char *etag = http_header(s3->http, "etag");
     if (etag == NULL || strlen(etag) >= ETAG_BYTES || strpbrk(etag, "<&") != NULL) {
-        return say(s3, WG_STORE_DENIED, "the answer does not name the part", "");
+        return say(s3, WG_STORE_DENIED, "the response does not identify the uploaded part", "");
     }
     if (part > upload->capacity) {
         uint32_t capacity = part + 64;
@@ -391,7 +392,7 @@ static uint8_t add_part(struct s3 *s3, struct s3_upload *upload,
                               .body_bytes = call->content->len,
                               .most_bytes = MOST_XML};
     if (call->part == 0 || call->part > MOST_PARTS) {
-        return say(s3, WG_STORE_DENIED, "no part may have this number", "");
+        return say(s3, WG_STORE_DENIED, "invalid part number", "");
     }
     snprintf(request.query, QUERY_BYTES, "partNumber=%" PRIu32, call->part);
     (void)add_parameter(&request, "uploadId", upload->id);

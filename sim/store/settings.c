@@ -153,7 +153,7 @@ static const char *check_s3(const struct store_settings *settings) {
     size_t len = strlen(base);
     return settings->values[STORE_BUCKET][0] == 0 ? "S3 needs bucketName"
            : settings->values[STORE_REGION][0] == 0
-               ? "S3 needs a region, also at an endpoint of its own: region or AWS_REGION"
+               ? "S3 needs a region, even with a custom endpoint: set region or AWS_REGION"
            : settings->values[STORE_ACCESS_KEY][0] == 0 ||
                    settings->values[STORE_SECRET_KEY][0] == 0
                ? "S3 needs accessKey and secretKey, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
@@ -183,7 +183,7 @@ struct store *store_open(struct wg_env *env, const struct store_settings *settin
         snprintf(why, STORE_REASON_BYTES, "%s", wrong);
     } else if (kind[0] == 0 || strcasecmp(kind, "NONE") == 0) {
         snprintf(why, STORE_REASON_BYTES,
-                 "no store of backups is named: set camunda.data.primary-storage.backup.store or "
+                 "no backup store is configured: set camunda.data.primary-storage.backup.store or "
                  "zeebe.broker.data.backup.store to S3 or FILESYSTEM, in the file given with "
                  "--config or as a variable such as ZEEBE_BROKER_DATA_BACKUP_STORE");
     } else {

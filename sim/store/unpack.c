@@ -29,7 +29,7 @@ static enum algorithm algorithm_of(struct wg_bytes name) {
 
 static const char *refuse(struct wg_bytes name) {
     enum algorithm algorithm = algorithm_of(name);
-    return algorithm == OTHER  ? "which is not read here: only zstd, gz and deflate are"
+    return algorithm == OTHER  ? "which is not supported: only zstd, gz and deflate are"
            : algorithm == ZSTD ? late_load_zstd() ? NULL : "which needs libzstd.so.1"
            : late_load_zlib()  ? NULL
                                : "which needs libz.so.1";

@@ -48,17 +48,18 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
             if (exporter->path == NULL) {
                 continue;
             }
-            fprintf(stderr, "waggle: %s: exporter %s %s foreign code: %s\n", scenario->path,
-                    exporter->id, refuse ? "is refused as" : "runs", exporter->path);
+            fprintf(stderr, "waggle: %s: exporter %s %s user-supplied code: %s\n", scenario->path,
+                    exporter->id, refuse ? "is rejected because it runs" : "runs", exporter->path);
             if (!refuse) {
-                announce_command(scenario, exporter, "what it has stored is told by",
+                announce_command(scenario, exporter, "command that lists stored records",
                                  exporter->contents);
             }
             announce_command(scenario, exporter,
-                             refuse ? "`sink.state` is refused" : "its state is printed by",
+                             refuse ? "`sink.state` is rejected"
+                                    : "command that prints the sink's state",
                              exporter->state);
             announce_command(scenario, exporter,
-                             refuse ? "`sink.clear` is refused" : "its sink is emptied by",
+                             refuse ? "`sink.clear` is rejected" : "command that empties the sink",
                              exporter->clear);
             warn_about_variables(scenario, exporter);
             status = refuse ? CLI_FOREIGN : status;

@@ -84,7 +84,7 @@ static int start_anew(void) {
     if (words != NULL && realpath("/proc/self/exe", self) != NULL) {
         execv(self, words);
     }
-    fprintf(stderr, "waggle: cannot start anew with a sanitizer: %s\n", strerror(errno));
+    fprintf(stderr, "waggle: cannot restart with a sanitizer: %s\n", strerror(errno));
     free(words);
     return CLI_INTERNAL;
 }
@@ -128,7 +128,7 @@ int cli_preload_sanitizer(const struct cli_selection *selection) {
     if (preload_library("/bin/sh", LEAK_SANITIZER, LEAK_SANITIZER)) {
         return start_anew();
     }
-    fputs("waggle: leaks are not looked for: " LEAK_SANITIZER " is missing (liblsan0)\n", stderr);
+    fputs("waggle: leak detection is off: " LEAK_SANITIZER " is missing (liblsan0)\n", stderr);
     return CLI_OK;
 }
 

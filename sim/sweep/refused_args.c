@@ -67,7 +67,7 @@ static void complain(const struct sim_scenario *scenario, uint32_t exporter, con
     snprintf(where, sizeof where, "exporters[%u].args%s%s", exporter, named ? "." : "",
              named ? key : "");
     const char *rest = named && !unknown ? reason + strlen(key) + 2 : reason;
-    snprintf(message, sizeof message, "%s refuses it: %s", type, rest);
+    snprintf(message, sizeof message, "%s rejects this value: %s", type, rest);
     const char *nearest = unknown && named ? nearest_argument(type, key, &names) : NULL;
     if (nearest != NULL) {
         snprintf(help, sizeof help, "did you mean `%s`?", nearest);

@@ -81,7 +81,10 @@ static bool append_summary(const struct wg_report *report) {
     if (good) {
         size_t kept = cut(text, len);
         fwrite(text, 1, kept, out);
-        fputs(kept < len ? "\n(cut off here)\n" : "", out);
+        fputs(kept < len ? "\n"
+                           "(truncated)\n"
+                         : "",
+              out);
         good = !ferror(out);
         good = fclose(out) == 0 && good;
     }

@@ -49,7 +49,7 @@ static json_t *read_json(const char *folder, const char *name, bool in_lines) {
     json_error_t error;
     json_t *value = in_lines ? parse_lines(text, &error) : json_loads(text, 0, &error);
     if (value == NULL) {
-        fprintf(stderr, "waggle: %s/%s:%d: %s; it is not used\n", folder, name, error.line,
+        fprintf(stderr, "waggle: %s/%s:%d: %s; the file is ignored\n", folder, name, error.line,
                 error.text);
     }
     free(text);

@@ -121,7 +121,7 @@ static bool check_names(const struct cli_selection *selection) {
             const struct sim_scenario *a = selection->scenarios[j];
             const struct sim_scenario *b = selection->scenarios[i];
             if (strcmp(a->name, b->name) == 0) {
-                cli_usage_error("two scenarios are called %s: %s and %s", a->name, a->path,
+                cli_usage_error("two scenarios are named %s: %s and %s", a->name, a->path,
                                 b->path);
                 good = false;
                 break;

@@ -61,7 +61,7 @@ static bool ask(const struct scheduler *scheduler, uint64_t *ret_number, uint64_
         return false;
     }
     if (*count == 0) {
-        cli_usage_error("--shard auto: %s does not tell of how many: write --shard auto/N",
+        cli_usage_error("--shard auto: %s does not give the number of shards; use --shard auto/N",
                         scheduler->index);
         return false;
     }

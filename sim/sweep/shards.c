@@ -29,14 +29,14 @@ static bool belongs(const struct cli_shards *shards, const json_t *plan, const c
     if (difference == NULL) {
         return true;
     }
-    cli_usage_error("%s is of another sweep than %s: %s", path, first->path, difference);
+    cli_usage_error("%s belongs to a different sweep than %s: %s", path, first->path, difference);
     free(difference);
     return false;
 }
 
 static bool add_shard(struct cli_shards *shards, const char *path) {
     if (cli_is_merged(path)) { /* an earlier one, beside its shards */
-        fprintf(stderr, "waggle: %s is left out: it is a merge, not a shard\n", path);
+        fprintf(stderr, "waggle: ignoring %s: it is a merged result, not a shard\n", path);
         return true;
     }
     json_t *plan = cli_plan_read(path);
@@ -70,7 +70,7 @@ static bool add_folder(struct cli_shards *shards, const char *folder) {
     }
     free(listing.names);
     if (!any) {
-        cli_usage_error("%s is no run directory and holds none", folder);
+        cli_usage_error("%s is not a run directory and contains none", folder);
     }
     return good && any;
 }
@@ -91,7 +91,8 @@ bool cli_shards_find(const char *const *paths, uint32_t path_count, struct cli_s
     }
     if (ret_shards->count == 0) {
         if (good) {
-            cli_usage_error("merge needs the run directories of shards, or a folder with them");
+            cli_usage_error(
+                "merge needs the run directories of shards, or a folder that contains them");
         }
         return false;
     }
@@ -99,7 +100,7 @@ bool cli_shards_find(const char *const *paths, uint32_t path_count, struct cli_s
     qsort(dirs, ret_shards->count, sizeof *dirs, compare_numbers);
     for (uint32_t i = 1; i < ret_shards->count; i++) {
         if (dirs[i].shard.number == dirs[i - 1].shard.number) {
-            cli_usage_error("shard %" PRIu64 " is there twice: %s and %s", dirs[i].shard.number,
+            cli_usage_error("shard %" PRIu64 " appears twice: %s and %s", dirs[i].shard.number,
                             dirs[i - 1].path, dirs[i].path);
             good = false;
         }

@@ -308,10 +308,10 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
                                          .wall_ns = cli_monotonic_ns() - slot->started_ns};
     sim_exporter_log_fill(&box->log, job->scenario, &job->result);
     if (box->own_assertion[0] != '\0') {
-        set_error(job, SIM_RUN_INTERNAL, "a bug of the simulator:", box->own_assertion);
+        set_error(job, SIM_RUN_INTERNAL, "internal error:", box->own_assertion);
     } else if (box->is_breach != 0) {
         blame_plugin(&job->result, box, "plugin-contract", "line-protocol-broken",
-                     "the line protocol was broken");
+                     "the stdio protocol was violated");
         weigh_expected(job);
     } else if (job->validate && job->foreign && !calls_program(job->scenario, box)) {
         set_error(job, SIM_RUN_FOREIGN_CODE, what, "while its shared objects were checked");
@@ -319,7 +319,8 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
         blame_engine(&job->result, box);
     } else if (box->in_call != 0 && box->memory_bytes != 0) {
         char taken[100];
-        snprintf(taken, sizeof taken, "the process was ended: plugins had taken %" PRIu64 " MiB",
+        snprintf(taken, sizeof taken,
+                 "the process was killed: exporters had allocated %" PRIu64 " MiB",
                  box->memory_bytes >> 20);
         blame_plugin(&job->result, box, "plugin-memory", "limit-exceeded", taken);
         weigh_expected(job);
@@ -363,7 +364,7 @@ static void take_answer(struct state *state, struct slot *slot) {
     process->line_len = 0;
     if (!good) {
         cli_worker_reap(process, true);
-        fail_job(state, slot, false, "the worker gave an unreadable answer");
+        fail_job(state, slot, false, "the worker returned an unreadable result");
         return;
     }
     job->status = (int)status;
@@ -468,7 +469,7 @@ static void check_progress(struct state *state, struct slot *slot) {
     }
     if (now - slot->progress_ns >= state->sweep->run_timeout_ns) {
         char what[120];
-        snprintf(what, sizeof what, "virtual time stood still for %.1f s",
+        snprintf(what, sizeof what, "virtual time did not advance for %.1f s",
                  (double)state->sweep->run_timeout_ns / 1e9);
         cli_worker_reap(&slot->process, true);
         fail_job(state, slot, true, what);

@@ -94,11 +94,12 @@ static const char *flaw_of(json_t *plan) {
     if (json_unpack(plan, "{s:s, s:s, s:o}", "schema", &schema, "version", &version, "scenarios",
                     &scenarios) != 0 ||
         strcmp(schema, SCHEMA) != 0) {
-        return "not of the schema " SCHEMA;
+        return "does not have the schema " SCHEMA;
     }
     if (json_unpack(plan, "{s:s, s:s, s:o, s:o}", "build", &build, "tables", &tables, "shard",
                     &shard, "options", &options) != 0) {
-        return "written by a waggle that did not note its shard and seeds; run it again";
+        return "written by a version of waggle that did not record its shard and seeds; run it "
+               "again";
     }
     bool good = is_range(shard, 1) && json_is_object(options) && json_array_size(scenarios) > 0;
     for (size_t i = 0; i < json_array_size(scenarios); i++) {
@@ -139,15 +140,15 @@ static bool differ(const json_t *a, const json_t *b, const char *key) {
 static char *scenario_difference(const json_t *a, const json_t *b) {
     const char *name = json_string_value(json_object_get(a != NULL ? a : b, "name"));
     if (differ(a, b, "name")) {
-        return cli_text("other scenarios, or in another order, from %s on", name);
+        return cli_text("different scenarios, or a different order, starting at %s", name);
     }
     if (differ(a, b, "hash")) {
-        return cli_text("another text of the scenario %s", name);
+        return cli_text("a different version of the scenario %s", name);
     }
     if (differ(a, b, "inputs")) {
-        return cli_text("other exporters or BPMN files in the scenario %s", name);
+        return cli_text("different exporter code or BPMN files in the scenario %s", name);
     }
-    return differ(a, b, "seeds") ? cli_text("other seeds of the scenario %s", name) : NULL;
+    return differ(a, b, "seeds") ? cli_text("different seeds for the scenario %s", name) : NULL;
 }
 
 char *cli_plan_difference(const json_t *a, const json_t *b) {

@@ -172,7 +172,7 @@ static void close_output(struct cli_worker_process *worker) {
 bool cli_worker_spawn(struct cli_worker_process *worker, const struct cli_worker_options *options) {
     struct pipes pipes;
     if (!open_pipes(&pipes)) {
-        fprintf(stderr, "waggle: cannot make pipes for a worker: %s\n", strerror(errno));
+        fprintf(stderr, "waggle: cannot create pipes for a worker: %s\n", strerror(errno));
         return false;
     }
     void *box = mmap(NULL, sizeof(struct sim_black_box), PROT_READ | PROT_WRITE, MAP_SHARED,

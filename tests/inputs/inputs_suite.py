@@ -90,7 +90,7 @@ def the_wrong_kind_of_file_is_named(bench):
 
     into_journal = ("journal", "import", "-", bench.path("journal"))
     for command, given, told in (
-        (("record", "decode"), line(), "JSON already"),
+        (("record", "decode"), line(), "already JSON"),
         (("record", "decode"), gzip.compress(ENTRY, mtime=0), "gzip"),
         (("record", "decode"), b"", "empty"),
         (("record", "encode"), b"SLF4J: no logger\n" + line(), 'not "SLF4J: no logger"'),

@@ -43,7 +43,7 @@ class Installed(Bench):
     def finding(self, plugin, bug):
         words = ["--args", f"bug: {bug}", "--time", "25m", "--shrink", "off"]
         said = self.waggle(1, "plugin", "fuzz", plugin, *words).stdout
-        self.assertIn("runs by libFuzzer and 0 runs by seeds", said)
+        self.assertIn("libFuzzer runs and 0 seeded runs", said)
         return said
 
     def by_pkg_config(self):

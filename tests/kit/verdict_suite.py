@@ -58,7 +58,7 @@ class Words(Bench):
         for record, complaint in (
             ('{"valueType": ', "not JSON"),
             ("[1]", "must be an object"),
-            ('{"valueType": "JOB"}', "valueType and intent are needed"),
+            ('{"valueType": "JOB"}', "valueType and intent are required"),
             ('{"valueType": "JOB", "intent": 0, "value": {"type": 1}}', "type must be a string"),
         ):
             scenario = self.scenario("type: recorder", f"records: [{{ json: '{record}' }}]")
@@ -74,7 +74,7 @@ class Until(Bench):
     def test_it_stops_there_and_is_the_same_run_up_to_there(self):
         whole = re.findall(r"(?m)^\[.*", self.replay(1).stdout)
         for code, where, words, last in (
-            (0, "record:7", "record 7 of partition 1 is handed to exporter mine", 7),
+            (0, "record:7", "record 7 of partition 1 is delivered to exporter mine", 7),
             (0, "record:1:9", "record 9 ", 9),
             (0, "event:exporter.export:12", "exporter.export, number 12", 12),
             (1, "violation", "violation of ack-soundness", 50),

@@ -161,7 +161,7 @@ def nothing_is_done_twice_outside() -> None:
     replay[replay.index("7")] = "8"
     done = subprocess.run(replay, capture_output=True, check=False)
     other = json.loads(done.stdout)["runs"][0]
-    assert done.returncode == 2 and other["error"].endswith("of a run with another seed"), other
+    assert done.returncode == 2 and other["error"].endswith("recorded with a different seed"), other
 
 
 def a_crash_is_the_exporters() -> None:

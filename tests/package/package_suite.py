@@ -87,7 +87,7 @@ def plugin_passes(suite, prefix, folder, label):
     with open(os.path.join(folder, "wrong.yaml"), "w", encoding="utf-8") as out:
         out.write(text)
     done = run([waggle, "run", "wrong.yaml", "--seeds", "1", "--quiet"], folder)
-    good = done.returncode == 2 and done.stderr.rstrip().endswith("batch: a number from 1 to 1000 is needed")
+    good = done.returncode == 2 and done.stderr.rstrip().endswith("batch: expected a number from 1 to 1000")
     suite.check(f"{label} refuses wrong args in words", good, f"exit {done.returncode}\n{done.stderr}")
 
 

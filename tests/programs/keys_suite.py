@@ -36,12 +36,12 @@ def mistakes_in_an_entry_are_named():
     mistakes = {
         "`command` is missing": {"type": "stdio"},
         "needs `type: stdio`": {"command": ["x"]},
-        "a list of the program and its arguments": {**program, "command": "python3 x.py"},
-        "`path` is not for a program": {**program, "path": "x.so"},
+        "a list: the program and its arguments": {**program, "command": "python3 x.py"},
+        "`path` does not apply to a program": {**program, "path": "x.so"},
         "always isolated": {**program, "isolate": "none"},
-        "`${run.dir}` is not known": {**program, "command": ["${run.dir}"]},
-        "`A=B` cannot name a variable": {**program, "environment": {"A=B": ""}},
-        "`environment` is not for built-in": {"type": "recorder", "environment": {}},
+        "unknown placeholder `${run.dir}`": {**program, "command": ["${run.dir}"]},
+        "`A=B` is not a valid variable name": {**program, "environment": {"A=B": ""}},
+        "`environment` does not apply to built-in": {"type": "recorder", "environment": {}},
         "`className` is missing": {"jarPath": "x.jar"},
         "to end in .jar": {"jarPath": "x.zip", "className": "X"},
     }
@@ -51,10 +51,10 @@ def mistakes_in_an_entry_are_named():
 @case
 def mistakes_in_a_brokers_file_are_named():
     refused(scenario(exportersFrom="nowhere.yaml"), "No such file")
-    refused(with_broker(""), "nothing below zeebe.broker.exporters")
+    refused(with_broker(""), "no exporters under zeebe.broker.exporters")
     refused(with_broker("a: 1\n\tb: 2"), "broker.yaml, line 2")
     refused(with_broker(BROKER, {"id": "mien"}), "`search` has no jarPath", "no exporter `mien`")
-    refused(with_broker(BROKER + "  a/b: {}", SEARCH), "`a/b` cannot be a name")
+    refused(with_broker(BROKER + "  a/b: {}", SEARCH), "`a/b` is not a valid name")
     many = "".join(f"  n{i}: {{ className: A, jarPath: a.jar }}\n" for i in range(14))
     refused(with_broker(BROKER + many, SEARCH), "more than 16 exporters")
 

@@ -103,8 +103,8 @@ def the_scenario_of_a_run_directory_starts_the_same_program():
 @case
 def a_broken_protocol_is_named():
     alone("says", "got é!").finds("plugin-contract", "standard error", "got ??!", "export call")
-    alone("says", '{"call":1,"result":"ok"}').finds("plugin-contract", "answered call 1")
-    alone("says", '{"call":1,"reslut":"ok"}').finds("plugin-contract", "`reslut` is not known")
+    alone("says", '{"call":1,"result":"ok"}').finds("plugin-contract", "responded to call 1")
+    alone("says", '{"call":1,"reslut":"ok"}').finds("plugin-contract", "unknown field `reslut`")
     alone("floods").finds("plugin-contract", "stdio-line-too-long")
 
 
@@ -145,7 +145,7 @@ def a_hanging_program_behind_a_shell_dies_with_waggle():
 def what_cannot_start_is_refused_before_any_run():
     Run(scenario(program("./nowhere"))).refuses(5, "cannot start `./nowhere`", "No such file")
     Run(scenario(program("false"))).refuses(5, "ended with code 1", "exporter mine")
-    Run(scenario(program("cat"))).refuses(5, "`do` is not known")
+    Run(scenario(program("cat"))).refuses(5, "unknown field `do`")
     jar = {"id": "mine", "jarPath": "x.jar", "className": "X"}
     path = scenario(jar)
     Run(path).refuses(5, "x.jar: No such file")
@@ -157,7 +157,7 @@ def what_cannot_start_is_refused_before_any_run():
 def a_program_is_foreign_code():
     path = scenario(program("touch", "started"))
     assert execute(WAGGLE, "check", path).returncode == 0
-    Run(path, "--no-foreign-code").refuses(5, "refused as foreign code: touch started")
+    Run(path, "--no-foreign-code").refuses(5, "rejected because it runs user-supplied code: touch started")
     assert not (path.parent / "started").exists()
 
 

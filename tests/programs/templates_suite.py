@@ -20,7 +20,7 @@ def check(language, tool, source, command, no_flush):
         exporter = {"id": "mine", "type": "stdio", "command": command, "args": {"batch": batch}}
         return Run(scenario(exporter, folder=folder, cluster=ONE_BROKER))
 
-    with_batch(0).refuses(2, "batch: a number from 1 to 1000")
+    with_batch(0).refuses(2, "batch: expected a number from 1 to 1000")
     (folder / source).write_text((folder / source).read_text().replace('"flush"', no_flush))
     must(*build, cwd=folder)
     with_batch(100).finds("ack-soundness")

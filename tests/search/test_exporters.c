@@ -150,9 +150,9 @@ static void wrong_args_are_named(void **unused) {
     (void)unused;
     static const char *const cases[][2] = {
         {"{\"index\":{\"prefix\":\"a_b\"}}", "index.prefix"},
-        {"{\"index\":{\"prefix\":\"Zeebe\"}}", "small letters"},
+        {"{\"index\":{\"prefix\":\"Zeebe\"}}", "lowercase letters"},
         {"{\"index\":{\"numberOfShards\":0}}", "index.numberOfShards"},
-        {"{\"index\":{\"indexSuffixDatePattern\":\"qq\"}}", "no pattern"},
+        {"{\"index\":{\"indexSuffixDatePattern\":\"qq\"}}", "not a pattern"},
         {"{\"index\":{\"jobs\":true}}", "index.jobs"},
         {"{\"retention\":{\"minimumAge\":\"30\"}}", "retention.minimumAge"},
         {"{\"url\":\"search:9200\"}", "http://"},

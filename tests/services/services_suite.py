@@ -219,7 +219,7 @@ class Services(Case):
         self.violates(self.play(poster(url="/a b")), "plugin-contract", "plugin", "URL with spaces")
 
     def test_requests_need_a_sink(self):
-        self.assertIn("give it `sink:", self.play({**poster(), "sink": {}})["error"])
+        self.assertIn("set `sink:", self.play({**poster(), "sink": {}})["error"])
 
     def test_a_restart_takes_only_what_was_not_synced(self):
         restart = {"at": "5s", "fault": "service.restart", "for": "1s"}
@@ -386,7 +386,7 @@ class RealSinks(Case):
 
     def test_only_the_sink_is_asked(self):
         sink, other = self.server(), self.server()
-        self.assertIn("another host", self.play(hook(sink.url, url=other.url))["error"])
+        self.assertIn("a host other than", self.play(hook(sink.url, url=other.url))["error"])
         self.passes(built_in("webhook", url=other.url))
         self.assertEqual(sink.asked + other.asked, [])
 
@@ -578,19 +578,19 @@ class Scenarios(Case):
 
     def test_mistakes_are_named_with_their_place(self):
         plain, url = built_in("recorder"), self.server().url
-        self.refused("no service is called `t`", {**plain, "sink": {"service": "t"}})
+        self.refused("unknown service `t`", {**plain, "sink": {"service": "t"}})
         self.refused("has no `capacity`", plain, service={"capacity": 3})
         self.refused("has no `response`", plain, service={"type": "search", "response": {}})
         self.refused("between 200 and 299", plain, service={"response": {"status": 500}})
         self.refused("takes no `times`", plain, once("restore"))
-        self.refused("two services", plain, services=[{"id": "s", "type": "ring"}] * 2)
-        self.refused("no process is called", plain, service={"type": "receiver", "canary": "x"})
+        self.refused("duplicate service id", plain, services=[{"id": "s", "type": "ring"}] * 2)
+        self.refused("unknown process", plain, service={"type": "receiver", "canary": "x"})
         self.refused("service of type search", plain, after("http.sent", "service.itemBusy"))
-        self.refused("nothing to do with services", plain, {**KILL, "service": "s"})
-        self.refused("exclude each other", {**plain, "sink": {"service": "s", "url": url}})
+        self.refused("does not apply to services", plain, {**KILL, "service": "s"})
+        self.refused("mutually exclusive", {**plain, "sink": {"service": "s", "url": url}})
         self.refused("cannot write to a `url`", {**plain, "sink": {"url": url}})
         self.refused("needs `service` or `url`", {**poster(url="${sink.url}"), "sink": {}})
-        self.refused("no address of HTTP", hook(url.removeprefix("http://")))
+        self.refused("not an HTTP or HTTPS URL", hook(url.removeprefix("http://")))
         self.refused("${env.NAME}", hook(url, token="literal"))
         self.refused("${env.NAME}", hook(url.replace("//", "//me:word@")))
         self.refused("strategy", built_in("webhook", strategy="twice"))

@@ -298,7 +298,7 @@ class SharedSink(Case):
     def test_no_foreign_code(self):
         self.write(SHARED, {"state": "touch ran", "clear": "touch ran"})
         self.waggle("run", "case.yaml", "--seed", "1", "--no-foreign-code", code=5)
-        self.assertIn("`sink.clear` is refused", self.said)
+        self.assertIn("`sink.clear` is rejected", self.said)
         self.assertFalse((self.folder / "ran").exists())
 
 

@@ -215,7 +215,7 @@ class DamageTest(BackupTest):
     def test_a_copy_that_verify_rejects_is_not_restored(self):
         for words, damage in (
             ("not older than the checkpoint", {"name": "1-1-5-0"}),
-            ("what came after the checkpoint", {"followup": 5}),
+            ("state from after the checkpoint", {"followup": 5}),
             ("no checksum for it", {"unlisted": ["CURRENT"]}),
         ):
             with self.subTest(words):

@@ -353,7 +353,7 @@ def says_why_a_bucket_cannot_be_read(bench: Bench) -> None:
     assert "elsewhere" in with_s3(bench, server.environment(), "list", expect=2)[1]
     assert elsewhere.requests == []
     server.faults = [(200, b"<html><body>Welcome</body></html>", {})]
-    assert "no list of objects" in with_s3(bench, server.environment(), "list", expect=2)[1]
+    assert "not a valid object listing" in with_s3(bench, server.environment(), "list", expect=2)[1]
 
 
 def damage(path: str, offset: int) -> None:
@@ -407,9 +407,9 @@ def finds_what_is_damaged(bench: Bench) -> None:
     change(
         "no entry of the journal begins at the checkpoint", descriptor={"checkpointPosition": 200}
     )
-    change("came after the checkpoint", descriptor={"checkpointPosition": 15})
+    change("state from after the checkpoint", descriptor={"checkpointPosition": 15})
     change("the snapshot ends at 5", descriptor={"snapshotId": "5-1-4-4"})
-    change("no ID of a snapshot", descriptor={"snapshotId": "5-1"})
+    change("not a snapshot ID", descriptor={"snapshotId": "5-1"})
     change(
         "is not in the manifest",
         snapshot={
@@ -419,8 +419,8 @@ def finds_what_is_damaged(bench: Bench) -> None:
         },
     )
     change("checksums are missing", snapshot={"files": [{"name": "CURRENT"}]})
-    change("there is no journal", segments={"files": []})
-    change("no segment is called so", segments={"files": [{"name": "CURRENT"}]})
+    change("contains no journal", segments={"files": []})
+    change("not a valid segment name", segments={"files": [{"name": "CURRENT"}]})
 
 
 @case

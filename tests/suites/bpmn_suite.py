@@ -468,7 +468,7 @@ def every_problem_is_named_in_one_go():
 def answers_have_to_fit():
     text = d.document(d.process("p", d.start("s"), d.task("charge"), d.way("s charge")))
     said = waggle("check", scenario(text, [{"for": "charg"}, {"for": "p", "error": "E"}]), status=2)
-    assert "`charge`" in said and "are for jobs" in said, said
+    assert "`charge`" in said and "apply only to jobs" in said, said
     text = d.document(d.process("p", d.start("s"), d.call("c", "q")), d.process("q", d.start("qs")))
     assert "`q` is given" in waggle("check", scenario(text, [given("c", n=1)]), status=2)
 

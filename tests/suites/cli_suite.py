@@ -216,7 +216,7 @@ def two_scenarios_of_one_name_are_refused(b):
     b.write("same", file="a.yaml")
     b.write("same", file="b.yaml")
     _, err = b.run("run", ".", expect=2)
-    assert "two scenarios are called same: ./a.yaml and ./b.yaml" in err
+    assert "two scenarios are named same: ./a.yaml and ./b.yaml" in err
     b.nothing_ran()
 
 
@@ -308,7 +308,7 @@ def foreign_code_is_announced_refused_and_missed(b):
     path = b.write("foreign", exporter="path: ./mine.so")
     real = os.path.realpath(os.path.join(b.folder, "mine.so"))
     _, err = b.run("run", path, "--seed", "1")
-    assert f"exporter mine runs foreign code: {real}" in err
+    assert f"exporter mine runs user-supplied code: {real}" in err
     _, err = b.run("run", path, "--seed", "1", "--no-foreign-code", expect=5)
     assert "refused" in err
     os.remove(os.path.join(b.folder, "mine.so"))
@@ -463,7 +463,7 @@ def what_plugins_forked_is_ended(b):
         b.write(name, file="forks.yaml")
         out, _ = b.run("run", "forks.yaml", "--seed", "1", expect=code, timeout=30)
         assert time.monotonic() - began < 15, name
-        assert "virtual time stood still" not in out, out
+        assert "virtual time did not advance" not in out, out
 
 
 @case
@@ -532,7 +532,7 @@ def foreign_code_can_be_refused_in_replay_too(b):
     path = b.write("foreign", exporter="path: ./mine.so")
     b.run("replay", path, "--seed", "1")
     _, err = b.run("replay", path, "--seed", "1", "--no-foreign-code", expect=5)
-    assert "is refused as foreign code" in err
+    assert "is rejected because it runs user-supplied code" in err
 
 
 @case
@@ -566,7 +566,7 @@ def markdown_and_github_reports_are_escaped(b):
 
 @case
 def explain_knows_every_word(b):
-    for word, wanted in (("WG0107", "no such key here"), ("wg0112", "duration: 30s"), ("disk.full", "(fault)"),
+    for word, wanted in (("WG0107", "unknown key"), ("wg0112", "duration: 30s"), ("disk.full", "(fault)"),
                          ("export-order", "(invariant)"), ("cluster.disk", "writePerKiB"), ("liveness", "- Blame: "),
                          ("role.leader", "(event)"), ("faulty", "mendAfter"), ("expect", "duplicates.ratio"),
                          ("faults.target.leaderOf", "1 to 1000"), ("tolerate.max", "1 to 20"),
@@ -599,7 +599,7 @@ def explain_knows_every_word(b):
 @case
 def lists_tell_arguments_with_defaults(b):
     out, _ = b.run("list", "--exporters")
-    assert "recorder\n" in out and "  bulk.size: Records that are flushed together. (a whole number; default 1)\n" in out
+    assert "recorder\n" in out and "  bulk.size: Number of records that are flushed together. (a whole number; default 1)\n" in out
     out, _ = b.run("list", "--faults")
     assert "network.loss" in out and "  probability: a percentage, " in out
 
@@ -750,7 +750,7 @@ def args_of_built_in_exporters_are_refused_with_their_place(b, real):
     for arguments in (["check", path], ["run", path], ["replay", path, "--seed", "1"]):
         out, err = real.run(*arguments, expect=2)
         assert out == "" and err.startswith(
-            'args.yaml:4:53: error[WG0122]: exporters[0].args.mode: faulty refuses it: unknown value "sometimes"\n'), err
+            'args.yaml:4:53: error[WG0122]: exporters[0].args.mode: faulty rejects this value: unknown value "sometimes"\n'), err
     b.nothing_ran()
 
 

@@ -37,7 +37,7 @@ BAD = [
     ("path: FIXTURES/libfixture_no_export.so", 5,
      'exporter "mine": cannot load FIXTURES/libfixture_no_export.so: it has no function "export_record"'),
     ("path: FIXTURES/libfixture_refuses.so", 5,
-     'exporter "mine": cannot load FIXTURES/libfixture_refuses.so: it does not work with this host (ABI '),
+     'exporter "mine": cannot load FIXTURES/libfixture_refuses.so: it is not compatible with this host (ABI '),
     ("path: FIXTURES/libfixture_create_fails.so", 5,
      'exporter "mine": cannot create an instance of FIXTURES/libfixture_create_fails.so'),
     ("path: FIXTURES/libfixture_configure_fails.so", 2,
@@ -48,9 +48,9 @@ SANITIZED = sys.argv[3:] == ["sanitized"]
 # exporter, invariant, message
 FINDINGS = [
     ("path: FIXTURES/libfixture_bad_memory.so", "plugin-memory",
-     r"the process was ended: plugins had taken \d+ MiB while exporter mine was in its export call for position \d+"),
+     r"the process was killed: exporters had allocated \d+ MiB while exporter mine was in its export call for position \d+"),
     ("type: faulty, args: { mode: leaks, bytes: 128MiB }", "plugin-memory",
-     r"the process was ended: plugins had taken \d+ MiB while exporter mine was in its export call for position \d+"),
+     r"the process was killed: exporters had allocated \d+ MiB while exporter mine was in its export call for position \d+"),
     ("path: FIXTURES/libfixture_bad_static.so", "ack-soundness",
      r"exporter mine on broker \d acknowledged \d+ while record \d+ was not durable in its sink"),
     ("path: FIXTURES/libfixture_bad_fork.so", "plugin-contract",
@@ -58,7 +58,7 @@ FINDINGS = [
     ("type: faulty, args: { mode: crashes, in: timer }", "plugin-crash",
      r"the process died of signal 6 \(Aborted\) while exporter mine was in its timer call"),
     ("type: faulty, args: { mode: blocks, nth: 30 }", "plugin-hang",
-     r"virtual time stood still for 2\.0 s while exporter mine was in its export call for position 30"),
+     r"virtual time did not advance for 2\.0 s while exporter mine was in its export call for position 30"),
     ("type: faulty, args: { mode: hangs, in: open }", "plugin-hang",
      r"exporter \"mine\" on broker \d never returns from its open call \(record position -1\): .*"),
 ]

@@ -163,7 +163,7 @@ def check_args(binary, schema, failures):
                                               "args": value}]}, out)
                 count += 1
         done = subprocess.run([binary, "check", folder], capture_output=True, text=True, timeout=120, check=False)
-    refused = [line for line in done.stderr.splitlines() if "error[" in line and "has its place" not in line]
+    refused = [line for line in done.stderr.splitlines() if "error[" in line and "always affects the same call" not in line]
     failures.extend(f"documented, but refused: {line}" for line in refused)
     return count
 

@@ -257,7 +257,7 @@ def dump_and_verify_a_sound_journal(bench):
         file.seek(16)
         file.write((99).to_bytes(8, "little"))
     out, _ = bench.run("journal", "verify", target, expect=1)
-    assert b"index 99 was promised" in out
+    assert b"index 99 is recorded as flushed" in out
 
 
 def crc32c(data):
@@ -336,7 +336,7 @@ def verify_tells_cut_and_missing_files(bench):
     with open(names[1], "r+b") as file:
         file.truncate(1000)
     out, _ = bench.run("journal", "verify", target, expect=1)
-    assert b"the file ends inside a frame" in out and b"would refuse" in out
+    assert b"the file ends inside a frame" in out and b"would fail" in out
     os.remove(names[1])
     out, _ = bench.run("journal", "verify", "--flushed", "3", target, expect=1)
     assert b"does not begin where the one before ends" in out and b"would delete" in out
@@ -449,7 +449,7 @@ def errors_name_the_line(bench):
     for broken in (good.replace('"key":', '"key"'), good[:-1], good[:-30], good[:20], '{"valueType": "NOPE"}'):
         _, err = bench.run("record", "encode", expect=2, stdin=f"{good}\n{broken}\n{good}\n".encode())
         assert "-:2: " in err, err
-    for text, words in (("[1]", "an object must begin"), (f"[{good}", "ends inside a list"), ("", "no record")):
+    for text, words in (("[1]", "expected an object"), (f"[{good}", "ends inside a list"), ("", "no record")):
         assert words in bench.run("record", "encode", expect=2, stdin=text.encode())[1]
 
 

@@ -52,8 +52,8 @@ class Strictness(Case):
 
     def test_missing_and_double_shards(self):
         self.refused("s/1", "shard 2 of 2 is missing")
-        self.refused("s s/1", "shard 1 is there twice")
-        self.refused("scenarios", "no run directory and holds none")
+        self.refused("s s/1", "shard 1 appears twice")
+        self.refused("scenarios", "not a run directory and contains none")
         self.refused("s/1/results.json", "takes the run directories")
         self.refused("", "needs the run directories")
         said = self.waggle("merge s/1 --allow-missing --out all", 0, "is missing")
@@ -63,7 +63,7 @@ class Strictness(Case):
     def test_foreign_shards(self):
         for which, more, says in [
             ("2/3", "", "3 shards, not 2"),
-            ("2/2", "--seeds 5", "other seeds of the scenario good"),
+            ("2/2", "--seeds 5", "different seeds for the scenario good"),
             ("2/2", "--assertions report", "another --assertions"),
         ]:
             self.shard(which, "x", more)
@@ -71,7 +71,7 @@ class Strictness(Case):
         for change, says in [
             (lambda: self.scenario("more"), "from more on"),
             (lambda: self.write("scenarios/mine.so", "mended"), "other exporters"),
-            (lambda: self.scenario("good"), "another text of the scenario good"),
+            (lambda: self.scenario("good"), "a different version of the scenario good"),
         ]:
             change()
             self.shard("2/2", "x")
@@ -90,7 +90,7 @@ class Strictness(Case):
             self.write("s/2/ledger.ndjson", text)
             self.refused("s", says)
         for damaged, says in [
-            ({key: plan[key] for key in ("schema", "version", "scenarios")}, "did not note"),
+            ({key: plan[key] for key in ("schema", "version", "scenarios")}, "did not record"),
             (plan | {"version": "9"}, "another version"),
             (plan | {"shard": [1, 0]}, "damaged"),
             (plan | {"scenarios": [plan["scenarios"][0] | {"name": "../x"}]}, "damaged"),

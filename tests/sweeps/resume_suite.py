@@ -54,9 +54,9 @@ class Faked(Case):
         self.waggle("run scenarios --resume", 2, "--out")
         self.waggle("run scenarios --out o")
         before = self.tree("o")
-        self.waggle("run scenarios --out o --resume --shard 1/2", 2, "another --shard")
+        self.waggle("run scenarios --out o --resume --shard 1/2", 2, "a different --shard")
         self.scenario("good", RED)
-        self.waggle("run scenarios --out o --resume", 2, "another text")
+        self.waggle("run scenarios --out o --resume", 2, "a different version")
         self.assertEqual(self.tree("o"), before)
 
     def test_out_of_time_can_be_red(self):

@@ -34,7 +34,7 @@ class Schedulers(Case):
             ("auto", array(2, 1, 7, 1, 3), "has gaps"),
             ("auto", gitlab, [2, 3]),
             ("auto", gitlab | {"CI_NODE_TOTAL": "x"}, "CI_NODE_TOTAL is x"),
-            ("auto", {"JOB_COMPLETION_INDEX": "0"}, "write --shard auto/N"),
+            ("auto", {"JOB_COMPLETION_INDEX": "0"}, "use --shard auto/N"),
             ("auto/4", {"JOB_COMPLETION_INDEX": "4"}, "shard 5 of 1 to 4"),
             ("auto", {}, "write --shard I/N"),
         ]:

@@ -75,7 +75,7 @@ expect:
         unmet = self.scenario("unmet", GREEN + "expect: [{ that: reached, event: broker.restart }]")
         self.env["TMPDIR"] = str(self.folder)
         self.waggle(f"shrink {green} --seed 1", 4, "does not fail")
-        self.waggle(f"shrink {unmet} --seed 1", 4, "as an empty one would")
+        self.waggle(f"shrink {unmet} --seed 1", 4, "an empty scenario would miss too")
         self.waggle(f"shrink {green}", 2, "--seed")
         self.waggle(f"shrink {green} --seed 1 --out scenarios", 2, "regular file")
         self.waggle("shrink scenarios", 2, "results.json")

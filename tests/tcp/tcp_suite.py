@@ -278,7 +278,7 @@ def configuration_errors():
     Run(with_sink()).refuses(2, "`${sink.port}` needs `proxy`")
     Run(with_sink(proxy="localhost")).refuses(2, "the port is missing")
     Run(with_sink(proxy="redis://localhost:1")).refuses(2, "scheme")
-    Run(with_sink(proxy="localhost:1", url="http://localhost:1")).refuses(2, "exclude each other")
+    Run(with_sink(proxy="localhost:1", url="http://localhost:1")).refuses(2, "mutually exclusive")
     Run({"type": "recorder", "sink": {"proxyPort": 1}}).refuses(2, "`proxyPort` needs `proxy`")
     Run({"type": "recorder"}, once("tcp.reset", 1)).refuses(2, "needs an exporter with `proxy`")
 

@@ -22,7 +22,7 @@ type record struct {
 	text     string
 }
 
-// There is one exporter for each partition. An error fails the call; a record then comes again.
+// There is one exporter for each partition. An error fails the call; the record is then redelivered.
 type exporter struct {
 	Batch   int
 	pending []record
@@ -30,7 +30,7 @@ type exporter struct {
 
 func (e *exporter) configure(c *call) error {
 	if json.Unmarshal(c.Args, e) != nil || e.Batch < 1 || e.Batch > 1000 {
-		return errors.New("batch: a number from 1 to 1000 is needed")
+		return errors.New("batch: expected a number from 1 to 1000")
 	}
 	c.act(object{"do": "filter", "recordTypes": []string{"EVENT"}, "valueTypes": nil})
 	return nil
@@ -42,9 +42,9 @@ func (e *exporter) export(c *call) error {
 		return err
 	}
 	if len(e.pending) == 0 {
-		c.act(flushTimer) // the last records of a quiet hour must not wait for the next one
+		c.act(flushTimer) // so that an incomplete batch is flushed too
 	}
-	if len(e.pending) == 0 || next.Position > e.lastPosition() { // a record may come twice
+	if len(e.pending) == 0 || next.Position > e.lastPosition() { // ignore redeliveries
 		e.pending = append(e.pending, next)
 	}
 	if len(e.pending) < e.Batch {
@@ -87,7 +87,7 @@ func (e *exporter) store(c *call) error {
 	return c.carryOut()
 }
 
-// A call of Waggle, and what the exporter does in it.
+// One call from Waggle, and the actions that the exporter requests during it.
 type call struct {
 	Call, Instance int64
 	Do             string
@@ -118,7 +118,7 @@ func (c *call) answer(keys object) {
 	c.actions = c.actions[:0]
 }
 
-// carryOut has the actions so far carried out, and fails unless all went well.
+// carryOut asks Waggle to run the queued actions, and fails unless all succeed.
 func (c *call) carryOut() error {
 	c.answer(object{})
 	for _, result := range nextCall().Results {
@@ -130,7 +130,7 @@ func (c *call) carryOut() error {
 }
 
 func main() {
-	os.Stdout = os.Stderr // fmt.Print must not get between the answers
+	os.Stdout = os.Stderr // fmt.Print must not corrupt the protocol
 	answers.SetEscapeHTML(false)
 	exporters := map[int64]*exporter{}
 	for {
@@ -141,7 +141,7 @@ func main() {
 			exporters[c.Instance] = &exporter{Batch: 1}
 			outcome["features"] = []string{"instances"}
 			err = exporters[c.Instance].configure(c)
-		case "open": // on the leader, before the first record: the place to connect
+		case "open": // on the leader, before the first record: connect to your sink here
 		case "export":
 			err = exporters[c.Instance].export(c)
 		case "timer":

@@ -9,25 +9,25 @@ const FLUSH_TIMER = { timer: 1, delayNs: 1e9 };
 /** One for each partition. An exception fails the call; a record then comes again. */
 class Exporter {
   constructor() {
-    this.pending = new Map(); // by position, because a record may come twice
+    this.pending = new Map(); // by position, because a record may be redelivered
   }
 
   configure(call) {
     const { batch = 1 } = call.given.args;
     if (!Number.isInteger(batch) || batch < 1 || batch > 1000) {
-      throw new Error("batch: a number from 1 to 1000 is needed");
+      throw new Error("batch: expected a number from 1 to 1000");
     }
     this.batch = batch;
     call.do("filter", { recordTypes: ["EVENT"], valueTypes: null });
   }
 
   open() {
-    // On the leader, before the first record: the place to connect.
+    // On the leader, before the first record: connect to your sink here.
   }
 
   async export(call) {
     if (this.pending.size === 0) {
-      call.do("schedule", FLUSH_TIMER); // the last records of a quiet hour must not wait
+      call.do("schedule", FLUSH_TIMER); // so that an incomplete batch is flushed too
     }
     this.pending.set(call.given.record.position, call.recordText());
     if (this.pending.size >= this.batch) {
@@ -114,7 +114,7 @@ class Call {
 }
 
 async function main() {
-  global.console = new Console(process.stderr); // console.log must not get between the answers
+  global.console = new Console(process.stderr); // console.log must not corrupt the protocol
   const exporters = new Map();
   for await (const line of lines) {
     const call = new Call(line);

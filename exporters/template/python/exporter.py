@@ -14,7 +14,7 @@ FLUSH_AFTER_NS = 1_000_000_000
 
 
 class Call:
-    """One call of Waggle, and what the exporter does in it."""
+    """One call from Waggle, and the actions that the exporter requests during it."""
 
     def __init__(self, line: bytes) -> None:
         self.given: Json = json.loads(line)
@@ -29,30 +29,30 @@ class Call:
         self.actions = []
 
     def succeeds(self) -> bool:
-        """Has the actions so far carried out, and tells whether all went well."""
+        """Asks Waggle to run the queued actions; returns whether all succeeded."""
         self.answer()
         return all(result == "ok" for result in json.loads(sys.stdin.buffer.readline())["results"])
 
 
 class Exporter:
-    """One for each partition. An exception fails the call; a record then comes again."""
+    """One instance per partition. An exception fails the call, and the record is redelivered."""
 
     def __init__(self) -> None:
         self.batch = 1
-        self.pending: dict[int, Json] = {}  # by position, because a record may come twice
+        self.pending: dict[int, Json] = {}  # by position, because a record may be redelivered
 
     def configure(self, call: Call) -> None:
         self.batch = call.given["args"].get("batch", 1)
         if not isinstance(self.batch, int) or not 1 <= self.batch <= 1000:
-            raise ValueError("batch: a number from 1 to 1000 is needed")
+            raise ValueError("batch: expected a number from 1 to 1000")
         call.do("filter", recordTypes=["EVENT"], valueTypes=None)
 
     def open(self, call: Call) -> None:
-        """On the leader, before the first record: the place to connect."""
+        """On the leader, before the first record: connect to your sink here."""
 
     def export(self, call: Call) -> None:
         record = call.given["record"]
-        if not self.pending:  # the last records of a quiet hour must not wait for the next one
+        if not self.pending:  # start a timer, so that an incomplete batch is flushed too
             call.do("schedule", timer=FLUSH_TIMER, delayNs=FLUSH_AFTER_NS)
         self.pending[record["position"]] = record
         if len(self.pending) >= self.batch:
@@ -86,7 +86,7 @@ class Exporter:
 
 
 def main() -> None:
-    sys.stdout = sys.stderr  # print() must not get between the answers
+    sys.stdout = sys.stderr  # print() must not corrupt the protocol
     exporters: dict[int, Exporter] = {}
     for line in sys.stdin.buffer:
         call = Call(line)

@@ -64,7 +64,7 @@ uint32_t bpmn_add(struct bpmn_reader *r, const xmlNode *node, enum wg_model_kind
     }
     for (uint32_t i = 0; i < r->model->count && !r->model->failed; i++) {
         if (r->nodes[i] != node && strcmp(bpmn_id(r, i), id) == 0) {
-            bpmn_problem(r, node, "a second element with the id `%s`; the first is in line %u", id,
+            bpmn_problem(r, node, "duplicate element id `%s`; the first is on line %u", id,
                          sim_bpmn_line(r->nodes[i]));
             return 0;
         }
@@ -159,7 +159,9 @@ static void check_starts(struct bpmn_reader *r, uint32_t scope) {
     }
     if (all == 0 || plain > 1 || (scope != 0 && all > 1)) {
         bpmn_problem(r, r->nodes[scope], "`%s` needs one start event%s", bpmn_id(r, scope),
-                     scope == 0 && all > 0 ? "; further ones have a timer, message or signal" : "");
+                     scope == 0 && all > 0
+                         ? "; additional start events need a timer, message or signal"
+                         : "");
     }
 }
 
@@ -234,7 +236,7 @@ static void ignore(void *ctx, const char *format, ...) {
 }
 
 static xmlDoc *parse(const char *bytes, size_t len, struct sim_bpmn_problem *ret_problem) {
-    *ret_problem = (struct sim_bpmn_problem){.message = "no XML"};
+    *ret_problem = (struct sim_bpmn_problem){.message = "not valid XML"};
     if (len > SIM_BPMN_SIZE_MAX) {
         snprintf(ret_problem->message, sizeof ret_problem->message,
                  "the file is larger than %u KiB", SIM_BPMN_SIZE_MAX >> 10);
@@ -256,7 +258,7 @@ static xmlDoc *parse(const char *bytes, size_t len, struct sim_bpmn_problem *ret
     }
     xmlFreeParserCtxt(parser);
     if (document != NULL && document->intSubset != NULL) {
-        *ret_problem = (struct sim_bpmn_problem){1, "document types are not allowed"};
+        *ret_problem = (struct sim_bpmn_problem){1, "DOCTYPE declarations are not allowed"};
         xmlFreeDoc(document);
         return NULL;
     }

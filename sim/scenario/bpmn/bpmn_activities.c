@@ -93,7 +93,7 @@ static bool has_room_inside(struct bpmn_reader *r, uint32_t scope) {
     if (depth > SIM_PROCESS_DEPTH_MAX) {
         bpmn_problem(
             r, r->nodes[scope],
-            "sub-processes and multi-instance activities more than %d deep inside each other",
+            "sub-processes and multi-instance activities are nested more than %d deep",
             SIM_PROCESS_DEPTH_MAX - 1);
     }
     return depth <= SIM_PROCESS_DEPTH_MAX;
@@ -127,7 +127,7 @@ static void enter_body(struct bpmn_reader *r, const xmlNode *node, const xmlNode
     bpmn_property(r, body, WG_PROP_CONDITION, sim_bpmn_child(loop, "completionCondition"), NULL);
     bool collects = bpmn_property(r, body, WG_PROP_RESULT_VARIABLE, zeebe, "outputCollection");
     if (bpmn_property(r, body, WG_PROP_RESULT, zeebe, "outputElement") != collects) {
-        bpmn_problem(r, zeebe, "outputCollection and outputElement need each other");
+        bpmn_problem(r, zeebe, "outputCollection and outputElement must be used together");
     }
     r->elements[body].flags = sim_bpmn_flag(loop, "isSequential", false) ? WG_MODEL_SEQUENTIAL : 0;
     r->model->scope = body;
@@ -156,7 +156,8 @@ static void read_activity(struct bpmn_reader *r, const xmlNode *node, const stru
     uint32_t scope = r->model->scope;
     if (sim_bpmn_child(node, "standardLoopCharacteristics") != NULL) {
         bpmn_problem(r, node,
-                     "the loop marker is not supported: use multi-instance, or a flow back");
+                     "the loop marker is not supported; use multi-instance or a sequence flow that "
+                     "loops back");
     }
     if (sim_bpmn_flag(node, "isForCompensation", false)) {
         bpmn_problem(r, node, "compensation is not supported");

@@ -81,13 +81,13 @@ static const xmlNode *read_name(struct bpmn_reader *r, uint32_t element, enum wg
     r->names[element] = sim_bpmn_attribute(named, attribute);
     if (reference != NULL && named == NULL) {
         if (!catches_code || *sim_bpmn_attribute(definition, reference) != '\0') {
-            bpmn_problem(r, definition, "%s has to name one of the file's %ss", reference,
+            bpmn_problem(r, definition, "%s must refer to one of the file's %ss", reference,
                          events[on].word);
         }
     } else if (!bpmn_property(r, element, WG_PROP_NAME, named, attribute) && !catches_code) {
         bpmn_problem(r, named, "the %s has no %s", events[on].word, attribute);
     } else if (catches_code && *r->names[element] == '=') {
-        bpmn_problem(r, definition, "an %s that is caught cannot be an expression", attribute);
+        bpmn_problem(r, definition, "an %s cannot be an expression in a catch event", attribute);
     }
     return named;
 }
@@ -143,7 +143,7 @@ void bpmn_attach(struct bpmn_reader *r, uint32_t event, uint32_t holder) {
             i == holder || ((other->flags & WG_MODEL_ATTACHED) && other->source == holder);
         if (beside && other->event == e->event && (!has_code || other->kind == e->kind) &&
             strcmp(r->names[i], r->names[event]) == 0) {
-            bpmn_problem(r, r->nodes[event], "the event in line %u takes the same %ss",
+            bpmn_problem(r, r->nodes[event], "the event on line %u catches the same %ss",
                          sim_bpmn_line(r->nodes[i]), events[e->event].word);
         }
     }
@@ -156,7 +156,8 @@ static void attach_to_activity(struct bpmn_reader *r, uint32_t event) {
     const char *name = (const char *)r->nodes[activity]->name;
     if (activity == 0 || strstr(name, "Event") != NULL || strstr(name, "Gateway") != NULL ||
         r->elements[activity].kind == WG_MODEL_EVENT_SUBPROCESS) {
-        bpmn_problem(r, r->nodes[event], "attachedToRef has to name an activity beside the event");
+        bpmn_problem(r, r->nodes[event],
+                     "attachedToRef must refer to an activity in the same scope as the event");
     } else {
         bpmn_attach(r, event, activity);
     }
@@ -180,7 +181,7 @@ static void read_event(struct bpmn_reader *r, uint32_t element, const struct pla
         !sim_bpmn_flag(node, boundary ? "cancelActivity" : "isInterrupting", true)) {
         e->flags = WG_MODEL_NON_INTERRUPTING;
         if (on == WG_ON_ERROR && !boundary) { /* stored scenarios may have such boundary events */
-            bpmn_problem(r, node, "an error start event always interrupts");
+            bpmn_problem(r, node, "an error start event must be interrupting");
         }
     }
     read_definition(r, element, definition);

@@ -14,17 +14,18 @@ static uint32_t add_flow(struct bpmn_reader *r, const xmlNode *node, uint32_t so
     struct wg_model_element *from = &r->elements[source], *to = &r->elements[target];
     const char *id = sim_bpmn_attribute(node, "id");
     if (target == 0) {
-        bpmn_problem(r, node, "targetRef of the flow `%s` has to name an element beside it", id);
+        bpmn_problem(r, node,
+                     "targetRef of the flow `%s` must refer to an element in the same scope", id);
         return 0;
     }
     if (to->kind == WG_MODEL_START || to->kind == WG_MODEL_EVENT_SUBPROCESS || is_link_catch(to) ||
         sim_bpmn_is(r->nodes[target], "boundaryEvent")) {
-        bpmn_problem(r, node, "the flow `%s` leads into `%s`, which begins a way", id,
+        bpmn_problem(r, node, "the flow `%s` leads into `%s`, which cannot have incoming flows", id,
                      bpmn_id(r, target));
     }
     if (sim_bpmn_is(r->nodes[source], "endEvent") || from->kind == WG_MODEL_EVENT_SUBPROCESS ||
         wg_model_leads_on(from)) {
-        bpmn_problem(r, node, "the flow `%s` leaves `%s`, which ends a way", id,
+        bpmn_problem(r, node, "the flow `%s` leaves `%s`, which cannot have outgoing flows", id,
                      bpmn_id(r, source));
     }
     uint32_t flow = bpmn_add(r, node, WG_MODEL_FLOW);
@@ -45,7 +46,7 @@ static void read_conditions(struct bpmn_reader *r, uint32_t gateway) {
         if ((r->elements[flow].flags & WG_MODEL_DEFAULT) == 0 &&
             !bpmn_property(r, flow, WG_PROP_CONDITION, condition, NULL) && e->out_count > 1) {
             bpmn_problem(r, r->nodes[flow],
-                         "the flow `%s` needs a condition, or to be the default flow of `%s`",
+                         "the flow `%s` needs a condition unless it is the default flow of `%s`",
                          bpmn_id(r, flow), bpmn_id(r, gateway));
         }
     }
@@ -73,7 +74,8 @@ static void connect_node(struct bpmn_reader *r, uint32_t source) {
     if (flow != 0) {
         r->elements[flow].flags = WG_MODEL_DEFAULT;
     } else if (last == NULL && *standard != '\0') {
-        bpmn_problem(r, r->nodes[source], "the default flow of `%s` has to be one of its own",
+        bpmn_problem(r, r->nodes[source],
+                     "the default flow of `%s` must be one of its outgoing flows",
                      bpmn_id(r, source));
     }
     read_conditions(r, source);
@@ -90,7 +92,8 @@ static void connect_link(struct bpmn_reader *r, uint32_t link) {
         }
     }
     if (found != 1) {
-        bpmn_problem(r, r->nodes[link], "the link `%s` needs one catch event beside it, not %u",
+        bpmn_problem(r, r->nodes[link],
+                     "the link `%s` needs exactly one catch event in the same scope, not %u",
                      r->names[link], found);
     }
 }
@@ -106,8 +109,8 @@ static void attach_events(struct bpmn_reader *r, uint32_t gateway) {
         if (!sim_bpmn_is(r->nodes[event], "intermediateCatchEvent") ||
             r->elements[event].in_count > 1) {
             bpmn_problem(r, r->nodes[event],
-                         "behind an event-based gateway, `%s` has to be a catch "
-                         "event with no other incoming flow",
+                         "after an event-based gateway, `%s` must be a catch event with no other "
+                         "incoming flow",
                          bpmn_id(r, event));
         } else {
             bpmn_attach(r, event, gateway);
@@ -119,7 +122,7 @@ void bpmn_read_flows(struct bpmn_reader *r) {
     uint32_t scope = r->model->scope;
     BPMN_EACH(node, r->nodes[scope]) {
         if (sim_bpmn_is(node, "sequenceFlow") && bpmn_find(r, node, "sourceRef") == 0) {
-            bpmn_problem(r, node, "sourceRef of a flow has to name an element beside it");
+            bpmn_problem(r, node, "sourceRef of a flow must refer to an element in the same scope");
         }
         uint32_t source = node->type == XML_ELEMENT_NODE ? bpmn_find(r, node, "id") : 0;
         if (source != 0 && r->nodes[source] == node) {
@@ -156,10 +159,10 @@ enum visit { UNSEEN, ON_THE_WAY, DONE };
 static void follow(struct bpmn_reader *r, uint32_t element, uint8_t *visits) {
     const struct wg_model_element *e = &r->elements[element];
     if (visits[element] == ON_THE_WAY) {
-        bpmn_problem(r, r->nodes[element],
-                     "`%s` is part of a circle in which nothing waits or "
-                     "changes: it would never end",
-                     bpmn_id(r, element));
+        bpmn_problem(
+            r, r->nodes[element],
+            "`%s` is part of an infinite loop: nothing in the loop waits or changes a variable",
+            bpmn_id(r, element));
     }
     if (visits[element] != UNSEEN || !changes_nothing(r, element)) {
         return;

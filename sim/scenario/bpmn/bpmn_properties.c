@@ -60,10 +60,10 @@ static const char *what_is_wrong(struct wg_feel *feel, enum wg_model_property na
         return "it is longer than 64 KiB";
     }
     if (rules[name].form == PATH) {
-        return is_path(text) ? NULL : "a variable is needed, such as `order`";
+        return is_path(text) ? NULL : "expected a variable name, such as `order`";
     }
     if (rules[name].form == EXPRESSION && !is_expression) {
-        return "a FEEL expression is needed, which begins with `=`";
+        return "expected a FEEL expression, which begins with `=`";
     }
     if (is_expression && !alone) {
         return wg_feel_check(feel, expression) ? NULL : feel->message;
@@ -73,7 +73,7 @@ static const char *what_is_wrong(struct wg_feel *feel, enum wg_model_property na
     }
     return name == WG_PROP_NAME &&
                    (result.text.len == 0 || result.text.len > WG_MODEL_GENERAL_NAME_MAX)
-               ? "a name has 1 to 200 characters"
+               ? "a name must have 1 to 200 characters"
                : NULL;
 }
 
@@ -161,7 +161,7 @@ void bpmn_read_headers(struct bpmn_reader *r, uint32_t element) {
         const char *key = sim_bpmn_attribute(child, "key");
         for (uint32_t i = 0; i < count && *key != '\0'; i++) {
             if (strcmp(keys[i], key) == 0) {
-                bpmn_problem(r, child, "a second header with the key `%s`", key);
+                bpmn_problem(r, child, "duplicate header key `%s`", key);
             }
         }
         keys[count++] = key;

@@ -93,7 +93,7 @@ void cli_backup_verify_journal(struct cli_backup_check *check) {
         reading.segments[i] =
             (struct segment){&files->files[i], number_of(files->files[i].name), false};
         if (reading.segments[i].number == 0) {
-            cli_backup_found(check, files->files[i].name, "no segment is called so");
+            cli_backup_found(check, files->files[i].name, "not a valid segment name");
         }
     }
     qsort(reading.segments, files->count, sizeof *reading.segments, by_number);

@@ -86,7 +86,7 @@ bool cli_scratch_open(struct cli_scratch *scratch, struct wg_env *env) {
     dir = dir == NULL || dir[0] == 0 ? P_tmpdir : dir;
     temporary = make_temporary(dir);
     if (temporary < 0) {
-        cli_usage_error("no temporary file in %s (TMPDIR): %s", dir, strerror(errno));
+        cli_usage_error("cannot create a temporary file in %s (TMPDIR): %s", dir, strerror(errno));
         return false;
     }
     if (!cli_file_disk_open(env, dir)) {

@@ -41,10 +41,10 @@ static void check_metadata(struct cli_backup_check *check, struct wg_bytes name)
     const json_t *processed = json_object_get(json, "processedPosition");
     const json_t *followup = json_object_get(json, "lastFollowupEventPosition");
     if (!json_is_integer(processed) || !json_is_integer(followup)) {
-        cli_backup_found(check, name, "positions are missing in it");
+        cli_backup_found(check, name, "it lacks the snapshot's positions");
     } else if (json_integer_value(processed) >= cut || json_integer_value(followup) >= cut) {
         cli_backup_found(check, name,
-                         "the snapshot holds what came after the checkpoint at %" PRId64, cut);
+                         "the snapshot contains state from after the checkpoint at %" PRId64, cut);
     }
     json_decref(json);
 }
@@ -61,7 +61,7 @@ static void check_line(struct cli_backup_check *check, const char *line, struct 
         i++;
     }
     if (len == 0 || end == line + len || *end != 0) {
-        cli_backup_found(check, list, "a line is no name with a checksum");
+        cli_backup_found(check, list, "a line is not a file name with a checksum");
     } else if (i == count) {
         cli_backup_found(check, name, "the snapshot's file is not in the manifest");
     } else {

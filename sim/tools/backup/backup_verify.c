@@ -40,7 +40,8 @@ static wg_index snapshot_index(struct cli_backup_check *check) {
     snprintf(text, sizeof text, "%.*s", (int)id.len, id.len > 0 ? (const char *)id.ptr : "");
     for (uint32_t i = 0; i < 4 && id.len > 0; i++) {
         if ((i > 0 && !wg_path_read_word(&at, "-")) || !wg_path_read_number(&at, &numbers[i])) {
-            cli_backup_found(check, id, "no ID of a snapshot: INDEX-TERM-PROCESSED-EXPORTED");
+            cli_backup_found(check, id,
+                             "not a snapshot ID; expected INDEX-TERM-PROCESSED-EXPORTED");
             return 0;
         }
     }
@@ -62,7 +63,7 @@ void cli_backup_verify(struct cli_backup_check *check) {
     cli_backup_verify_snapshot(check);
     cli_backup_verify_journal(check);
     if (check->manifest->segments.count == 0) {
-        cli_backup_found(check, whole, "there is no journal in it");
+        cli_backup_found(check, whole, "the backup contains no journal");
         return;
     }
     wg_index index = snapshot_index(check);

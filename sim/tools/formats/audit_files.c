@@ -49,7 +49,7 @@ static void read_stream(struct wg_audit *audit, const char *path, FILE *in) {
     input.head_len = fread(input.head, 1, sizeof input.head, in);
     if (packer_of(input.head) != NULL) {
         audit->error =
-            wg_phrase("%s is packed with %s: unpack it, or pipe it into `waggle audit -`", path,
+            wg_phrase("%s is compressed with %s: unpack it, or pipe it into `waggle audit -`", path,
                       packer_of(input.head));
     } else if (cli_is_segment(path, input.head)) {
         audit->files[audit->file_count - 1].is_segment = true;
@@ -75,7 +75,7 @@ static void read_file(struct wg_audit *audit, const char *path) {
     sim_input_add_descriptor(fileno(in));
     in = cli_gunzip(in, &damaged);
     if (in == NULL) {
-        audit->error = wg_phrase("%s is packed with gzip, and zlib is not installed", path);
+        audit->error = wg_phrase("%s is compressed with gzip, and zlib is not installed", path);
         return;
     }
     wg_audit_begin_file(audit, path);
@@ -83,7 +83,7 @@ static void read_file(struct wg_audit *audit, const char *path) {
     if (ferror(in)) {
         fail(audit, path);
     } else if (damaged) {
-        wg_audit_broken(audit, 0, "the gzip stream is damaged or cut off; its rest was not read");
+        wg_audit_broken(audit, 0, "the gzip stream is damaged or truncated; the rest was not read");
     }
     wg_audit_end_file(audit);
     fclose(in);

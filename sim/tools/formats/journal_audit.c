@@ -84,7 +84,7 @@ void cli_audit_segment(struct wg_audit *audit, const char *path, struct wg_byte_
     /* Brokers prepare their next segment as a file of zeros. */
     bool blank = len == 0 || (bytes[0] == 0 && memcmp(bytes, bytes + 1, len - 1) == 0);
     if (len > INT32_MAX) {
-        audit->error = wg_phrase("%s: a segment has less than 2 GiB", path);
+        audit->error = wg_phrase("%s: a segment must be smaller than 2 GiB", path);
     } else if (!blank) {
         struct segment segment = {audit, wg_bytes_of(bytes, len), partition_in(path)};
         struct wg_verify_result result;

@@ -109,7 +109,7 @@ void cli_journal_print_kept(const struct cli_journal_files *files,
     if (result->files == 0) {
         fputs("recovery would keep nothing\n", out);
     } else if (result->last < result->first) {
-        fprintf(out, "recovery would keep no entry, but the place of index %" PRIu64 "\n",
+        fprintf(out, "recovery would keep no entries; the next index would be %" PRIu64 "\n",
                 result->first);
     } else {
         fprintf(out,
@@ -119,12 +119,12 @@ void cli_journal_print_kept(const struct cli_journal_files *files,
     }
     if (result->refused) {
         fprintf(out,
-                "recovery would refuse: index %" PRIu64 " was promised as flushed and is not "
-                "among these\n",
+                "recovery would fail: index %" PRIu64
+                " is recorded as flushed but is not among these\n",
                 last_flushed);
     } else if (result->files + (result->findings == 0) < files->count) { /* one is prepared */
         const char *first = files->files[result->files].name;
         fprintf(out, "recovery would delete %s%s\n", first,
-                result->files + 1 < files->count ? " and those behind it" : "");
+                result->files + 1 < files->count ? " and all later segments" : "");
     }
 }

@@ -69,10 +69,10 @@ static bool next_segment(struct cli_journal_writer *w, wg_index index) {
 const char *cli_journal_add(struct cli_journal_writer *w, wg_index index, wg_position lowest,
                             const struct wg_buf *frame) {
     if (w->id > 0 && index != w->last + 1) {
-        return "its index must be the next one";
+        return "its index must follow that of the previous entry";
     }
     if (lowest != WG_POSITION_NONE && lowest <= w->last_position) {
-        return "its positions must be above those before";
+        return "its positions must be higher than the previous ones";
     }
     if (frame->len > w->segment_bytes - WG_SEGMENT_DESCRIPTOR_BYTES) {
         return "it is larger than a segment (--segment-bytes)";

@@ -88,9 +88,9 @@ static enum cli_json_result complain_of_beginning(struct cli_json_stream *s) {
     }
     char what[80];
     if (shown > 0) {
-        snprintf(what, sizeof what, "an object must begin here, not \"%.*s\"", shown, text);
+        snprintf(what, sizeof what, "expected an object, found \"%.*s\"", shown, text);
     } else {
-        snprintf(what, sizeof what, "an object must begin here, not the byte 0x%02x",
+        snprintf(what, sizeof what, "expected an object, found the byte 0x%02x",
                  (unsigned char)text[0]);
     }
     return complain(s, packing != NULL ? packing : what);
@@ -117,11 +117,11 @@ static bool skip_to_value(struct cli_json_stream *s) {
 
 enum cli_json_result cli_json_next(struct cli_json_stream *s, json_t **ret_value) {
     if (!skip_to_value(s)) {
-        return complain(s, "the text ends inside an object");
+        return complain(s, "the input ends inside an object");
     }
     int c = wg_cursor_next(&s->cursor);
     if (c == WG_CURSOR_END) {
-        return s->in_list || ferror(s->in) ? complain(s, "the text ends inside a list")
+        return s->in_list || ferror(s->in) ? complain(s, "the input ends inside a list")
                                            : CLI_JSON_END;
     }
     if (c != '{') {

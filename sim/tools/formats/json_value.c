@@ -40,7 +40,7 @@ static bool fail_after(struct wg_cursor *cursor, uint64_t line, const char *erro
     int next = wg_cursor_next(cursor);
     bool truncated = next == WG_CURSOR_END || (next == '{' && cursor->line > line);
     cursor->line = truncated ? line : cursor->line;
-    cursor->error = truncated ? "an object breaks off here" : error;
+    cursor->error = truncated ? "an object is incomplete here" : error;
     return false;
 }
 

@@ -202,7 +202,7 @@ static void strange_files_are_refused(void **unused) {
     refused(OPEN CLOSE, "one start event");
     refused("<!DOCTYPE a [<!ENTITY x SYSTEM \"file:///etc/passwd\">]>" OPEN START END("e")
                 FLOW("f", "s", "e") CLOSE,
-            "document types");
+            "DOCTYPE");
     refused(OPEN START "<startEvent id=\"s2\"/>" END("e") FLOW("f", "s", "e") FLOW("g", "s2", "e")
                 CLOSE,
             "one start event");
@@ -216,7 +216,7 @@ static void strange_files_are_refused(void **unused) {
         len += (size_t)sprintf(deep + len, "</subProcess>");
     }
     sprintf(deep + len, CLOSE);
-    refused(deep, "inside each other");
+    refused(deep, "are nested more than");
     free(deep);
     deep = calloc(1, SIM_BPMN_SIZE_MAX + 2);
     memset(deep, ' ', SIM_BPMN_SIZE_MAX + 1);
@@ -246,21 +246,21 @@ static void places_of_events_and_flows_are_checked(void **unused) {
     (void)unused;
     refused(OPEN START XOR("x", "f2") END("e") AT("b", "x", "true") FLOW("f1", "s", "x")
                 FLOW("f2", "x", "e") FLOW("f3", "b", "e") CLOSE,
-            "an activity beside the event");
+            "an activity in the same scope");
     refused(OPEN START TASK("t") END("e") FLOW("f1", "s", "t") FLOW("f2", "t", "s") CLOSE,
-            "which begins a way");
+            "which cannot have incoming flows");
     refused(OPEN START XOR("x", "f1") END("e") END("g") FLOW("f1", "s", "x")
                 IF("f2", "x", "e", "=n=1") IF("f3", "x", "g", "=n=2") CLOSE,
-            "one of its own");
+            "one of its outgoing flows");
 }
 
 static void ids_are_unique_and_flows_begin_somewhere(void **unused) {
     (void)unused;
     refused(OPEN START TASK("t") END("t") FLOW("f", "s", "t") CLOSE,
-            "a second element with the id `t`; the first is in line 5");
+            "duplicate element id `t`; the first is on line 5");
     assert_int_equal(refused_line, 6);
     refused(OPEN START TASK("t") END("e") FLOW("f", "s", "t") FLOW("f", "t", "e") CLOSE,
-            "a second element with the id `f`");
+            "duplicate element id `f`");
     refused(OPEN START END("e") FLOW("f", "s", "e") FLOW("g", "nowhere", "e") CLOSE, "sourceRef");
     assert_int_equal(refused_line, 7);
 }
@@ -308,7 +308,7 @@ static void scopes_have_a_limit(void **unused) {
         if (deepest <= 11) {
             compiled(text);
         } else {
-            refused(text, "more than 11 deep inside each other");
+            refused(text, "nested more than 11 deep");
         }
     }
 }
@@ -322,7 +322,7 @@ static void two_events_for_the_same_are_refused(void **unused) {
     OPEN START TASK("t") CATCH("a", one) CATCH("b", two) JOIN("j") END("e") FLOW("f1", "s", "t")   \
         FLOW("f2", "t", "j") FLOW("f3", "a", "j") FLOW("f4", "b", "j") FLOW("f5", "j", "e") CLOSE
     compiled(BOTH(" errorRef=\"R\"", ""));
-    refused(BOTH(" errorRef=\"R\"", " errorRef=\"R\""), "the event in line 6 takes the same errors");
+    refused(BOTH(" errorRef=\"R\"", " errorRef=\"R\""), "the event on line 6 catches the same errors");
     refused(BOTH("", ""), "the same errors");
 }
 

@@ -23,3 +23,8 @@ bool wg_fail_alike(const struct wg_run_result *a, const struct wg_run_result *b)
            is_same(x->blame, y->blame) &&
            (is_same(x->blame, "engine") || is_same(x->exporter, y->exporter));
 }
+
+bool wg_shrunk_has_no_faults(const char *yaml) {
+    return yaml != NULL && strstr(yaml, "\napiVersion:") != NULL &&
+           strstr(yaml, "\nfaults:") == NULL && strstr(yaml, "\nnemesis:") == NULL;
+}

@@ -9,5 +9,9 @@ const struct wg_result_violation *wg_failure_cause(const struct wg_run_result *r
 /* Both have failed, and their causes have the same invariant, reason, location and blame, and the
  * same exporter unless the engine is to blame. */
 bool wg_fail_alike(const struct wg_run_result *a, const struct wg_run_result *b);
+/* Whether a shrunk scenario, as the shrinker writes it, has no faults and no nemesis. */
+bool wg_shrunk_has_no_faults(const char *yaml);
+
+#define WG_NO_FAULT_NEEDED "the shrunk scenario fails in the same way without any injected fault"
 
 #endif

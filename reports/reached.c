@@ -6,7 +6,6 @@
 
 #include "sim/base/memory.h"
 
-#define ZEROS_SHOWN 6u
 #define FAULT_PREFIX "fault.effect."
 
 void wg_reached_make(struct wg_reached *reached, enum wg_reached_kind kind, uint32_t count) {
@@ -70,27 +69,35 @@ const char *wg_reached_kind_name(enum wg_reached_kind kind) {
     return names[kind];
 }
 
-/* Judges first: there are few, and each that is missing weighs most. */
-static void put_zeros(const struct wg_reached *reached, FILE *out) {
-    uint32_t seen = 0;
-    for (uint32_t k = WG_REACHED_KINDS; k > 0; k--) {
-        for (uint32_t i = 0; i < reached->counts[k - 1]; i++) {
-            if (reached->rows[k - 1][i].count == 0 && seen++ < ZEROS_SHOWN) {
-                fprintf(out, "%s%s", seen == 1 ? "; never: " : ", ", reached->rows[k - 1][i].name);
-            }
-        }
+const char *wg_reached_kind_label(enum wg_reached_kind kind) {
+    static const char *const labels[] = {"faults", "coverage points", "invariants"};
+    return labels[kind];
+}
+
+static void list_zeros(const struct wg_reached *reached, enum wg_reached_kind kind, FILE *out) {
+    if (wg_reached_zeros(reached, kind) > 0) {
+        fprintf(out, "%s not reached:\n", wg_reached_kind_label(kind));
     }
-    if (seen > ZEROS_SHOWN) {
-        fprintf(out, " and %u more", seen - ZEROS_SHOWN);
+    for (uint32_t i = 0; i < reached->counts[kind]; i++) {
+        if (reached->rows[kind][i].count == 0) {
+            fprintf(out, "  %s\n", reached->rows[kind][i].name);
+        }
     }
 }
 
-void wg_reached_line(const struct wg_reached *reached, FILE *out) {
+void wg_reached_print(const struct wg_reached *reached, bool list, FILE *out) {
+    uint32_t zeros = 0;
     for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
-        uint32_t all = reached->counts[kind];
-        fprintf(out, "%s%u of %u %s", kind == 0 ? "reached: " : ", ",
-                all - wg_reached_zeros(reached, kind), all, wg_reached_kind_name(kind));
+        uint32_t all = reached->counts[kind], missing = wg_reached_zeros(reached, kind);
+        fprintf(out, "%s%u of %u %s", kind == 0 ? "reached: " : ", ", all - missing, all,
+                wg_reached_kind_label(kind));
+        zeros += missing;
     }
-    put_zeros(reached, out);
+    if (zeros > 0 && !list) {
+        fprintf(out, " (--list-unreached lists the other %u)", zeros);
+    }
     fputc('\n', out);
+    for (uint32_t kind = 0; kind < WG_REACHED_KINDS && list; kind++) {
+        list_zeros(reached, kind, out);
+    }
 }

@@ -34,7 +34,9 @@ void wg_reached_add(struct wg_reached *reached, struct wg_run_result *run);
 uint32_t wg_reached_zeros(const struct wg_reached *reached, enum wg_reached_kind kind);
 /* "faults", "situations", "judges" */
 const char *wg_reached_kind_name(enum wg_reached_kind kind);
-/* One line: how many of how many, and the first names that are missing. */
-void wg_reached_line(const struct wg_reached *reached, FILE *out);
+/* For people: "faults", "coverage points", "invariants" */
+const char *wg_reached_kind_label(enum wg_reached_kind kind);
+/* One line with the counts; with `list`, also the names of all that no run reached. */
+void wg_reached_print(const struct wg_reached *reached, bool list, FILE *out);
 
 #endif

@@ -19,6 +19,7 @@ struct wg_report {
     uint32_t jobs;
     const char *run_dir;  /* NULL = none */
     const struct wg_reached *reached; /* by all together; NULL = not told */
+    bool list_unreached;              /* the terminal report names what no run reached */
     /* For annotations: a file's path in its repository, to be freed. Either may be NULL. */
     char *(*locate)(const char *path);
 };

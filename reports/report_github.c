@@ -1,5 +1,6 @@
 /* GitHub's workflow commands. A step shows ten annotations of a kind, so failures are put together
  * by scenario and invariant, and the last annotation says how many are left. */
+#include "reports/advice.h"
 #include "reports/failure.h"
 #include "reports/report.h"
 #include "reports/sinks.h"
@@ -89,7 +90,11 @@ static void annotate(const struct wg_report *report, uint32_t i, const char *pat
     put_escaped(cause, true, out);
     fputs("::", out);
     put_escaped(message == NULL ? "the run failed" : message, false, out);
-    fprintf(out, "%%0A%u failed like this, the first with seed %" PRIu64 "%%0A",
+    if (wg_failure_cause(run) != NULL) {
+        fputs("%0ANext step: ", out);
+        put_escaped(wg_advice(wg_failure_cause(run)), false, out);
+    }
+    fprintf(out, "%%0A%u run(s) failed in this way, the first with seed %" PRIu64 "%%0A",
             count_same(report, i), run->seed);
     put_escaped(run->replay, false, out);
     fputc('\n', out);

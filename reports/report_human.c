@@ -1,4 +1,7 @@
 /* The report that people read: a table with one row per scenario, then what failed, then sums. */
+#include "reports/advice.h"
+#include "reports/failure.h"
+#include "reports/failure_groups.h"
 #include "reports/logs.h"
 #include "reports/not_checked.h"
 #include "reports/report_coverage.h"
@@ -14,7 +17,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define VIOLATIONS_SHOWN 5u
 #define SUMMARIES_SHOWN 10u
 #define LOGS_SHOWN 3u
 #define ANSWER_SHOWN 200u /* bytes, with NUL */
@@ -61,13 +63,14 @@ static void print_replay(const struct wg_report *report, const struct wg_run_res
     fprintf(out, "  replay: %s%s\n", generic ? report->program : "", line + (generic ? 6 : 0));
 }
 
-static void print_violation(const struct wg_result_violation *violation, FILE *out) {
+static void print_violation(const char *label, const struct wg_result_violation *violation,
+                            FILE *out) {
     char at[32];
     wg_format_time(violation->at_ns, at, sizeof at);
     fprintf(out, "  %s%s (blame: %s) at %s",
             violation->expected            ? "expected: "
             : violation->tolerated != NULL ? "tolerated: "
-                                           : "",
+                                           : label,
             violation->invariant, violation->blame, at);
     if (violation->partition != 0) {
         fprintf(out, ", partition %u", violation->partition);
@@ -81,59 +84,44 @@ static void print_violation(const struct wg_result_violation *violation, FILE *o
     fputc('\n', out);
 }
 
-/* Whether an earlier violation says the same of the same: then it need not be shown again. */
-static bool is_repeated(const struct wg_run_result *run, uint32_t i) {
-    const struct wg_result_violation *v = &run->violations[i];
-    for (uint32_t k = 0; k < i; k++) {
-        const struct wg_result_violation *earlier = &run->violations[k];
-        if (!wg_violation_counts(earlier)) {
-            continue;
-        }
-        bool same_exporter = v->exporter == NULL ? earlier->exporter == NULL
-                                                 : earlier->exporter != NULL &&
-                                                       strcmp(v->exporter, earlier->exporter) == 0;
-        if (strcmp(v->invariant, earlier->invariant) == 0 && same_exporter) {
-            return true;
+static void print_group_violations(const struct wg_failure_group *group, FILE *out) {
+    for (uint32_t i = 0; i < group->shown_count; i++) {
+        const struct wg_group_violation *shown = &group->shown[i];
+        struct wg_phrase label = shown->run == group->example
+                                     ? wg_phrase("%s", i == 0 ? "" : "also: ")
+                                     : wg_phrase("also, with seed %" PRIu64 ": ", shown->run->seed);
+        print_violation(label.text, shown->violation, out);
+        if (i == 0) {
+            fprintf(out, "  next step: %s\n", wg_advice(shown->violation));
         }
     }
-    return false;
+    if (group->not_shown > 0) {
+        fprintf(out, "  and %s\n", wg_counted(group->not_shown, "more violation").text);
+    }
 }
 
-static void print_failure(const struct wg_report *report, const struct wg_run_result *run,
+static void print_failure(const struct wg_report *report, const struct wg_failure_group *group,
                           FILE *out) {
-    fprintf(out, "%s %s, seed %" PRIu64 "\n", run->verdict == WG_ERROR ? "ERROR" : "FAILED",
-            run->scenario, run->seed);
+    const struct wg_run_result *run = group->example;
+    fprintf(out, "%s %s, %s\n", run->verdict == WG_ERROR ? "ERROR" : "FAILED", run->scenario,
+            wg_group_seeds(group).text);
     if (run->error != NULL) {
         fputs("  ", out);
         wg_print_safe(run->error, out);
         fputc('\n', out);
     }
-    uint32_t shown = 0;
-    uint32_t more = 0;
-    for (uint32_t i = 0; i < run->violation_count; i++) {
-        if (!wg_violation_counts(&run->violations[i])) {
-            continue;
-        }
-        if (shown < VIOLATIONS_SHOWN && !is_repeated(run, i)) {
-            print_violation(&run->violations[i], out);
-            shown++;
-        } else {
-            more++;
-        }
-    }
-    if (more > 0) {
-        fprintf(out, "  and %u more\n", more);
-    }
+    print_group_violations(group, out);
     wg_hits_print(run, 2, out);
     wg_logs_print(run, LOGS_SHOWN, 2, out);
-    if (run->retries > 0) {
-        fprintf(out, "  %s: %u of %u retries failed in the same way\n",
-                run->retries_alike == run->retries ? "firm" : "flaky", run->retries_alike,
-                run->retries);
+    if (group->retries > 0) {
+        fprintf(out, "  %s\n", wg_retries_phrase(group->retries_alike, group->retries).text);
     }
     if (run->shrunk && report->run_dir != NULL) {
         fprintf(out, "  shrunk: %s/runs/%s/%" PRIu64 "/" WG_SHRUNK_FILE "\n", report->run_dir,
                 run->scenario, run->seed);
+    }
+    if (run->shrunk_without_faults) {
+        fputs("  " WG_NO_FAULT_NEEDED "\n", out);
     }
     print_replay(report, run, out);
 }
@@ -217,18 +205,18 @@ void wg_report_human(const struct wg_report *report, FILE *out) {
         fprintf(out, "report: %s/" WG_PAGE_FILE "\n", report->run_dir);
     }
     if (report->reached != NULL) {
-        wg_reached_line(report->reached, out);
+        wg_reached_print(report->reached, report->list_unreached, out);
     }
     fputc('\n', out);
     wg_report_coverage(report, out);
     print_tolerated(report, out);
     wg_unseen_sinks(report, print_unseen, out);
     wg_not_checked_lines(report->runs, report->run_count, print_line, out);
-    for (uint32_t i = 0; i < report->run_count; i++) {
-        if (report->runs[i].verdict == WG_FAILED || report->runs[i].verdict == WG_ERROR) {
-            print_failure(report, &report->runs[i], out);
-        }
+    struct wg_failure_groups groups = wg_failure_groups_of(report->runs, report->run_count);
+    for (uint32_t i = 0; i < groups.count; i++) {
+        print_failure(report, &groups.all[i], out);
     }
+    wg_failure_groups_done(&groups);
     fprintf(out, "%u passed, %u failed, %u skipped\n", totals.passed,
             totals.failed + totals.errors, totals.skipped);
 }
@@ -260,7 +248,7 @@ static void print_exports(const struct wg_run_result *run, FILE *out) {
             }
         }
         if (export->sink == WG_SINK_TOLD) {
-            fprintf(out, ", %" PRIu64 " stored, %" PRIu64 " of them again", export->stored,
+            fprintf(out, ", %" PRIu64 " stored, %" PRIu64 " of them duplicates", export->stored,
                     export->stored_again);
         }
         fputs(export->sink == WG_SINK_COMPARED ? ", state compared with a reference run" : "", out);
@@ -301,7 +289,7 @@ static void print_answers(const struct wg_run_result *run, FILE *out) {
                       out);
         fprintf(out, " at %s: ", at);
         if (answer->status == 0) {
-            fputs("no answer\n", out);
+            fputs("no response\n", out);
             continue;
         }
         snprintf(body, sizeof body, "%s", answer->body == NULL ? "" : answer->body);
@@ -345,7 +333,10 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
         fputc('\n', out);
     }
     for (uint32_t i = 0; i < run->violation_count; i++) {
-        print_violation(&run->violations[i], out);
+        print_violation("", &run->violations[i], out);
+    }
+    if (wg_failure_cause(run) != NULL) {
+        fprintf(out, "  next step: %s\n", wg_advice(wg_failure_cause(run)));
     }
     if (run->stopped != NULL) {
         fputs("  stopped ", out);

@@ -1,6 +1,8 @@
 /* JUnit XML by the schema of Jenkins: one suite per scenario, one case per seed, and in it at most
  * one failure (violations) or error (what the harness could not do). */
+#include "reports/advice.h"
 #include "reports/failure.h"
+#include "reports/failure_groups.h"
 #include "reports/logs.h"
 #include "reports/not_checked.h"
 #include "reports/report.h"
@@ -72,16 +74,20 @@ static void describe(const struct wg_run_result *run, FILE *out) {
     if (count > VIOLATIONS_SHOWN) {
         fprintf(out, "and %u more\n", count - VIOLATIONS_SHOWN);
     }
+    if (wg_failure_cause(run) != NULL) {
+        fprintf(out, "next step: %s\n", wg_advice(wg_failure_cause(run)));
+    }
     wg_hits_print(run, 0, out);
     wg_logs_print(run, LOGS_SHOWN, 0, out);
     if (run->retries > 0) {
-        fprintf(out, "%s: %u of %u retries failed in the same way\n",
-                run->retries_alike == run->retries ? "firm" : "flaky", run->retries_alike,
-                run->retries);
+        fprintf(out, "%s\n", wg_retries_phrase(run->retries_alike, run->retries).text);
     }
     if (run->shrunk) {
         fprintf(out, "shrunk: runs/%s/%" PRIu64 "/" WG_SHRUNK_FILE " in the run directory\n",
                 run->scenario, run->seed);
+    }
+    if (run->shrunk_without_faults) {
+        fputs(WG_NO_FAULT_NEEDED "\n", out);
     }
     fprintf(out, "replay: %s", run->replay == NULL ? "" : run->replay);
 }

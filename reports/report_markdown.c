@@ -1,5 +1,8 @@
 /* Markdown: the table, then the failures. Text that came from runs is escaped, so that it can
  * neither make links nor HTML. Bounded: what pull requests show is cut off far below a megabyte. */
+#include "reports/advice.h"
+#include "reports/failure.h"
+#include "reports/failure_groups.h"
 #include "reports/headline.h"
 #include "reports/not_checked.h"
 #include "reports/report.h"
@@ -14,7 +17,6 @@
 
 #define ROWS_SHOWN 500u
 #define FAILURES_SHOWN 50u
-#define VIOLATIONS_SHOWN 5u
 #define LOGS_SHOWN 5u
 #define MESSAGE_SHOWN 1000u
 
@@ -119,7 +121,8 @@ static void put_logs(const struct wg_run_result *run, FILE *out) {
     }
 }
 
-static void put_violation(const struct wg_result_violation *violation, FILE *out) {
+static void put_violation(const struct wg_failure_group *group, uint32_t i, FILE *out) {
+    const struct wg_result_violation *violation = group->shown[i].violation;
     char at[32];
     wg_format_time(violation->at_ns, at, sizeof at);
     fputs("- **", out);
@@ -127,6 +130,9 @@ static void put_violation(const struct wg_result_violation *violation, FILE *out
     fputs("** (blame: ", out);
     put_text(violation->blame, out);
     fprintf(out, ") at %s", at);
+    if (group->shown[i].run != group->example) {
+        fprintf(out, ", seed %" PRIu64, group->shown[i].run->seed);
+    }
     if (violation->partition != 0) {
         fprintf(out, ", partition %u", violation->partition);
     }
@@ -139,23 +145,27 @@ static void put_violation(const struct wg_result_violation *violation, FILE *out
     fputc('\n', out);
 }
 
-static void put_failure(const struct wg_run_result *run, FILE *out) {
+static void put_failure(const struct wg_failure_group *group, FILE *out) {
+    const struct wg_run_result *run = group->example;
     fputs("\n### ", out);
     put_text(run->scenario, out);
-    fprintf(out, ", seed %" PRIu64 "\n\n", run->seed);
+    fprintf(out, ", %s\n\n", wg_group_seeds(group).text);
     if (run->error != NULL) {
         fputs("- **error**: ", out);
         put_text(run->error, out);
         fputc('\n', out);
     }
-    uint32_t counting = 0;
-    for (uint32_t i = 0; i < run->violation_count; i++) {
-        if (wg_violation_counts(&run->violations[i]) && counting++ < VIOLATIONS_SHOWN) {
-            put_violation(&run->violations[i], out);
-        }
+    for (uint32_t i = 0; i < group->shown_count; i++) {
+        put_violation(group, i, out);
     }
-    if (counting > VIOLATIONS_SHOWN) {
-        fprintf(out, "- and %u more\n", counting - VIOLATIONS_SHOWN);
+    if (group->not_shown > 0) {
+        fprintf(out, "- and %s\n", wg_counted(group->not_shown, "more violation").text);
+    }
+    if (group->shown_count > 0) {
+        fprintf(out, "- **Next step**: %s\n", wg_advice(group->shown[0].violation));
+    }
+    if (run->shrunk_without_faults) {
+        put_item(WG_NO_FAULT_NEEDED, out);
     }
     put_logs(run, out);
     fputc('\n', out);
@@ -163,16 +173,14 @@ static void put_failure(const struct wg_run_result *run, FILE *out) {
 }
 
 static void put_failures(const struct wg_report *report, FILE *out) {
-    uint32_t failed = 0;
-    for (uint32_t i = 0; i < report->run_count; i++) {
-        const struct wg_run_result *run = &report->runs[i];
-        if ((run->verdict == WG_FAILED || run->verdict == WG_ERROR) && failed++ < FAILURES_SHOWN) {
-            put_failure(run, out);
-        }
+    struct wg_failure_groups groups = wg_failure_groups_of(report->runs, report->run_count);
+    for (uint32_t i = 0; i < groups.count && i < FAILURES_SHOWN; i++) {
+        put_failure(&groups.all[i], out);
     }
-    if (failed > FAILURES_SHOWN) {
-        fprintf(out, "\n%u more failed runs are not shown.\n", failed - FAILURES_SHOWN);
+    if (groups.count > FAILURES_SHOWN) {
+        fprintf(out, "\n%u more failures are not shown.\n", groups.count - FAILURES_SHOWN);
     }
+    wg_failure_groups_done(&groups);
 }
 
 static void put_tolerated(const struct wg_report *report, FILE *out) {
@@ -203,8 +211,8 @@ static void put_reached(const struct wg_reached *reached, FILE *out) {
     fputs("\n## Reached\n\n", out);
     for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
         uint32_t all = reached->counts[kind], zeros = wg_reached_zeros(reached, kind);
-        const char *before = "; never: ";
-        fprintf(out, "- %u of %u %s", all - zeros, all, wg_reached_kind_name(kind));
+        const char *before = "; not reached: ";
+        fprintf(out, "- %u of %u %s", all - zeros, all, wg_reached_kind_label(kind));
         for (uint32_t i = 0; i < all; i++) {
             if (reached->rows[kind][i].count == 0) {
                 fprintf(out, "%s`%s`", before, reached->rows[kind][i].name);

@@ -181,6 +181,7 @@ struct wg_run_result {
     uint32_t more_skipped; /* further skipped runs of its scenario, which are not listed */
     uint32_t retries, retries_alike; /* of a red run, and how many of them failed in its way */
     bool shrunk;         /* its folder holds WG_SHRUNK_FILE; hangs on wall time, so not stored */
+    bool shrunk_without_faults; /* that scenario injects none; not stored either */
     char *replay;        /* the line to paste */
     int64_t wall_ns;     /* kept apart from everything hashed */
 };

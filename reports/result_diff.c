@@ -157,7 +157,7 @@ static void compare(const struct wg_run_result *before, const struct wg_run_resu
     number(&print, "log bytes, peak", before->log_bytes_peak, after->log_bytes_peak);
     number(&print, "log bytes, final", before->log_bytes_final, after->log_bytes_final);
     violations(&print, before, after);
-    number(&print, "checks not made", checks_left_out(before), checks_left_out(after));
+    number(&print, "checks not performed", checks_left_out(before), checks_left_out(after));
     counters(&print, before, after);
     diff->changed += print.begun ? 1 : 0;
     diff->same += print.begun ? 0 : 1;

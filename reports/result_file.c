@@ -71,7 +71,7 @@ static bool take_object(const json_t *root, const char *path, struct wg_result_f
     const char *version = json_string_value(json_object_get(root, "version"));
     const json_t *runs = json_object_get(root, "runs");
     if (schema == NULL || strcmp(schema, WG_RESULT_SCHEMA) != 0) {
-        return fail(message, size, path, "not a result of the schema " WG_RESULT_SCHEMA);
+        return fail(message, size, path, "not a result with the schema " WG_RESULT_SCHEMA);
     }
     if (version == NULL || !json_is_array(runs)) {
         return fail(message, size, path, "`version` or `runs` is missing");
@@ -134,7 +134,7 @@ static bool take_values(const char *text, size_t len, const char *path, struct w
             good = take_object(value, path, file, message, size);
         } else if (file->version != NULL || !add_run(value, file)) {
             good = fail_at(message, size, path, count_lines(text, at) + 1,
-                           file->version != NULL ? "more after the end of the result"
+                           file->version != NULL ? "unexpected data after the end of the result"
                                                  : "not a run of " WG_RESULT_SCHEMA);
         }
         json_decref(value);
@@ -147,9 +147,9 @@ bool wg_result_file_parse(const char *text, size_t len, const char *path,
                           struct wg_result_file *ret_file, char *message, size_t size) {
     *ret_file = (struct wg_result_file){0};
     bool good = take_values(text, len, path, ret_file, message, size) &&
-                (ret_file->runs != NULL || fail(message, size, path, "there is no run in it")) &&
+                (ret_file->runs != NULL || fail(message, size, path, "it contains no runs")) &&
                 (sort_runs(ret_file) ||
-                 fail(message, size, path, "the same scenario and seed occurs twice"));
+                 fail(message, size, path, "the same scenario and seed occur twice"));
     if (!good) {
         wg_result_file_done(ret_file);
     } else if (ret_file->version == NULL) {

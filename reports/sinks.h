@@ -6,7 +6,8 @@
 
 /* What is said of each, behind its name. */
 #define WG_SINK_NOT_SEEN                                                                           \
-    "sink not seen, judged by the calls that it accepted (`sink: { contents }` tells what it keeps)"
+    "sink not seen, so successful export calls count as stored (with `sink: { contents }`, "       \
+    "Waggle checks the external storage)"
 
 /* Calls `each` once per scenario and exporter, in the order of the runs. */
 void wg_unseen_sinks(const struct wg_report *report,

@@ -74,12 +74,12 @@ static void put_text(const json_t *story, const struct wg_run_result *run, FILE 
         fprintf(out, ", partition %u", violation->partition);
     }
     fprintf(out, ": %s (blame: %s)\n", wg_rule_phrase(violation->invariant).text, violation->blame);
-    fputs("Minutes and seconds since the end of warm-up, as in the verdict. "
-          "* the record's way, ! the violation\n\n",
+    fputs("Times are minutes and seconds since the end of warm-up. * marks events of the record, ! "
+          "marks the violation\n\n",
           out);
     put_lines(json_object_get(story, "moments"), out);
     if (json_array_size(json_object_get(story, "messages")) > 0) {
-        fputs("\nThe last messages before it:\n", out);
+        fputs("\nThe last messages before the violation:\n", out);
         put_lines(json_object_get(story, "messages"), out);
     }
 }

@@ -216,7 +216,7 @@ static struct wg_phrase holder_of(const struct wg_result_peak *peak) {
         return wg_phrase("held by outdated exporter positions on a follower");
     }
     if (is_held(peak)) {
-        return wg_phrase("held by %s", peak->paused ? "a pause of exporting" : peak->held_by);
+        return wg_phrase("held by %s", peak->paused ? "an exporting pause" : peak->held_by);
     }
     return wg_phrase("%s", peak->backup ? "kept for a backup" : "waiting for a snapshot");
 }
@@ -228,7 +228,7 @@ struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak) {
 }
 
 struct wg_phrase wg_refusal_phrase(const struct wg_summary *summary) {
-    struct wg_phrase phrase = wg_phrase("restore refused");
+    struct wg_phrase phrase = wg_phrase("restore rejected");
     if (summary->runs > 1) {
         wg_phrase_add(&phrase, " in %u of %u runs, in the first", summary->refused_runs,
                       summary->runs);

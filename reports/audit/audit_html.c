@@ -34,20 +34,20 @@ static void put_head(const struct wg_audit *audit, FILE *out) {
     fputs("<dl class=\"figures\">\n", out);
     wg_html_figure(out, "Records", wg_count(audit->records).text,
                    wg_phrase("%s read, %s", wg_count(audit->positions.count).text,
-                             wg_counted(audit->broken, "broken line").text)
+                             wg_counted(audit->broken, "malformed line").text)
                        .text);
     uint64_t absent = found[WG_ABSENT_PARTITIONS].count;
     wg_html_figure(out, "Missing",
                    sees_loss ? wg_count(found[WG_MISSING].count + absent).text : "unknown",
-                   absent > 0  ? "with those of absent partitions"
-                   : sees_loss ? "between the sink's first and last"
-                               : "that takes both log and sink");
+                   absent > 0  ? "including those of absent partitions"
+                   : sees_loss ? "between the sink's first and last record"
+                               : "requires both the log and the sink");
     wg_html_figure(
         out, "Delivered again",
         telling > 0 ? wg_count(found[WG_DELIVERED_AGAIN].count).text : "unknown",
         telling > 0
             ? wg_phrase("in %s", wg_counted(found[WG_DELIVERED_AGAIN].stretches, "burst").text).text
-            : "these files do not show it");
+            : "not visible in these files");
     wg_html_figure(out, "Stored twice", documents > 0 ? wg_count(twice).text : "unknown",
                    documents > 0 ? "in one index or in two" : "there are no documents");
     fputs("</dl>\n", out);
@@ -94,7 +94,7 @@ static void put_chart(const struct wg_audit *audit, FILE *out) {
                     .text,
                 utc(axis->low, true).text);
     } else {
-        wg_html(out, "<h2>The records have the positions %s</h2>\n",
+        wg_html(out, "<h2>The records have positions %s</h2>\n",
                 wg_audit_range_phrase(axis->low, axis->high).text);
     }
     fputs("<div class=\"chart\">\n", out);
@@ -125,7 +125,7 @@ static void put_finding(const struct wg_audit *audit, uint32_t kind, FILE *out) 
     const struct wg_audit_finding *finding = &audit->findings[kind];
     wg_html(out, "<h2>%s</h2>\n<p class=\"soft\">%s</p>\n", wg_audit_count_phrase(audit, kind).text,
             wg_audit_words(kind)->meaning);
-    struct wg_html_table table = wg_html_table(out, "Positions|>Partition|>How many");
+    struct wg_html_table table = wg_html_table(out, "Positions|>Partition|>Count");
     for (uint32_t i = 0; i < finding->stretches && i < WG_AUDIT_EXAMPLES; i++) {
         const struct wg_stretch *stretch = &finding->examples[i];
         struct wg_phrase cells[] = {wg_audit_range_phrase(stretch->from, stretch->to),
@@ -143,8 +143,8 @@ static struct wg_phrase range_cell(const struct wg_range *range) {
 }
 
 static void put_inputs(const struct wg_audit *audit, FILE *out) {
-    fputs("<h2>What was read</h2>\n", out);
-    struct wg_html_table table = wg_html_table(out, "Shape and file|>Read|>Broken lines");
+    fputs("<h2>Input files</h2>\n", out);
+    struct wg_html_table table = wg_html_table(out, "Format and file|>Read|>Malformed lines");
     for (uint32_t i = 0; i < audit->file_count && i < ROWS_SHOWN; i++) {
         const struct wg_audit_file *file = &audit->files[i];
         struct wg_phrase cells[] = {wg_sentence(wg_audit_shapes_phrase(file).text),
@@ -166,7 +166,7 @@ static void put_inputs(const struct wg_audit *audit, FILE *out) {
 }
 
 static void put_broken(const struct wg_audit *audit, FILE *out) {
-    struct wg_html_table table = wg_html_table(out, "Broken lines");
+    struct wg_html_table table = wg_html_table(out, "Malformed lines");
     for (uint32_t i = 0; i < audit->broken && i < WG_AUDIT_EXAMPLES; i++) {
         struct wg_phrase why = wg_sentence(audit->first_broken[i].why);
         wg_html_row(&table, &why, wg_audit_place_phrase(audit, audit->first_broken[i].place).text);
@@ -179,7 +179,7 @@ void wg_audit_html(const struct wg_audit *audit, const char *version, FILE *out)
     put_head(audit, out);
     put_chart(audit, out);
     for (uint32_t i = 0; i < limits.count; i++) {
-        fputs(i == 0 ? "<h2>What cannot be said</h2>\n<ul class=\"seeds\">\n" : "", out);
+        fputs(i == 0 ? "<h2>Limits of this audit</h2>\n<ul class=\"seeds\">\n" : "", out);
         wg_html(out, "<li>%s</li>\n", limits.all[i].text);
     }
     fputs(limits.count > 0 ? "</ul>\n" : "", out);
@@ -194,5 +194,6 @@ void wg_audit_html(const struct wg_audit *audit, const char *version, FILE *out)
     }
     wg_html_end(
         out,
-        wg_phrase("Waggle %s · a record is known by its partition and position", version).text);
+        wg_phrase("Waggle %s · a record is identified by its partition and position",
+                  version).text);
 }

@@ -11,45 +11,47 @@
 
 static const struct wg_audit_words words[WG_AUDIT_KINDS] = {
     [WG_MISSING] =
-        {"missing", "record", "missing in the sink",
-         "The exporter takes their kind, and the sink has records before and behind them."},
+        {"missing", "record", "missing from the sink",
+         "The exporter accepts records of this type, and the sink has records before and after "
+         "them."},
     [WG_ABSENT_PARTITIONS] = {"absent_partitions", "record", "of absent partitions",
-                              "The exporter takes their kind, but the sink has no record of their "
-                              "partition."},
+                              "The exporter accepts records of this type, but the sink has no "
+                              "record of their partition."},
     [WG_LOG_HOLES] =
-        {"log_holes", "position", "missing in the log",
-         "Positions of a log follow each other: a part of it is damaged or was not given."},
-    [WG_KEYS_REUSED] = {"keys_reused", "key", "given out twice",
-                        "Two events create different things with one key."},
+        {"log_holes", "position", "missing from the log",
+         "Log positions are consecutive, so part of the log is corrupted or was not provided."},
+    [WG_KEYS_REUSED] = {"keys_reused", "key", "assigned twice",
+                        "Two events create different entities with the same key."},
     [WG_POSITIONS_REUSED] = {"positions_reused", "position", "used by different records",
-                             "The log went on anew from an earlier point, as after a restore, or "
-                             "the files are of different clusters."},
-    [WG_SEQUENCES_REUSED] = {"sequences_reused", "sequence", "given out twice",
+                             "The log restarted from an earlier position, as after a restore, or "
+                             "the files come from different clusters."},
+    [WG_SEQUENCES_REUSED] = {"sequences_reused", "sequence", "assigned twice",
                              "Importers that page by sequence may skip one of the two records."},
     [WG_STORED_TWICE] =
         {"stored_twice", "record", "stored twice",
-         "A repeat did not overwrite the first copy: its ID, routing or index is another."},
+         "A repeated write did not overwrite the first copy because its ID, routing or index "
+         "differs."},
     [WG_SPLIT_BY_DATE] =
         {"split_by_date", "record", "stored in indices of two dates",
-         "A repeat went to the index of another day, so searches find the record twice."},
+         "A repeated write went to the index of another day, so searches find the record twice."},
     [WG_SPLIT_BY_VERSION] = {"split_by_version", "record", "stored in indices of two versions",
-                             "A repeat after an upgrade went to the new version's index, so "
-                             "searches find the record twice."},
+                             "A repeated write after an upgrade went to the new version's index, "
+                             "so searches find the record twice."},
     [WG_OUT_OF_ORDER] =
         {"out_of_order", "record", "out of order",
-         "They came for the first time after a higher position of their partition."},
+         "They first arrived after a record with a higher position in their partition."},
     [WG_DELIVERED_AGAIN] =
         {"delivered_again", "record", "delivered again",
          "Exporting is at least once: this is normal after a failover, a restart or a retry."},
     [WG_SEQUENCES_CHANGED] = {"sequences_changed", "record", "repeated with another sequence",
                               "Importers that page by sequence may read them twice."},
     [WG_SEQUENCES_SKIPPED] = {"sequences_skipped", "sequence", "left out",
-                              "Records were numbered that these files lack, unless the exporter "
-                              "skipped numbers when it retried."},
-    [WG_GAPS] = {"gaps", "position", "in gaps", "Filtered or lost: only the log can tell."},
+                              "These files lack records with these sequence numbers, unless the "
+                              "exporter skipped numbers when it retried."},
+    [WG_GAPS] = {"gaps", "position", "in gaps", "Filtered or lost: add the log to find out which."},
     [WG_READ_TWICE] = {
         "read_twice", "record", "dumped twice",
-        "The same document, offset or log entry: the dumps overlap. These are no duplicates."}};
+        "The same document, offset or log entry: the dumps overlap. These are not duplicates."}};
 
 const struct wg_audit_words *wg_audit_words(uint32_t kind) {
     return &words[kind];
@@ -133,7 +135,7 @@ struct wg_phrase wg_audit_shapes_phrase(const struct wg_audit_file *file) {
             wg_phrase_add(&text, "%s%s", text.text[0] == '\0' ? "" : ", ", names[shape]);
         }
     }
-    return file->shapes == 0 ? wg_phrase("no known shape") : text;
+    return file->shapes == 0 ? wg_phrase("unknown format") : text;
 }
 
 struct wg_phrase wg_audit_place_phrase(const struct wg_audit *audit, struct wg_place place) {
@@ -161,42 +163,44 @@ struct wg_audit_limits wg_audit_limits(const struct wg_audit *audit) {
         at_window = at_window || (hits == SEARCH_WINDOW && audit->files[i].copies == hits);
     }
     limit_if(&limits, sink == 0,
-             wg_phrase("What was exported: this is the log alone. Add a dump of the sink."));
+             wg_phrase("Which records were exported: only the log was provided. Add a dump of the "
+                       "sink."));
     limit_if(
         &limits, log == 0,
         wg_phrase(
-            "Whether records were lost %sbefore the first or behind the last: that takes the log. "
-            "Add its journal, or what zdb log print writes.",
+            "Whether records were lost %sbefore the first or after the last one: this requires the "
+            "log. Add its journal, or the output of zdb log print.",
             audit->findings[WG_GAPS].count > 0 ? "in the gaps, " : ""));
     limit_if(&limits, sink > 0 && audit->outside > 0,
-             wg_phrase("What became of %s of the log before the sink's first or behind its last: "
-                       "deleted, still to come, or lost.",
+             wg_phrase("What happened to %s of the log before the sink's first record or after its "
+                       "last: they may be deleted, not yet exported, or lost.",
                        wg_counted(audit->outside, "record").text));
     limit_if(&limits, audit->filtered > 0,
              wg_phrase("Whether %s of the log should be in the sink: it has none of their record "
                        "and value type, so they count as filtered.",
                        wg_counted(audit->filtered, "record").text));
     limit_if(&limits, hits > 0,
-             wg_phrase("In which order hits arrived: an index does not keep it."));
+             wg_phrase("The order in which search hits arrived: an index does not preserve it."));
     limit_if(
         &limits, audit->hits_without_version > 0,
         wg_phrase(
-            "Whether %s were delivered again: a repeat overwrites. Search with \"version\": true.",
+            "Whether %s were delivered again: a repeated write overwrites the document. Search "
+            "with \"version\": true.",
             audit->hits_without_version == hits ? "the hits" : "hits without _version"));
     limit_if(&limits, at_window || (uint64_t)audit->hits_found > hits,
              wg_phrase(
-                 "What else the indices hold: the files have %s, %s. What seems to be missing may "
-                 "be there.",
+                 "What else the indices contain: the files have %s, %s. Records that seem to be "
+                 "missing may be there.",
                  wg_counted(hits, "hit").text,
                  at_window
-                     ? "which is where a search stops"
+                     ? "which is the default limit of a search"
                      : wg_phrase("but a search found %s", wg_number(audit->hits_found).text).text));
     limit_if(&limits,
              audit->findings[WG_OUT_OF_ORDER].count > 0 && audit->copies[WG_SHAPE_LINES] > 0,
-             wg_phrase("Whether the order of the lines is that of arrival: not if they come from a "
-                       "search, or from several topics at once."));
+             wg_phrase("Whether the lines are in order of arrival: they are not if they come from "
+                       "a search or from several topics."));
     limit_if(&limits, audit->broken > 0,
-             wg_phrase("What the broken lines held: their records count as absent."));
+             wg_phrase("What the malformed lines contained: their records count as absent."));
     limit_if(
         &limits, sink > 0 && unseen.text[0] != '\0',
         wg_phrase("Whether the sink should have records of %s: it has none.", unseen.text));
@@ -252,7 +256,7 @@ void wg_audit_text(const struct wg_audit *audit, FILE *out) {
         }
     }
     if (audit->broken > 0) {
-        fprintf(out, "\n%s:\n", wg_counted(audit->broken, "broken line").text);
+        fprintf(out, "\n%s:\n", wg_counted(audit->broken, "malformed line").text);
     }
     for (uint32_t i = 0; i < audit->broken && i < WG_AUDIT_EXAMPLES; i++) {
         put_line(wg_phrase("  %s: %s",
@@ -263,7 +267,8 @@ void wg_audit_text(const struct wg_audit *audit, FILE *out) {
     put_rest(audit->broken, WG_AUDIT_EXAMPLES, out);
     struct wg_audit_limits limits = wg_audit_limits(audit);
     for (uint32_t i = 0; i < limits.count; i++) {
-        fprintf(out, "%s  %s\n", i == 0 ? "\nWhat cannot be said:\n" : "", limits.all[i].text);
+        fprintf(out, "%s  %s\n", i == 0 ? "\nThis audit cannot determine:\n"
+                                        : "", limits.all[i].text);
     }
     fprintf(out, "\n%s", wg_counted(audit->records, "record").text);
     if (audit->compared > 0) {

@@ -145,16 +145,16 @@ static bool names_record(const struct object *object) {
 static const char *flaw_of(const struct object *record, bool of_log) {
     int64_t partition = value_or(record, PARTITION_ID, of_log);
     if (has(record, METADATA) && !has(record, VALUE_TYPE)) {
-        return "the record is too old: its type stands in `metadata`";
+        return "the record format is too old: its type is in `metadata`";
     }
     if (value_or(record, POSITION, -1) < 0) {
-        return "the record has no position that is a whole number from 0 on";
+        return "the record has no position that is a non-negative integer";
     }
     if (partition < 1 || partition >= WG_AUDIT_PARTITIONS) {
         return "the record has no partitionId from 1 to 8191";
     }
     return (record->odd & (1u << KEY | 1u << SEQUENCE)) != 0
-               ? "key or sequence is no whole number; jq and JavaScript round large ones"
+               ? "key or sequence is not an integer; jq and JavaScript round large ones"
                : NULL;
 }
 
@@ -257,7 +257,7 @@ static bool read_list(struct reader *reader, struct wg_cursor *cursor, bool of_l
             return false;
         }
         if (!reader->understood) {
-            complain(reader, line, "an item of the list is no record");
+            complain(reader, line, "an item of the list is not a record");
         }
         if (reader->audit->error.text[0] != '\0') {
             return wg_cursor_fail(cursor, "the audit has ended");
@@ -438,7 +438,7 @@ static void read_line(struct reader *reader, struct wg_cursor *cursor) {
         blank = blank && (c == ' ' || c == '\t' || c == '\r');
     }
     if (!blank && !reader->understood && !reader->astray) {
-        complain(reader, line, "there is no record in it");
+        complain(reader, line, "it contains no records");
     }
 }
 

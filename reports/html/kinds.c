@@ -130,7 +130,7 @@ static void put_kind(const struct wg_page *page, const struct wg_kind *kind, FIL
     fputs(")</span>", out);
     if (kind->seeds == 0 && (page->runs.count > 1 || !kind->tried_again)) {
         wg_html(out, ": %s before, %s", wg_counted(kind->seeds_before, "seed").text,
-                kind->tried_again ? "none now" : "not judged now");
+                kind->tried_again ? "none now" : "not checked now");
     } else if (page->runs.count > 1) {
         wg_html(out, ": %s of %s", wg_count(kind->seeds).text, wg_counted(kind->of, "seed").text);
     }
@@ -162,11 +162,11 @@ void wg_kinds_news(const struct wg_page *page, const struct wg_kinds *kinds, FIL
     fputs("<dl class=\"news\">", out);
     if (put_sort(page, kinds, "New", wg_kind_is_new, out) == 0 && page->before.count > 0) {
         wg_html(out, "<dt>New</dt><dd>%s</dd>\n",
-                uncompared == 0 ? "No failure that the run before did not have"
-                                : "Not known: a scenario that fails did not run before");
+                uncompared == 0 ? "No failure that the previous sweep did not have"
+                                : "Unknown: a failing scenario was not in the previous sweep");
     }
     put_sort(page, kinds, "Resolved", is_resolved, out);
-    put_sort(page, kinds, "Not tried", is_untried, out);
+    put_sort(page, kinds, "Not retested", is_untried, out);
     put_sort(page, kinds, "Rare", is_rare, out);
     fputs("</dl>\n", out);
 }

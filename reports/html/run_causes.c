@@ -1,6 +1,8 @@
 /* The upper rows of the time axis: faults, and brokers with their roles, snapshots and cuts. */
 #include "reports/html/run_page.h"
 
+#include "reports/failure.h"
+
 #include <inttypes.h>
 
 #define LINE 18 /* pixels */
@@ -34,23 +36,49 @@ static struct wg_phrase faults_phrase(const struct wg_run_view *view) {
         wg_phrase_add(&text, "%s%s", i == 0 ? "" : ", then ", fault->label.text);
     }
     if (view->fault_count <= FAULTS_NAMED && view->gap_to == view->gap_from) {
-        return view->fault_count == 0 ? wg_phrase("There was no fault")
-                                      : wg_phrase("What happened: %s", text.text);
+        return view->fault_count == 0 ? wg_phrase("No fault was injected")
+                                      : wg_phrase("During the run: %s", text.text);
     }
     text =
-        wg_phrase("The cluster went through %s", view->gap_to > view->gap_from ? "at least " : "");
+        wg_phrase("The run had %s", view->gap_to > view->gap_from ? "at least " : "");
     if (kinds > 0 || steps == 0) {
         wg_phrase_add(&text, "%s of %s%s", wg_counted(view->fault_count - steps, "fault").text,
                       wg_counted(kinds, "kind").text, steps > 0 ? " and " : "");
     }
     if (steps > 0) {
-        wg_phrase_add(&text, "%s of an operator", wg_counted(steps, "request").text);
+        wg_phrase_add(&text, "%s by an operator", wg_counted(steps, "request").text);
     }
     return text;
 }
 
+/* That a fault was injected does not make it the cause: say only what the evidence shows. */
+static const char *role_of_faults(const struct wg_run_view *view) {
+    const struct wg_result_violation *cause = wg_failure_cause(view->run);
+    bool injected = false, precedes = true;
+    for (uint32_t i = 0; cause != NULL && i < view->fault_count; i++) {
+        injected = injected || view->faults[i].number >= 0;
+        precedes = precedes && cause->at_ns < view->faults[i].begin;
+    }
+    if (!injected) {
+        return NULL;
+    }
+    if (wg_shrunk_has_no_faults(view->files.shrunk)) {
+        return "Not the cause: " WG_NO_FAULT_NEEDED ".";
+    }
+    if (precedes && (view->gap_to == view->gap_from || cause->at_ns < view->gap_from)) {
+        return "Not the cause: the first violation occurred before the first fault.";
+    }
+    return view->files.shrunk != NULL
+               ? "The shrunk scenario below has the faults that shrinking could not remove."
+               : "Run waggle shrink to find out whether the failure depends on a fault.";
+}
+
 void wg_run_faults_heading(const struct wg_run_view *view) {
     wg_html(view->out, "<h2>%s</h2>\n", faults_phrase(view).text);
+    const char *role = role_of_faults(view);
+    if (role != NULL) {
+        wg_html(view->out, "<p>%s</p>\n", role);
+    }
     if (view->shown < view->end) {
         wg_html(view->out,
                 "<p class=\"soft\">From %s to the end at %s there was no fault and no "
@@ -59,8 +87,8 @@ void wg_run_faults_heading(const struct wg_run_view *view) {
     }
     if (view->gap_to > view->gap_from) {
         wg_html(view->out,
-                "<p class=\"soft\">Faults and roles from %s to %s were not kept: the "
-                "run is too long.</p>\n",
+                "<p class=\"soft\">Faults and roles from %s to %s were not recorded: the run is "
+                "too long.</p>\n",
                 wg_clock(view->gap_from).text, wg_clock(view->gap_to).text);
     }
 }
@@ -81,7 +109,7 @@ static void put_faults(const struct wg_run_view *view, uint32_t first, uint32_t 
     }
     double from = wg_view_x(view, faults[first].begin), to = wg_view_x(view, last);
     int height = wg_chart_fits_beside(from, to, label) ? LINE : LINE + 18;
-    wg_view_row(view, first == 0 ? "Causes" : "", "", height, label);
+    wg_view_row(view, first == 0 ? "Injected" : "", "", height, label);
     for (uint32_t i = first; i < end; i++) {
         if (strcmp(faults[i].name, faults[first].name) == 0) {
             wg_chart_bar(view->out, "soft", wg_view_x(view, faults[i].begin),
@@ -154,14 +182,16 @@ static struct wg_phrase leaders_phrase(const struct wg_run_view *view, int64_t p
         return wg_phrase("A leader was elected at least %s", wg_counted(changes, "time").text);
     }
     if (changes > CHANGES_NAMED) {
-        text = wg_phrase("A leader was elected %u times; for %s in all there was none", changes,
+        text = wg_phrase("A leader was elected %u times; there was no leader for %s in total",
+                         changes,
                          wg_span(without).text);
     }
     if (leader < 0) {
-        wg_phrase_add(&text, "%sFrom %s on nobody led", changes > 0 ? ". " : "",
+        wg_phrase_add(&text, "%sFrom %s on there was no leader", changes > 0 ? ". " : "",
                       wg_clock(since).text);
     }
-    return text.text[0] != '\0' ? text : wg_phrase("Broker %" PRId64 " led throughout", leader);
+    return text.text[0] != '\0' ? text : wg_phrase(
+        "Broker %" PRId64 " was the leader throughout", leader);
 }
 
 static void put_role(const struct wg_run_view *view, enum role role, int64_t from, int64_t to) {
@@ -229,8 +259,8 @@ void wg_run_roles(const struct wg_run_view *view, int64_t partition) {
         return;
     }
     wg_html(view->out, "<h3>%s.</h3>\n<ul class=\"key\">", leaders_phrase(view, partition).text);
-    wg_chart_key(view->out, "ink", "leads");
-    wg_chart_key(view->out, "soft thick stroke", "follows");
+    wg_chart_key(view->out, "ink", "leader");
+    wg_chart_key(view->out, "soft thick stroke", "follower");
     fputs("<li>gap: down</li><li><svg width=\"10\" height=\"10\">"
           "<circle class=\"hollow\" cx=\"5\" cy=\"5\" r=\"3.5\"/></svg>snapshot</li>"
           "<li><svg width=\"10\" height=\"10\"><path class=\"soft\" d=\"M5 2l4 6h-8z\"/></svg>"

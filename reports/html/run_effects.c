@@ -62,7 +62,7 @@ static void put_lag(const struct wg_run_view *view, const json_t *exporters) {
     const json_t *worst = wg_view_highest(view, exporters, "behind");
     struct wg_curve curve = wg_view_curve(view, worst, "behind");
     if (wg_curve_most(&curve) == 0) {
-        fputs("<h3>No exporter was seen behind the committed log.</h3>\n", view->out);
+        fputs("<h3>No exporter lagged behind the committed log.</h3>\n", view->out);
         put_positions(view, exporters);
         return;
     }
@@ -98,7 +98,7 @@ static void put_unstored(const struct wg_run_view *view, const json_t *row) {
 /* Holders are the exporters and, behind the last, a pause. */
 static const char *holder_name(const struct wg_run_view *view, uint32_t holder) {
     return holder < view->summary.exporter_count ? view->summary.exporters[holder].id
-                                                 : "a pause of exporting";
+                                                 : "an exporting pause";
 }
 
 static const char *holder_style(const struct wg_run_view *view, uint32_t holder) {
@@ -135,7 +135,7 @@ static void put_logs_heading(const struct wg_run_view *view, const json_t *repli
     wg_html(view->out, "<h3>The log grew to %s, of which entries used %s. ",
             wg_size(peak_of(view->run, partition)).text, size(used).text);
     if (replica == NULL || holder > view->summary.exporter_count) {
-        fputs("No exporter was late.</h3>\n", view->out);
+        fputs("No exporter delayed compaction.</h3>\n", view->out);
         return;
     }
     wg_html(view->out, "Up to %s waited for %s, at %s%s.</h3>\n", size(wg_curve_most(&held)).text,
@@ -156,7 +156,7 @@ static void put_logs_key(const struct wg_run_view *view, const json_t *replicas,
                          wg_phrase("waiting for %s", holder_name(view, e)).text);
         }
     }
-    wg_chart_key(view->out, "idle", "no exporter is late for it");
+    wg_chart_key(view->out, "idle", "not held by an exporter");
     if (segments) {
         wg_chart_key(view->out, "spare", "allocated, still empty");
     }
@@ -245,7 +245,7 @@ static void put_burst(const struct wg_run_view *view, const json_t *bursts, size
     double to = wg_view_x(view, wg_int_field(burst, "end_ns"));
     double y = wg_scale_y(scale, (double)count) - 1, room = room_of(view, bursts, i);
     struct wg_phrase tip = wg_phrase(
-        "%s of at most %s, behind position %s, from %s", wg_number(count).text,
+        "%s of at most %s, after position %s, from %s", wg_number(count).text,
         wg_number(bound).text, wg_number(wg_int_field(burst, "start")).text, cause_of(burst).text);
     to = to > from + 0.8 ? to : from + 0.8;
     wg_chart_bar(view->out, count > bound ? "bad" : style, from, to, y, scale.height - y,

@@ -88,15 +88,15 @@ static void put_close_up(const struct wg_run_view *view, const json_t *close_up)
                              wg_curve_most(&position), CLOSE_UP_HEIGHT};
     int64_t highest = (int64_t)scale.high;
     scale.high += (scale.high - scale.low) / 12; /* room for the numbers */
-    fputs("<h3>The same seconds, drawn large.</h3>\n<ul class=\"key\">", out);
+    fputs("<h3>The same period in detail.</h3>\n<ul class=\"key\">", out);
     wg_chart_key(out, "ink thick stroke", "the exporter's position");
-    wg_chart_key(out, "spare", "how far its sink had got");
+    wg_chart_key(out, "spare", "the position stored in its sink");
     fputs("<li>numbers: the steps above</li></ul>\n", out);
     wg_chart_row(
         out, view->finding.loss->exporter,
         wg_phrase("records %s to %s", wg_number((int64_t)scale.low).text, wg_number(highest).text)
             .text,
-        scale.height, "its position passes records that its sink never gets");
+        scale.height, "its position passes records that its sink never stores");
     wg_chart_area(out, "spare", &stored, scale);
     put_step_marks(json_object_get(view->files.story, "moments"), from, to, out);
     put_lost_band(close_up, scale, out);
@@ -121,14 +121,14 @@ void wg_run_moments(const struct wg_run_view *view) {
     if (json_array_size(moments) == 0) {
         return;
     }
-    fputs("<h2>The last moments", view->out);
+    fputs("<h2>Timeline before the violation", view->out);
     if (followed) {
-        wg_html(view->out, finding->loss != NULL ? ": how %s %s was lost" : " of %s %s",
+        wg_html(view->out, finding->loss != NULL ? ": how %s %s was lost" : ": %s %s",
                 finding->position > 0 ? "record" : "entry",
                 wg_number(finding->position > 0 ? finding->position : finding->index).text);
     }
-    wg_html(view->out, "</h2>\n<p class=\"soft\">In the order in which they happened.%s</p>\n",
-            followed ? " Lines without a number tell what went on around it." : "");
+    wg_html(view->out, "</h2>\n<p class=\"soft\">In chronological order.%s</p>\n",
+            followed ? " Unnumbered lines show other events at that time." : "");
     put_steps(moments, followed, view->out);
     put_close_up(view, json_object_get(view->files.story, "close_up"));
     if (json_array_size(messages) > 0) {

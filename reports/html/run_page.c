@@ -1,6 +1,9 @@
 /* The head of a run's page, and the order of its parts. */
 #include "reports/html/run_page.h"
 
+#include "reports/advice.h"
+#include "reports/failure.h"
+#include "reports/failure_groups.h"
 #include "reports/headline.h"
 #include "reports/html/kinds.h"
 #include "reports/html/tables.h"
@@ -27,7 +30,7 @@ static struct wg_phrase failure_phrase(const struct wg_run_view *view) {
                    : wg_phrase("the sink of exporter %s lacks %s", sum->id, records.text);
     }
     return view->run->verdict == WG_ERROR || view->finding.violation == NULL
-               ? wg_phrase("the run could not be judged")
+               ? wg_phrase("the run could not be checked")
                : wg_rule_phrase(view->finding.violation->invariant);
 }
 
@@ -45,6 +48,19 @@ static struct wg_phrase success_phrase(const struct wg_run_view *view) {
                      caveats.text[0] == '\0' ? "" : "; ", caveats.text);
 }
 
+/* The headline may be about a later violation, such as a loss of records. */
+static void put_root_cause(const struct wg_run_view *view) {
+    const struct wg_result_violation *cause = wg_failure_cause(view->run);
+    if (cause == NULL) {
+        return;
+    }
+    if (cause != view->finding.violation && cause->message != NULL) {
+        wg_html(view->out, "<p class=\"lead\">First violation, at %s: %s.</p>\n",
+                wg_clock_ms(cause->at_ns).text, cause->message);
+    }
+    wg_html(view->out, "<p class=\"lead\">Next step: %s</p>\n", wg_advice(cause));
+}
+
 static void put_verdict(const struct wg_run_view *view, const char *tag) {
     const struct wg_run_result *run = view->run;
     bool red = wg_run_is_red(run);
@@ -56,15 +72,15 @@ static void put_verdict(const struct wg_run_view *view, const char *tag) {
     if (run->error != NULL) {
         wg_html(view->out, "<p class=\"lead\">%s</p>\n", run->error);
     } else if (view->finding.violation != NULL && view->finding.loss == NULL) {
-        wg_html(view->out, "<p class=\"lead\">%s. To blame: %s.</p>\n",
+        wg_html(view->out, "<p class=\"lead\">%s. Blame: %s.</p>\n",
                 wg_sentence(view->finding.violation->message).text,
                 wg_blame_phrase(view->finding.violation).text);
     }
+    put_root_cause(view);
     wg_put_not_checked(run, 1, view->out);
     if (run->retries > 0) {
-        wg_html(view->out, "<p class=\"lead\">%s: %u of %u retries failed in the same way.</p>\n",
-                run->retries_alike == run->retries ? "Firm" : "Flaky", run->retries_alike,
-                run->retries);
+        wg_html(view->out, "<p class=\"lead\">%s.</p>\n",
+                wg_sentence(wg_retries_phrase(run->retries_alike, run->retries).text).text);
     }
 }
 
@@ -101,8 +117,8 @@ static void put_partitions(const struct wg_run_view *view) {
                      violation == NULL || violation->partition == 0 ? 1 : violation->partition);
     } else if (shown < all) {
         wg_html(view->out,
-                "<p class=\"apart soft\">%u of %d partitions are drawn. Figures and "
-                "tables are of all.</p>\n",
+                "<p class=\"apart soft\">%u of %d partitions are shown. Metrics and tables cover "
+                "all partitions.</p>\n",
                 shown, (int)all);
     }
 }
@@ -110,9 +126,9 @@ static void put_partitions(const struct wg_run_view *view) {
 static void put_charts(const struct wg_run_view *view) {
     if (view->files.timeline == NULL) {
         wg_html(view->out, "<p class=\"apart soft\">There are no charts: %s.</p>\n",
-                view->run->hash == 0 ? "the run did not come to its end"
-                                     : "the timeline of this run is not at hand "
-                                       "(waggle run --timelines all keeps it)");
+                view->run->hash == 0 ? "the run did not finish"
+                                     : "the timeline of this run was not saved (waggle run "
+                                       "--timelines all saves it)");
         return;
     }
     wg_run_faults_heading(view);
@@ -145,7 +161,7 @@ void wg_run_page(const struct wg_page *page, FILE *out) {
     wg_html_begin(out, wg_phrase("%s: %s", run->scenario, wg_verdict_name(run->verdict)).text);
     put_verdict(&view, "h1");
     if (before != NULL && before->verdict == WG_PASSED && wg_run_is_red(run)) {
-        fputs("<p class=\"lead\">This is new: the run before passed with the same seed.</p>\n",
+        fputs("<p class=\"lead\">This is new: the previous sweep passed with the same seed.</p>\n",
               out);
     } else {
         struct wg_kinds kinds = wg_kinds_of(&alone);

@@ -44,7 +44,7 @@ static void note_step(struct wg_run_view *view, const struct wg_result_answer *a
     }
     const char *name = strcmp(answer->action, "request") == 0 ? answer->request : answer->action;
     view->faults[view->fault_count++] = (struct wg_view_fault){
-        answer->action,         wg_phrase("%s%s", name, answer->status >= 400 ? " refused" : ""),
+        answer->action,         wg_phrase("%s%s", name, answer->status >= 400 ? " rejected" : ""),
         -(int64_t)answer->step, 0,
         answer->asked_ns,       answer->asked_ns};
 }

@@ -125,13 +125,14 @@ static void put_kinds(const struct sweep *sweep) {
         return;
     }
     wg_html(sweep->out,
-            "<h2>%s %s</h2>\n<p class=\"soft\">A seed can show several failures, one "
-            "following from another.</p>\n",
-            count == 1 ? "One kind of failure:" : "Most often", wg_kind_phrase(most).text);
+            "<h2>%s %s</h2>\n<p class=\"soft\">A seed can show several failures, because one can "
+            "cause another.</p>\n",
+            count == 1 ? "One kind of failure:" :
+                "Most frequent failure:", wg_kind_phrase(most).text);
     struct wg_html_table table = wg_html_table(
         sweep->out, sweep->page->before.count > 0
-                        ? "What went wrong, and a seed that shows it|To blame|>Seeds|>Before"
-                        : "What went wrong, and a seed that shows it|To blame|>Seeds");
+                        ? "Failure, and a seed that reproduces it|Blame|>Seeds|>Before"
+                        : "Failure, and a seed that reproduces it|Blame|>Seeds");
     for (uint32_t i = 0; i < count && i < KINDS_SHOWN; i++) {
         const struct wg_kind *kind = &sweep->kinds.all[i];
         struct wg_phrase what =
@@ -147,8 +148,8 @@ static void put_kinds(const struct sweep *sweep) {
 static void put_red_seeds(const struct sweep *sweep) {
     struct wg_runs runs = sweep->page->runs;
     wg_html(sweep->out,
-            "<details><summary>The %s%s that failed, ready to repeat</summary>\n"
-            "<ol class=\"seeds\">\n",
+            "<details><summary>The %s%s that failed, with replay commands</summary>\n<ol "
+            "class=\"seeds\">\n",
             sweep->red > SEEDS_SHOWN ? "first " : "",
             wg_counted(sweep->red > SEEDS_SHOWN ? SEEDS_SHOWN : sweep->red, "seed").text);
     for (uint32_t i = 0, shown = 0; i < runs.count && shown < SEEDS_SHOWN; i++) {
@@ -201,7 +202,7 @@ static void put_scenario(const struct wg_html_table *table, struct wg_runs runs)
 static void put_scenarios(const struct sweep *sweep) {
     struct wg_runs runs = sweep->page->runs;
     uint32_t shown = 0;
-    fputs("<h2>Scenario by scenario</h2>\n", sweep->out);
+    fputs("<h2>Results by scenario</h2>\n", sweep->out);
     struct wg_html_table table =
         wg_html_table(sweep->out, "Scenario|>Failed|~>Delivered again|~>Stored twice|~>Skipped|"
                                   ">Lost|>Largest log");

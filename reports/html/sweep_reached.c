@@ -4,6 +4,7 @@
 
 #include "reports/fields.h"
 #include "reports/html/chart.h"
+#include "reports/reached.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
@@ -55,12 +56,14 @@ static void put_shares(const struct wg_page *page, const struct row *rows, uint3
     fputs("</div>\n", out);
 }
 
-static void put_all(const struct wg_page *page, const char *kind, const char *did, FILE *out) {
-    struct rows rows = rows_of(json_object_get(page->reached, kind));
+static void put_all(const struct wg_page *page, enum wg_reached_kind kind, const char *did,
+                    FILE *out) {
+    struct rows rows = rows_of(json_object_get(page->reached, wg_reached_kind_name(kind)));
     wg_html(out, "<details><summary>%u of %u %s %s</summary>\n", rows.count - rows.never,
-            rows.count, kind, did);
+            rows.count, wg_reached_kind_label(kind), did);
     for (uint32_t i = 0; i < rows.never; i++) {
-        wg_html(out, i == 0 ? "<p class=\"apart\">Never: <small>%s" : ", %s", rows.all[i].name);
+        wg_html(out, i == 0 ? "<p class=\"apart\">Not reached: <small>%s"
+                            : ", %s", rows.all[i].name);
     }
     fputs(rows.never > 0 ? "</small></p>\n" : "", out);
     put_shares(page, rows.all + rows.never, rows.count - rows.never, out);
@@ -73,13 +76,13 @@ void wg_sweep_reached(const struct wg_page *page, FILE *out) {
     uint32_t met = rows.count - rows.never;
     if (met > 0) {
         wg_html(out,
-                "<h2>%u of %u situations %s never reached</h2>\n<p class=\"soft\">What did not "
-                "happen was not tested. These happened in the fewest seeds:</p>\n",
+                "<h2>%u of %u coverage points %s never reached</h2>\n<p class=\"soft\">The sweep "
+                "did not test those. These were reached by the fewest seeds:</p>\n",
                 rows.never, rows.count, rows.never == 1 ? "was" : "were");
         put_shares(page, rows.all + rows.never, met < RAREST_SHOWN ? met : RAREST_SHOWN, out);
-        put_all(page, "situations", "were reached", out);
-        put_all(page, "faults", "took effect", out);
-        put_all(page, "judges", "had something to judge", out);
+        put_all(page, WG_REACHED_SITUATIONS, "were reached", out);
+        put_all(page, WG_REACHED_FAULTS, "took effect", out);
+        put_all(page, WG_REACHED_JUDGES, "were checked", out);
     }
     free(rows.all);
 }

@@ -85,7 +85,7 @@ static void put_histogram(const struct measure *measure, const struct sample *so
             measure->unit);
     wg_chart_row(out, measure->label,
                  wg_phrase("tallest: %s", wg_counted(tallest, "seed").text).text, HEIGHT,
-                 "how many seeds had how much");
+                 "distribution over the seeds");
     for (uint32_t i = 0; i < bins; i++) {
         put_bin(seeds[i], 100.0 * i / bins, 100.0 * (i + 1) / bins, tallest, out);
     }
@@ -115,7 +115,7 @@ void wg_sweep_spread(struct wg_runs runs, FILE *out) {
         if (shown++ == 0) {
             fputs("<h2>How the seeds differ</h2>\n<ul class=\"key\">", out);
             wg_chart_key(out, "idle", "seeds that passed");
-            wg_chart_key(out, "bad", "seeds that failed, at the foot of each bar");
+            wg_chart_key(out, "bad", "seeds that failed, at the bottom of each bar");
             fputs("</ul>\n", out);
         }
         put_histogram(&measures[m], samples, count, out);

@@ -1,6 +1,7 @@
 /* For looking up. Long texts go below their row: in a column they would be squeezed on a phone. */
 #include "reports/html/tables.h"
 
+#include "reports/advice.h"
 #include "reports/fields.h"
 #include "reports/finding.h"
 #include "reports/html/html.h"
@@ -9,6 +10,7 @@
 #include "reports/wording.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
+#include "sim/base/text.h"
 
 #include <stdlib.h>
 
@@ -130,10 +132,11 @@ void wg_put_repeats(const struct wg_summary *summary, const json_t *bursts, FILE
     }
     if (complete) {
         wg_html(out,
-                "<h2>%s</h2>\n<p class=\"soft\">After a new start an exporter may get again "
-                "what lies between its stored position and the last record it was given.</p>\n",
-                all.beyond == 0 ? "Every burst of duplicates lies within its bound"
-                                : "Not every burst of duplicates lies within its bound");
+                "<h2>%s</h2>\n<p class=\"soft\">After a restart or failover, the records between "
+                "an exporter's stored position and the last record it received may be delivered "
+                "again.</p>\n",
+                all.beyond == 0 ? "Every burst of duplicates is within its bound"
+                                : "Not every burst of duplicates is within its bound");
     } else {
         wg_html(out, "<h2>Delivered again: %s</h2>\n", wg_causes_phrase(summary->causes).text);
     }
@@ -162,7 +165,7 @@ void wg_put_latencies(const struct wg_summary *summary, FILE *out) {
     if (slowest == NULL) {
         return;
     }
-    wg_html(out, "<h2>Of the records that arrived, 99 %% did within %s of their commit</h2>\n",
+    wg_html(out, "<h2>99 %% of the records that arrived did so within %s of their commit</h2>\n",
             wg_span(wg_latency_quantile(&slowest->latency, 99)).text);
     struct wg_html_table table = wg_html_table(out, "Exporter|>Records|>Median|>p99|>Longest");
     for (uint32_t i = 0; i < summary->exporter_count && i < ROWS_SHOWN; i++) {
@@ -174,7 +177,8 @@ void wg_put_latencies(const struct wg_summary *summary, FILE *out) {
             cells[4] = wg_span(sum->latency.max_ns);
         }
         wg_html_row(&table, cells,
-                    sum->unseen ? "Until it acknowledged them: its storage is its own." : NULL);
+                    sum->unseen ? "Measured to the acknowledgement, because the exporter uses "
+                                  "external storage." : NULL);
     }
     wg_html_table_end(&table, beyond_shown(summary->exporter_count));
 }
@@ -191,11 +195,11 @@ void wg_put_replicas(const struct wg_run_result *run, FILE *out) {
     struct wg_result_retention *logs = sim_must_alloc(run->retention_count * sizeof *logs);
     memcpy(logs, run->retention, run->retention_count * sizeof *logs);
     sim_sort(logs, run->retention_count, sizeof *logs, is_larger);
-    wg_html(out, "<h2>In the end no log was larger than %s</h2>\n",
+    wg_html(out, "<h2>At the end of the run, no log was larger than %s</h2>\n",
             wg_size(run->log_bytes_final).text);
     struct wg_html_table table =
-        wg_html_table(out, logs->peak.known ? "Replica|~>In the end|>Peak|>Used then|~>At|Why"
-                                            : "Replica|>In the end|>Peak");
+        wg_html_table(out, logs->peak.known ? "Replica|~>Final|>Peak|>Used at peak|~>At|Cause"
+                                            : "Replica|>Final|>Peak");
     for (uint32_t i = 0; i < run->retention_count && i < ROWS_SHOWN; i++) {
         const struct wg_result_retention *log = &logs[i];
         struct wg_phrase cells[] = {
@@ -224,9 +228,9 @@ void wg_put_services(const struct wg_run_result *runs, uint32_t count, FILE *out
         }
     }
     if (json_object_size(most) > 0) {
-        fputs("<h2>What the services counted</h2>\n", out);
+        fputs("<h2>Service metrics</h2>\n", out);
         struct wg_html_table table = wg_html_table(
-            out, count == 1 ? "Service and figure|>Value" : "Service and figure|>Most in a seed");
+            out, count == 1 ? "Service and metric|>Value" : "Service and metric|>Maximum per seed");
         for (void *at = json_object_iter(most); at != NULL; at = json_object_iter_next(most, at)) {
             struct wg_phrase cells[] = {
                 wg_phrase("%s", json_object_iter_key(at) + sizeof prefix - 1),
@@ -262,8 +266,8 @@ void wg_put_violations(const struct wg_run_result *run, FILE *out) {
     if (run->violation_count == 0) {
         return;
     }
-    fputs("<h2>What did not hold</h2>\n", out);
-    struct wg_html_table table = wg_html_table(out, "Rule|To blame|>Times|>First at");
+    fputs("<h2>Violations</h2>\n", out);
+    struct wg_html_table table = wg_html_table(out, "Invariant|Blame|>Times|>First at");
     uint32_t rows = 0;
     for (uint32_t i = 0; i < run->violation_count; i++) {
         const struct wg_result_violation *v = &run->violations[i];
@@ -278,8 +282,13 @@ void wg_put_violations(const struct wg_run_result *run, FILE *out) {
         } else if (v->tolerated != NULL) {
             wg_phrase_add(&cells[0], " (tolerated: %s)", v->tolerated);
         }
-        wg_html_row(&table, cells,
-                    wg_phrase("%s: %s", v->invariant, v->message == NULL ? "" : v->message).text);
+        struct text note = {0};
+        text_format(&note, "%s: %s", v->invariant, v->message == NULL ? "" : v->message);
+        if (wg_violation_counts(v)) {
+            text_format(&note, ". Next step: %s", wg_advice(v));
+        }
+        wg_html_row(&table, cells, text_terminate(&note));
+        text_free(&note);
     }
     wg_html_table_end(&table, beyond_shown(rows));
 }
@@ -288,7 +297,7 @@ void wg_put_logs(const struct wg_run_result *run, FILE *out) {
     if (run->log_count == 0) {
         return;
     }
-    fputs("<h2>What exporters logged</h2>\n", out);
+    fputs("<h2>Exporter logs</h2>\n", out);
     struct wg_html_table table = wg_html_table(out, "Exporter|Level|>Times|>First at|>Last at");
     for (uint32_t i = beyond_shown(run->log_count); i < run->log_count; i++) {
         const struct wg_result_log *log = &run->logs[i];

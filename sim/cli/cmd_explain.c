@@ -1,4 +1,5 @@
 /* `waggle explain`: one word of waggle's vocabulary, whatever kind it is of. */
+#include "reports/advice.h"
 #include "sim/base/memory.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/reference/explain_errors.h"
@@ -60,6 +61,7 @@ static bool explain_invariant(const char *word) {
         printf("- Scope: %s\n", one.scope);
     }
     printf("- Blame: %s.\n", one.blame);
+    printf("- Next step: %s\n", wg_advice_for_invariant(word));
     return true;
 }
 

@@ -24,6 +24,8 @@ static const struct cli_option options[] = {
     {"reporter", 0, CLI_REPORTER_FORMS, "Also write a report, as `waggle run` does; repeatable"},
     {"allow-missing", 0, NULL, "Count the runs of missing and unfinished shards as skipped"},
     {"require-complete", 0, NULL, "Fail if any run was skipped"},
+    {"list-unreached", 0, NULL,
+     "List the faults, coverage points and invariants that no run reached"},
     {"require-reached", 0, NULL,
      "Fail if a fault, coverage point or invariant was never exercised"},
 };

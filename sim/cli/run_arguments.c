@@ -46,6 +46,8 @@ const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
     {"keep-storage", 0, NULL,
      "Keep the data that exporters stored in the run's folder, even if the run passed"},
     {"coverage", 0, NULL, "Count records by type and intent, rejections, and element states"},
+    {"list-unreached", 0, NULL,
+     "List the faults, coverage points and invariants that no run reached"},
     {"require-reached", 0, NULL,
      "Fail if a fault, coverage point or invariant was never exercised (see `waggle list "
      "--situations`)"},
@@ -257,6 +259,7 @@ static bool take_flag(struct cli_run_arguments *arguments, const struct cli_opti
     arguments->keep_storage = arguments->keep_storage || is(option, "keep-storage");
     arguments->require_reached = arguments->require_reached || is(option, "require-reached");
     arguments->require_complete = arguments->require_complete || is(option, "require-complete");
+    arguments->list_unreached = arguments->list_unreached || is(option, "list-unreached");
     arguments->resume = arguments->resume || is(option, "resume");
     return true;
 }

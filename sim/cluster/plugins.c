@@ -65,7 +65,7 @@ static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call 
 
 __attribute__((cold, noinline))
 static void tell_fork(struct sim_cluster *c, wg_node_id node, const struct wg_plugin_call *call) {
-    static const char text[] = "made a second process with fork()";
+    static const char text[] = "created a second process with fork()";
     struct sim_fact fact = {.kind = SIM_FACT_PLUGIN_BREACH,
                             .node = node,
                             .partition = call->partition,
@@ -387,7 +387,7 @@ void sim_plugins_report_hang(struct sim_cluster *c, const struct sim_broker *bro
                                       .partition = call->partition,
                                       .exporter = (int32_t)call->exporter};
     snprintf(violation.message, sizeof violation.message,
-             "exporter \"%s\" on broker %u never returns from its %s call (record position %lld): "
+             "exporter \"%s\" on broker %u never returned from its %s call (record position %lld): "
              "its director and one I/O thread of the broker are blocked",
              c->exporters[call->exporter].id, broker->id, sim_plugin_call_name(call->kind),
              call->record == NULL ? -1LL : (long long)call->record->position);

@@ -24,7 +24,7 @@ static void no_timeout(void *ctx, uint32_t exporter, const struct wg_plugin_call
     }
     snprintf(violation.message, sizeof violation.message,
              "no timeout seen: exporter \"%s\" waited %s for %g s of real time on a connection "
-             "that did not respond; set a shorter timeout in its client, or raise sink.stallLimit",
+             "that did not respond (sink.stallLimit)",
              c->exporters[exporter].id, where,
              (double)c->scenario->exporters[exporter].stall_limit / (double)WG_SECOND);
     sim_judges_report(c->judges, sim_reason(WG_REASON_NO_TIMEOUT), &violation);

@@ -127,7 +127,7 @@ static void print_refusal(const struct stream *stream, wg_time t0, FILE *out) {
     }
     if (call->kind == WG_PLUGIN_EXPORT) {
         fprintf(out, "; it %s record %" PRId64 " (",
-                stream->pending ? "has not completed" : "refuses", call->position);
+                stream->pending ? "has not completed" : "has been rejecting", call->position);
         print_name(wg_record_type_name(call->record_type), "record type", call->record_type, out);
         fputc(' ', out);
         print_name(wg_value_type_name(call->value_type), "value type", call->value_type, out);
@@ -135,15 +135,16 @@ static void print_refusal(const struct stream *stream, wg_time t0, FILE *out) {
         print_name(wg_intent_name(call->value_type, call->intent), "intent", call->intent, out);
         fputc(')', out);
     } else {
-        fprintf(out, "; its %s call fails", sim_plugin_call_name(call->kind));
+        fprintf(out, "; its %s call has been failing", sim_plugin_call_name(call->kind));
     }
-    fprintf(out, " since %s, tried %" PRIu64 " %s", since, stream->tries,
-            stream->tries == 1 ? "time" : "times");
+    fprintf(out, " since %s (%" PRIu64 " %s)", since, stream->tries,
+            stream->tries == 1 ? "attempt" : "attempts");
 }
 
 static void print_stream(const struct stream *stream, wg_time t0, FILE *out) {
     if (never_acknowledges(stream)) {
-        fprintf(out, "; it never acknowledges: none of the %" PRIu64 " records that it took",
+        fprintf(out, "; it never acknowledges: it accepted %" PRIu64 " records and acknowledged "
+                     "none",
                 stream->accepted);
     }
     if (stream->tries > 0) {

@@ -9,22 +9,20 @@
 
 static const struct sim_invariant found_by_run[] = {
     {"liveness",
-     "After warm-up, and again after everything has healed, every partition has a leader, all "
-     "replicas agree, all clients are done, no job is left waiting for a worker, "
-     "and every exporter has everything durable in its sink "
-     "and has acknowledged it: within 60 s and 5 min of virtual time. The message names who is "
-     "waiting for what.",
+     "The cluster converges within 60 s of virtual time during warm-up, and within 5 min after all "
+     "faults have ended: every partition has a leader, all replicas agree, all clients are done, "
+     "no job is waiting for a worker, and every exporter has stored all records durably and "
+     "acknowledged them. The message names the component that is not making progress.",
      NULL,
-     "engine; plugin if it was handed everything or blocks the others; configuration if exporters "
-     "are still working off their backlog, if disks are full and the engine could not have made "
-     "room (docs/reference/invariants.md says when),"
-     " if commits lag more than 5 s behind the load, or if "
-     "one exporter call takes longer than the run waits"},
-    {"plugin-hang", "Every plugin call returns.", NULL, "plugin"},
-    {"plugin-crash", "No plugin call ends its process.", NULL, "plugin"},
+     "engine; plugin if it received all records or blocks the other exporters; configuration if "
+     "exporters are still clearing their backlog, if disks are full and the engine could not have "
+     "freed space (see docs/reference/invariants.md), if commits lag more than 5 s behind the "
+     "load, or if one exporter call takes longer than the run waits"},
+    {"plugin-hang", "Every exporter call returns.", NULL, "plugin"},
+    {"plugin-crash", "No exporter call terminates its process.", NULL, "plugin"},
     {"plugin-memory",
-     "Plugin calls do not take so much memory that the process runs out of it. With "
-     "`leaks: check`, they lose none.", NULL, "plugin"},
+     "Exporter calls do not exhaust the memory of their process. With `leaks: check`, they leak no "
+     "memory.", NULL, "plugin"},
     {"assertion",
      "No assertion of the engine fails. The message names the place and what did not hold.", NULL,
      "engine"},
@@ -33,22 +31,22 @@ static const struct sim_invariant found_by_run[] = {
      "sink, though the break may be anywhere between the engine and the receiver"},
     {"operator-view",
      "Web applications find each instance, flow node, variable, incident, job, task and process "
-     "once and as the log has it. An instance is archived whole or not at all, and a deleted "
-     "process never shows as active again.",
-     "The exporter `camunda` on a simulated search engine, within 3 minutes after all was "
-     "acknowledged. Not what retention has deleted, instances that began before the exporter "
-     "was last enabled, or those whose records or keys a restore has taken back.",
-     "plugin; configuration for a wrong index prefix; sink once that has lost something"},
+     "exactly once, in the state that the log gives it. An instance is archived completely or not "
+     "at all, and a deleted process never appears as active again.",
+     "The `camunda` exporter on a simulated search engine, within 3 minutes after all records were "
+     "acknowledged. Excluded: documents deleted by retention, instances started before the "
+     "exporter was last enabled, and instances whose records or keys a restore discarded.",
+     "plugin; configuration for a wrong index prefix; sink if it has lost documents"},
     {"record-sequence",
-     "The `sequence` of records rises by one within a partition and value type.",
-     "Acknowledged records in a simulated search engine; gaps only while it has lost none and "
-     "retention has deleted none. Not where counters restart because the exporter was enabled "
-     "again, and not records that a restore has discarded.",
+     "The `sequence` of records increases by one within a partition and value type.",
+     "Acknowledged records in a simulated search engine. Gaps are checked only if it has lost no "
+     "document and retention has deleted none. Excluded: counters that restart because the "
+     "exporter was enabled again, and records that a restore discarded.",
      "plugin"},
     {"fault-target",
-     "Every fault of the scenario finds its target, and the event it waits for happens.", NULL,
+     "Every fault in the scenario finds its target, and the event that it waits for occurs.", NULL,
      "configuration"},
-    {"expectation", "Whatever the scenario expects comes true.", NULL, "configuration"}};
+    {"expectation", "Every entry of the scenario's `expect` list is met.", NULL, "configuration"}};
 #define FOUND_BY_RUN ((uint32_t)(sizeof found_by_run / sizeof found_by_run[0]))
 _Static_assert(RULE_COUNT + FOUND_BY_RUN <= SIM_INVARIANTS_MAX, "raise SIM_INVARIANTS_MAX");
 

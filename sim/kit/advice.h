@@ -2,16 +2,12 @@
 #ifndef SIM_KIT_ADVICE_H
 #define SIM_KIT_ADVICE_H
 
-#include "reports/result.h"
+#include "reports/advice.h"
 
 /* The violation to begin with, or NULL: the plugin's first one, else the first one. A fault that
  * found nothing to strike is none. */
 const struct wg_result_violation *kit_main_violation(const struct wg_run_result *run);
-/* What its author can do about it. */
-const char *kit_advice(const struct wg_result_violation *violation);
 /* Whether it has stored where judges could not look. */
 bool kit_sink_is_unseen(const struct wg_run_result *run);
-/* Whether the advice of the test case that found the violation is worth adding. */
-bool kit_advice_fits_case(const struct wg_result_violation *violation);
 
 #endif

@@ -44,9 +44,9 @@ const char *kit_mark_word(const struct kit_mark *mark) {
 
 char *kit_mark_advice(const struct kit_mark *mark) {
     const struct wg_result_violation *violation = kit_mark_violation(mark);
-    return kit_advice_fits_case(violation)
-               ? cli_text("%s %s", kit_advice(violation), mark->advice)
-               : sim_must_copy(kit_advice(violation));
+    return !wg_advice_stands_alone(violation)
+               ? cli_text("%s %s", wg_advice(violation), mark->advice)
+               : sim_must_copy(wg_advice(violation));
 }
 
 /* --- what was not checked --------------------------------------------------------------------- */

@@ -241,7 +241,7 @@ static json_t *describe_finding(const struct fuzz *fuzz, const struct cli_job *j
         v == NULL ? "unknown" : v->blame, "happened",
         wg_json_text(v == NULL ? fuzz->result.error : v->message), "advice",
         v == NULL ? "The exporter may have corrupted memory: build it with AddressSanitizer."
-                  : kit_advice(v),
+                  : wg_advice(v),
         "scenario", wg_json_text(job->scenario->path), "seed", (json_int_t)job->seed, "repeat",
         wg_json_text(repeat));
     free(repeat);

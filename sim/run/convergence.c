@@ -33,7 +33,8 @@ void sim_report_wait(struct sim_cluster *c, const struct sim_wait_reason *why, c
                                                      why->partition);
     if (refusal[0] != '\0') {
         size_t used = strlen(violation.message);
-        snprintf(violation.message + used, sizeof violation.message - used, "; its sink says: %s",
+        snprintf(violation.message + used, sizeof violation.message - used,
+                 "; its sink responded: %s",
                  refusal);
     }
     struct sim_reason reason = sim_reason(why->id);
@@ -64,7 +65,7 @@ static bool unsettled(const struct sim_cluster *c, wg_partition_id p, struct sim
         if (view.failed || !view.services_installed) {
             why->id = view.failed ? "replica-failed" : "replica-not-installed";
             snprintf(why->text, sizeof why->text, "broker %u has %s partition %u", broker->id,
-                     view.failed ? "given up" : "not finished installing", p);
+                     view.failed ? "a failed replica of" : "not finished installing", p);
             return true;
         }
     }
@@ -105,8 +106,8 @@ static bool replicas_differ(const struct sim_cluster *c, wg_partition_id p,
             view.last_processed != leader.last_processed) {
             why->id = "replica-lags";
             snprintf(why->text, sizeof why->text,
-                     "broker %u lags in partition %u: log %llu commit %llu processed %lld, "
-                     "leader has %llu %llu %lld",
+                     "broker %u lags in partition %u: last index %llu, commit index %llu, "
+                     "processed position %lld; the leader has %llu, %llu and %lld",
                      o->members[m], p, (unsigned long long)view.last_index,
                      (unsigned long long)view.commit_index, (long long)view.last_processed,
                      (unsigned long long)leader.last_index,
@@ -140,7 +141,7 @@ static void blame_refuser(const struct sim_cluster *c, wg_partition_id p,
     }
     size_t used = strlen(why->text);
     snprintf(why->text + used, sizeof why->text - used,
-             "; exporter \"%s\" fails or does not answer, and stops them all",
+             "; exporter \"%s\" fails or does not return, which blocks the partition",
              c->exporters[refuser].id);
     why->exporter = refuser;
     why->blame = SIM_BLAME_PLUGIN;
@@ -165,8 +166,8 @@ static bool not_exported(const struct sim_cluster *c, wg_partition_id p,
         if (wg_node_exporter_position(leader->node, p, e, &stored) != WG_OK || stored < owed) {
             why->id = "exporter-lags";
             snprintf(why->text, sizeof why->text,
-                     "exporter \"%s\" has acknowledged %lld of %lld in partition %u (leader is "
-                     "broker %u)",
+                     "exporter \"%s\" has acknowledged position %lld of %lld in partition %u (the "
+                     "leader is broker %u)",
                      c->exporters[e].id, (long long)stored, (long long)owed, p, leader->id);
             blame_refuser(c, p, why);
             return true;
@@ -174,7 +175,8 @@ static bool not_exported(const struct sim_cluster *c, wg_partition_id p,
         if (!sim_judges_all_delivered(c->judges, p, e)) {
             why->id = "records-missing";
             snprintf(why->text, sizeof why->text,
-                     "records of partition %u up to %lld are missing in the sink of \"%s\"",
+                     "some records of partition %u (last position %lld) are missing from the sink "
+                     "of exporter \"%s\"",
                      p, (long long)last, c->exporters[e].id);
             blame_refuser(c, p, why);
             return true;
@@ -227,7 +229,8 @@ bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *
     if (service != NULL) {
         *why = (struct sim_wait_reason){.blame = SIM_BLAME_PLUGIN, .exporter = -1};
         why->id = "service-unsettled";
-        snprintf(why->text, sizeof why->text, "exporters are not done with service \"%s\"",
+        snprintf(why->text, sizeof why->text,
+                 "exporters still have unfinished work in service \"%s\"",
                  service);
     }
     return service != NULL;
@@ -401,7 +404,8 @@ void sim_give_up(struct sim_cluster *c, struct sim_wait_reason *why,
                  const struct sim_patience *patience) {
     find_excuse(c, why, patience);
     char what[80];
-    snprintf(what, sizeof what, "did not converge within %lld min after everything was healed",
+    snprintf(what, sizeof what, "the cluster did not converge within %lld min after all faults "
+                                "ended",
              (long long)((c->now - patience->began) / WG_MINUTE));
     sim_report_wait(c, why, what);
 }

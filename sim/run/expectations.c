@@ -66,10 +66,11 @@ static void expect_ratio(struct wg_run_result *r, const struct sim_expect_option
         }
     } else if (ratios.per_record_unknown) {
         add_expectation(r, "duplicates-unknown", e->line, "duplicates.ratio",
-                        "the duplicates in the storage of exporter \"%s\" are unknown", id);
+                        "the number of duplicates in the storage of exporter \"%s\" is unknown",
+                        id);
     } else if (!is_within(e, per_record)) {
         add_expectation(r, "duplicates-per-record", e->line, "duplicates.ratio",
-                        "exporter \"%s\" has %llu duplicates on %llu records (%s per record; `per: "
+                        "exporter \"%s\" has %llu duplicates of %llu records (%s per record; `per: "
                         "delivery` gives %s)",
                         id, (unsigned long long)ratios.copies, (unsigned long long)ratios.records,
                         record_text, delivery_text);
@@ -103,7 +104,8 @@ static void expect_log_bytes(struct wg_run_result *r, const struct sim_expect_op
         uint64_t bytes = e->at_peak ? t->log_bytes_peak : t->log_bytes_final;
         if (bytes < e->min || bytes > e->max) {
             add_expectation(r, "log-bytes", e->line, "logBytes",
-                            "broker %u partition %u has %llu bytes at its %s", t->broker,
+                            "the log of broker %u, partition %u, has %llu bytes at its %s",
+                            t->broker,
                             t->partition, (unsigned long long)bytes, e->at_peak ? "peak" : "end");
         }
     }
@@ -172,13 +174,14 @@ static void expect_answer(const struct sim_cluster *c, struct wg_run_result *r, 
     for (uint32_t i = 0; i < r->answer_count; i++) {
         size_t used = strlen(seen);
         if (r->answers[i].step == e->step && used + 24 < sizeof seen) {
-            snprintf(seen + used, sizeof seen - used, "%s%u", used == 0 ? "; its answers: " : ", ",
+            snprintf(seen + used, sizeof seen - used, "%s%u", used == 0 ?
+                "; its responses: " : ", ",
                      r->answers[i].status);
         }
     }
     if (times < e->min || times > e->max) {
         add_expectation(r, "response-count", e->line, "answer",
-                        "step %u (%s) was answered like that %llu times%s", e->step,
+                        "step %u (%s) got a matching response %llu times%s", e->step,
                         sim_step_name(c->scenario->steps[e->step - 1].action),
                         (unsigned long long)times, seen);
     }
@@ -197,7 +200,7 @@ static void expect_figure(const struct sim_cluster *c, struct wg_run_result *r,
     }
     if (figure == NULL) {
         add_expectation(r, "service-figure-unknown", e->line, "service",
-                        "%s has no figure %s, only%s", id, e->figure, known);
+                        "%s has no metric %s, only%s", id, e->figure, known);
     } else if (figure->value < e->min || figure->value > e->max) {
         add_expectation(r, "service-figure", e->line, "service", "%s of %s is %llu", e->figure, id,
                         (unsigned long long)figure->value);

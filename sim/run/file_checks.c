@@ -81,7 +81,7 @@ void sim_file_checks_finish(struct sim_cluster *c) {
     c->plugins.files = *report;
     bool is_wanted = errors + report->power_failures + waiting_for_files(c->scenario) > 0;
     if (is_untraced(report)) {
-        note(c, report->is_refused ? NOT_TESTED "ptrace was refused"
+        note(c, report->is_refused ? NOT_TESTED "ptrace was not permitted"
                                    : NOT_TESTED "sink.fileTracing is off",
              is_wanted);
         return;

@@ -70,14 +70,16 @@ static bool is_kept_full(const struct sim_cluster *c, const struct sim_broker *b
     wg_partition_id cuttable = withheld != 0 ? 0 : cuttable_on(c, broker);
     uint64_t waste = waste_on(c, broker);
     if (waste > 0) {
-        snprintf(story, size, "the disk of broker %u is full, but %llu bytes of it are in files that should be gone",
+        snprintf(story, size, "the disk of broker %u is full, but %llu bytes of it are in files "
+                              "that should have been deleted",
                  broker->id, (unsigned long long)waste);
     } else if (withheld != 0) {
-        snprintf(story, size, "the disk of broker %u is full, but nothing is exported of partition %u",
+        snprintf(story, size, "the disk of broker %u is full, but partition %u is not exporting",
                  broker->id, withheld);
     } else if (cuttable != 0) {
         snprintf(story, size,
-                 "the disk of broker %u is full, but %u segments of partition %u could have gone",
+                 "the disk of broker %u is full, but %u segments of partition %u could have been "
+                 "deleted",
                  broker->id, sim_judges_cuttable(c->judges, broker->id, cuttable), cuttable);
     }
     return waste == 0 && withheld == 0 && cuttable == 0;
@@ -96,7 +98,8 @@ static bool has_no_room(const struct sim_cluster *c, wg_partition_id p, char *st
         return false;
     }
     snprintf(story, size,
-             "on the disks of %u of the %u replicas of partition %u is no room for another log segment",
+             "the disks of %u of the %u replicas of partition %u have no space for another log "
+             "segment",
              full, o->member_count, p);
     return true;
 }
@@ -110,7 +113,8 @@ static bool is_too_small(const struct sim_cluster *c, wg_partition_id p, char *s
         !is_kept_full(c, broker, story, size)) {
         return false;
     }
-    snprintf(story, size, "the disk of broker %u is too small for what its replicas must keep",
+    snprintf(story, size, "the disk of broker %u is too small for the data that its replicas must "
+                          "keep",
              broker->id);
     return true;
 }
@@ -130,8 +134,8 @@ static void tell_holder(const struct sim_cluster *c, wg_node_id node, wg_partiti
                         const struct sim_log_holder *holder, char *story, size_t size) {
     if (holder->refuses) {
         snprintf(story, size,
-                 "the disk of broker %u is full because exporter \"%s\" fails or does not "
-                 "answer, and stops all of partition %u",
+                 "the disk of broker %u is full because exporter \"%s\" fails or does not return, "
+                 "which blocks partition %u",
                  node, c->exporters[holder->exporter].id, p);
         return;
     }
@@ -141,9 +145,8 @@ static void tell_holder(const struct sim_cluster *c, wg_node_id node, wg_partiti
                  (long long)holder->acknowledged);
     }
     snprintf(story, size,
-             "the disk of broker %u is full because exporter \"%s\" has had the records of "
-             "partition %u up to "
-             "%lld and acknowledged %s",
+             "the disk of broker %u is full because exporter \"%s\" received the records of "
+             "partition %u up to %lld and acknowledged %s",
              node, c->exporters[holder->exporter].id, p, (long long)holder->had, acknowledged);
 }
 
@@ -174,7 +177,7 @@ bool sim_overload_is_slow(const struct sim_cluster *c, wg_partition_id p, char *
         return false;
     }
     snprintf(story, size,
-             "what partition %u writes is committed more than 5 s later: its disks or links are "
-             "slower than its load", p);
+             "commits in partition %u take more than 5 s: its disks or network links are too slow "
+             "for its load", p);
     return true;
 }

@@ -94,7 +94,7 @@ static bool warm_up(struct sim_cluster *c) {
             return true;
         }
     }
-    sim_report_wait(c, &why, "warm-up did not end within 60 s");
+    sim_report_wait(c, &why, "warm-up did not finish within 60 s");
     return false;
 }
 
@@ -120,7 +120,8 @@ static void report_waiting_faults(struct sim_cluster *c) {
                                       .exporter = -1};
     if (waiting > 0 && sim_file_checks_untraceable(c) == 0) {
         snprintf(violation.message, sizeof violation.message,
-                 "%u fault(s) waited for an event that never came", waiting);
+                 "%u fault(s) were not injected because their trigger event never occurred",
+                 waiting);
         sim_judges_report(c->judges, sim_reason("trigger-not-reached"), &violation);
     }
 }

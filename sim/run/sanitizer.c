@@ -9,8 +9,8 @@ void sim_sanitizer_judge(struct sim_cluster *c) {
         .invariant = "plugin-memory",
         .blame = SIM_BLAME_PLUGIN,
         .at = c->now,
-        .message = "memory is lost: nothing points to it, and it was not freed (LeakSanitizer "
-                   "prints on standard error where it was allocated)"};
+        .message = "memory leak: an allocation is unreachable and was not freed (LeakSanitizer "
+                   "prints its stack trace on standard error)"};
     uint32_t plugins = 0;
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
         if (c->scenario->exporters[i].path != NULL && c->scenario->exporters[i].isolated == 0) {

@@ -73,8 +73,8 @@ static void wake(void *self) {
     receiver->silences++;
     sim_service_violate(receiver->list.service, "heartbeat", sim_reason("heartbeat-missing"),
                         SIM_BLAME_SINK, 0, -1,
-                        "receiver %s has had no heartbeat for %lld ms, since %lld s: the way from "
-                        "an incident to its alert is broken",
+                        "receiver %s has received no heartbeat for %lld ms, since %lld s into the "
+                        "run: an incident would not raise an alert",
                         options->id, (long long)(options->silence / WG_MS),
                         (long long)((receiver->heard_at - receiver->started_at) / WG_SECOND));
 }

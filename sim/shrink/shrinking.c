@@ -154,6 +154,7 @@ static int write_result(struct bench *bench, const char *body, const struct wg_r
     }
     shrink->written = write_bpmn(&bench->renamed, body, shrink->file) &&
                       cli_replace_file(shrink->file, text, len);
+    shrink->without_faults = shrink->written && wg_shrunk_has_no_faults(text);
     int status = shrink->written ? CLI_OK : cannot_write(shrink, shrink->file);
     free(text);
     return status;

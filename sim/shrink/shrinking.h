@@ -15,6 +15,7 @@ struct cli_shrink {
     uint64_t shrunk_seed;
     uint32_t faults_before, faults, lines, runs;
     bool has_nemesis, cut_short, written;
+    bool without_faults; /* the scenario that was written injects none */
     char why[600]; /* nothing was written */
 };
 

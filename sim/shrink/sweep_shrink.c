@@ -53,6 +53,7 @@ static void shrink_job(struct cli_sweep *sweep, struct cli_job *job, int64_t bud
     cli_make_folders(folder); /* if it cannot be, the file cannot either, which is told */
     int status = cli_shrink(&shrink);
     job->result.shrunk = shrink.written;
+    job->result.shrunk_without_faults = shrink.without_faults;
     if (status == CLI_INTERRUPTED || status == CLI_TERMINATED) {
         sweep->interrupted = status == CLI_INTERRUPTED ? SIGINT : SIGTERM;
     } else if (!shrink.written && !sweep->quiet) {

@@ -39,7 +39,7 @@ static bool complain(const struct sim_subject *subject, const char *evidence, ch
              subject->options->id, is_cleared ? "after sink.clear" : "at the start of the run",
              evidence,
              is_cleared ? "That command must remove everything that the exporter stores"
-                        : "Give a command that empties it (sink.clear, --clear), or name the "
+                        : "Configure a command that empties it (sink.clear, --clear), or name the "
                           "storage after ${run.id}");
     return false;
 }

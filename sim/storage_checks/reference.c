@@ -154,7 +154,7 @@ const struct sim_reference *sim_reference_run(struct sim_subject *subject,
     char id[SIM_RUN_ID_BYTES], *folder = cli_scratch_folder();
     if (folder == NULL) {
         snprintf(reference->problem, sizeof reference->problem,
-                 "cannot make a folder for the reference run in %s (TMPDIR)", sim_scratch_root());
+                 "cannot create a folder for the reference run in %s (TMPDIR)", sim_scratch_root());
         reference->is_misconfigured = true;
         return reference;
     }

@@ -191,7 +191,8 @@ static void compare_unsettled(struct comparison *c) {
         find(c, SIM_FOUND_STATE_COMPARED, "");
     } else {
         find(c, SIM_FOUND_STATE_NOT_CHECKED,
-             "the exporter got records that it never acknowledged, so its state is not defined");
+             "the exporter received records that it never acknowledged, so its state is not "
+             "defined");
     }
 }
 
@@ -216,7 +217,7 @@ static void compare(struct comparison *c) {
         find(c, SIM_FOUND_STATE_NOT_CHECKED, plain->problem);
     } else if (!plain->state_changed) {
         find(c, SIM_FOUND_STATE_NOT_CHECKED,
-             "sink.state prints the same after the reference run as for an empty sink: the "
+             "sink.state prints the same output after the reference run as for an empty sink: the "
              "exporter stores none of these records, the command does not show them, or the sink "
              "was not emptied completely");
     } else if (finds_collision(c, &plain->state) || is_match) {

@@ -175,9 +175,9 @@ static void find(struct sim_subject *subject, enum sim_finding_kind kind, uint64
 static const char *obstacle(const struct sim_subject *subject, const struct sim_judges *judges,
                             const struct sim_feed *offered) {
     return !allows_reference(subject->options) ? SIM_NEEDS_EMPTY_SINK
-           : offered->count == 0               ? "the exporter got no record"
+           : offered->count == 0               ? "the exporter received no records"
            : subject->offered.position_reused || sim_judges_was_restored(judges)
-               ? "the sink may hold records of a log that was discarded"
+               ? "the sink may contain records that a restore discarded"
                : NULL;
 }
 

@@ -10,7 +10,7 @@
 #include <string.h>
 
 const char *sim_end_phrase(uint64_t end) {
-    static const char *const phrases[] = {"got killed", "stopped", "lost power", "panicked"};
+    static const char *const phrases[] = {"was killed", "stopped", "lost power", "panicked"};
     return phrases[end];
 }
 
@@ -42,21 +42,23 @@ static struct sim_moment fault_sentence(const struct sim_cluster *c, const struc
 struct sim_moment sim_fact_sentence(const struct sim_cluster *c, const struct sim_fact *fact) {
     switch (fact->kind) {
     case SIM_FACT_PHASE:
-        return of(WG_NODE_NONE, wg_phrase("%s", fact->a == SIM_PHASE_HEAL ? "Chaos ended" : ""));
+        return of(WG_NODE_NONE, wg_phrase("%s", fact->a == SIM_PHASE_HEAL ?
+            "Fault injection ended" : ""));
     case SIM_FACT_BROKER_START:
         return of(fact->node, wg_phrase("started"));
     case SIM_FACT_BROKER_END:
         return of(fact->node, wg_phrase("%s", sim_end_phrase(fact->b)));
     case SIM_FACT_ADMIN:
-        return of(fact->node, wg_phrase("got the request %s", sim_step_name((uint32_t)fact->b)));
+        return of(fact->node, wg_phrase("received the request %s",
+                                        sim_step_name((uint32_t)fact->b)));
     case SIM_FACT_RESTORED:
         return of(WG_NODE_NONE,
                   wg_phrase("The cluster was restored from backup %" PRIu64, fact->a));
     case SIM_FACT_DISK_ERROR:
-        return of(WG_NODE_NONE, wg_phrase("The disk of broker %u failed a call", fact->node));
+        return of(WG_NODE_NONE, wg_phrase("A disk operation failed on broker %u", fact->node));
     case SIM_FACT_DISK_SPACE:
         return of(fact->node, wg_phrase("had %s free, %s", wg_size(fact->a).text,
-                                        fact->b == 0 ? "enough again" : "less than a watermark"));
+                                        fact->b == 0 ? "enough again" : "below a watermark"));
     case SIM_FACT_FAULT_BEGIN:
     case SIM_FACT_FAULT_END:
         return fault_sentence(c, fact);
@@ -72,9 +74,10 @@ struct sim_moment sim_claim_sentence(wg_node_id node, const struct wg_claim *cla
                    ? of(node, wg_phrase("became the leader, in term %" PRIu64, claim->b))
                    : (struct sim_moment){0};
     case WG_CLAIM_PARTITION_FAILED:
-        return of(node, wg_phrase("gave up: %s", wg_status_text((wg_status)claim->a)));
+        return of(node, wg_phrase("marked its replica as failed: %s",
+                                  wg_status_text((wg_status)claim->a)));
     case WG_CLAIM_TRUNCATE:
-        return of(node, wg_phrase("dropped the log behind entry %s", wg_count(claim->a).text));
+        return of(node, wg_phrase("truncated the log after entry %s", wg_count(claim->a).text));
     case WG_CLAIM_SNAPSHOT_RECEIVED:
         return of(node, wg_phrase("received the snapshot of entry %s", wg_count(claim->a).text));
     case WG_CLAIM_VOTE:
@@ -83,7 +86,7 @@ struct sim_moment sim_claim_sentence(wg_node_id node, const struct wg_claim *cla
     case WG_CLAIM_SNAPSHOT:
         return of(node, wg_phrase("took a snapshot of entry %s", wg_count(claim->a).text));
     case WG_CLAIM_COMPACT:
-        return of(node, wg_phrase("deleted the log before entry %s", wg_count(claim->a).text));
+        return of(node, wg_phrase("compacted the log before entry %s", wg_count(claim->a).text));
     default:
         return (struct sim_moment){0};
     }

@@ -64,7 +64,7 @@ static struct wg_phrase message_phrase(const struct sim_fact *fact) {
         [WG_MSG_INSTALL_REQUEST] = "install request",
         [WG_MSG_INSTALL_RESPONSE] = "install response",
         [WG_MSG_EXPORTER_STATE] = "exporter positions",
-        [WG_MSG_COMMAND] = "command of another partition",
+        [WG_MSG_COMMAND] = "inter-partition command",
         [WG_MSG_TOPOLOGY] = "topology",
         [WG_MSG_SETTINGS] = "exporter settings",
         [WG_MSG_CONFIGURE_REQUEST] = "configure request",

@@ -45,7 +45,8 @@ static bool tell_call(struct sim_trail *trail, const struct sim_fact *fact) {
     const char *type = record == NULL ? NULL : wg_value_type_name(record->value_type);
     const char *intent = type == NULL ? NULL : wg_intent_name(record->value_type, record->intent);
     struct wg_phrase text =
-        wg_phrase("Exporter %s on broker %u got the record", id_of(trail, fact->b), fact->node);
+        wg_phrase("Exporter %s on broker %u received the record",
+                  id_of(trail, fact->b), fact->node);
     if (intent != NULL) {
         wg_phrase_add(&text, ", %s %s", type, intent);
     }
@@ -64,16 +65,18 @@ static bool tell_open(struct sim_trail *trail, const struct sim_fact *fact) {
     broker->acknowledged = broker->passed = trail->started_behind = behind;
     broker->in_memory = false;
     return !told && tell(trail, WG_NODE_NONE,
-                         wg_phrase("Broker %u opened %s behind position %s, so the record was %s",
+                         wg_phrase("Broker %u opened %s at position %s, so the record was %s",
                                    fact->node, id_of(trail, fact->b), wg_number(start).text,
-                                   behind ? "not handed out there" : "still to come"));
+                                   behind ? "not delivered on that broker"
+                                          : "still to be delivered"));
 }
 
 static bool tell_return(struct sim_trail *trail, const struct sim_fact *fact) {
     bool failed = (fact->c & 0xff) == WG_PLUGIN_FAILED;
     trail->brokers[fact->node].in_memory = !failed && trail->moments->focus->exporter >= 0;
     return failed &&
-           tell(trail, WG_NODE_NONE, wg_phrase("The call of %s failed", id_of(trail, fact->b)));
+           tell(trail, WG_NODE_NONE, wg_phrase(
+               "The export call of %s failed", id_of(trail, fact->b)));
 }
 
 /* Whether somebody can see that the sink of the violation's exporter does not have the record. */
@@ -97,13 +100,13 @@ static bool tell_ack(struct sim_trail *trail, const struct sim_fact *fact) {
 static bool tell_holding(struct sim_trail *trail, const struct sim_fact *fact) {
     static const char *const phrases[] = {
         [SIM_HOLD_ADDED] = "added a copy of the record",
-        [SIM_HOLD_REPLACED] = "wrote the record, over any earlier copy",
-        [SIM_HOLD_DROPPED] = "took the record for a duplicate and dropped it",
-        [SIM_HOLD_OVERWRITTEN] = "wrote another record over it",
-        [SIM_HOLD_DELETED] = "deleted the record, as an exporter had asked",
-        [SIM_HOLD_FORGOTTEN] = "forgot the record",
-        [SIM_HOLD_UNREAD] = "pushed the record out before it was read",
-        [SIM_HOLD_EXPIRED] = "let the record expire"};
+        [SIM_HOLD_REPLACED] = "wrote the record, replacing any earlier copy",
+        [SIM_HOLD_DROPPED] = "treated the record as a duplicate and dropped it",
+        [SIM_HOLD_OVERWRITTEN] = "overwrote it with another record",
+        [SIM_HOLD_DELETED] = "deleted the record at an exporter's request",
+        [SIM_HOLD_FORGOTTEN] = "lost the record",
+        [SIM_HOLD_UNREAD] = "evicted the record before it was read",
+        [SIM_HOLD_EXPIRED] = "deleted the record because it expired"};
     return fact->d < sizeof phrases / sizeof *phrases &&
            tell(trail, WG_NODE_NONE,
                 wg_phrase("The sink of %s %s", id_of(trail, fact->a), phrases[fact->d]));
@@ -114,7 +117,8 @@ static bool tell_end(struct sim_trail *trail, const struct sim_fact *fact) {
     trail->brokers[fact->node].in_memory = false;
     return held &&
            tell(trail, fact->node,
-                wg_phrase("%s. What %s had not stored yet was gone", sim_end_phrase(fact->b),
+                wg_phrase("%s. Records that %s had not yet stored were dropped from memory",
+                          sim_end_phrase(fact->b),
                           id_of(trail, (uint64_t)trail->moments->focus->exporter)));
 }
 
@@ -162,7 +166,9 @@ static bool tell_position(struct sim_trail *trail, wg_node_id node, const struct
     }
     return tell(trail, node,
                 wg_phrase(claim->c == BY_SKIP ? "skipped records for %s, up to %s"
-                                              : "heard from the leader that %s is done up to %s",
+                                              :
+                                                  "learned from the leader that %s has "
+                                                  "acknowledged up to %s",
                           id_of(trail, claim->a), wg_count(claim->b).text));
 }
 
@@ -210,13 +216,14 @@ bool sim_trail_claim(struct sim_trail *trail, wg_node_id node, const struct wg_c
                tell_once(trail, node, &trail->committed, "committed");
     case WG_CLAIM_SNAPSHOT:
         return broker->has_entry && claim->a >= trail->index &&
-               tell_once(trail, node, &broker->in_snapshot, "took a snapshot that lets go of");
+               tell_once(trail, node, &broker->in_snapshot,
+                         "took a snapshot that allows compacting");
     case WG_CLAIM_TRUNCATE:
-        return claim->a < trail->index && tell_gone(trail, node, "dropped the end of the log");
+        return claim->a < trail->index && tell_gone(trail, node, "truncated the log");
     case WG_CLAIM_COMPACT:
         return claim->a > trail->index && tell_gone(trail, node, "deleted old segments");
     case WG_CLAIM_LOG_RESET:
-        return tell_gone(trail, node, "dropped the whole log for a snapshot");
+        return tell_gone(trail, node, "replaced the whole log with a snapshot");
     case WG_CLAIM_EXPORTER_POSITION:
         return is_past(focus, claim->a, claim->b) && tell_position(trail, node, claim);
     default:

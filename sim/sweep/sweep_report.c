@@ -67,6 +67,7 @@ static int write_reports(const struct cli_run_arguments *arguments,
     }
     struct wg_report located = *report;
     located.runs = runs;
+    located.list_unreached = arguments->list_unreached;
     int status = publish(arguments, &located);
     for (uint32_t i = 0; i < report->run_count; i++) {
         free(runs[i].replay);
@@ -81,7 +82,7 @@ static int check_reached(const struct wg_reached *reached) {
     for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
         for (uint32_t i = 0; i < reached->counts[kind]; i++) {
             if (reached->rows[kind][i].count == 0) {
-                fprintf(stderr, "waggle: never reached (%s): %s\n", wg_reached_kind_name(kind),
+                fprintf(stderr, "waggle: never reached (%s): %s\n", wg_reached_kind_label(kind),
                         reached->rows[kind][i].name);
                 status = CLI_FAILED;
             }

@@ -156,7 +156,7 @@ class NotTested(Case):
     def test_ptrace_is_refused(self):
         faults = [at("file.write", 1, "file.error", times=1), LATE_POWER_LOSS]
         run = Run(python("Append", defect="no-sync"), faults, wrapper=[WITHOUT_PTRACE])
-        self.says(run, "ptrace was refused")
+        self.says(run, "ptrace was not permitted")
         self.assertEqual(run.count("file.powerLosses"), 0)
 
     def test_tracing_is_off(self):

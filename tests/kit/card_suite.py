@@ -83,7 +83,7 @@ class Usage(Bench):
         card = self.waggle(1, "plugin", "test", *buggy("gap"), *words).stdout
         self.assertRegex(card, r"(?s)expected: it accepts.*happened: liveness.*log of mine.*advice: ")
         line = card.split("repeat:")[1].splitlines()[0]
-        self.assertIn("refuses record 24 ", self.shell(1, line).stdout)
+        self.assertIn("rejecting record 24 ", self.shell(1, line).stdout)
         self.assertEqual(len(ElementTree.parse(self.folder / "j.xml").findall(".//failure")), 1)
 
     def test_what_did_not_come_about_is_not_passed(self):

@@ -19,7 +19,7 @@ class Words(Bench):
         )
         said = self.waggle(1, "run", scenario, "--seed", "1", "--out", "o").stdout
         told = re.search(
-            r"refuses record 40 \(EVENT FORM CREATED\) since (\S+), tried (\d+) times; "
+            r"rejecting record 40 \(EVENT FORM CREATED\) since (\S+) \((\d+) attempts\); "
             r'its last error: "cannot store that"',
             said,
         )

@@ -17,6 +17,7 @@ if(NOT WG_SANITIZE)
   wg_report_suite(figures)
   wg_report_suite(records)
   wg_report_suite(reasons)
+  wg_report_suite(failures)
   wg_report_suite(browser) # where Chromium is installed
   wg_report_suite(large)   # only with WAGGLE_TEST_FULL=1
 endif()

@@ -141,7 +141,7 @@ class Audit(Case):
         topics = [x | {"topic": f"t{i}"} for i in (1, 0) for x in kafka(CLEAN[i::2], "payload")]
         self.assertEqual(self.of(lines(topics + topics[:4])), {"read_twice": 4})
         self.assertEqual(self.of(lines(CLEAN[5:20]), self.write("log", zdb(CLEAN))), {})
-        self.assertIn("What became of 15 records", self.report["cannot_say"][0])
+        self.assertIn("What happened to 15 records", self.report["cannot_say"][0])
         self.assertEqual(self.of(search([hit(CLEAN[0])], total=500)), {})
         self.assertIn("a search found 500", self.report["cannot_say"][-1])
 
@@ -191,11 +191,11 @@ class Audit(Case):
     def test_refusals(self):
         for content, code, said in (
             ("", 4, "no record was found"),
-            ("a,b\n1,2\n", 2, "dump:1: there is no record in it"),
+            ("a,b\n1,2\n", 2, "dump:1: it contains no records"),
             (lines([record(1, key=9.1e15)]), 2, "jq and JavaScript"),
             (lines([{"position": 4, "metadata": {}}]), 2, "too old"),
             ('{"a":' + "[" * 9999, 2, "1,000 deep"),
-            (b"\x28\xb5\x2f\xfd", 2, "packed with zstd"),
+            (b"\x28\xb5\x2f\xfd", 2, "compressed with zstd"),
         ):
             self.waggle("audit", self.write("dump", content), codes=(code,))
             self.assertIn(said, self.stderr)
@@ -215,7 +215,7 @@ class Audit(Case):
         self.golden("audit.txt", said)
         self.golden("audit.json", (self.folder / "j").read_text())
         self.golden("audit.html", page)
-        self.assertIn("2 records missing in the sink", words(self.page(page).find("h1")))
+        self.assertIn("2 records missing from the sink", words(self.page(page).find("h1")))
 
     @cases.with_data("zeebe-1.2.0-two-leader-changes.zdb.json")
     def test_keys_that_zeebe_1_2_0_gave_out_twice(self):

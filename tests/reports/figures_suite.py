@@ -71,9 +71,9 @@ class Figures(Case):
         self.assertEqual(run["duplicates"][0]["lost"], wanted)
         story = self.read_json("out/runs/s/1/story.json")
         text = (self.folder / "out/runs/s/1/last-moments.txt").read_text()
-        steps = f"wrote record {lost[0]:,}.*committed.*got the record.*acknowledged.*heard from"
+        steps = f"wrote record {lost[0]:,}.*committed.*received the record.*acknowledged.*learned from"
         self.assertRegex(
-            text, rf"(?s){steps}.*0:20.000 \* Broker 0 got killed.*not handed out.* ! "
+            text, rf"(?s){steps}.*0:20.000 \* Broker 0 was killed.*not delivered.* ! "
         )
         self.assertLess(text.count("\n"), 60)
         commit = next(moment for moment in story["moments"] if "committed" in moment["text"])
@@ -97,10 +97,10 @@ class Figures(Case):
         out = self.folder / re.search("run directory: (.*)", said)[1]
         text = (out / "runs/s/1/last-moments.txt").read_text()
         self.assertRegex(
-            text, "(?s)0:20.000 +Broker 0 got killed.*became the leader.*! plugin-crash"
+            text, "(?s)0:20.000 +Broker 0 was killed.*became the leader.*! plugin-crash"
         )
         page = words(self.page((out / "report.html").read_text()))
-        self.assertRegex(page, "an exporter crashed.*This is new.*Broker 0 got killed")
+        self.assertRegex(page, "an exporter crashed.*This is new.*Broker 0 was killed")
 
     def test_who_holds_the_log(self):
         two = "exporters: [{ id: a, type: recorder }, { id: b, type: recorder }]\n"
@@ -109,7 +109,7 @@ class Figures(Case):
             ("sink.slow, exporter: a", "held by a"),
             ("sink.slow, latency: 100s, exporter: b", "held by b"),
             ("network.messageLoss", "held by outdated exporter positions on a follower"),
-            ("exporting.pause", "held by a pause of exporting"),
+            ("exporting.pause", "held by an exporting pause"),
             ("sink.slow, latency: 1us", "waiting for a snapshot"),
         ):
             faults = f"faults: [{{ at: 5s, for: 100s, fault: {fault} }}]\n"
@@ -186,7 +186,7 @@ class Figures(Case):
         self.run_scenario(scenario, "--seed", 1, "--out", "kept", "--timelines", "all")
         page = (self.folder / "bare.html").read_text()
         self.assertEqual(page, self.waggle("report", "kept", "--out", "-"))
-        self.assertIn("Every burst of duplicates lies within its bound", page)
+        self.assertIn("Every burst of duplicates is within its bound", page)
         stored = self.folder / "bare/scenarios/s.yaml"
         stored.write_text(stored.read_text().replace("broker.kill", "broker.stop"))
         self.assertIn("There are no charts", self.waggle("report", "bare", "--out", "-"))

@@ -31,7 +31,7 @@ class Large(Case):
         )
         page = self.waggle("report", "out", "--out", "-")
         print(f"{len(page.encode()):,} bytes")
-        self.assertRegex(words(self.page(page)), "were not kept.* of 4 partitions are drawn")
+        self.assertRegex(words(self.page(page)), "were not recorded.* of 4 partitions are shown")
 
     def test_audit_of_a_gigabyte(self):
         self.run_scenario(

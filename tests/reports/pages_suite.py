@@ -76,10 +76,10 @@ class Pages(Case):
         now = [seed(1, "keys"), seed(2, "keys", "liveness"), seed(3, "liveness", "once"), *green]
         news = self.news(self.results("before", before), self.results("now", now))
         once = "A command took effect twice or out of order (exporter search): 1 of 59 seeds"
-        rest = "The cluster did not come to rest (exporter search): 2 of 59 seeds"
+        rest = "The cluster did not converge (exporter search): 2 of 59 seeds"
         self.assertEqual((news["New"], news["Rare"]), ([rest, once], [once]))
-        self.assertRegex("\n".join(news["Resolved"]), "^Something that was due.*none now$")
-        self.assertRegex("\n".join(news["Not tried"]), "^The log was not cut.*not judged now$")
+        self.assertRegex("\n".join(news["Resolved"]), "^A timer, timeout.*none now$")
+        self.assertRegex("\n".join(news["Not retested"]), "^The log was not compacted.*not checked now$")
         self.assertEqual(list(self.news("now")), ["Rare"])
         self.assertRegex(self.news("before", "now", "now")["New"][0], "^No failure")
 
@@ -88,7 +88,7 @@ class Pages(Case):
         names = [line[3:] for line in listed if line.startswith("## ") and line.islower()]
         self.assertGreater(len(names), 50)
         page = self.report(self.results("all", [seed(i, name) for i, name in enumerate(names)]))
-        lacking = [name for name in names if f"rule {name} did not hold" in page]
+        lacking = [name for name in names if f"invariant {name} was violated" in page]
         self.assertEqual(lacking, [], "add them to reports/wording.c")
 
     def test_texts_stay_texts(self):

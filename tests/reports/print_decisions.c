@@ -32,7 +32,7 @@ static json_t *decisions_of(const struct wg_result_file *file, const struct wg_r
                      (json_int_t)(finding.violation - run->violations), "position",
                      (json_int_t)finding.position, "index", (json_int_t)finding.index, "loser",
                      wg_finding_loser(run, &finding), "advice",
-                     main_violation == NULL ? NULL : kit_advice(main_violation), "line",
+                     main_violation == NULL ? NULL : wg_advice(main_violation), "line",
                      (json_int_t)wg_failure_cause(run)->line, "violations", violations);
 }
 

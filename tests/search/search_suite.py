@@ -67,7 +67,7 @@ class Search(unittest.TestCase):
         self.quirk_shows(shipped("process-reappears"), pattern)
 
     def test_sequence_used_twice(self):
-        self.quirk_shows(shipped("sequence-used-twice"), "record-sequence plugin: .* pass over")
+        self.quirk_shows(shipped("sequence-used-twice"), "record-sequence plugin: .* skip it")
 
     def test_bulk_too_large(self):
         services = [{"id": "es", "type": "search", "maxRequestSize": "4KiB"}]
@@ -114,7 +114,7 @@ class Search(unittest.TestCase):
     def test_index_deleted_while_needed(self):
         faults = [{"at": "15s", "fault": "service.expire"}]
         self.finds(scenario("elasticsearch", faults=faults), "sink-loss sink")
-        self.finds(scenario("camunda", faults=faults), "operator-view sink: .* is not found")
+        self.finds(scenario("camunda", faults=faults), "operator-view sink: .* is missing from")
 
     def test_records_that_come_again(self):
         counters = self.clean(scenario("elasticsearch", faults=[KILL]))

@@ -241,7 +241,7 @@ class Services(Case):
     def test_other_content(self):
         self.assertEqual(figure(self.passes(built_in("recorder"), KILL), "reordered"), 0)
         run = self.play(built_in("faulty", mode="changes-content"), KILL)
-        self.violates(run, "sink-content", "plugin", "with other content: ")
+        self.violates(run, "sink-content", "plugin", "with different content: ")
 
     def test_a_topic_knows_its_order_and_its_limit(self):
         run = self.play(built_in("faulty", mode="reorders", bulk={"size": 10}))

@@ -549,8 +549,10 @@ def markdown_and_github_reports_are_escaped(b):
     runs = json.loads(done.stdout)["runs"]
     lines = [line for line in done.stderr.decode().splitlines() if line.startswith("::")]
     seed = next(r["seed"] for r in runs if r["verdict"] == "failed")
+    assert "%0ANext step: " in lines[0], lines
+    lines = [re.sub("Next step: .*?%0A", "", line) for line in lines]
     assert lines == ["::error file=./fails.yaml,line=1,title=fails%3A election-safety::two <leaders> & ?%0A"
-                     f"3 failed like this, the first with seed {seed}%0Awaggle replay ./fails.yaml --seed {seed}"], lines
+                     f"3 run(s) failed in this way, the first with seed {seed}%0Awaggle replay ./fails.yaml --seed {seed}"], lines
     with open(os.path.join(b.folder, "r.md"), encoding="utf-8") as file:
         page = file.read()
     assert page.startswith("# Waggle: 3 passed, 3 failed, 0 skipped\n\n| scenario | seeds |"), page

@@ -52,15 +52,15 @@ FINDINGS = [
     ("type: faulty, args: { mode: leaks, bytes: 128MiB }", "plugin-memory",
      r"the process was killed: exporters had allocated \d+ MiB while exporter mine was in its export call for position \d+"),
     ("path: FIXTURES/libfixture_bad_static.so", "ack-soundness",
-     r"exporter mine on broker \d acknowledged \d+ while record \d+ was not durable in its sink"),
+     r"exporter mine on broker \d acknowledged position \d+ while record \d+ was not durable in its sink"),
     ("path: FIXTURES/libfixture_bad_fork.so", "plugin-contract",
-     r"exporter mine on broker \d made a second process with fork\(\)"),
+     r"exporter mine on broker \d created a second process with fork\(\)"),
     ("type: faulty, args: { mode: crashes, in: timer }", "plugin-crash",
      r"the process died of signal 6 \(Aborted\) while exporter mine was in its timer call"),
     ("type: faulty, args: { mode: blocks, nth: 30 }", "plugin-hang",
      r"virtual time did not advance for 2\.0 s while exporter mine was in its export call for position 30"),
     ("type: faulty, args: { mode: hangs, in: open }", "plugin-hang",
-     r"exporter \"mine\" on broker \d never returns from its open call \(record position -1\): .*"),
+     r"exporter \"mine\" on broker \d never returned from its open call \(record position -1\): .*"),
 ]
 
 

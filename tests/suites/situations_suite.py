@@ -91,7 +91,7 @@ def check_run(waggle: str, folder: Path) -> list[str]:
     ]
     if reached["judges"]["election-safety"]["runs"] != 2:
         found.append("election-safety judged no election")
-    if done.returncode != 1 or "never reached (situations): majority-down" not in done.stderr:
+    if done.returncode != 1 or "never reached (coverage points): majority-down" not in done.stderr:
         found.append(f"--require-reached: exit code {done.returncode}\n{done.stderr[-500:]}")
     if (
         "\nreached: " not in done.stdout

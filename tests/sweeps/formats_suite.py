@@ -51,7 +51,7 @@ class Faked(Case):
         for form, says in [
             (text[:-40], "lines:3: "),
             (f"{lines[0]}\n{{}}\n", "lines:2: not a run"),
-            (text + text, "occurs twice"),
+            (text + text, "occur twice"),
             (text.encode("utf-16")[:-81], "lines:3: "),
             ("", "no run"),
         ]:

@@ -70,7 +70,7 @@ class Faked(Case):
     def test_retries_tell_flaky_from_firm(self):
         line = "run {} --seed 1 --retries 2 --out o"
         said = self.waggle(line.format(self.scenario("crash-in-plugin")), 1)
-        self.assertIn("firm: 2 of 2", said)
+        self.assertIn("reproducible: 2 of 2", said)
         said = self.waggle(line.format(self.scenario("once-in-plugin")), 3)
         self.assertIn("flaky: 0 of 2", said)
         self.assertIn("plugin-crash", self.waggle("merge o --out all", 3))

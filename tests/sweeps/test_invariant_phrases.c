@@ -14,7 +14,7 @@ static void every_invariant_has_a_phrase(void **state) {
     for (uint32_t i = 0; i < sim_invariant_count(); i++) {
         const char *id = sim_invariant_id(i);
         assert_string_not_equal(wg_rule_phrase(id).text,
-                                wg_phrase("the rule %s did not hold", id).text);
+                                wg_phrase("the invariant %s was violated", id).text);
     }
 }
 

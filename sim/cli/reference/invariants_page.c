@@ -1,6 +1,9 @@
 /* Writes docs/reference/invariants.md from what the judges say of themselves. */
+#include "reports/advice.h"
 #include "sim/cli/reference/schema.h"
 #include "sim/judges/invariants.h"
+
+#include <string.h>
 
 static const char opening[] =
     "# Invariants\n\n"
@@ -40,6 +43,9 @@ void cli_invariants_page(FILE *out) {
         struct sim_invariant one = sim_invariant(i);
         fprintf(out, "\n## %s\n\n%s\n\n- Scope: %s\n- Blame: %s.\n", one.id, one.demand, one.scope,
                 one.blame);
+        if (strcmp(one.blame, "engine") != 0) {
+            fprintf(out, "- Next step: %s\n", wg_advice_for_invariant(one.id));
+        }
     }
     fputs("\n"
           "## Detected by the simulator itself\n\n"

@@ -57,6 +57,7 @@ void judge_ledger_goes_back(struct judge_ledger *ledger) {
     }
     ledger->prefix = ledger->unsound = ledger->ahead_from = ledger->ahead_to = 0;
     ledger->stats.accepted = 0;
+    ledger->rejected = 0;
     ledger->refused_at = ledger->called_at = ledger->awaited_at = 0;
     ledger->in_burst = false;
 }
@@ -337,6 +338,11 @@ static void note_answer(struct sim_judges *b, const struct sim_fact *fact) {
     }
     if (result == WG_PLUGIN_FAILED && kind != WG_PLUGIN_CLOSE) {
         ledger->refused_at = fact->at;
+        if (kind == WG_PLUGIN_EXPORT) {
+            bool again = ledger->rejected == (wg_position)fact->d;
+            ledger->rejections = again ? ledger->rejections + 1 : 1;
+            ledger->rejected = (wg_position)fact->d;
+        }
     } else if (result == WG_PLUGIN_OK && (kind == WG_PLUGIN_OPEN || kind == WG_PLUGIN_EXPORT)) {
         ledger->refused_at = 0;
     }

@@ -85,6 +85,8 @@ struct judge_ledger {
     wg_position put_highest;  /* highest position that the plugin gave to its sink, -1 = none */
     wg_time moved_at;         /* when max_ack or stored_highest rose last */
     wg_time refused_at;       /* a call but close failed then; 0 = an open or export since was good */
+    wg_position rejected;     /* the last record whose export failed, 0 = none */
+    uint64_t rejections;      /* of that record in a row, on any broker */
     wg_time last_call;        /* when it was called last, 0 = never */
     wg_time called_at;        /* a call has not returned since then; 0 = none goes on */
     wg_time awaited_at;       /* an export answered PENDING then, and nothing since; 0 = none did */

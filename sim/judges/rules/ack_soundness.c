@@ -37,9 +37,10 @@ static void on_unsound(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                   sim_reason_position(opaque ? "ack-before-delivery" : "ack-before-durable",
                                       missing),
                   SIM_BLAME_PLUGIN, p, (int32_t)exporter,
-                  "exporter %s on broker %u acknowledged %lld while record %lld was not %s",
+                  "exporter %s on broker %u acknowledged position %lld while record %lld was not "
+                  "%s",
                   judge_exporter_id(b, exporter), node, (long long)acked, (long long)missing,
-                  opaque ? "handed to it yet" : "durable in its sink");
+                  opaque ? "delivered to it yet" : "durable in its sink");
 }
 
 static void on_ack(struct sim_judges *b, const struct sim_fact *fact) {
@@ -88,8 +89,8 @@ static void report_loss(struct sim_judges *b, wg_partition_id p, uint32_t export
                         wg_position first, uint64_t lost) {
     judge_violate(b, RULE_ACK_SOUNDNESS, sim_reason_position(LOST, first), SIM_BLAME_PLUGIN, p,
                   (int32_t)exporter,
-                  "exporter %s had acknowledged %lld when its process died, but record %lld is "
-                  "not in its storage (%llu such records)",
+                  "exporter %s had acknowledged position %lld when its process died, but record "
+                  "%lld is not in its storage (records missing: %llu)",
                   judge_exporter_id(b, exporter), (long long)judge_ledger(b, p, exporter)->max_ack,
                   (long long)first, (unsigned long long)lost);
 }
@@ -118,8 +119,8 @@ static void on_storage(struct sim_judges *b, const struct sim_fact *fact) {
     if (highest > last && ledger->restored == 0) {
         judge_violate(b, RULE_ACK_SOUNDNESS, sim_reason_position("storage-not-empty", highest),
                       SIM_BLAME_CONFIGURATION, fact->partition, (int32_t)exporter,
-                      "the storage of exporter %s holds record %lld, but there are only %lld: was "
-                      "it empty at the start of the run?",
+                      "the storage of exporter %s contains record %lld, but the log ends at "
+                      "position %lld",
                       judge_exporter_id(b, exporter), (long long)highest, (long long)last);
     }
 }
@@ -168,7 +169,7 @@ static void on_finish(struct sim_judges *b) {
             const struct judge_ledger *ledger = judge_ledger(b, p, e);
             sim_judges_not_checked(b, judge_ack_soundness_rule.id, (int32_t)e,
                                    "positions were reused after a restore, and sink.contents "
-                                   "cannot tell a new record from the discarded one",
+                                   "cannot distinguish a new record from the discarded one",
                                    judge_stale_rows_undecided(&ledger->stale_rows, &ledger->owed));
         }
     }
@@ -177,16 +178,16 @@ static void on_finish(struct sim_judges *b) {
 const struct judge_rule judge_ack_soundness_rule = {
     .id = "ack-soundness",
     .demand =
-        "An exporter acknowledges a position only when every record that it was handed up to there "
-        "is durable in its sink. It never acknowledges beyond the last record it was handed.",
+        "An exporter acknowledges a position only when every record delivered to it up to that "
+        "position is durable in its sink. It never acknowledges beyond the last record delivered "
+        "to it.",
     .scope =
-        "Every acknowledgement. Records that the exporter itself has skipped need not be in its "
-        "sink; those that the engine skipped are a matter for export-at-least-once. Of an exporter "
-        "with storage of its own nobody sees whether it keeps what it accepts, unless "
-        "`sink: { contents }` tells it; records that it leaves out by a rule, also in a fault-free "
-        "run, are not lost. After a restore, a reused position is checked only if its "
-        "number of rows has changed.",
-    .blame = "plugin; configuration for a storage that was not empty at the start",
+        "Every acknowledgement. Records that the exporter skipped need not be in its sink; records "
+        "that the engine skipped are covered by export-at-least-once. External storage is checked "
+        "only if `sink: { contents }` lists its records. Records that the exporter also omits in a "
+        "fault-free run do not count as lost. After a restore, a reused position is checked only "
+        "if its number of rows has changed.",
+    .blame = "plugin; configuration if the storage was not empty at the start",
     .copies = JUDGE_PER_STREAM,
     .bytes = sizeof(struct losses),
     .release = release,

@@ -105,9 +105,9 @@ static void on_timeout(struct sim_judges *b, const struct sim_fact *fact) {
     judge_violate(
         b, RULE_ANSWERS, sim_reason(overtaken ? "request-overtaken" : "request-unanswered"),
         SIM_BLAME_ENGINE, fact->partition, -1,
-        "request %llu had no answer for %lld s, although nothing disturbed the partition and %s",
+        "request %llu got no response for %lld s, although no fault affected the partition and %s",
         (unsigned long long)fact->a, (long long)((b->now - made) / WG_SECOND),
-        overtaken ? "later ones were answered" : "its leader has nothing else to do");
+        overtaken ? "later requests got responses" : "its leader was idle");
 }
 
 void sim_judges_request_lost(struct sim_judges *judges) {
@@ -128,11 +128,11 @@ static void on_record(struct sim_judges *b, wg_partition_id p, const struct judg
 const struct judge_rule judge_answers_rule = {
     .id = "answers",
     .demand =
-        "While nothing is wrong no request times out, unless its leader is still busy with "
-        "earlier ones.",
+        "In a healthy cluster no request times out, unless the leader is still busy with earlier "
+        "requests.",
     .scope =
         "Requests with a timeout of 5 s or more, made at least 5 s after the last fault, election "
-        "or operator's action.",
+        "or operator action.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct answers),
     .release = release,

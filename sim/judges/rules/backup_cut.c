@@ -186,8 +186,8 @@ static void compare(struct sim_judges *b, const struct cuts *own, const struct c
                 b, RULE_BACKUP_CUT,
                 sim_reason_position("effect-without-cause", message->effect.record),
                 SIM_BLAME_ENGINE, to->partition, -1,
-                "record %lld lies before checkpoint %lld, but follows from record %lld of "
-                "partition %u, which lies behind it",
+                "record %lld precedes checkpoint %lld, but was caused by record %lld of partition "
+                "%u, which comes after that checkpoint",
                 (long long)message->effect.record, (long long)to->id,
                 (long long)message->cause.record, from->partition);
         }
@@ -207,10 +207,10 @@ static void on_finish(struct sim_judges *b) {
 
 const struct judge_rule judge_backup_cut_rule = {
     .id = "backup-cut",
-    .demand = "A checkpoint is one cut through all partitions: nothing that one partition does "
-              "before it follows from what another one does behind it.",
-    .scope = "Subscriptions, correlated messages and distributed deployments with their answers, "
-             "in clusters with a store of backups.",
+    .demand = "A checkpoint is consistent across all partitions: nothing that one partition does "
+              "before the checkpoint is caused by something that another partition does after it.",
+    .scope = "Subscriptions, correlated messages, distributed deployments and their responses, in "
+             "clusters with a backup store.",
     .bytes = sizeof(struct cuts),
     .release = release,
     .on = {.entry = on_entry, .finish = on_finish}};

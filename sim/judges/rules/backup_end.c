@@ -24,7 +24,7 @@ static void on_finish(struct sim_judges *b) {
         judge_violate(b, RULE_BACKUP_END, sim_reason("backup-never-ends"), SIM_BLAME_ENGINE,
                       backup->partition, -1,
                       "backup %lld by broker %u is still in progress, %lld s after the last "
-                      "disturbance",
+                      "disruption",
                       (long long)backup->id, backup->node,
                       (long long)((b->now - since) / WG_SECOND));
     }
@@ -32,7 +32,7 @@ static void on_finish(struct sim_judges *b) {
 
 const struct judge_rule judge_backup_end_rule = {
     .id = "backup-end",
-    .demand = "Every backup that was begun is completed or failed in the end.",
-    .scope = "Every manifest in the simulated store of backups that it has not damaged, 4 min "
-             "after the store and the cluster have become calm.",
+    .demand = "Every backup that was started eventually completes or fails.",
+    .scope = "Every undamaged manifest in the simulated backup store, 4 min after the last "
+             "disruption of the store and the cluster.",
     .on = {.manifest = on_manifest, .finish = on_finish}};

@@ -79,15 +79,15 @@ static void on_manifest(struct sim_judges *b, const struct judge_manifest *manif
     }
     judge_violate(b, RULE_BACKUP_KEPT, sim_reason("last-backup-deleted"), SIM_BLAME_ENGINE,
                   gone->partition, -1,
-                  "backup %lld was deleted although no newer one is complete on all partitions",
+                  "backup %lld was deleted although no newer backup is complete on all partitions",
                   (long long)gone->id);
 }
 
 const struct judge_rule judge_backup_kept_rule = {
     .id = "backup-kept",
-    .demand = "Of the backups that could be restored, the newest is never deleted for its age.",
-    .scope = "Clusters with `backup.keep`, unless steps delete backups as well. A backup from "
-             "before which the cluster was restored does not count.",
+    .demand = "Retention never deletes the newest restorable backup.",
+    .scope = "Clusters with `backup.keep`, unless scenario steps also delete backups. A backup "
+             "does not count once the cluster has been restored to an earlier point.",
     .bytes = sizeof(struct kept),
     .release = release,
     .on = {.entry = on_entry, .manifest = on_manifest}};

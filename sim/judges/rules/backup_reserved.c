@@ -38,7 +38,8 @@ static void end(struct sim_judges *b, wg_node_id node, wg_partition_id p, struct
     if (hold->broken != 0 && b->now - hold->broken > JOB && b->calm.brokers[node].held_up == 0) {
         judge_violate(b, RULE_BACKUP_RESERVED, sim_reason("reserved-data-removed"),
                       SIM_BLAME_ENGINE, p, -1,
-                      "broker %u removed %s %lld ms before it let go what it kept for backup %lld",
+                      "broker %u removed %s %lld ms before releasing its reservation for backup "
+                      "%lld",
                       node, hold->what, (long long)((b->now - hold->broken) / WG_MS),
                       (long long)hold->backup);
     }
@@ -70,7 +71,7 @@ static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_
     struct reserved *own = judge_state(b, RULE_BACKUP_RESERVED, judge_replica_number(b, node, p));
     for (uint32_t i = 0; i < HOLDS; i++) {
         if (own->holds[i].backup != 0 && first > own->holds[i].index + 1) {
-            note(b, &own->holds[i], "its log below entry", first);
+            note(b, &own->holds[i], "its log before entry", first);
         }
     }
 }
@@ -112,9 +113,9 @@ static void on_finish(struct sim_judges *b) {
 
 const struct judge_rule judge_backup_reserved_rule = {
     .id = "backup-reserved",
-    .demand = "What a broker keeps for a backup stays on its disk while the backup is taken: the "
-              "snapshot, and the log behind it.",
-    .scope = "From the checkpoint until the outcome is known or the broker ends.",
+    .demand = "The files that a broker reserves for a backup (the snapshot and the log after it) "
+              "stay on its disk while the backup is being taken.",
+    .scope = "From the checkpoint until the outcome is known or the broker process ends.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct reserved),
     .on = {.claim[WG_CLAIM_BACKUP_HOLD] = on_hold,

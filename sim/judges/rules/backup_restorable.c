@@ -94,7 +94,7 @@ static void has_its_sum(void *ctx, struct wg_bytes name) {
     snprintf(line, sizeof line, "\n%s   %08x\n", file, judge_crc32c(bytes.ptr, bytes.len));
     if (strstr((const char *)check->sums.ptr, line) == NULL) {
         WRONG(check, sim_reason("snapshot-checksum-differs"),
-              "%.100s of the snapshot is not what its checksum says", file);
+              "snapshot file %.100s does not match its checksum", file);
     }
     free((void *)(uintptr_t)bytes.ptr);
 }
@@ -106,7 +106,8 @@ static void check_metadata(struct check *check, struct wg_bytes bytes) {
         WRONG(check, sim_reason("snapshot-metadata-missing"), "the snapshot has no metadata");
     } else if (metadata.processed >= cut || metadata.last_followup >= cut) {
         WRONG(check, sim_reason("snapshot-beyond-checkpoint"),
-              "the snapshot has processed %lld and written %lld, which is not before %lld",
+              "the snapshot's processed position %lld and written position %lld are not both "
+              "before the checkpoint at %lld",
               (long long)metadata.processed, (long long)metadata.last_followup, (long long)cut);
     }
 }
@@ -114,13 +115,14 @@ static void check_metadata(struct check *check, struct wg_bytes bytes) {
 static void check_state(struct check *check, struct wg_bytes bytes) {
     struct judge_snapshot_state state;
     if (bytes.ptr == NULL || !judge_snapshot_state_read(bytes, &state)) {
-        WRONG(check, sim_reason("snapshot-state-unreadable"), "the snapshot has no sound state");
+        WRONG(check, sim_reason("snapshot-state-unreadable"), "the snapshot's state is corrupt");
         return;
     }
     for (uint32_t i = 0; i < state.count; i++) {
         if (state.exporters[i].position >= check->manifest->position) {
             WRONG(check, sim_reason("exporter-beyond-checkpoint"),
-                  "in the snapshot an exporter has taken %lld, which is not before %lld",
+                  "the snapshot has an exporter position of %lld, which is not before the "
+                  "checkpoint at %lld",
                   (long long)state.exporters[i].position, (long long)check->manifest->position);
         }
     }
@@ -198,7 +200,7 @@ static void take_frame(void *ctx, const struct judge_scan_frame *found) {
     check->last = frame->index;
     if (entry != NULL && (entry->term != frame->term || entry->checksum != frame->checksum)) {
         WRONG(check, sim_reason_entry("entry-differs", frame->index),
-              "entry %llu is not the one that was committed", (unsigned long long)frame->index);
+              "entry %llu differs from the committed entry", (unsigned long long)frame->index);
     }
     if (frame->kind == JUDGE_APPLICATION && frame->lowest == check->manifest->position) {
         check->checkpoint = frame->index;
@@ -241,7 +243,8 @@ static void on_manifest(struct sim_judges *b, const struct judge_manifest *manif
     check_log(&check);
     if (check.wrong[0] != 0) {
         judge_violate(b, RULE_BACKUP_RESTORABLE, check.reason, SIM_BLAME_ENGINE, backup->partition,
-                      -1, "backup %lld by broker %u is completed, but could not be restored: %s",
+                      -1,
+                      "backup %lld by broker %u is marked as completed, but cannot be restored: %s",
                       (long long)backup->id, backup->node, check.wrong);
     }
 }
@@ -249,8 +252,8 @@ static void on_manifest(struct sim_judges *b, const struct judge_manifest *manif
 const struct judge_rule judge_backup_restorable_rule = {
     .id = "backup-restorable",
     .demand = "A completed backup can be restored: all its files are in the store, its snapshot is "
-              "whole and of the time before the checkpoint, and its segments hold the committed "
-              "log from there to the checkpoint.",
-    .scope = "Every partition's backup when its manifest says that it is completed, by what the "
-             "store was given: not by what it has damaged.",
+              "intact and precedes the checkpoint, and its segments contain the committed log from "
+              "the snapshot to the checkpoint.",
+    .scope = "Each partition's backup when its manifest is marked as completed. The data is "
+             "checked as it was written, so corruption by the store does not count.",
     .on = {.manifest = on_manifest}};

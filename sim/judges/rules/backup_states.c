@@ -39,16 +39,17 @@ static void on_object(struct sim_judges *b, const struct sim_fact *fact) {
     if (backup != NULL && backup->state == WG_BACKUP_COMPLETED) {
         judge_violate(b, RULE_BACKUP_STATES, sim_reason("written-after-completion"),
                       SIM_BLAME_ENGINE, backup->partition, -1,
-                      "broker %u wrote %.100s although backup %lld was completed", fact->node,
+                      "broker %u wrote %.100s although backup %lld was already completed",
+                      fact->node,
                       (const char *)fact->ptr, (long long)backup->id);
     }
 }
 
 const struct judge_rule judge_backup_states_rule = {
     .id = "backup-states",
-    .demand = "The manifest of a partition's backup goes from \"in progress\" to \"completed\" or "
-              "\"failed\" and stays so; a backup can be deleted then, and not before. Nothing "
-              "writes to the files of a completed one.",
-    .scope = "Every manifest in the simulated store of backups, as it was written. One that the "
-             "store has damaged may be deleted at any time.",
+    .demand = "The manifest of a partition's backup changes from \"in progress\" to \"completed\" "
+              "or \"failed\" and then keeps that state. Only then can the backup be deleted. "
+              "Nothing writes to the files of a completed backup.",
+    .scope = "Every manifest in the simulated backup store, as it was written. A manifest that the "
+             "store has corrupted may be deleted at any time.",
     .on = {.manifest = on_manifest, .fact[SIM_FACT_OBJECT] = on_object}};

@@ -14,14 +14,15 @@ static void created(struct sim_judges *b, wg_partition_id p, const struct latest
     if (detail->checkpoint <= latest->id) {
         judge_violate(b, RULE_CHECKPOINT_IDS, judge_reason("id-not-increasing", record),
                       SIM_BLAME_ENGINE, p, -1,
-                      "record %lld makes checkpoint %lld although there was checkpoint %lld",
+                      "record %lld creates checkpoint %lld although checkpoint %lld already exists",
                       (long long)record->position, (long long)detail->checkpoint,
                       (long long)latest->id);
     }
     if (detail->cut != record->source) {
         judge_violate(b, RULE_CHECKPOINT_IDS, judge_reason("wrong-checkpoint-position", record),
                       SIM_BLAME_ENGINE, p, -1,
-                      "record %lld says that checkpoint %lld is at %lld, but command %lld made it",
+                      "record %lld places checkpoint %lld at position %lld, but the command at "
+                      "position %lld created it",
                       (long long)record->position, (long long)detail->checkpoint,
                       (long long)detail->cut, (long long)record->source);
     }
@@ -32,8 +33,8 @@ static void ignored(struct sim_judges *b, wg_partition_id p, const struct latest
     if (detail->checkpoint != latest->id || detail->cut != latest->cut) {
         judge_violate(b, RULE_CHECKPOINT_IDS, judge_reason("wrong-latest-checkpoint", record),
                       SIM_BLAME_ENGINE, p, -1,
-                      "record %lld names checkpoint %lld at %lld as the latest, but that is "
-                      "checkpoint %lld at %lld",
+                      "record %lld reports checkpoint %lld at position %lld as the latest, but the "
+                      "latest is checkpoint %lld at position %lld",
                       (long long)record->position, (long long)detail->checkpoint,
                       (long long)detail->cut, (long long)latest->id, (long long)latest->cut);
     }
@@ -59,10 +60,11 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
 
 const struct judge_rule judge_checkpoint_ids_rule = {
     .id = "checkpoint-ids",
-    .demand = "The ids of a partition's checkpoints ascend in its log, so that none is used twice, "
-              "also if its backup has failed or was deleted. A checkpoint lies at the command that "
-              "made it; who comes too late is told the latest one.",
-    .scope = "Every committed event of checkpoints.",
+    .demand = "Checkpoint IDs increase along a partition's log, so no ID is used twice, even if "
+              "its backup failed or was deleted. A checkpoint has the position of the command that "
+              "created it. A command with an outdated ID receives the latest checkpoint in "
+              "response.",
+    .scope = "Every committed checkpoint event.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct latest),
     .on = {.entry = on_entry}};

@@ -154,7 +154,7 @@ static void complain(struct sim_judges *b, wg_partition_id p, const struct track
     }
     judge_violate(b, RULE_CLIENT_MODEL, sim_reason_position(reason, tracked->commands[0]),
                   SIM_BLAME_ENGINE, p, -1,
-                  "a client was told %s for command %lld, %s (first outcome: %s)",
+                  "a client received the response %s for command %lld, %s (first outcome: %s)",
                   judge_kind_name(b, tracked->reply - 1, told), (long long)tracked->commands[0],
                   what, got);
 }
@@ -165,7 +165,7 @@ static void settle(struct sim_judges *b, wg_partition_id p, struct tracked *trac
     }
     judge_weigh(b, RULE_CLIENT_MODEL);
     if (!agrees(tracked)) {
-        complain(b, p, tracked, "outcome-differs", "but its committed outcome is another");
+        complain(b, p, tracked, "outcome-differs", "but the committed outcome is different");
     }
     forget(model_of(b, p), tracked);
 }
@@ -280,7 +280,7 @@ static void instance_event(struct sim_judges *b, wg_partition_id p, struct clien
     if (record->intent == WG_PI_ELEMENT_ACTIVATING) {
         if (open) {
             misfits(b, p, record, "instance-created-twice",
-                    "creates a process instance that exists");
+                    "creates a process instance that already exists");
         }
         judge_map_put(&model->instances, key, 0);
         model->created++;
@@ -349,7 +349,7 @@ static void job_event(struct sim_judges *b, wg_partition_id p, struct client_mod
                (record->intent == WG_JOB_ERROR_THROWN && record->caught)) {
         if (!closes(model, key, 0)) {
             misfits(b, p, record, "canceled-job-not-open",
-                    "cancels a job that is not open, or throws its error");
+                    "cancels, or throws an error for, a job that is not open");
         }
     }
 }
@@ -385,7 +385,8 @@ static void message_event(struct sim_judges *b, wg_partition_id p, struct client
         opens(model, key, (uint64_t)record->instance);
     } else if ((taken || record->intent == WG_PROCESS_SUBSCRIPTION_DELETING) &&
                !closes(model, key, 0)) {
-        misfits(b, p, record, "subscription-not-open", "ends a wait for a message that is over");
+        misfits(b, p, record, "subscription-not-open",
+                "ends a message subscription that has already ended");
     }
 }
 
@@ -483,7 +484,7 @@ static void finish_partition(struct sim_judges *b, wg_partition_id p) {
         const struct tracked *tracked = judge_deque_at(&model->tracked, i);
         if (tracked->used && tracked->reply != 0 && !may_agree(tracked, model->last_followed)) {
             complain(b, p, tracked, "outcome-missing",
-                     "but it has no committed outcome and later commands have");
+                     "but that command has no committed outcome although later commands do");
         }
     }
     if (b->setup->element_count > 0) {
@@ -491,13 +492,15 @@ static void finish_partition(struct sim_judges *b, wg_partition_id p) {
     }
     if (b->setup->has_process_model && model->stuck > 0) {
         judge_violate(b, RULE_CLIENT_MODEL, sim_reason("instances-stuck"), SIM_BLAME_ENGINE, p, -1,
-                      "at the end %llu process instances are open although no job or timer of them "
-                      "is",
+                      "at the end of the run, %llu process instances are open without an open job "
+                      "or timer",
                       (unsigned long long)model->stuck);
     }
     if (b->setup->has_process_model && model->creations != model->created) {
         judge_violate(b, RULE_CLIENT_MODEL, sim_reason("creations-missing"), SIM_BLAME_ENGINE, p,
-                      -1, "%llu creations were answered but %llu process instances were created",
+                      -1,
+                      "%llu create requests were confirmed, but %llu process instances were "
+                      "created",
                       (unsigned long long)model->creations, (unsigned long long)model->created);
     }
 }
@@ -511,15 +514,16 @@ static void on_finish(struct sim_judges *b) {
 const struct judge_rule judge_client_model_rule = {
     .id = "client-model",
     .demand =
-        "Clients are told the truth, and process instances live as their model says. A command "
-        "that was answered is committed with the outcome that the client was told; an instance is "
-        "created once and ends at most once, with nothing of it left open; each job completes once "
-        "and each timer triggers once; at the end, every open instance is waiting for a job, a "
-        "user task or a timer.",
+        "Responses to clients match the log, and process instances follow their model. A command "
+        "that got a response is committed with the outcome in that response. An instance is "
+        "created once and ends at most once, leaving nothing open. Each job completes once and "
+        "each timer triggers once. At the end of the run, every open instance is waiting for a "
+        "job, a user task or a timer.",
     .scope =
-        "All requests and replies, and process instances if the scenario has a workload. A request "
-        "that got an error or no answer may have been executed or not. Banned instances need not "
-        "wait for anything. With general processes, `process-flow` judges starts and waits.",
+        "All requests and responses, and process instances if the scenario has a workload. A "
+        "request that got an error or no response may or may not have been executed. Banned "
+        "instances need not be waiting. For general BPMN processes, `process-flow` checks starts "
+        "and wait states.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct client_model),
     .release = release,

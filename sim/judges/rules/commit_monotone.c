@@ -19,7 +19,7 @@ static void on_commit(struct sim_judges *b, wg_node_id node,
 
 const struct judge_rule judge_commit_monotone_rule = {
     .id = "commit-monotone",
-    .demand = "A replica's commit index never falls while its process lives.",
+    .demand = "A replica's commit index never decreases while its process is running.",
     .scope = "Every replica, from the start of a broker process to its end.",
     .on = {.claim_before[WG_CLAIM_COMMIT] = on_commit},
 };

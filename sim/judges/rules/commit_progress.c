@@ -104,8 +104,8 @@ static void look(struct sim_judges *b, wg_partition_id p, struct waiting *w) {
         judge_violate(
             b, RULE_COMMIT_PROGRESS, sim_reason_entry("entry-not-committed", index),
             SIM_BLAME_ENGINE, p, -1,
-            "broker %u leads and has not committed entry %llu for %lld s, which a majority that it "
-            "hears has stored",
+            "broker %u is the leader and has not committed entry %llu for %lld s, although a "
+            "reachable majority has stored it",
             leader, (unsigned long long)index, (long long)((b->now - w->since) / WG_SECOND));
     }
 }
@@ -124,11 +124,11 @@ static void on_message(struct sim_judges *b, const struct sim_fact *fact) {
 const struct judge_rule judge_commit_progress_rule = {
     .id = "commit-progress",
     .demand =
-        "A leader commits what a majority has stored: at most 5 s later, without waiting for the "
-        "next write.",
+        "A leader commits an entry within 5 s after a majority has stored it, without waiting for "
+        "the next write.",
     .scope =
-        "Every leader that has been in contact with a majority for that long, also while there "
-        "are faults elsewhere.",
+        "Every leader that has been in contact with a majority for that long, even while there are "
+        "faults elsewhere.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct waiting),
     .on = {.fact[SIM_FACT_MESSAGE_DELIVERED] = on_message},

@@ -15,7 +15,7 @@ static void on_unstored(struct sim_judges *b, wg_node_id node, wg_partition_id p
                         wg_index announced, wg_index missing) {
     judge_violate(b, RULE_COMMITTED_DURABLE, sim_reason_entry("not-on-own-disk", missing),
                   SIM_BLAME_ENGINE, p, -1,
-                  "broker %u announced index %llu as committed, but its disk holds no entry %llu",
+                  "broker %u announced index %llu as committed, but entry %llu is not on its disk",
                   node, (unsigned long long)announced, (unsigned long long)missing);
 }
 
@@ -43,7 +43,7 @@ const struct judge_rule judge_committed_durable_rule = {
         "partition's members at that moment.",
     .scope =
         "The first announcement of each index, by leader or follower. A replica whose persisted "
-        "snapshot covers the index has the entry. Not judged if the scenario exceeds the fault "
-        "budget on purpose.",
+        "snapshot covers the index has the entry. Not checked if the scenario deliberately exceeds "
+        "the fault budget.",
     .on = {.unstored = on_unstored, .undurable = on_undurable, .announced = on_announced},
 };

@@ -30,10 +30,10 @@ static void on_claim(struct sim_judges *b, wg_node_id node, wg_partition_id p,
         judge_violate(b, RULE_COMMITTED_STABLE,
                       sim_reason_entry(same ? "prefix-changed" : "entry-changed", index),
                       SIM_BLAME_ENGINE, p, -1,
-                      "broker %u announced index %llu as committed with %s (term %llu) than was "
-                      "committed before (term %llu)",
+                      "broker %u announced index %llu as committed with %s (term %llu) than in the "
+                      "earlier commit (term %llu)",
                       node, (unsigned long long)index,
-                      same ? "another log before it" : "another entry",
+                      same ? "a different preceding log" : "a different entry",
                       (unsigned long long)frame->term, (unsigned long long)entry->term);
     }
 }
@@ -106,12 +106,13 @@ static void on_recount(struct sim_judges *b, wg_partition_id p) {
 const struct judge_rule judge_committed_stable_rule = {
     .id = "committed-stable",
     .demand =
-        "A committed entry never changes and never disappears: no replica announces another entry "
-        "at its index or removes it from the end of its log, and a majority always has it durable, "
-        "in the log or below a persisted snapshot.",
+        "A committed entry never changes and never disappears. No replica announces a different "
+        "entry at its index or truncates it, and it is always durable on a majority, in the log or "
+        "covered by a persisted snapshot.",
     .scope =
-        "All committed entries, across crashes and power losses. A replica that never heard of the "
-        "term in which the entry was committed may truncate it, as long as a majority keeps it.",
+        "All committed entries, across crashes and power losses. A replica that never learned of "
+        "the term in which the entry was committed may truncate it, as long as a majority keeps "
+        "it.",
     .on = {.drop = on_drop,
            .recount = on_recount,
            .announced = on_claim},

@@ -18,8 +18,8 @@ static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_
     if (!snapshot->valid || first > snapshot->index + 1) {
         judge_violate(b, RULE_COMPACTION, sim_reason_entry("beyond-snapshot", first),
                       SIM_BLAME_ENGINE, p, -1,
-                      "broker %u removed its log below entry %llu while its latest snapshot covers "
-                      "entries up to %llu",
+                      "broker %u compacted its log before entry %llu, but its latest snapshot "
+                      "covers only entries up to %llu",
                       node, (unsigned long long)first,
                       (unsigned long long)(snapshot->valid ? snapshot->index : 0));
         return;
@@ -32,8 +32,8 @@ static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_
     if (!found.found) {
         judge_violate(b, RULE_COMPACTION, sim_reason_entry("snapshot-not-durable", first),
                       SIM_BLAME_ENGINE, p, -1,
-                      "broker %u removed its log below entry %llu for its snapshot of entry %llu, "
-                      "which would not survive a power loss now",
+                      "broker %u compacted its log before entry %llu, relying on a snapshot of "
+                      "entry %llu that would not yet survive a power loss",
                       node, (unsigned long long)first, (unsigned long long)snapshot->index);
     }
     const struct judge_canon_entry *last = judge_canon_at(judge_canon(b, p), first - 1);
@@ -56,8 +56,8 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
     if (mirror->frames.count > 0 && claim->a > mirror->first) {
         judge_violate(b, RULE_COMPACTION, sim_reason_entry("wrong-first-index", claim->a),
                       SIM_BLAME_ENGINE, claim->partition, -1,
-                      "broker %u says that its log begins at entry %llu, but its disk holds entry "
-                      "%llu",
+                      "broker %u reports that its log begins at entry %llu, but entry %llu is "
+                      "still on its disk",
                       node, (unsigned long long)claim->a, (unsigned long long)mirror->first);
     }
 }
@@ -65,8 +65,8 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
 const struct judge_rule judge_compaction_rule = {
     .id = "compaction",
     .demand =
-        "A replica removes segments from the start of its log only below its own persisted "
-        "snapshot, and no record that this snapshot has not both processed and exported.",
+        "A replica compacts only the part of its log that its own persisted snapshot covers, and "
+        "removes only records that were both processed and exported according to that snapshot.",
     .scope =
         "Every removal at the start of a log while the broker runs. Resetting a log for a received "
         "snapshot is not compaction.",

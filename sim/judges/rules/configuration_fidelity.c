@@ -68,8 +68,8 @@ static void check_wanted(struct sim_judges *b, wg_node_id node, wg_partition_id 
         b->now - judge_calm_since(b, p) >= WANTED_WITHIN) {
         judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("disabled-unasked"),
                       SIM_BLAME_ENGINE, p, (int32_t)e,
-                      "on broker %u exporter %s is disabled for %lld s, although it is configured "
-                      "there and nobody wants it disabled",
+                      "on broker %u, exporter %s has been disabled for %lld s, although it is "
+                      "configured and no operator disabled it",
                       node, judge_exporter_id(b, e),
                       (long long)((b->now - setting->since) / WG_SECOND));
     }
@@ -81,13 +81,15 @@ static void check_row(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     if (!row && judge_enabled_runs(b, node, p, e)) {
         judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("snapshot-row-missing"),
                       SIM_BLAME_ENGINE, p, (int32_t)e,
-                      "broker %u took a snapshot without a row of exporter %s, which is configured",
+                      "broker %u took a snapshot without a position for exporter %s, which is "
+                      "configured",
                       node, judge_exporter_id(b, e));
     } else if (row && is_gone(b, node, p, state, e)) {
         judge_violate(b, RULE_CONFIGURATION_FIDELITY,
                       sim_reason("snapshot-row-of-inactive-exporter"), SIM_BLAME_ENGINE, p,
                       (int32_t)e,
-                      "broker %u took a snapshot with a row of exporter %s, which is %s there",
+                      "broker %u took a snapshot with a position for exporter %s, which is %s "
+                      "there",
                       node, judge_exporter_id(b, e),
                       judge_enabled_on(b, node, p, e)->absent ? "not configured" : "disabled");
     }
@@ -108,8 +110,8 @@ static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
         if (judge_exporter_number(b, id) == b->setup->exporter_count) {
             judge_violate(b, RULE_CONFIGURATION_FIDELITY,
                           sim_reason("snapshot-row-of-unknown-exporter"), SIM_BLAME_ENGINE, p, -1,
-                          "broker %u took a snapshot with a row of exporter \"%.*s\", which is not "
-                          "configured",
+                          "broker %u took a snapshot with a position for exporter \"%.*s\", which "
+                          "is not configured",
                           node, (int)(id.len < 64 ? id.len : 64), (const char *)id.ptr);
         }
     }
@@ -128,8 +130,8 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
         judge_violate(b, RULE_CONFIGURATION_FIDELITY,
                       sim_reason_position("exported-while-disabled", (wg_position)fact->d),
                       SIM_BLAME_ENGINE, fact->partition, (int32_t)exporter,
-                      "broker %u handed record %lld to exporter %s, which is disabled there since "
-                      "%lld ms (call %u of at most %u)",
+                      "broker %u delivered record %lld to exporter %s, which was disabled on that "
+                      "broker %lld ms ago (call %u; at most %u are allowed)",
                       fact->node, (long long)fact->d, judge_exporter_id(b, exporter),
                       (long long)((b->now - setting->since) / WG_MS), setting->calls,
                       setting->allowed);
@@ -138,7 +140,8 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
         judge_violate(b, RULE_CONFIGURATION_FIDELITY,
                       sim_reason_position("skipped-record-exported", (wg_position)fact->d),
                       SIM_BLAME_ENGINE, fact->partition, (int32_t)exporter,
-                      "broker %u handed record %lld to exporter %s although skipRecords names it",
+                      "broker %u delivered record %lld to exporter %s although skipRecords lists "
+                      "it",
                       fact->node, (long long)fact->d, judge_exporter_id(b, exporter));
     }
 }
@@ -176,8 +179,8 @@ static void check_open(struct sim_judges *b, wg_partition_id p) {
             fidelity->next_look = b->now + WANTED_WITHIN;
             judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("exporter-not-opened"),
                           SIM_BLAME_ENGINE, p, (int32_t)e,
-                          "broker %u leads and has not opened exporter %s, which is enabled there; "
-                          "nothing has disturbed it for %lld s",
+                          "broker %u is the leader but has not opened the enabled exporter %s, "
+                          "%lld s after the last disruption",
                           leader, judge_exporter_id(b, e),
                           (long long)((b->now - calm) / WG_SECOND));
         }
@@ -195,13 +198,13 @@ static void on_entry(struct sim_judges *b, wg_partition_id p) {
 const struct judge_rule judge_configuration_fidelity_rule = {
     .id = "configuration-fidelity",
     .demand =
-        "Exactly the exporters that are configured and enabled run: they are open on the leader, "
-        "only they receive records, and every snapshot has a row for each of them and for no "
-        "other. Records listed in `skipRecords` reach nobody.",
+        "Exactly the configured and enabled exporters run: they are open on the leader, only they "
+        "receive records, and every snapshot has a position for each of them and for no other. "
+        "Records listed in `skipRecords` are delivered to no exporter.",
     .scope =
-        "Every snapshot taken, every export call, and every leader that nothing has disturbed for "
-        "30 s. An exporter that was just disabled may still receive the few records on their way, "
-        "and its row may remain for 10 s.",
+        "Every snapshot, every export call, and every leader 30 s after the last disruption. An "
+        "exporter that was just disabled may still receive the few records in flight, and its "
+        "position may remain for 10 s.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct fidelity),
     .on = {.fact[SIM_FACT_PLUGIN_CALL] = on_call,

@@ -76,8 +76,8 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     }
     judge_violate(b, RULE_DISK_SPACE, sim_reason_position("written-without-space", entry->lowest),
                   SIM_BLAME_ENGINE, p, -1,
-                  "broker %u wrote records %lld to %lld although its disk is short of space for "
-                  "processing since %lld ms",
+                  "broker %u wrote records %lld to %lld although its free disk space has been "
+                  "below the processing watermark for %lld ms",
                   node, (long long)entry->lowest, (long long)entry->highest,
                   (long long)((b->now - b->calm.brokers[node].space_since) / WG_MS));
 }
@@ -129,8 +129,8 @@ static void look_back(struct sim_judges *b, wg_node_id node, wg_partition_id p, 
         !space->in_call && !space->failing && space->last_call < since + GRACE &&
         judge_exporting_moves(b, node, p) && has_backlog(b, node, p)) {
         judge_violate(b, RULE_DISK_SPACE, sim_reason("exporting-stopped"), SIM_BLAME_ENGINE, p, -1,
-                      "broker %u exported nothing while its disk was short of space for %lld s, "
-                      "although committed records waited",
+                      "broker %u exported nothing during %lld s of low disk space, although "
+                      "committed records were waiting",
                       node, (long long)((b->now - since) / WG_SECOND));
     }
 }
@@ -209,8 +209,8 @@ static void on_request(struct sim_judges *b, const struct sim_fact *fact) {
         space->watching = false;
         judge_violate(b, RULE_DISK_SPACE, sim_reason("processing-not-resumed"), SIM_BLAME_ENGINE,
                       fact->partition, -1,
-                      "broker %u has space on its disk again for %lld s, but none of %u requests "
-                      "was written",
+                      "broker %u has had enough disk space again for %lld s, but has written none "
+                      "of %u requests",
                       space->leader, (long long)((b->now - space->since) / WG_SECOND),
                       space->requests);
     }
@@ -238,12 +238,12 @@ static void on_finish(struct sim_judges *b) {
 const struct judge_rule judge_disk_space_rule = {
     .id = "disk-space",
     .demand =
-        "A leader whose disk is too short of space for processing writes nothing new to its log "
-        "after 2 s: no client command, no result, no due timer. Exporting continues. Once there is "
-        "space again, it accepts commands within 12 s, without a restart.",
+        "Within 2 s after its free disk space falls below the processing watermark, a leader stops "
+        "writing client commands, results and due timers to its log. Exporting continues. Once "
+        "space is available again, the leader accepts commands within 12 s, without a restart.",
     .scope =
-        "Leaders that no other fault holds up. That commands are accepted again is judged after 20 "
-        "requests, exporting if the shortage lasted 30 s or more.",
+        "Leaders that no other fault blocks. Recovery is checked after 20 requests. Exporting is "
+        "checked if disk space was low for 30 s or more.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct space),
     .on = {.fact_before[SIM_FACT_DISK_SPACE] = on_changed,

@@ -65,7 +65,7 @@ static void distributing(struct sim_judges *b, struct distribution *own,
     uint64_t count = 0;
     if (judge_map_get(&own->by_part, at(record->key, to), &known)) {
         violate(b, DEPLOYMENT_PARTITION, record, "distributed-twice",
-                "distributes to a partition a second time");
+                "distributes a deployment to the same partition twice");
         return;
     }
     judge_map_get(&own->pending, (uint64_t)record->key, &count);
@@ -98,7 +98,7 @@ static void acknowledged(struct sim_judges *b, struct distribution *own,
                             : NULL;
     if (part == NULL || part->acknowledged) {
         violate(b, DEPLOYMENT_PARTITION, record, "acknowledged-not-pending",
-                "acknowledges what is not pending");
+                "acknowledges a distribution that is not pending");
         return;
     }
     part->acknowledged = true;
@@ -106,7 +106,7 @@ static void acknowledged(struct sim_judges *b, struct distribution *own,
     judge_map_put(&own->pending, (uint64_t)record->key, count - 1);
     if (count == 1 && !has_event(entry, record->key, WG_DISTRIBUTION_FINISHED)) {
         violate(b, DEPLOYMENT_PARTITION, record, "not-finished",
-                "is the last answer and finishes nothing");
+                "is the last acknowledgement but does not finish the distribution");
     }
 }
 
@@ -123,7 +123,7 @@ static void distribution_event(struct sim_judges *b, struct distribution *own,
     } else if (record->intent == WG_DISTRIBUTION_FINISHED &&
                judge_map_get(&own->pending, (uint64_t)record->key, &count) && count > 0) {
         violate(b, DEPLOYMENT_PARTITION, record, "finished-early",
-                "finishes while a partition is pending");
+                "finishes a distribution while a partition is still pending");
     }
 }
 
@@ -141,7 +141,8 @@ static void same_version(struct sim_judges *b, wg_partition_id p, struct distrib
     uint64_t known;
     if (judge_map_get(&own->versions, (uint64_t)record->key, &known) &&
         known != (uint64_t)version) {
-        violate(b, p, record, "version-differs", "gives a process another version than elsewhere");
+        violate(b, p, record, "version-differs",
+                "gives a process a different version than on another partition");
     }
     judge_map_put(&own->versions, (uint64_t)record->key, (uint64_t)version);
 }
@@ -155,14 +156,14 @@ static void deployment_event(struct sim_judges *b, wg_partition_id p, struct dis
         }
         if (foreign) {
             received(b, p, &own->processes, record, "process-created-twice",
-                     "creates a process that is there");
+                     "creates a process that already exists");
         }
     } else if (foreign) {
         received(b, p, &own->received, record, "received-twice",
-                 "takes a deployment that it has taken");
+                 "applies a deployment a second time");
     } else if (p == DEPLOYMENT_PARTITION && b->setup->partition_count > 1 &&
                !has_event(entry, record->key, WG_DISTRIBUTION_STARTED)) {
-        violate(b, p, record, "not-distributed", "deploys without distributing it");
+        violate(b, p, record, "not-distributed", "creates a deployment without distributing it");
     }
 }
 
@@ -225,7 +226,7 @@ static void on_finish(struct sim_judges *b) {
                    !judge_map_get(&own->received, at(part->key, part->partition), &known)) {
             judge_violate(b, RULE_DISTRIBUTION, sim_reason("acknowledged-but-missing"),
                           SIM_BLAME_ENGINE, part->partition, -1,
-                          "deployment %lld was acknowledged by partition %u but is not there",
+                          "deployment %lld was acknowledged by partition %u but is missing from it",
                           (long long)part->key, part->partition);
         }
     }
@@ -234,13 +235,14 @@ static void on_finish(struct sim_judges *b) {
 const struct judge_rule judge_distribution_rule = {
     .id = "distribution",
     .demand =
-        "What partition 1 deploys reaches every other partition exactly once, and a process has "
-        "the same version everywhere. Each partition is asked once and acknowledges once; the "
-        "distribution finishes when none is pending.",
+        "A deployment on partition 1 reaches every other partition exactly once, and a process has "
+        "the same version on all partitions. Each partition gets one distribution and acknowledges "
+        "it once. The distribution finishes when no partition is pending.",
     .scope =
-        "Clusters with `deployments: distributed`. Whether anything is still pending is judged at "
-        "the end, if everything has been calm for longer than the pause between two attempts, and "
-        "`flowControl.append` admits all answers at once: what finds no room is dropped.",
+        "Clusters with `deployments: distributed`. Pending distributions are checked at the end of "
+        "the run, if the time since the last disruption exceeds the retry interval and "
+        "`flowControl.append` admits all acknowledgements at once (those beyond the limit are "
+        "dropped).",
     .copies = JUDGE_PER_RUN,
     .bytes = sizeof(struct distribution),
     .release = release,

@@ -33,8 +33,8 @@ static void on_delivery(struct sim_judges *b, const struct judge_delivery *deliv
         judge_violate(b, RULE_DUPLICATES,
                       sim_reason_position("redelivered-without-cause", delivery->position),
                       SIM_BLAME_ENGINE, delivery->partition, (int32_t)delivery->exporter,
-                      "broker %u delivered record %lld to %s again without a cause (its instance "
-                      "started at %lld and had delivered up to %lld)",
+                      "broker %u delivered record %lld to exporter %s again without a cause (the "
+                      "instance started at position %lld and had received records up to %lld)",
                       delivery->node, (long long)delivery->position,
                       judge_exporter_id(b, delivery->exporter), (long long)delivery->slot->start,
                       (long long)delivery->slot->last_ok);
@@ -47,6 +47,6 @@ const struct judge_rule judge_duplicates_rule = {
         "A record is delivered again only if a new director started at an earlier position, after "
         "a failover, a restart, a power loss, a restore or a received snapshot. Even then only "
         "records above that position are repeated, in order and once each.",
-    .scope = "All successful export calls. A retry after a failed call is no duplicate.",
+    .scope = "All successful export calls. A retry after a failed call is not a duplicate.",
     .on = {.delivery = on_delivery},
 };

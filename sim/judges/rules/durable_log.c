@@ -50,7 +50,7 @@ static void judge_difference(const struct reading *reading) {
     if (reading->different != 0 && (reading->equal_after || reading->different <= announced)) {
         judge_violate(b, RULE_DURABLE_LOG, sim_reason_entry("entry-differs", reading->different),
                       SIM_BLAME_ENGINE, reading->partition, -1,
-                      "the disk of broker %u holds another entry %llu than was committed",
+                      "on the disk of broker %u, entry %llu differs from the committed entry",
                       reading->node, (unsigned long long)reading->different);
     }
 }
@@ -65,7 +65,8 @@ static wg_index covered_by(struct sim_judges *b, wg_node_id node, wg_partition_i
     if (reading.first > snapshot + 1) {
         judge_violate(b, RULE_DURABLE_LOG, sim_reason_entry("gap-after-snapshot", reading.first),
                       SIM_BLAME_ENGINE, p, -1,
-                      "the disk of broker %u holds entries from %llu on and a snapshot of %llu",
+                      "the log on the disk of broker %u begins at entry %llu, which leaves a gap "
+                      "after its snapshot of entry %llu",
                       node, (unsigned long long)reading.first, (unsigned long long)snapshot);
         return snapshot;
     }
@@ -87,8 +88,8 @@ static void finish_partition(struct sim_judges *b, wg_partition_id p) {
     if (holders < members->member_count / 2 + 1 && !b->setup->budget_exceeded) {
         judge_violate(b, RULE_DURABLE_LOG, sim_reason_entry("not-on-majority", last),
                       SIM_BLAME_ENGINE, p, -1,
-                      "at the end entry %llu, committed, is on the disks of %u of %u replicas (the "
-                      "least has entries up to %llu)",
+                      "at the end of the run, committed entry %llu is on the disks of only %u of "
+                      "%u replicas (the shortest log ends at entry %llu)",
                       (unsigned long long)last, holders, members->member_count,
                       (unsigned long long)lowest);
     }
@@ -104,10 +105,10 @@ const struct judge_rule judge_durable_log_rule = {
     .id = "durable-log",
     .demand =
         "At the end of the run, the segment files on every disk contain the committed log: each "
-        "committed entry that a replica holds is identical, its log joins its snapshot, and a "
-        "majority has every entry in the log or below a snapshot.",
+        "committed entry on a replica is identical, there is no gap between snapshot and log, and "
+        "a majority has every entry in its log or covered by a snapshot.",
     .scope =
-        "All replicas, including those of stopped brokers. What lies behind the committed end may "
-        "differ.",
+        "All replicas, including those of stopped brokers. Entries after the last committed one "
+        "may differ.",
     .on = {.finish = on_finish},
 };

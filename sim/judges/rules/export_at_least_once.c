@@ -47,11 +47,55 @@ static bool is_held_back(const struct sim_judges *b, wg_partition_id p,
     return false;
 }
 
-static const char *story_of(const struct judge_ledger *ledger, wg_position missing) {
-    if (judge_ledger_is_vouched(ledger, missing)) {
-        return "acknowledged by the exporter";
+struct fate {
+    char text[160];
+};
+
+static bool is_in_progress(const struct judge_ledger *ledger, wg_position missing) {
+    bool offered = false;
+    for (uint32_t node = 0; node < ledger->brokers; node++) {
+        offered = offered || judge_ledger_was_offered(&ledger->slots[node], missing);
     }
-    return was_handed_out(ledger, missing) ? "accepted by the exporter" : "never exported";
+    return offered && (ledger->awaited_at != 0 || ledger->called_at != 0);
+}
+
+/* Why a record was not delivered: one exporter that does not take it keeps it from the others. */
+static struct fate fate_of_undelivered(const struct sim_judges *b, wg_partition_id p,
+                                       wg_position missing) {
+    struct fate fate = {"the broker never delivered it"};
+    for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
+        const struct judge_ledger *ledger = judge_ledger(b, p, e);
+        if (was_handed_out(ledger, missing)) {
+            continue;
+        }
+        if (ledger->rejected == missing) {
+            snprintf(fate.text, sizeof fate.text, "exporter %s rejected it %llu time%s",
+                     judge_exporter_id(b, e), (unsigned long long)ledger->rejections,
+                     ledger->rejections == 1 ? "" : "s");
+            return fate;
+        }
+        if (is_in_progress(ledger, missing)) {
+            snprintf(fate.text, sizeof fate.text, "exporter %s never completed its export call",
+                     judge_exporter_id(b, e));
+            return fate;
+        }
+    }
+    int32_t blocker = judge_ledger_refuser(b, p);
+    if (blocker >= 0) {
+        snprintf(fate.text, sizeof fate.text,
+                 "it was not delivered, because exporter %s blocks the partition",
+                 judge_exporter_id(b, (uint32_t)blocker));
+    }
+    return fate;
+}
+
+static struct fate fate_of(const struct sim_judges *b, wg_partition_id p,
+                           const struct judge_ledger *ledger, wg_position missing) {
+    if (judge_ledger_is_vouched(ledger, missing)) {
+        return (struct fate){"the exporter acknowledged it"};
+    }
+    return was_handed_out(ledger, missing) ? (struct fate){"the exporter accepted it"}
+                                           : fate_of_undelivered(b, p, missing);
 }
 
 static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p,
@@ -67,7 +111,7 @@ static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                           "broker %u compacted its log up to record %lld while record %lld was not "
                           "durable in the sink of exporter %s (%s)",
                           node, (long long)last->highest, (long long)missing,
-                          judge_exporter_id(b, e), story_of(ledger, missing));
+                          judge_exporter_id(b, e), fate_of(b, p, ledger, missing).text);
         }
     }
 }
@@ -149,9 +193,9 @@ static void tell_missing(struct sim_judges *b, wg_partition_id p, uint32_t expor
     judge_violate(
         b, RULE_EXPORT_AT_LEAST_ONCE, sim_reason_position("missing-at-end", missing),
         blame_at_end(b, p, exporter, missing), p, culprit_of(b, p, exporter, alone, missing),
-        "at the end record %lld of %lld owed was not durable in the sink%s of exporter%s %s (%s)",
-        (long long)missing, (long long)owed_up_to(b, p, ledger), alone ? "" : "s", alone ? "" : "s",
-        names, story_of(ledger, missing));
+        "record %lld was not durable in the sink%s of exporter%s %s at the end of the run (%s)",
+        (long long)missing, alone ? "" : "s", alone ? "" : "s", names,
+        fate_of(b, p, ledger, missing).text);
 }
 
 static void on_finish(struct sim_judges *b) {
@@ -174,16 +218,16 @@ const struct judge_rule judge_export_at_least_once_rule = {
     .id = "export-at-least-once",
     .demand =
         "Every committed record that passes an exporter's filter is durable in its sink before any "
-        "replica compacts it away, and in any case by the end of the run.",
+        "replica removes it by compaction, and in any case by the end of the run.",
     .scope =
-        "All committed records but those in `skipRecords`; for an exporter that was disabled or "
-        "absent, those since it was enabled on all replicas again. Records committed during the "
-        "verify phase may still be on their way at the end. For an exporter with storage of "
-        "its own, an accepted call counts as durable.",
+        "All committed records except those in `skipRecords`. For an exporter that was disabled or "
+        "not configured, only records since it was last enabled on all replicas. Records committed "
+        "during the verify phase may still be in flight at the end. For an exporter with external "
+        "storage, a successful export call counts as durable.",
     .blame =
-        "plugin if it acknowledged the missing record, is declared to lie, holds the record back "
-        "or blocks exporting; configuration if load, sinks or disks left a backlog that could not "
-        "be worked off; otherwise engine",
+        "plugin if it acknowledged the missing record, is a deliberately faulty exporter, still "
+        "buffers the record or blocks exporting; configuration if the load, sinks or disks left a "
+        "backlog that could not be cleared; otherwise engine",
     .on = {.cut = on_cut,
            .finish = on_finish},
 };

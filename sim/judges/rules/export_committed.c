@@ -23,7 +23,8 @@ static void check_content(struct sim_judges *b, const struct sim_fact *fact) {
     if (handed->position != position || judge_content_hash(handed) != record->hash) {
         judge_violate(b, RULE_EXPORT_COMMITTED, sim_reason_position("content-differs", position),
                       SIM_BLAME_ENGINE, fact->partition, (int32_t)fact->b,
-                      "broker %u exported record %lld to %s with other content than was committed",
+                      "broker %u exported record %lld to exporter %s with content that differs "
+                      "from the committed record",
                       fact->node, (long long)position, judge_exporter_id(b, (uint32_t)fact->b));
     }
 }
@@ -40,8 +41,8 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
     if (position < 1 || position > judge_canon(b, p)->last_position) {
         judge_violate(b, RULE_EXPORT_COMMITTED, sim_reason_position("not-committed", position),
                       SIM_BLAME_ENGINE, p, (int32_t)fact->b,
-                      "broker %u exported record %lld to %s, but only records up to %lld are "
-                      "committed",
+                      "broker %u exported record %lld to exporter %s, but only records up to %lld "
+                      "are committed",
                       fact->node, (long long)position, judge_exporter_id(b, (uint32_t)fact->b),
                       (long long)judge_canon(b, p)->last_position);
         return;
@@ -75,7 +76,7 @@ static void on_put(struct sim_judges *b, const struct sim_fact *fact) {
         judge_violate(b, RULE_EXPORT_COMMITTED,
                       sim_reason_position("stored-content-changed", position), SIM_BLAME_PLUGIN, p,
                       (int32_t)fact->a,
-                      "exporter %s stored record %lld with other content than before",
+                      "exporter %s stored record %lld again with different content",
                       judge_exporter_id(b, (uint32_t)fact->a), (long long)position);
     }
 }

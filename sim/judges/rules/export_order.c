@@ -31,7 +31,8 @@ static void on_delivery(struct sim_judges *b, const struct judge_delivery *deliv
     if (delivery->position <= last) {
         judge_violate(b, RULE_EXPORT_ORDER, sim_reason_position("out-of-order", delivery->position),
                       SIM_BLAME_ENGINE, delivery->partition, (int32_t)delivery->exporter,
-                      "broker %u exported record %lld to %s after record %lld in the same instance",
+                      "broker %u exported record %lld to exporter %s after record %lld in the same "
+                      "instance",
                       delivery->node, (long long)delivery->position,
                       judge_exporter_id(b, delivery->exporter), (long long)last);
     }
@@ -42,7 +43,8 @@ static void complain(struct sim_judges *b, const struct sim_fact *fact, const st
                      const char *reason, const char *why) {
     judge_violate(b, RULE_EXPORT_ORDER, sim_reason_position(reason, (wg_position)fact->d),
                   SIM_BLAME_ENGINE, fact->partition, (int32_t)fact->b,
-                  "broker %u handed record %lld to %s after record %lld to %s, %s", fact->node,
+                  "broker %u delivered record %lld to exporter %s after record %lld to exporter "
+                  "%s, %s", fact->node,
                   (long long)fact->d, judge_exporter_id(b, (uint32_t)fact->b),
                   (long long)turns->position, judge_exporter_id(b, turns->exporter), why);
 }
@@ -65,13 +67,15 @@ static void take_turn(struct sim_judges *b, const struct sim_fact *fact, struct 
     bool same = (wg_position)fact->d == turns->position;
     bool again = same && fact->b == turns->exporter;
     if (turns->failures > 0 && !again && !is_settled(b, fact, turns)) {
-        complain(b, fact, turns, "failed-export-overtaken", "which had failed and must come first");
+        complain(b, fact, turns, "failed-export-overtaken",
+                 "which had failed and must be retried first");
     } else if (turns->failures > 0 && again) {
         struct judge_attempt attempt = {fact->node, fact->partition, (uint32_t)fact->b,
                                         turns->failures, (wg_position)fact->d, turns->failed_at};
         judge_tell_attempt(b, &attempt);
     } else if (same && !again && rank_of(b, fact, (uint32_t)fact->b) <= rank_of(b, fact, turns->exporter)) {
-        complain(b, fact, turns, "exporter-out-of-turn", "whose turn is later");
+        complain(b, fact, turns, "exporter-out-of-turn",
+                 "which comes later in the order of exporters");
     }
     turns->failures = again ? turns->failures : 0;
     turns->position = (wg_position)fact->d;
@@ -126,10 +130,10 @@ static void on_end(struct sim_judges *b, const struct sim_fact *fact) {
 const struct judge_rule judge_export_order_rule = {
     .id = "export-order",
     .demand =
-        "An exporter instance receives each record once, in ascending order of positions. "
-        "Exporters take turns in a fixed order. After a failed call, the same record is offered to "
-        "the same exporter next, unless it has acknowledged the record meanwhile.",
-    .scope = "Each director on each broker separately.",
+        "An exporter instance receives each record once, in ascending order of position. Exporters "
+        "are called in a fixed order. After a failed call, the same record is retried with the "
+        "same exporter first, unless the exporter has acknowledged it in the meantime.",
+    .scope = "Each exporter director on each broker separately.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct turns),
     .on = {.fact[SIM_FACT_PLUGIN_CALL] = on_call,

@@ -50,7 +50,7 @@ static void complain(struct sim_judges *b, wg_node_id node, const struct wg_clai
                      const char *reason, const char *what, wg_position other) {
     judge_violate(b, RULE_EXPORT_POSITION, sim_reason_position(reason, (wg_position)claim->b),
                   SIM_BLAME_ENGINE, claim->partition, (int32_t)claim->a,
-                  "broker %u put the position of exporter %s to %lld, %s %lld", node,
+                  "broker %u set the position of exporter %s to %lld, %s %lld", node,
                   judge_exporter_id(b, (uint32_t)claim->a), (long long)claim->b, what,
                   (long long)other);
 }
@@ -95,8 +95,8 @@ static void begin(struct sim_judges *b, wg_node_id node, const struct wg_claim *
         judge_violate(b, RULE_EXPORT_POSITION,
                       sim_reason_position("wrong-start-position", (wg_position)claim->b),
                       SIM_BLAME_ENGINE, claim->partition, (int32_t)claim->a,
-                      "broker %u starts exporter %s at %lld, which neither its live state (%lld) "
-                      "nor its latest snapshot (%lld to %lld) justifies",
+                      "broker %u starts exporter %s at position %lld, which matches neither its "
+                      "live state (%lld) nor its latest snapshot (%lld to %lld)",
                       node, judge_exporter_id(b, (uint32_t)claim->a), (long long)claim->b,
                       (long long)(row->live ? row->position : WG_POSITION_NONE),
                       (long long)(snapshot->valid ? snapshot->exported : WG_POSITION_NONE),
@@ -120,12 +120,12 @@ static void move(struct sim_judges *b, wg_node_id node, const struct wg_claim *c
     wg_position last = judge_canon(b, claim->partition)->last_position;
     wg_position highest = highest_anywhere(b, claim->partition, (uint32_t)claim->a);
     if (row->live && to < row->position) {
-        complain(b, node, claim, "position-lowered", "below its earlier", row->position);
+        complain(b, node, claim, "position-lowered", "below the previous position", row->position);
     } else if (claim->c == BY_ACK && to > row->acked) {
-        complain(b, node, claim, "beyond-acknowledged", "while the exporter acknowledged only",
+        complain(b, node, claim, "beyond-acknowledged", "although the exporter acknowledged only",
                  row->acked);
     } else if (claim->c == BY_DISTRIBUTION && to > highest) {
-        complain(b, node, claim, "beyond-all-replicas", "while no replica was beyond", highest);
+        complain(b, node, claim, "beyond-all-replicas", "although no replica was beyond", highest);
     } else if (claim->c == BY_SKIP && to > last) {
         complain(b, node, claim, "beyond-committed", "beyond the last committed record", last);
     }
@@ -227,9 +227,10 @@ static void on_wiped(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
 const struct judge_rule judge_export_position_rule = {
     .id = "export-position",
     .demand =
-        "The position that a replica stores for an exporter never falls. It advances only as far "
-        "as the exporter acknowledged or another replica already was, and never beyond the "
-        "committed log. A new director starts where the live state or the latest snapshot says.",
+        "The position that a replica stores for an exporter never decreases. It advances only to a "
+        "position that the exporter acknowledged or another replica already stored, and never "
+        "beyond the committed log. A new director starts at the position in the live state or the "
+        "latest snapshot.",
     .scope =
         "Every exporter on every replica. An exporter that was enabled again starts at -1, or at "
         "the position of the exporter that it copies.",

@@ -74,8 +74,8 @@ static void check(struct sim_judges *b, wg_node_id node, wg_partition_id p, uint
     const char *owner = owner_of(b, digest, &other);
     judge_violate(b, RULE_EXPORTER_ISOLATION, sim_reason(reason), SIM_BLAME_ENGINE, p,
                   (int32_t)exporter,
-                  "broker %u: metadata %s exporter %s was acknowledged by %s (partition %u), not "
-                  "by this one",
+                  "broker %u: the metadata %s exporter %s was acknowledged by %s (partition %u), "
+                  "not by this exporter and partition",
                   node, where, judge_exporter_id(b, exporter), owner != NULL ? owner : "nobody",
                   other);
 }
@@ -102,7 +102,7 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
         return;
     }
     check(b, fact->node, fact->partition, (uint32_t)fact->b, digest_of(fact->ptr, fact->len),
-          "foreign-metadata-delivered", "handed to");
+          "foreign-metadata-delivered", "passed to");
 }
 
 static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
@@ -112,7 +112,7 @@ static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
         uint32_t exporter = judge_exporter_number(b, row->id);
         if (exporter < b->setup->exporter_count && row->metadata.len > 0) {
             check(b, node, p, exporter, digest_of(row->metadata.ptr, row->metadata.len),
-                  "foreign-metadata-in-snapshot", "in a snapshot's row of");
+                  "foreign-metadata-in-snapshot", "stored in a snapshot for");
         }
     }
 }
@@ -137,11 +137,11 @@ static void on_forget(struct sim_judges *b, wg_partition_id p, wg_position below
 const struct judge_rule judge_exporter_isolation_rule = {
     .id = "exporter-isolation",
     .demand =
-        "Metadata that an exporter leaves with the broker is returned only to that exporter, in "
+        "Metadata that an exporter stores with the broker is returned only to that exporter, in "
         "the same partition.",
     .scope =
-        "All metadata that is not empty, when exporters open and in snapshots. An exporter that "
-        "was enabled as a copy of another one also has the other's metadata.",
+        "All non-empty metadata, when exporters open and in snapshots. An exporter that was "
+        "enabled as a copy of another one also has that exporter's metadata.",
     .copies = JUDGE_PER_STREAM,
     .bytes = sizeof(struct texts),
     .release = release,

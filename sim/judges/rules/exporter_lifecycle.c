@@ -62,7 +62,7 @@ static bool fits(const struct sim_judges *b, const struct life *life, const stru
 }
 
 static const char *name_of(uint64_t call) {
-    static const char *const names[] = {"validated", "configured", "opened", "handed a record",
+    static const char *const names[] = {"validated", "configured", "opened", "given a record",
                                         "called by its timer", "closed", "destroyed"};
     return call < sizeof names / sizeof *names ? names[call] : "called";
 }
@@ -105,8 +105,8 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
                       name_of(fact->c),
                       life->stage == FRESH        ? "before it was configured"
                       : life->stage == CONFIGURED ? active ? "before it was opened"
-                                                           : "by a director that is not active"
-                      : life->stage == NOT_OPENED ? "after its open had failed"
+                                                           : "by an inactive director"
+                      : life->stage == NOT_OPENED ? "after its open call had failed"
                       : life->stage == OPENED     ? "while it was open"
                                                   : "after it was closed");
     }
@@ -126,10 +126,11 @@ static void on_return(struct sim_judges *b, const struct sim_fact *fact) {
 const struct judge_rule judge_exporter_lifecycle_rule = {
     .id = "exporter-lifecycle",
     .demand =
-        "Every exporter instance is configured once, before anything else, opened at most once and "
-        "only by an active director, called only while it is open, and closed before it is "
-        "destroyed.",
-    .scope = "Every instance in every broker process. A process that dies closes nothing.",
+        "Every exporter instance is configured once, before any other call. It is opened at most "
+        "once and only by an active director, called only while it is open, and closed before it "
+        "is destroyed.",
+    .scope = "Every instance in every broker process. A process that is killed does not close its "
+             "instances.",
     .copies = JUDGE_PER_REPLICA_STREAM,
     .bytes = sizeof(struct life),
     .on = {.fact[SIM_FACT_PLUGIN_CALL] = on_call,

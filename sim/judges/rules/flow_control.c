@@ -58,7 +58,7 @@ static void check_appends(struct sim_judges *b, wg_node_id node, wg_partition_id
     if (ahead >= b->setup->append_limit) {
         judge_violate(b, RULE_FLOW_CONTROL, sim_reason_entry("append-limit-exceeded", entry->index),
                       SIM_BLAME_ENGINE, p, -1,
-                      "broker %u wrote entry %llu while %llu before it were not committed; "
+                      "broker %u wrote entry %llu while %llu earlier entries were uncommitted; "
                       "flowControl.append allows %u",
                       node, (unsigned long long)entry->index, (unsigned long long)ahead,
                       b->setup->append_limit);
@@ -94,8 +94,8 @@ static void check_request(struct sim_judges *b, wg_node_id node, wg_partition_id
         !judge_frees_resources(record->value_type, record->intent)) {
         judge_violate(b, RULE_FLOW_CONTROL, judge_reason("request-limit-exceeded", record),
                       SIM_BLAME_ENGINE, p, -1,
-                      "broker %u took command %lld while %u of clients waited to be processed; "
-                      "flowControl.request allows %u",
+                      "broker %u accepted command %lld while %u client commands were waiting to be "
+                      "processed; flowControl.request allows %u",
                       node, (long long)record->position, flow->requests.count, limit);
     }
     *(struct waiting *)judge_deque_push(&flow->requests) =
@@ -131,7 +131,7 @@ static void check_write_rate(struct sim_judges *b, wg_node_id node, wg_partition
                       judge_reason("write-limit-exceeded", &entry->records[0]), SIM_BLAME_ENGINE, p,
                       -1,
                       "broker %u wrote record %lld although it was %lld records ahead of "
-                      "flowControl.write, which allows %lld a second",
+                      "flowControl.write, which allows %lld per second",
                       node, (long long)entry->records[0].position, (long long)(excess / 1000),
                       (long long)limit);
         excess = 0;
@@ -167,14 +167,13 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
 
 const struct judge_rule judge_flow_control_rule = {
     .id = "flow-control",
-    .demand = "A leader keeps to `flowControl`: it takes no client command while as many as "
-              "`request` allows wait "
-              "to be processed, and writes no batch while as many as `append` allows wait to be "
-              "committed. In any period it writes no more records than `write.limit` allows, "
-              "plus one second's worth and one batch.",
-    .scope = "Every leader. Commands that free resources, such as completing a job, pass the "
-             "limit of requests, but count as waiting. The write rate is not checked while a "
-             "clock drifts or for 30 s after it jumps, nor against the lower rates of `rampUp` and "
+    .demand = "A leader respects `flowControl`. It accepts no client command while `request` "
+              "commands are waiting to be processed, and writes no batch while `append` batches "
+              "are waiting to be committed. In any period it writes no more records than "
+              "`write.limit` allows, plus one second's worth and one batch.",
+    .scope = "Every leader. Commands that free resources, such as completing a job, bypass the "
+             "request limit but count as waiting. The write rate is not checked while a clock "
+             "drifts or for 30 s after it jumps, nor against the lower rates of `rampUp` and "
              "`throttling`.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct flow),

@@ -80,7 +80,7 @@ static const char *culprit(const struct giving_up *state, const struct wg_claim 
     if (claim->c == 1 && state->opened[0] != '\0') {
         return state->opened;
     }
-    return claim->b < WG_ACTOR_COUNT ? names[claim->b] : "something unknown";
+    return claim->b < WG_ACTOR_COUNT ? names[claim->b] : "an unknown component";
 }
 
 static const char *reason(uint64_t status) {
@@ -104,19 +104,19 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
     judge_violate(
         b, RULE_GIVING_UP, sim_reason("gave-up-without-cause"), SIM_BLAME_ENGINE, claim->partition,
         -1,
-        "broker %u gave up its replica because of %s (%s), although no call of its disk has failed "
-        "since it started and nothing it had stored was harmed",
+        "broker %u marked its replica as failed because of %s (%s), although no disk operation has "
+        "failed since it started and no stored data was corrupted",
         node, culprit(state, claim), reason(claim->a));
 }
 
 const struct judge_rule judge_giving_up_rule = {
     .id = "giving-up",
     .demand =
-        "A replica gives up only if its disk has failed. From whatever a healthy disk holds after "
-        "a kill, a stop or a power loss, it can continue.",
+        "A replica fails only if its disk has failed. It can recover from any state that a kill, a "
+        "stop or a power loss leaves on a healthy disk.",
     .scope =
-        "Every replica that reports a failure, unless exporters caused it. Failed disk calls, "
-        "damaged files, two processes in one directory and, for the status NO_SPACE, a full disk "
+        "Every replica that reports a failure, unless exporters caused it. Failed disk operations, "
+        "corrupted files, two processes in one directory and, for the status NO_SPACE, a full disk "
         "are valid reasons.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct giving_up),

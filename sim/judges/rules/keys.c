@@ -73,7 +73,7 @@ static void on_record(struct sim_judges *b, wg_partition_id p, const struct judg
     wg_partition_id owner = wg_key_partition(record->key);
     if (owner != p) {
         if (!deployed || owner != DEPLOYMENT_PARTITION) {
-            misses(b, p, record, "wrong-partition", "which is not of this partition");
+            misses(b, p, record, "wrong-partition", "which belongs to another partition");
         }
         return;
     }
@@ -82,20 +82,20 @@ static void on_record(struct sim_judges *b, wg_partition_id p, const struct judg
     }
     uint64_t counter = (uint64_t)(record->key & WG_KEY_COUNTER_MASK);
     if (counter == 0 || counter > keys->highest + FARTHEST_KEY) {
-        misses(b, p, record, "key-out-of-range", "to which no counter can have come");
+        misses(b, p, record, "key-out-of-range", "which the key generator cannot have reached");
         return;
     }
     keys->highest = counter > keys->highest ? counter : keys->highest;
     if (judge_bits_set(&keys->used, counter)) {
-        misses(b, p, record, "key-reused", "which another entity had before");
+        misses(b, p, record, "key-reused", "which another entity already used");
     }
 }
 
 const struct judge_rule judge_keys_rule = {
     .id = "keys",
     .demand =
-        "The key of a new entity names the partition that created it, and no other entity of that "
-        "partition ever had it.",
+        "The key of a new entity encodes the partition that created it, and no other entity of "
+        "that partition ever had it.",
     .scope =
         "Committed records that create something: jobs, elements, incidents, variables, user "
         "tasks, messages, subscriptions, processes and deployments.",

@@ -76,7 +76,7 @@ const struct judge_rule judge_leader_append_only_rule = {
         "A leader never overwrites or removes entries at the end of its own log during its term.",
     .scope =
         "Every replica, from becoming leader to its next change of role. Compaction at the start "
-        "of the log is a different matter.",
+        "of the log is covered by `compaction`.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct suspicion),
     .on = {.drop = on_drop,

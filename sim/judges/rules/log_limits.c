@@ -21,13 +21,14 @@ static void on_resize(struct sim_judges *b, const struct sim_fact *fact) {
     judge_weigh(b, RULE_LOG_LIMITS);
     if (fact->b > b->setup->segment_bytes) {
         judge_violate(b, RULE_LOG_LIMITS, sim_reason("segment-too-large"), SIM_BLAME_ENGINE, p, -1,
-                      "broker %u makes a segment %llu bytes long, but logSegmentSize is %u",
+                      "broker %u grew a segment to %llu bytes, but logSegmentSize is %u",
                       fact->node, (unsigned long long)fact->b, b->setup->segment_bytes);
     }
     if (fact->more > 0 && fact->more - 1 < needed) {
         judge_violate(b, RULE_LOG_LIMITS, sim_reason("segment-without-space"), SIM_BLAME_ENGINE, p,
                       -1,
-                      "broker %u begins a segment with %llu bytes free on its disk; it needs %llu",
+                      "broker %u created a segment with %llu bytes of free disk space; %llu are "
+                      "required",
                       fact->node, (unsigned long long)fact->more - 1, (unsigned long long)needed);
     }
 }
@@ -40,8 +41,8 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
         judge_violate(
             b, RULE_LOG_LIMITS, sim_reason_entry("entry-too-large", entry->index), SIM_BLAME_ENGINE,
             p, -1,
-            "broker %u wrote records %lld to %lld as one entry of %u bytes, but a message has at "
-            "most %u",
+            "broker %u wrote records %lld to %lld as one entry of %u bytes, but the maximum "
+            "message size is %u",
             node, (long long)entry->lowest, (long long)entry->highest, entry->bytes,
             b->setup->max_message_bytes);
     }
@@ -49,11 +50,10 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
 
 const struct judge_rule judge_log_limits_rule = {
     .id = "log-limits",
-    .demand = "A replica begins a new segment of its log only while its disk has room for it and "
-              "`freeSpace.replication` free. No segment is longer than `logSegmentSize`, and no "
-              "entry larger than "
-              "a message may be: 4 MiB, or half a segment if that is less.",
-    .scope = "Every replica, leading or not, at any time.",
+    .demand = "A replica creates a log segment only if its disk has space for the segment plus "
+              "`freeSpace.replication`. No segment is larger than `logSegmentSize`. No entry "
+              "exceeds the maximum message size: 4 MiB, or half a segment if that is less.",
+    .scope = "Every replica, leader or follower, at any time.",
     .copies = JUDGE_PER_RUN,
     .on = {.fact[SIM_FACT_DISK_RESIZE] = on_resize, .written = on_written},
 };

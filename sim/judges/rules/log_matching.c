@@ -19,15 +19,15 @@ differ(struct sim_judges *b, wg_node_id node, wg_node_id other, wg_partition_id 
     if (theirs->checksum != mine->checksum) {
         judge_violate(b, RULE_LOG_MATCHING, sim_reason_entry("entries-differ", index),
                       SIM_BLAME_ENGINE, p, -1,
-                      "brokers %u and %u hold different entries %llu of term %llu (checksums %08x "
-                      "and %08x)",
+                      "brokers %u and %u have different entries at index %llu of term %llu "
+                      "(checksums %08x and %08x)",
                       node, other, (unsigned long long)index, (unsigned long long)mine->term,
                       mine->checksum, theirs->checksum);
     } else {
         judge_violate(b, RULE_LOG_MATCHING, sim_reason_entry("prefixes-differ", index),
                       SIM_BLAME_ENGINE, p, -1,
-                      "brokers %u and %u hold the same entry %llu of term %llu behind different "
-                      "logs",
+                      "brokers %u and %u have the same entry %llu of term %llu, but the entries "
+                      "before it differ",
                       node, other, (unsigned long long)index, (unsigned long long)mine->term);
     }
 }
@@ -65,7 +65,7 @@ static void on_frame(struct sim_judges *b, wg_node_id node, wg_partition_id p,
 static void on_misplaced(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_index index,
                          wg_index last) {
     judge_violate(b, RULE_LOG_MATCHING, sim_reason_entry("index-gap", index), SIM_BLAME_ENGINE, p,
-                  -1, "broker %u stored entry %llu behind entry %llu", node,
+                  -1, "broker %u stored entry %llu directly after entry %llu", node,
                   (unsigned long long)index, (unsigned long long)last);
 }
 

@@ -144,7 +144,7 @@ static void offer(struct sim_judges *b, wg_partition_id p, const struct judge_re
     }
     if (subscription->offered >= 0) {
         violate(b, p, record, "subscription-busy",
-                "offers a message to a subscription that has one on its way");
+                "offers a message to a subscription that is already correlating one");
     }
     subscription->offered = detail->message;
     subscription->since = b->now;
@@ -155,7 +155,8 @@ static void starts(struct sim_judges *b, wg_partition_id p, const struct judge_r
     struct judge_detail detail = judge_detail_read(record);
     if (is_offered(correlation_of(b, p), detail.message, detail.process)) {
         violate(b, p, record, "started-with-used-message",
-                "starts a process with a message that one of its instances has had");
+                "starts a process with a message that was already correlated to one of its "
+                "instances");
     }
     judge_map_put(&correlation_of(b, p)->offered, both((uint64_t)detail.message, detail.process),
                   1);
@@ -241,7 +242,7 @@ static void free_message(struct sim_judges *b, wg_partition_id p, const struct j
     if (judge_map_get(&home_of(b, 1)->instances, taking(detail), &taker) &&
         taker == detail->waiter) {
         violate(b, p, record, "taken-message-released",
-                "frees a message that its instance has taken");
+                "releases a message that was already correlated to its instance");
     }
 }
 
@@ -319,7 +320,7 @@ static void message_ends(struct sim_judges *b, wg_partition_id p,
         judge_subjects_find(&c->messages, (uint64_t)record->key);
     if (look != NULL && message != NULL) {
         if (look->timestamp_ms < message->deadline) {
-            violate(b, p, record, "expired-early", "ends a message before its deadline");
+            violate(b, p, record, "expired-early", "expires a message before its deadline");
         }
         if (look->position != c->expired_by || message->deadline > c->expired_deadline) {
             c->expired_deadline = message->deadline;
@@ -351,7 +352,7 @@ static void check_message(struct sim_judges *b, wg_partition_id p,
         if (item->offered < 0 && item->taken < key && (process == 0 || item->process == process) &&
             !is_offered(c, key, item->process)) {
             violate(b, p, record, "waiting-instance-missed",
-                    "leaves a message without the instance that waits for it");
+                    "does not offer a message to the instance that is waiting for it");
             return;
         }
     }
@@ -369,7 +370,7 @@ static void check_subscription(struct sim_judges *b, wg_partition_id p,
         if (message->deadline > record->timestamp_ms &&
             !is_offered(c, message->key, item->process)) {
             violate(b, p, record, "buffered-message-missed",
-                    "opens a subscription without the message that waits for it");
+                    "opens a subscription without offering it a matching buffered message");
             return;
         }
     }
@@ -408,8 +409,9 @@ static void take(struct sim_judges *b, wg_partition_id p, const struct judge_rec
     if (judge_map_get(&all->instances, taking(detail), &known)) {
         violate(b, p, record, known == detail->waiter ? "taken-twice" : "taken-by-second-instance",
                 known == detail->waiter
-                                  ? "takes a message that the instance has had"
-                                  : "takes a message that another instance of the process has had");
+                                  ? "correlates a message to the same instance twice"
+                                  : "correlates a message that another instance of the process "
+                                    "already received");
     }
     judge_map_put(&all->instances, taking(detail), detail->waiter);
     judge_map_put(&all->counts, detail->waiter, counts_of(all, detail->waiter) + TOOK);
@@ -566,7 +568,8 @@ static void check_wait(struct sim_judges *b, wg_partition_id p, const struct jud
         }
         judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-unanswered"),
                       SIM_BLAME_ENGINE, p, -1,
-                      "a subscription that has been %s for %lld s has no answer from partition %u",
+                      "a subscription that has been %s for %lld s has received no response from "
+                      "partition %u",
                       wait->state == JUDGE_WAIT_CLOSING ? "closing" : "opening",
                       seconds(b, wait->since), wait->message_partition);
     } else if (find_open(correlation_of(b, wait->message_partition), wait->waiter) == NULL &&
@@ -574,7 +577,7 @@ static void check_wait(struct sim_judges *b, wg_partition_id p, const struct jud
         judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-missing"),
                       SIM_BLAME_ENGINE, p, -1,
                       "an instance has waited for a message for %lld s, and partition %u has no "
-                      "subscription of it",
+                      "subscription for it",
                       seconds(b, wait->since), wait->message_partition);
     }
 }
@@ -598,8 +601,8 @@ static void check_open(struct sim_judges *b, wg_partition_id p,
         }
         judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("correlation-unanswered"),
                       SIM_BLAME_ENGINE, p, -1,
-                      "message %lld was offered to an instance on partition %u %lld s ago and has "
-                      "no answer",
+                      "message %lld was offered to an instance on partition %u %lld s ago, with no "
+                      "response",
                       (long long)item->offered, item->home, seconds(b, item->since));
     } else if (may_be_left(b, p, item)) {
         return;
@@ -608,14 +611,14 @@ static void check_open(struct sim_judges *b, wg_partition_id p,
         judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-orphaned"),
                       SIM_BLAME_ENGINE, p, -1,
                       "subscription %lld has been open for %lld s, and no instance on partition %u "
-                      "waits",
+                      "is waiting for it",
                       (long long)item->key, seconds(b, item->since), item->home);
     } else if (wait->state == JUDGE_WAIT_OPEN && wait->subject != item->subject &&
                wait->since <= b->now - PATIENCE) {
         judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-mismatch"),
                       SIM_BLAME_ENGINE, p, -1,
-                      "subscription %lld is for another message than its instance on partition %u "
-                      "waits for",
+                      "subscription %lld is for a different message than its instance on partition "
+                      "%u is waiting for",
                       (long long)item->key, item->home);
     }
 }
@@ -632,7 +635,8 @@ static void check_ended(struct sim_judges *b, wg_partition_id p,
     bool in_its_turn = c->expired_at > until && message->deadline >= c->expired_deadline;
     if (late >= PATIENCE / WG_MS && !in_its_turn) {
         judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("message-not-expired"),
-                      SIM_BLAME_ENGINE, p, -1, "message %lld is there %lld ms behind its deadline",
+                      SIM_BLAME_ENGINE, p, -1,
+                      "message %lld still exists %lld ms after its deadline",
                       (long long)message->key, (long long)late);
     }
 }
@@ -645,8 +649,8 @@ static void check_owed(struct sim_judges *b) {
             is_overdue(b, owed->since, owed->partition, owed->home)) {
             judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("correlation-not-taken"),
                           SIM_BLAME_ENGINE, owed->partition, -1,
-                          "message %lld counts as taken since %lld s, and no instance on partition "
-                          "%u has taken it",
+                          "message %lld has been marked as correlated for %lld s, but no instance "
+                          "on partition %u has received it",
                           (long long)owed->message, seconds(b, owed->since), owed->home);
         }
     }
@@ -673,16 +677,15 @@ static void on_finish(struct sim_judges *b) {
 const struct judge_rule judge_message_correlation_rule = {
     .id = "message-correlation",
     .demand =
-        "A message reaches the instances that wait for it: of each process one instance, once. It "
-        "is offered as soon as there is a matching subscription, to one instance of a process at a "
-        "time, and it expires neither early nor long after its deadline. Requests between "
-        "partitions about subscriptions are answered, and in the end both sides agree.",
+        "A message is correlated to the instances that wait for it: once, to one instance per "
+        "process. It is offered as soon as a matching subscription exists, to one instance of a "
+        "process at a time, and it expires neither before nor long after its deadline. "
+        "Subscription requests between partitions get a response, and both sides eventually agree.",
     .scope =
-        "All committed records. What must be true in the end is judged at the end of the run for "
-        "whatever is 90 s old, if both partitions have been calm for as long; answers, if "
-        "`flowControl.append` has had room for requests and answers. Banned instances may wait in "
-        "vain. Does not hold with "
-        "the quirk `repeated-correlate-is-refused`.",
+        "All committed records. Eventual conditions are checked at the end of the run for "
+        "everything at least 90 s old, if neither partition was disrupted in that time. Responses "
+        "are checked if `flowControl.append` had capacity for requests and responses. Banned "
+        "instances may wait forever. Does not hold with the quirk `repeated-correlate-is-refused`.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct message_correlation),
     .release = release,

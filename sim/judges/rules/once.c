@@ -24,7 +24,8 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
         if (own != WG_POSITION_NONE && source != WG_POSITION_NONE && own != source) {
             judge_violate(b, RULE_ONCE, sim_reason_entry("two-commands-in-entry", entry->index),
                           SIM_BLAME_ENGINE, p, -1,
-                          "committed entry %llu follows up both command %lld and command %lld",
+                          "committed entry %llu contains the results of both command %lld and "
+                          "command %lld",
                           (unsigned long long)entry->index, (long long)source, (long long)own);
         }
         source = own != WG_POSITION_NONE ? own : source;
@@ -36,8 +37,9 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
     if (source <= once->last) {
         judge_violate(b, RULE_ONCE, sim_reason_entry("command-applied-again", entry->index),
                       SIM_BLAME_ENGINE, p, -1,
-                      "committed entry %llu (positions %lld to %lld) follows up command %lld after "
-                      "command %lld was followed up: its effects are applied twice or out of order",
+                      "committed entry %llu (positions %lld to %lld) contains the results of "
+                      "command %lld, but those of command %lld were already committed: effects are "
+                      "applied twice or out of order",
                       (unsigned long long)entry->index, (long long)entry->lowest,
                       (long long)entry->highest, (long long)source, (long long)once->last);
         return;
@@ -48,9 +50,9 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
 const struct judge_rule judge_once_rule = {
     .id = "once",
     .demand =
-        "The effects of each command are applied once and in order: one committed entry at most "
-        "follows from a command, behind the entries of all earlier commands.",
-    .scope = "All committed entries that follow from a command.",
+        "The effects of each command are applied once and in order: a command results in at most "
+        "one committed entry, which comes after the entries of all earlier commands.",
+    .scope = "All committed entries that result from a command.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct once),
     .on = {.entry = on_entry},

@@ -226,16 +226,16 @@ static void check_body(struct sim_judges *b, wg_partition_id p,
         misfits(b, p, record,
                 body->done != body->count ? "wrong-instance-count" : "wrong-input-items",
                 body->done != body->count
-                    ? "but it was not run once for each item of its input collection"
-                    : "but its instances did not begin with the items of its input collection");
+                    ? "but it did not run once for each item of its input collection"
+                    : "but its instances did not start with the items of its input collection");
     }
     if (multi->collects_known && (own.items != body->done || own.spread != body->results)) {
         misfits(b, p, record, "wrong-output",
-                "but its output collection does not hold what its instances ended with, in the "
-                "order of the input");
+                "but its output collection does not contain the results of its instances in input "
+                "order");
     } else if (multi->collects_known && handed.content != own.content) {
         misfits(b, p, record, "wrong-propagated-output",
-                "but the scope around it has got another output collection");
+                "but the enclosing scope received a different output collection");
     }
 }
 
@@ -321,12 +321,11 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
 const struct judge_rule judge_output_collections_rule = {
     .id = "output-collections",
     .demand =
-        "A multi-instance body that completes has run once for every item of its input, gave each "
-        "instance its own item, and has collected what the instances returned, in the order of the "
-        "input.",
+        "A completed multi-instance body has run once for every item of its input, has given each "
+        "instance its own item, and has collected the results of the instances in input order.",
     .scope =
         "Bodies in the scenario's processes that collect results (`output`). A collection that "
-        "something else may overwrite is not judged.",
+        "something else may overwrite is not checked.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct output_collections),
     .release = release,

@@ -85,8 +85,8 @@ static void see_through(struct sim_judges *b, wg_node_id node, wg_partition_id p
         if (stored < pause->wanted[e] && judge_enabled_runs(b, node, p, e)) {
             judge_violate(b, RULE_PAUSE_FIDELITY, sim_reason("position-not-restored"),
                           SIM_BLAME_ENGINE, p, (int32_t)e,
-                          "broker %u resumed exporting %lld s ago, but exporter %s stands at %lld, "
-                          "and it had acknowledged %lld during the pause",
+                          "broker %u resumed exporting %lld s ago, but the position of exporter %s "
+                          "is still %lld, although it acknowledged %lld during the pause",
                           node, (long long)((b->now - pause->resumed_at) / WG_SECOND),
                           judge_exporter_id(b, e), (long long)stored, (long long)pause->wanted[e]);
         }
@@ -108,7 +108,8 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
         judge_violate(b, RULE_PAUSE_FIDELITY,
                       sim_reason_position("exported-while-paused", position), SIM_BLAME_ENGINE,
                       fact->partition, (int32_t)fact->b,
-                      "broker %u exported record %lld to %s although exporting is paused there",
+                      "broker %u exported record %lld to exporter %s although exporting is paused "
+                      "on that broker",
                       fact->node, (long long)position, judge_exporter_id(b, (uint32_t)fact->b));
     }
     if (phase == WG_EXPORTING_SOFT_PAUSED && pause->frozen == WG_POSITION_MAX) {
@@ -166,8 +167,8 @@ static void on_position(struct sim_judges *b, wg_node_id node,
                                           (wg_position)claim->b),
                       SIM_BLAME_ENGINE, claim->partition,
                       claim->a < b->setup->exporter_count ? (int32_t)claim->a : -1,
-                      "broker %u moved a stored position to %lld although exporting is soft paused "
-                      "there",
+                      "broker %u moved a stored position to %lld although exporting is soft-paused "
+                      "on that broker",
                       node, (long long)claim->b);
     }
 }
@@ -181,8 +182,8 @@ static void on_snapshot(struct sim_judges *b, wg_node_id node,
         b->setup->exporter_count > 0) {
         judge_violate(b, RULE_PAUSE_FIDELITY, sim_reason("snapshot-beyond-soft-pause"),
                       SIM_BLAME_ENGINE, claim->partition, -1,
-                      "broker %u took a snapshot exported up to %lld although exporting is soft "
-                      "paused there since %lld",
+                      "broker %u took a snapshot exported up to %lld although exporting was "
+                      "soft-paused at position %lld",
                       node, (long long)claim->d, (long long)frozen);
     }
 }
@@ -192,11 +193,12 @@ static void on_snapshot(struct sim_judges *b, wg_node_id node,
 static void on_phase(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     uint32_t phase = judge_exporting_phase(b, node, claim->partition);
     if (phase != JUDGE_ANY_PHASE && claim->a != phase) {
-        static const char *const names[] = {"exporting", "paused", "soft paused"};
+        static const char *const names[] = {"exporting", "paused", "soft-paused"};
         judge_violate(b, RULE_PAUSE_FIDELITY, sim_reason("wrong-phase"), SIM_BLAME_ENGINE,
                       claim->partition, -1,
-                      "a director of broker %u is %s while its operator has left it %s", node,
-                      claim->a < 3 ? names[claim->a] : "in no phase", names[phase]);
+                      "the exporter director of broker %u is %s, but after the operator's last "
+                      "request it should be %s", node,
+                      claim->a < 3 ? names[claim->a] : "in an unknown phase", names[phase]);
     }
 }
 
@@ -222,10 +224,10 @@ static void on_finish(struct sim_judges *b) {
 const struct judge_rule judge_pause_fidelity_rule = {
     .id = "pause-fidelity",
     .demand =
-        "What an operator has told a replica about exporting stays in force until the next "
+        "An operator's request to pause or resume exporting stays in effect until the next "
         "request, across role changes, restarts and power losses. While exporting is paused, no "
-        "new record goes out; while it is soft-paused, no stored position moves; after a resume, "
-        "positions catch up with the acknowledgements within 10 s.",
+        "new record is exported. While it is soft-paused, no stored position advances. After a "
+        "resume, positions catch up with the acknowledgements within 10 s.",
     .scope =
         "Every replica that has confirmed the request. Until then, and after a request that "
         "failed, either state is accepted.",

@@ -85,10 +85,10 @@ static void on_breach(struct sim_judges *b, const struct sim_fact *fact) {
 const struct judge_rule judge_plugin_contract_rule = {
     .id = "plugin-contract",
     .demand =
-        "A plugin keeps the rules of `exporter.h`: it calls host functions only when allowed, "
+        "A plugin follows the rules of `exporter.h`: it calls host functions only when allowed, "
         "returns valid results and never FATAL, passes no negative positions or delays, stays "
-        "within the limits, and does not fork. Its own HTTP client gives up a request that a "
-        "service never answers within 30 real seconds.",
+        "within the limits, and does not fork. Its own HTTP client times out within 30 s of real "
+        "time if a service never responds.",
     .scope =
         "Every instance except those created for validation. Acknowledging a position again, or a "
         "lower one, is allowed and has no effect.",

@@ -86,8 +86,8 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
         judge_violate(
             b, RULE_POSITION_PROGRESS, sim_reason("position-stalled"), SIM_BLAME_ENGINE, p,
             (int32_t)exporter,
-            "broker %u has had the position of exporter %s at %lld for %lld s, although it has "
-            "acknowledged what it was handed up to %lld",
+            "on broker %u, the position of exporter %s has stayed at %lld for %lld s, although the "
+            "exporter acknowledged the records up to %lld",
             leader, judge_exporter_id(b, exporter), (long long)stored,
             (long long)((b->now - claimed->since) / WG_SECOND), (long long)claimed->earned);
     }
@@ -124,8 +124,8 @@ static void on_fact(struct sim_judges *b, const struct sim_fact *fact) {
 const struct judge_rule judge_position_progress_rule = {
     .id = "position-progress",
     .demand =
-        "The stored position of an exporter follows what it has acknowledged, and skipped records "
-        "behind that, within 10 s.",
+        "The stored position of an exporter advances within 10 s to the position it acknowledged, "
+        "and past any skipped records that follow.",
     .scope =
         "Every exporter on the leader, while exporting is not paused and no exporter fails or "
         "hangs. An acknowledgement takes effect when its call ends.",

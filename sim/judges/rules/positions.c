@@ -17,13 +17,13 @@ static void check_frame(struct sim_judges *b, wg_partition_id p, const struct ju
     if (!entry->readable) {
         judge_violate(b, RULE_POSITIONS, sim_reason_entry("malformed-batch", entry->index),
                       SIM_BLAME_ENGINE, p, -1,
-                      "committed entry %llu is not a sound batch of records",
+                      "committed entry %llu is not a valid batch of records",
                       (unsigned long long)entry->index);
     } else if (entry->lowest != expected || span != entry->count || entry->asqn != entry->lowest) {
         judge_violate(b, RULE_POSITIONS, sim_reason_entry("wrong-position-range", entry->index),
                       SIM_BLAME_ENGINE, p, -1,
-                      "committed entry %llu says positions %lld to %lld (asqn %lld) for %u "
-                      "records; the next position is %lld",
+                      "committed entry %llu declares positions %lld to %lld (asqn %lld) for %u "
+                      "records; the next position should be %lld",
                       (unsigned long long)entry->index, (long long)entry->lowest,
                       (long long)entry->highest, (long long)entry->asqn, entry->count,
                       (long long)expected);
@@ -59,7 +59,8 @@ static void check_record(struct sim_judges *b, wg_partition_id p, const struct j
     if (type != WG_COMMAND && type != WG_RECORD_TYPE_NULL) {
         judge_violate(b, RULE_POSITIONS, judge_reason("invalid-source", record), SIM_BLAME_ENGINE,
                       p, -1,
-                      "record %lld names record %lld as its source, which is no command before it",
+                      "record %lld names record %lld as its source, which is not an earlier "
+                      "command",
                       (long long)record->position, (long long)record->source);
     }
 }
@@ -79,8 +80,8 @@ const struct judge_rule judge_positions_rule = {
     .id = "positions",
     .demand =
         "The positions of a partition's committed records increase by one, without gaps. Every "
-        "entry is a sound batch whose header agrees with its records, and the source of a record "
-        "is a command before it.",
+        "entry is a valid batch whose header agrees with its records, and the source of a record "
+        "is an earlier command.",
     .scope = "Every committed entry that holds records.",
     .on = {.new_entry = on_entry},
 };

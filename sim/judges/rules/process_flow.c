@@ -79,7 +79,7 @@ static void use_flows(const struct seen *s, struct row *scope, const struct sim_
         come += (come == 0 || e->entry != SIM_ENTERED_BY_ONE) && move_token(s, scope, flow, -1);
     }
     demand(s, come >= (e->entry == SIM_ENTERED_BY_ALL ? all : 1), "activated-without-flows",
-           "activates an element without the flows that lead to it");
+           "activates an element although its incoming sequence flows were not taken");
 }
 
 static bool take_wanted(struct process_flow *own, wg_key instance) {
@@ -98,19 +98,20 @@ static void begins(const struct seen *s) {
     row->began = s->record->position;
     if (row->scope.around < 0 && row->scope.caller < 0) {
         demand(s, take_wanted(s->own, row->instance), "instance-not-requested",
-               "starts an instance that nothing asked for");
+               "starts an instance that nothing requested");
         return;
     }
     struct row *outer = find(s, row->scope.around < 0 ? row->scope.caller : row->scope.around);
     if (!demand(s, outer != NULL && outer->state == WG_PI_ELEMENT_ACTIVATED && !outer->interrupted,
-                "scope-not-active", "activates an element in a scope that does not run")) {
+                "scope-not-active", "activates an element in a scope that is not active")) {
         return;
     }
     if (e->entry != SIM_ENTERED_BY_EVENT) {
         use_flows(s, outer, e);
     } else if (e->interrupts || row->scope.around < 0) {
         demand(s, outer->children == 0, "not-alone-in-scope",
-               "activates beside others what has to be alone in its scope");
+               "activates a start event or an interrupting element while other elements of its "
+               "scope are active");
         outer->interrupted = true;
     }
     outer->children++;
@@ -123,11 +124,11 @@ static void ends(const struct seen *s, const struct row *row) {
     bool completes = s->record->intent == WG_PI_ELEMENT_COMPLETED;
     judge_weigh(s->b, RULE_PROCESS_FLOW);
     demand(s, row->children == 0, "ended-before-children",
-           "ends an element before what is inside it, or was called by it");
+           "ends an element before its children or called instances have ended");
     demand(s, row->waits == 0, "ended-while-waiting",
            "ends an element whose job, timer, subscription or incident is open");
     demand(s, !completes || row->flows == 0 || row->interrupted, "completed-with-pending-flow",
-           "completes a scope in which a flow has not arrived");
+           "completes a scope in which a sequence flow is still pending");
     if (outer != NULL) {
         outer->children--;
         outer->interrupted |= completes && e->interrupts;
@@ -144,7 +145,7 @@ static void element_event(const struct seen *s) {
         const struct sim_judge_element *flow = judge_element_of(s->b, &s->own->scopes, s->record);
         struct row *scope = find(s, judge_key_in(s->record->value, "flowScopeKey"));
         if (demand(s, scope != NULL, "flow-without-scope",
-                   "takes a flow in no open scope") && flow->leads_to != NULL) {
+                   "takes a sequence flow outside any open scope") && flow->leads_to != NULL) {
             move_token(s, scope, flow, 1);
         }
         return;
@@ -157,7 +158,7 @@ static void element_event(const struct seen *s) {
     if (!demand(s,
                 row != NULL && (intent == WG_PI_ELEMENT_TERMINATING ? row->state < intent
                                                                     : row->state + 1 == intent),
-                "lifecycle-out-of-order", "is out of order in the life of its element")) {
+                "lifecycle-out-of-order", "is out of order in its element's lifecycle")) {
         return;
     }
     row->state = intent;
@@ -194,7 +195,8 @@ static void wait_event(const struct seen *s, const struct wait *wait) {
     bool closes = ((wait->closes | (s->record->caught ? wait->closes_if_caught : 0)) & intent) != 0;
     wg_key holder = opens || closes ? judge_key_in(s->record->value, wait->holder) : -1;
     struct row *row = find(s, holder);
-    if (holder >= 0 && demand(s, row != NULL, "element-not-open", "belongs to no open element")) {
+    if (holder >= 0 && demand(s, row != NULL, "element-not-open",
+                              "does not belong to an open element")) {
         row->waits = opens ? row->waits + 1 : row->waits - 1;
     }
 }
@@ -259,7 +261,9 @@ static void on_finish(struct sim_judges *b) {
             const struct row *row = judge_deque_at(&own->scopes.rows, i);
             if (row->scope.key != 0 && is_stuck(own, row)) {
                 judge_violate(b, RULE_PROCESS_FLOW, sim_reason("element-stuck"), SIM_BLAME_ENGINE,
-                              p, -1, "at the end `%.*s` (key %lld) is open and waits for nothing",
+                              p, -1,
+                              "at the end of the run, `%.*s` (key %lld) is open but is not waiting "
+                              "for anything",
                               (int)row->scope.element->id.len,
                               (const char *)row->scope.element->id.ptr, (long long)row->scope.key);
             }
@@ -267,7 +271,8 @@ static void on_finish(struct sim_judges *b) {
         if (own->wanted_count > 0) {
             judge_violate(b, RULE_PROCESS_FLOW, sim_reason("instance-never-started"),
                           SIM_BLAME_ENGINE, p, -1,
-                          "%u process instances were asked for and never began", own->wanted_count);
+                          "%u process instances were requested but never started",
+                          own->wanted_count);
         }
     }
 }
@@ -275,14 +280,15 @@ static void on_finish(struct sim_judges *b) {
 const struct judge_rule judge_process_flow_rule = {
     .id = "process-flow",
     .demand =
-        "An instance begins because a client, an event or a call asked for it, and an element "
-        "because the flows into it were taken, in a scope that runs. It ends after all that is "
-        "inside it or was called by it, with no job, timer, subscription or incident left. At the "
-        "end, every open element waits for one of those.",
+        "An instance starts only when a client, an event or a call activity requests it. An "
+        "element is activated only in an active scope, after its incoming sequence flows were "
+        "taken. It ends after its children and called instances, leaving no job, timer, "
+        "subscription or incident. At the end of the run, every open element is waiting for one of "
+        "those.",
     .scope =
-        "Scenarios with a general BPMN process. Three things may stand still, as in Zeebe: a "
-        "banned instance, a scope with a flow at a parallel gateway, and a multi-instance body "
-        "whose collection may have changed.",
+        "Scenarios with a general BPMN process. As in Zeebe, three things may remain stuck: a "
+        "banned instance, a scope with a token waiting at a parallel gateway, and a multi-instance "
+        "body whose collection may have changed.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct process_flow),
     .release = release,

@@ -120,7 +120,8 @@ static void check_job(void *ctx, uint64_t number, struct wg_bytes job) {
     judge_map_bytes(job, "variables", &document);
     judge_map_entries(document, add_to_digest, &sum);
     demand(s, sum == digest(s, find(s, judge_key_in(job, "elementInstanceKey")), false),
-           "wrong-job-variables", "gives a worker other variables than its task sees");
+           "wrong-job-variables",
+           "gives a worker variables that differ from those visible to its task");
 }
 
 static void check_jobs(void *ctx, struct wg_bytes name, struct wg_bytes value) {
@@ -177,18 +178,19 @@ static void variable_event(const struct seen *s) {
     struct variable variable = variable_of(name, content);
     if (!demand(s, scope != NULL && creates == (named(&scope->variables, variable.name) == NULL),
                 "invalid-create-or-update",
-                "creates a variable twice or in no open scope, or updates one that is not there")) {
+                "creates a variable twice or outside any open scope, or updates one that does not "
+                "exist")) {
         return;
     }
     struct row *by = find(s, s->own->completing);
     if (by != NULL && by != scope && !scope->scope.element->body) {
         const struct variable *nearest = visible(s, find(s, by->scope.around), variable.name);
         demand(s, lets_out(by->scope.element, variable.name), "local-variable-propagated",
-               "lets a variable out of an element that has to keep it");
+               "propagates a variable that must stay local to its element");
         demand(s,
                nearest == named(&scope->variables, variable.name) &&
                    (nearest != NULL || scope->scope.around < 0),
-               "wrong-scope", "sets a variable elsewhere than in the nearest scope that knows it");
+               "wrong-scope", "sets a variable outside the nearest scope that defines it");
     }
     if (by != NULL) {
         has_arrived(by, &variable);
@@ -210,7 +212,8 @@ static void check_mappings(const struct seen *s, const struct row *row, bool out
                    : named(&row->variables, name);
         bool copied = e->mappings[i].copies.len > 0 && source != NULL && source->simple;
         demand(s, target != NULL && (!copied || source->content == target->content),
-               "mapping-not-applied", "comes although a mapping has not set its target");
+               "mapping-not-applied",
+               "was written although a variable mapping has not set its target");
     }
 }
 
@@ -218,7 +221,7 @@ static void completed(const struct seen *s, struct row *row) {
     struct row *call = find(s, row->scope.caller);
     check_mappings(s, row, true);
     demand(s, row->given.count == 0, "variables-not-set",
-           "completes an element, but not all that it was given is set");
+           "completes an element without setting all variables that it received");
     if (call != NULL && (!call->scope.element->keeps_child || has_outputs(call->scope.element))) {
         for (uint32_t i = 0; i < row->variables.count; i++) {
             set(&call->given, *(struct variable *)judge_deque_at(&row->variables, i));
@@ -238,7 +241,7 @@ static void element_event(const struct seen *s) {
     const struct row *call = find(s, row->scope.caller);
     if (intent == WG_PI_ELEMENT_ACTIVATING && call != NULL) {
         demand(s, call->for_child == digest(s, row, true), "wrong-call-variables",
-               "starts an instance with other variables than its call hands over");
+               "starts an instance with variables that differ from those its call activity passes");
     } else if (intent == WG_PI_ELEMENT_ACTIVATED) {
         check_mappings(s, row, false);
         if (row->scope.element->calls) {
@@ -281,13 +284,14 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
 const struct judge_rule judge_process_variables_rule = {
     .id = "process-variables",
     .demand =
-        "A worker gets the variables that its task sees, a called instance those that its call "
-        "hands over. What a job, user or called instance gives is set in the nearest scope that "
-        "knows it. Every mapping sets its target, and only targets leave an element with output "
-        "mappings.",
+        "A worker receives the variables visible to its task, and a called instance receives those "
+        "that its call activity passes. Variables returned by a job, a user or a called instance "
+        "are set in the nearest scope that defines them. Every mapping sets its target, and an "
+        "element with output mappings propagates only their targets.",
     .scope =
-        "Scenarios with a general BPMN process. The judge evaluates no FEEL: it compares the value "
-        "of a mapping only where that copies a variable with a short text or a small number.",
+        "Scenarios with a general BPMN process. The checker does not evaluate FEEL: it compares "
+        "the value of a mapping only if the mapping copies a variable that holds a short string or "
+        "a small number.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct process_variables),
     .release = release,

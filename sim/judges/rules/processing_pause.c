@@ -135,7 +135,8 @@ static void on_processed(struct sim_judges *b, wg_node_id node,
         judge_violate(b, RULE_PROCESSING_PAUSE,
                       sim_reason_position("processed-while-paused", (wg_position)claim->a),
                       SIM_BLAME_ENGINE, claim->partition, -1,
-                      "broker %u processed command %lld although processing is paused there", node,
+                      "broker %u processed command %lld although processing is paused on that "
+                      "broker", node,
                       (long long)claim->a);
     } else if (pause != NULL && pause->resumed_at != 0) {
         pause->resumed_at = 0;
@@ -158,8 +159,8 @@ static void __attribute__((noinline)) check_written(struct sim_judges *b, wg_par
                 judge_violate(b, RULE_PROCESSING_PAUSE,
                               judge_reason("written-while-paused", &entry->records[r]),
                               SIM_BLAME_ENGINE, p, -1,
-                              "broker %u wrote record %lld, which follows from command %lld, "
-                              "although processing is paused there since before that was stored",
+                              "broker %u wrote record %lld, a result of command %lld, although "
+                              "processing was paused before that command was stored",
                               node, (long long)entry->records[r].position,
                               (long long)entry->records[r].source);
                 return;
@@ -183,9 +184,10 @@ static void on_claim(struct sim_judges *b, wg_node_id node,
     if (pause != NULL && pause->told != EITHER && pause->told != claimed) {
         judge_violate(b, RULE_PROCESSING_PAUSE, sim_reason("wrong-pause-state"), SIM_BLAME_ENGINE,
                       claim->partition, -1,
-                      "processing of broker %u is %s while its operator has left it %s", node,
+                      "processing on broker %u is %s, but after the operator's last request it "
+                      "should be %s", node,
                       claimed == PAUSED ? "paused by an operator" : "not paused by an operator",
-                      pause->told == PAUSED ? "paused" : "going on");
+                      pause->told == PAUSED ? "paused" : "running");
     }
 }
 
@@ -224,7 +226,7 @@ static void see_through(struct sim_judges *b, wg_node_id node, wg_partition_id p
         judge_violate(b, RULE_PROCESSING_PAUSE, sim_reason_position("not-resumed", command),
                       SIM_BLAME_ENGINE, p, -1,
                       "broker %u resumed processing %lld s ago and has processed nothing since, "
-                      "although command %lld waits",
+                      "although command %lld is waiting",
                       node, (long long)((b->now - pause->resumed_at) / WG_SECOND),
                       (long long)command);
     }
@@ -279,13 +281,13 @@ static void on_finish(struct sim_judges *b) {
 const struct judge_rule judge_processing_pause_rule = {
     .id = "processing-pause",
     .demand =
-        "What an operator has told a replica about processing stays in force until the next "
+        "An operator's request to pause or resume processing stays in effect until the next "
         "request, across role changes, restarts and power losses. While processing is paused, the "
-        "replica processes no command, whatever its role; after a resume, a leader with waiting "
+        "replica processes no command, whatever its role. After a resume, a leader with waiting "
         "commands continues within 10 s.",
     .scope =
         "Every replica that has confirmed the request; until then, either state is accepted. "
-        "Continuing is judged if nothing has disturbed the partition for 10 s.",
+        "Resuming is checked if nothing has disrupted the partition for 10 s.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct pauses),
     .on = {.fact[SIM_FACT_ADMIN] = on_admin,

@@ -56,8 +56,8 @@ static void on_processed(struct sim_judges *b, wg_node_id node, const struct wg_
                       SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u %s command %lld, although %s up to %lld", node,
                       claim->c == 0 ? "processed" : "replayed", (long long)position,
-                      position <= recovery->floor ? "its latest snapshot was processed"
-                                                  : "its state already was",
+                      position <= recovery->floor ? "its latest snapshot already covers commands"
+                                                  : "its state already includes commands",
                       (long long)(position <= recovery->floor ? recovery->floor : last));
     }
 }

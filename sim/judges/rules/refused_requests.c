@@ -74,8 +74,7 @@ static void on_timeout(struct sim_judges *b, const struct sim_fact *fact) {
 static void happened(struct sim_judges *b, wg_partition_id p, uint64_t request) {
     judge_violate(b, RULE_REFUSED_REQUESTS, sim_reason("rejected-but-committed"), SIM_BLAME_ENGINE,
                   p, -1,
-                  "a command of request %llu is committed, but its client was told that it was "
-                  "refused",
+                  "a command of request %llu is committed, but its client received a rejection",
                   (unsigned long long)request);
 }
 
@@ -105,7 +104,8 @@ static void on_reply(struct sim_judges *b, const struct sim_fact *fact) {
     if ((fact->c & SIM_REPLY_OVER_LIMIT) != 0 && judge_frees_resources(type, intent)) {
         judge_violate(b, RULE_REFUSED_REQUESTS, sim_reason("exempt-command-rejected"),
                       SIM_BLAME_ENGINE, fact->partition, -1,
-                      "the limit of requests in flight refused %s, which it must let pass",
+                      "the limit on requests in flight rejected %s, which is exempt from that "
+                      "limit",
                       judge_kind_name(b, (uint32_t)packed & 0xffff, text));
     }
     if (COMMANDS_OF(packed) >= COPIES_OF(packed)) {
@@ -136,12 +136,13 @@ static void on_record(struct sim_judges *b, wg_partition_id p,
 const struct judge_rule judge_refused_requests_rule = {
     .id = "refused-requests",
     .demand =
-        "A request that was refused never has an effect: no command of it enters the log. The "
-        "limit on requests in flight never refuses commands that free resources, such as "
-        "completing a job or cancelling an instance.",
+        "A request that is rejected with an error never takes effect: none of its commands enters "
+        "the log. The limit on requests in flight never rejects commands that free resources, such "
+        "as completing a job or cancelling an instance.",
     .scope =
-        "Requests answered with RESOURCE_EXHAUSTED, PARTITION_LEADER_MISMATCH or "
-        "MALFORMED_REQUEST. After INTERNAL_ERROR or no answer, the command may have been executed.",
+        "Requests rejected with RESOURCE_EXHAUSTED, PARTITION_LEADER_MISMATCH or "
+        "MALFORMED_REQUEST. After INTERNAL_ERROR or no response, the command may have been "
+        "executed.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct refused_requests),
     .release = release,

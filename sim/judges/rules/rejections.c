@@ -143,8 +143,8 @@ static uint32_t due_to(const struct rejections *r, const struct judge_canon_reco
 }
 
 static const char *state_name(enum state state) {
-    static const char *const names[] = {[GONE] = "not there", [THERE] = "there",
-                                        [FAILED] = "there and has failed", [ENDING] = "ending"};
+    static const char *const names[] = {[GONE] = "absent", [THERE] = "present",
+                                        [FAILED] = "present but failed", [ENDING] = "ending"};
     return names[state];
 }
 
@@ -167,13 +167,13 @@ static void judge(struct sim_judges *b, wg_partition_id p, const struct rejectio
     if (record->key != command->key) {
         judge_violate(b, RULE_REJECTIONS, judge_reason("wrong-key", record), SIM_BLAME_ENGINE, p,
                       -1,
-                      "command %lld is for key %lld, but what follows from it happens to key %lld",
+                      "command %lld is for key %lld, but its result affects key %lld",
                       (long long)record->source, (long long)command->key, (long long)record->key);
     } else if ((got & (due | KIND(WG_REJECT_EXCEEDED_BATCH_RECORD_SIZE))) == 0) {
         char text[JUDGE_KIND_TEXT];
         judge_violate(b, RULE_REJECTIONS, judge_reason("wrong-outcome", record), SIM_BLAME_ENGINE,
                       p, -1,
-                      "from command %lld follows %s, although what it is for, key %lld, is %s",
+                      "command %lld resulted in %s, although its target, key %lld, is %s",
                       (long long)record->source, judge_kind_name(b, kind_of(record), text),
                       (long long)command->key,
                       state_name(state_of(r, command->value_type, command->key)));
@@ -197,14 +197,12 @@ static void on_record(struct sim_judges *b, wg_partition_id p, const struct judg
 
 const struct judge_rule judge_rejections_rule = {
     .id = "rejections",
-    .demand = "A command for a job, a process instance, a user task or an incident is carried out "
-              "on that one "
-              "and no other. It is rejected if, and only if, that is gone (NOT_FOUND) or in a "
-              "state that does "
-              "not allow it (INVALID_STATE).",
-    .scope = "All committed commands of clients that name a key, of whatever partition. An error "
-             "may also be "
-             "refused by the event that catches it, and an incident be kept by its job.",
+    .demand = "A command for a job, a process instance, a user task or an incident affects only "
+              "that entity. It is rejected if, and only if, the entity does not exist (NOT_FOUND) "
+              "or is in a state that does not allow the command (INVALID_STATE).",
+    .scope = "All committed client commands that name a key of any partition. Throwing an error "
+             "may also be rejected because of the event that catches it, and resolving an incident "
+             "because of its job.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct rejections),
     .release = release,

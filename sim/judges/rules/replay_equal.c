@@ -84,8 +84,8 @@ static void compare(struct sim_judges *b, wg_partition_id p, struct known *known
     if (known->hash != hash) {
         judge_violate(b, RULE_REPLAY_EQUAL, sim_reason_position("state-differs", known->source),
                       SIM_BLAME_ENGINE, p, -1,
-                      "broker %u has another state than broker %u after %s command %lld (%016llx "
-                      "and %016llx)",
+                      "broker %u has a different state than broker %u after %s command %lld "
+                      "(%016llx and %016llx)",
                       node, known->node, how, (long long)known->source, (unsigned long long)hash,
                       (unsigned long long)known->hash);
     }

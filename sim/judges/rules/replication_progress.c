@@ -62,8 +62,9 @@ static void look_at(struct sim_judges *b, wg_partition_id p, wg_node_id leader, 
         progress->told = true;
         judge_violate(b, RULE_REPLICATION_PROGRESS, sim_reason_entry("follower-stalled", end),
                       SIM_BLAME_ENGINE, p, -1,
-                      "broker %u has got nothing for %lld s from its leader, broker %u, although "
-                      "they hear each other: its log ends with entry %llu, and %llu are committed",
+                      "broker %u has received nothing for %lld s from its leader, broker %u, "
+                      "although they are connected: its log ends at entry %llu, and the commit "
+                      "index is %llu",
                       node, (long long)((b->now - since) / WG_SECOND), leader,
                       (unsigned long long)end,
                       (unsigned long long)judge_replica(b, leader, p)->commit);
@@ -104,11 +105,11 @@ static void on_message(struct sim_judges *b, const struct sim_fact *fact) {
 const struct judge_rule judge_replication_progress_rule = {
     .id = "replication-progress",
     .demand =
-        "A follower that its leader can reach gets what it lacks: its log or a snapshot moves on "
-        "at least once a minute.",
+        "A follower that its leader can reach catches up: its log or its snapshot advances at "
+        "least once a minute.",
     .scope =
-        "Every follower in contact with the same leader for that long, also while there are "
-        "faults elsewhere. Not on full, failing or damaged disks.",
+        "Every follower in contact with the same leader for that long, even while there are faults "
+        "elsewhere. Not checked on full, failing or corrupted disks.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct progress),
     .on = {.fact[SIM_FACT_MESSAGE_DELIVERED] = on_message},

@@ -49,12 +49,12 @@ static void check(struct sim_judges *b, wg_node_id node, wg_partition_id p, int6
     wg_index snapshot = judge_scan_snapshot(&b->disks, node, p, 0, 0, 0).highest;
     if (reading.different != 0) {
         complain(b, node, p, backup, "entry-differs",
-                 "its log differs from the one that was committed in entry", reading.different);
+                 "its log differs from the committed log at entry", reading.different);
     } else if (reading.last != judge_canon_last(reading.canon)) {
-        complain(b, node, p, backup, "wrong-last-entry", "its log ends with entry", reading.last);
+        complain(b, node, p, backup, "wrong-last-entry", "its log ends at entry", reading.last);
     } else if (reading.first > snapshot + 1) {
         complain(b, node, p, backup, "gap-after-snapshot",
-                 "its log begins behind its snapshot with entry", reading.first);
+                 "its log leaves a gap after its snapshot and begins at entry", reading.first);
     }
 }
 
@@ -72,7 +72,8 @@ static void on_restored(struct sim_judges *b, int64_t backup) {
         if (!ends_with_checkpoint(canon)) {
             judge_violate(b, RULE_RESTORED_LOG, sim_reason("backup-not-requested"),
                           SIM_BLAME_ENGINE, p, -1,
-                          "backup %lld was restored, but nothing that was committed asked for it",
+                          "backup %lld was restored, but no committed command requested that "
+                          "backup",
                           (long long)backup);
             continue;
         }
@@ -87,8 +88,8 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
     if (state->term != 0 && entry->term <= state->term) {
         judge_violate(b, RULE_RESTORED_LOG, sim_reason_entry("term-not-increased", entry->index),
                       SIM_BLAME_ENGINE, p, -1,
-                      "the first entry after the restore, %llu, is of term %llu, as the checkpoint "
-                      "is (%llu)",
+                      "the first entry after the restore, %llu, has term %llu, which is not later "
+                      "than the checkpoint's term %llu",
                       (unsigned long long)entry->index, (unsigned long long)entry->term,
                       (unsigned long long)state->term);
     }
@@ -98,9 +99,9 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
 const struct judge_rule judge_restored_log_rule = {
     .id = "restored-log",
     .demand =
-        "After a restore every replica has the committed log up to the backup's checkpoint and "
-        "nothing behind it, joined to its snapshot. What follows is of a later term.",
-    .scope = "All replicas, when a restore has ended and the brokers start.",
+        "After a restore, every replica has the committed log from its snapshot up to the backup's "
+        "checkpoint, and nothing after it. New entries have a later term.",
+    .scope = "All replicas, when a restore has finished and the brokers start.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct restored),
     .on = {.restored = on_restored, .new_entry = on_entry},

@@ -10,15 +10,16 @@ static void on_restored(struct sim_judges *b, const struct sim_fact *fact) {
     if ((wg_position)fact->b > last) {
         judge_violate(b, RULE_RESTORED_SINKS, sim_reason("sink-ahead-of-log"), SIM_BLAME_ENGINE,
                       fact->partition, (int32_t)fact->a,
-                      "the sink of exporter %s was restored with records up to %lld, but the log "
-                      "goes on behind record %lld",
+                      "the sink of exporter %s was restored with records up to %lld, but the "
+                      "restored log ends at record %lld",
                       judge_exporter_id(b, (uint32_t)fact->a), (long long)fact->b, (long long)last);
     }
 }
 
 const struct judge_rule judge_restored_sinks_rule = {
     .id = "restored-sinks",
-    .demand = "Where sinks are restored with the brokers, none holds a record from behind the "
-              "checkpoint: there the log goes on with others.",
+    .demand = "If sinks are restored together with the brokers, no sink contains a record from "
+              "after the checkpoint, because the restored log reuses those positions for other "
+              "records.",
     .scope = "Every simulated sink that was restored from a dump.",
     .on = {.fact[SIM_FACT_SINK_RESTORED] = on_restored}};

@@ -51,8 +51,8 @@ static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r
         r->complained |= bit;
         judge_violate(b, RULE_RETENTION, sim_reason_entry("log-not-compacted", mirror->first),
                       SIM_BLAME_ENGINE, p, -1,
-                      "broker %u keeps its log from entry %llu on in %u segments, although entry "
-                      "%llu was done with %lld s ago: processed, acknowledged by every exporter",
+                      "broker %u still keeps its log from entry %llu in %u segments, although "
+                      "entry %llu was processed and acknowledged by every exporter %lld s ago",
                       node, (unsigned long long)mirror->first, mirror->segments.count,
                       (unsigned long long)sample->index,
                       (long long)((b->now - sample->at) / WG_SECOND));
@@ -123,13 +123,14 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
 const struct judge_rule judge_retention_rule = {
     .id = "retention",
     .demand =
-        "Records that every exporter has acknowledged and the processor has finished leave the log "
-        "of every replica within one snapshot period, one distribution interval and 15 s. Only the "
-        "last 100 of those entries, and the segment in which they begin, may remain.",
+        "Records that every exporter has acknowledged and the stream processor has processed are "
+        "removed from the log of every replica within one snapshot period, one distribution "
+        "interval and 15 s. Only the last 100 of those entries, and the segment in which they "
+        "begin, may remain.",
     .scope =
-        "Every replica, if nothing has disturbed the partition for that long and commits keep up "
-        "with the load. Disabled exporters hold nothing back; a backup does while it is taken, and "
-        "so does an exporter call of 30 s or more.",
+        "Every replica, if nothing has disrupted the partition for that long and commits keep up "
+        "with the load. Disabled exporters do not delay compaction. A backup in progress does, and "
+        "so does an exporter call that lasts 30 s or more.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct retention),
     .on = {.entry = on_entry},

@@ -89,7 +89,7 @@ const struct judge_rule judge_single_vote_rule = {
     .demand = "A replica votes for at most one candidate in each term.",
     .scope =
         "Every replica and term, across restarts and power losses. A replica whose disk was wiped "
-        "starts afresh.",
+        "starts with no votes.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct votes),
     .release = release,

@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define OTHER_CONTENT "with other content"
+#define OTHER_CONTENT "with different content"
 
 static void on_holds(struct sim_judges *b, const struct sim_fact *fact) {
     uint32_t exporter = (uint32_t)fact->a;
@@ -50,15 +50,15 @@ void sim_judges_wrong_content(struct sim_judges *b, uint32_t exporter, wg_partit
                               wg_position position, const char *difference) {
     judge_violate(b, RULE_SINK_CONTENT, sim_reason_position("value-differs", position),
                   SIM_BLAME_PLUGIN, partition, (int32_t)exporter,
-                  "exporter %s stored record %lld with a wrong value: %s",
+                  "exporter %s stored record %lld with an incorrect value: %s",
                   judge_exporter_id(b, exporter), (long long)position, difference);
 }
 
 const struct judge_rule judge_sink_content_rule = {
     .id = "sink-content",
     .demand = "A stored document has the values of its record. A record that is written to a "
-              "service again has the same document as before.",
-    .scope = "JSON documents that stand for one record, in simulated services, the default sink "
+              "service again produces the same document.",
+    .scope = "JSON documents that represent one record, in simulated services, the default sink "
              "and the output of `sink.contents`. Properties may be added, dropped or encoded "
              "differently. Values are compared for exporters that are not built in.",
     .blame = "plugin",

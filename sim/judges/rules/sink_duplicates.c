@@ -20,7 +20,7 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter) 
     if (twice.count > 0) {
         judge_violate(b, RULE_SINK_DUPLICATES, sim_reason_position("stored-twice", twice.first),
                       SIM_BLAME_PLUGIN, p, (int32_t)exporter,
-                      "the sink of exporter %s holds %llu record(s) more than once: %s",
+                      "the sink of exporter %s contains %llu record(s) more than once: %s",
                       judge_exporter_id(b, exporter), (unsigned long long)twice.count, twice.text);
     }
 }
@@ -35,8 +35,10 @@ static void on_finish(struct sim_judges *b) {
 
 const struct judge_rule judge_sink_duplicates_rule = {
     .id = "sink-duplicates",
-    .demand = "At the end of the run a service holds no record twice, however often it was sent.",
-    .scope = "Simulated services with `duplicates: forbidden`; the others only count them.",
+    .demand = "At the end of the run, a service contains no record twice, however often the record "
+              "was sent.",
+    .scope = "Simulated services with `duplicates: forbidden`; other services only count "
+             "duplicates.",
     .blame = "plugin",
     .on = {.finish = on_finish},
 };

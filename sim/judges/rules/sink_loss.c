@@ -10,12 +10,12 @@ static const struct cause {
     const char *reason, *story;
 } causes[] = {
     {SIM_HOLD_DROPPED, SIM_BLAME_SINK, "dropped-as-duplicate",
-     "taken for duplicates of other records and dropped"},
+     "mistaken for duplicates of other records and dropped"},
     {SIM_HOLD_OVERWRITTEN, SIM_BLAME_PLUGIN, "overwritten",
-     "overwritten by other records with the same id"},
+     "overwritten by other records with the same ID"},
     {SIM_HOLD_DELETED, SIM_BLAME_PLUGIN, "deleted", "deleted by an exporter"},
     {SIM_HOLD_FORGOTTEN, SIM_BLAME_SINK, "lost-after-response",
-     "forgotten after it had answered for them"},
+     "dropped after the service had confirmed them"},
     {SIM_HOLD_UNREAD, SIM_BLAME_SINK, "overwritten-unread", "overwritten before they were read"}};
 
 static void look_for(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
@@ -52,9 +52,10 @@ static void on_finish(struct sim_judges *b) {
 
 const struct judge_rule judge_sink_loss_rule = {
     .id = "sink-loss",
-    .demand = "A record that a service has answered for is still there at the end of the run, or "
-              "has reached the service's reader.",
-    .scope = "Simulated services. What their retention deletes as configured is no loss.",
+    .demand = "A record that a service has confirmed is still stored at the end of the run, or has "
+              "reached the service's consumer.",
+    .scope = "Simulated services. Records deleted by their configured retention do not count as "
+             "lost.",
     .blame = "plugin if it overwrote or deleted the record; otherwise sink",
     .on = {.finish = on_finish},
 };

@@ -115,14 +115,14 @@ static void check_entry(struct sim_judges *b, wg_node_id node, const struct wg_c
         judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("beyond-commit", claim->a),
                       SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u persisted a snapshot of entry %llu, processed up to %lld, while "
-                      "only entry %llu, record %lld was committed",
+                      "the committed log ended at entry %llu (record %lld)",
                       node, (unsigned long long)claim->a, (long long)processed,
                       (unsigned long long)judge_canon_last(canon), (long long)canon->last_position);
     } else if (entry != NULL && entry->highest > bound) {
         judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("index-beyond-positions", claim->a),
                       SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u persisted a snapshot of entry %llu (records up to %lld) that was "
-                      "processed up to %lld and exported up to %lld only",
+                      "only processed up to %lld and exported up to %lld",
                       node, (unsigned long long)claim->a, (long long)entry->highest,
                       (long long)processed, (long long)exported);
     }
@@ -133,7 +133,8 @@ static void check_order(struct sim_judges *b, wg_node_id node, const struct wg_c
     if (old->valid && goes_back(old, claim)) {
         judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("older-than-previous", claim->a),
                       SIM_BLAME_ENGINE, claim->partition, -1,
-                      "broker %u persisted snapshot %llu-%llu-%lld-%lld after %llu-%llu-%lld-%lld",
+                      "broker %u persisted snapshot %llu-%llu-%lld-%lld, which is not newer than "
+                      "%llu-%llu-%lld-%lld",
                       node, (unsigned long long)claim->a, (unsigned long long)claim->b,
                       (long long)claim->c, (long long)claim->d, (unsigned long long)old->index,
                       (unsigned long long)old->term, (long long)old->processed,
@@ -153,8 +154,8 @@ static void check_log(struct sim_judges *b, wg_node_id node, const struct wg_cla
     if (mirror->first > claim->a + 1 || judge_mirror_last(mirror) < claim->a) {
         judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("gap-to-log", claim->a), SIM_BLAME_ENGINE,
                       claim->partition, -1,
-                      "broker %u persisted a snapshot of entry %llu while its log holds entries "
-                      "%llu to %llu: they do not join",
+                      "broker %u persisted a snapshot of entry %llu while its log contains entries "
+                      "%llu to %llu, which do not continue from the snapshot",
                       node, (unsigned long long)claim->a, (unsigned long long)mirror->first,
                       (unsigned long long)judge_mirror_last(mirror));
     }
@@ -169,7 +170,7 @@ static void check_metadata(struct sim_judges *b, wg_node_id node, const struct w
         judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("metadata-differs", claim->a),
                       SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u persisted a snapshot processed up to %lld and exported up to %lld "
-                      "whose metadata says otherwise",
+                      "whose metadata has different positions",
                       node, (long long)claim->c, (long long)claim->d);
         return;
     }
@@ -179,8 +180,8 @@ static void check_metadata(struct sim_judges *b, wg_node_id node, const struct w
     if (metadata->last_followup > canon->last_position) {
         judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("uncommitted-effects", claim->a),
                       SIM_BLAME_ENGINE, claim->partition, -1,
-                      "broker %u persisted a snapshot whose state holds effects of records up to "
-                      "%lld while only records up to %lld are committed",
+                      "broker %u persisted a snapshot whose state contains effects of records up "
+                      "to %lld while only records up to %lld are committed",
                       node, (long long)metadata->last_followup, (long long)canon->last_position);
     }
 }
@@ -197,7 +198,8 @@ static void check_rows(struct sim_judges *b, wg_node_id node, const struct wg_cl
                       SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u persisted a snapshot exported up to %lld whose state %s %lld",
                       node, (long long)claim->d,
-                      files->rows_sound ? "has an exporter at" : "cannot be read; it says",
+                      files->rows_sound ? "has an exporter at position" :
+                          "cannot be read; the position found is",
                       (long long)told);
     } else if (files->processed != (wg_position)claim->c) {
         judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("processed-differs", claim->a),
@@ -229,8 +231,8 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
 const struct judge_rule judge_snapshot_rule = {
     .id = "snapshot",
     .demand =
-        "The snapshots of a replica only move forward, contain nothing uncommitted, join its log "
-        "without a gap, and contain what their names and metadata say.",
+        "Each snapshot of a replica is newer than the previous one, contains nothing uncommitted, "
+        "leaves no gap before the log, and matches its name and metadata.",
     .scope =
         "Every snapshot taken or received, across restarts. The files are checked on the replica "
         "that took the snapshot.",

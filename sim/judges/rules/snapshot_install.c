@@ -45,8 +45,8 @@ static void on_send(struct sim_judges *b, wg_node_id node,
     if (++sending->count == MOST_BEGINNINGS) {
         judge_violate(b, RULE_SNAPSHOT_INSTALL, sim_reason_entry("transfer-restarted", claim->a),
                       SIM_BLAME_ENGINE, claim->partition, -1,
-                      "broker %u began %u times within %lld s to send the snapshot of entry %llu "
-                      "to broker %llu, although nothing was lost between them",
+                      "broker %u started %u times within %lld s to send the snapshot of entry %llu "
+                      "to broker %llu, although no message between them was lost",
                       node, sending->count, (long long)((b->now - sending->since) / WG_SECOND),
                       (unsigned long long)claim->a, (unsigned long long)claim->b);
     }
@@ -63,7 +63,7 @@ static void on_message(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->b == WG_MSG_INSTALL_REQUEST && fact->more > most) {
         judge_violate(b, RULE_SNAPSHOT_INSTALL, sim_reason("chunk-too-large"), SIM_BLAME_ENGINE,
                       fact->partition, -1,
-                      "broker %u sent a part of a snapshot in a message of %llu bytes, but "
+                      "broker %u sent a snapshot chunk in a message of %llu bytes, but "
                       "snapshotChunkSize is %u",
                       fact->node, (unsigned long long)fact->more, b->setup->snapshot_chunk_bytes);
     }
@@ -72,10 +72,10 @@ static void on_message(struct sim_judges *b, const struct sim_fact *fact) {
 const struct judge_rule judge_snapshot_install_rule = {
     .id = "snapshot-install",
     .demand =
-        "A leader that can reach a follower brings it up to date: it does not start sending the "
-        "same snapshot again and again. No part of a snapshot is larger than `snapshotChunkSize`.",
+        "A leader that can reach a follower brings it up to date: it does not keep restarting the "
+        "transfer of the same snapshot. No snapshot chunk is larger than `snapshotChunkSize`.",
     .scope =
-        "Every transfer of a snapshot. Restarts, elections, lost messages, disk trouble and other "
+        "Every transfer of a snapshot. Restarts, elections, lost messages, disk errors and other "
         "faults reset the count.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct sendings),

@@ -50,8 +50,8 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
         if (taken->digest != digest) {
             judge_violate(b, RULE_SNAPSHOT_STATE, sim_reason("state-differs"), SIM_BLAME_ENGINE,
                           claim->partition, -1,
-                          "the snapshot of broker %u, processed up to %lld, holds another state "
-                          "than broker %u's of the same position",
+                          "the snapshot of broker %u, processed up to %lld, has a different state "
+                          "than the snapshot of broker %u at the same position",
                           node, (long long)processed, taken->node);
         }
         return;

@@ -75,7 +75,7 @@ static void check_early(struct sim_judges *b, wg_partition_id p, struct timers *
     if (judge_map_get(&timers->deadlines, (uint64_t)record->key, &deadline) &&
         record->timestamp_ms < (int64_t)deadline) {
         judge_violate(b, RULE_TIMERS, judge_reason("fired-early", record), SIM_BLAME_ENGINE, p, -1,
-                      "record %lld comes %lld ms before job or timer %lld is due",
+                      "record %lld was written %lld ms before job or timer %lld was due",
                       (long long)record->position,
                       (long long)((int64_t)deadline - record->timestamp_ms),
                       (long long)record->key);
@@ -142,7 +142,7 @@ static void check_late(struct sim_judges *b, wg_partition_id p, struct timers *t
             judge_map_remove(&timers->asked, (uint64_t)due.key);
             judge_violate(b, RULE_TIMERS, sim_reason("overdue"), SIM_BLAME_ENGINE, p, -1,
                           "job or timer %lld was due %lld ms ago by the clock of its leader, "
-                          "broker %u, and nothing came of it",
+                          "broker %u, but was not triggered",
                           (long long)due.key, (long long)(judge_wall_ms(b, leader) - due.deadline),
                           leader);
         }
@@ -234,8 +234,8 @@ static void on_attempt(struct sim_judges *b, const struct judge_attempt *attempt
     if (waited + WG_MS < seconds[failures - 1] * WG_SECOND) {
         judge_violate(b, RULE_TIMERS, sim_reason_position("retried-early", attempt->position),
                       SIM_BLAME_ENGINE, attempt->partition, (int32_t)attempt->exporter,
-                      "broker %u offered record %lld to %s again %lld ms after attempt %u had "
-                      "failed, before %lld s were over",
+                      "broker %u retried record %lld with exporter %s %lld ms after attempt %u "
+                      "failed, before the back-off of %lld s had elapsed",
                       attempt->node, (long long)attempt->position,
                       judge_exporter_id(b, attempt->exporter), (long long)(waited / WG_MS),
                       attempt->failures, (long long)seconds[failures - 1]);
@@ -245,13 +245,13 @@ static void on_attempt(struct sim_judges *b, const struct judge_attempt *attempt
 const struct judge_rule judge_timers_rule = {
     .id = "timers",
     .demand =
-        "Whatever a clock makes due happens on time: job time-outs, job back-offs and timers are "
-        "never early and at most 15 s late. An exporter that failed is not called again before its "
-        "back-off of 2, 4, 8 and then 10 s is over.",
+        "Job timeouts, job back-offs and timers never trigger early, and trigger at most 15 s "
+        "late. An exporter that failed is not called again until its back-off of 2, 4, 8 and then "
+        "10 s has elapsed.",
     .scope =
-        "Committed jobs and timers, by the clock of the leading broker. Lateness is judged if "
-        "nothing has disturbed the partition for 15 s, its commits keep up, and neither an "
-        "operator nor a full disk stops processing.",
+        "Committed jobs and timers, by the clock of the leader. Lateness is checked if nothing has "
+        "disrupted the partition for 15 s, its commits keep up, and neither an operator nor a full "
+        "disk stops processing.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct timers),
     .release = release,

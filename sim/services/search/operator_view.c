@@ -168,7 +168,8 @@ static void compare_members(struct operator_view *view, const struct truth_entit
         found = found.len == 0 ? text_of("missing") : found;
         if (!text_equal(found, wanted.value) &&
             !(date_parse(scan_text(found), &ms) && ms == scan_int_or(wanted.value, -1))) {
-            complain(view, entity, "field-differs", "in %.*s: %.*s is %.*s, but %.*s by the log",
+            complain(view, entity, "field-differs",
+                     "in %.*s: %.*s is %.*s, but %.*s according to the log",
                      TEXT_ARG(entity->found_in->name), TEXT_ARG(wanted.name), QUOTED(found),
                      QUOTED(wanted.value));
         }
@@ -179,7 +180,7 @@ static void compare(struct operator_view *view, struct truth_entity *entity,
                     const struct search_hit *hit) {
     struct truth_entity *whole = case_of(view, entity);
     if (entity->found_in != NULL) {
-        complain(view, entity, "document-duplicated", "is found twice, in %.*s and in %.*s",
+        complain(view, entity, "document-duplicated", "appears twice, in %.*s and in %.*s",
                  TEXT_ARG(entity->found_in->name), TEXT_ARG(hit->index->name));
     }
     entity->found_in = hit->index;
@@ -190,7 +191,7 @@ static void compare(struct operator_view *view, struct truth_entity *entity,
                  TEXT_ARG(hit->index->name));
     }
     if (is_archive(hit->index) != is_archive(whole->found_in)) {
-        complain(view, entity, "archived-apart", "is in %.*s, but its instance in %.*s",
+        complain(view, entity, "archived-apart", "is in %.*s, but its instance is in %.*s",
                  TEXT_ARG(hit->index->name), TEXT_ARG(whole->found_in->name));
     }
     compare_members(view, entity, text_all(&entity->changing), hit->version->source);
@@ -219,7 +220,8 @@ static void look_at(struct operator_view *view, enum truth_family family) {
                 sim_service_violate(view->engine->service, INVARIANT,
                                     sim_reason("unknown-document"), blame_of(view),
                                     hit->version->writer, (int32_t)view->exporter,
-                                    "%.*s has a document %.*s, of which the log knows nothing",
+                                    "%.*s has a document %.*s that corresponds to nothing in the "
+                                    "log",
                                     TEXT_ARG(hit->index->name), QUOTED(hit->id));
             }
             continue;
@@ -243,7 +245,7 @@ static void look(struct operator_view *view) {
     }
     for (size_t i = 0; i < view->truth.count; i++) {
         if (entities[i].family != TRUTH_CASE && entities[i].found_in == NULL) {
-            complain(view, &entities[i], "document-missing", "is not found in %.*s",
+            complain(view, &entities[i], "document-missing", "is missing from %.*s",
                      TEXT_ARG(view->aliases[entities[i].family]));
         }
     }
@@ -266,7 +268,7 @@ static const char *why_not_comparable(const struct operator_view *view,
     }
     wg_position owed_after = sim_service_owed_after(service, view->exporter, whole->partition);
     if (owed_after > 0 && (!whole->has_start || whole->first_position <= owed_after)) {
-        return "the exporter was disabled after the process or instance began";
+        return "the exporter was disabled after the process or instance started";
     }
     return whole->is_disturbed || !whole->has_start
                ? "the search engine kept documents of records that a restore discarded"
@@ -351,8 +353,8 @@ static bool has_reappeared(const struct operator_view *view, const struct search
             sim_service_violate(view->engine->service, INVARIANT,
                                 sim_reason("deleted-process-revived"), SIM_BLAME_PLUGIN,
                                 version->writer, (int32_t)view->exporter,
-                                "process %.*s was DELETED by the word of partition %u, and ACTIVE "
-                                "again for %lld ms after a late write of partition %u",
+                                "process %.*s was DELETED according to partition %u, but ACTIVE "
+                                "again for %lld ms after a late write by partition %u",
                                 QUOTED(hit->id), version->older->writer,
                                 (long long)((until - version->at) / WG_MS), version->writer);
             return true;

@@ -65,20 +65,23 @@ static void judge(const struct search_engine *engine, struct stream *stream, uin
         }
         if (before->origin.numbering != next->origin.numbering) {
             sim_service_not_checked(engine->service, INVARIANT, exporter,
-                                    "counters may restart where the exporter was enabled again", 1);
+                                    "sequence counters may restart when the exporter is enabled "
+                                    "again", 1);
         } else if (next->origin.is_acknowledged && step > 1 && !is_whole) {
             sim_service_not_checked(engine->service, INVARIANT, exporter,
-                                    "a gap may come from documents that were lost or expired", 1);
+                                    "a gap may be caused by documents that were lost or expired",
+                                    1);
         } else if (next->origin.is_acknowledged && step != 1) {
             sim_service_violate(
                 engine->service, INVARIANT,
                 sim_reason_position(step < 1 ? "sequence-not-increasing" : "sequence-gap",
                                     next->position),
                 SIM_BLAME_PLUGIN, partition, (int32_t)exporter,
-                "record %lld has the sequence %lld, and the next of its value type, record %lld, "
-                "has %lld: an importer would %s",
+                "record %lld has sequence %lld, but the next record of its value type, %lld, has "
+                "sequence %lld: an importer would %s",
                 (long long)before->position, (long long)before->sequence, (long long)next->position,
-                (long long)next->sequence, step < 1 ? "pass over it" : "wait for those between");
+                (long long)next->sequence, step < 1 ? "skip it" :
+                    "wait for the missing numbers");
             return;
         }
     }

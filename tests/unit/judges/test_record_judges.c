@@ -391,8 +391,9 @@ static void judge_client_model_fires_when_the_outcome_is_another(void **state) {
     commit_one(w, rejection);
     world_expect_only(w, "client-model");
     assert_string_equal(sim_judges_violation(w->judges, 0)->message,
-                        "a client was told JOB COMPLETED for command 1, but its committed outcome "
-                        "is another (first outcome: rejection (INVALID_ARGUMENT) of "
+                        "a client received the response JOB COMPLETED for command 1, but the "
+                        "committed outcome is different "
+                        "(first outcome: rejection (INVALID_ARGUMENT) of "
         "JOB COMPLETE)");
     world_free(w);
 }

@@ -97,7 +97,7 @@ static void a_majority_without_room_is_one(void **state) {
     struct run_world *w = with_long_logs();
     leave(w, follower(w), 2 * KIB * KIB - 1);
     leave(w, 3 - follower(w) - run_world_leader(w), 0);
-    expect(w, true, "on the disks of 2 of the 3 replicas of partition 1 is no room for another log segment");
+    expect(w, true, "the disks of 2 of the 3 replicas of partition 1 have no space");
     run_world_free(w);
 }
 
@@ -118,9 +118,9 @@ static void logs_that_could_have_been_cut_are_the_engine_s_doing(void **state) {
     struct run_world *w = with_long_logs();
     be_impatient(w);
     leave_all(w, 0);
-    expect(w, false, "could have gone");
+    expect(w, false, "could have been deleted");
     leave_all(w, 4 * KIB * KIB - 1); /* room enough but for the processor */
-    expect(w, false, "could have gone");
+    expect(w, false, "could have been deleted");
     run_world_free(w);
 }
 
@@ -145,7 +145,7 @@ static void files_that_should_be_gone_are_the_engine_s_doing(void **state) {
         put_file(w, node, "partitions/1/something", 64 * KIB);
     }
     leave_all(w, 0);
-    expect(w, true, "no room"); /* no segment would fit in what is left there */
+    expect(w, true, "no space"); /* no segment would fit in what is left there */
     leave_all(w, 64 * KIB);
     put_file(w, follower(w), "partitions/1/raft-8.log_2-deleted", 1);
     leave_all(w, 0);
@@ -153,7 +153,7 @@ static void files_that_should_be_gone_are_the_engine_s_doing(void **state) {
     leave_all(w, 64 * KIB);
     put_file(w, run_world_leader(w), "partitions/1/raft-8.log_2-deleted", 1);
     leave_all(w, 0);
-    expect(w, false, "65536 bytes of it are in files that should be gone");
+    expect(w, false, "65536 bytes of it are in files that should have been deleted");
     run_world_free(w);
 }
 
@@ -168,7 +168,7 @@ static void a_snapshot_without_room_is_an_excuse_for_a_while(void **state) {
     be_impatient(w);
     expect(w, true, "on the disks of 3 of the 3 replicas");
     run_world_until(w, w->c->now + 30 * WG_SECOND);
-    expect(w, false, "could have gone"); /* nobody has tried again */
+    expect(w, false, "could have been deleted"); /* nobody has tried again */
     run_world_free(w);
 }
 
@@ -181,7 +181,7 @@ static void a_leader_that_waits_for_full_followers_is_excused(void **state) {
     snprintf(text, sizeof text, "the disk of broker %u is too small", leader);
     be_impatient(w);
     leave(w, leader, 4 * KIB * KIB - 1);
-    expect(w, false, "could have gone");
+    expect(w, false, "could have been deleted");
     leave(w, leader, 8 * KIB * KIB);
     for (wg_node_id node = 0; node < 3; node++) {
         if (node != leader) {
@@ -192,7 +192,7 @@ static void a_leader_that_waits_for_full_followers_is_excused(void **state) {
     run_world_until(w, w->c->now + WG_SECOND);
     assert_true(sim_judges_waits_for_commit(w->c->judges, leader, 1));
     leave(w, leader, 4 * KIB * KIB - 1);
-    expect(w, false, "could have gone"); /* the others have room */
+    expect(w, false, "could have been deleted"); /* the others have room */
     for (wg_node_id node = 0; node < 3; node++) {
         if (node != leader) {
             leave(w, node, 0);

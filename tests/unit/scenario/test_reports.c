@@ -183,6 +183,8 @@ static void human_report_ends_with_failures_and_sums(void **state) {
         text, "FAILED leader-killed, seed 9007199254740991\n"
               "  at-least-once (blame: plugin) at 0.000s, partition 2, exporter mine: "
               "<b>&\"'?[31m ? ?]]>\n"
+              "  next step: Run `waggle explain` with the name of the invariant to see what it "
+              "requires.\n"
               "  replay: build/release/waggle replay scenarios/leader.yaml --seed "
               "9007199254740991\n"
               "1 passed, 1 failed, 0 skipped\n"));
@@ -291,7 +293,7 @@ static void github_shows_ten_at_most(void **state) {
         lines += strncmp(at, "::error ", 8) == 0 ? 1 : 0;
     }
     assert_int_equal(lines, 10);
-    assert_non_null(strstr(text, "%0A2 failed like this"));
+    assert_non_null(strstr(text, "%0A2 run(s) failed in this way"));
     assert_non_null(strstr(text, "::error title=waggle::6 more kinds of failure"));
     free(text);
     for (uint32_t i = 0; i < 30; i++) {

@@ -1,0 +1,171 @@
+/* Maps a violation to the usual mistake that causes it, and to the fix. */
+#include "reports/advice.h"
+
+#include <string.h>
+
+#define ANY ""
+#define BACKLOG                                                                                    \
+    "The load exceeds what the sinks or disks of this scenario can handle. Lower the rate, or "    \
+    "make them faster or larger."
+
+/* The first matching row applies. */
+static const struct row {
+    const char *invariant, *reason, *blame, *advice;
+    bool stands_alone;
+} rows[] = {
+    {"ack-soundness", ANY, "configuration",
+     "Empty the exporter's storage before each run with `sink.clear`, or name it after ${run.id}.",
+     true},
+    {"ack-soundness", ANY, ANY,
+     "Acknowledge a position only when every record up to it is durable, or was passed to skip.",
+     false},
+    {"expectation", ANY, ANY,
+     "Replay the run to see the actual values, then fix the cause or correct `expect` in the "
+     "scenario.",
+     false},
+    {"export-at-least-once", ANY, "configuration", BACKLOG, false},
+    {"export-at-least-once", ANY, ANY,
+     "Accept every record eventually, and write every accepted record to the sink.", false},
+    {"export-committed", ANY, ANY, "Store the same document each time a record is delivered.",
+     false},
+    {"fault-target", ANY, ANY,
+     "The fault was not injected, so it tested nothing. Change its time, trigger or target.",
+     false},
+    {"heartbeat", ANY, ANY,
+     "Check each stage from the incident to the receiver: exporter filter, webhook URL and "
+     "receiver. Raise `silence` if an outage of this length is acceptable.",
+     false},
+    {"liveness", WG_REASON_NEVER_ACKNOWLEDGES, ANY,
+     "The exporter never acknowledges, so the brokers' disks fill up. Acknowledge after each "
+     "flush, and check that flushes happen with these args.",
+     false},
+    {"liveness", WG_REASON_RECORD_REJECTED, ANY,
+     "A rejected record is retried forever and blocks all exporters of its partition. Fix the "
+     "error, or make the exporter skip the record.",
+     false},
+    {"liveness", WG_REASON_RECORD_PENDING, ANY,
+     "Call complete for every export that returned PENDING.", false},
+    {"liveness", WG_REASON_CALL_FAILS, ANY,
+     "No exporter of the partition makes progress until this call succeeds. Look for the error "
+     "in the exporter's log.",
+     false},
+    {"liveness", WG_REASON_NO_TIMEOUT, ANY,
+     "Set connect and read timeouts in the exporter's client. If it has timeouts longer than "
+     "`sink.stallLimit`, raise that limit.",
+     false},
+    {"liveness", ANY, "configuration", BACKLOG, false},
+    {"liveness", ANY, "sink",
+     "The sink did not recover. Check its limits and the faults that target it.", false},
+    {"liveness", ANY, ANY,
+     "Flush and acknowledge the last records too, and schedule the timer again after a failure.",
+     false},
+    {"operator-view", ANY, "configuration",
+     "Set the exporter's `index.prefix` to the `indexPrefix` of the service.", true},
+    {"operator-view", ANY, "sink",
+     "The search engine lost documents. Check its durability settings and the faults that target "
+     "it.",
+     false},
+    {"operator-view", ANY, ANY,
+     "Make updates and archiving idempotent, so that a late or repeated write cannot undo a newer "
+     "one.",
+     false},
+    {"plugin-contract", WG_REASON_NO_TIMEOUT, ANY,
+     "Set a timeout on every request: without one, it can block the partition forever.", false},
+    {"plugin-contract", "backlog-unbounded", ANY,
+     "Limit the buffer and fail export when it is full. Otherwise the broker runs out of memory "
+     "in a long outage.",
+     false},
+    {"plugin-contract", "close-without-open-fails", ANY,
+     "Make close succeed when open was never called. The broker logs this error at every start.",
+     false},
+    {"plugin-contract", "resources-outlive-close", ANY,
+     "Release threads and connections in close: a broker opens a new instance at every change of "
+     "leader.",
+     false},
+    {"plugin-contract", ANY, ANY,
+     "Check the call against waggle/exporter.h, which says when and how each function may be "
+     "called.",
+     false},
+    {"plugin-crash", ANY, ANY,
+     "A crash terminates the broker. Replay the run with a debugger or a sanitizer to find the "
+     "line.",
+     false},
+    {"plugin-hang", ANY, ANY, "Give every wait a timeout, and fail the call when it expires.",
+     false},
+    {"plugin-memory", ANY, ANY, "A broker runs for months: free what each call allocates.", false},
+    {"record-sequence", ANY, ANY,
+     "Advance a sequence counter once per record, also on retries, and save the counters with "
+     "each acknowledgement.",
+     false},
+    {"sink-content", ANY, ANY,
+     "Store each value as it is in the record, also when the record is delivered again. If you "
+     "change a property on purpose, name it in `sink.contentIgnore` (--content-ignore).",
+     true},
+    {"sink-duplicates", ANY, ANY,
+     "Give each document an ID made of partition and position, so that a repeated write replaces "
+     "the first.",
+     false},
+    {"sink-loss", ANY, "sink",
+     "The service dropped records after confirming them. Check its durability and capacity "
+     "settings, and that different records never share an ID.",
+     false},
+    {"sink-loss", ANY, ANY,
+     "Give each record its own ID, made of partition and position, and do not delete stored "
+     "records.",
+     false},
+    {"sink-state", ANY, ANY,
+     "Make writes idempotent: the sink must end up as if every record had been exported exactly "
+     "once. For a queue that may hold duplicates, use `sink.stateMatch: atLeast` (--state-match "
+     "at-least).",
+     false},
+};
+
+static const struct row in_broker = {
+    ANY, ANY, ANY,
+    "The simulated broker caused this, not the exporter. Unless the scenario enables a Zeebe quirk "
+    "or exceeds the fault budget, it is a bug in Waggle: please report the scenario and the seed.",
+    true};
+static const struct row in_harness = {
+    ANY, ANY, ANY,
+    "This is a bug in Waggle, not in the exporter: please report the scenario and the seed.", true};
+static const struct row unknown = {
+    ANY, ANY, ANY, "Run `waggle explain` with the name of the invariant to see what it requires.",
+    false};
+
+static bool matches(const char *pattern, const char *value) {
+    return pattern[0] == '\0' || (value != NULL && strcmp(pattern, value) == 0);
+}
+
+static const struct row *find(const char *invariant, const char *reason, const char *blame) {
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (matches(rows[i].invariant, invariant) && matches(rows[i].reason, reason) &&
+            matches(rows[i].blame, blame)) {
+            return &rows[i];
+        }
+    }
+    return NULL;
+}
+
+static const struct row *row_of(const struct wg_result_violation *violation) {
+    if (matches("engine", violation->blame)) {
+        return &in_broker;
+    }
+    if (matches("harness", violation->blame)) {
+        return &in_harness;
+    }
+    const struct row *row = find(violation->invariant, violation->reason, violation->blame);
+    return row != NULL ? row : &unknown;
+}
+
+const char *wg_advice(const struct wg_result_violation *violation) {
+    return row_of(violation)->advice;
+}
+
+bool wg_advice_stands_alone(const struct wg_result_violation *violation) {
+    return row_of(violation)->stands_alone;
+}
+
+const char *wg_advice_for_invariant(const char *invariant) {
+    const struct row *row = find(invariant, NULL, NULL);
+    return (row != NULL ? row : &in_broker)->advice;
+}

@@ -1,0 +1,14 @@
+/* What to do about a violation. All reports, `waggle explain` and the exporter test kit use it. */
+#ifndef WG_REPORTS_ADVICE_H
+#define WG_REPORTS_ADVICE_H
+
+#include "reports/result.h"
+
+/* One or two sentences; never NULL. */
+const char *wg_advice(const struct wg_result_violation *violation);
+/* Whether the defect is unrelated to the faults of the run that found it. */
+bool wg_advice_stands_alone(const struct wg_result_violation *violation);
+/* The advice for an invariant when the reason and the blame are not known. */
+const char *wg_advice_for_invariant(const char *invariant);
+
+#endif

@@ -1,0 +1,130 @@
+"""What a failing sweep tells its user: each failure once, its true cause, and a next step."""
+
+import json
+import re
+import xml.etree.ElementTree as ET
+
+from report_case import RENDER, Case, main, words
+
+SMALL = (
+    "duration: 20s\ncluster: {brokers: 1, partitions: 1, replicationFactor: 1}\n"
+    "workload: [{process: one-task, rate: 1/s, until: 20s}]\n"
+)
+KILL = "faults: [{at: 5s, fault: broker.kill, target: {leaderOf: 1}, for: 2s}]\n"
+REPORTERS = ("--reporter", "junit=r.xml", "--reporter", "md=r.md")
+NO_FAULT = "fails in the same way without any injected fault"
+
+
+def faulty(args, others=""):
+    return f"{SMALL}exporters: [{others}{{id: mine, type: faulty, args: {{{args}}}}}]\n"
+
+
+class Grouping(Case):
+    def sweep(self, *more):
+        args = ("--seeds", 3, "--out", "out", *more)
+        return self.run_scenario(faulty("mode: fails, position: 50"), *args, code=1)
+
+    def render(self, results):
+        return self.call(RENDER, self.write("edited.json", json.dumps(results)), "human")
+
+    def test_equal_failures_are_shown_once_with_their_seeds(self):
+        out = self.sweep(*REPORTERS)
+        seeds = ", ".join(str(run["seed"]) for run in self.read_json("out/results.json")["runs"])
+        lines = out[out.index("FAILED s, ") :].splitlines()
+        self.assertEqual(lines[0], f"FAILED s, 3 seeds: {seeds}")
+        self.assertRegex(lines[1], r"^  liveness .*rejecting record 50 ")
+        self.assertRegex(lines[2], r"^  next step: A rejected record is retried")
+        self.assertRegex(lines[3], r"^  also: export-at-least-once ")
+        self.assertEqual(out.count("replay: "), 1)
+        self.assertEqual(lines[-1], "0 passed, 3 failed, 0 skipped")
+        markdown = (self.folder / "r.md").read_text()
+        self.assertEqual(re.findall(r"^### .*", markdown, re.M), [f"### s, 3 seeds: {seeds}"])
+        advice = lines[2].removeprefix("  next step: ")
+        failures = [failure.text for failure in ET.parse(self.folder / "r.xml").iter("failure")]
+        self.assertEqual([advice in text for text in failures], [True] * 3)
+        self.assertIn(advice, markdown)
+        self.assertIn(advice, words(self.page((self.folder / "out/report.html").read_text())))
+
+    def test_grouping_hides_no_other_failure(self):
+        self.sweep()
+        results = self.read_json("out/results.json")
+        first, second, third = results["runs"]
+        second["violations"][0]["reason"] = "record-pending"
+        third["violations"].append({**third["violations"][0], "invariant": "sink-loss"})
+        out = self.render(results)
+        self.assertEqual(
+            re.findall(r"^FAILED s, (.*)", out, re.M),
+            [f"2 seeds: {first['seed']}, {third['seed']}", f"seed {second['seed']}"],
+        )
+        self.assertIn(f"  also, with seed {third['seed']}: sink-loss ", out)
+
+    def test_unreached_names_are_listed_on_request(self):
+        out = self.run_scenario(faulty("mode: none"))
+        count = re.search(r"^reached: .* \(--list-unreached lists the other (\d+)\)$", out, re.M)
+        self.assertNotIn("broker.kill", out)
+        out = self.run_scenario(faulty("mode: none"), "--seed", 1, "--list-unreached")
+        listed = re.findall(r"^  (\S+)$", out[out.index("faults not reached:") :], re.M)
+        self.assertEqual(len(listed), int(count[1]))
+        self.assertIn("broker.kill", listed)
+        self.assertNotIn("export-order", listed)
+
+
+class Causes(Case):
+    def reports(self, scenario, shrink):
+        self.write("s.yaml", f"apiVersion: waggle/v1alpha1\nname: s\n{scenario}")
+        args = ("--seed", 1, "-j", 1, "--shrink", shrink, "--out", "out", *REPORTERS)
+        texts = [self.waggle("run", "s.yaml", *args, codes=(1,))]
+        texts += [(self.folder / name).read_text() for name in ("r.xml", "r.md")]
+        return [*texts, words(self.page((self.folder / "out/report.html").read_text()))]
+
+    def test_a_fault_that_shrinking_removes_is_not_the_cause(self):
+        texts = self.reports(faulty("mode: fails, position: 200") + KILL, "10m")
+        for text in texts:
+            self.assertIn(NO_FAULT, text)
+        self.assertIn("During the run: broker 0 killed Not the cause: ", texts[-1])
+
+    def test_a_fault_after_the_violation_is_not_the_cause(self):
+        page = self.reports(faulty("mode: acks-early") + KILL, "off")[-1]
+        self.assertIn("Not the cause: the first violation occurred before the first fault", page)
+
+    def test_nothing_is_claimed_without_evidence(self):
+        page = self.reports(faulty("mode: fails, position: 200") + KILL, "off")[-1]
+        self.assertIn("find out whether the failure depends on a fault", page)
+        self.assertNotIn("Not the cause", page)
+
+    def test_a_fault_that_is_needed_is_not_cleared(self):
+        exporter = "exporters: [{id: mine, type: recorder}]\n"
+        expect = "expect: [{that: duplicates.ratio, max: 0%}]\n"
+        for text in self.reports(SMALL + exporter + KILL + expect, "10m"):
+            self.assertNotIn(NO_FAULT, text)
+            self.assertNotIn("Not the cause", text)
+        self.assertIn("broker.kill", (self.folder / "out/runs/s/1/shrunk.yaml").read_text())
+
+
+class MissingRecords(Case):
+    def messages(self, args, others=""):
+        self.run_scenario(faulty(args, others), code=1)
+        violations = self.read_json("out/results.json")["runs"][0]["violations"]
+        return {v["invariant"]: v["message"] for v in reversed(violations)}
+
+    def test_a_rejected_record_is_called_rejected(self):
+        messages = self.messages("mode: fails, position: 50")
+        attempts = re.search(r"record 50 .* \((\d+) attempts\)", messages["liveness"])[1]
+        self.assertRegex(
+            messages["export-at-least-once"],
+            rf"^record 50 .*\(exporter mine rejected it {attempts} times\)$",
+        )
+
+    def test_the_exporter_that_blocks_another_is_named(self):
+        self.run_scenario(faulty("mode: fails, position: 50", "{id: good, type: recorder}, "), code=1)
+        violations = self.read_json("out/results.json")["runs"][0]["violations"]
+        about_good = [v["message"] for v in violations if v.get("position") == 51]
+        self.assertEqual(len(about_good), 1)
+        self.assertRegex(about_good[0], "exporter good .*exporter mine blocks the partition")
+
+    def test_an_export_that_hangs_is_called_incomplete(self):
+        messages = self.messages("mode: hangs, position: 50")
+        self.assertIn("mine never completed its export call", messages["export-at-least-once"])
+
+
+main()

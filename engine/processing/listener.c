@@ -71,7 +71,8 @@ wg_status wg_listeners_close(struct wg_step *step, wg_key owner, const struct wg
     for (struct wg_listener each = {0}; wg_listener_next_of(step, owner, &each);) {
         bool signal = each.value_type == WG_VT_SIGNAL_SUBSCRIPTION;
         if (!signal || !starts_only || wg_model_is_start(model, each.value.signal.catch_event_id)) {
-            uint8_t intent = signal ? WG_SIGNAL_SUBSCRIPTION_DELETED : WG_MESSAGE_START_DELETED;
+            uint8_t intent = signal ? (uint8_t)WG_SIGNAL_SUBSCRIPTION_DELETED
+                                    : (uint8_t)WG_MESSAGE_START_DELETED;
             WG_TRY(wg_step_event(step, each.key, each.value_type, intent, &each.value));
         }
     }

@@ -130,7 +130,7 @@ const struct kit_case kit_broker_cases[] = {
                "need what open creates.",
      .cluster = KIT_ONE_BROKER ", quirks: [unopened-exporters-are-closed]",
      .workload = "rate: 2/s, until: 2s",
-     .yaml = "verify: brief\nclose: check\n",
+     .yaml = "close: check\n",
      .proof = {GOT_RECORDS},
      .claim = KIT_CLAIM_CALLS},
     {.name = "pause",
@@ -212,7 +212,7 @@ const struct kit_case kit_broker_cases[] = {
      .advice = "Stop threads and close connections and files in close. In C, also free memory on "
                "the paths that return RETRY, and in destroy: close may not be called.",
      .workload = "rate: 2/s, until: 50s",
-     .yaml = "close: check\nverify: brief\n"
+     .yaml = "close: check\n"
              "faults:\n"
              "  - { at: 3s, fault: sink.down, for: 3s }\n"
              "  - { at: 9s, fault: broker.stop, target: all, for: 1s }\n"

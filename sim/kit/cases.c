@@ -71,6 +71,8 @@ static uint64_t flood_instances(const struct kit_target *target) {
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target) {
     struct kit_text text;
     FILE *out = kit_text_open(&text);
+    /* The long load after healing lets logs be compacted, and generated records find a place. */
+    bool is_brief = test != kit_case_at(0) && test->records == NULL;
     if (test->floods) {
         char load[80];
         snprintf(load, sizeof load, "rate: %" PRIu64 "/s, until: %us",
@@ -82,8 +84,9 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
         put_built_in_load(or_default(test->workload),
                           test->records == NULL ? USUAL_LOAD : MANY_INCIDENTS, out);
     } else {
-        kit_put_setting(target, test->cluster, test->workload, false, out);
+        kit_put_setting(target, test->cluster, test->workload, is_brief, out);
     }
+    fputs(is_brief ? "verify: brief\n" : "", out);
     fputs(test->yaml == NULL ? "" : test->yaml, out);
     return (struct kit_plan){
         .yaml = kit_text_close(&text),

@@ -8,9 +8,10 @@
 
 #define SHORT_RECORDS 64u
 #define FULL_RECORDS 1200u
-#define SHORT_SECONDS 6u
+#define SHORT_SECONDS 4u
+#define FIRST_SNAPSHOT_MS 1350u
 #define SNAPSHOT_EVERY_MS 500u
-#define SNAPSHOT_MOMENTS 6u /* of KIT_REPLAY_EACH: one each second of the short log */
+#define SNAPSHOT_MOMENTS 4u /* of KIT_REPLAY_EACH: one each second of the short log */
 
 static uint64_t clamp(uint64_t value, uint64_t least, uint64_t most) {
     return value < least ? least : value > most ? most : value;
@@ -22,9 +23,9 @@ static void put_log(const struct kit_target *target, enum kit_log log, FILE *out
         snprintf(load, sizeof load, "burst: { size: %" PRIu64 ", every: 1s }, until: 1500ms",
                  clamp(kit_instances_for(target, FULL_RECORDS), 10, 200));
     } else {
-        uint64_t instances = clamp(kit_instances_for(target, SHORT_RECORDS), 4, 60);
-        snprintf(load, sizeof load, "burst: { size: %" PRIu64 ", every: 1300ms }, until: %us",
-                 (instances + 3) / 4, SHORT_SECONDS);
+        uint64_t instances = clamp(kit_instances_for(target, SHORT_RECORDS), 3, 60);
+        snprintf(load, sizeof load, "burst: { size: %" PRIu64 ", every: 1200ms }, until: %us",
+                 (instances + 2) / 3, SHORT_SECONDS);
     }
     kit_put_setting(target,
                     log == KIT_LOG_REPLICATED ? "brokers: 3, partitions: 2"
@@ -32,7 +33,7 @@ static void put_log(const struct kit_target *target, enum kit_log log, FILE *out
                     load, true, out);
     fputs("verify: brief\nfaults:\n", out);
     if (log == KIT_LOG_RESTARTED) {
-        fputs("  - { at: 2800ms, fault: broker.stop, target: all, for: 200ms }\n", out);
+        fputs("  - { at: 2600ms, fault: broker.stop, target: all, for: 200ms }\n", out);
     }
 }
 
@@ -185,9 +186,9 @@ struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit
         fprintf(out, "  - %s\n", injection->then);
     }
     if (injection->replay == KIT_REPLAY_LATEST) {
-        put_snapshots(1450, (SHORT_SECONDS + 1) * 1000 / SNAPSHOT_EVERY_MS, out);
+        put_snapshots(FIRST_SNAPSHOT_MS, (SHORT_SECONDS + 1) * 1000 / SNAPSHOT_EVERY_MS, out);
     } else if (injection->replay == KIT_REPLAY_EACH) {
-        put_snapshots(1450 + (uint32_t)(point / group->events) * 1000, 1, out);
+        put_snapshots(FIRST_SNAPSHOT_MS + (uint32_t)(point / group->events) * 1000, 1, out);
     }
     return (struct kit_plan){.yaml = kit_text_close(&text), .seed = seed};
 }

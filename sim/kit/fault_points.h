@@ -8,7 +8,7 @@
 #include "sim/kit/cases.h"
 
 enum kit_log {
-    KIT_LOG_SHORT,     /* about 64 records in two partitions */
+    KIT_LOG_SHORT,     /* three or more instances in two partitions: at least 64 records */
     KIT_LOG_RESTARTED, /* the same with a restart, so that close and open have operations */
     KIT_LOG_FULL,      /* a burst that fills batches */
     KIT_LOG_REPLICATED, /* the short one on three brokers */

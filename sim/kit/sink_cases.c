@@ -6,14 +6,14 @@
 #define ONLY_IF(fault, reason) "fault.effect." fault, reason, true
 
 #define OF_SERVICE(fault, keys)                                                                    \
-    .service_fault = (fault), .yaml = "verify: brief\nfaults: [{ fault: " fault ", " keys " }]\n"
+    .service_fault = (fault), .yaml = "faults: [{ fault: " fault ", " keys " }]\n"
 #define REQUESTS(fault, keys) OF_SERVICE(fault, "at: 4s, for: 12s" keys), .proof = {HIT(fault)}
 #define SOME_REQUESTS(fault, keys, reason)                                                         \
     OF_SERVICE(fault, keys), .proof = {ONLY_IF(fault, reason)}
 /* The service destroys data, so the exporter only has to continue. */
 #define DESTROYS(fault, keys, tolerated)                                                           \
     .service_fault = (fault), .proof = {"fault.fired." fault, "the fault was not injected", false},\
-    .yaml = "verify: brief\nfaults: [{ fault: " fault ", " keys " }]\ntolerate:\n" tolerated
+    .yaml = "faults: [{ fault: " fault ", " keys " }]\ntolerate:\n" tolerated
 #define TOLERATE(invariant, whose)                                                                 \
     "  - { invariant: " invariant ", " whose ", max: 20, reason: \"caused by the service\" }\n"
 #define LOSSES TOLERATE("sink-loss", "blame: sink") TOLERATE("operator-view", "blame: sink")
@@ -29,7 +29,7 @@
 #define WHILE_OPENING(fault)                                                                       \
     .service_fault = (fault), .proof = {ONLY_IF(fault, NO_SCHEMA)},                                \
     .cluster = KIT_ONE_BROKER ", quirks: [failed-open-is-tried-again]",                            \
-    .yaml = "verify: brief\nfaults:\n  - { at: 0s, fault: " fault ", for: 14s }\n"                 \
+    .yaml = "faults:\n  - { at: 0s, fault: " fault ", for: 14s }\n"                                \
             "  - { at: 5s, fault: broker.kill, target: all, for: 1s }\n"
 
 const struct kit_case kit_sink_cases[] = {
@@ -83,8 +83,7 @@ const struct kit_case kit_sink_cases[] = {
      .expected = "stops accepting records when its sink is down for long",
      .advice = "Limit the buffer. When it is full, fail the export call: the broker keeps the "
                "records on disk and delivers them again.",
-     .yaml = "verify: brief\n"
-             "faults: [{ at: 0s, fault: sink.down, for: 62s }]\n"
+     .yaml = "faults: [{ at: 0s, fault: sink.down, for: 62s }]\n"
              "steps: [{ at: 61s, do: disableExporter, exporter: @ }]\n",
      .neighbour = "mode: none",
      .proof = {HIT("sink.down")},
@@ -157,7 +156,7 @@ const struct kit_case kit_sink_cases[] = {
      .expected = "retries a bulk whose response is cut short",
      .advice = "If you cannot read a bulk response, you do not know which items failed: retry.",
      .service_fault = "service.itemBusy",
-     .yaml = "verify: brief\nfaults:\n"
+     .yaml = "faults:\n"
              "  - { at: 4s, fault: service.itemBusy, probability: 20%, for: 12s }\n"
              "  - { at: 4s, fault: service.truncated, probability: 70%, for: 12s }\n",
      .proof = {ONLY_IF("service.itemBusy", "it sends no bulks")}},

@@ -3,11 +3,16 @@
 
 #include <string.h>
 
+bool kit_is_unended_stall(const struct wg_result_violation *violation) {
+    return strcmp(violation->invariant, "liveness") == 0 &&
+           strcmp(violation->reason, WG_REASON_NO_TIMEOUT) == 0;
+}
+
 const struct wg_result_violation *kit_main_violation(const struct wg_run_result *run) {
     const struct wg_result_violation *first = NULL;
     for (uint32_t i = 0; i < run->violation_count; i++) {
         const struct wg_result_violation *violation = &run->violations[i];
-        if (!wg_violation_counts(violation)) {
+        if (!wg_violation_counts(violation) || kit_is_unended_stall(violation)) {
             continue;
         }
         if (strcmp(violation->blame, "plugin") == 0) {

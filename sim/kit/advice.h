@@ -9,5 +9,8 @@
 const struct wg_result_violation *kit_main_violation(const struct wg_run_result *run);
 /* Whether it has stored where judges could not look. */
 bool kit_sink_is_unseen(const struct wg_run_result *run);
+/* A TCP client did not give up within the limit. That is no finding on a card: its timeout, or that
+ * of the operating system, may be longer. */
+bool kit_is_unended_stall(const struct wg_result_violation *violation);
 
 #endif

@@ -2,6 +2,7 @@
  * until one fails. */
 #include "sim/base/memory.h"
 #include "sim/faults/fault.h"
+#include "sim/kit/advice.h"
 #include "sim/kit/fault_points.h"
 #include "sim/kit/trials.h"
 #include "sim/os/files.h"
@@ -102,6 +103,21 @@ static bool was_injected(const struct kit_injection *injection, const struct wg_
     return kit_counter(run, counter) > 0;
 }
 
+static bool outlasted_stall(const struct wg_run_result *run) {
+    bool outlasted = false;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        outlasted = outlasted || kit_is_unended_stall(&run->violations[i]);
+    }
+    return outlasted;
+}
+
+static void mark_no_timeout(struct kit_mark *mark) {
+    kit_mark_not_tested(mark,
+                        "no timeout seen: the client waited for a silent server as long as Waggle "
+                        "did, and may block its partition for ever",
+                        "a socket timeout below sink.stallLimit (30s)");
+}
+
 static bool take_point(void *ctx, uint32_t index, bool doubt) {
     struct family_run *run = ctx;
     struct cli_job *job = &run->jobs[index];
@@ -114,6 +130,9 @@ static bool take_point(void *ctx, uint32_t index, bool doubt) {
         doubt ? kit_mark_unconfirmed(run->mark) : (void)kit_mark_failure(run->mark);
         run->is_decided = !doubt;
         run->is_unchecked = true;
+    } else if (outlasted_stall(&job->result)) {
+        mark_no_timeout(run->mark);
+        run->is_decided = run->is_unchecked = run->test->saw_no_timeout = true;
     } else if (!run->is_unchecked) {
         run->is_unchecked = !kit_mark_can_check(run->mark, run->family->claim,
                                                 &run->test->bench->target, &job->result);
@@ -217,9 +236,12 @@ static void run_families(struct kit_test *test, const struct logs *logs) {
     struct kit_points points = kit_points_of(&test->bench->target, runs);
     test->card.is_enumerated = true;
     add_marks(test, &points, runs[KIT_LOG_SHORT], marks);
-    test->progress.total += (uint32_t)kit_points_choose(&points, budget_of(test->bench));
+    test->progress.total += (uint32_t)kit_points_choose(&points, budget_of(test->bench),
+                                                        kit_target_is_jar(&test->bench->target));
     for (uint32_t i = 0; i < kit_family_count; i++) {
-        if (marks[i] != NULL) {
+        if (marks[i] != NULL && kit_families[i].slow_points > 0 && test->saw_no_timeout) {
+            mark_no_timeout(marks[i]);
+        } else if (marks[i] != NULL) {
             run_family(test, marks[i], &kit_families[i], &points);
             test->card.tried += marks[i]->tried;
             kit_test_show(test, marks[i]);

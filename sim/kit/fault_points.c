@@ -9,6 +9,7 @@
 #define SHORT_RECORDS 64u
 #define FULL_RECORDS 1200u
 #define SHORT_SECONDS 4u
+#define SLOW_STARTS 4u /* points of a group, while there are cheaper ones */
 #define FIRST_SNAPSHOT_MS 1350u
 #define SNAPSHOT_EVERY_MS 500u
 #define SNAPSHOT_MOMENTS 4u /* of KIT_REPLAY_EACH: one each second of the short log */
@@ -113,20 +114,40 @@ static uint64_t share_of(const struct kit_point_group *group) {
     return group->log == KIT_LOG_SHORT && group->injection->then == NULL && is_at_operation ? 3 : 1;
 }
 
-uint64_t kit_points_choose(struct kit_points *points, uint64_t budget) {
-    uint64_t total = 0, before;
+static bool starts_process(const struct kit_point_group *group) {
+    const struct kit_injection *injection = group->injection;
+    return group->log == KIT_LOG_RESTARTED || strstr(injection->fault, "broker.") != NULL ||
+           (injection->then != NULL && strstr(injection->then, "broker.") != NULL);
+}
+
+/* Adds rounds over all groups. Returns what is left of the budget. */
+static uint64_t deal(struct kit_points *points, uint64_t budget, uint64_t most_with_start) {
+    uint64_t before;
     do {
-        before = total;
+        before = budget;
         for (struct kit_point_group *group = points->groups;
              group < points->groups + points->count; group++) {
-            uint32_t slow = budget == UINT64_MAX ? 0 : group->family->slow_points;
-            uint64_t most = slow != 0 ? clamp(slow, 0, group->points) : group->points;
-            uint64_t more =
-                clamp(clamp(share_of(group), 0, most - group->chosen), 0, budget - total);
+            uint64_t most = group->family->slow_points != 0 ? group->family->slow_points
+                            : starts_process(group)         ? most_with_start
+                                                            : UINT64_MAX;
+            uint64_t left = clamp(most, 0, group->points) - group->chosen;
+            uint64_t more = clamp(clamp(share_of(group), 0, left), 0, budget);
             group->chosen += more;
-            total += more;
+            budget -= more;
         }
-    } while (total > before);
+    } while (budget < before);
+    return budget;
+}
+
+uint64_t kit_points_choose(struct kit_points *points, uint64_t budget, bool starts_slowly) {
+    uint64_t total = 0;
+    if (budget != UINT64_MAX) {
+        uint64_t left = starts_slowly ? deal(points, budget, SLOW_STARTS) : budget;
+        return budget - deal(points, left, UINT64_MAX);
+    }
+    for (uint32_t i = 0; i < points->count; i++) {
+        total += points->groups[i].chosen = points->groups[i].points;
+    }
     return total;
 }
 

@@ -65,8 +65,9 @@ struct kit_plan kit_log_plan(const struct kit_target *target, enum kit_log log);
 struct kit_points kit_points_of(const struct kit_target *target,
                                 const struct wg_run_result *const runs[KIT_LOG_COUNT]);
 void kit_points_drop(struct kit_points *points, const struct kit_family *family);
-/* Chooses `budget` points, evenly over the groups; UINT64_MAX = all. Returns how many. */
-uint64_t kit_points_choose(struct kit_points *points, uint64_t budget);
+/* Chooses `budget` points, evenly over the groups; UINT64_MAX = all. Returns how many.
+ * `starts_slowly`: prefers points at which no further process is started. */
+uint64_t kit_points_choose(struct kit_points *points, uint64_t budget, bool starts_slowly);
 /* The plan of the group's chosen point number `index`; the seed decides which points are chosen. */
 struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit_point_group *group,
                                uint64_t index, uint64_t seed);

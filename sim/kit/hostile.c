@@ -9,7 +9,6 @@
 
 #include <stdlib.h>
 
-#define RECORDS_MAX 64u
 #define LONG_TEXTS_MAX (256u << 10) /* together: escaped they still fit into a scenario */
 #define HUGE_BYTES (3u << 20)
 #define DEEPEST 48u
@@ -303,7 +302,7 @@ json_t *kit_records_of_input(const struct wg_record_filter *filter, struct kit_i
     struct maker maker = {.input = input};
     struct choices types = value_types_of(filter);
     json_t *list = json_array();
-    while (types.count > 0 && input->left > 0 && json_array_size(list) < RECORDS_MAX) {
+    while (types.count > 0 && input->left > 0 && json_array_size(list) < KIT_RECORDS_MAX) {
         uint8_t type = choose_of(input, types);
         uint8_t intent = choose_of(input, intents_of(filter, type));
         uint8_t record_type = choose_of(input, record_types_of(filter, type, intent));

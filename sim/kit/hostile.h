@@ -8,6 +8,8 @@
 
 #include <jansson.h>
 
+#define KIT_RECORDS_MAX 64u /* of one input */
+
 /* For as long as the input lasts. */
 json_t *kit_records_of_input(const struct wg_record_filter *filter, struct kit_input *input);
 /* Each value type of 8.6 with each of its intents up to 8.8, and nothing but defaults. */

@@ -8,6 +8,8 @@
 #include "sim/spec/stand_in.h"
 
 #define FAULTS_MAX 5u
+#define LARGE_EVERY 32u
+#define SMALL_INPUT 512u
 #define SETTING_BYTES 32u
 #define GENERIC_LENGTH (sizeof "sink.down" - 1)
 #define LEADER ", target: { leaderOf: 1 }"
@@ -90,8 +92,8 @@ static char *make_setting(struct kit_input *input, bool small, const struct kit_
     uint32_t brokers = kit_choose(input, 2) == 1 && !small ? 3 : 1;
     uint32_t partitions = kit_choose(input, 4) == 3 ? 2 : 1;
     bool quirks = kit_choose(input, 4) == 3;
-    uint32_t seconds = lengths[kit_choose(input, small ? 2 : KIT_COUNT(lengths))];
-    uint32_t rate = 2 + kit_choose(input, small ? 1 : 4);
+    uint32_t seconds = small ? 2 + kit_choose(input, 2) : KIT_PICK(input, lengths);
+    uint32_t rate = (small ? 1 : 2) + kit_choose(input, small ? 1 : 4);
     struct kit_text text;
     FILE *out = kit_text_open(&text);
     fprintf(out,
@@ -101,7 +103,7 @@ static char *make_setting(struct kit_input *input, bool small, const struct kit_
             quirks ? ", quirks: [unopened-exporters-are-closed, failed-open-is-tried-again]" : "");
     fprintf(out,
             "workload: [{ process: one-task, rate: %u/s, until: %us, failures: 20%%, "
-            "variables: 16B, trickle: 4s }]\n",
+            "variables: 16B, workers: { timeout: 1s } }]\nverify: brief\n",
             rate, seconds);
     put_faults(input, brokers, target, seconds, out);
     return kit_text_close(&text);
@@ -122,7 +124,10 @@ struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_in
 
 struct kit_plan kit_plan_of_seed(const struct kit_target *target, uint64_t seed) {
     uint8_t bytes[KIT_INPUT_MAX];
-    return kit_plan_of_input(target, kit_input_of_seed(seed, bytes, sizeof bytes), false);
+    /* Each broker of an isolated exporter is a process to start, and each record a round trip. */
+    bool small = target->exporter->isolated != 0 && wg_hash_mix(seed, 1) % LARGE_EVERY != 0;
+    size_t size = small ? SMALL_INPUT : sizeof bytes;
+    return kit_plan_of_input(target, kit_input_of_seed(seed, bytes, size), small);
 }
 
 void kit_plan_done(struct kit_plan *plan) {

@@ -16,10 +16,12 @@
 #include "sim/shrink/shrinking.h"
 #include "sim/sweep/progress.h"
 
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <unistd.h>
 
-#define RUNS_PER_WORKER 8u /* of one batch */
+#define RUNS_AHEAD 512u /* of the oldest one that has not ended */
 #define PRINTED_SHOWN 12u
 #define LOGS_SHOWN 3u
 #define NEWS_EVERY (10 * WG_SECOND)
@@ -91,63 +93,108 @@ static struct kit_plan plan_of_run(const struct cli_bench *bench, uint64_t numbe
     return kit_plan_of_seed(&bench->target, wg_hash_mix(bench->seed, number));
 }
 
+/* Runs that are under way. They are weighed in their order, so that the finding does not depend on
+ * the number of workers. */
+struct search {
+    struct fuzz *fuzz;
+    struct cli_sweep sweep;
+    struct cli_job jobs[RUNS_AHEAD]; /* a ring, by the number of the run */
+    uint64_t started;
+    int64_t told_ns;
+    int messages; /* standard error, which runs redirect */
+};
+
+static bool is_suspect(const struct cli_job *job) {
+    return finding_in(&job->result) != NULL || job->result.verdict == WG_ERROR;
+}
+
+static struct cli_job *due_job(struct search *search) {
+    struct cli_job *job = &search->jobs[search->fuzz->seeded_runs % RUNS_AHEAD];
+    return search->fuzz->seeded_runs < search->started && job->done ? job : NULL;
+}
+
 static void weigh(struct fuzz *fuzz, struct cli_job *job) {
     uint64_t number = fuzz->seeded_runs++;
     fuzz->records += job->result.exported;
     fuzz->sink_unseen = fuzz->sink_unseen || kit_sink_is_unseen(&job->result);
     if (job->status == SIM_RUN_BAD_INPUT) {
         fuzz->bench->stopped = cli_usage_error("%s", job->result.error);
-    } else if (finding_in(&job->result) != NULL || job->result.verdict == WG_ERROR) {
+    } else if (is_suspect(job)) {
         fuzz->plan = plan_of_run(fuzz->bench, number);
         keep_result(fuzz, job);
     } else {
         fuzz->unfit_runs += kit_main_violation(&job->result) != NULL;
     }
+    cli_bench_job_done(job, false);
 }
 
-static void end_at_finding(void *ctx, const struct cli_job *job) {
-    struct cli_sweep *sweep = ctx;
-    sweep->max_fail |= finding_in(&job->result) != NULL || job->result.verdict == WG_ERROR;
+static struct cli_job *next_job(void *ctx) {
+    struct search *search = ctx;
+    struct cli_job *job = &search->jobs[search->started % RUNS_AHEAD];
+    char name[32];
+    snprintf(name, sizeof name, "trial-%" PRIu64, search->started);
+    struct kit_plan plan = plan_of_run(search->fuzz->bench, search->started++);
+    bool is_written = cli_bench_job(search->fuzz->bench, &plan, name, true, job);
+    kit_plan_done(&plan);
+    search->sweep.is_enough |=
+        !is_written || search->started - search->fuzz->seeded_runs == RUNS_AHEAD;
+    return is_written ? job : NULL;
 }
 
-/* Weighed in their order, so the finding does not depend on the number of workers. */
-static void search_batch(struct fuzz *fuzz, uint32_t count) {
-    struct cli_bench *bench = fuzz->bench;
-    struct cli_sweep sweep = {.job_count = count, .finished = end_at_finding, .ctx = &sweep};
-    sweep.jobs = sim_must_zeros(count * sizeof *sweep.jobs);
-    for (uint32_t i = 0; i < count && bench->stopped == 0; i++) {
-        char name[32];
-        snprintf(name, sizeof name, "trial-%u", i);
-        struct kit_plan plan = plan_of_run(bench, fuzz->seeded_runs + i);
-        cli_bench_job(bench, &plan, name, true, &sweep.jobs[i]);
-        kit_plan_done(&plan);
+/* A run that has begun is waited for, or a hang would be missed. */
+static void on_finished(void *ctx, const struct cli_job *job) {
+    struct search *search = ctx;
+    search->sweep.is_enough |= is_suspect(job) || is_time_up(search->fuzz);
+    while (due_job(search) != NULL && !is_suspect(due_job(search))) {
+        weigh(search->fuzz, due_job(search));
     }
-    if (bench->stopped == 0) {
-        cli_bench_run(bench, &sweep);
+    if (cli_monotonic_ns() - search->told_ns >= NEWS_EVERY) {
+        search->told_ns = cli_monotonic_ns();
+        dprintf(search->messages, "waggle: %" PRIu64 " seeded runs so far\n",
+                search->fuzz->seeded_runs);
     }
-    for (uint32_t i = 0; i < count; i++) {
-        if (sweep.jobs[i].done && !fuzz->found && bench->stopped == 0) {
-            weigh(fuzz, &sweep.jobs[i]);
+}
+
+/* A reused process keeps its globals and its environment, so only a new one counts. */
+static void repeat_in_new_process(struct cli_bench *bench, struct cli_job *job) {
+    cli_jobs_done(job, 1);
+    *job = (struct cli_job){.scenario = job->scenario, .seed = job->seed, .foreign = true};
+    cli_bench_run(bench, &(struct cli_sweep){.jobs = job, .job_count = 1});
+    bench->reuses_programs &= is_suspect(job);
+}
+
+static void search_until_suspect(struct search *search, uint64_t runs) {
+    struct fuzz *fuzz = search->fuzz;
+    bool reuses = fuzz->bench->reuses_programs;
+    search->sweep = (struct cli_sweep){.next_job = next_job,
+                                       .source = search,
+                                       .pending = (uint32_t)(runs < INT32_MAX ? runs : INT32_MAX),
+                                       .worker.reuses_programs = reuses,
+                                       .finished = on_finished,
+                                       .ctx = search};
+    cli_bench_run(fuzz->bench, &search->sweep);
+    while (due_job(search) != NULL && !fuzz->found && fuzz->bench->stopped == 0) {
+        if (reuses && is_suspect(due_job(search))) {
+            repeat_in_new_process(fuzz->bench, due_job(search));
         }
-        cli_bench_job_done(&sweep.jobs[i], false);
+        weigh(fuzz, due_job(search));
     }
-    free(sweep.jobs);
 }
 
-/* A run that has begun is waited for, or a hang would be missed: slow ones go one by one. */
 static void search_by_seeds(struct fuzz *fuzz) {
-    const struct cli_bench *bench = fuzz->bench;
-    uint64_t most = bench->runs == 0 ? UINT64_MAX : bench->runs;
-    uint64_t batch = bench->workers * (bench->target.exporter->isolated ? 1 : RUNS_PER_WORKER);
-    int64_t told_ns = cli_monotonic_ns();
-    while (!fuzz->found && !is_time_up(fuzz) && fuzz->guided_runs + fuzz->seeded_runs < most) {
-        uint64_t left = most - fuzz->guided_runs - fuzz->seeded_runs;
-        search_batch(fuzz, (uint32_t)(left < batch ? left : batch));
-        if (cli_monotonic_ns() - told_ns >= NEWS_EVERY) {
-            told_ns = cli_monotonic_ns();
-            fprintf(stderr, "waggle: %" PRIu64 " seeded runs so far\n", fuzz->seeded_runs);
-        }
+    uint64_t most = fuzz->bench->runs == 0 ? UINT64_MAX : fuzz->bench->runs;
+    struct search *search = sim_must_zeros(sizeof *search);
+    search->fuzz = fuzz;
+    search->told_ns = cli_monotonic_ns();
+    search->messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
+    while (!fuzz->found && !is_time_up(fuzz) && fuzz->guided_runs + search->started < most) {
+        search_until_suspect(search, most - fuzz->guided_runs - search->started);
     }
+    for (uint32_t i = 0; i < RUNS_AHEAD; i++) {
+        cli_bench_job_done(&search->jobs[i], false);
+    }
+    close(search->messages);
+    free(search);
 }
 
 /* --- the finding ------------------------------------------------------------------------------ */

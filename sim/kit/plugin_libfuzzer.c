@@ -1,11 +1,12 @@
 /* The search that coverage guides. libFuzzer is linked into the plugin by its author's compiler, so
  * Waggle needs no build of its own for it: `__libfuzzer` is our program started with that plugin
- * preloaded, and each input is a whole short run in that process. Only the plugin is instrumented.
+ * preloaded, and each input is screened or run in that process. Only the plugin is instrumented.
  */
 #include "sim/kit/plugin.h"
 
 #include "exporters/loader/private_copy.h"
 #include "sim/kit/advice.h"
+#include "sim/kit/screening.h"
 #include "sim/run/run.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/secrets/masked_pipe.h"
@@ -25,6 +26,7 @@
 #define INPUT_FILE "libfuzzer-input"
 #define FIRST_INPUTS 16u
 #define FIRST_INPUT_BYTES 256u
+#define CLUSTER_EVERY 64u /* inputs; the others run in a cluster only if screening suspects them */
 #define PROBE_SECONDS 30u
 
 int cli_libfuzzer_drive(int *argc, char ***argv,
@@ -39,7 +41,8 @@ static void run_scenario(const struct sim_scenario *scenario, uint64_t seed) {
     struct sim_black_box box = {0};
     struct wg_run_result result;
     struct sim_run_options run = {
-        .scenario = scenario, .seed = seed, .black_box = &box, .brief = true};
+        .scenario = scenario, .seed = seed, .black_box = &box, .brief = true,
+        .is_validated = true};
     sim_run(&run, &result);
     const struct wg_result_violation *violation = kit_main_violation(&result);
     if (violation != NULL && strcmp(violation->blame, "plugin") == 0) {
@@ -49,8 +52,8 @@ static void run_scenario(const struct sim_scenario *scenario, uint64_t seed) {
     wg_run_result_done(&result);
 }
 
-static int run_input(const uint8_t *bytes, size_t len) {
-    struct kit_plan plan = kit_plan_of_input(&fuzzed, (struct kit_input){bytes, len}, true);
+static void run_in_cluster(struct kit_input input) {
+    struct kit_plan plan = kit_plan_of_input(&fuzzed, input, true);
     char *text = kit_plan_scenario(&plan, &fuzzed, "trial");
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
@@ -61,6 +64,22 @@ static int run_input(const uint8_t *bytes, size_t len) {
     sim_diagnostics_done(&diagnostics);
     free(text);
     kit_plan_done(&plan);
+}
+
+static bool passes_screening(struct kit_input input) {
+    struct kit_plan plan = kit_plan_of_input(&fuzzed, input, true);
+    bool passes = kit_passes_screening(&fuzzed, &plan);
+    kit_plan_done(&plan);
+    return passes;
+}
+
+/* Which inputs meet faults depends on their bytes alone, so that libFuzzer can repeat one. */
+static int run_input(const uint8_t *bytes, size_t len) {
+    struct kit_input input = {bytes, len};
+    if (!kit_can_screen(&fuzzed) || wg_hash_bytes(bytes, len, 0) % CLUSTER_EVERY == 0 ||
+        !passes_screening(input)) {
+        run_in_cluster(input);
+    }
     return 0;
 }
 

@@ -21,6 +21,7 @@
 #include <unistd.h>
 
 #define DEFAULT_MAX_BACKLOG 20000u
+#define ROOMY_MESSAGE_BYTES (16u << 20)
 #define USUAL_RECORDS 15u /* of one instance of the built-in process */
 
 static bool ends_with(const char *text, const char *end) {
@@ -185,9 +186,24 @@ static void copy_block(const char *dump, const char *head, FILE *out) {
     fwrite(start + 1, 1, (size_t)(end - start), out);
 }
 
+/* A topic with the default limit would reject `huge-record` for ever, which no exporter can help.
+ * Any other limit is the user's choice. To be freed. */
+static struct sim_service_options *with_room(const struct sim_scenario *source) {
+    struct sim_service_options *services =
+        sim_must_zeros((source->service_count + 1) * sizeof *services);
+    for (uint32_t i = 0; i < source->service_count; i++) {
+        services[i] = source->services[i];
+        if (services[i].max_message_bytes == SIM_DEFAULT_MESSAGE_BYTES) {
+            services[i].max_message_bytes = ROOMY_MESSAGE_BYTES;
+        }
+    }
+    return services;
+}
+
 static char *yaml_of(const struct sim_scenario *source, const struct sim_exporter_options *picked,
                      const char *folder) {
     struct sim_exporter_options exporter = *picked;
+    struct sim_service_options *services = with_room(source);
     struct sim_scenario alone = {.name = source->name,
                                  .cluster = source->cluster,
                                  .origin = source->origin,
@@ -195,7 +211,7 @@ static char *yaml_of(const struct sim_scenario *source, const struct sim_exporte
                                  .secrets = source->secrets,
                                  .exporters = &exporter,
                                  .exporter_count = 1,
-                                 .services = source->services,
+                                 .services = services,
                                  .service_count = source->service_count};
     struct kit_text text;
     sim_scenario_dump_into(&alone, folder, kit_text_open(&text));
@@ -204,6 +220,7 @@ static char *yaml_of(const struct sim_scenario *source, const struct sim_exporte
     copy_block(dump, "\norigin:", out);
     copy_block(dump, "\nservices:", out);
     copy_block(dump, "\nexporters:", out);
+    free(services);
     free(dump);
     return kit_text_close(&text);
 }
@@ -283,6 +300,10 @@ void kit_target_done(struct kit_target *target) {
 
 bool kit_target_is_in_process(const struct kit_target *target) {
     return target->exporter->path != NULL && target->exporter->isolated == 0;
+}
+
+bool kit_target_is_jar(const struct kit_target *target) {
+    return target->exporter->bound_args_json != NULL;
 }
 
 bool kit_target_can_repeat(const struct kit_target *target) {

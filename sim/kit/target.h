@@ -45,6 +45,7 @@ void kit_target_set_folder(struct kit_target *target, const char *folder);
 void kit_target_done(struct kit_target *target);
 /* Whether it is a shared object in the simulator's own process. */
 bool kit_target_is_in_process(const struct kit_target *target);
+bool kit_target_is_jar(const struct kit_target *target);
 /* Whether a run can be repeated on an empty sink, as far as Waggle would notice. */
 bool kit_target_can_repeat(const struct kit_target *target);
 /* Whether it stores in files, as far as its configuration tells. */

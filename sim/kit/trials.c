@@ -91,6 +91,10 @@ static bool needs_confirmation(const struct state *state, const struct cli_job *
     if (!has_failed(job) || kit_mark_fails_as_steady(&probe, test->card.marks)) {
         return false;
     }
+    const struct wg_result_violation *violation = kit_main_violation(&job->result);
+    if (violation != NULL && strcmp(violation->reason, WG_REASON_NO_TIMEOUT) == 0) {
+        return false; /* it would take another half a minute to see the same */
+    }
     return state->has_reused ||
            (kit_target_can_repeat(&test->bench->target) && job->result.verdict != WG_ERROR &&
             !timed_out(test, job));
@@ -154,10 +158,11 @@ static void show_progress(struct kit_test *test, bool failed) {
 
 static void on_finished(void *ctx, const struct cli_job *job) {
     struct state *state = ctx;
-    state->sweep.max_fail |= has_failed(job);
+    state->sweep.is_enough |= has_failed(job);
     while (due_job(state) != NULL && !has_failed(due_job(state))) {
         take(state, false);
     }
+    state->sweep.is_enough |= state->is_ended;
     show_progress(state->test, has_failed(job));
 }
 

@@ -12,6 +12,7 @@ struct kit_test {
     struct kit_card card;
     uint32_t printed; /* marks so far */
     uint32_t hangs;
+    bool saw_no_timeout; /* of a TCP client; each further stall would cost the whole limit */
     struct cli_progress progress;
     int messages; /* standard error, which runs redirect */
 };

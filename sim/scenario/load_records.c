@@ -1,10 +1,9 @@
 /* `records:` from JSON as exporters write it to bytes as a broker writes them. A broker writes
  * every property, so those that are left out get their defaults. */
-#include "sim/scenario/loader.h"
-#include "sim/spec/stand_in.h"
+#include "sim/scenario/load_records.h"
 
-#include "reports/import/import_record.h"
 #include "reports/import/import_value.h"
+#include "sim/scenario/loader.h"
 #include "waggle/codec/value_tables.h"
 
 #include <inttypes.h>
@@ -59,6 +58,19 @@ static bool import_whole(json_t *object, struct wg_imported *ret_imported, char 
     return wg_import_record(object, ret_imported, why);
 }
 
+bool sim_stand_in_import(json_t *object, struct sim_stand_in *stand_in,
+                         char why[static WG_IMPORT_WHY_BYTES]) {
+    struct wg_imported imported;
+    stand_in->has_key = json_object_get(object, "key") != NULL;
+    stand_in->has_timestamp = json_object_get(object, "timestamp") != NULL;
+    if (!import_whole(object, &imported, why)) {
+        return false;
+    }
+    stand_in->record = imported.record;
+    stand_in->memory = imported.memory;
+    return true;
+}
+
 static SIM_READER(read_json) {
     struct sim_stand_in *stand_in = target;
     (void)field;
@@ -73,14 +85,8 @@ static SIM_READER(read_json) {
         return;
     }
     char why[WG_IMPORT_WHY_BYTES] = "";
-    struct wg_imported imported;
     stand_in->json = json_dumps(object, JSON_ENSURE_ASCII);
-    stand_in->has_key = json_object_get(object, "key") != NULL;
-    stand_in->has_timestamp = json_object_get(object, "timestamp") != NULL;
-    if (import_whole(object, &imported, why)) {
-        stand_in->record = imported.record;
-        stand_in->memory = imported.memory;
-    } else {
+    if (!sim_stand_in_import(object, stand_in, why)) {
         sim_load_error(loader, node, SIM_WG_JSON, "not a record: %s", why);
     }
     json_decref(object);

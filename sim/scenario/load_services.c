@@ -121,7 +121,7 @@ static const struct sim_service_options standard = {.kind = UINT32_MAX,
                                                     .latency = {3 * WG_MS, 0},
                                                     .max_request_bytes = 100 << 20,
                                                     .refresh = WG_SECOND,
-                                                    .max_message_bytes = 1 << 20,
+                                                    .max_message_bytes = SIM_DEFAULT_MESSAGE_BYTES,
                                                     .capacity = 10000,
                                                     .read_batch = 100,
                                                     .read_every = 100 * WG_MS};

@@ -132,6 +132,8 @@ enum sim_service_kind {
 };
 enum sim_row_key { SIM_ROW_KEY_POSITION, SIM_ROW_KEY_RECORD_KEY };
 
+#define SIM_DEFAULT_MESSAGE_BYTES (1u << 20) /* of a topic */
+
 /* A simulated system that exporters write to (`services:`). */
 struct sim_service_options {
     char *id;

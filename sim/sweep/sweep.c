@@ -416,7 +416,7 @@ static bool may_start(const struct state *state) {
     const struct cli_sweep *sweep = state->sweep;
     int64_t used = cli_monotonic_ns() - state->started_ns;
     return state->next < state->count && caught_signal == 0 && !sweep->broken &&
-           (sweep->max_fail == 0 || state->failed < sweep->max_fail) &&
+           !sweep->is_enough && (sweep->max_fail == 0 || state->failed < sweep->max_fail) &&
            (sweep->time_budget_ns == 0 || used < sweep->time_budget_ns);
 }
 
@@ -429,7 +429,9 @@ static bool start_jobs(struct state *state) {
             struct cli_job *job = sweep->next_job != NULL ? sweep->next_job(sweep->source)
                                                           : &sweep->jobs[state->next];
             state->next++;
-            give_job(state, slot, job);
+            if (job != NULL) {
+                give_job(state, slot, job);
+            }
         }
         busy = busy || slot->job != NULL;
     }

@@ -23,12 +23,14 @@ struct cli_job {
 struct cli_sweep {
     struct cli_job *jobs;
     uint32_t job_count;
-    /* In place of `jobs`: yields the `pending` jobs one by one, which stay with the caller. */
+    /* In place of `jobs`: yields the `pending` jobs one by one, which stay with the caller.
+     * NULL: that one could not be made. */
     struct cli_job *(*next_job)(void *source);
     void *source;
     uint32_t pending;
     uint32_t workers;
     uint32_t max_fail;      /* 0 = no limit */
+    bool is_enough;         /* set by `finished`: no further job starts */
     uint32_t retries;       /* of each red run, each in a fresh process */
     int64_t time_budget_ns; /* 0 = none; nothing starts after it, all ends a little later */
     int64_t run_timeout_ns; /* without any progress of virtual time */

@@ -57,7 +57,8 @@ static const struct row {
     {"liveness", ANY, "sink",
      "The sink did not recover. Check its limits and the faults that target it.", false},
     {"liveness", ANY, ANY,
-     "Flush and acknowledge the last records too, and schedule the timer again after a failure.",
+     "Flush and acknowledge the last records too, schedule the timer again after a failure, and "
+     "make sure that every call returns.",
      false},
     {"operator-view", ANY, "configuration",
      "Set the exporter's `index.prefix` to the `indexPrefix` of the service.", true},

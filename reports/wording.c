@@ -30,7 +30,7 @@ static const struct {
     {"durable-log", "a disk did not contain the committed log"},
     {"election-safety", "a partition had two leaders in one term"},
     {"expectation", "an expectation of the scenario was not met"},
-    {"export-at-least-once", "records never reached a sink"},
+    {"export-at-least-once", "records were missing from a sink"},
     {"export-committed", "an exported record differs from the committed one"},
     {"export-order", "records were exported out of order"},
     {"export-position", "an exporter's stored position changed incorrectly"},

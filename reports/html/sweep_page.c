@@ -2,6 +2,7 @@
  */
 #include "reports/html/sweep_page.h"
 
+#include "reports/advice.h"
 #include "reports/headline.h"
 #include "reports/html/kinds.h"
 #include "reports/html/run_page.h"
@@ -129,6 +130,9 @@ static void put_kinds(const struct sweep *sweep) {
             "cause another.</p>\n",
             count == 1 ? "One kind of failure:" :
                 "Most frequent failure:", wg_kind_phrase(most).text);
+    if (most->violation != NULL) {
+        wg_html(sweep->out, "<p>Next step: %s</p>\n", wg_advice(most->violation));
+    }
     struct wg_html_table table = wg_html_table(
         sweep->out, sweep->page->before.count > 0
                         ? "Failure, and a seed that reproduces it|Blame|>Seeds|>Before"

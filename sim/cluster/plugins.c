@@ -386,15 +386,16 @@ void sim_plugins_report_hang(struct sim_cluster *c, const struct sim_broker *bro
                                       .at = c->now,
                                       .partition = call->partition,
                                       .exporter = (int32_t)call->exporter};
-    snprintf(violation.message, sizeof violation.message,
-             "exporter \"%s\" on broker %u never returned from its %s call (record position %lld): "
-             "its director and one I/O thread of the broker are blocked",
-             c->exporters[call->exporter].id, broker->id, sim_plugin_call_name(call->kind),
-             call->record == NULL ? -1LL : (long long)call->record->position);
     struct sim_reason reason = sim_reason("call-never-returns");
+    char record[40] = "";
     if (call->record != NULL) {
         reason = sim_reason_record(reason.id, call->record->position, call->record->record_type);
+        snprintf(record, sizeof record, " for record %lld", (long long)call->record->position);
     }
+    snprintf(violation.message, sizeof violation.message,
+             "exporter \"%s\" on broker %u never returned from its %s call%s: its director and one "
+             "I/O thread of the broker are blocked",
+             c->exporters[call->exporter].id, broker->id, sim_plugin_call_name(call->kind), record);
     sim_judges_report(c->judges, reason, &violation);
 }
 

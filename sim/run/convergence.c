@@ -165,10 +165,14 @@ static bool not_exported(const struct sim_cluster *c, wg_partition_id p,
         wg_position owed = last_owed(c, p, e, last);
         if (wg_node_exporter_position(leader->node, p, e, &stored) != WG_OK || stored < owed) {
             why->id = "exporter-lags";
+            char acknowledged[32] = "nothing";
+            if (stored != WG_POSITION_NONE) {
+                snprintf(acknowledged, sizeof acknowledged, "position %lld", (long long)stored);
+            }
             snprintf(why->text, sizeof why->text,
-                     "exporter \"%s\" has acknowledged position %lld of %lld in partition %u (the "
-                     "leader is broker %u)",
-                     c->exporters[e].id, (long long)stored, (long long)owed, p, leader->id);
+                     "exporter \"%s\" has acknowledged %s in partition %u, which is at position "
+                     "%lld (leader: broker %u)",
+                     c->exporters[e].id, acknowledged, p, (long long)owed, leader->id);
             blame_refuser(c, p, why);
             return true;
         }
@@ -404,8 +408,7 @@ void sim_give_up(struct sim_cluster *c, struct sim_wait_reason *why,
                  const struct sim_patience *patience) {
     find_excuse(c, why, patience);
     char what[80];
-    snprintf(what, sizeof what, "the cluster did not converge within %lld min after all faults "
-                                "ended",
+    snprintf(what, sizeof what, "the cluster did not converge during %lld min without faults",
              (long long)((c->now - patience->began) / WG_MINUTE));
     sim_report_wait(c, why, what);
 }

@@ -116,7 +116,7 @@ class MissingRecords(Case):
         )
 
     def test_the_exporter_that_blocks_another_is_named(self):
-        self.run_scenario(faulty("mode: fails, position: 50", "{id: good, type: recorder}, "), code=1)
+        self.messages("mode: fails, position: 50", "{id: good, type: recorder}, ")
         violations = self.read_json("out/results.json")["runs"][0]["violations"]
         about_good = [v["message"] for v in violations if v.get("position") == 51]
         self.assertEqual(len(about_good), 1)
@@ -125,6 +125,12 @@ class MissingRecords(Case):
     def test_an_export_that_hangs_is_called_incomplete(self):
         messages = self.messages("mode: hangs, position: 50")
         self.assertIn("mine never completed its export call", messages["export-at-least-once"])
+        self.assertIn("its export call for record 50:", messages["plugin-hang"])
+
+    def test_no_position_is_invented(self):
+        messages = self.messages("mode: hangs, in: open")
+        self.assertIn("has acknowledged nothing", messages["liveness"])
+        self.assertNotRegex("\n".join(messages.values()), "-1|faults ended")
 
 
 main()

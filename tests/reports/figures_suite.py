@@ -207,7 +207,7 @@ class Figures(Case):
         store = "cluster: { backup: { store: simulated } }\n"
         said = self.run_scenario(store + LOAD + "steps: [{ at: 10s, do: restoreBackup }]\n")
         for text in (said, self.waggle("report", "out", "--out", "-")):
-            self.assertIn("estore refused at 0:10: no backup is complete", text)
+            self.assertIn("estore rejected at 0:10: no backup is complete", text)
 
     def test_an_audit_of_what_a_run_exported_agrees_with_its_judges(self):
         self.run_scenario(

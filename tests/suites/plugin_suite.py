@@ -60,7 +60,7 @@ FINDINGS = [
     ("type: faulty, args: { mode: blocks, nth: 30 }", "plugin-hang",
      r"virtual time did not advance for 2\.0 s while exporter mine was in its export call for position 30"),
     ("type: faulty, args: { mode: hangs, in: open }", "plugin-hang",
-     r"exporter \"mine\" on broker \d never returned from its open call \(record position -1\): .*"),
+     r"exporter \"mine\" on broker \d never returned from its open call: .*"),
 ]
 
 

@@ -10,7 +10,7 @@
 
 static void every_invariant_has_a_phrase(void **state) {
     (void)state;
-    assert_string_equal(wg_rule_phrase("unheard-of").text, "the rule unheard-of did not hold");
+    assert_string_equal(wg_rule_phrase("unheard-of").text, "the invariant unheard-of was violated");
     for (uint32_t i = 0; i < sim_invariant_count(); i++) {
         const char *id = sim_invariant_id(i);
         assert_string_not_equal(wg_rule_phrase(id).text,

@@ -149,7 +149,7 @@ static void files_that_should_be_gone_are_the_engine_s_doing(void **state) {
     leave_all(w, 64 * KIB);
     put_file(w, follower(w), "partitions/1/raft-8.log_2-deleted", 1);
     leave_all(w, 0);
-    expect(w, true, "on the disks of 2 of the 3");
+    expect(w, true, "the disks of 2 of the 3");
     leave_all(w, 64 * KIB);
     put_file(w, run_world_leader(w), "partitions/1/raft-8.log_2-deleted", 1);
     leave_all(w, 0);
@@ -166,7 +166,7 @@ static void a_snapshot_without_room_is_an_excuse_for_a_while(void **state) {
         assert_int_equal(try_file(w, node, "partitions/1/snapshots/9-1-9-9/state.bin", 1000), WG_NO_SPACE);
     }
     be_impatient(w);
-    expect(w, true, "on the disks of 3 of the 3 replicas");
+    expect(w, true, "the disks of 3 of the 3 replicas");
     run_world_until(w, w->c->now + 30 * WG_SECOND);
     expect(w, false, "could have been deleted"); /* nobody has tried again */
     run_world_free(w);

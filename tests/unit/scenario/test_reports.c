@@ -269,7 +269,7 @@ static void github_escapes_data_and_properties(void **state) {
     result.scenario_path = copy("a,b:c%d.yaml");
     char *text = render(wg_report_github, &result, 1);
     assert_non_null(strstr(text, "::error file=a%2Cb%3Ac%25d.yaml,line=1,title=leader-killed%3A "
-                                 "at-least-once::<b>&\"'?[31m \xef\xbf\xbd %0A]]>%0A1 failed"));
+                                 "at-least-once::<b>&\"'?[31m \xef\xbf\xbd %0A]]>%0ANext step: "));
     const char *error = strchr(text, '\n') + 1; /* behind the notice of a sink that was not seen */
     assert_memory_equal(text, "::notice ", 9);
     assert_int_equal(strcspn(error, "\n"), strlen(error) - 1); /* one line */

@@ -1,0 +1,71 @@
+# `mkdocs build` writes the manual to build/manual; `mkdocs serve` previews it.
+site_name: Waggle
+site_description: A deterministic chaos simulator for Zeebe and Camunda 8 exporters
+site_dir: build/manual
+strict: true
+use_directory_urls: false # so that the site also works from the file system
+theme:
+  name: readthedocs
+  highlightjs: false # it would be loaded from another site
+  navigation_depth: 2
+extra_css: [style.css]
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+nav:
+  - Overview: index.md
+  - Getting started:
+      - getting-started/installation.md
+      - getting-started/first-run.md
+      - getting-started/concepts.md
+  - Guides:
+      - guides/test-an-exporter.md
+      - guides/java-exporter.md
+      - guides/python-exporter.md
+      - guides/c-exporter.md
+      - guides/external-storage.md
+      - guides/write-a-scenario.md
+      - guides/ci.md
+      - guides/debugging.md
+      - guides/duplicates.md
+      - guides/backups.md
+      - guides/troubleshooting.md
+  - "Reference: commands and results":
+      - reference/cli.md
+      - reference/plugin.md
+      - reference/sweeps.md
+      - reference/results.md
+      - reference/reports.md
+      - reference/invariants.md
+      - reference/secrets.md
+      - reference/stability.md
+  - "Reference: scenarios":
+      - reference/scenarios.md
+      - reference/faults.md
+      - reference/workload.md
+      - reference/processes.md
+      - reference/bpmn.md
+      - reference/feel.md
+      - reference/management.md
+  - "Reference: exporters and sinks":
+      - reference/exporter-api.md
+      - reference/java.md
+      - reference/programs.md
+      - reference/storage-checks.md
+      - reference/file-faults.md
+      - reference/tcp-faults.md
+      - reference/services.md
+      - reference/search.md
+  - "Reference: Zeebe":
+      - reference/backups.md
+      - reference/audit.md
+      - reference/formats.md
+      - reference/fidelity.md
+  - Contributing:
+      - contributing/architecture.md
+      - contributing/extending.md
+      - contributing/testing.md
+      - contributing/fuzzing.md
+      - contributing/benchmarks.md

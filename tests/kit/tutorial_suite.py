@@ -1,21 +1,33 @@
-"""With Waggle installed into an empty folder: docs/guides/c-exporter.md, command by command, and plugins
-with libFuzzer in them."""
+"""With Waggle installed into an empty folder: the README and the guides, command by command
+(tests/lib/manual_pages.py), and plugins with libFuzzer in them."""
 
-import re
 import subprocess
+import sys
+import unittest
 from pathlib import Path
 
-from bench import BUGGY, ROOT, SCRATCH, WAGGLE, Bench, cases, full_tier
+from bench import BUGGY, FULL, ROOT, SCRATCH, WAGGLE, Bench, cases, full_tier
+
+sys.path.append(str(ROOT / "tests" / "suites"))
+import manual_pages  # type: ignore
+import wire_suite  # type: ignore
+from backup_suite import make_backup  # type: ignore
 
 PREFIX = SCRATCH / "prefix"
 
 
-def steps(page):
-    """Each command of its console blocks, with the lines that it is shown to print."""
-    for block in re.findall(r"(?s)```console\n(.*?)```", page):
-        for step in re.split(r"(?m)^\$ ", block.replace("\\\n", ""))[1:]:
-            command, *lines = step.splitlines()
-            yield command, lines
+class Comparison(unittest.TestCase):
+    def test_quoted_output_must_appear_in_order_and_with_whole_numbers(self):
+        printed = "lost:   archive 10\n14 passed, 0 failed\n"
+        self.assertIsNone(manual_pages.first_missing("lost: ... 10\n...\n14 passed", printed))
+        self.assertEqual(manual_pages.first_missing("14 passed\nlost:", printed), "lost:")
+        self.assertEqual(manual_pages.first_missing("4 passed", printed), "4 passed")
+        self.assertEqual(manual_pages.first_missing("archive 1", printed), "archive 1")
+
+    def test_a_wrong_exit_code_or_output_fails_the_page(self):
+        for block in ("$ false\n", "$ true\n$ echo $?\n2\n", "$ echo yes\nno\n"):
+            with self.subTest(block), self.assertRaises(AssertionError):
+                manual_pages.follow(f"```console\n{block}```\n", SCRATCH, {"PATH": "/bin"})
 
 
 class Installed(Bench):
@@ -29,17 +41,75 @@ class Installed(Bench):
         self.environment["PATH"] = f"{PREFIX}/bin:{self.environment['PATH']}"
         self.environment["PKG_CONFIG_PATH"] = str(next(PREFIX.rglob("pkgconfig")))
 
-    def test_the_tutorial_prints_what_it_shows(self):
-        self.need_leak_sanitizer()  # as gdb does, it needs ptrace
-        tutorial = list(steps((ROOT / "docs/guides/c-exporter.md").read_text()))
-        self.assertGreaterEqual(len(tutorial), 10)
-        for command, lines in tutorial:
-            red = "(blame: plugin)" in "".join(lines)
-            rest = self.shell(int(red), f"exec 2>&1; {command}").stdout
-            for part in (part.strip() for line in lines for part in line.split("...")):
-                self.assertIn(part, rest, command)
-                rest = rest[rest.index(part) + len(part) :]
 
+class Guides(Installed):
+    """tests/tcp/jdbc_suite.py follows the Java guide, which needs a database."""
+
+    def follow(self, name, at_least, **options):
+        self.environment.pop("WAGGLE_SHRINK", None)
+        page = (ROOT / name).read_text().replace("/usr/share/", f"{PREFIX}/share/")
+        page = page.replace("/mnt/backups", "store")
+        count = manual_pages.follow(page, self.folder, self.environment, **options)
+        self.assertGreaterEqual(count, at_least)
+
+    def test_every_guide_with_commands_is_followed(self):
+        tests = Path(__file__).read_text() + (ROOT / "tests/tcp/jdbc_suite.py").read_text()
+        for page in ROOT.glob("docs/guides/*.md"):
+            if "```console" in page.read_text():
+                self.assertIn(f'"docs/guides/{page.name}"', tests)
+
+    def test_readme(self):
+        """In a clone, where the program is built but not installed."""
+        (self.folder / "build").mkdir()
+        (self.folder / "build" / "release").symlink_to(WAGGLE.parent)
+        self.environment["PATH"] = "/usr/bin:/bin"
+        self.follow("README.md", 1)
+
+    def test_first_run(self):
+        self.follow("docs/getting-started/first-run.md", 4)
+
+    def test_report_card(self):
+        def wanted(line):  # the whole card of a program takes a minute
+            return FULL or "--require-complete" not in line
+
+        self.follow("docs/guides/test-an-exporter.md", 4, wanted=wanted)
+
+    def test_python(self):
+        self.follow("docs/guides/python-exporter.md", 6)
+
+    def test_c(self):
+        self.need_leak_sanitizer()  # as gdb does, it needs ptrace
+        self.follow("docs/guides/c-exporter.md", 10)
+
+    @full_tier
+    def test_external_storage(self):
+        self.need_leak_sanitizer()  # file faults need ptrace too
+        self.follow("docs/guides/external-storage.md", 8)
+
+    def test_scenario(self):
+        self.follow("docs/guides/write-a-scenario.md", 7)
+
+    def test_ci(self):
+        self.follow("docs/guides/ci.md", 6)
+
+    def test_the_workflows_of_the_ci_guide_are_the_packaged_ones(self):
+        page = (ROOT / "docs/guides/ci.md").read_text()
+        for name in ("github.yml", "gitlab.yml"):
+            lines = (ROOT / "packaging/sweeps" / name).read_text().splitlines(keepends=True)
+            self.assertIn("".join(one for one in lines if not one.lstrip().startswith("#")), page)
+
+    def test_debugging(self):
+        self.follow("docs/guides/debugging.md", 6)
+
+    def test_duplicates(self):
+        self.follow("docs/guides/duplicates.md", 6)
+
+    def test_backups(self):
+        make_backup(wire_suite.Bench(str(WAGGLE), str(self.folder)), 7)
+        self.follow("docs/guides/backups.md", 8)
+
+
+class LibFuzzer(Installed):
     def finding(self, plugin, bug):
         words = ["--args", f"bug: {bug}", "--time", "25m", "--shrink", "off"]
         said = self.waggle(1, "plugin", "fuzz", plugin, *words).stdout

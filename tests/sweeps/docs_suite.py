@@ -1,4 +1,5 @@
-"""Runs the `waggle` commands in the README and docs/, word for word, page by page and in order.
+"""Runs the `waggle` commands in the reference and contributors' pages, word for word and in order.
+tests/kit/tutorial_suite.py follows the README and the guides.
 
 Each page gets a folder with the files that its commands name (STAND_INS) or that it shows after
 `$ cat`. Scenarios there are tiny, so that a thousand seeds are affordable. A command must end with
@@ -16,12 +17,13 @@ from backup_suite import make_backup  # type: ignore
 from wire_suite import ENTRY, RECORD, Bench, zdb_entries  # type: ignore
 
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/**/*.md"))]
+TUTORIALS = {ROOT / "README.md", ROOT / "docs/getting-started/first-run.md"}
+TUTORIALS |= set(ROOT.glob("docs/guides/*.md"))
 IDLE = SMALL + "duration: 1s\nseeds: { demo: 1, ci: 2, nightly: 16 }\n"
 RED_ON_PURPOSE = r"^waggle (run|replay) my-exporter"
 # A pattern for "PAGE: COMMAND", and the test that runs such commands with all that it needs.
 ELSEWHERE = {
     r"waggle live-api": "tests/integration/live_api.py",
-    r"^c-exporter.md: ": "tests/kit/tutorial_suite.py",
     r"^programs.md: ": "tests/programs/templates_suite.py",
     r"waggle plugin test \S+.jar": "tests/programs/java_suite.py",
     r"waggle plugin (info|test) libmine": "tests/kit/card_suite.py",
@@ -98,7 +100,7 @@ class Docs(Case):
 
     def test_commands_run(self):
         count = 0
-        for page in PAGES:
+        for page in (page for page in PAGES if page not in TUTORIALS):
             with self.subTest(page.name):
                 count += self.run_page(page)
         print(f"{count} commands were run")
@@ -116,6 +118,19 @@ class Docs(Case):
                             helps[name] = self.waggle(f"help {name}")
                         for option in re.findall(r"\s(--[\w-]+)", rest.split(" -- ")[0]):
                             self.assertRegex(helps[name], option + r"(?![\w-])")
+
+    def test_links_outside_the_site_lead_to_files(self):
+        """MkDocs checks the links within docs/."""
+        for page in ROOT.glob("*.md"):
+            for target in re.findall(r"\]\(([\w./-]+)(?:#[\w-]+)?\)", page.read_text()):
+                self.assertTrue((ROOT / target).exists(), f"{page.name}: {target}")
+
+    def test_every_case_of_the_report_card_is_documented(self):
+        page = (ROOT / "docs/reference/plugin.md").read_text()
+        listing = self.waggle("plugin test recorder --only no-such-case 2>&1", 2)
+        names = re.findall(r"^  ([a-z-]+) ", listing, re.M)
+        self.assertIn("each-restart", names)
+        self.assertEqual([name for name in names if f"`{name}`" not in page], [])
 
 
 main()

@@ -2,22 +2,27 @@
 """The TCP proxy between PostgreSQL and a JAR that uses its JDBC driver."""
 
 import functools
+import os
 import shutil
 import zipfile
+from pathlib import Path
 
 from tcp_runs import FAULTS, HERE, NAMES, Run, database, harness, once, postgres_sink
 
 # isort: split
+import manual_pages  # type: ignore
 from java_tools import fetch, host, jdk  # type: ignore
 
 case = harness.case
 
 
 @functools.cache
-def jar():
+def jar(default_bug="NONE"):
     folder = harness.new_folder()
     path = shutil.copy(next(fetch("jdbc").glob("postgresql-*.jar")), folder / "jdbc.jar")
-    source = HERE / "java" / "JdbcExporter.java"
+    source = folder / "JdbcExporter.java"
+    text = (HERE / "java" / source.name).read_text()
+    source.write_text(text.replace("bug = Bug.NONE", f"bug = Bug.{default_bug}"))
     harness.must(jdk() / "bin" / "javac", "-cp", f"{host()}:{path}", "-d", folder, source)
     with zipfile.ZipFile(path, "a") as archive:
         for compiled in folder.rglob("*.class"):
@@ -64,6 +69,17 @@ def a_connection_that_is_never_replaced_is_found():
 def the_driver_has_no_timeout_by_default():
     exporter = jdbc(options="", stallLimit="2s")
     Run(exporter, at_first_batch_after(2, "tcp.stall")).finds("liveness", "no timeout seen")
+
+
+@case
+def the_java_guide_prints_what_it_shows():
+    folder, server = harness.new_folder(), database()
+    (folder / "target").mkdir()
+    shutil.copy(jar("DROPS_FAILED_BATCH"), folder / "target" / "exporter.jar")
+    page = (harness.ROOT / "docs/guides/java-exporter.md").read_text()
+    programs = (Path(harness.WAGGLE).parent, Path(server.client[0]).parent, os.environ["PATH"])
+    environment = {**os.environ, "PATH": ":".join(map(str, programs))}
+    assert manual_pages.follow(page.replace("5432", str(server.port)), folder, environment) >= 2
 
 
 if __name__ == "__main__":

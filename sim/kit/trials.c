@@ -115,15 +115,30 @@ static void replace_result(struct cli_job *job, const struct cli_job *again) {
     job->status = again->status;
 }
 
+/* Whether the job fails again in a process that has done it before. Reuse is then switched off. */
+static bool reuse_explains(struct cli_bench *bench, const struct cli_job *job) {
+    struct cli_job twice[2] = {{.scenario = job->scenario, .seed = job->seed},
+                               {.scenario = job->scenario, .seed = job->seed}};
+    struct cli_sweep sweep = {.jobs = twice, .job_count = 2, .worker.reuses_programs = true};
+    uint64_t workers = bench->workers;
+    bench->workers = 1;
+    cli_bench_run(bench, &sweep);
+    bench->workers = workers;
+    bool explains = !has_failed(&twice[0]) && has_failed(&twice[1]);
+    bench->reuses_programs &= !explains;
+    cli_jobs_done(twice, 2);
+    return explains;
+}
+
 /* Whether the job has failed although it passes in new processes. */
 static bool is_in_doubt(struct state *state, struct cli_job *job) {
     struct kit_test *test = state->test;
-    for (uint32_t i = 1; i <= CONFIRMATIONS && test->bench->stopped == 0; i++) {
+    for (uint32_t i = 0; i < CONFIRMATIONS && test->bench->stopped == 0; i++) {
         struct cli_job again = repeat(test, job);
         /* A reused process keeps globals and environment: only the new ones count then. */
-        bool was_reuse = i == CONFIRMATIONS && state->has_reused;
+        bool was_reuse = i + 1 == CONFIRMATIONS && state->has_reused &&
+                         reuse_explains(test->bench, job);
         if (has_failed(&again) || was_reuse) {
-            test->bench->reuses_programs &= has_failed(&again);
             replace_result(job, &again);
             return false;
         }

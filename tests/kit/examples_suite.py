@@ -1,0 +1,152 @@
+"""The exporters of shared/data/exporter-bugs and shared/data/java get their right results."""
+
+import functools
+import json
+import os
+import shutil
+import subprocess
+import sys
+
+from bench import DATA, ROOT, SCRATCH, Bench, cases
+
+# isort: split
+sys.path.append(str(ROOT / "tests/programs"))
+import sink_servers  # type: ignore
+from java_tools import host, jdk  # type: ignore
+
+COUNTS = 'sqlite3 "${run.folder}/sink.db" "SELECT * FROM counts"'
+DEFECTS = {
+    "cleared-before-commit": ("each-file-error", "ack-soundness"),
+    "counts-twice": ("re-delivery", "sink-state"),
+    "partial-bulk": ("items-busy", "ack-soundness"),
+    "wrong-charset": ("content", "sink-content"),
+    "unbounded-buffer": ("long-outage", "plugin-contract"),
+}
+
+
+class Examples(Bench):
+    def mark(self, code, name, *words):
+        card = self.json(code, "plugin", "test", "--only", name, *words)
+        return next(one for one in card["situations"] if one["name"] == name)
+
+
+@cases.with_data("exporter-bugs")
+class Python(Examples):
+    def copy_of(self, name, fixed):
+        shutil.copytree(DATA / "exporter-bugs", self.folder, dirs_exist_ok=True)
+        path = self.folder / f"{name}.yaml"
+        text = path.read_text().replace("[python3,", f"[{sys.executable},")
+        if name == "counts-twice":
+            text = text.replace("      contents:", f"      state: {COUNTS}\n      contents:")
+        path.write_text(text.replace("mended: false", f"mended: {json.dumps(fixed)}"))
+        return path
+
+    def test_each_defect_is_found(self):
+        for name, (case, invariant) in DEFECTS.items():
+            with self.subTest(name):
+                mark = self.mark(1, case, self.copy_of(name, False))
+                self.assertIn(f"{invariant} (blame: plugin)", mark["happened"])
+
+    def test_each_fixed_exporter_passes_the_whole_card(self):
+        for name in DEFECTS:
+            with self.subTest(name):
+                self.waggle(0, "plugin", "test", self.copy_of(name, True))
+
+
+@functools.cache
+def jar():
+    host()
+    project = shutil.copytree(DATA / "java", SCRATCH / "java")
+    environment = {**os.environ, "JAVA_HOME": str(jdk())}
+    build = ["mvn", "--batch-mode", "--quiet", "-DskipTests", "package"]
+    subprocess.run(build, cwd=project, env=environment, check=True, capture_output=True)
+    return project / "target/exporters.jar"
+
+
+@functools.cache
+def database():
+    server = sink_servers.postgres()
+    server.query(
+        "CREATE TABLE records (run text, part int, pos bigint, body text, "
+        "PRIMARY KEY (run, part, pos))"
+    )
+    return server
+
+
+def files(habit):
+    args = json.dumps({"folder": "${run.folder}", "habit": habit})
+    listing = 'cat "${run.folder}/records"'
+    return jar(), "--class", "example.FileExporter", "--args", args, "--contents", listing
+
+
+def jdbc(bug, run="${run.id}"):
+    url = "jdbc:postgresql://${sink.host}:${sink.port}/postgres?user=postgres"
+    listing = " ".join(json.dumps(word) for word in database().client)
+    listing += f" \"SELECT part, pos FROM records WHERE run = '{run}'\""
+    words = ["--args", json.dumps({"url": url, "run": run, "bug": bug}), "--contents", listing]
+    return jar(), "--class", "example.JdbcExporter", "--proxy", database().address, *words
+
+
+@cases.with_data("java")
+class Java(Examples):
+    def check(self, target, rows):
+        """A row without a text passes; another one fails and shows its text."""
+        for setting, name, text in rows:
+            with self.subTest(setting=setting, case=name):
+                mark = self.mark(1 if text else 0, name, *target(setting))
+                self.assertEqual(mark["verdict"], "failed" if text else "passed")
+                self.assertIn(text, mark["happened"])
+
+    def http(self, args):
+        text = (DATA / "java/http.yaml").read_text().replace("target/exporters.jar", str(jar()))
+        (self.folder / "http.yaml").write_text(text.replace("bug: NONE", args))
+        return ["http.yaml"]
+
+    def test_files(self):
+        rows = [(habit, "steady", "") for habit in ("NONE", "JACKSON", "SELECTS_IN_EXPORT")]
+        rows += [("NONE", name, "") for name in ("leaks", "power-loss", "close-without-open")]
+        rows += [
+            ("NO_TIMER", "quiet-log", "liveness"),
+            ("CLOSE_NEEDS_OPEN", "close-without-open", "NullPointerException"),
+            ("LEAKS_THREAD", "leaks", "never-stopped"),
+            ("NO_SYNC", "power-loss", "ack-soundness"),
+            ("WRONG_CONTENT", "steady", "ELEMENT_TERMINATED"),
+        ]
+        self.check(files, rows)
+        counter = ["--state", 'cat "${run.folder}/completed"']
+        mark = self.mark(1, "re-delivery", *files("COUNTS_TWICE"), *counter)
+        self.assertEqual(mark["invariant"], "sink-state")
+
+    def test_http(self):
+        rows = [
+            ("bug: IGNORES_STATUS", "service-errors", "ack-soundness"),
+            ("bug: NO_TIMEOUT", "service-silent", "timeout"),
+            ("bug: KEEPS_RECORD", "steady", "copyOf()"),
+            ("bug: DROPS_ON_429", "service-busy", "ack-soundness"),
+            ("envelope: true", "steady", ""),
+            ("bug: NONE", "huge-record", ""),
+            ("bug: NONE", "leaks", ""),
+        ]
+        self.check(self.http, rows)
+
+    def test_jdbc(self):
+        rows = [("NONE", name, "") for name in ("sink-down", "kill-at-acknowledge")]
+        rows += [
+            ("ACKS_EARLY", "kill", "ack-soundness"),
+            ("DROPS_FAILED_BATCH", "sink-down", "ack-soundness"),
+            ("NEVER_RECONNECTS", "sink-down", "liveness"),
+            ("ACKS_BEFORE_COMMIT", "kill-at-acknowledge", "ack-soundness"),
+            ("JSONB", "odd-texts", "liveness"),
+        ]
+        self.check(jdbc, rows)
+
+    def test_a_fixed_table_needs_a_command_that_empties_it(self):
+        empty = " ".join(json.dumps(word) for word in database().client) + " 'TRUNCATE records'"
+        self.assertEqual(self.mark(0, "kill", *jdbc("NONE", "x"), "--clear", empty)["verdict"], "passed")
+
+    def test_a_client_without_a_timeout_is_pointed_out_but_does_not_fail(self):
+        self.assertIn("no timeout seen", self.mark(0, "each-half-open", *jdbc("NONE"))["happened"])
+
+
+if __name__ == "__main__":
+    cases.main()

@@ -1,0 +1,105 @@
+"""An exporter with one row per record and one per key in SQLite. `bug` in its args plants a defect."""
+
+import json
+import os
+import sqlite3
+import sys
+import threading
+from contextlib import closing
+
+SCHEMA = """
+CREATE TABLE IF NOT EXISTS seen(part, position, json, PRIMARY KEY(part, position));
+CREATE TABLE IF NOT EXISTS latest(part, key, position, PRIMARY KEY(part, key));
+"""
+LATER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
+LEAKED = []
+
+
+def send(call, **keys):
+    print(json.dumps({"call": call["call"], **keys}), flush=True)
+
+
+class Exporter:
+    def configure(self, call):
+        self.bug, self.partition, self.pending = call["args"].get("bug"), call["partition"], {}
+        self.folder = call["args"].get("folder") or os.environ["WAGGLE_RUN_FOLDER"]
+        self.is_open = False
+        marker = call["args"].get("once")
+        if marker and self.partition == 2 and not os.path.exists(marker):
+            os.mkdir(marker)
+            os._exit(3)
+        return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["PROCESS_INSTANCE"]}]
+
+    def open(self, call):
+        self.is_open = True
+        if self.bug == "leaks-thread":
+            threading.Thread(target=threading.Event().wait, daemon=True).start()
+        if self.bug == "leaks-file":
+            LEAKED.append(os.open(__file__, os.O_RDONLY))
+        return []
+
+    def export(self, call):
+        is_full = len(self.pending) >= 40 and self.bug != "unbounded"
+        actions = self.flush(call) if is_full else []
+        if not self.pending:
+            actions.append(LATER)
+        self.pending[call["record"]["position"]] = call["record"]
+        return actions
+
+    def timer(self, call):
+        try:
+            return self.flush(call)
+        except sqlite3.Error:
+            return [LATER]
+
+    def close(self, call):
+        if self.bug == "close-needs-open" and not self.is_open:
+            raise sqlite3.Error("there is no connection")
+        return self.flush(call)
+
+    def write(self, db):
+        newer = "" if self.bug == "overwrites" else " WHERE excluded.position > position"
+        for position, record in self.pending.items():
+            row = (self.partition, position, json.dumps(record))
+            db.execute("INSERT OR IGNORE INTO seen VALUES(?, ?, ?)", row)
+            db.execute(
+                "INSERT INTO latest VALUES(?, ?, ?) "
+                f"ON CONFLICT DO UPDATE SET position = excluded.position{newer}",
+                (self.partition, record["key"], position),
+            )
+
+    def flush(self, call):
+        if not self.pending:
+            return []
+        acknowledge = [{"do": "ack", "position": max(self.pending)}]
+        with closing(sqlite3.connect(self.folder + "/sink.db")) as db:
+            db.execute("PRAGMA synchronous=" + ("OFF" if self.bug == "no-sync" else "FULL"))
+            db.executescript(SCHEMA)
+            self.write(db)
+            if self.bug == "acks-first":
+                send(call, actions=acknowledge)
+                sys.stdin.readline()
+            if self.bug == "forgets-first":
+                self.pending = {}
+            db.commit()
+        self.pending = {}
+        return acknowledge
+
+
+def main():
+    instances = {}
+    for line in sys.stdin:
+        call = json.loads(line)
+        more = {"features": ["instances"]} if call["do"] == "configure" else {}
+        try:
+            if call["do"] == "destroy":
+                del instances[call["instance"]]
+            else:
+                instance = instances.setdefault(call["instance"], Exporter())
+                more["actions"] = getattr(instance, call["do"])(call)
+            send(call, result="ok", **more)
+        except sqlite3.Error as error:
+            send(call, result="retry", reason=str(error))
+
+
+main()

@@ -1,0 +1,132 @@
+"""The report card of an exporter with external storage: what it finds, and what it admits."""
+
+import json
+import sys
+from xml.etree import ElementTree
+
+from bench import ROOT, Bench, cases, full_tier
+
+PROGRAM = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py"]
+QUERY = 'sqlite3 "${run.folder}/sink.db" "SELECT %s" 2>/dev/null || true'
+CONTENTS = ["--contents", QUERY % "json FROM seen"]
+STATE = ["--state", QUERY % "* FROM latest"]
+
+
+def planted(bug="none", **more):
+    return ["--args", json.dumps({"folder": "${run.folder}", "bug": bug, **more})]
+
+
+class Card(Bench):
+    def card(self, code, *words):
+        card = self.json(code, "plugin", "test", "--out", "out", *words, *PROGRAM)
+        return card, {one["name"]: one for one in card["situations"]}
+
+    def finds(self, bug, name, *words):
+        mark = self.card(1, *planted(bug), "--only", name, *words)[1][name]
+        self.assertEqual(mark["verdict"], "failed", mark)
+        self.assertIn(mark["invariant"], self.shell(1, mark["repeat"] + " --shrink off").stdout)
+        return mark
+
+
+class Findings(Card):
+    def test_a_failed_commit_is_found_at_its_operation(self):
+        mark = self.finds("forgets-first", "each-file-error", *CONTENTS)
+        self.assertEqual(mark["invariant"], "ack-soundness")
+        self.assertEqual(mark["fault_hits"][0]["fault"], "file.error")
+        self.assertIn("sink.db", mark["fault_hits"][0]["operation"])
+        self.assertLess(mark["fault_points"]["tried"], mark["fault_points"]["total"])
+
+    def test_the_kill_falls_between_acknowledgement_and_commit(self):
+        mark = self.finds("acks-first", "kill-at-acknowledge", *CONTENTS)
+        self.assertRegex(mark["fault_hits"][0]["operation"], r"^acknowledgement of position \d+")
+
+    def test_unsynced_data_is_lost(self):
+        self.finds("no-sync", "power-loss", *CONTENTS)
+
+    def test_a_deposed_leader_overwrites_newer_state(self):
+        self.assertEqual(self.finds("overwrites", "each-late-flush", *STATE)["invariant"], "sink-state")
+
+    def test_a_backlog_without_a_bound(self):
+        mark = self.finds("unbounded", "long-outage", *CONTENTS, "--max-backlog", "500")
+        self.assertIn("more than 500 records", mark["happened"])
+
+    def test_what_outlives_close_is_named(self):
+        self.assertIn("descriptor `planted_store.py`", self.finds("leaks-file", "leaks")["happened"])
+
+    @full_tier
+    def test_a_thread_that_outlives_close(self):
+        self.assertIn("thread `python", self.finds("leaks-thread", "leaks")["happened"])
+
+    def test_the_error_of_close_is_shown(self):
+        mark = self.finds("close-needs-open", "close-without-open")
+        self.assertIn("there is no connection", mark["happened"])
+
+    def test_the_correct_exporter_passes_the_same_cases(self):
+        names = "kill-at-acknowledge,power-loss,long-outage,leaks,close-without-open,re-delivery"
+        words = ["--only", names + ",content", "--max-backlog", "500", "--require-complete"]
+        card, marks = self.card(0, *planted(), *CONTENTS, *STATE, *words)
+        self.assertEqual([one["verdict"] for one in marks.values()], ["passed"] * 7)
+        self.assertTrue(card["complete"])
+
+    @full_tier
+    def test_the_correct_exporter_passes_the_whole_card(self):
+        card, _ = self.card(0, *planted(), *CONTENTS, *STATE, "--require-complete")
+        self.assertGreaterEqual(card["fault_points"]["tried"], 250)
+
+    @full_tier
+    def test_exhaustive_tries_every_point(self):
+        card, _ = self.card(0, *planted(), *CONTENTS, "--only", "each-acknowledgement", "--exhaustive")
+        self.assertEqual(card["fault_points"]["tried"], card["fault_points"]["total"])
+
+
+class Honesty(Card):
+    def test_a_claim_that_cannot_be_checked_names_its_option(self):
+        words = [*planted(), *CONTENTS, "--only", "restart,re-delivery", "--junit", "j.xml"]
+        card, marks = self.card(0, *words)
+        self.assertEqual(marks["re-delivery"]["verdict"], "skipped")
+        self.assertEqual(marks["re-delivery"]["option"], "--state COMMAND")
+        self.assertFalse(card["complete"])
+        self.assertEqual(len(ElementTree.parse(self.folder / "j.xml").findall(".//skipped")), 1)
+        self.assertIn("1 of 2 cases were not tested", (self.folder / "out/card.html").read_text())
+        said = self.waggle(1, "plugin", "test", "--require-complete", *words, *PROGRAM).stdout
+        self.assertEqual(
+            said.splitlines()[-2:],
+            ["not tested: re-delivery; use --state COMMAND", "1 passed, 0 failed, 1 skipped"],
+        )
+
+    def test_without_a_view_of_the_sink_no_storage_case_passes(self):
+        card, marks = self.card(4, *planted(), "--only", "steady,kill,sink-down,each-restart")
+        self.assertEqual({one["verdict"] for one in marks.values()}, {"skipped"})
+        self.assertIsNone(card["fault_points"])
+
+    def test_a_shared_sink_needs_clear(self):
+        shared = self.folder / "shared"
+        shared.mkdir()
+        words = [*planted(folder=str(shared)), "--only", "steady,restart", "--contents"]
+        words.append(CONTENTS[1].replace("${run.folder}", str(shared)))
+        self.assertIn("not empty", self.waggle(2, "plugin", "test", *words, *PROGRAM).stderr)
+        self.card(0, *words, "--clear", f'rm -f "{shared}/sink.db"')
+
+    def test_a_failure_that_only_a_reused_process_has_is_no_finding(self):
+        words = [*planted(folder=""), *CONTENTS, "--only", "gaps,pause,restart", "-j1"]
+        self.assertEqual({one["verdict"] for one in self.card(0, *words)[1].values()}, {"passed"})
+
+    def test_a_failure_that_does_not_repeat_is_not_passed(self):
+        words = [*planted(once=str(self.folder / "once")), *CONTENTS, "--only", "two-partitions"]
+        mark = self.card(4, *words)[1]["two-partitions"]
+        self.assertRegex(mark["happened"], "failed, but 3 repetitions did not: plugin-crash")
+
+    def test_a_scenario_offers_its_own_workload(self):
+        (self.folder / "s.yaml").write_text(
+            "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
+            "processes: [{ id: shipping, steps: [{ task: pack }, { task: send }] }]\n"
+            "workload: [{ process: shipping, rate: 50/s, until: 1h, variables: 200B }]\n"
+        )
+        words = ["s.yaml", "--only", "kill,each-acknowledgement", "--out", "out"]
+        self.waggle(0, "plugin", "test", *words, "--workload", "own")
+        for name in ("kill", "log-short"):
+            self.assertRegex((self.folder / f"out/{name}.yaml").read_text(), "process: shipping.*200")
+
+
+if __name__ == "__main__":
+    cases.main()

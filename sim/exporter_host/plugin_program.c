@@ -345,7 +345,8 @@ static bool call_afterwards(struct instance *instance, enum stdio_call_kind kind
     return answered;
 }
 
-/* Only if closing has nothing left to store, so that it cannot hide a loss that a kill would show. */
+/* Only if closing has nothing left to store, so that it cannot hide a loss that a kill would show.
+ */
 static bool empty_out(struct process *process) {
     bool is_idle = process->is_shared;
     for (const struct instance *each = process->living; each != NULL; each = each->next) {

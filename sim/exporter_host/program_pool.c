@@ -4,6 +4,8 @@
 #include "exporters/loader/launch.h"
 #include "sim/exporter_host/traced_files.h"
 
+#include <unistd.h>
+
 #define IDLE_MAX 3 /* the brokers of a usual cluster */
 
 struct idle {
@@ -14,15 +16,15 @@ struct idle {
 };
 
 static struct {
-    bool is_enabled;
+    pid_t owner; /* 0 = off. A forked copy, such as a reference run, starts its own programs. */
     uint32_t count;
     struct idle all[IDLE_MAX];
 } pool;
 
-void sim_program_pool_enable(void) { pool.is_enabled = true; }
+void sim_program_pool_enable(void) { pool.owner = getpid(); }
 
 bool sim_program_pool_serves(const struct sim_plugin_port_options *port) {
-    return pool.is_enabled && port->tape == NULL;
+    return pool.owner == getpid() && port->tape == NULL;
 }
 
 static bool is_traced(const struct sim_program_pipe *pipe) {

@@ -56,7 +56,8 @@ const struct kit_case kit_broker_cases[] = {
      .expected = "has stored every record at the moment it acknowledges it",
      .advice = "Commit first, then acknowledge.",
      .yaml = "faults:\n"
-             "  - { after: { event: exporter.ack, nth: 2 }, fault: broker.kill, for: 2s }\n",
+             "  - { after: { event: exporter.ack, nth: 2 }, fault: broker.kill, for: 2s }\n"
+             "  - { after: { event: exporter.ack, nth: 5 }, fault: broker.kill, for: 2s }\n",
      .proof = {"fault.fired.broker.kill", "the exporter acknowledges too rarely", false},
      .claim = KIT_CLAIM_ACKNOWLEDGED},
     {.name = "crash-loop",

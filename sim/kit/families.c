@@ -41,7 +41,7 @@ const struct kit_family kit_families[] = {
      .advice = "An old instance may still write its buffer. Do not let an older record overwrite "
                "what a newer one stored: compare positions in the sink.",
      .claim = KIT_CLAIM_STATE,
-     .injections = {{AT("exporter.export", "broker.pause, for: 8s", 1u << KIT_LOG_REPLICATED)}}},
+     .injections = {{AT("exporter.export", "broker.pause, for: 25s", 1u << KIT_LOG_REPLICATED)}}},
     {.name = "each-outage",
      .expected = "loses nothing when its sink goes down at any record",
      .advice = KEEP_BATCH,

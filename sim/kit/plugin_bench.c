@@ -174,7 +174,8 @@ static void set_defaults(struct cli_bench *bench) {
     bool isolated = exporter->isolated != 0 || exporter->url != NULL;
     bool shares_nothing = exporter->service != 0 ||
                           sim_exporter_storage(exporter) == SIM_STORAGE_PER_RUN;
-    bench->reuses_programs = exporter->program_json != NULL && kit_target_can_repeat(&bench->target);
+    bench->reuses_programs =
+        exporter->program_json != NULL && kit_target_can_repeat(&bench->target);
     bench->default_workers = bench->workers == 0;
     if (bench->default_workers) {
         bench->workers = isolated && !shares_nothing ? 1 : cli_bench_processors();

@@ -125,7 +125,14 @@ static bool reuse_explains(struct cli_bench *bench, const struct cli_job *job) {
     cli_bench_run(bench, &sweep);
     bench->workers = workers;
     bool explains = !has_failed(&twice[0]) && has_failed(&twice[1]);
-    bench->reuses_programs &= !explains;
+    if (explains && bench->reuses_programs) {
+        const struct wg_result_violation *violation = kit_main_violation(&twice[1].result);
+        fprintf(stderr,
+                "waggle: the exporter keeps something from one run to the next, so each run now "
+                "gets a new process. In a reused one: %s\n",
+                violation != NULL ? violation->message : twice[1].result.error);
+        bench->reuses_programs = false;
+    }
     cli_jobs_done(twice, 2);
     return explains;
 }

@@ -208,6 +208,13 @@ static void explain_difference(struct comparison *c, const struct sim_reference 
     }
 }
 
+/* A brief run with a fault at one event is one of hundreds on the same log. A collision does not
+ * depend on the fault, so it is left to the fault-free run of that log. */
+static bool is_fault_point(const struct sim_scenario *scenario) {
+    return scenario->brief_verify != 0 && scenario->fault_count > 0 &&
+           scenario->faults[scenario->fault_count - 1].trigger == SIM_AFTER_EVENT;
+}
+
 static void compare(struct comparison *c) {
     const struct sim_reference *plain = run(c, c->check->settled, SIM_REFERENCE_PLAIN);
     bool is_match = has_result(plain) && matches(c, &plain->state);
@@ -220,7 +227,8 @@ static void compare(struct comparison *c) {
              "sink.state prints the same output after the reference run as for an empty sink: the "
              "exporter stores none of these records, the command does not show them, or the sink "
              "was not emptied completely");
-    } else if (finds_collision(c, &plain->state) || is_match) {
+    } else if ((is_match && is_fault_point(c->subject->scenario)) ||
+               finds_collision(c, &plain->state) || is_match) {
         find(c, SIM_FOUND_STATE_COMPARED, "");
     } else {
         explain_difference(c, plain);

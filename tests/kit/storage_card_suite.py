@@ -38,7 +38,7 @@ class Findings(Card):
 
     def test_the_kill_falls_between_acknowledgement_and_commit(self):
         mark = self.finds("acks-first", "kill-at-acknowledge", *CONTENTS)
-        self.assertRegex(mark["fault_hits"][0]["operation"], r"^acknowledgement of position \d+")
+        self.assertRegex(mark["fault_hits"][-1]["operation"], r"^acknowledgement of position \d+")
 
     def test_unsynced_data_is_lost(self):
         self.finds("no-sync", "power-loss", *CONTENTS)
@@ -125,7 +125,7 @@ class Honesty(Card):
         words = ["s.yaml", "--only", "kill,each-acknowledgement", "--out", "out"]
         self.waggle(0, "plugin", "test", *words, "--workload", "own")
         for name in ("kill", "log-short"):
-            self.assertRegex((self.folder / f"out/{name}.yaml").read_text(), "process: shipping.*200")
+            self.assertRegex((self.folder / f"out/{name}.yaml").read_text(), "process: .shipping.*200")
 
 
 if __name__ == "__main__":

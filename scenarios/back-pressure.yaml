@@ -2,7 +2,7 @@
 # limit, which follows from how long requests take; clients back off and ask again.
 apiVersion: waggle/v1alpha1
 name: back-pressure
-question: Does a refused request never happen, and does work go on while new instances are refused?
+question: Does a rejected request leave no trace, and does existing work continue under backpressure?
 cluster:
   partitions: 2
   network: { duplicate: 1% }

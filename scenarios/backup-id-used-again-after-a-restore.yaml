@@ -1,10 +1,10 @@
-# Question: may the ID of a deleted backup be used again? Not in the same history, but after a restore to before it.
+# Question: can the ID of a deleted backup be reused? Only after restoring to a point before that backup.
 #
 # Checkpoint 8 is made and its backup deleted; it stays used. The restore goes back to checkpoint 7, after which nobody
 # has used 8.
 apiVersion: waggle/v1alpha1
 name: backup-id-used-again-after-a-restore
-question: May the ID of a deleted backup be used again? Not in the same history, but after a restore to before it.
+question: Can the ID of a deleted backup be reused? Only after restoring to a point before that backup.
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
 workload:
   - { process: one-task, rate: 3/s, until: 260s }

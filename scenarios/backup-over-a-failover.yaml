@@ -1,11 +1,11 @@
-# Question: does a backup come out whole when a leader dies while it makes the checkpoint?
+# Question: is a backup complete if a leader dies while it creates the checkpoint?
 #
 # Three partitions send each other messages all the time. The first broker that makes a checkpoint dies in the
 # middle of that job, so that nobody learns of it; its successors find the
 # command in the log and make the checkpoint anew.
 apiVersion: waggle/v1alpha1
 name: backup-over-a-failover
-question: Does a backup come out whole when a leader dies while it makes the checkpoint?
+question: Is a backup complete if a leader dies while it creates the checkpoint?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3, backup: { store: simulated } }
 processes:
   - id: order

@@ -1,10 +1,10 @@
-# Question: is damage in the flushed log found, and never handed on to other replicas or to exporters?
+# Question: is corruption in the flushed log detected and never passed on?
 #
 # Bits of a follower's segments flip while its process is down. It must find them when it starts, and stay away
 # until an operator wipes it.
 apiVersion: waggle/v1alpha1
 name: bit-rot-in-the-log
-question: Is damage in the flushed log found, and never handed on?
+question: Is corruption in the flushed log detected and never passed on?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 4m }

@@ -2,7 +2,7 @@
 # workers that answer late or never.
 apiVersion: waggle/v1alpha1
 name: clients-and-workers
-question: Do instances and jobs stay as clients were told, when requests are repeated and workers fail?
+question: Do instances and jobs match the responses that clients got, when requests are retried and workers fail?
 cluster: { partitions: 3 }
 workload:
   - { process: one-task, clients: 8, think: 200ms, timeout: 2s, retries: 3, until: 1m,

@@ -1,10 +1,10 @@
-# Question: does a replica with a damaged snapshot stay away from leading, and does it come back once it is wiped?
+# Question: is a replica with a corrupt snapshot kept from becoming leader?
 #
 # A broker is killed and bits of its snapshot flip. A damaged snapshot must never be used: the log in front of it
 # is compacted, so the replica cannot start until an operator wipes it and it gets everything from the others.
 apiVersion: waggle/v1alpha1
 name: corrupt-snapshot
-question: Does a replica with a damaged snapshot stay away from leading?
+question: Is a replica with a corrupt snapshot kept from becoming leader?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 1m }
 workload:
   - { process: one-task, rate: 20/s, until: 5m }

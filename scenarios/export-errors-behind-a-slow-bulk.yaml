@@ -1,10 +1,10 @@
-# Question: is an exporter left alone while the one behind it fails?
+# Question: is an exporter unaffected while the next exporter in the list fails?
 #
 # The first keeps records for longer than the back-off, so nothing but the director's own memory of
 # whose turn it is keeps it from being called again with the record that the second refuses.
 apiVersion: waggle/v1alpha1
 name: export-errors-behind-a-slow-bulk
-question: Is an exporter left alone while the one behind it fails?
+question: Is an exporter unaffected while the next exporter in the list fails?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 2/s, until: 3m }

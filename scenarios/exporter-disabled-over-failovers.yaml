@@ -1,11 +1,10 @@
-# Question: is a disabled exporter left alone on every broker, whoever leads, and whole again when it is
-# enabled?
+# Question: does a disabled exporter stay disabled across failovers, and work again when it is enabled?
 #
 # The change goes round the brokers one by one; one that is down learns it when it is back, and those
 # behind it wait for it.
 apiVersion: waggle/v1alpha1
 name: exporter-disabled-over-failovers
-question: Is a disabled exporter left alone on every broker, whoever leads, and whole again when it is enabled?
+question: Does a disabled exporter stay disabled across failovers, and work again when it is enabled?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 10/s, until: 6m }

@@ -1,11 +1,11 @@
-# Question: does a sink that refuses everything for five minutes cost anything but time and disk?
+# Question: does a five-minute sink outage cost anything besides time and disk space?
 #
 # Export calls fail from 30 s to 330 s, with back-offs of 2, 4, 8, 10, 10 ... s. The healthy exporter waits as
 # well: a record goes to all before the next one is read. A leader dies in the middle, so the new one
 # begins where the positions were distributed, and fails on.
 apiVersion: waggle/v1alpha1
 name: exporter-fails-for-five-minutes
-question: Does a sink that refuses everything for five minutes cost anything but time and disk?
+question: Does a five-minute sink outage cost anything besides time and disk space?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 10/s, until: 6m }

@@ -1,10 +1,9 @@
-# Question: does an exporter that is enabled as a copy of another one miss nothing that this one had not
-# acknowledged?
+# Question: does an exporter that is initialised from another one receive the records that were in flight?
 #
 # `second` begins where `first` has acknowledged. What `first` has in flight then, it gets as well.
 apiVersion: waggle/v1alpha1
 name: exporter-initialised-from-another
-question: Does an exporter that is enabled as a copy of another one miss nothing of what that one had in flight?
+question: Does an exporter that is initialised from another one receive the records that were in flight?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 5m }

@@ -1,10 +1,10 @@
-# Question: what becomes of an exporter that leaves the brokers' configuration, and of its return?
+# Question: what happens when an exporter is removed from the brokers' configuration and added back?
 #
 # Each broker reads its configuration when it starts. Without the exporter its position goes and no longer
 # holds the log; when it is back, it begins with the oldest record there is.
 apiVersion: waggle/v1alpha1
 name: exporter-leaves-the-configuration
-question: What becomes of an exporter that leaves the brokers' configuration, and of its return?
+question: What happens when an exporter is removed from the brokers' configuration and added back?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 6m }

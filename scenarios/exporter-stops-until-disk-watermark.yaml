@@ -1,11 +1,11 @@
-# Question: does a cluster whose exporter stops get through a full disk by itself?
+# Question: does a cluster recover by itself when a stalled exporter fills the disk?
 #
 # The exporter acknowledges nothing, so nothing is compacted and the disk fills up to the watermark
 # of processing. From then on commands are refused; exporting, replication and snapshots go on. When
 # the exporter is mended, the log must shrink and commands must be taken again, without a restart.
 apiVersion: waggle/v1alpha1
 name: exporter-stops-until-disk-watermark
-question: Does a cluster whose exporter stops get through a full disk by itself?
+question: Does a cluster recover by itself when a stalled exporter fills the disk?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, disk: { size: 16MiB } }
 workload:
   - { process: one-task, rate: 10/s, until: 25m }

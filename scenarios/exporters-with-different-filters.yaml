@@ -1,11 +1,11 @@
-# Question: does each exporter get just what its filter takes, over failovers, when all filters differ?
+# Question: does each exporter receive exactly what its own filter accepts, across failovers?
 #
 # Positions move by acknowledgements and by skips, and the two meet: a skip may not pass a record that is
 # still in a bulk (bug-E07), and the reader's own filter is the union of all. One exporter takes nothing
 # that ever happens.
 apiVersion: waggle/v1alpha1
 name: exporters-with-different-filters
-question: Does each exporter get just what its filter takes, over failovers, when all filters differ?
+question: Does each exporter receive exactly what its own filter accepts, across failovers?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 15/s, until: 3m, failures: 5% }

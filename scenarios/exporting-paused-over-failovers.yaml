@@ -1,10 +1,10 @@
-# Question: do pause and soft pause of exporting hold when leaders die, and is nothing lost by them?
+# Question: do pause and soft pause of exporting survive failovers without losing records?
 #
 # PAUSED: nobody is handed a record. SOFT_PAUSED: records flow, stored positions stand still. Both
 # are the operator's word and outlive processes and roles; each replica keeps its own copy.
 apiVersion: waggle/v1alpha1
 name: exporting-paused-over-failovers
-question: Do pause and soft pause of exporting hold when leaders die, and is nothing lost by them?
+question: Do pause and soft pause of exporting survive failovers without losing records?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 10/s, until: 6m }

@@ -1,10 +1,10 @@
-# Question: does a replica that took over in quiet times make keys or instances twice?
+# Question: does a replica that became leader while idle create duplicate keys or instances?
 #
 # A few instances, silence until the followers have replayed, the leader dies, a few more, and so on
 # (2021-11-11 in Zeebe's chaos days: keys came twice after such failovers).
 apiVersion: waggle/v1alpha1
 name: failover-after-idle
-question: Does a replica that took over in quiet times make keys or instances twice?
+question: Does a replica that became leader while idle create duplicate keys or instances?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 1m }
 workload:
   - { process: one-task, rate: 5/s, from: 0s, until: 10s }

@@ -1,10 +1,10 @@
-# Question: is the log deleted when an exporter's filter takes none of the records that come?
+# Question: is the log compacted when an exporter's filter accepts none of the records?
 #
 # It never gets a record, so it never acknowledges one: its position must move by skips alone, or the log
 # grows until the disk is full (issue 3166 of Zeebe).
 apiVersion: waggle/v1alpha1
 name: filtered-traffic-only
-question: Is the log deleted when an exporter's filter takes none of the records that come?
+question: Is the log compacted when an exporter's filter accepts none of the records?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 30/s, until: 4m }

@@ -1,10 +1,10 @@
-# Question: does a follower that was cut off for three minutes catch up over links that lose, double and reorder?
+# Question: does a disconnected follower catch up over links that lose, duplicate and reorder messages?
 #
 # The leader has compacted meanwhile, so a snapshot goes over in small chunks; the follower dies once in the
 # middle of it (2021-01-07 in Zeebe's chaos days).
 apiVersion: waggle/v1alpha1
 name: follower-behind-bad-links
-question: Does a follower that was cut off catch up over links that lose, double and reorder?
+question: Does a disconnected follower catch up over links that lose, duplicate and reorder messages?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 1m, snapshotChunkSize: 4KiB }
 workload:
   - { process: one-task, rate: 20/s, until: 6m }

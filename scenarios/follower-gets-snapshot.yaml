@@ -1,10 +1,10 @@
-# Question: does a follower that missed more than the log still holds come back through a snapshot?
+# Question: does a follower catch up through a snapshot when the entries it missed are already compacted?
 #
 # It is cut off while the others snapshot and delete segments; then it can only be sent a snapshot,
 # in chunks, and must continue from there.
 apiVersion: waggle/v1alpha1
 name: follower-gets-snapshot
-question: Does a follower that missed more than the log still holds come back through a snapshot?
+question: Does a follower catch up through a snapshot when the entries it missed are already compacted?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 256KiB, snapshotChunkSize: 16KiB }
 workload:
   - { process: one-task, rate: 30/s, until: 220s }

@@ -1,12 +1,11 @@
-# Question: what does an exporter get twice when its leader dies between exporting records and
-# acknowledging them?
+# Question: which records are redelivered when the leader dies between export and acknowledgement?
 #
 # The recorder acknowledges in bulks. The leader dies in the middle of one, at an event and not at
 # a time, so that the situation survives changes elsewhere. The new leader starts at the last
 # position that was distributed to it, up to 15 s old: all since then is exported again.
 apiVersion: waggle/v1alpha1
 name: leader-killed-during-export
-question: What does an exporter get twice when its leader dies between export and acknowledgement?
+question: Which records are redelivered when the leader dies between export and acknowledgement?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 2m }

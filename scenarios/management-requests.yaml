@@ -1,11 +1,11 @@
-# Question: what does the management API answer to an operator, when all is well and when a broker is down?
+# Question: how does the management API respond, in a healthy cluster and with a broker down?
 #
 # Steps for the whole cluster are calls to a gateway: it sends nothing unless every partition has its leader
 # and all its followers. Steps with a target are calls to that broker. The answers are in results.json and in
 # the timeline.
 apiVersion: waggle/v1alpha1
 name: management-requests
-question: What does the management API answer to an operator, when all is well and when a broker is down?
+question: How does the management API respond, in a healthy cluster and with a broker down?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 10/s, until: 5m }

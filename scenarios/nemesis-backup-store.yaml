@@ -1,10 +1,10 @@
-# Question: do backups stay whole under every fault there is, those of their store included?
+# Question: do backups stay intact under random cluster and backup store faults?
 #
 # Five backups in two minutes, two of them at nearly the same time, one deleted and asked for again. Partitions
 # send each other messages, so that a cut which is not one shows.
 apiVersion: waggle/v1alpha1
 name: nemesis-backup-store
-question: Do backups stay whole under every fault there is, those of their store included?
+question: Do backups stay intact under random cluster and backup store faults?
 cluster:
   brokers: 3
   partitions: 2

@@ -1,10 +1,10 @@
-# Question: does every backup end, and is every complete one sound, under many faults at random?
+# Question: does every backup finish, and is every completed one valid, under many random faults?
 #
 # Backups are begun one after the other while partitions send each other messages, leaders change and links are
 # cut; some are deleted, finished or not. Judges look at what the store was given.
 apiVersion: waggle/v1alpha1
 name: nemesis-backups
-question: Does every backup end, and is every complete one sound, under many faults at random?
+question: Does every backup finish, and is every completed one valid, under many random faults?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3, deployments: distributed, backup: { store: simulated } }
 processes:
   - id: order

@@ -1,11 +1,11 @@
-# Question: does everything hold when clients are mistaken, ask twice, and many jobs time out at once?
+# Question: do all invariants hold when clients use wrong keys and repeat requests, and many jobs time out at once?
 #
 # Clients use keys of things that are over, of other instances and of other partitions, and repeat what was
 # not answered. Workers take up to 256 jobs at a time and die with them: these jobs share one due date, and
 # there are more of them than a leader times out in one go. A burst is more than may be on its way at once.
 apiVersion: waggle/v1alpha1
 name: nemesis-clients
-question: Does everything hold when clients use wrong keys, ask twice, and many jobs time out at once?
+question: Do all invariants hold when clients use wrong keys and repeat requests, and many jobs time out at once?
 cluster:
   brokers: 3
   partitions: 2

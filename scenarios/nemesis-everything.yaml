@@ -1,10 +1,10 @@
-# Question: does everything hold under every fault there is, at random and many at once?
+# Question: do all invariants hold under every fault that `all` includes, at random and many at once?
 #
 # Short and sparse on purpose, so that tens of thousands of seeds are affordable: the situations are made by the
 # faults, not by the load.
 apiVersion: waggle/v1alpha1
 name: nemesis-everything
-question: Does everything hold under every fault there is, at random and many at once?
+question: Do all invariants hold under every fault that `all` includes, at random and many at once?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB, snapshotPeriod: 1m, distributionInterval: 5s, clockSkew: 200ms }
 workload:
   - { process: one-task, rate: 40/m, until: 2m, failures: 5% }

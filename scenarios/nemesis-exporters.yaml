@@ -1,8 +1,7 @@
-# Question: does everything hold while exporters are disabled and enabled, leave the configuration and
-# return, and leaders change all the time?
+# Question: do all invariants hold while exporters are disabled, enabled, removed and added back across failovers?
 apiVersion: waggle/v1alpha1
 name: nemesis-exporters
-question: Does everything hold while exporters are disabled and enabled, leave and return, and leaders change?
+question: Do all invariants hold while exporters are disabled, enabled, removed and added back across failovers?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB, snapshotPeriod: 1m, distributionInterval: 5s }
 workload:
   - { process: one-task, rate: 100/m, until: 4m }

@@ -1,4 +1,4 @@
-# Question: does everything hold when an exporter stops until disks are full, under many faults at random?
+# Question: do all invariants hold when a stalled exporter fills the disks, under many random faults?
 #
 # Exporting is soft-paused before anybody has acknowledged anything. Then one exporter stops for a minute and
 # a half, so that nothing is compacted: small disks pass both watermarks, while faults of any strength come.
@@ -6,7 +6,7 @@
 # exporters' positions, which a new leader tells them only after they have stored its first entry.
 apiVersion: waggle/v1alpha1
 name: nemesis-full-disks
-question: Does everything hold when an exporter stops until disks are full, under many faults at random?
+question: Do all invariants hold when a stalled exporter fills the disks, under many random faults?
 cluster:
   brokers: 3
   partitions: 1

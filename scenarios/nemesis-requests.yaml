@@ -1,10 +1,10 @@
-# Question: does every request of the management API get its answer, and does all hold, whatever fails meanwhile?
+# Question: does every management API request get a response, and do all invariants hold, under random faults?
 #
 # What a script sends over HTTP, one request after the other: back up with exporting paused, change exporters, and
 # look at brokers that may be down. `waggle live-api` writes scenarios like this one.
 apiVersion: waggle/v1alpha1
 name: nemesis-requests
-question: Does every request of the management API get its answer, and does all hold, whatever fails meanwhile?
+question: Does every management API request get a response, and do all invariants hold, under random faults?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3, backup: { store: simulated, answers: zeebe-8.6 } }
 workload:
   - { process: one-task, rate: 20/s, until: 2m }

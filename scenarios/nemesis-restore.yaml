@@ -1,10 +1,10 @@
-# Question: does everything hold when backups are taken under random faults, and one of them is restored in their midst?
+# Question: do all invariants hold when backups are taken and one is restored, under random faults?
 #
 # Faults go on while the disks are exchanged: restores die and are run again, the store fails them, brokers stay down.
 # Where the backup has not been completed, or the store does not give it out, the old disks come back.
 apiVersion: waggle/v1alpha1
 name: nemesis-restore
-question: Does everything hold when backups are taken under random faults, and one of them is restored in their midst?
+question: Do all invariants hold when backups are taken and one is restored, under random faults?
 cluster:
   brokers: 3
   partitions: 2

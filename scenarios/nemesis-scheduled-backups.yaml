@@ -1,10 +1,10 @@
-# Question: does everything hold when backups are taken and deleted at intervals under random faults, and restored?
+# Question: do all invariants hold when scheduled backups are taken, deleted and restored under random faults?
 #
 # Some backups fail or come late, and what is old goes. The first restore takes the sinks back as well, to a dump; the
 # second one takes the newest backup that the faults have left.
 apiVersion: waggle/v1alpha1
 name: nemesis-scheduled-backups
-question: Does everything hold when backups are taken and deleted at intervals under random faults, and restored?
+question: Do all invariants hold when scheduled backups are taken, deleted and restored under random faults?
 cluster:
   brokers: 3
   partitions: 2

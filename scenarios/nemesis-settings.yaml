@@ -1,8 +1,7 @@
-# Question: does everything hold with settings that are seldom used, and an operator at work, under faults of
-# any strength?
+# Question: do all invariants hold with unusual settings and operator actions, under faults of any strength?
 apiVersion: waggle/v1alpha1
 name: nemesis-settings
-question: Does everything hold with seldom used settings and an operator at work, under faults of any strength?
+question: Do all invariants hold with unusual settings and operator actions, under faults of any strength?
 cluster:
   brokers: 3
   partitions: 2

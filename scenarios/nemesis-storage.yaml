@@ -1,10 +1,10 @@
-# Question: does everything hold when logs are cut all the time and power fails often?
+# Question: do all invariants hold under constant log compaction and frequent power losses?
 #
 # Segments of 64 KiB and chunks of 4 KiB make roll-overs, compactions and installed snapshots common;
 # exporters have filters and buffer, so positions move by skips as well as by acknowledgements.
 apiVersion: waggle/v1alpha1
 name: nemesis-storage
-question: Does everything hold when logs are cut all the time and power fails often?
+question: Do all invariants hold under constant log compaction and frequent power losses?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 4KiB }
 workload:
   - { process: one-task, rate: 15/s, until: 4m, failures: 2% }

@@ -1,10 +1,10 @@
-# Question: does everything hold when a broker's threads hear of each other late?
+# Question: do all invariants hold when messages between a broker's threads are delayed?
 #
 # A director that is told of a pause, a snapshot or the end of its leadership after the fact; a log writer whose
 # notes come in bursts: races of one process, while leaders and exporters change all the time.
 apiVersion: waggle/v1alpha1
 name: nemesis-threads
-question: Does everything hold when a broker's threads hear of each other late?
+question: Do all invariants hold when messages between a broker's threads are delayed?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 128KiB, snapshotPeriod: 1m, distributionInterval: 5s }
 workload:
   - { process: one-task, rate: 2/s, until: 3m, failures: 3% }

@@ -1,11 +1,11 @@
-# Question: does everything hold when disks fail and rot, processes stand still and clocks are wrong?
+# Question: do all invariants hold when disks fail and corrupt data, processes freeze and clocks are wrong?
 #
 # Every kind of fault there is, at random and within the fault budget: of every partition a majority stays
 # up, with intact disks that hold all that is committed. Small segments, short snapshot periods and small
 # chunks, so that a broker that was away or was wiped gets a snapshot over bad links.
 apiVersion: waggle/v1alpha1
 name: nemesis-widened
-question: Does everything hold when disks fail and rot, processes stand still and clocks are wrong?
+question: Do all invariants hold when disks fail and corrupt data, processes freeze and clocks are wrong?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3, logSegmentSize: 256KiB, clockSkew: 500ms, snapshotPeriod: 1m, snapshotChunkSize: 16KiB }
 workload:
   - { process: one-task, rate: 10/s, until: 4m, failures: 2% }

@@ -1,7 +1,7 @@
-# Question: does everything hold under many faults at random, within the fault budget?
+# Question: do all invariants hold under many random faults, within the fault budget?
 apiVersion: waggle/v1alpha1
 name: nemesis
-question: Does everything hold under many faults at random, within the fault budget?
+question: Do all invariants hold under many random faults, within the fault budget?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 10/s, until: 4m, failures: 2% }

@@ -1,9 +1,9 @@
-# Question: is the log deleted as soon as the engine no longer needs it when no exporter is configured?
+# Question: without exporters, is the log compacted as soon as the engine no longer needs it?
 #
 # Then only what was processed bounds the log. A leader dies, so that this holds for a new leader as well.
 apiVersion: waggle/v1alpha1
 name: no-exporter
-question: Is the log deleted as soon as the engine no longer needs it when no exporter is configured?
+question: Without exporters, is the log compacted as soon as the engine no longer needs it?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 30/s, until: 5m }

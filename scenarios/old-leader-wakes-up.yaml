@@ -1,10 +1,10 @@
-# Question: what does a leader do that stood still while another was elected, and then goes on as if nothing were?
+# Question: what does a frozen leader do when it resumes after another one was elected?
 #
 # Its process is stopped as by SIGSTOP for 20 s. When it goes on it has commands, acknowledgements and an export
 # under way. Nothing of that may be committed, and at most the one record in its hands may still reach the sink.
 apiVersion: waggle/v1alpha1
 name: old-leader-wakes-up
-question: What does a leader do that stood still while another was elected?
+question: What does a frozen leader do when it resumes after another one was elected?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 4m }

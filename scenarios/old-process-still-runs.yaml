@@ -1,11 +1,11 @@
-# Question: what if brokers are started anew while their old processes still run on the same directories?
+# Question: what if brokers are restarted while their old processes still run on the same directories?
 #
 # A scheduler takes a broker for dead: it hangs, or does not answer, or merely stands behind a cut network. The new
 # process finds the directory locked and must not touch it, however often it is started, and the old one goes on as
 # if nothing were. When that has ended at last, however it ended, the next attempt succeeds.
 apiVersion: waggle/v1alpha1
 name: old-process-still-runs
-question: What if brokers are started anew while their old processes still run on the same directories?
+question: What if brokers are restarted while their old processes still run on the same directories?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 4m }

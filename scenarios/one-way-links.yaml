@@ -1,10 +1,10 @@
-# Question: does a cut in one direction only stop the partition, or make leaders change for ever?
+# Question: does a one-way network partition stop a Zeebe partition or cause endless elections?
 #
 # A leader that can be heard but hears nothing must step down; one that hears but is not heard is replaced. A link
 # that comes and goes every two seconds must not depose anyone for good, and a clogged link lets all go at once.
 apiVersion: waggle/v1alpha1
 name: one-way-links
-question: Does a cut in one direction only stop the partition, or make leaders change for ever?
+question: Does a one-way network partition stop a Zeebe partition or cause endless elections?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 15/s, until: 6m }

@@ -1,9 +1,9 @@
-# Question: do an operator's scripts get through while brokers and links fail?
+# Question: do an operator's scripts succeed while brokers and links fail?
 #
 # Made for `waggle live-api`, which lets them in over HTTP; alone it is a cluster under a light load.
 apiVersion: waggle/v1alpha1
 name: operators-scripts
-question: Do an operator's scripts get through while brokers and links fail?
+question: Do an operator's scripts succeed while brokers and links fail?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3, backup: { store: simulated, answers: zeebe-8.6 } }
 workload:
   - { process: one-task, rate: 20/s, until: 2m }

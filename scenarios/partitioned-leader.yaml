@@ -1,10 +1,10 @@
-# Question: what happens to a leader that is cut off, but still thinks that it leads?
+# Question: what happens to an isolated leader that still considers itself leader?
 #
 # First nobody hears it and it hears nobody; then its messages go out but no answers come back.
 # It must not commit or export anything as a committed record that the new leader does not have.
 apiVersion: waggle/v1alpha1
 name: partitioned-leader
-question: What happens to a leader that is cut off, but still thinks that it leads?
+question: What happens to an isolated leader that still considers itself leader?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 150s }

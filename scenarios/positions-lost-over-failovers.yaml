@@ -1,11 +1,11 @@
-# Question: do exporter positions hold when followers do not hear of them, and then lead?
+# Question: are exporter positions safe when a follower that missed their updates becomes leader?
 #
 # For a minute one of the followers misses what the leader tells about exporters, then the leader dies. Whoever
 # leads next may begin far behind what the other one knows; one exporter catches up at once, the other
 # acknowledges every 20 s only. Four times.
 apiVersion: waggle/v1alpha1
 name: positions-lost-over-failovers
-question: Do exporter positions hold when followers do not hear of them, and then lead?
+question: Are exporter positions safe when a follower that missed their updates becomes leader?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, distributionInterval: 5s }
 workload:
   - { process: one-task, rate: 5/s, until: 5m }

@@ -1,11 +1,11 @@
-# Question: does a follower survive a power loss while it puts a received snapshot in its place?
+# Question: does a follower survive a power loss while it installs a received snapshot?
 #
 # It is cut off until it can only be sent a snapshot; power fails while it puts it in its place. Its log is
 # then half reset, or reset and without a snapshot, or both are new. Then one is cut off again, and power
 # fails right behind that job.
 apiVersion: waggle/v1alpha1
 name: power-loss-during-install
-question: Does a follower survive a power loss while it puts a received snapshot in its place?
+question: Does a follower survive a power loss while it installs a received snapshot?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 16KiB }
 workload:
   - { process: one-task, rate: 20/s, until: 340s }

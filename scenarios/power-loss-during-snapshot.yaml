@@ -1,11 +1,11 @@
-# Question: is there always one whole snapshot, whenever power fails while one is taken?
+# Question: does one complete snapshot always survive a power loss while a snapshot is taken?
 #
 # Power fails at every third snapshot, on the broker that takes it: in the middle of storing it, or when it
 # lies there. Segments are small, so that the log has been cut below the snapshot before and cannot stand in
 # for it.
 apiVersion: waggle/v1alpha1
 name: power-loss-during-snapshot
-question: Is there always one whole snapshot, whenever power fails while one is taken?
+question: Does one complete snapshot always survive a power loss while a snapshot is taken?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB }
 workload:
   - { process: one-task, rate: 20/s, until: 4m }

@@ -1,10 +1,10 @@
-# Question: does a restore that dies on two machines come to its end when it is run again there?
+# Question: does a restore that is killed on two machines complete when it is rerun there?
 #
 # One machine loses its restore while it looks for the backup, another one loses power while it fetches files. Each
 # runs it again, on a disk that holds half of it. No broker starts before all are done.
 apiVersion: waggle/v1alpha1
 name: restore-killed-half-way
-question: Does a restore that dies on two machines come to its end when it is run again there?
+question: Does a restore that is killed on two machines complete when it is rerun there?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
 workload:
   - { process: one-task, rate: 5/s, until: 200s }

@@ -1,10 +1,10 @@
-# Question: does a cluster that has lost all its disks go on from its backup as if what came later had never been?
+# Question: does a cluster that lost all its disks continue from its backup, with all later records discarded?
 #
 # A backup is taken while clients work. A minute later all disks are replaced by empty ones, each broker's replicas
 # are restored, and clients go on.
 apiVersion: waggle/v1alpha1
 name: restored-after-all-disks-are-lost
-question: Does a cluster that has lost all its disks go on from its backup as if what came later had never been?
+question: Does a cluster that lost all its disks continue from its backup, with all later records discarded?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
 processes:
   - id: order

@@ -1,10 +1,10 @@
-# Question: does every exporter go on without a gap when its sink has more than the backup, exactly as much, or less?
+# Question: does every exporter continue without a gap when its sink is ahead of, level with or behind the backup?
 #
 # The first backup is taken and restored while nothing happens: sinks and backup are level. Before the second restore
 # one sink has stored what came after the backup, and the other one has been away since before it.
 apiVersion: waggle/v1alpha1
 name: restored-while-sinks-differ
-question: Does every exporter go on without a gap when its sink has more than the backup, exactly as much, or less?
+question: Does every exporter continue without a gap when its sink is ahead of, level with or behind the backup?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
 workload:
   - { process: one-task, rate: 5/s, until: 70s, failures: 5% }

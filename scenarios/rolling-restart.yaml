@@ -1,10 +1,10 @@
-# Question: does an upgrade that restarts one broker after the other lose or double records?
+# Question: does a rolling restart lose or duplicate records?
 #
 # Graceful stops close the exporters, so acknowledgements of the last bulk count. What a new leader
 # repeats is what was acknowledged since the positions were last distributed, at most 15 s.
 apiVersion: waggle/v1alpha1
 name: rolling-restart
-question: Does an upgrade that restarts one broker after the other lose or double records?
+question: Does a rolling restart lose or duplicate records?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 15/s, until: 4m }

@@ -1,10 +1,9 @@
-# Question: does the cluster recover by itself when a sink was away until the disk was full, also when all brokers
-# are restarted meanwhile?
+# Question: does the cluster recover by itself when a sink outage lasts until the disk is full?
 #
 # 2021-06-08 and 2020-09 in Zeebe's chaos days. While the disk is full commands are refused; snapshots go on.
 apiVersion: waggle/v1alpha1
 name: sink-outage-until-disk-full
-question: Does the cluster recover by itself when a sink was away until the disk was full?
+question: Does the cluster recover by itself when a sink outage lasts until the disk is full?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, disk: { size: 16MiB } }
 workload:
   - { process: one-task, rate: 20/s, until: 14m }

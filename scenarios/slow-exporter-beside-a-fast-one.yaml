@@ -1,11 +1,10 @@
-# Question: does a slow exporter slow down a fast one of the same partition, and does anybody lose or
-# repeat a record?
+# Question: does a slow exporter slow down a fast one in the same partition, and is any record lost?
 #
 # They share one director thread: each record waits for 15 ms in the slow one, so both lag as far behind
 # the log. When the load ends they catch up together, and the log is deleted. Processing does not wait.
 apiVersion: waggle/v1alpha1
 name: slow-exporter-beside-a-fast-one
-question: Does a slow exporter slow down a fast one of the same partition, and does anybody lose a record?
+question: Does a slow exporter slow down a fast one in the same partition, and is any record lost?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 3/s, until: 2m }

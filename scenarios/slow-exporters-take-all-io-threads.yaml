@@ -1,11 +1,11 @@
-# Question: what does a broker do whose two I/O threads both stand in slow exporters?
+# Question: what does a broker do when slow exporters block both of its I/O threads?
 #
 # One broker leads three partitions and has two I/O threads, as in Zeebe. The exporter takes 400 ms for
 # each record of partitions 1 and 2 for a minute: the director of partition 3 gets a thread only between
 # two calls of the others. Nothing may be lost, and the log must fall once the exporter is mended.
 apiVersion: waggle/v1alpha1
 name: slow-exporters-take-all-io-threads
-question: What does a broker do whose two I/O threads both stand in slow exporters?
+question: What does a broker do when slow exporters block both of its I/O threads?
 cluster: { brokers: 1, partitions: 3, replicationFactor: 1 }
 workload:
   - { process: one-task, rate: 10/s, until: 2m }

@@ -1,10 +1,10 @@
-# Question: does disabling an exporter that is stuck free the others and the log?
+# Question: does disabling a stuck exporter unblock the other exporters and log compaction?
 #
 # It refuses every record, so nobody gets the next one, and nothing of the log may be cut. Once it is
 # disabled its position is gone on every replica; the log is cut to what the other one needs.
 apiVersion: waggle/v1alpha1
 name: stuck-exporter-disabled
-question: Does disabling an exporter that is stuck free the others and the log?
+question: Does disabling a stuck exporter unblock the other exporters and log compaction?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 20/s, until: 4m }

@@ -1,10 +1,10 @@
-# Question: does a broker that lost its whole disk come back without harm to what was committed?
+# Question: does a broker that lost its whole disk rejoin safely?
 #
 # It starts with nothing, also without its vote and term, and gets log or snapshot from the others. The second
 # wipe hits the leader.
 apiVersion: waggle/v1alpha1
 name: wiped-broker
-question: Does a broker that lost its whole disk come back without harm?
+question: Does a broker that lost its whole disk rejoin safely?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3, snapshotPeriod: 1m }
 workload:
   - { process: one-task, rate: 15/s, until: 5m }

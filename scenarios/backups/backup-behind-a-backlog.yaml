@@ -1,11 +1,11 @@
-# Question: what becomes of a backup whose checkpoint waits in a long queue while a snapshot is taken?
+# Question: what happens to a backup whose checkpoint waits in a long queue while a snapshot is taken?
 #
 # Processing was paused for ten seconds, and the command that makes the checkpoint stands behind all that came in. The
 # snapshot is of the time before it, but the results of what it has processed were written behind it. Restored with that
 # snapshot, the partition would process again what it has the results of. So the backup fails, and the next one is whole.
 apiVersion: waggle/v1alpha1
 name: backup-behind-a-backlog
-question: What becomes of a backup whose checkpoint waits in a long queue while a snapshot is taken?
+question: What happens to a backup whose checkpoint waits in a long queue while a snapshot is taken?
 cluster:
   brokers: 3
   partitions: 1

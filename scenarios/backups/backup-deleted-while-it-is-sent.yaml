@@ -1,9 +1,9 @@
-# Question: what becomes of a backup that is deleted while it is still being sent?
+# Question: what happens to a backup that is deleted during its upload?
 #
 # It is failed first, so that whoever saves it stops; then it is gone, and stays so.
 apiVersion: waggle/v1alpha1
 name: backup-deleted-while-it-is-sent
-question: What becomes of a backup that is deleted while it is still being sent?
+question: What happens to a backup that is deleted during its upload?
 cluster:
   brokers: 3
   partitions: 2

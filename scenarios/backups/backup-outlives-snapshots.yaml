@@ -1,9 +1,9 @@
-# Question: is a backup whole whose upload takes longer than the time between two snapshots?
+# Question: is a backup complete if its upload takes longer than the snapshot period?
 #
 # Each new snapshot replaces the last one and cuts the log. What the backup is made of has to stay until it is sent.
 apiVersion: waggle/v1alpha1
 name: backup-outlives-snapshots
-question: Is a backup whole whose upload takes longer than the time between two snapshots?
+question: Is a backup complete if its upload takes longer than the snapshot period?
 cluster:
   brokers: 3
   partitions: 2

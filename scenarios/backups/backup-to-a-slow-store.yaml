@@ -1,10 +1,10 @@
-# Question: does a backup to a slow store go on beside the work, and come out whole?
+# Question: does a backup to a slow store complete without blocking processing?
 #
 # Each broker sends 64 KiB in a second, and every call takes three seconds more. Processing and exporting do not wait
 # for any of it: all clients are served in time, which a judge of every run looks after.
 apiVersion: waggle/v1alpha1
 name: backup-to-a-slow-store
-question: Does a backup to a slow store go on beside the work, and come out whole?
+question: Does a backup to a slow store complete without blocking processing?
 cluster:
   brokers: 3
   partitions: 2

@@ -1,10 +1,10 @@
-# Question: what becomes of backups when their store cannot be reached for a while?
+# Question: what happens to backups while their store is unreachable?
 #
 # The first one meets a store that comes back after half a minute: it is sent again and completed. The second one
 # meets a store that is away for longer than anybody tries. It has failed, and that can be seen when the store is back.
 apiVersion: waggle/v1alpha1
 name: backup-while-the-store-is-away
-question: What becomes of backups when their store cannot be reached for a while?
+question: What happens to backups while their store is unreachable?
 cluster:
   brokers: 3
   partitions: 2

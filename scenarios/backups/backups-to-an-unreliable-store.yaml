@@ -1,9 +1,9 @@
-# Question: do backups come through when their store is busy, loses answers and breaks off uploads?
+# Question: do backups succeed when their store throttles, loses responses and aborts uploads?
 #
 # Each call that fails is made again, and one whose answer was lost finds that its object is there already.
 apiVersion: waggle/v1alpha1
 name: backups-to-an-unreliable-store
-question: Do backups come through when their store is busy, loses answers and breaks off uploads?
+question: Do backups succeed when their store throttles, loses responses and aborts uploads?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, backup: { store: simulated } }
 workload: [{ process: one-task, rate: 1/s, until: 5m }]
 exporters: [{ id: recorder, type: recorder }]

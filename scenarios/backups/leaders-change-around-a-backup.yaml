@@ -1,11 +1,11 @@
-# Question: does a backup under load survive a leader that dies before, while or after the checkpoint is made?
+# Question: does a backup under load survive a leader crash before, during or after the checkpoint?
 #
 # The first backup meets a partition without a leader, so that its checkpoint waits for the election. In the second
 # one the leader dies in the job that makes the checkpoint. In the third it dies with the upload under way: nobody can
 # finish that, and the new leader has to say so.
 apiVersion: waggle/v1alpha1
 name: leaders-change-around-a-backup
-question: Does a backup under load survive a leader that dies before, while or after the checkpoint is made?
+question: Does a backup under load survive a leader crash before, during or after the checkpoint?
 cluster:
   brokers: 3
   partitions: 3

@@ -1,10 +1,10 @@
-# Question: which backup brings back a cluster whose sinks go back, too, and is no record missing in them then?
+# Question: which backup matches sinks that are restored from a dump, and do they miss any record afterwards?
 #
 # The sinks are dumped while exporting is softly paused. The backup that is taken meanwhile fits: its snapshots are not
 # ahead of the sinks, its checkpoints not behind them. Two more are taken before all is lost.
 apiVersion: waggle/v1alpha1
 name: restored-to-the-position-of-a-dump
-question: Which backup brings back a cluster whose sinks go back, too, and is no record missing in them then?
+question: Which backup matches sinks that are restored from a dump, and do they miss any record afterwards?
 cluster:
   brokers: 3
   partitions: 2

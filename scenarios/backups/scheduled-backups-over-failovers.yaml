@@ -1,10 +1,10 @@
-# Question: do backups at intervals go on over failovers, and is there always one to go back to while old ones go?
+# Question: do scheduled backups continue across failovers, and does retention always keep a restorable one?
 #
 # A backup is due every half minute and kept for one and a half. Leaders die again and again, so that some are late and
 # some fail. In the end all disks are lost, and the newest complete one is restored.
 apiVersion: waggle/v1alpha1
 name: scheduled-backups-over-failovers
-question: Do backups at intervals go on over failovers, and is there always one to go back to while old ones go?
+question: Do scheduled backups continue across failovers, and does retention always keep a restorable one?
 cluster:
   brokers: 3
   partitions: 2

@@ -1,10 +1,10 @@
-# Question: do two backups that are taken at the same time leave each other alone?
+# Question: do two concurrent backups interfere with each other?
 #
 # The second one is asked for while the first is being sent. Each has a checkpoint, a snapshot and files of its own, and
 # what one of them lets go must stay for the other.
 apiVersion: waggle/v1alpha1
 name: two-backups-at-once
-question: Do two backups that are taken at the same time leave each other alone?
+question: Do two concurrent backups interfere with each other?
 cluster:
   brokers: 3
   partitions: 2

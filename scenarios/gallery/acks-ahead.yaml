@@ -1,9 +1,9 @@
-# Question: Is it found out when positions of another partition are acknowledged?
+# Question: is acknowledging another partition's positions detected?
 #
 # A position kept in a static variable that all instances share looks just like this.
 apiVersion: waggle/v1alpha1
 name: gallery-acks-ahead
-question: Is it found out when positions of another partition are acknowledged?
+question: Is acknowledging another partition's positions detected?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Is an acknowledgement of records that do not exist found out?
+# Question: is acknowledging records that do not exist detected?
 #
 # All later records count as delivered, so they are never exported to it, and the log forgets them.
 apiVersion: waggle/v1alpha1
 name: gallery-acks-beyond-the-log
-question: Is an acknowledgement of records that do not exist found out?
+question: Is acknowledging records that do not exist detected?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,10 +1,10 @@
-# Question: Is an acknowledgement before the flush found out?
+# Question: is an acknowledgement before the flush detected?
 #
 # The classic: acknowledged in export, flushed later. A leader's death in between loses records for
 # good.
 apiVersion: waggle/v1alpha1
 name: gallery-acks-early
-question: Is an acknowledgement before the flush found out?
+question: Is an acknowledgement before the flush detected?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Is an exporter found that acknowledges in close only?
+# Question: is an exporter that acknowledges only in close detected?
 #
 # It works in every test that stops the broker, and fills the disk in production.
 apiVersion: waggle/v1alpha1
 name: gallery-acks-in-close
-question: Is an exporter found that acknowledges in close only?
+question: Is an exporter that acknowledges only in close detected?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Do acknowledgements ten seconds late do harm?
+# Question: are acknowledgements that are ten seconds late harmless?
 #
 # They only make more duplicates after a failover, and hold the log a little longer.
 apiVersion: waggle/v1alpha1
 name: gallery-acks-late
-question: Do acknowledgements ten seconds late do harm?
+question: Are acknowledgements that are ten seconds late harmless?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Is an acknowledgement of a negative position refused and told?
+# Question: is an acknowledgement of a negative position rejected and reported?
 #
 # An overflow, or a field never set.
 apiVersion: waggle/v1alpha1
 name: gallery-acks-negative
-question: Is an acknowledgement of a negative position refused and told?
+question: Is an acknowledgement of a negative position rejected and reported?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Is real code that never returns ended, and told from a slow machine?
+# Question: is exporter code that never returns stopped, and distinguished from a slow machine?
 #
 # Virtual time stands still; after --run-timeout of real time the worker is ended.
 apiVersion: waggle/v1alpha1
 name: gallery-blocks
-question: Is real code that never returns ended, and told from a slow machine?
+question: Is exporter code that never returns stopped, and distinguished from a slow machine?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

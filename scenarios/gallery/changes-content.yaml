@@ -1,10 +1,10 @@
-# Question: Is it found out when a record is stored with other content the second time?
+# Question: is a redelivered record that is stored with different content detected?
 #
 # A time stamp, a random id or a counter in the document: then no sink can tell a duplicate by its
 # content.
 apiVersion: waggle/v1alpha1
 name: gallery-changes-content
-question: Is it found out when a record is stored with other content the second time?
+question: Is a redelivered record that is stored with different content detected?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

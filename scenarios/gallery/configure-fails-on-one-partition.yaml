@@ -1,10 +1,10 @@
-# Question: Does one partition's failing configure leave the other partition alone?
+# Question: is the other partition unaffected when configure fails on one?
 #
 # A broken per-partition setup. The director of partition 1 starts anew after 2, 4, 8, 10 s, on leader
 # and followers, until configure works; no record is lost meanwhile.
 apiVersion: waggle/v1alpha1
 name: gallery-configure-fails-on-one-partition
-question: Does one partition's failing configure leave the other partition alone?
+question: Is the other partition unaffected when configure fails on one?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Is a crash in open a finding?
+# Question: is a crash in open reported?
 #
 # The message names the call.
 apiVersion: waggle/v1alpha1
 name: gallery-crashes-in-open
-question: Is a crash in open a finding?
+question: Is a crash in open reported?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

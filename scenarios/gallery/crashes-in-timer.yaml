@@ -1,9 +1,9 @@
-# Question: Is a crash in timer a finding?
+# Question: is a crash in a timer callback reported?
 #
 # The message names the call.
 apiVersion: waggle/v1alpha1
 name: gallery-crashes-in-timer
-question: Is a crash in timer a finding?
+question: Is a crash in a timer callback reported?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Is a crash in export a finding that names exporter, call and record?
+# Question: is a crash in export reported with the exporter, the call and the record?
 #
 # The worker process dies, the simulator does not.
 apiVersion: waggle/v1alpha1
 name: gallery-crashes
-question: Is a crash in export a finding that names exporter, call and record?
+question: Is a crash in export reported with the exporter, the call and the record?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,10 +1,10 @@
-# Question: Is a document stored twice borne?
+# Question: is a document that is stored twice tolerated?
 #
 # At least once allows it, and a sink that knows (partition, position) drops it. The host delivered
 # each record once.
 apiVersion: waggle/v1alpha1
 name: gallery-doubles
-question: Is a document stored twice borne?
+question: Is a document that is stored twice tolerated?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

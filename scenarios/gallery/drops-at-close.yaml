@@ -1,9 +1,9 @@
-# Question: Does an exporter that forgets its buffer when it is closed lose records?
+# Question: does an exporter that discards its buffer in close lose records?
 #
 # What it did not acknowledge comes again, to the instance on the next leader.
 apiVersion: waggle/v1alpha1
 name: gallery-drops-at-close
-question: Does an exporter that forgets its buffer when it is closed lose records?
+question: Does an exporter that discards its buffer in close lose records?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

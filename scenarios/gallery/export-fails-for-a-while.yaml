@@ -1,9 +1,9 @@
-# Question: Does the backlog of a failing minute come out in order?
+# Question: is the backlog delivered in order after a minute of failing export calls?
 #
 # The sink rejects everything for a minute. The last back-off is ten seconds, so it is over at 80 s.
 apiVersion: waggle/v1alpha1
 name: gallery-export-fails-for-a-while
-question: Does the backlog of a failing minute come out in order?
+question: Is the backlog delivered in order after a minute of failing export calls?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

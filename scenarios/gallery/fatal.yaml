@@ -1,9 +1,9 @@
-# Question: Is it told that an exporter gave up, and does the host go on?
+# Question: is an exporter's fatal error reported, and does the host continue?
 #
 # FATAL counts as a failure like any other, but nobody should overlook it.
 apiVersion: waggle/v1alpha1
 name: gallery-fatal
-question: Is it told that an exporter gave up, and does the host go on?
+question: Is an exporter's fatal error reported, and does the host continue?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

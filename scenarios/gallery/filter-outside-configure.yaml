@@ -1,9 +1,9 @@
-# Question: Is a filter set while records flow refused and told?
+# Question: is setting a filter during exporting rejected and reported?
 #
 # The director has frozen its own filter by then: records would be lost that nobody misses.
 apiVersion: waggle/v1alpha1
 name: gallery-filter-outside-configure
-question: Is a filter set while records flow refused and told?
+question: Is setting a filter during exporting rejected and reported?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

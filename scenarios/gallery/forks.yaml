@@ -1,9 +1,9 @@
-# Question: Is a plugin that forks a finding, and is there still one simulator?
+# Question: is an exporter that forks reported, without the simulator being duplicated?
 #
 # The child comes back into the host, which ends it there.
 apiVersion: waggle/v1alpha1
 name: gallery-forks
-question: Is a plugin that forks a finding, and is there still one simulator?
+question: Is an exporter that forks reported, without the simulator being duplicated?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

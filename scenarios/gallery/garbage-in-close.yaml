@@ -1,9 +1,9 @@
-# Question: Does a close that answers nonsense stop anybody else's close?
+# Question: does an invalid return value from close prevent other exporters from closing?
 #
 # A graceful stop closes all exporters, in order.
 apiVersion: waggle/v1alpha1
 name: gallery-garbage-in-close
-question: Does a close that answers nonsense stop anybody else's close?
+question: Does an invalid return value from close prevent other exporters from closing?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Does an answer that is no result count as a failure?
+# Question: does an invalid return value count as a failure?
 #
 # Uninitialised results are the commonest mistake of plugins written by hand.
 apiVersion: waggle/v1alpha1
 name: gallery-garbage-result
-question: Does an answer that is no result count as a failure?
+question: Does an invalid return value count as a failure?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Is an open that never returns a finding?
+# Question: is an open that never returns reported?
 #
 # A connect without a time-out.
 apiVersion: waggle/v1alpha1
 name: gallery-hangs-in-open
-question: Is an open that never returns a finding?
+question: Is an open that never returns reported?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

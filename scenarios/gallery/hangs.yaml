@@ -1,10 +1,10 @@
-# Question: Is a call that never returns a finding?
+# Question: is a call that never returns reported?
 #
 # In virtual time. The director is blocked with one I/O thread of its broker, and nothing ever frees
 # them.
 apiVersion: waggle/v1alpha1
 name: gallery-hangs
-question: Is a call that never returns a finding?
+question: Is a call that never returns reported?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

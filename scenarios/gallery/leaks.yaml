@@ -1,9 +1,9 @@
-# Question: Is a plugin that eats all memory a finding, and not our crash?
+# Question: is an exporter that exhausts memory reported, without crashing Waggle?
 #
 # The worker has a limit of address space. Before our own code runs into it, the plugin is named.
 apiVersion: waggle/v1alpha1
 name: gallery-leaks
-question: Is a plugin that eats all memory a finding, and not our crash?
+question: Is an exporter that exhausts memory reported, without crashing Waggle?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 10s }]
 exporters:

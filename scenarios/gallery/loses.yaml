@@ -1,9 +1,9 @@
-# Question: Is a document that was never stored found out?
+# Question: is a document that was never stored detected?
 #
 # Dropped without a word, and acknowledged: the failure that nobody notices for months.
 apiVersion: waggle/v1alpha1
 name: gallery-loses
-question: Is a document that was never stored found out?
+question: Is a document that was never stored detected?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Is metadata of two megabytes refused and told?
+# Question: is metadata of two megabytes rejected and reported?
 #
 # The acknowledgement is refused as a whole. This exporter does not look at the answer.
 apiVersion: waggle/v1alpha1
 name: gallery-metadata-too-large
-question: Is metadata of two megabytes refused and told?
+question: Is metadata of two megabytes rejected and reported?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 1/s, until: 40s }]
 exporters:

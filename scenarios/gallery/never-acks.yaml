@@ -1,9 +1,9 @@
-# Question: Is the exporter blamed that acknowledges nothing?
+# Question: is an exporter that never acknowledges blamed?
 #
 # The log grows for ever: the complaint that exporter users have most.
 apiVersion: waggle/v1alpha1
 name: gallery-never-acks
-question: Is the exporter blamed that acknowledges nothing?
+question: Is an exporter that never acknowledges blamed?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

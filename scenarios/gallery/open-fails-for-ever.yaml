@@ -1,9 +1,9 @@
-# Question: Is the exporter blamed that never opens, and not the one it stops?
+# Question: is the exporter that never opens blamed, rather than the one that it blocks?
 #
 # The other exporter is healthy, but the director never comes to exporting.
 apiVersion: waggle/v1alpha1
 name: gallery-open-fails-for-ever
-question: Is the exporter blamed that never opens, and not the one it stops?
+question: Is the exporter that never opens blamed, rather than the one that it blocks?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Does a failing open stay in its partition?
+# Question: does a failing open affect only its own partition?
 #
 # Partition 1 exports as if nothing were wrong.
 apiVersion: waggle/v1alpha1
 name: gallery-open-fails-on-one-partition
-question: Does a failing open stay in its partition?
+question: Does a failing open affect only its own partition?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Is the exporter blamed that never completes what it left pending?
+# Question: is an exporter that never completes a pending record blamed?
 #
 # The callback is forgotten. Nobody else gets a record until the leader changes.
 apiVersion: waggle/v1alpha1
 name: gallery-pending-for-ever
-question: Is the exporter blamed that never completes what it left pending?
+question: Is an exporter that never completes a pending record blamed?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Does a pending answer that turns out bad bring the record again?
+# Question: is a record redelivered when its pending export fails?
 #
 # PENDING, completed with RETRY: the back-off is the same as for a failed call.
 apiVersion: waggle/v1alpha1
 name: gallery-pending-then-retry
-question: Does a pending answer that turns out bad bring the record again?
+question: Is a record redelivered when its pending export fails?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 1/s, until: 30s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Does the director wait for an answer that comes later?
+# Question: does the exporter director wait for a pending export to complete?
 #
 # export_record answers PENDING, a timer completes it. The next record must not come before that.
 apiVersion: waggle/v1alpha1
 name: gallery-pending
-question: Does the director wait for an answer that comes later?
+question: Does the exporter director wait for a pending export to complete?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 1/s, until: 20s }]
 exporters:

@@ -1,10 +1,10 @@
-# Question: Is the exporter blamed that refuses one record for ever?
+# Question: is an exporter that rejects one record forever blamed?
 #
 # A mapping error, a document that is too large: Zeebe retries for ever, and the healthy exporter
 # waits as well.
 apiVersion: waggle/v1alpha1
 name: gallery-poison-record
-question: Is the exporter blamed that refuses one record for ever?
+question: Is an exporter that rejects one record forever blamed?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

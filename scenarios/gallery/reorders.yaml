@@ -1,10 +1,10 @@
-# Question: Is an order within a bulk borne that differs from the log's?
+# Question: is a bulk whose order differs from the log's tolerated?
 #
 # Acknowledged are whole bulks only, so nothing is lost. Consumers must not rely on the order of
 # documents.
 apiVersion: waggle/v1alpha1
 name: gallery-reorders
-question: Is an order within a bulk borne that differs from the log's?
+question: Is a bulk whose order differs from the log's tolerated?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Do rare calls of two seconds lose or repeat anything?
+# Question: do occasional two-second calls cause lost or duplicate records?
 #
 # A garbage collector, a throttled disk.
 apiVersion: waggle/v1alpha1
 name: gallery-slow-sometimes
-question: Do rare calls of two seconds lose or repeat anything?
+question: Do occasional two-second calls cause lost or duplicate records?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 2/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Does an exporter that takes 20 ms for each record hold up more than itself?
+# Question: does an exporter that takes 20 ms per record delay the others?
 #
 # It is slower than its load at first, and catches up when the load ends.
 apiVersion: waggle/v1alpha1
 name: gallery-slow
-question: Does an exporter that takes 20 ms for each record hold up more than itself?
+question: Does an exporter that takes 20 ms per record delay the others?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 2/s, until: 40s }]
 exporters:

@@ -1,10 +1,10 @@
-# Question: Does a failing timer end the director, and does it come back?
+# Question: does a failing timer stop the exporter director, and does the director restart?
 #
 # In Zeebe an exception in a scheduled task fails the whole director. It starts anew after a back-off,
 # with fresh instances.
 apiVersion: waggle/v1alpha1
 name: gallery-timer-fails
-question: Does a failing timer end the director, and does it come back?
+question: Does a failing timer stop the exporter director, and does the director restart?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Is a timer at the end of time harmless?
+# Question: is a timer with a huge delay harmless?
 #
 # INT64_MAX as `never`: it must not overflow.
 apiVersion: waggle/v1alpha1
 name: gallery-timer-huge
-question: Is a timer at the end of time harmless?
+question: Is a timer with a huge delay harmless?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 40s }]
 exporters:

@@ -1,9 +1,9 @@
-# Question: Is a negative delay told?
+# Question: is a negative timer delay reported?
 #
 # It counts as one millisecond. Usually somebody has subtracted two times in the wrong order.
 apiVersion: waggle/v1alpha1
 name: gallery-timer-negative
-question: Is a negative delay told?
+question: Is a negative timer delay reported?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 1/s, until: 10s }]
 exporters:

@@ -1,10 +1,10 @@
-# Question: does every deployment reach every partition while brokers restart and links are cut?
+# Question: does every deployment reach every partition while brokers restart and links fail?
 #
 # Partition 1 hands deployments on and tries again with longer and longer pauses; commands and answers
 # are lost when leaders change, and partitions get versions out of order.
 apiVersion: waggle/v1alpha1
 name: deployments
-question: Does every deployment reach every partition while brokers restart and links are cut?
+question: Does every deployment reach every partition while brokers restart and links fail?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3, deployments: distributed }
 processes:
   - id: reminder

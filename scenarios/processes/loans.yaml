@@ -1,7 +1,7 @@
-# Question: does a process drawn in BPMN run as it should under many faults at random?
+# Question: does a process modelled in BPMN run correctly under many random faults?
 apiVersion: waggle/v1alpha1
 name: loans
-question: Does a process drawn in BPMN run as it should under many faults at random?
+question: Does a process modelled in BPMN run correctly under many random faults?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 processes:
   - { bpmn: loan.bpmn }

@@ -1,9 +1,9 @@
-# Question: do called instances end with their callers, and variables find their way, under faults at random?
+# Question: do called instances end with their callers, and are variables propagated, under random faults?
 #
 # Errors and escalations cross the call outwards; timers and cancellations cross it inwards.
 apiVersion: waggle/v1alpha1
 name: nemesis-calls
-question: Do called instances end with their callers, and variables find their way, under faults at random?
+question: Do called instances end with their callers, and are variables propagated, under random faults?
 cluster: { distributionInterval: 1s }
 processes:
   - bpmn: shipment.bpmn

@@ -1,9 +1,9 @@
-# Question: do messages, signals and timers start, steer and interrupt instances under faults at random?
+# Question: do messages, signals and timers start, route and interrupt instances under random faults?
 #
 # Instances that the timer starts have no correlation key: an incident, which a client repairs.
 apiVersion: waggle/v1alpha1
 name: nemesis-events
-question: Do messages, signals and timers start, steer and interrupt instances under faults at random?
+question: Do messages, signals and timers start, route and interrupt instances under random faults?
 cluster: { partitions: 2, distributionInterval: 1s }
 processes:
   - bpmn: auction.bpmn

@@ -1,9 +1,9 @@
-# Question: do loops, decisions and inclusive gateways come to their end under faults at random?
+# Question: do loops, decisions and inclusive gateways complete under random faults?
 #
 # A reader who never answers is waited for a week; then the join has to go on without that path.
 apiVersion: waggle/v1alpha1
 name: nemesis-loops
-question: Do loops, decisions and inclusive gateways come to their end under faults at random?
+question: Do loops, decisions and inclusive gateways complete under random faults?
 cluster: { distributionInterval: 1s }
 processes:
   - bpmn: review.bpmn

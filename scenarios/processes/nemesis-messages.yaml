@@ -1,11 +1,10 @@
-# Question: does every message reach one instance, and every deployment every partition, under many faults
-# at random?
+# Question: does every message reach one instance, and every deployment every partition, under many random faults?
 #
 # What partitions tell each other is lost when a link is cut, a leader is unknown or a broker dies between
 # sending and committing; then it is sent again, and comes twice or late.
 apiVersion: waggle/v1alpha1
 name: nemesis-messages
-question: Does every message reach one instance, and every deployment every partition, under many faults at random?
+question: Does every message reach one instance, and every deployment every partition, under many random faults?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3, deployments: distributed }
 processes:
   - id: order

@@ -1,10 +1,10 @@
-# Question: does everything hold with timers, splits, joins and retries under many faults at random?
+# Question: do all invariants hold with timers, splits, joins and retries under many random faults?
 #
 # Timers and back-offs are due work of the leader: after every failover the new one has to find them in
 # its state, and what the old one wrote twice has to be rejected.
 apiVersion: waggle/v1alpha1
 name: nemesis-processes
-question: Does everything hold with timers, splits, joins and retries under many faults at random?
+question: Do all invariants hold with timers, splits, joins and retries under many random faults?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 processes:
   - id: order

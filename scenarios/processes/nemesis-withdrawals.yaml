@@ -1,9 +1,9 @@
-# Question: Do messages at activities and collected results come out right under many faults at random?
+# Question: are message boundary events and output collections correct under many random faults?
 #
 # A withdrawal may come while the activity ends by itself, twice, or to a leader that is gone.
 apiVersion: waggle/v1alpha1
 name: nemesis-withdrawals
-question: Do messages at activities and collected results come out right under many faults at random?
+question: Are message boundary events and output collections correct under many random faults?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
 processes:
   - id: order

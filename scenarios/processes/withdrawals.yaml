@@ -1,10 +1,10 @@
-# Question: do messages end activities, and run beside them, on whichever partition, when nothing fails?
+# Question: do interrupting and non-interrupting message boundary events work across partitions when nothing fails?
 #
 # An order may be withdrawn while it is packed, and asked about while it waits for its payment: once, or
 # several times. The messages that nobody waits for any more go unheard.
 apiVersion: waggle/v1alpha1
 name: withdrawals
-question: Do messages end activities, and run beside them, on whichever partition, when nothing fails?
+question: Do interrupting and non-interrupting message boundary events work across partitions when nothing fails?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
 processes:
   - id: order

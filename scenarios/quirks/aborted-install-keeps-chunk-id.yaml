@@ -1,4 +1,4 @@
-# Question: does a snapshot ever arrive whose transfer was cut off after its first chunk?
+# Question: does a snapshot ever arrive if its transfer was aborted after the first chunk?
 #
 # Messages come twice and late, so the receiver meets a chunk that it does not expect and drops what it
 # has. Zeebe 8.6 still remembers the last chunk then. If that is chunk 0, it is answered OK but not stored
@@ -6,7 +6,7 @@
 # it needs a snapshot of each of its six partitions, so that this happens to one of them whatever the seed.
 apiVersion: waggle/v1alpha1
 name: aborted-install-keeps-chunk-id
-question: Does a snapshot ever arrive whose transfer was cut off after its first chunk?
+question: Does a snapshot ever arrive if its transfer was aborted after the first chunk?
 cluster:
   brokers: 3
   partitions: 6

@@ -1,10 +1,10 @@
-# Question: is an exporter gone from a follower that has disabled it, while its leader still knows it?
+# Question: does an exporter stay disabled on a follower while its leader still distributes its position?
 #
 # Brokers disable one after the other, and one that is down holds up those behind it. In Zeebe 8.6 a follower
 # takes every row that its leader tells, so the row it has deleted comes back and holds its log.
 apiVersion: waggle/v1alpha1
 name: broadcast-revives-disabled
-question: Is an exporter gone from a follower that has disabled it, while its leader still knows it?
+question: Does an exporter stay disabled on a follower while its leader still distributes its position?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3, quirks: [broadcast-revives-disabled] }
 workload:
   - { process: one-task, rate: 20/s, until: 3m }

@@ -1,10 +1,10 @@
-# Question: is a disabled exporter gone when it acknowledges in its close?
+# Question: is a disabled exporter's state removed if it acknowledges in close?
 #
 # In Zeebe 8.6 an acknowledgement made in close is applied after the row was deleted, and makes it again. The
 # row holds the log until the next director starts.
 apiVersion: waggle/v1alpha1
 name: close-acknowledgement-revives-row
-question: Is a disabled exporter gone when it acknowledges in its close?
+question: Is a disabled exporter's state removed if it acknowledges in close?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [close-acknowledgement-revives-row] }
 workload:
   - { process: one-task, rate: 20/s, until: 3m }

@@ -1,4 +1,4 @@
-# Question: where does an exporter begin that was made a copy of another one, which was then disabled?
+# Question: where does an exporter start if the exporter it was initialised from is then disabled?
 #
 # The only broker is killed after both changes. It starts from a snapshot that knows nothing of them: the row
 # of the copy is still to be made. Zeebe 8.6 first removes the row of the exporter that is disabled now, and so
@@ -6,7 +6,7 @@
 # source stood in that snapshot.
 apiVersion: waggle/v1alpha1
 name: copy-of-disabled-starts-empty
-question: Where does an exporter begin that was made a copy of another one, which was then disabled?
+question: Where does an exporter start if the exporter it was initialised from is then disabled?
 cluster: { brokers: 1, partitions: 1, replicationFactor: 1, snapshotPeriod: 5m, logSegmentSize: 8MiB, quirks: [copy-of-disabled-starts-empty] }
 workload:
   - { process: one-task, rate: 3/s, until: 6m }

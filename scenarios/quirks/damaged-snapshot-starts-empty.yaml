@@ -1,4 +1,4 @@
-# Question: does a replica notice that the snapshot is damaged to which it owes all that it knows?
+# Question: does a replica notice that the snapshot holding all of its state is corrupt?
 #
 # A follower is given a snapshot, behind which its log is empty or begins anew, and dies; bits of the snapshot flip
 # meanwhile. As documented it finds the damage and stays away until an operator wipes it (event `partition.failed`).
@@ -7,7 +7,7 @@
 # long as the two others hold everything: the harm is that a majority is one disk less than anybody knows.
 apiVersion: waggle/v1alpha1
 name: damaged-snapshot-starts-empty
-question: Does a replica notice that the snapshot is damaged to which it owes all that it knows?
+question: Does a replica notice that the snapshot holding all of its state is corrupt?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB, quirks: [damaged-snapshot-starts-empty] }
 workload:
   - { process: one-task, rate: 20/s, until: 100s }

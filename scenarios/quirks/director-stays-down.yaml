@@ -1,11 +1,11 @@
-# Question: what does one exporter that cannot open for a moment cost the others?
+# Question: how are the other exporters affected when one briefly fails to open?
 #
 # Zeebe 8.6 does not start a failed exporter director again in the same role (exporters 3.7): nothing is
 # exported or acknowledged any more, so the log grows until the role changes, and that change fails.
 # As documented, it is tried again after 2, 4, 8, 10, 10.. s, and nobody would notice.
 apiVersion: waggle/v1alpha1
 name: director-stays-down
-question: What does one exporter that cannot open for a moment cost the others?
+question: How are the other exporters affected when one briefly fails to open?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [director-stays-down] }
 workload:
   - { process: one-task, rate: 5/s, until: 2m }

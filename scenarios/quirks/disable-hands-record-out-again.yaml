@@ -1,4 +1,4 @@
-# Question: does disabling an exporter that fails hand the record to the others again?
+# Question: does disabling a failing exporter redeliver the record to the others?
 #
 # In Zeebe 8.6 the exporters before the failing one get the record under way once more, unless they have
 # acknowledged it. Which exporters come before it is drawn when a director starts; one that is enabled later comes
@@ -6,7 +6,7 @@
 # only, has handed over to it whatever the seed.
 apiVersion: waggle/v1alpha1
 name: disable-hands-record-out-again
-question: Does disabling an exporter that fails hand the record to the others again?
+question: Does disabling a failing exporter redeliver the record to the others?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3, quirks: [disable-hands-record-out-again] }
 workload:
   - { process: one-task, rate: 10/s, until: 2m }

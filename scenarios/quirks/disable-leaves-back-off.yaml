@@ -1,10 +1,10 @@
-# Question: how soon do the others get records again when the exporter is disabled that stopped them?
+# Question: how soon do the other exporters receive records again after the one that blocked them is disabled?
 #
 # In Zeebe 8.6 the wait for the next attempt goes on: up to 10 s more. As documented they get them at once, and
 # the answer to step 2 would have a position.
 apiVersion: waggle/v1alpha1
 name: disable-leaves-back-off
-question: How soon do the others get records again when the exporter is disabled that stopped them?
+question: How soon do the other exporters receive records again after the one that blocked them is disabled?
 cluster: { brokers: 1, partitions: 1, replicationFactor: 1, quirks: [disable-leaves-back-off] }
 workload:
   - { process: one-task, rate: 5/s, until: 1m }

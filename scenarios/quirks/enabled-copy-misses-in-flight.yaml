@@ -1,10 +1,10 @@
-# Question: does a copy of an exporter get what that one had in flight?
+# Question: does an exporter that is initialised from another one receive the records that were in flight?
 #
 # In Zeebe 8.6 the reader does not go back when an exporter begins as a copy of another: what the source had
 # not acknowledged is behind the reader, and once the copy acknowledges anything newer it is gone.
 apiVersion: waggle/v1alpha1
 name: enabled-copy-misses-in-flight
-question: Does a copy of an exporter get what that one had in flight?
+question: Does an exporter that is initialised from another one receive the records that were in flight?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [enabled-copy-misses-in-flight] }
 workload:
   - { process: one-task, rate: 20/s, until: 3m }

@@ -1,11 +1,11 @@
-# Question: when does an exporter begin that is enabled while another one fails?
+# Question: where does an exporter start if it is enabled while another one is failing?
 #
 # The partition stands still behind a record that `fails` does not take, and then its leader dies. In Zeebe 8.6 `late` was
 # opened at once, its row says where it began, and the next leader goes on there. As documented it waits until the record
 # is done; the next leader finds no row and begins with the first record that there is, some of which `late` has had.
 apiVersion: waggle/v1alpha1
 name: enabled-gets-record-under-way
-question: When does an exporter begin that is enabled while another one fails?
+question: Where does an exporter start if it is enabled while another one is failing?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 5m, quirks: [enabled-gets-record-under-way] }
 workload:
   - { process: one-task, rate: 10/s, until: 1m }

@@ -1,10 +1,10 @@
-# Question: what does a script see that pauses exporting while a broker is down, and looks at the status only?
+# Question: what does a script that checks only the HTTP status see when it pauses exporting while a broker is down?
 #
 # As documented: 500, nothing is paused. Zeebe 8.6 answers 200 and says in the body that it meant 500: the
 # script goes on as if exporting stood still, for instance with its backup of a sink.
 apiVersion: waggle/v1alpha1
 name: exporting-always-answers-ok
-question: What does a script see that pauses exporting while a broker is down, and looks at the status only?
+question: What does a script that checks only the HTTP status see when it pauses exporting while a broker is down?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [exporting-always-answers-ok] }
 workload:
   - { process: one-task, rate: 10/s, until: 2m }

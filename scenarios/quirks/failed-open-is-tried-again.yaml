@@ -1,11 +1,11 @@
-# Question: what becomes of the others while one exporter cannot open, if it is opened again and again?
+# Question: what happens to the other exporters while one exporter's failing open is retried?
 #
 # Zeebe 8.6 opens the same instance again, with growing waits up to 10 s, and keeps its director: the failure
 # passes by itself, where any other one ends exporting for good (director-stays-down). As documented the
 # director fails too, and starts again with new instances. Either way nobody gets a record before.
 apiVersion: waggle/v1alpha1
 name: failed-open-is-tried-again
-question: What becomes of the others while one exporter cannot open, if it is opened again and again?
+question: What happens to the other exporters while one exporter's failing open is retried?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [director-stays-down, failed-open-is-tried-again] }
 workload:
   - { process: one-task, rate: 5/s, until: 2m }

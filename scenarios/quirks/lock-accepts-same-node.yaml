@@ -1,4 +1,4 @@
-# Question: what if brokers are started anew while their old processes still run, and the lock lets them?
+# Question: what if brokers are restarted while their old processes still run, and the directory lock allows it?
 #
 # All machines stand still for ten seconds. A scheduler takes the brokers for dead and starts new ones on the same
 # volumes, and then the old processes wake up. Zeebe's lock file names the node, so whoever has that id may use the
@@ -7,7 +7,7 @@
 # over entries that others have committed. (Syncs are slow, so that every seed finds it at such a job.)
 apiVersion: waggle/v1alpha1
 name: lock-accepts-same-node
-question: What if brokers are started anew while their old processes still run, and the lock lets them?
+question: What if brokers are restarted while their old processes still run, and the directory lock allows it?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [lock-accepts-same-node] }
 workload:
   - { process: one-task, rate: 60/s, until: 160s }

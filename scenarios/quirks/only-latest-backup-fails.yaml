@@ -1,10 +1,10 @@
-# Question: what becomes of several backups that a dead leader has left unfinished?
+# Question: what happens to several backups that a dead leader left unfinished?
 #
 # The store is so slow that two backups are under way when the leader dies. Its successor fails them both;
 # with the quirk only the latest, and the other is in progress for ever.
 apiVersion: waggle/v1alpha1
 name: only-latest-backup-fails
-question: What becomes of several backups that a dead leader has left unfinished?
+question: What happens to several backups that a dead leader left unfinished?
 cluster:
   brokers: 3
   partitions: 1

@@ -1,10 +1,10 @@
-# Question: does a pause stop the record that an exporter is failing at?
+# Question: does a pause stop the retries of a record that an exporter is failing on?
 #
 # As documented nothing is attempted any more once the pause was answered: the attempts at 20 s and 22 s are all. In Zeebe
 # 8.6 they go on, and the record may be exported in the middle of the pause. One record: the judges allow that.
 apiVersion: waggle/v1alpha1
 name: paused-record-goes-on
-question: Does a pause stop the record that an exporter is failing at?
+question: Does a pause stop the retries of a record that an exporter is failing on?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [paused-record-goes-on] }
 workload:
   - { process: one-task, rate: 10/s, until: 2m }

@@ -1,11 +1,11 @@
-# Question: who gets a message when the answer of the instance that took it is lost?
+# Question: which instance gets a message when the response to its correlation is lost?
 #
 # The instance's partition has forgotten its subscription when the message is offered a second time. As
 # documented it answers again; Zeebe 8.6 refuses, and the message goes to another instance of the same
 # process that waits with the same correlation key.
 apiVersion: waggle/v1alpha1
 name: repeated-correlate-is-refused
-question: Who gets a message when the answer of the instance that took it is lost?
+question: Which instance gets a message when the response to its correlation is lost?
 cluster:
   brokers: 3
   partitions: 3

@@ -1,10 +1,10 @@
-# Question: does an exporter that is enabled later get what no other exporter takes?
+# Question: does an exporter that is enabled later receive records that no other exporter accepts?
 #
 # In Zeebe 8.6 the director decides at its start which records any exporter takes. One that is enabled later
 # is skipped for all others, and its position moves over them.
 apiVersion: waggle/v1alpha1
 name: union-filter-frozen
-question: Does an exporter that is enabled later get what no other exporter takes?
+question: Does an exporter that is enabled later receive records that no other exporter accepts?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [union-filter-frozen] }
 workload:
   - { process: one-task, rate: 20/s, until: 3m }

@@ -1,10 +1,10 @@
-# Question: is exporting paused when the operator was told so?
+# Question: is exporting really paused when the API reports success?
 #
 # The disk refuses the write of the pause file. Zeebe 8.6 answers the request with success all the same
 # and does not pause the running director; the pause comes into force with the next role.
 apiVersion: waggle/v1alpha1
 name: unsaved-pause-is-ok
-question: Is exporting paused when the operator was told so?
+question: Is exporting really paused when the API reports success?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, quirks: [unsaved-pause-is-ok] }
 duration: 70s
 workload:

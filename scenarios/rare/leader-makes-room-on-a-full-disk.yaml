@@ -1,10 +1,10 @@
-# Question: does a leader whose disk is full make room in its log before it gives up?
+# Question: does a leader whose disk is full compact its log before it gives up?
 #
 # It keeps some entries that a snapshot holds already, so that followers which are little behind need no
 # snapshot. Entries are large here, and these take several segments. No watermark stops the load before.
 apiVersion: waggle/v1alpha1
 name: leader-makes-room-on-a-full-disk
-question: Does a leader whose disk is full make room in its log before it gives up?
+question: Does a leader whose disk is full compact its log before it gives up?
 cluster:
   brokers: 3
   partitions: 1

@@ -1,10 +1,10 @@
-# Question: does a replica open nothing when its leadership is over before it has heard of it?
+# Question: does a replica skip the leader transition if it has already lost leadership again?
 #
 # The threads of a broker hear of each other up to a second late, so a new leader needs seconds to close what it ran
 # as a follower. By then an operator has asked it to step down.
 apiVersion: waggle/v1alpha1
 name: leaderships-over-before-they-begin
-question: Does a replica open nothing when its leadership is over before it has heard of it?
+question: Does a replica skip the leader transition if it has already lost leadership again?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 20/m, until: 2m }]
 exporters: [{ id: recorder, type: recorder }]

@@ -1,9 +1,9 @@
-# Question: is a log whole after a power loss in the middle of the job that deletes its segments?
+# Question: is the log intact after a power loss during compaction?
 #
 # It happens to broker 1 and then to broker 2. Some of the files that were deleted are there again.
 apiVersion: waggle/v1alpha1
 name: power-fails-while-a-log-is-cut
-question: Is a log whole after a power loss in the middle of the job that deletes its segments?
+question: Is the log intact after a power loss during compaction?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 64KiB }
 workload: [{ process: one-task, rate: 2/s, until: 3m }]
 exporters: [{ id: recorder, type: recorder }]

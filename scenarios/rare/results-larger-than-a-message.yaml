@@ -1,10 +1,10 @@
-# Question: what becomes of commands whose results are larger than a message?
+# Question: what happens to commands whose results exceed the maximum message size?
 #
 # A message holds half a segment. Of the first instances not even the variables fit, and they are refused without
 # any other effect. Those of the others just do: the rest of the work is put off to the next batch.
 apiVersion: waggle/v1alpha1
 name: results-larger-than-a-message
-question: What becomes of commands whose results are larger than a message?
+question: What happens to commands whose results exceed the maximum message size?
 cluster: { logSegmentSize: 64KiB }
 workload:
   - { process: one-task, rate: 2/s, variables: 16200B, until: 20s }

@@ -1,10 +1,10 @@
-# Question: what does a follower make of messages that are older than the snapshot it has got since?
+# Question: how does a follower handle messages that are older than the snapshot it has since received?
 #
 # Half of what goes to and from broker 2 is 15 s late or more. So it is sent snapshots, and then gets entries and
 # pieces of snapshots that these have replaced long ago: nothing may be lost or begin anew because of them.
 apiVersion: waggle/v1alpha1
 name: snapshot-overtakes-entries
-question: What does a follower make of messages that are older than the snapshot it has got since?
+question: How does a follower handle messages that are older than the snapshot it has since received?
 cluster: { brokers: 3, partitions: 3, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 5/s, until: 4m }]
 exporters: [{ id: recorder, type: recorder }]

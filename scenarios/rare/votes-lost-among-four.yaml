@@ -1,10 +1,10 @@
-# Question: do four replicas find one leader when votes are lost and come late?
+# Question: do four replicas elect one leader when votes are lost or delayed?
 #
 # Of four votes two decide nothing, for or against: a candidate asks again in a new term, and gives up after
 # that. What it had asked for before arrives when the term is over.
 apiVersion: waggle/v1alpha1
 name: votes-lost-among-four
-question: Do four replicas find one leader when votes are lost and come late?
+question: Do four replicas elect one leader when votes are lost or delayed?
 cluster: { brokers: 4, partitions: 3, replicationFactor: 4 }
 workload: [{ process: one-task, rate: 20/m, until: 3m }]
 exporters: [{ id: recorder, type: recorder }]

@@ -1,10 +1,10 @@
-# Question: Is a backlog waited for as long as it becomes smaller?
+# Question: does the run wait for a backlog as long as it keeps shrinking?
 #
 # The load is three times what the slow exporter takes. It needs more than five minutes behind the load
 # to catch up, and catches up: nobody is to blame.
 apiVersion: waggle/v1alpha1
 name: backlog-larger-than-five-minutes
-question: Is a backlog waited for as long as it becomes smaller?
+question: Does the run wait for a backlog as long as it keeps shrinking?
 cluster: { brokers: 1, partitions: 1, replicationFactor: 1 }
 workload: [{ process: one-task, rate: 2/s, until: 8m }]
 exporters:

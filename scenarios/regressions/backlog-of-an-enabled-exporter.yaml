@@ -1,11 +1,11 @@
-# Question: Is a backlog also waited for when an exporter is owed only part of it?
+# Question: does the run also wait for a backlog when an exporter must receive only part of it?
 #
 # The load is three times what the slow exporters take. Close to its end one of them is disabled and enabled
 # again: it is owed only what comes from then on, but goes on where its director was reading, far behind, and
 # gets all that is left. That takes more than five minutes, and becomes less all the time: nobody is to blame.
 apiVersion: waggle/v1alpha1
 name: backlog-of-an-enabled-exporter
-question: Is a backlog also waited for when an exporter is owed only part of it?
+question: Does the run also wait for a backlog when an exporter must receive only part of it?
 cluster: { brokers: 1, partitions: 1, replicationFactor: 1 }
 workload: [{ process: one-task, rate: 2/s, until: 8m }]
 exporters:

@@ -1,10 +1,10 @@
-# Question: is a change of exporters made again if nobody has that exporter in his configuration when it gets lost?
+# Question: is a lost exporter change reapplied if no broker has that exporter in its configuration at the time?
 #
 # Broker 0 accepts it while the others cannot hear it, and loses its disk. Then every broker runs without the exporter,
 # and none can say whether it is enabled; when it is back, the operator finds out and asks again.
 apiVersion: waggle/v1alpha1
 name: change-lost-while-its-exporter-is-away
-question: Is a change of exporters made again if nobody has that exporter in his configuration when it gets lost?
+question: Is a lost exporter change reapplied if no broker has that exporter in its configuration at the time?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, snapshotPeriod: 1m }
 workload:
   - { process: one-task, rate: 10/s, until: 200s }

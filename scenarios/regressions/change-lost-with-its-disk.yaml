@@ -1,10 +1,10 @@
-# Question: is a change of exporters made again if the coordinator loses it with its disk?
+# Question: is an exporter change reapplied if the coordinator loses it with its disk?
 #
 # It was accepted, but one broker is down and has not carried it out; then the disk of broker 0 is gone. Whoever asked
 # has his answer, so the operator asks again by himself.
 apiVersion: waggle/v1alpha1
 name: change-lost-with-its-disk
-question: Is a change of exporters made again if the coordinator loses it with its disk?
+question: Is an exporter change reapplied if the coordinator loses it with its disk?
 cluster: { brokers: 5, partitions: 1, replicationFactor: 5 }
 workload:
   - { process: one-task, rate: 10/s, until: 60s }

@@ -1,10 +1,10 @@
-# Question: does a deposed leader stay harmless while it waits for its exporter to come back?
+# Question: is a deposed leader harmless while it waits for an exporter call to return?
 #
 # Its services close in order, the exporters first; a flush that takes seconds keeps the stream processor
 # open meanwhile. It then saw commands of the next leader and wrote behind positions that were taken.
 apiVersion: waggle/v1alpha1
 name: deposed-leader-with-slow-exporter
-question: Does a deposed leader stay harmless while it waits for its exporter to come back?
+question: Is a deposed leader harmless while it waits for an exporter call to return?
 workload: [{ process: one-task, rate: 20/m, until: 1m }]
 exporters:
   - { id: slow, type: recorder, args: { bulk: { size: 2000, delay: 1 } }, sink: { latency: 20s } }

@@ -1,11 +1,11 @@
-# Question: is anything lost when disks fail, fill and rot again and again under load?
+# Question: is anything lost when disks repeatedly fail, fill up and corrupt data under load?
 #
 # Found with it: a log reset whose directory sync failed left a segment without a name in the middle of the
 # log; a blank raft.meta beside a log was taken for a first start. Small segments and chunks, so that resets,
 # installs and deletions of segments meet the errors.
 apiVersion: waggle/v1alpha1
 name: disk-errors-and-rot
-question: Is anything lost when disks fail, fill and rot again and again under load?
+question: Is anything lost when disks repeatedly fail, fill up and corrupt data under load?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3, logSegmentSize: 64KiB, snapshotChunkSize: 4KiB }
 workload:
   - { process: one-task, rate: 15/s, until: 4m, failures: 2% }

@@ -1,9 +1,9 @@
-# Question: Who is named when a disk fills because one exporter can never open?
+# Question: what is blamed when a disk fills up because one exporter can never open?
 #
 # The director starts anew every 10 s. Each start tells the positions again, which was taken for progress.
 apiVersion: waggle/v1alpha1
 name: disk-filled-behind-a-closed-door
-question: Who is named when a disk fills because one exporter can never open?
+question: What is blamed when a disk fills up because one exporter can never open?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 256KiB, disk: { size: 8MiB } }
 workload: [{ process: one-task, rate: 30/s, until: 3m }]
 exporters:

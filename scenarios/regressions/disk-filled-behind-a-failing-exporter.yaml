@@ -1,9 +1,9 @@
-# Question: Who is named when a disk fills because one exporter fails for ever?
+# Question: what is blamed when a disk fills up because one exporter fails forever?
 #
 # It takes no record, so nobody gets any further and nothing may be deleted. A larger disk would fill as well.
 apiVersion: waggle/v1alpha1
 name: disk-filled-behind-a-failing-exporter
-question: Who is named when a disk fills because one exporter fails for ever?
+question: What is blamed when a disk fills up because one exporter fails forever?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 256KiB, disk: { size: 8MiB } }
 workload: [{ process: one-task, rate: 30/s, until: 3m }]
 exporters:

@@ -1,10 +1,10 @@
-# Question: Who is named when a disk fills because one exporter acknowledges nothing?
+# Question: what is blamed when a disk fills up because one exporter acknowledges nothing?
 #
 # The log is kept for that exporter alone, so the disk is not too small: it would be too small for ever. The
 # other exporter has everything.
 apiVersion: waggle/v1alpha1
 name: disk-filled-by-one-exporter
-question: Who is named when a disk fills because one exporter acknowledges nothing?
+question: What is blamed when a disk fills up because one exporter acknowledges nothing?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, logSegmentSize: 256KiB, disk: { size: 8MiB } }
 workload: [{ process: one-task, rate: 30/s, until: 3m }]
 exporters:

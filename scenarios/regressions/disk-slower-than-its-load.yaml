@@ -1,11 +1,11 @@
-# Question: Is a disk that is slower than its load told from an engine that does not get on?
+# Question: is an overloaded disk distinguished from an engine that makes no progress?
 #
 # Each sync takes 100 ms, and 200 instances a second are asked for. The log takes in no more than its commits let out,
 # clients compete for that, and due work waits with them; even the trickle of the end is too much. What is written
 # is committed many seconds later: the scenario is to blame that the run does not end, and no timer of the engine's.
 apiVersion: waggle/v1alpha1
 name: disk-slower-than-its-load
-question: Is a disk that is slower than its load told from an engine that does not get on?
+question: Is an overloaded disk distinguished from an engine that makes no progress?
 cluster: { brokers: 1, partitions: 1, replicationFactor: 1, disk: { sync: 100ms } }
 workload: [{ process: one-task, rate: 200/s, until: 3m }]
 exporters: [{ id: steady, type: recorder }]

@@ -1,11 +1,11 @@
-# Question: Do clients find the leader again when others than its replicas are asked meanwhile?
+# Question: do clients find the leader again after asking brokers that hold no replica?
 #
 # The leader stands still for longer than a request may take, so clients ask elsewhere, and its disk is
 # full for a while. Brokers without a replica of the partition must say so at once. When they kept
 # silent, each cost ten seconds, and the leader got no command long after it could take them again.
 apiVersion: waggle/v1alpha1
 name: full-disk-beside-brokers-without-a-replica
-question: Do clients find the leader again when others than its replicas are asked meanwhile?
+question: Do clients find the leader again after asking brokers that hold no replica?
 cluster: { brokers: 7, partitions: 1, replicationFactor: 1, disk: { size: 64MiB, sync: 10ms } }
 workload: [{ process: one-task, rate: 2/s, until: 3m }]
 exporters: [{ id: recorder, type: recorder }]

@@ -1,10 +1,10 @@
-# Question: Is a job timed out in its turn when commands wait for longer than it may be late?
+# Question: is a job's timeout accepted as on time when it is delayed only by a long command queue?
 #
 # A slow disk and four partitions on it: commands wait for many seconds, and the command that times a
 # job out waits behind them. It was written in time, which is all that a clock can do.
 apiVersion: waggle/v1alpha1
 name: overdue-jobs-behind-commands
-question: Is a job timed out in its turn when commands wait for longer than it may be late?
+question: Is a job's timeout accepted as on time when it is delayed only by a long command queue?
 cluster:
   brokers: 1
   partitions: 4

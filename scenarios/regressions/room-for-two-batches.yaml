@@ -1,10 +1,10 @@
-# Question: do messages expire, and do subscriptions end, where the log takes two batches at a time?
+# Question: do messages expire and subscriptions end when the log accepts only two batches at a time?
 #
 # What partitions ask each other is dropped while there is no room, and asked again half a minute later. A look for
 # expired messages comes once a minute, and often meets with a full log.
 apiVersion: waggle/v1alpha1
 name: room-for-two-batches
-question: Do messages expire, and do subscriptions end, where the log takes two batches at a time?
+question: Do messages expire and subscriptions end when the log accepts only two batches at a time?
 cluster:
   brokers: 3
   partitions: 4

@@ -1,10 +1,10 @@
-# Question: Is a position that moves by records of no interest not taken for an acknowledgement?
+# Question: is a position that advances over filtered records distinguished from an acknowledgement?
 #
 # While exporting is soft paused an exporter's position stands still, also past records that its filter
 # refuses. When it is resumed the position moves at once, and nobody has acknowledged anything.
 apiVersion: waggle/v1alpha1
 name: skipped-while-soft-paused
-question: Is a position that moves by records of no interest not taken for an acknowledgement?
+question: Is a position that advances over filtered records distinguished from an acknowledgement?
 workload: [{ process: one-task, rate: 2/s, until: 1m }]
 exporters:
   - { id: incidents, type: recorder, args: { filter: { recordTypes: [EVENT], valueTypes: [INCIDENT] } } }

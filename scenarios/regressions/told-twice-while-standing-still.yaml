@@ -1,10 +1,10 @@
-# Question: Does the last word of an operator count when a broker hears several at once?
+# Question: does the operator's last request win when a frozen broker receives several at once?
 #
 # The broker stands still while it is told to pause, to resume and to pause again. Afterwards it answers
 # all three, and has carried out the last one before the first answer is out.
 apiVersion: waggle/v1alpha1
 name: told-twice-while-standing-still
-question: Does the last word of an operator count when a broker hears several at once?
+question: Does the operator's last request win when a frozen broker receives several at once?
 workload: [{ process: one-task, rate: 5/s, until: 1m }]
 exporters:
   - { id: recorder, type: recorder }

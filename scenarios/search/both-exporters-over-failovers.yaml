@@ -1,6 +1,6 @@
 apiVersion: waggle/v1alpha1
 name: both-exporters-over-failovers
-question: Does a search engine hold each record once, and show operators the truth, after leaders died?
+question: Does a search engine hold each record once, and show the correct state, after failovers?
 cluster: { partitions: 2 }
 processes:
   - id: order

@@ -1,6 +1,6 @@
 apiVersion: waggle/v1alpha1
 name: nemesis-search
-question: Do all three exporters get through every fault of their sinks that leaves its records alone?
+question: Do all three exporters survive every sink fault that does not destroy stored records?
 # Without service.restore, service.expire and service.rollover, which lose or double records whoever exports.
 workload: [{ process: one-task, rate: 1/s, until: 30s, failures: 30%, cancels: 10%, variables: 16B, trickle: 4s }]
 services:

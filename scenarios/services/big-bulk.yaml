@@ -1,10 +1,10 @@
-# Question: What happens when a bulk is larger than the sink takes?
+# Question: what happens when a bulk exceeds the sink's size limit?
 #
 # The exporter counts records, and a burst of large variables makes 200 of them too large. It sends
 # the same bulk for ever. A `memoryLimit` well below the limit of the sink is the cure.
 apiVersion: waggle/v1alpha1
 name: big-bulk
-question: What happens when a bulk is larger than the sink takes?
+question: What happens when a bulk exceeds the sink's size limit?
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 2/s, until: 15s }

@@ -1,10 +1,10 @@
-# Question: Is the engine blamed for positions that stand while an exporter waits for its sink?
+# Question: is the engine blamed for positions that do not advance while an exporter waits for its sink?
 #
 # No. An exporter is disabled and enabled again while its timer, and then its close, wait 30 s for
 # an answer. So long the director cannot skip records for the other exporter.
 apiVersion: waggle/v1alpha1
 name: disabled-while-it-waits-for-its-sink
-question: Is the engine blamed for positions that stand while an exporter waits for its sink?
+question: Is the engine blamed for positions that do not advance while an exporter waits for its sink?
 workload: [{ process: one-task, rate: 2/s, until: 45s }]
 services: [{ id: events, type: topic }]
 exporters:

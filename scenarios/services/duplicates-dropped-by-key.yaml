@@ -1,11 +1,11 @@
-# Question: What does a sink lose that drops duplicates by the key of the record?
+# Question: what does a sink lose if it deduplicates by record key?
 #
 # Most of the log. A key names a job or an element, not a record: CREATED and COMPLETED share it,
 # and many commands have -1. Partition and position name one record, so that table drops what the
 # failover repeats and nothing else.
 apiVersion: waggle/v1alpha1
 name: duplicates-dropped-by-key
-question: What does a sink lose that drops duplicates by the key of the record?
+question: What does a sink lose if it deduplicates by record key?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 2/s, until: 30s }]
 services:

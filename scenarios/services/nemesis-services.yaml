@@ -1,9 +1,9 @@
-# Question: Do records reach tables, topics and webhooks whatever happens on the way?
+# Question: do records reach tables, topics and webhooks under random faults?
 #
 # Faults of brokers and of services at random, while calls wait for their answers.
 apiVersion: waggle/v1alpha1
 name: nemesis-services
-question: Do records reach tables, topics and webhooks whatever happens on the way?
+question: Do records reach tables, topics and webhooks under random faults?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload: [{ process: one-task, rate: 2/s, until: 1m, failures: 20% }]
 services:

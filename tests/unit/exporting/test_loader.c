@@ -63,9 +63,10 @@ static void refuses_a_table_that_is_too_small(void **state) {
     port_harness_init(&p, 1, NULL);
     use_path(&p, 0, LIBRARY("small_table"));
     assert_int_equal(port_harness_start(&p), WG_LOADER_ABI_MISMATCH);
-    snprintf(expected, sizeof expected,
-             CANNOT(LIBRARY("small_table")) "its function table has 40 bytes; at least %zu are required",
-             sizeof(struct wg_exporter_plugin));
+    snprintf(
+        expected, sizeof expected,
+        CANNOT(LIBRARY("small_table")) "its function table has 40 bytes; at least %zu are required",
+        sizeof(struct wg_exporter_plugin));
     assert_string_equal(p.message, expected);
     port_harness_done(&p);
 }
@@ -118,8 +119,7 @@ static void refuses_unknown_arguments(void **state) {
     } cases[] = {
         {"recorder", "{\"blk\":1}", "unknown argument \"blk\""},
         {"recorder", "{\"bulk\":{\"sise\":1}}", "unknown argument \"bulk.sise\""},
-        {"recorder", "{\"bulk\":{\"size\":0}}",
-         "bulk.size: expected a whole number of at least 1"},
+        {"recorder", "{\"bulk\":{\"size\":0}}", "bulk.size: expected a whole number of at least 1"},
         {"recorder", "{\"bulk\":{\"delay\":\"1 day\"}}",
          "bulk.delay: expected a duration such as \"50ms\" or \"1s\""},
         {"recorder", "{\"bulk\":3}", "bulk: expected an object"},
@@ -131,7 +131,8 @@ static void refuses_unknown_arguments(void **state) {
         {"recorder", "{\"bulk\":{\"memoryLimit\":\"1 GB\"}}",
          "bulk.memoryLimit: expected a size such as \"64KiB\" or a number of bytes"},
         {"faulty", "{\"mode\":\"lazy\"}", "mode: unknown value \"lazy\""},
-        {"faulty", "{\"mode\":\"loses\",\"in\":\"open\"}", "in: mode \"loses\" always affects the same call"},
+        {"faulty", "{\"mode\":\"loses\",\"in\":\"open\"}",
+         "in: mode \"loses\" always affects the same call"},
         {"faulty", "{\"mode\":\"fails\",\"in\":\"bed\"}", "in: unknown value \"bed\""},
         {"faulty", "{\"chance\":101}", "chance: expected a percentage of at most 100"},
         {"faulty", "{\"partitions\":[1,64]}",

@@ -322,7 +322,8 @@ static void two_events_for_the_same_are_refused(void **unused) {
     OPEN START TASK("t") CATCH("a", one) CATCH("b", two) JOIN("j") END("e") FLOW("f1", "s", "t")   \
         FLOW("f2", "t", "j") FLOW("f3", "a", "j") FLOW("f4", "b", "j") FLOW("f5", "j", "e") CLOSE
     compiled(BOTH(" errorRef=\"R\"", ""));
-    refused(BOTH(" errorRef=\"R\"", " errorRef=\"R\""), "the event on line 6 catches the same errors");
+    refused(BOTH(" errorRef=\"R\"", " errorRef=\"R\""),
+            "the event on line 6 catches the same errors");
     refused(BOTH("", ""), "the same errors");
 }
 

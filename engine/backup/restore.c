@@ -386,16 +386,16 @@ static void put_in_place(struct wg_restore *restore) {
         status = move_files(restore, &m->segments, false);
     }
     if (status != WG_OK) {
-        reject_copy(restore, status, "its files could not be put in place");
+        reject_copy(restore, status, "its files could not be moved into place");
     } else if ((status = check_snapshot(restore)) != WG_OK) {
-        reject_copy(restore, status, "the snapshot does not fit its checksums");
+        reject_copy(restore, status, "the snapshot does not match its checksums");
     } else if ((status = cut_log(restore, &cut)) != WG_OK) {
         reject_copy(restore, status,
                     status == WG_NOT_FOUND || status == WG_INVALID
                         ? "the log does not contain the checkpoint"
                         : "the log cannot be read up to the checkpoint");
     } else if (!joins(restore, &cut)) {
-        reject_copy(restore, WG_GAP, "the log begins behind the snapshot");
+        reject_copy(restore, WG_GAP, "the log begins after the snapshot ends");
     } else if (checked != WG_OK) {
         reject_copy(restore, checked, finding);
     } else if ((status = sync_folders(restore)) != WG_OK) {

@@ -111,7 +111,7 @@ static bool check_unique(struct wg_env *env, const struct wg_backup_files *set,
         good = take_place(set->files, i, table, slots);
     }
     wg_free(env, table, slots * sizeof *table);
-    return good || refuse(error, WG_MANIFEST_TWICE, "a file name comes twice");
+    return good || refuse(error, WG_MANIFEST_TWICE, "duplicate file name");
 }
 
 static bool is_utf8(struct wg_bytes text) {
@@ -128,9 +128,9 @@ static bool is_utf8(struct wg_bytes text) {
 
 static bool check_text(struct wg_bytes text, uint32_t most, struct wg_manifest_error *error) {
     if (text.len > most) {
-        return refuse(error, WG_MANIFEST_TOO_LARGE, "a text is too long");
+        return refuse(error, WG_MANIFEST_TOO_LARGE, "a string is too long");
     }
-    return is_utf8(text) || refuse(error, WG_MANIFEST_TEXT, "a text must be UTF-8");
+    return is_utf8(text) || refuse(error, WG_MANIFEST_TEXT, "a string must be UTF-8");
 }
 
 static bool check_files(struct wg_env *env, const struct wg_backup_manifest *manifest,
@@ -159,7 +159,7 @@ static bool check_files(struct wg_env *env, const struct wg_backup_manifest *man
 static bool check_id(const struct wg_backup_manifest *manifest, struct wg_manifest_error *error) {
     return (manifest->node_id <= INT32_MAX && manifest->partition_id >= 1 &&
             manifest->partition_id <= MAX_PARTITION && manifest->checkpoint_id >= 1) ||
-           refuse(error, WG_MANIFEST_RANGE, "node, partition or checkpoint cannot be");
+           refuse(error, WG_MANIFEST_RANGE, "invalid node, partition or checkpoint");
 }
 
 static bool check_descriptor(const struct wg_backup_manifest *manifest,
@@ -170,7 +170,8 @@ static bool check_descriptor(const struct wg_backup_manifest *manifest,
     }
     if (manifest->checkpoint_position < 1 || manifest->number_of_partitions < 1 ||
         manifest->number_of_partitions > MAX_PARTITION) {
-        return refuse(error, WG_MANIFEST_RANGE, "checkpoint position or partitions cannot be");
+        return refuse(error, WG_MANIFEST_RANGE,
+                      "invalid checkpoint position or number of partitions");
     }
     return check_text(manifest->snapshot_id, WG_MANIFEST_MAX_NAME, error) &&
            check_text(manifest->broker_version, MAX_VERSION, error);
@@ -181,7 +182,7 @@ static bool check_all(struct wg_env *env, const struct wg_backup_manifest *manif
     if (manifest->status < WG_BACKUP_FAILED || manifest->status > WG_BACKUP_COMPLETED ||
         manifest->dialect > WG_MANIFEST_STORE ||
         (manifest->deleted && manifest->status != WG_BACKUP_FAILED)) {
-        return refuse(error, WG_MANIFEST_STATUS, "there is no such status");
+        return refuse(error, WG_MANIFEST_STATUS, "unknown status");
     }
     if (!wg_instant_is_valid(&manifest->created_at) ||
         !wg_instant_is_valid(&manifest->modified_at)) {
@@ -245,7 +246,7 @@ static bool take_number(struct parse *p, int64_t least, int64_t most, int64_t *r
         return false;
     }
     if (number < least || number > most) {
-        return fail(p, WG_MANIFEST_RANGE, "a number cannot be true");
+        return fail(p, WG_MANIFEST_RANGE, "a number is out of range");
     }
     *ret_number = number;
     return true;
@@ -261,7 +262,7 @@ static bool find_field(struct parse *p, struct wg_bytes key, const char *const *
     }
     *ret_field = i;
     if (i < count && (*seen >> i & 1u) != 0) {
-        return fail(p, WG_MANIFEST_TWICE, "a field comes twice");
+        return fail(p, WG_MANIFEST_TWICE, "duplicate field");
     }
     *seen |= i < count ? 1u << i : 0;
     return true;
@@ -476,7 +477,7 @@ static bool take_status(struct parse *p) {
     }
     p->manifest->status = WG_BACKUP_FAILED;
     p->manifest->deleted = wg_json_raw_is(raw, deleted_names[p->manifest->dialect]);
-    return p->manifest->deleted || fail(p, WG_MANIFEST_STATUS, "there is no such status");
+    return p->manifest->deleted || fail(p, WG_MANIFEST_STATUS, "unknown status");
 }
 
 static bool take_instant(struct parse *p, struct wg_instant *instant) {
@@ -484,11 +485,11 @@ static bool take_instant(struct parse *p, struct wg_instant *instant) {
     if (p->manifest->dialect == WG_MANIFEST_S3) {
         return wg_json_raw_number(&p->r, &raw) &&
                (wg_instant_from_number(raw, instant) ||
-                fail(p, WG_MANIFEST_TIME, "a time is a number of seconds since 1970"));
+                fail(p, WG_MANIFEST_TIME, "a time must be a number of seconds since 1970"));
     }
     return wg_json_raw_string(&p->r, &raw) &&
            (wg_instant_from_iso(raw, instant) ||
-            fail(p, WG_MANIFEST_TIME, "a time is like 2023-11-14T22:13:20.5Z"));
+            fail(p, WG_MANIFEST_TIME, "a time must look like 2023-11-14T22:13:20.5Z"));
 }
 
 static bool take_field(struct parse *p, uint32_t field) {
@@ -536,7 +537,7 @@ static bool take_manifest(struct parse *p) {
     while (wg_json_next_member(&p->r, &first, &key)) {
         struct wg_backup_files *old = old_list(p, key);
         if (old != NULL && old->present) {
-            return fail(p, WG_MANIFEST_TWICE, "a field comes twice");
+            return fail(p, WG_MANIFEST_TWICE, "duplicate field");
         }
         if (old != NULL) {
             if (!take_list(p, old, true)) {

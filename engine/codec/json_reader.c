@@ -83,7 +83,7 @@ static bool next(struct wg_json_reader *r, bool *first, uint8_t close) {
         return false;
     }
     if (!*first && (r->at == r->end || *r->at != ',')) {
-        return fail(r, "a comma or the end of what was opened must follow");
+        return fail(r, "expected a comma or a closing bracket");
     }
     r->at += !*first;
     *first = false;
@@ -169,7 +169,7 @@ bool wg_json_raw_string(struct wg_json_reader *r, struct wg_bytes *ret_raw) {
     while (r->at < r->end && *r->at != '"') {
         uint32_t n = char_bytes(r->at, r->end);
         if (n == 0) {
-            return fail(r, "a string cannot hold this");
+            return fail(r, "invalid character or escape in a string");
         }
         r->at += n;
     }
@@ -214,7 +214,7 @@ bool wg_json_raw_number(struct wg_json_reader *r, struct wg_bytes *ret_raw) {
     bool good = take_char(r, '0') || digits(r) > 0;
     good = good && (!take_char(r, '.') || digits(r) > 0) && take_exponent(r);
     if (!good) {
-        return fail(r, "a number cannot go on like this");
+        return fail(r, "malformed number");
     }
     *ret_raw = wg_bytes_of(start, (size_t)(r->at - start));
     return true;

@@ -88,10 +88,10 @@ void feel_unexpected(struct feel_scanner *s, const char *expected, struct wg_byt
                                            {"&", "; FEEL has `and`"},
                                            {"|", "; FEEL has `or`"},
                                            {"!", "; FEEL has `not(...)`"},
-                                           {"'", "; texts stand in double quotes"},
-                                           {"\u201c", "; texts stand in straight quotes"},
+                                           {"'", "; strings need double quotes"},
+                                           {"\u201c", "; strings need straight quotes"},
                                            {"%", "; FEEL has `modulo(a, b)`"},
-                                           {"..", "; a range is supported only behind `in`"}};
+                                           {"..", "; a range is supported only after `in`"}};
     if (s->feel->failed) {
         return;
     }

@@ -99,7 +99,8 @@ static struct wg_plugin_action *add_action(struct wg_exporter_ctx *ctx,
                                            enum wg_plugin_action_kind kind) {
     if (ctx->action_count == ACTIONS_MAX) {
         sim_plugin_breach(ctx, SIM_BREACH_TOO_MANY_ACTIONS, ACTIONS_MAX,
-                          "did more than %d acknowledgements and timers in one call", ACTIONS_MAX);
+                          "made more than %d acknowledge and schedule calls in one call",
+                          ACTIONS_MAX);
         return NULL;
     }
     if (ctx->action_count == ctx->action_capacity) {
@@ -117,7 +118,7 @@ static int32_t set_filter(struct wg_exporter_ctx *ctx, const struct wg_exporter_
     }
     if (filter == NULL || filter->struct_size < sizeof *filter) {
         sim_plugin_breach(ctx, SIM_BREACH_INVALID_FILTER, 0,
-                          "gave set_filter a struct that is too small");
+                          "passed set_filter a struct that is too small");
         return WG_EXPORTER_FATAL;
     }
     struct wg_plugin_action *action = add_action(ctx, WG_PLUGIN_SET_FILTER);
@@ -139,7 +140,7 @@ static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
     }
     if (metadata.ptr != NULL && metadata.len > METADATA_MAX) {
         sim_plugin_breach(ctx, SIM_BREACH_METADATA_TOO_LARGE, (int64_t)metadata.len,
-                          "acknowledged %lld with %llu bytes of metadata, at most %d are taken",
+                          "acknowledged %lld with %llu bytes of metadata; the limit is %d",
                           (long long)position, (unsigned long long)metadata.len, METADATA_MAX);
         return WG_EXPORTER_FATAL;
     }
@@ -208,7 +209,7 @@ static int32_t complete(struct wg_exporter_ctx *ctx, int64_t position, int32_t r
     }
     if (ctx->waits_for != position || position == WG_POSITION_NONE) {
         sim_plugin_breach(ctx, SIM_BREACH_NOTHING_PENDING, position,
-                          "completed position %lld, for which nothing waits", (long long)position);
+                          "completed position %lld, which is not pending", (long long)position);
         return WG_EXPORTER_FATAL;
     }
     if (result != WG_EXPORTER_OK && result != WG_EXPORTER_RETRY) {
@@ -233,7 +234,7 @@ static int32_t skip(struct wg_exporter_ctx *ctx, int64_t position) {
     }
     if (position != ctx->call->record->position) {
         sim_plugin_breach(ctx, SIM_BREACH_WRONG_RECORD_SKIPPED, position,
-                          "skipped position %lld while it was given %lld", (long long)position,
+                          "skipped position %lld while exporting %lld", (long long)position,
                           (long long)ctx->call->record->position);
         return WG_EXPORTER_FATAL;
     }
@@ -288,7 +289,7 @@ static struct wg_exporter_str record_json(struct wg_exporter_ctx *ctx,
     }
     if (record == NULL || record->host_record != ctx->call->record) {
         sim_plugin_breach(ctx, SIM_BREACH_WRONG_RECORD_JSON, 0,
-                          "asked for the JSON of another record");
+                          "requested the JSON of a record other than the current one");
         return none;
     }
     port->json.len = 0;
@@ -398,7 +399,7 @@ static int32_t file_append(struct wg_exporter_ctx *ctx, struct wg_exporter_str n
     }
     if (!sim_plugin_file_name_ok(name.ptr, (size_t)name.len)) {
         sim_plugin_breach(ctx, SIM_BREACH_INVALID_FILE_NAME, (int64_t)name.len,
-                          "named a file that is not below its folder");
+                          "named a file outside its folder");
         return WG_EXPORTER_FATAL;
     }
     struct sim_plugin_file *file =
@@ -414,7 +415,7 @@ static int32_t file_sync(struct wg_exporter_ctx *ctx, struct wg_exporter_str nam
     }
     if (!sim_plugin_file_name_ok(name.ptr, (size_t)name.len)) {
         sim_plugin_breach(ctx, SIM_BREACH_INVALID_FILE_NAME, (int64_t)name.len,
-                          "named a file that is not below its folder");
+                          "named a file outside its folder");
         return WG_EXPORTER_FATAL;
     }
     struct sim_plugin_file *file =

@@ -64,10 +64,10 @@ static bool begins(struct wg_exporter_str text, const char *start) {
 /* What is wrong with it; NULL = nothing. */
 static const char *flaw_of(const struct wg_exporter_http_request *r) {
     if (r == NULL || r->struct_size < sizeof *r) {
-        return "a struct that is too small, or more bytes than its process can hand over";
+        return "a struct that is too small, or more bytes than its process can transfer";
     }
     if (!is_within(r->method, 'A', 'Z')) {
-        return "a method that is not capital letters";
+        return "a method that is not in uppercase letters";
     }
     if (!is_within(r->url, '!', UINT8_MAX)) {
         return "a URL with spaces or control characters, or of more than 64 KiB";
@@ -199,7 +199,7 @@ static int32_t admit(struct wg_exporter_ctx *ctx, struct wg_exporter_http_respon
     }
     if (!has_room) {
         sim_plugin_breach(ctx, SIM_BREACH_INVALID_HTTP_RESPONSE, 0,
-                          "gave %s a response without its struct_size", function);
+                          "passed %s a response without its struct_size", function);
     }
     return has_room ? WG_EXPORTER_OK : WG_EXPORTER_FATAL;
 }
@@ -269,8 +269,9 @@ int32_t sim_plugin_http_start(struct wg_exporter_ctx *ctx,
     }
     struct errand **link = find(ctx->http, timer);
     if (*link != NULL) {
-        sim_plugin_breach(ctx, SIM_BREACH_EXCHANGE_IN_USE, timer,
-                          "started exchange %u before it had taken the last of that number", timer);
+        sim_plugin_breach(
+            ctx, SIM_BREACH_EXCHANGE_IN_USE, timer,
+            "started exchange %u before collecting the previous response with that number", timer);
         return WG_EXPORTER_FATAL;
     }
     if (!can_send(ctx, request)) {

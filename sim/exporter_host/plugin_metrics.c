@@ -36,8 +36,8 @@ void sim_plugin_count(struct wg_exporter_ctx *ctx, struct wg_exporter_str name, 
     if (metric == NULL) {
         sim_plugin_breach(ctx, is_sound ? SIM_BREACH_TOO_MANY_METRICS : SIM_BREACH_INVALID_METRIC,
                           more, "%s",
-                          is_sound ? "counted one metric too many"
-                                   : "counted backwards, or under no valid name");
+                          is_sound ? "exceeded the maximum number of metrics"
+                                   : "decremented a counter or used an invalid metric name");
         return;
     }
     metric->value += (uint64_t)more;

@@ -590,11 +590,12 @@ static enum wg_plugin_result judge_answer(struct wg_exporter_ctx *ctx, int32_t a
     }
     if (answer == WG_EXPORTER_FATAL && !ctx->hangs) {
         sim_plugin_breach(ctx, SIM_BREACH_FATAL, position,
-                          "answered FATAL to its %s call (position %lld)%s%s", name,
+                          "returned FATAL from its %s call (position %lld)%s%s", name,
                           (long long)position, ctx->error[0] == '\0' ? "" : ": ", ctx->error);
     } else if (answer != WG_EXPORTER_RETRY && !ctx->hangs) {
         sim_plugin_breach(ctx, SIM_BREACH_RESULT, answer,
-                          "answered %d to its %s call, which is no result of it", answer, name);
+                          "returned %d from its %s call, which is not a valid result", answer,
+                          name);
     }
     return WG_PLUGIN_FAILED;
 }

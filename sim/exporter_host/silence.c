@@ -42,8 +42,8 @@ void sim_silence_note_request(struct wg_exporter_ctx *ctx) {
 
 static void report(struct wg_exporter_ctx *ctx) {
     sim_plugin_breach(ctx, SIM_BREACH_NO_TIMEOUT, LONGEST_TIMEOUT_S,
-                      "still waited for a silent service after %d real seconds: no timeout seen. "
-                      "Give each request a timeout of at most that long",
+                      "was still waiting for an unresponsive service after %d real seconds: no "
+                      "timeout seen. Give each request a timeout of at most that long",
                       LONGEST_TIMEOUT_S);
 }
 

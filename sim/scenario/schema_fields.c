@@ -23,7 +23,7 @@ static const char *shape_text(enum sim_shape shape) {
     case SIM_SHAPE_VERSION:
         return "`waggle/v1alpha1`";
     case SIM_SHAPE_TEXT:
-        return "a text";
+        return "a string";
     case SIM_SHAPE_ARGS:
         return "a mapping";
     case SIM_SHAPE_TARGET:
@@ -62,7 +62,7 @@ static const char *shape_text(enum sim_shape shape) {
 
 static const char *reader_text(sim_reader read) {
     if (read == sim_read_text) {
-        return "a text";
+        return "a string";
     }
     if (read == sim_read_name) {
         return "a name";

@@ -8,65 +8,66 @@
 #define WG_SITUATION_MAP(X)                                                                        \
     /* --- elections --- */                                                                        \
     X(ELECTION_YIELDS, "election-left-to-higher-priority",                                         \
-      "A replica missed its leader and left the first try to members of higher priority.")         \
+      "A replica lost contact with its leader and let members of higher priority campaign first.") \
     X(POLL_OF_LEADER, "poll-refused-by-live-leader",                                               \
-      "A member that no longer heard the leader asked it whether it may become one itself.")       \
+      "A member that had lost contact with the leader sent it a pre-vote request.")                \
     X(POLL_OLD_LOG, "poll-refused-log-is-older",                                                   \
-      "A member was told before the vote that its log is too old to lead.")                        \
-    X(POLL_LOST, "poll-lost", "A member asked whether it may campaign, and no majority agreed.")   \
+      "A pre-vote was rejected because the member's log is outdated.")                             \
+    X(POLL_LOST, "poll-lost", "A member's pre-vote did not win a majority.")                       \
     X(POLL_LEADER_CAME, "poll-won-too-late",                                                       \
-      "A member was allowed to campaign when another leader had already shown up.")                \
+      "A member won its pre-vote after another leader had already appeared.")                      \
     X(VOTE_OLD_LOG, "vote-refused-log-is-older",                                                   \
-      "A vote was refused because the candidate's log is older than the voter's.")                 \
+      "A vote was rejected because the candidate's log is older than the voter's.")                \
     X(VOTE_GIVEN_AWAY, "vote-refused-given-to-another",                                            \
-      "A vote was refused because another candidate has it in this term.")                         \
-    X(VOTE_OLD_TERM, "vote-refused-old-term", "A vote was refused to a candidate of a past term.") \
+      "A vote was rejected because the voter had already voted for another candidate in this "     \
+      "term.")                                                                                     \
+    X(VOTE_OLD_TERM, "vote-refused-old-term",                                                      \
+      "A vote was rejected to a candidate of a past term.")                                        \
     X(VOTE_UNANSWERED, "vote-unanswered",                                                          \
-      "A member did not answer in time whether it agrees, and counted as against.")                \
+      "A member did not respond to a vote or pre-vote in time, which counted as a rejection.")     \
     X(VOTE_SECOND_ROUND, "vote-second-round",                                                      \
       "An election was undecided, and the candidate asked for votes again in a new term.")         \
     X(VOTE_GIVEN_UP, "vote-given-up", "A candidate gave up after two rounds without a majority.")  \
     X(VOTE_LOST, "vote-lost", "A majority voted against a candidate.")                             \
     X(CANDIDATE_FOLLOWS, "candidate-finds-leader",                                                 \
-      "A candidate heard a leader and followed it.")                                               \
+      "A candidate heard from a leader and became its follower.")                                  \
     X(LEADER_DEPOSED, "leader-finds-newer-leader",                                                 \
-      "A leader heard the leader of a newer term, and only then stopped leading.")                 \
+      "A leader stepped down only when it heard from the leader of a newer term.")                 \
     X(LEADER_LOST_QUORUM, "leader-without-majority-steps-down",                                    \
-      "A leader heard no majority for two election timeouts, and stepped down.")                   \
+      "A leader had no contact with a majority for two election timeouts, and stepped down.")      \
     X(UNWELL_YIELDS, "failing-disk-yields-leadership",                                             \
-      "A replica whose disk had failed let all others try to lead first.")                         \
+      "A replica whose disk had failed let all others campaign first.")                            \
     /* --- replication --- */                                                                      \
     X(APPEND_GAP, "append-refused-entries-missing",                                                \
-      "A follower refused entries because those before them are missing.")                         \
+      "A follower rejected entries because the preceding ones are missing.")                       \
     X(APPEND_OTHER_TERM, "append-refused-history-differs",                                         \
-      "A follower refused entries because the one before them is of another term.")                \
+      "A follower rejected entries because the preceding entry has a different term.")             \
     X(APPEND_CONFLICT, "append-replaces-conflicting-entries",                                      \
-      "A follower cut off entries of a former leader that conflict with the present one's.")       \
+      "A follower truncated a former leader's entries that conflict with the current leader's.")   \
     X(APPEND_CUTS_FLUSHED, "flushed-entries-cut-off",                                              \
-      "Entries that were safely on disk, but never committed, were cut off.")                      \
-    X(APPEND_KNOWN, "append-of-known-entries",                                                     \
-      "Entries came to a follower that has them already.")                                         \
+      "Entries that were durable but never committed were truncated.")                             \
+    X(APPEND_KNOWN, "append-of-known-entries", "A follower received entries that it already had.") \
     X(APPEND_OLD_TERM, "append-of-deposed-leader",                                                 \
-      "A follower refused entries of a leader whose term is over.")                                \
+      "A follower rejected entries from a leader of an old term.")                                 \
     X(APPEND_NO_SPACE, "append-without-space-at-follower",                                         \
-      "A follower's disk had no room for an entry.")                                               \
+      "A follower's disk had no space for an entry.")                                              \
     X(APPEND_PARTLY, "append-stored-in-part",                                                      \
-      "A follower stored some entries of a request and refused the rest.")                         \
+      "A follower stored some entries of a request and rejected the rest.")                        \
     X(APPEND_DISK_FAILED, "append-fails-at-followers-disk",                                        \
-      "A follower told its leader that its disk had failed.")                                      \
-    X(APPEND_TIMED_OUT, "append-unanswered", "A follower did not answer an append in time.")       \
+      "A follower reported a disk failure to its leader.")                                         \
+    X(APPEND_TIMED_OUT, "append-unanswered", "A follower did not respond to an append in time.")   \
     X(APPEND_LATE_ANSWER, "append-answered-late",                                                  \
-      "A follower's answer came twice, or after the leader had stopped waiting for it.")           \
+      "A follower's response arrived twice, or after the leader had timed out.")                   \
     X(FOLLOWER_BACKED_OFF, "failing-follower-gets-heartbeats-only",                                \
       "A follower had failed so often that its leader sent it nothing but heartbeats.")            \
     X(COMMIT_OLD_TERM, "majority-holds-entries-of-old-term",                                       \
-      "A majority held entries of an older term, which a leader must not commit by themselves.")   \
+      "A majority held entries of an older term, which a leader must not commit on their own.")    \
     X(COMMIT_OF_CUT, "commit-of-compacted-index",                                                  \
-      "A late request told a follower of commits that it had compacted long ago.")                 \
+      "A delayed request referred to commits that the follower had already compacted.")            \
     X(LEADER_RETRIED, "append-retried-after-disk-error",                                           \
-      "A leader's disk failed to take an entry, and was asked again.")                             \
+      "A leader's disk failed to write an entry, and the write was retried.")                      \
     X(LEADER_MADE_ROOM, "append-compacts-full-disk",                                               \
-      "A leader's disk was full, and compacting the log made room for the entry.")                 \
+      "A leader's disk was full, and compacting the log freed space for the entry.")               \
     X(LEADER_CANNOT_WRITE, "leader-cannot-write",                                                  \
       "A leader could not write an entry, and stepped down.")                                      \
     X(BATCH_TOO_LATE, "batch-of-ended-leadership",                                                 \
@@ -75,143 +76,146 @@
       "A leader or candidate stepped down because its disk had failed.")                           \
     /* --- snapshots over the network --- */                                                       \
     X(INSTALL_ENTRIES_GONE, "install-because-entries-are-gone",                                    \
-      "A follower got a snapshot because the leader's log no longer has what it lacks.")           \
+      "A follower received a snapshot because the entries it lacked were already compacted.")      \
     X(INSTALL_FAR_BEHIND, "install-because-far-behind",                                            \
-      "A follower got a snapshot because it lacked too many entries, all still in the log.")       \
+      "A follower received a snapshot because it lacked too many entries, all still in the log.")  \
     X(INSTALL_NEWER, "install-restarts-with-newer-snapshot",                                       \
-      "A leader took a new snapshot while it was sending the one before, and began anew.")         \
+      "A leader took a new snapshot while sending the previous one, and restarted the transfer.")  \
     X(INSTALL_UNREADABLE, "install-of-unreadable-snapshot",                                        \
       "A leader could not read the snapshot that it was to send.")                                 \
     X(INSTALL_TIMED_OUT, "install-unanswered",                                                     \
-      "A follower did not confirm a piece of a snapshot in time; it was sent again.")              \
+      "A follower did not confirm a snapshot chunk in time; it was sent again.")                   \
     X(INSTALL_REFUSED, "install-refused",                                                          \
-      "A follower refused a piece of a snapshot, and the leader began anew.")                      \
+      "A follower rejected a snapshot chunk, and the leader restarted the transfer.")              \
     X(INSTALL_AND_CUT, "log-cut-while-snapshot-is-sent",                                           \
-      "A leader cut segments from its log while a follower was receiving a snapshot.")             \
+      "A leader compacted its log while a follower was receiving a snapshot.")                     \
     X(INSTALL_REPEATED, "install-piece-came-twice",                                                \
-      "A follower got a piece of a snapshot that it had stored already.")                          \
+      "A follower received a snapshot chunk that it had already stored.")                          \
     X(INSTALL_OUT_OF_ORDER, "install-piece-out-of-order",                                          \
-      "A follower got another piece of a snapshot than the next, and gave up the install.")        \
+      "A follower received a snapshot chunk out of order, and aborted the install.")               \
     X(INSTALL_NOT_NEEDED, "install-not-needed",                                                    \
-      "A follower got a snapshot of what it has in its log already.")                              \
+      "A follower received a snapshot that its log already covers.")                               \
     X(INSTALL_OTHER_SENDER, "install-changes-snapshot-or-sender",                                  \
-      "A follower that had half a snapshot got a piece of another one, or from another leader.")   \
+      "A follower with a partial snapshot received a chunk of another snapshot, or from another "  \
+      "leader.")                                                                                   \
     X(INSTALL_NEW_TERM, "install-meets-new-term",                                                  \
       "A new term began while a follower was receiving a snapshot.")                               \
     X(INSTALL_ABORTED, "install-aborted",                                                          \
-      "A follower threw away the pieces of a snapshot that it had received.")                      \
+      "A follower discarded the snapshot chunks that it had received.")                            \
     X(INSTALL_NOT_STORED, "install-piece-not-stored",                                              \
-      "A follower could not store a piece of a snapshot.")                                         \
+      "A follower could not store a snapshot chunk.")                                              \
     X(INSTALL_NOT_FINISHED, "install-fails-at-the-end",                                            \
-      "A follower had received a whole snapshot and could not put it in place.")                   \
-    X(INSTALL_DONE, "install-done", "A follower put a received snapshot in place.")                \
+      "A follower received a complete snapshot but could not install it.")                         \
+    X(INSTALL_DONE, "install-done", "A follower installed a received snapshot.")                   \
     /* --- snapshots --- */                                                                        \
     X(SNAPSHOT_WAITS, "snapshot-waits-for-commit",                                                 \
       "A leader's snapshot had to wait until what it contains was committed.")                     \
     X(SNAPSHOT_DROPPED, "snapshot-dropped-with-leadership",                                        \
       "A leadership ended while a snapshot was waiting for its commit.")                           \
     X(SNAPSHOT_BUSY, "snapshot-due-while-one-waits",                                               \
-      "The time for a snapshot came while the one before was still waiting.")                      \
+      "A snapshot was due while the previous one was still waiting.")                              \
     X(SNAPSHOT_NO_NEWS, "snapshot-skipped-nothing-new",                                            \
-      "The time for a snapshot came, but nothing had changed since the last one.")                 \
+      "A snapshot was due, but nothing had changed since the last one.")                           \
     X(SNAPSHOT_UNACKED, "snapshot-before-first-acknowledgement",                                   \
       "A snapshot was taken although an exporter had acknowledged nothing yet.")                   \
     X(SNAPSHOT_FAILED, "snapshot-not-stored", "A snapshot could not be written to the disk.")      \
     /* --- the log on disk --- */                                                                  \
     X(SEGMENT_NO_SPACE, "segment-without-space",                                                   \
-      "The log needed another segment, and the disk had no room for it.")                          \
+      "The log needed another segment, and the disk had no space for it.")                         \
     X(SYNC_FAILED, "sync-of-log-fails", "The disk failed to make a segment durable.")              \
     X(SYNC_REWRITES, "log-written-again-after-failed-sync",                                        \
-      "A segment was written anew because a failed sync may have lost it.")                        \
+      "A segment was rewritten because a failed sync may have lost it.")                           \
     X(RECOVERY_TORN, "start-finds-torn-entry",                                                     \
       "A log was opened that ends in a half-written entry.")                                       \
     X(RECOVERY_DROPS, "start-drops-segments",                                                      \
       "A log was opened with segments that do not belong to it, and they were deleted.")           \
     X(RECOVERY_CORRUPT, "start-misses-flushed-entries",                                            \
-      "A log was opened that lacks entries which were safely on disk; the replica did not start.") \
+      "A log was opened that lacks entries that had been durable; the replica did not start.")     \
     X(RECOVERY_NO_JOIN, "start-log-does-not-join-snapshot",                                        \
-      "A log was opened that does not join its snapshot, and began anew behind it.")               \
+      "A log that does not connect to its snapshot was opened and reset to start after it.")       \
     X(DAMAGE_FOUND, "damage-below-running-process",                                                \
-      "Stored entries had changed or were unreadable below a process that still used them.")       \
+      "Stored entries changed or became unreadable while a process was still using them.")         \
     X(CUT_OVER_SEGMENTS, "conflict-cuts-whole-segments",                                           \
-      "Entries that had to go reached back over more than one segment.")                           \
+      "A truncation spanned more than one segment.")                                               \
     /* --- processing --- */                                                                       \
     X(BATCH_SPLIT, "batch-does-not-fit",                                                           \
-      "The results of a command did not fit into one batch; part of the work was put off.")        \
+      "The results of a command did not fit into one batch; part of the work was deferred.")       \
     X(COMMAND_TOO_LARGE, "command-results-too-large",                                              \
-      "The results of a single command fit into no batch, and it was rejected.")                   \
+      "The results of a single command exceeded the batch size, and the command was rejected.")    \
     X(COMMAND_FAILED, "command-fails-in-processing",                                               \
       "Processing a command failed, and it was rejected.")                                         \
     X(WRITE_REFUSED, "processing-waits-for-log",                                                   \
       "The results of a command had to wait because too many batches were not committed yet.")     \
     X(WRITE_SUPERSEDED, "processing-after-next-leader",                                            \
-      "A former leader that was not stopped yet met commands of the next one.")                    \
+      "A former leader that had not yet stopped read commands written by its successor.")          \
     X(REPLAY_BY_LEADER, "leader-replays-before-processing",                                        \
       "A new leader had records to replay before it could process commands.")                      \
     X(REPLAY_ON_FULL_DISK, "replay-on-full-disk",                                                  \
       "A replica replayed its log although its disk was too full to process commands.")            \
     X(REQUEST_DISK_FULL, "request-refused-disk-full",                                              \
-      "A client was refused because the leader's disk was nearly full.")                           \
+      "A client request was rejected because the leader's disk was nearly full.")                  \
     X(REQUEST_NO_LEADER, "request-refused-no-leader",                                              \
-      "A client was refused by a replica that does not lead, or not yet.")                         \
-    X(REQUEST_MALFORMED, "request-refused-malformed", "A client's request made no sense.")         \
+      "A client request was rejected by a replica that is not, or not yet, the leader.")           \
+    X(REQUEST_MALFORMED, "request-refused-malformed", "A client's request was malformed.")         \
     X(REQUEST_OVER_LIMIT, "request-refused-over-limit",                                            \
-      "A client was refused because too many requests were under way.")                            \
+      "A client request was rejected because too many requests were in flight.")                   \
     X(REQUEST_NO_ROOM, "request-refused-by-log",                                                   \
-      "A client was refused because the log took no further command then.")                        \
+      "A client request was rejected because the log could not accept another command.")           \
     X(DUE_NO_ROOM, "timers-wait-for-log",                                                          \
-      "Timers or timeouts of jobs were due, but the log took no further command then.")            \
+      "Timers or job timeouts were due, but the log could not accept another command.")            \
     /* --- exporting --- */                                                                        \
-    X(EXPORT_FAILED, "export-fails", "An exporter failed to take a record.")                       \
-    X(EXPORT_PENDING, "export-answered-later",                                                     \
-      "An exporter put off its answer for a record.")                                              \
+    X(EXPORT_FAILED, "export-fails", "An exporter failed to export a record.")                     \
+    X(EXPORT_PENDING, "export-answered-later", "An exporter left a record pending.")               \
     X(EXPORT_TIMER_IN_RETRY, "timer-while-record-is-retried",                                      \
-      "A timer of an exporter ran out while a failed record waited for its next attempt.")         \
+      "An exporter's timer fired while a failed record was waiting to be retried.")                \
     X(EXPORT_SKIPPED_BY_HAND, "record-skipped-by-operator",                                        \
-      "A record was skipped because an operator had named it.")                                    \
+      "A record was skipped because it is listed in `skipRecords`.")                               \
     X(EXPORT_SKIP_HELD, "filtered-record-behind-buffer",                                           \
       "A filtered record could not move a position because older ones were unacknowledged.")       \
     X(ACK_OLD, "acknowledgement-goes-back",                                                        \
       "An exporter acknowledged a lower position than before.")                                    \
     X(ACK_FROZEN, "acknowledgement-in-soft-pause",                                                 \
-      "An exporter acknowledged records while exporting was softly paused.")                       \
+      "An exporter acknowledged records while exporting was soft-paused.")                         \
     X(ACK_IN_CLOSE, "acknowledgement-in-close", "An exporter acknowledged records in close.")      \
     X(SOFT_PAUSE_IN_RETRY, "soft-pause-meets-retry",                                               \
-      "Exporting was softly paused while a failed record waited for its next attempt.")            \
+      "Exporting was soft-paused while a failed record waited for its next attempt.")              \
     X(SOFT_PAUSE_UNACKED, "soft-pause-before-first-acknowledgement",                               \
-      "Exporting was softly paused before an exporter had acknowledged anything.")                 \
+      "Exporting was soft-paused before an exporter had acknowledged anything.")                   \
     X(PAUSE_IN_RECORD, "pause-meets-record",                                                       \
-      "Exporting was paused while a record was on its way through the exporters.")                 \
+      "Exporting was paused while a record was being delivered to the exporters.")                 \
     X(RESUME_MOVES, "resume-releases-acknowledgements",                                            \
       "Exporting resumed, and what was acknowledged during the soft pause took effect.")           \
     X(DIRECTOR_FAILED, "exporter-start-fails",                                                     \
-      "An exporter failed in another call than export, and all exporters were started anew.")      \
+      "An exporter failed in a call other than export, and all exporters were restarted.")         \
     X(CLOSE_IN_RETRY, "role-change-while-record-is-retried",                                       \
       "A replica's role ended while a failed record waited for its next attempt.")                 \
     X(DISABLE_IN_RECORD, "exporter-disabled-with-record",                                          \
-      "An exporter was disabled while a record was on its way through the exporters.")             \
-    X(DISABLE_LAST, "last-exporter-disabled", "The last exporter that ran was disabled.")          \
+      "An exporter was disabled while a record was being delivered to the exporters.")             \
+    X(DISABLE_LAST, "last-exporter-disabled", "The last running exporter was disabled.")           \
     X(DISABLE_FAILING, "failing-exporter-disabled",                                                \
-      "An exporter was disabled while a record that it had failed to take was waiting.")           \
+      "An exporter was disabled while a record that it had failed to export was waiting.")         \
     X(ENABLE_REREADS, "exporter-copy-goes-back",                                                   \
-      "An exporter that began as a copy got what the other one had not acknowledged yet.")         \
+      "An exporter initialised from another one received the records that one had not yet "        \
+      "acknowledged.")                                                                             \
     X(ROW_REMOVED, "position-of-removed-exporter",                                                 \
-      "The stored position of an exporter that does not run here any more was deleted.")           \
-    X(POSITION_TAKEN, "position-from-leader", "A follower took over an exporter's position.")      \
+      "The stored position of an exporter that no longer runs here was deleted.")                  \
+    X(POSITION_TAKEN, "position-from-leader",                                                      \
+      "A follower applied an exporter position from its leader.")                                  \
     X(POSITION_OLD, "position-from-leader-is-old",                                                 \
-      "A follower was told an exporter's position that is no higher than its own.")                \
+      "A follower received an exporter position that is no higher than its own.")                  \
     X(POSITION_FOREIGN, "position-of-other-enabling",                                              \
-      "A follower was told the position of an exporter from before it was disabled or anew.")      \
+      "A follower received an exporter position from before the exporter was disabled or "         \
+      "re-enabled.")                                                                               \
     /* --- role changes --- */                                                                     \
     X(TRANSITION_OVERTAKEN, "role-change-overtaken",                                               \
-      "A replica was still starting for one role when the next one was due.")                      \
+      "A replica was still transitioning to one role when the next transition was requested.")     \
     X(TRANSITION_TOO_LATE, "leadership-over-before-it-starts",                                     \
       "A leadership had ended before the replica could start its services.")                       \
     X(TRANSITION_AND_INSTALL, "install-begins-during-role-change",                                 \
       "A snapshot began to arrive while the replica was changing its role.")                       \
     X(LEADER_SERVICE_FAILED, "service-failure-ends-leadership",                                    \
       "A service of a leader failed, and the replica stepped down.")                               \
-    X(REPLICA_GAVE_UP, "replica-gives-up", "A replica failed for good and stopped.")               \
+    X(REPLICA_GAVE_UP, "replica-gives-up", "A replica failed permanently and stopped.")            \
     /* --- backups --- */                                                                          \
     X(CHECKPOINT_BY_MESSAGE, "checkpoint-by-message",                                              \
       "A partition learned of a backup by a message from another one.")

@@ -48,9 +48,10 @@ static bool can_sort_by(struct search_call *call, text_view key) {
             return false;
         }
         if (indexing.type == SEARCH_TEXT || search_name_fits(text_of("_doc,_score"), key)) {
-            return search_not_simulated(&call->refusal, ILLEGAL,
-                                        "sorting by [%.*s], a text or no field, is not simulated",
-                                        TEXT_ARG(key));
+            return search_not_simulated(
+                &call->refusal, ILLEGAL,
+                "sorting by [%.*s], which is a text field or does not exist, is not simulated",
+                TEXT_ARG(key));
         }
     }
     return true;

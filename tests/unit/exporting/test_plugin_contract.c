@@ -33,18 +33,18 @@ static void breaches_are_told_and_have_no_effect(void **state) {
     } cases[] = {
         {"{\"mode\":\"garbage\"}", "call e0; breach: answered 42 to its export call, which is no "
                                    "result of it; return e0 failed; "},
-        {"{\"mode\":\"garbage\",\"value\":-1}",
-         "call e0; breach: answered -1 to its export call, which is no result of it; return e0 "
-         "failed; "},
+        {"{\"mode\":\"garbage\",\"value\":-1}", "call e0; breach: returned -1 from its export "
+                                                "call, which is not a valid result; return e0 "
+                                                "failed; "},
         {"{\"mode\":\"fatal\"}",
-         "call e0; breach: answered FATAL to its export call (position 1); return e0 failed; "},
+         "call e0; breach: returned FATAL from its export call (position 1); return e0 failed; "},
         {"{\"mode\":\"refilters\"}", "call e0; breach: called set_filter in its export call; put "
                                      "1; durable 1; ack 1; return e0 ok; "},
         {"{\"mode\":\"acks-value\",\"value\":-5}",
          "call e0; put 1; durable 1; ack 1; breach: acknowledged position -5; return e0 ok; "},
         {"{\"mode\":\"metadata\",\"bytes\":\"2MiB\"}",
-         "call e0; put 1; durable 1; breach: acknowledged 1 with 2097152 bytes of metadata, at "
-         "most 1048576 are taken; return e0 ok; "},
+         "call e0; put 1; durable 1; breach: acknowledged 1 with 2097152 bytes of metadata; "
+         "the limit is 1048576; return e0 ok; "},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct port_harness p;
@@ -121,7 +121,7 @@ static void an_exporter_may_skip_the_record_that_it_is_given(void **state) {
     port_harness_clear(&p);
     assert_int_equal(export(&p, 7), WG_PLUGIN_OK);
     assert_string_equal(p.facts,
-                        "call e0; skip 7; breach: skipped position 8 while it was given 7; "
+                        "call e0; skip 7; breach: skipped position 8 while exporting 7; "
                         "return e0 ok; ");
     port_harness_done(&p);
 }
@@ -155,7 +155,7 @@ static void a_pending_export_is_completed_from_a_timer(void **state) {
     port_harness_clear(&p);
     /* Once is enough. */
     assert_int_equal(port_harness_call(&p, WG_PLUGIN_TIMER, 0, 5), WG_PLUGIN_FAILED);
-    assert_non_null(strstr(p.facts, "breach: completed position 1, for which nothing waits; "));
+    assert_non_null(strstr(p.facts, "breach: completed position 1, which is not pending; "));
     assert_int_equal(p.outcome.returned.action_count, 0);
     port_harness_done(&p);
 }

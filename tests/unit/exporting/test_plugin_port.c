@@ -65,7 +65,7 @@ static void host_functions_work_in_their_phases_only(void **state) {
     assert_non_null(strstr(p.facts, "breach: called schedule in its close call; "));
     assert_non_null(strstr(p.facts, "breach: called acknowledge in its create call; "));
     assert_non_null(strstr(p.facts, "breach: called set_filter in its open call; "));
-    assert_non_null(strstr(p.facts, "breach: named a file that is not below its folder; "));
+    assert_non_null(strstr(p.facts, "breach: named a file outside its folder; "));
     assert_non_null(strstr(p.facts, "call d0; breach: called the host in destroy or between calls; "));
     assert_int_equal(port_harness_call(&p, WG_PLUGIN_EXPORT, 0, 44), WG_PLUGIN_FAILED);
     port_harness_done(&p);

@@ -65,7 +65,7 @@ static void refusals_name_cause_and_place(void **state) {
         {"a && b", "FEEL has `and`"},
         {"a = 'b'", "double quotes"},
         {"a = “b”", "straight quotes"},
-        {"[1..2]", "only behind `in`"},
+        {"[1..2]", "only after `in`"},
         {"if a then b", "`else` is missing"},
         {"", "a value is missing"},
         {"\"a", "`\"` is missing"},

@@ -93,7 +93,7 @@ def the_wrong_kind_of_file_is_named(bench):
         (("record", "decode"), line(), "already JSON"),
         (("record", "decode"), gzip.compress(ENTRY, mtime=0), "gzip"),
         (("record", "decode"), b"", "empty"),
-        (("record", "encode"), b"SLF4J: no logger\n" + line(), 'not "SLF4J: no logger"'),
+        (("record", "encode"), b"SLF4J: no logger\n" + line(), 'found "SLF4J: no logger"'),
         (("record", "encode"), line(key=5.0), "without a point"),
         (into_journal, gzip.compress(b"[]"), "gzip"),
         (into_journal, b'{"index": "1", "term": 1}', "index must be an integer, not a text"),
@@ -121,9 +121,9 @@ def files_that_users_brought(bench):
         assert "4 entries, 9 records" in told and f"indexes {first} to" in told, told
     bench.run("check", folder / "duration-1m30s.yaml")
     for name, told in (
-        ("no-break-space", ":2:6: error[WG0101]: not YAML: a no-break space"),
-        ("dash-from-a-word-processor", ":6:3: error[WG0101]: not YAML: a dash (U+2013)"),
-        ("tab-indent", ":6:1: error[WG0101]: not YAML: a tab"),
+        ("no-break-space", ":2:6: error[WG0101]: not YAML: found a no-break space"),
+        ("dash-from-a-word-processor", ":6:3: error[WG0101]: not YAML: found a dash (U+2013)"),
+        ("tab-indent", ":6:1: error[WG0101]: not YAML: found a tab"),
     ):
         assert told in refusal(bench, "check", folder / f"{name}.yaml"), name
 

@@ -332,7 +332,7 @@ zeebe.broker.data.backup:
     assert (
         "secretKey" in with_s3(bench, {"AWS_REGION": "x"}, "list", "--config", config, expect=2)[1]
     )
-    assert "no store" in with_s3(bench, {}, "list", expect=2)[1]
+    assert "no backup store" in with_s3(bench, {}, "list", expect=2)[1]
 
 
 @case
@@ -350,7 +350,7 @@ def says_why_a_bucket_cannot_be_read(bench: Bench) -> None:
     assert "COMPLETED" in with_s3(bench, server.environment(), "list")[0]
     elsewhere = fake_s3.FakeS3(bench.path("bucket"))
     server.faults = [(307, b"", {"Location": elsewhere.url + "/backups?list-type=2&prefix="})]
-    assert "elsewhere" in with_s3(bench, server.environment(), "list", expect=2)[1]
+    assert "another location" in with_s3(bench, server.environment(), "list", expect=2)[1]
     assert elsewhere.requests == []
     server.faults = [(200, b"<html><body>Welcome</body></html>", {})]
     assert "not a valid object listing" in with_s3(bench, server.environment(), "list", expect=2)[1]
@@ -501,7 +501,7 @@ def reads_compressed_files(bench: Bench) -> None:
             assert "is compressed, and damaged" in verify(expect=1)[1]
     shutil.rmtree(bench.path("bucket"))
     make_bucket(bench, "lz4-framed")
-    assert "compressed with lz4-framed, which is not read here" in verify(expect=1)[1]
+    assert "compressed with lz4-framed, which is not supported" in verify(expect=1)[1]
 
 
 if __name__ == "__main__":

@@ -275,7 +275,7 @@ def assertions_may_only_report(b):
     b.run("replay", "assertion.yaml", "--seed", "3", "--assertions", "report")
     b.run("replay", "assertion.yaml", "--seed", "3", "--assertions", "stop", expect=1)
     _, err = b.run("run", ".", "--seed", "3", "--assertions", "ignore", expect=2)
-    assert "--assertions takes stop|report, not ignore: what a failed engine assertion does" in err
+    assert "--assertions takes stop|report, not ignore: Whether a failed engine assertion" in err
 
 
 @case
@@ -310,7 +310,7 @@ def foreign_code_is_announced_refused_and_missed(b):
     _, err = b.run("run", path, "--seed", "1")
     assert f"exporter mine runs user-supplied code: {real}" in err
     _, err = b.run("run", path, "--seed", "1", "--no-foreign-code", expect=5)
-    assert "refused" in err
+    assert "rejected" in err
     os.remove(os.path.join(b.folder, "mine.so"))
     out, err = b.run("run", path, "--seed", "1", "--out", "nowhere", expect=5)
     assert out == "" and "cannot load" in err and not os.path.exists(os.path.join(b.folder, "nowhere"))

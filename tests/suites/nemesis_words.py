@@ -104,7 +104,7 @@ def wrong(word, entry, using):
 
 def main():
     source = sys.argv[1]
-    with open(os.path.join(source, "docs", "SCENARIOS.md"), encoding="utf-8") as file:
+    with open(os.path.join(source, "docs", "reference", "scenarios.md"), encoding="utf-8") as file:
         words = language(file.read())
     with open(
         os.path.join(source, "tests", "suites", "nemesis_words.txt"), encoding="utf-8"

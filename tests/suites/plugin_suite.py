@@ -115,7 +115,7 @@ def main():
             wrong = finding(waggle, here, exporter.replace("FIXTURES", fixtures), invariant, message)
             cases.expect(f"{invariant}: {exporter}", not wrong, wrong)
         done = run(waggle, here, f"path: {fixtures}/libfixture_good.so")
-        good = done.returncode in (0, 1) and "runs foreign code" in done.stderr and "1 " in done.stdout
+        good = done.returncode in (0, 1) and "runs user-supplied code" in done.stderr and "1 " in done.stdout
         cases.expect("a good one runs", good, done.stderr)
 
 

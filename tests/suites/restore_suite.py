@@ -130,7 +130,7 @@ def failures_leave_nothing_behind(bench):
         err = bench.run(*command(bench, number, **cluster), expect=expect)[1]
         assert text in err, err
         assert files(bench) == [], files(bench)
-    assert "whole number" in bench.run("restore", "--backupId=x", expect=2)[1]
+    assert "positive integer" in bench.run("restore", "--backupId=x", expect=2)[1]
     assert "--backupId=ID" in bench.run("restore", expect=2)[1]
     with open(segment, "r+b") as file:
         whole = file.read()

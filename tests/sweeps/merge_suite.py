@@ -69,8 +69,8 @@ class Strictness(Case):
             self.shard(which, "x", more)
             self.refused("s/1 x", says)
         for change, says in [
-            (lambda: self.scenario("more"), "from more on"),
-            (lambda: self.write("scenarios/mine.so", "mended"), "other exporters"),
+            (lambda: self.scenario("more"), "starting at more"),
+            (lambda: self.write("scenarios/mine.so", "mended"), "different exporter code"),
             (lambda: self.scenario("good"), "a different version of the scenario good"),
         ]:
             change()
@@ -102,7 +102,7 @@ class Strictness(Case):
         shutil.rmtree(self.folder / "scenarios")
         self.waggle("merge s --out s/1", 2, "would overwrite")
         self.waggle("merge s --out s/all --require-complete")
-        self.waggle("merge s/* --out s/all", 0, "s/all is left out")
+        self.waggle("merge s/* --out s/all", 0, "ignoring s/all")
         self.assertEqual([run["verdict"] for run in self.runs("s/all")], ["passed"] * 10)
 
 

@@ -31,8 +31,8 @@ static void breaches_are_told_and_have_no_effect(void **state) {
     static const struct {
         const char *args, *facts;
     } cases[] = {
-        {"{\"mode\":\"garbage\"}", "call e0; breach: answered 42 to its export call, which is no "
-                                   "result of it; return e0 failed; "},
+        {"{\"mode\":\"garbage\"}", "call e0; breach: returned 42 from its export call, which is "
+                                   "not a valid result; return e0 failed; "},
         {"{\"mode\":\"garbage\",\"value\":-1}", "call e0; breach: returned -1 from its export "
                                                 "call, which is not a valid result; return e0 "
                                                 "failed; "},
@@ -60,14 +60,14 @@ static void other_calls_answer_for_themselves(void **state) {
     struct port_harness p;
     start(&p, "{\"mode\":\"garbage\",\"in\":\"close\"}");
     assert_int_equal(port_harness_call(&p, WG_PLUGIN_CLOSE, 0, 0), WG_PLUGIN_FAILED);
-    assert_string_equal(p.facts, "call x0; breach: answered 42 to its close call, which is no "
-                                 "result of it; return x0 failed; ");
+    assert_string_equal(p.facts, "call x0; breach: returned 42 from its close call, which is "
+                                 "not a valid result; return x0 failed; ");
     port_harness_done(&p);
     /* PENDING is a result of export only. */
     start(&p, "{\"mode\":\"garbage\",\"in\":\"timer\",\"value\":3}");
     assert_int_equal(port_harness_call(&p, WG_PLUGIN_TIMER, 0, 3), WG_PLUGIN_FAILED);
-    assert_string_equal(p.facts, "call t0; breach: answered 3 to its timer call, which is no "
-                                 "result of it; return t0 failed; ");
+    assert_string_equal(p.facts, "call t0; breach: returned 3 from its timer call, which is "
+                                 "not a valid result; return t0 failed; ");
     port_harness_done(&p);
 }
 

@@ -190,7 +190,7 @@ static void paths_that_may_get_stuck_are_not_plain(void **unused) {
         "f1", "s", "t") FLOW("f2", "t", "j") FLOW("f3", "b", "j") FLOW("f4", "j", "e") CLOSE));
     refused(OPEN START JOIN("j") XOR("x", "f3") END("e") FLOW("f1", "s", "j") FLOW("f2", "j", "x")
                 FLOW("f3", "x", "e") IF("f4", "x", "j", "=n=1") CLOSE,
-            "circle");
+            "infinite loop");
     assert_false(is_plain(OPEN START END("e") TASK("t") END("g") FLOW("f1", "s", "e")
                               FLOW("f2", "t", "g") CLOSE));
 }

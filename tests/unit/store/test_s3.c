@@ -147,8 +147,8 @@ static void environment_goes_first(void **state) {
 static void says_what_is_missing(void **state) {
     static const struct {
         const char *yaml, *words;
-    } rows[] = {{"{x: y}", "no store"},
-                {"{store: NONE}", "no store"},
+    } rows[] = {{"{x: y}", "no backup store"},
+                {"{store: NONE}", "no backup store"},
                 {"{store: GCS}", "not GCS"},
                 {"{store: AZURE}", "not AZURE"},
                 {"{store: S3}", "bucketName"},

@@ -18,6 +18,8 @@ type call struct {
 	Args            struct{ Careless bool }
 }
 
+const mostPending = 5000
+
 var later = object{"do": "schedule", "timer": 1, "delayNs": time.Second}
 var only = object{"do": "filter", "recordTypes": nil, "valueTypes": []string{"PROCESS_INSTANCE"}}
 
@@ -43,11 +45,13 @@ func main() {
 	var pending []int64
 	calls, answers := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	for next := (call{}); calls.Decode(&next) == nil; next = (call{}) {
-		actions := []object{}
+		actions, result := []object{}, "ok"
 		switch {
 		case next.Do == "configure":
 			setup = next
 			actions = append(actions, only)
+		case next.Do == "export" && len(pending) >= mostPending:
+			result = "retry" // until the timer has stored them
 		case next.Do == "export":
 			if pending = append(pending, next.Record.Position); len(pending) == 1 {
 				actions = append(actions, later)
@@ -62,7 +66,7 @@ func main() {
 			actions = append(actions, object{"do": "ack", "position": pending[len(pending)-1]})
 			pending = nil
 		}
-		if answers.Encode(object{"call": next.Call, "result": "ok", "actions": actions}) != nil {
+		if answers.Encode(object{"call": next.Call, "result": result, "actions": actions}) != nil {
 			return
 		}
 	}

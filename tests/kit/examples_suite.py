@@ -142,7 +142,9 @@ class Java(Examples):
 
     def test_a_fixed_table_needs_a_command_that_empties_it(self):
         empty = " ".join(json.dumps(word) for word in database().client) + " 'TRUNCATE records'"
-        self.assertEqual(self.mark(0, "kill", *jdbc("NONE", "x"), "--clear", empty)["verdict"], "passed")
+        self.assertEqual(
+            self.mark(0, "kill", *jdbc("NONE", "x"), "--clear", empty)["verdict"], "passed"
+        )
 
     def test_a_client_without_a_timeout_is_pointed_out_but_does_not_fail(self):
         self.assertIn("no timeout seen", self.mark(0, "each-half-open", *jdbc("NONE"))["happened"])

@@ -1,4 +1,4 @@
-"""An exporter with one row per record and one per key in SQLite. `bug` in its args plants a defect."""
+"""An exporter with a row per record and one per key in SQLite. Its arg `bug` plants a defect."""
 
 import json
 import os
@@ -12,7 +12,6 @@ CREATE TABLE IF NOT EXISTS seen(part, position, json, PRIMARY KEY(part, position
 CREATE TABLE IF NOT EXISTS latest(part, key, position, PRIMARY KEY(part, key));
 """
 LATER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
-LEAKED = []
 
 
 def send(call, **keys):
@@ -35,7 +34,7 @@ class Exporter:
         if self.bug == "leaks-thread":
             threading.Thread(target=threading.Event().wait, daemon=True).start()
         if self.bug == "leaks-file":
-            LEAKED.append(os.open(__file__, os.O_RDONLY))
+            os.open(__file__, os.O_RDONLY)
         return []
 
     def export(self, call):

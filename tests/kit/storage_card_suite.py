@@ -44,14 +44,18 @@ class Findings(Card):
         self.finds("no-sync", "power-loss", *CONTENTS)
 
     def test_a_deposed_leader_overwrites_newer_state(self):
-        self.assertEqual(self.finds("overwrites", "each-late-flush", *STATE)["invariant"], "sink-state")
+        self.assertEqual(
+            self.finds("overwrites", "each-late-flush", *STATE)["invariant"], "sink-state"
+        )
 
     def test_a_backlog_without_a_bound(self):
         mark = self.finds("unbounded", "long-outage", *CONTENTS, "--max-backlog", "500")
         self.assertIn("more than 500 records", mark["happened"])
 
     def test_what_outlives_close_is_named(self):
-        self.assertIn("descriptor `planted_store.py`", self.finds("leaks-file", "leaks")["happened"])
+        self.assertIn(
+            "descriptor `planted_store.py`", self.finds("leaks-file", "leaks")["happened"]
+        )
 
     @full_tier
     def test_a_thread_that_outlives_close(self):
@@ -75,7 +79,9 @@ class Findings(Card):
 
     @full_tier
     def test_exhaustive_tries_every_point(self):
-        card, _ = self.card(0, *planted(), *CONTENTS, "--only", "each-acknowledgement", "--exhaustive")
+        card, _ = self.card(
+            0, *planted(), *CONTENTS, "--only", "each-acknowledgement", "--exhaustive"
+        )
         self.assertEqual(card["fault_points"]["tried"], card["fault_points"]["total"])
 
 
@@ -125,7 +131,9 @@ class Honesty(Card):
         words = ["s.yaml", "--only", "kill,each-acknowledgement", "--out", "out"]
         self.waggle(0, "plugin", "test", *words, "--workload", "own")
         for name in ("kill", "log-short"):
-            self.assertRegex((self.folder / f"out/{name}.yaml").read_text(), "process: .shipping.*200")
+            self.assertRegex(
+                (self.folder / f"out/{name}.yaml").read_text(), "process: .shipping.*200"
+            )
 
 
 if __name__ == "__main__":

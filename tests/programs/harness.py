@@ -14,7 +14,7 @@ import cases  # type: ignore
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-WAGGLE = str(Path(sys.argv[1]).resolve())
+WAGGLE = str(Path("".join(sys.argv[1:2])).resolve())  # scripts that only build a JAR have none
 SCRATCH = tempfile.TemporaryDirectory()
 KILL = {"at": "10s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
 ONE_BROKER = {"brokers": 1, "replicationFactor": 1}

@@ -1,0 +1,57 @@
+"""The rows of `script/bench --exporters`: wall time of `waggle plugin` on all processors."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import correct_exporters as exporters
+
+Row = Callable[..., None]
+FUZZ_SECONDS = 20
+
+
+def timed(waggle: str, verb: str, out: Path, words: list[str]) -> tuple[float, dict[str, Any]]:
+    command = [waggle, "plugin", verb, "--format", "json", "--out", str(out / verb), *words]
+    began = time.monotonic()
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        sys.exit(f"{' '.join(command)}: a correct exporter did not pass\n{done.stdout[-2000:]}")
+    return time.monotonic() - began, json.loads(done.stdout)
+
+
+def measure(waggle: str, row: Row) -> None:
+    cards = (
+        ("C with SQLite", exporters.c_sqlite, 10),
+        ("Python with SQLite", exporters.python_sqlite, 30),
+        ("Java with PostgreSQL, stalls included", exporters.java_postgres, 120),
+    )
+    fuzzers = (
+        ("C with libFuzzer", exporters.c_libfuzzer, 1000),
+        ("Python with SQLite", exporters.python_sqlite, 30),
+    )
+    with tempfile.TemporaryDirectory() as folder:
+        out = Path(folder)
+        for name, build, most in cards:
+            try:
+                row(
+                    f"default card, {name}",
+                    timed(waggle, "test", out, build(out))[0],
+                    "s",
+                    most,
+                    True,
+                )
+            except unittest.SkipTest as reason:
+                print(f"default card, {name}: not measured: {reason}", file=sys.stderr)
+        for name, build, least in fuzzers:
+            words = ["--time", f"{FUZZ_SECONDS}s", *build(out)]
+            seconds, result = timed(waggle, "fuzz", out, words)
+            runs = result["libfuzzer_runs"] + result["seeded_runs"]
+            row(f"plugin fuzz, {name}", runs / seconds, "runs/s", least)

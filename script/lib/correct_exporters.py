@@ -1,0 +1,84 @@
+"""Correct exporters with external storage, as arguments of `waggle plugin`. Each function builds
+its exporter in `out`. They raise unittest.SkipTest if a tool is missing."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import shutil
+import subprocess
+import sys
+import unittest
+import zipfile
+from collections.abc import Callable
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+FOLDER = ["--args", '{ folder: "${run.folder}" }']
+
+
+def compile_plugin(compiler: str, source: str, plugin: Path, *flags: str) -> str:
+    usual = ["-O1", "-g", "-fPIC", "-shared", f"-I{ROOT}/engine/include"]
+    subprocess.run([compiler, *usual, str(ROOT / source), *flags, "-o", str(plugin)], check=True)
+    return str(plugin)
+
+
+def c_sqlite(out: Path) -> list[str]:
+    plugin = compile_plugin("cc", "exporters/sqlite/exporter.c", out / "libsqlite.so", "-lsqlite3")
+    rows = 'sqlite3 -separator " " "$db" "SELECT partition, position FROM records"'
+    args = '{ folder: "${run.folder}", bulk: 50 }'
+    listing = f'for db in "${{run.folder}}"/*.db; do {rows}; done'
+    return [plugin, "--args", args, "--contents", listing]
+
+
+def python_sqlite(_out: Path) -> list[str]:
+    rows = 'sqlite3 "${run.folder}/sink.db" "SELECT json FROM seen" 2>/dev/null || true'
+    program = [sys.executable, "-B", str(ROOT / "tests/kit/planted_store.py")]
+    return [*FOLDER, "--contents", rows, "--", *program]
+
+
+def go_files(out: Path) -> list[str]:
+    if shutil.which("go") is None:
+        raise unittest.SkipTest("tool: Go is missing")
+    build = ["go", "build", "-o", str(out / "append"), str(ROOT / "tests/file-faults/append.go")]
+    subprocess.run(build, env={**os.environ, "CGO_ENABLED": "0"}, check=True)
+    return ["--contents", 'cat "${run.folder}"/*.txt', "--", str(out / "append")]
+
+
+def java_postgres(out: Path) -> list[str]:
+    sys.path += [str(ROOT / "tests/programs"), str(ROOT / "tests/lib")]
+    import sink_servers  # type: ignore
+    from java_tools import fetch, host, jdk  # type: ignore
+
+    jar = shutil.copy(next(fetch("jdbc").glob("postgresql-*.jar")), out / "jdbc.jar")
+    source = ROOT / "tests/tcp/java/JdbcExporter.java"
+    javac = [jdk() / "bin/javac", "-cp", f"{host()}:{jar}", "-d", out / "classes", source]
+    subprocess.run(javac, check=True)
+    with zipfile.ZipFile(jar, "a") as archive:
+        for compiled in (out / "classes").rglob("*.class"):
+            archive.write(compiled, compiled.relative_to(out / "classes"))
+    server = sink_servers.postgres()
+    columns = "run text, part int, pos bigint, body text, PRIMARY KEY (run, part, pos)"
+    server.query(f"CREATE TABLE IF NOT EXISTS records ({columns})")
+    url = "jdbc:postgresql://${sink.host}:${sink.port}/postgres?user=postgres&socketTimeout=2"
+    rows = shlex.join(server.client) + " \"SELECT part, pos FROM records WHERE run = '${run.id}'\""
+    target = [str(jar), "--class", "example.JdbcExporter", "--proxy", server.address]
+    return [*target, "--args", json.dumps({"url": url, "run": "${run.id}"}), "--contents", rows]
+
+
+def c_libfuzzer(out: Path) -> list[str]:
+    found = subprocess.run(["clang", "-print-resource-dir"], capture_output=True, check=True)
+    runtimes = Path(found.stdout.decode().strip()) / "lib/linux"
+    libfuzzer = runtimes / f"libclang_rt.fuzzer_no_main-{os.uname().machine}.a"
+    flags = ["-fsanitize=fuzzer-no-link,address,undefined", "-shared-libasan"]
+    flags += [f"-Wl,-rpath,{runtimes}", "-Wl,-u,LLVMFuzzerRunDriver", str(libfuzzer), "-lstdc++"]
+    return [compile_plugin("clang", "exporters/template/exporter.c", out / "libfuzz.so", *flags)]
+
+
+BY_LANGUAGE: dict[str, Callable[[Path], list[str]]] = {
+    "c": c_sqlite,
+    "python": python_sqlite,
+    "go": go_files,
+    "java": java_postgres,
+}

@@ -52,7 +52,8 @@ install(DIRECTORY ${top}/scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle)
 install(DIRECTORY sweeps DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle USE_SOURCE_PERMISSIONS)
 install(FILES ${top}/README.md ${top}/CHANGELOG.md ${top}/CONTRIBUTING.md ${top}/LICENSE copyright
         DESTINATION ${CMAKE_INSTALL_DOCDIR})
-install(DIRECTORY ${top}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING PATTERN "*.md")
+install(DIRECTORY ${top}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
+        FILES_MATCHING PATTERN "*.md" PATTERN "*.png")
 
 # `cpack` in the build folder makes a .deb and a .tar.gz.
 set(CPACK_GENERATOR DEB TGZ)

@@ -50,7 +50,7 @@ struct wg_phrase wg_causes_phrase(const uint64_t causes[WG_CAUSE_COUNT]);
 struct wg_phrase wg_cause_phrase(uint32_t cause);
 /* "up to 7.2 MiB held by slow", "waiting for a snapshot" */
 struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak);
-/* "restore refused at 1:00: no backup is complete"; there must be a refusal. */
+/* "restore rejected at 1:00: no backup is complete"; there must be a refusal. */
 struct wg_phrase wg_refusal_phrase(const struct wg_summary *summary);
 
 /* Call `put` with each line, which is not escaped: those of the four figures, or all. */

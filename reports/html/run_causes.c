@@ -63,10 +63,10 @@ static const char *role_of_faults(const struct wg_run_view *view) {
         return NULL;
     }
     if (wg_shrunk_has_no_faults(view->files.shrunk)) {
-        return "Not the cause: " WG_NO_FAULT_NEEDED ".";
+        return "Not the root cause: " WG_NO_FAULT_NEEDED ".";
     }
     if (precedes && (view->gap_to == view->gap_from || cause->at_ns < view->gap_from)) {
-        return "Not the cause: the first violation occurred before the first fault.";
+        return "Not the root cause: the first violation occurred before the first fault.";
     }
     return view->files.shrunk != NULL
                ? "The shrunk scenario below has the faults that shrinking could not remove."

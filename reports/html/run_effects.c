@@ -62,7 +62,7 @@ static void put_lag(const struct wg_run_view *view, const json_t *exporters) {
     const json_t *worst = wg_view_highest(view, exporters, "behind");
     struct wg_curve curve = wg_view_curve(view, worst, "behind");
     if (wg_curve_most(&curve) == 0) {
-        fputs("<h3>No exporter lagged behind the committed log.</h3>\n", view->out);
+        fputs("<h3>No exporter lag was observed.</h3>\n", view->out);
         put_positions(view, exporters);
         return;
     }

@@ -35,7 +35,7 @@ class Words(Bench):
     def test_other_ways_to_stand_still_are_told_apart(self):
         for args, words in (
             ("mode: never-acks", "never acknowledges"),
-            ("mode: fails, in: open", "its open call fails since the start"),
+            ("mode: fails, in: open", "its open call has been failing since the start"),
             ("mode: pending, nth: 9, times: 1, value: 2", "has not completed record 9 "),
         ):
             scenario = self.scenario(f"type: faulty, args: {{ {args} }}")

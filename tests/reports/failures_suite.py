@@ -81,23 +81,23 @@ class Causes(Case):
         texts = self.reports(faulty("mode: fails, position: 200") + KILL, "10m")
         for text in texts:
             self.assertIn(NO_FAULT, text)
-        self.assertIn("During the run: broker 0 killed Not the cause: ", texts[-1])
+        self.assertIn("During the run: broker 0 killed Not the root cause: ", texts[-1])
 
     def test_a_fault_after_the_violation_is_not_the_cause(self):
         page = self.reports(faulty("mode: acks-early") + KILL, "off")[-1]
-        self.assertIn("Not the cause: the first violation occurred before the first fault", page)
+        self.assertIn("root cause: the first violation occurred before the first fault", page)
 
     def test_nothing_is_claimed_without_evidence(self):
         page = self.reports(faulty("mode: fails, position: 200") + KILL, "off")[-1]
         self.assertIn("find out whether the failure depends on a fault", page)
-        self.assertNotIn("Not the cause", page)
+        self.assertNotIn("Not the root cause", page)
 
     def test_a_fault_that_is_needed_is_not_cleared(self):
         exporter = "exporters: [{id: mine, type: recorder}]\n"
         expect = "expect: [{that: duplicates.ratio, max: 0%}]\n"
         for text in self.reports(SMALL + exporter + KILL + expect, "10m"):
             self.assertNotIn(NO_FAULT, text)
-            self.assertNotIn("Not the cause", text)
+            self.assertNotIn("Not the root cause", text)
         self.assertIn("broker.kill", (self.folder / "out/runs/s/1/shrunk.yaml").read_text())
 
 

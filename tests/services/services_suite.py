@@ -225,11 +225,11 @@ class Services(Case):
         restart = {"at": "5s", "fault": "service.restart", "for": "1s"}
         self.passes(poster(), restart, service={"type": "table"})
         run = self.play(poster(), restart, service={"type": "table", "syncEvery": "1m"})
-        self.violates(run, "sink-loss", "sink", f"lost {figure(run, 'lost')} record.*forgotten")
+        self.violates(run, "sink-loss", "sink", f"lost {figure(run, 'lost')} record.*had confirmed")
 
     def test_what_is_exported_again_is_not_lost(self):
         restore = {"at": "1s", "fault": "service.restore", "for": "3s"}
-        self.violates(self.play(poster(), restore), "sink-loss", "sink", "forgotten")
+        self.violates(self.play(poster(), restore), "sink-loss", "sink", "had confirmed")
         self.passes(poster(url="?onConflict=ignore"), restore, KILL, service={"type": "table"})
 
     def test_stored_twice(self):
@@ -270,7 +270,7 @@ class Reports(Case):
 
     def test_big_bulk(self):
         self.violates(
-            self.report("big-bulk"), "liveness", "plugin", r"413.*record \d+.*tried \d+ times"
+            self.report("big-bulk"), "liveness", "plugin", r"413.*record \d+.*\d+ attempts"
         )
 
     def test_ring_buffer(self):
@@ -599,7 +599,7 @@ class Scenarios(Case):
         run = self.play(
             poster(), expect=[{"that": "service", "service": "s", "figure": "x", "max": 0}]
         )
-        self.violates(run, "expectation", "configuration", "no figure x, only .*storedTwice")
+        self.violates(run, "expectation", "configuration", "no metric x, only .*storedTwice")
 
 
 if __name__ == "__main__":

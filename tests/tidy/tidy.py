@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
 """House rules that a machine can check: who may include whom, banned calls, line and function
 length, codes of documents that readers lack, what the engine library may ask of the outside,
-files that the product does not use.
+files that the product does not use, retired words (retired_words.txt).
 
 usage: tidy.py SOURCE_DIR [--libraries FILE...]    one line per finding; exits 1 if there is any
        tidy.py SOURCE_DIR --prune                  forgets old lines that are gone
        tidy.py --self-test                         proves that each rule still bites
 
 Lines that broke the rules about length and codes before those rules stood are in old_lines.txt, by a
-hash of their text: they may move, and whoever changes one mends it. The list only gets shorter."""
+hash of their text: they may move, and whoever changes one fixes it. The list only gets shorter."""
 import hashlib
 import itertools
 import os
@@ -19,6 +19,7 @@ import tempfile
 
 import layers
 import unused
+import vocabulary
 
 BANNED = ["time", "clock_gettime", "gettimeofday", "rand", "random", "srand", "getrandom", "socket",
           "sleep", "usleep", "nanosleep", "pthread_create", "getenv", "secure_getenv", "qsort",
@@ -97,8 +98,9 @@ def strip(text):
 
 
 def check_file(path, text, old=frozenset()):
-    out = []
-    check_lines(path, text, old, out)
+    out = vocabulary.check(path, text)
+    if path.endswith(CODES_IN) or path.startswith("script/"):
+        check_lines(path, text, old, out)
     if path.endswith((".c", ".h")):
         code = strip(text)
         check_functions(path, code, out)
@@ -143,6 +145,13 @@ def self_test():
         ("sim/run/x.h", "/* bug-F03 */\n", "readers lack"),
         ("sim/run/x.h", "/* not after a restart (S05). */\n", "readers lack"),
         ("scenarios/x.yaml", "# as DESIGN D5 says\n", "readers lack"),
+        ("docs/x.md", "Run it.\nThen mend the exporter.\n", 'x.md:2: retired word "mend"; write: fix'),
+        ("README.md", "When a judge\nspeaks, the run fails.\n", 'retired word "judge speaks"'),
+        ("sim/run/x.c", 'char *s = "it starts\\nAnew.";\n', 'retired word "Anew"'),
+        ("sim/run/x.c", 'char c = \'"\', *s = "runs foreign "\n    "code";\n', 'x.c:1: retired word "foreign code"'),
+        ("exporters/x/X.java", 'String s = "flaky or firm";\n', 'retired word "firm"'),
+        ("script/x", 'echo "mended"\n', 'retired word "mended"'),
+        ("scenarios/x.yaml", "name: x\nquestion: Is it found out?\n", 'x.yaml:2: retired word "found out"'),
     ]
     bad = 0
     for path, text, want in cases:
@@ -159,6 +168,9 @@ def self_test():
     old = "x" * 101
     clean = check_file("engine/raft/x.c", '#include "raft/raft.h"\n/* time() */\nint f(void) {\n    return 0;\n}\n')
     clean += check_file("sim/run/x.c", "int f(int a) {\n" + "    a++;\n" * 68 + "}\n" + old + "\n", {hash_of(old)})
+    # Released names, comments, identifiers and longer words are not retired words.
+    clean += check_file("docs/x.md", "Confirm `mendAfter`, `firm`, --no-foreign-code and starts-anew.\n")
+    clean += check_file("sim/run/x.c", '/* "mend" it */\nint anew; // "firm"\nchar *key = "mendAfter";\n')
     if clean:
         print(f"self-test: clean file reported: {clean}")
         bad += 1
@@ -179,11 +191,16 @@ def self_test():
 
 def texts(root):
     """Path and text of all that rules speak of."""
-    for top in ["engine", "exporters", "sim", "reports", "fuzz", "bench", "tests", "script", "scenarios", "docs"]:
+    for name in sorted(os.listdir(root)):
+        if name.endswith(".md"):
+            with open(os.path.join(root, name), encoding="utf-8") as f:
+                yield name, f.read()
+    for top in ["engine", "exporters", "sim", "reports", "fuzz", "bench", "tests", "script", "scenarios", "docs",
+                "packaging"]:
         for directory, _, names in sorted(os.walk(os.path.join(root, top))):
             for name in sorted(names):
                 full = os.path.join(directory, name)
-                if name.endswith(CODES_IN) or top == "script" and not name.endswith(".pyc"):
+                if name.endswith(CODES_IN + vocabulary.SUFFIXES) or top == "script" and not name.endswith(".pyc"):
                     with open(full, encoding="utf-8", errors="replace") as f:
                         yield os.path.relpath(full, root), f.read()
 

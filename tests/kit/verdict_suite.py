@@ -56,7 +56,7 @@ class Words(Bench):
 
     def test_what_is_no_record_is_refused_at_its_place(self):
         for record, complaint in (
-            ('{"valueType": ', "not JSON"),
+            ('{"valueType": ', "invalid JSON"),
             ("[1]", "must be an object"),
             ('{"valueType": "JOB"}', "valueType and intent are required"),
             ('{"valueType": "JOB", "intent": 0, "value": {"type": 1}}', "type must be a string"),

@@ -168,6 +168,7 @@ static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
                     action->metadata.len);
     if (ctx->process != NULL) {
         sim_crash_contents_note_ack(ctx->port->options.files, ctx);
+        ctx->port->acknowledged[ctx->exporter] = true;
         sim_sink_acknowledgement(ctx, position);
     }
     return WG_EXPORTER_OK;

@@ -67,6 +67,7 @@ struct sim_plugin_port *sim_plugin_port_new(const struct sim_plugin_port_options
     port->sinks = sim_must(calloc(count + 1u, sizeof(struct sim_sink *)));
     port->errors = sim_must(calloc(count + 1u, sizeof *port->errors));
     port->accepted = sim_must(calloc(count + 1u, sizeof *port->accepted));
+    port->acknowledged = sim_must(calloc(count + 1u, sizeof *port->acknowledged));
     port->json_env.ops = &json_ops;
     port->json.env = &port->json_env;
     for (uint32_t i = 0; i < count; i++) {
@@ -104,6 +105,7 @@ void sim_plugin_port_free(struct sim_plugin_port *port) {
     free(port->sinks);
     free(port->errors);
     free(port->accepted);
+    free(port->acknowledged);
     free(port->metrics);
     free(port);
 }

@@ -35,6 +35,12 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
     if (!sim_plugin_tape_replays(tape)) {
         bool good = sim_crash_contents_read(port->options.files, &options, is_last, ret_list,
                                             ret_count, message, size);
+        /* At the end, a missing table after an acknowledgement is more likely a wrong command. */
+        if (!good && sim_sink_is_absent(message) && (!is_last || !port->acknowledged[index])) {
+            *ret_list = sim_must_alloc(1);
+            *ret_count = 0;
+            good = true;
+        }
         if (good) {
             sim_plugin_tape_put(tape, SIM_TAPE_CONTENTS, *ret_list, *ret_count * sizeof **ret_list);
         }

@@ -19,6 +19,9 @@ struct sim_sink_command {
  * and `message` says how. */
 bool sim_sink_command_run(const struct sim_sink_command *options, struct text *ret_output,
                           char *message, size_t size);
+/* Whether such a message says that the file or table is missing: an exporter may create it only
+ * when it has something to store. */
+bool sim_sink_is_absent(const char *message);
 /* Writes the masked command, followed by `why`. */
 void sim_sink_command_complain(const struct sim_sink_command *options, const char *why,
                                char *message, size_t size);

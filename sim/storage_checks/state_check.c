@@ -235,22 +235,13 @@ static void compare(struct comparison *c) {
     }
 }
 
-/* An exporter may create its table or file only when it has something to store. Whether it should
- * have is for the reference run to say. Code 127 is the shell's for a command that is missing. */
-static bool is_sink_absent(const char *failure) {
-    const char *end = strstr(failure, "` ended with code ");
-    return end != NULL && strstr(end, "code 127") == NULL &&
-           (strcasestr(end, "no such file") != NULL || strcasestr(end, "no such table") != NULL ||
-            strcasestr(end, "does not exist") != NULL);
-}
-
 bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *check,
                      char *message, size_t size) {
     struct comparison c = {.subject = subject, .check = check};
     struct sim_sink_command command =
         sim_subject_command(subject, subject->options->state, subject->run);
     if (!sim_lines_read(&command, &subject->state_ignore, &c.state, message, size) &&
-        !is_sink_absent(message)) {
+        !sim_sink_is_absent(message)) {
         return false;
     }
     compare(&c);

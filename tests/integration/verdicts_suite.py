@@ -208,18 +208,17 @@ class ExternalStorage(Case):
     def card(self, mode, *contents):
         only = ("--only", "power-loss,re-delivery")
         text = self.waggle("plugin", "test", *only, *contents, "--", "python3", "store.py", mode)
-        return {line.split()[1]: line for line in text.splitlines() if len(line.split()) > 1}
+        return {line[11:].split()[0]: line for line in text.splitlines() if line[11:].strip()}
 
     def test_plugin_test_claims_only_what_it_saw(self):
         card = self.card("append", "--contents", CONTENTS)
-        self.assertRegex(card["power-loss"], "^skipped")
-        self.assertRegex(card["re-delivery"], r"(\d+) again, \1 stored twice")
-        self.assertNotIn("stores the same", card["re-delivery"])
+        self.assertRegex(card["power-loss"], "^FAILED")  # it never syncs
+        self.assertRegex(card["re-delivery"], r"^not tested.* \d+ records were stored twice")
         card = self.card("append")
-        self.assertRegex(card["power-loss"], "^skipped")
-        self.assertNotIn("stores the same", card["re-delivery"])
-        card = self.card("ignore", "--contents", CONTENTS)
-        self.assertRegex(card["re-delivery"], "^passed.*stores the same")
+        self.assertRegex(card["power-loss"], "^not tested")
+        self.assertRegex(card["re-delivery"], "^not tested")
+        self.assertRegex(self.card("append", "--state", CONTENTS)["re-delivery"], "^FAILED")
+        self.assertRegex(self.card("ignore", "--state", CONTENTS)["re-delivery"], "^passed")
 
 
 class Repeats(Case):

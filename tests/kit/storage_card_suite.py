@@ -105,6 +105,16 @@ class Honesty(Card):
         self.assertEqual({one["verdict"] for one in marks.values()}, {"skipped"})
         self.assertIsNone(card["fault_points"])
 
+    def test_a_table_that_an_outage_kept_from_being_created_is_empty(self):
+        strict = CONTENTS[1].removesuffix(" 2>/dev/null || true")
+        self.card(
+            0, *planted(), "--contents", strict, "--only", "long-outage", "--max-backlog", "99"
+        )
+        mistyped = ["--contents", strict.replace("seen", "sen"), "--only", "steady"]
+        self.assertIn(
+            "sen", self.waggle(2, "plugin", "test", *planted(), *mistyped, *PROGRAM).stderr
+        )
+
     def test_a_shared_sink_needs_clear(self):
         shared = self.folder / "shared"
         shared.mkdir()

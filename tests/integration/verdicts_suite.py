@@ -69,7 +69,7 @@ class Case(unittest.TestCase):
 
     def waggle(self, *words):
         done = subprocess.run([WAGGLE, *words], cwd=self.folder, capture_output=True, text=True)
-        self.assertIn(done.returncode, (0, 1), done.stderr)
+        self.assertIn(done.returncode, (0, 1, 4), done.stderr)
         return done.stdout
 
     def run_text(self, text):

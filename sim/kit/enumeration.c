@@ -14,7 +14,7 @@
 
 /* Fault points of the default card. Fixed, so that a verdict does not depend on the machine. */
 #define POINTS_IN_PROCESS 400u
-#define POINTS_ISOLATED 250u
+#define POINTS_ISOLATED 260u /* at least 250 remain if a few turn out not to be reached */
 
 struct logs {
     struct kit_mark *mark;

@@ -71,7 +71,9 @@ static const struct row {
      "one.",
      false},
     {"plugin-contract", WG_REASON_NO_TIMEOUT, ANY,
-     "Set a timeout on every request: without one, it can block the partition forever.", false},
+     "Set a timeout on every request: without one, it can block the partition forever. If its "
+     "timeout is longer than `sink.stallLimit`, raise that limit in the scenario.",
+     false},
     {"plugin-contract", "backlog-unbounded", ANY,
      "Limit the buffer and fail export when it is full. Otherwise the broker runs out of memory "
      "in a long outage.",

@@ -10,13 +10,16 @@
 #include "sim/os/http_door.h"
 #include "sim/os/real_time.h"
 
-#define LONGEST_TIMEOUT_S 30
-#define GRACE_MS 2000 /* 30 s is a common default, and some clients check once a second */
-#define VIRTUAL_PATIENCE WG_MINUTE
+#define GRACE_MS 2000 /* a timeout may equal the limit, and some clients check once a second */
+#define VIRTUAL_GRACE (30 * WG_SECOND)
 #define CHECK_EVERY_MS 20
 
 static uint32_t bit_of(const struct wg_exporter_ctx *ctx) {
     return 1u << ctx->exporter;
+}
+
+static wg_time limit_of(const struct wg_exporter_ctx *ctx) {
+    return ctx->port->options.exporters[ctx->exporter].stall_limit;
 }
 
 static bool is_decided(const struct wg_exporter_ctx *ctx) {
@@ -41,10 +44,10 @@ void sim_silence_note_request(struct wg_exporter_ctx *ctx) {
 }
 
 static void report(struct wg_exporter_ctx *ctx) {
-    sim_plugin_breach(ctx, SIM_BREACH_NO_TIMEOUT, LONGEST_TIMEOUT_S,
-                      "was still waiting for an unresponsive service after %d real seconds: no "
-                      "timeout seen. Give each request a timeout of at most that long",
-                      LONGEST_TIMEOUT_S);
+    sim_plugin_breach(ctx, SIM_BREACH_NO_TIMEOUT, limit_of(ctx) / WG_SECOND,
+                      "was still waiting for an unresponsive service after %g s of real time "
+                      "(sink.stallLimit): no timeout seen",
+                      (double)limit_of(ctx) / (double)WG_SECOND);
 }
 
 bool sim_silence_replay_next(struct wg_exporter_ctx *ctx) {
@@ -73,7 +76,7 @@ static void check(struct wg_exporter_ctx *ctx, struct sim_plugin_door *door) {
     }
     if (!is_decided(ctx) && !http_door_has_hangup(door->server)) {
         if (sim_real_time_ms() - door->silence.waiting_since_ms <
-            LONGEST_TIMEOUT_S * 1000 + GRACE_MS) {
+            limit_of(ctx) / WG_MS + GRACE_MS) {
             return;
         }
         sim_plugin_tape_put(port->tape, SIM_TAPE_NO_TIMEOUT, "", 0);
@@ -106,7 +109,8 @@ void sim_silence_watch(struct wg_exporter_ctx *ctx) {
         silence->waiting_since_ms = sim_real_time_ms();
     }
     check(ctx, door);
-    if (silence->is_on && is_new_call && ctx->now - silence->began_at >= VIRTUAL_PATIENCE) {
+    wg_time patience = limit_of(ctx) + VIRTUAL_GRACE;
+    if (silence->is_on && is_new_call && ctx->now - silence->began_at >= patience) {
         if (silence->has_sent_again) {
             end(door);
         } else {

@@ -1,7 +1,7 @@
 /* Requests at a loopback port that a silent service never answers. Their connections stay open
- * until the client's own timeout, which counts real time, closes one; a client that has none
- * violates `plugin-contract`. Once either is known of an exporter, further silences of the run
- * close the connection at once. */
+ * until the client's own timeout, which counts real time, closes one; a client that still waits
+ * after sink.stallLimit violates `plugin-contract`. Once either is known of an exporter, further
+ * silences of the run close the connection at once. */
 #ifndef SIM_EXPORTER_HOST_SILENCE_H
 #define SIM_EXPORTER_HOST_SILENCE_H
 

@@ -481,8 +481,8 @@ static const struct sim_field sink_rows[] = {
      "port is used.",
      NULL, NULL, 0},
     {"stallLimit", sim_read_duration, EXPORTER(stall_limit), NS(WG_MS), NS(HOUR), false, NULL,
-     "With `proxy`: the real time within which the exporter's client must time out on a silent "
-     "connection.",
+     "With `proxy`, `service` or `url`: the real time within which the exporter's own client must "
+     "time out on a silent connection.",
      "30s", NULL, 0},
     {"reconnectLimit", sim_read_duration, EXPORTER(reconnect_limit), 0, NS(HOUR), false, NULL,
      "With `proxy`: the real time per run that the exporter has to recover before it counts as "

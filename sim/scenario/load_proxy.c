@@ -42,18 +42,25 @@ static void reject_references(struct sim_loader *loader, const struct sim_yaml_n
     }
 }
 
+static bool has_key(const struct sim_yaml_node *node, const char *key) {
+    return node != NULL && node->kind == SIM_YAML_MAPPING && sim_find_key(node, key) != NULL;
+}
+
 void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node,
                      const struct sim_exporter_options *exporter) {
-    static const char *const keys[] = {"proxyPort", "stallLimit", "reconnectLimit"};
+    static const char *const keys[] = {"proxyPort", "reconnectLimit"};
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
     if (exporter->proxy == NULL) {
         reject_references(loader, sim_find_key(node, "args"), exporter->args_json);
         reject_references(loader, node, exporter->program_json);
         for (size_t i = 0; i < SIM_COUNT_OF(keys); i++) {
-            if (sink != NULL && sink->kind == SIM_YAML_MAPPING &&
-                sim_find_key(sink, keys[i]) != NULL) {
+            if (has_key(sink, keys[i])) {
                 sim_load_error(loader, sink, SIM_WG_MISSING, "`%s` needs `proxy`", keys[i]);
             }
+        }
+        if (exporter->service == 0 && exporter->url == NULL && has_key(sink, "stallLimit")) {
+            sim_load_error(loader, sink, SIM_WG_MISSING,
+                           "`stallLimit` needs `proxy`, `service` or `url`");
         }
     } else if (exporter->service != 0 || exporter->url != NULL) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT, "`proxy` and `%s` are mutually exclusive",

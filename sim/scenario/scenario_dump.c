@@ -5,6 +5,7 @@
 #include "sim/base/units.h"
 #include "sim/faults/fault.h"
 #include "sim/scenario/load_program.h"
+#include "sim/scenario/load_proxy.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/scenario_load.h"
@@ -442,6 +443,9 @@ static void put_sink(const struct sim_scenario *scenario,
         put_time(exporter->stall_limit, out);
         fputs(", reconnectLimit: ", out);
         put_time(exporter->reconnect_limit, out);
+    } else if (exporter->stall_limit != SIM_STALL_LIMIT) {
+        fputs(", stallLimit: ", out);
+        put_time(exporter->stall_limit, out);
     }
     if (exporter->proxy_port != 0) {
         fprintf(out, ", proxyPort: %u", exporter->proxy_port);

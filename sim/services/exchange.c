@@ -7,6 +7,7 @@
  *  2. Neither a timeout nor the caller's death calls back a request that has left.
  *  3. An exchange lives as long as a timer of it is set. */
 #include "sim/base/memory.h"
+#include "sim/secrets/secrets.h"
 #include "sim/services/content_encoding.h"
 #include "sim/services/internal.h"
 
@@ -100,11 +101,13 @@ void sim_exchange_hit(struct sim_service *service, enum sim_trouble trouble) {
 
 /* The path to a real address is left out: it may be a secret. */
 static void describe_request(const struct sim_exchange *x, struct text *out) {
-    const char *path = x->service->type == NULL ? "" : path_of(x->request.url);
+    char *path = sim_must_copy(x->service->type == NULL ? "" : path_of(x->request.url));
+    sim_secrets_mask_text(sim_service_scenario(x->service)->secrets, path);
     size_t len = strcspn(path, "?");
     size_t records = x->documents > 0 ? x->documents : x->request.position_count;
     text_format(out, "%s %.*s", x->request.method, len < PATH_SHOWN ? (int)len : PATH_SHOWN, path);
     text_add(out, len > 0 ? "" : x->service->type == NULL ? "to sink.url" : "/");
+    free(path);
     if (records > 0) {
         text_format(out, " (%zu record%s)", records, records == 1 ? "" : "s");
     } else if (x->request.body_bytes > 0) {

@@ -16,9 +16,10 @@ add_test(NAME services COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/
                                $<TARGET_FILE:waggle> $<TARGET_FILE:services_poster> ${groups})
 set_tests_properties(services PROPERTIES TIMEOUT 600 LABELS integration)
 if(MICROHTTPD_FOUND AND NOT WG_SANITIZE)
-  # Waits for a minute in real time.
+  # Waits for 40 s in real time.
   add_test(NAME services_no_timeout
            COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/services_suite.py $<TARGET_FILE:waggle>
-                   $<TARGET_FILE:services_poster> Silence.test_a_client_without_a_timeout_fails_and_is_no_hang)
+                   $<TARGET_FILE:services_poster> Silence.test_a_client_without_a_timeout_fails_and_is_no_hang
+                   Silence.test_the_limit_can_be_raised_for_a_long_timeout)
   set_tests_properties(services_no_timeout PROPERTIES TIMEOUT 600 LABELS integration)
 endif()

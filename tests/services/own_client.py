@@ -25,7 +25,8 @@ def request(record):
         if name in HABITS:
             headers["Content-Encoding"] = name
             body = compress(body)
-    connection.request("POST", "/", iter([body]) if "chunked" in HABITS else body, headers)
+    path = os.environ.get("TARGET", "/")
+    connection.request("POST", path, iter([body]) if "chunked" in HABITS else body, headers)
 
 
 def is_confirmed(response, record):

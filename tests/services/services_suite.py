@@ -491,16 +491,29 @@ class Silence(Case):
 
     def test_a_client_without_a_timeout_fails_and_is_no_hang(self):
         for habits in ("", "background"):
-            self.write(own_client(TIMEOUT="", HABITS=habits), once("blackHole"))
-            (run,) = self.runs("case.yaml", "--run-timeout", "10s", "--shrink", "off")
-            self.violates(run, "plugin-contract", "plugin", "no timeout seen")
+            sink = {"service": "s", "stallLimit": "1500ms"}
+            self.write(own_client(sink, TIMEOUT="", HABITS=habits), once("blackHole"))
+            (run,) = self.runs("case.yaml", "--run-timeout", "3s", "--shrink", "off")
+            self.violates(run, "plugin-contract", "plugin", r"1\.5 s .*stallLimit.*no timeout seen")
             self.assertEqual([v["reason"] for v in run["violations"]], ["no-timeout"])
             self.replays(run)
+
+    def test_the_limit_can_be_raised_for_a_long_timeout(self):
+        client = own_client({"service": "s", "stallLimit": "1m"}, TIMEOUT="34")
+        self.passes(client, once("blackHole"))
 
 
 class Loopback(Case):
     def program(self, **sink):
         return own_client(sink)
+
+    def test_a_secret_in_the_path_is_masked(self):
+        for folder in ("hooks", "x" * 45):  # the second puts it where a long path is cut off
+            path = f"/{folder}/${{env.HOOK_TOKEN}}"
+            run = self.recorded(own_client(TARGET=path), once("error"))
+            self.assertIn(folder, hits(run)[0][1])
+            self.assertNotIn(TOKEN[:10], json.dumps(run))
+            self.keeps_secret(TOKEN[:10])
 
     def loses_records(self, body, **service):
         run = self.play(own_client(BODY=body, HABITS="careless"), once("error"), service=service)

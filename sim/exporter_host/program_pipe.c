@@ -19,14 +19,6 @@
 
 enum { READ_END, WRITE_END };
 
-/* The kernel signals the owner of a pipe whose last writer is gone. So the whole group ends with
- * us, however we end, and also behind a shell script, which PR_SET_PDEATHSIG would not reach. */
-static void tie(int read_end, pid_t group) {
-    fcntl(read_end, F_SETOWN, -group);
-    fcntl(read_end, F_SETSIG, SIGKILL);
-    fcntl(read_end, F_SETFL, O_ASYNC);
-}
-
 /* Java, Node.js and Go reserve far more address space than they use: our limit for it becomes one
  * for the memory that the program can write to. */
 static pid_t start_with_room(const struct sim_program_pipe *pipe,
@@ -62,7 +54,7 @@ bool sim_program_pipe_start(struct sim_program_pipe *pipe, struct sim_child_opti
         pid = start_with_room(pipe, &options);
     }
     if (pid > 0) {
-        tie(life[READ_END], pid);
+        sim_child_tie(pid, life[READ_END]);
         signal(SIGPIPE, SIG_IGN);
         fcntl(in[WRITE_END], F_SETFL, O_NONBLOCK);
         pipe->pid = pid;

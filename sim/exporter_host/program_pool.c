@@ -52,7 +52,9 @@ bool sim_program_pool_put(const struct sim_program_talk *talk, const json_t *pro
     }
     pool.all[pool.count++] =
         (struct idle){*talk, json_deep_copy(program), instances, is_traced(&talk->pipe)};
-    sim_traced_files_leave(talk->pipe.files, talk->pipe.pid);
+    if (is_traced(&talk->pipe)) {
+        sim_traced_files_leave(talk->pipe.files, talk->pipe.pid);
+    }
     return true;
 }
 

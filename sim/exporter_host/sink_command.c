@@ -82,9 +82,10 @@ static char *script_of(const struct sim_sink_command *options) {
 }
 
 static bool run(const struct sim_sink_command *options, struct text *out, char *why, size_t size) {
-    int to_us[2], complaints[2];
+    int to_us[2], complaints[2], life[2];
     struct text err = {0};
-    if (pipe2(to_us, O_CLOEXEC) != 0 || pipe2(complaints, O_CLOEXEC) != 0) {
+    if (pipe2(to_us, O_CLOEXEC) != 0 || pipe2(complaints, O_CLOEXEC) != 0 ||
+        pipe2(life, O_CLOEXEC) != 0) {
         snprintf(why, size, "cannot be started: %s", strerror(errno));
         return false;
     }
@@ -92,14 +93,18 @@ static bool run(const struct sim_sink_command *options, struct text *out, char *
     const char *const argv[] = {"sh", "-c", command, NULL};
     struct sim_child_options child = {.program = "sh",
                                       .argv = argv,
-                                      .extra = -1,
+                                      .extra = life[0],
                                       .out = to_us[1],
                                       .err = complaints[1],
                                       .place = options->place,
                                       .folder = options->folder};
     pid_t pid = sim_child_start(&child);
     int error = errno;
+    if (pid > 0) {
+        sim_child_tie(pid, life[0]);
+    }
     free(command);
+    close(life[0]);
     close(to_us[1]);
     close(complaints[1]);
     bool good = pid > 0;
@@ -113,6 +118,7 @@ static bool run(const struct sim_sink_command *options, struct text *out, char *
         sim_secrets_mask(options->secrets, err.ptr, err.len);
         good = describe_end(sim_child_wait(pid), &err, why, size) == NULL;
     }
+    close(life[1]);
     close(to_us[0]);
     close(complaints[0]);
     free(err.ptr);

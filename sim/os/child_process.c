@@ -166,6 +166,14 @@ pid_t sim_child_start(const struct sim_child_options *options) {
     return error == 0 ? pid : -1;
 }
 
+/* The kernel signals the owner of a pipe whose last writer is gone. That also works behind a shell
+ * script, which PR_SET_PDEATHSIG would not reach. */
+void sim_child_tie(pid_t pid, int read_end) {
+    fcntl(read_end, F_SETOWN, -pid);
+    fcntl(read_end, F_SETSIG, SIGKILL);
+    fcntl(read_end, F_SETFL, O_ASYNC);
+}
+
 char *sim_child_output(const char *program, const char *const *argv) {
     int ends[2];
     if (pipe2(ends, O_CLOEXEC) != 0) {

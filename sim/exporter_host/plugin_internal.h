@@ -101,7 +101,7 @@ struct wg_exporter_ctx {
     struct sim_proxy_call proxy_call;
     struct sim_proxy_progress proxy_progress;
     pid_t pid;                    /* of the process in which it lives; 0 = the simulator's */
-    bool was_closed;
+    bool was_opened, was_closed;
     wg_position acknowledged;     /* the highest position */
     uint64_t backlog;             /* records accepted since then, if the scenario limits them */
     char operation[SIM_OPERATION_TEXT]; /* the last one on its storage */

@@ -520,6 +520,7 @@ static int32_t enter_plugin(struct wg_exporter_ctx *ctx) {
         return call_configure(ctx);
     case WG_PLUGIN_OPEN:
         enter(ctx, SIM_IN_OPEN);
+        ctx->was_opened = true;
         return ctx->plugin->open(ctx->self);
     case WG_PLUGIN_EXPORT:
         if (ctx->port->errors[ctx->exporter]) {

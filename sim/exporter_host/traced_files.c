@@ -279,21 +279,40 @@ static struct sim_crash draw_crash(struct sim_traced_files *files) {
     return (struct sim_crash){.tears = tears, .seed = seed};
 }
 
-/* A cluster loses power broker by broker, at one moment. The last of them rolls the folder back. */
+/* They may remember what they have read from the files. Those of followers are never opened. */
+static bool has_open_instances(const struct sim_traced_files *files) {
+    const struct sim_plugin_port *port = files->port;
+    const struct sim_plugin_exporter *exporters = port->options.exporters;
+    for (uint32_t b = 0; b < port->broker_count; b++) {
+        const struct sim_plugin_broker *broker = &port->brokers[b];
+        for (uint32_t i = 0; i < broker->instance_capacity; i++) {
+            const struct wg_exporter_ctx *ctx = broker->instances[i];
+            if (ctx != NULL && ctx->was_opened && exporters[ctx->exporter].has_files) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* A cluster loses power broker by broker, at one moment. The folder is rolled back once, as soon as
+ * only such processes are left that have had nothing to do with it, like those of followers. */
 static void roll_back(struct sim_traced_files *files, struct sim_crash crash, wg_time now) {
     struct sim_tracer *tracer = &files->tracer;
     files->postponed = now == files->failed_at ? files->postponed : 0;
+    files->is_rolled_back &= now == files->failed_at;
     files->failed_at = now;
-    if (tracer->is_refused || tracer->has_async_io || tracer->stops == 0) {
+    if (tracer->is_refused || tracer->has_async_io || tracer->stops == 0 || files->is_rolled_back) {
         return;
     }
-    if (tracer->processes > 0) {
+    if (has_open_instances(files) || sim_tracer_is_in_use(tracer)) {
         files->postponed++;
         files->report.under_living++;
         return;
     }
     files->report.under_living -= files->postponed;
     files->postponed = 0;
+    files->is_rolled_back = true;
     files->report.power_losses++;
     files->report.is_disturbed = true;
     sim_crash_model_power_loss(&tracer->model, tracer->folder, crash);

@@ -21,7 +21,7 @@ struct sim_files_report {
     uint64_t operations;     /* also outside the exporters' calls */
     uint32_t power_failures; /* all that happened */
     uint32_t power_losses;   /* those that were applied to traced files */
-    uint32_t under_living;   /* those that were not, because a process lived on */
+    uint32_t under_living;   /* those that were not, because the files were still in use */
     uint32_t unread;         /* times that `contents` failed although the exporter was open again */
     uint8_t is_refused, is_switched_off, has_mapping, has_async_io;
     uint8_t keeps_all; /* sink.powerLoss is `keep` */

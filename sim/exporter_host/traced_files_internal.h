@@ -23,7 +23,8 @@ struct sim_traced_files {
     bool has_stream;
     struct sim_stream stream;
     wg_time failed_at;  /* the last power failure, */
-    uint32_t postponed; /* and how many of that moment found a living process */
+    uint32_t postponed; /* and how many of that moment found the files in use */
+    bool is_rolled_back; /* at that moment */
 
     /* crash_contents.c */
     struct sim_stored_partition *partitions; /* by exporter, then by partition */

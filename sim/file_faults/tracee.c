@@ -1,6 +1,8 @@
 /* Uses ptrace, process_vm_readv and /proc, all of which containers allow by default. */
 #include "sim/file_faults/tracee.h"
 
+#include "sim/os/files.h"
+
 #include <elf.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -143,6 +145,21 @@ bool sim_tracee_mapping(pid_t tid, uint64_t address, char ret_path[static PATH_M
     if (maps != NULL) {
         fclose(maps);
     }
+    return is_found;
+}
+
+bool sim_tracee_has_open(pid_t tid, const char *folder) {
+    char link[64], target[PATH_MAX];
+    size_t folder_len = strlen(folder);
+    bool is_found = false;
+    snprintf(link, sizeof link, "/proc/%d/fd", tid);
+    struct sim_listing descriptors = sim_list_folder(link, SIM_BY_BYTES);
+    for (size_t i = 0; i < descriptors.count && !is_found; i++) {
+        snprintf(link, sizeof link, "/proc/%d/fd/%s", tid, descriptors.names[i]);
+        is_found = readlink(link, target, sizeof target) > (ssize_t)folder_len &&
+                   memcmp(target, folder, folder_len) == 0 && target[folder_len] == '/';
+    }
+    free(descriptors.names);
     return is_found;
 }
 

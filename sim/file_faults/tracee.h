@@ -33,5 +33,7 @@ bool sim_tracee_path(pid_t tid, int dir, uint64_t address, bool follows,
 bool sim_tracee_mapping(pid_t tid, uint64_t address, char ret_path[static PATH_MAX]);
 /* The position and the open flags of a descriptor. */
 bool sim_tracee_position(pid_t tid, int fd, int64_t *ret_position, int *ret_flags);
+/* Whether it has a descriptor of a file below `folder`. */
+bool sim_tracee_has_open(pid_t tid, const char *folder);
 
 #endif

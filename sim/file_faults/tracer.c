@@ -37,6 +37,7 @@ struct sim_task {
     pid_t root; /* the process that was started; 0 until its parent has reported it */
     const void *owner;
     bool has_started;     /* its first stop has been seen */
+    bool has_written;     /* of a root: it or a descendant has changed or mapped a file */
     bool stops_always;    /* at every system call */
     uint64_t waits_at;    /* id of a stop, or 0 */
     struct sim_syscall call;
@@ -108,7 +109,8 @@ void sim_tracer_done(struct sim_tracer *tracer) {
     sigset_t child;
     for (struct sim_task *task = tasks, *next; task != NULL; task = next) {
         next = task->next;
-        if (task->root == 0 || task->owner != NULL) {
+        /* One without a root stays: its parent, in an idle process, may still report it. */
+        if (task->owner != NULL) {
             remove_task(tracer, task);
         } else {
             end_running(task);
@@ -213,7 +215,10 @@ int sim_tracer_end(struct sim_tracer *tracer, pid_t pid) {
 
 void sim_tracer_set_owner(struct sim_tracer *tracer, pid_t pid, const void *owner) {
     for (struct sim_task *task = tasks; task != NULL; task = task->next) {
-        task->owner = task->root == pid ? owner : task->owner;
+        if (task->root == pid) {
+            task->owner = owner;
+            task->has_written = false;
+        }
     }
     if (find(pid) == NULL) {
         tracer->is_refused = true;
@@ -221,6 +226,16 @@ void sim_tracer_set_owner(struct sim_tracer *tracer, pid_t pid, const void *owne
         tracer->processes = owner == NULL ? tracer->processes - 1 : tracer->processes + 1;
     }
     tracer->has_more = true; /* it may have stopped while nobody was listening */
+}
+
+bool sim_tracer_is_in_use(const struct sim_tracer *tracer) {
+    for (const struct sim_task *task = tasks; task != NULL; task = task->next) {
+        if (task->owner != NULL &&
+            (task->has_written || sim_tracee_has_open(task->tid, tracer->folder))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* --- operations ------------------------------------------------------------------------------- */
@@ -300,11 +315,19 @@ void sim_tracer_release(struct sim_tracer *tracer, const struct sim_file_stop *s
     resume(task, 0);
 }
 
+static void note_writer(const struct sim_task *task) {
+    struct sim_task *root = find(task->root);
+    if (root != NULL) {
+        root->has_written = true;
+    }
+}
+
 /* Returns whether the thread waits at an operation. */
 static bool on_entry(struct sim_tracer *tracer, struct sim_task *task, struct sim_file_stop *stop) {
     sim_file_decode(task->tid, &task->call, tracer->folder, &stop->operation);
     switch (stop->operation.kind) {
     case SIM_FILE_MAP:
+        note_writer(task);
         tracer->has_mapping = true;
         sim_unsynced_map(&tracer->model.data, stop->operation.handle);
         return false;
@@ -320,6 +343,7 @@ static bool on_entry(struct sim_tracer *tracer, struct sim_task *task, struct si
     case SIM_FILE_NONE:
         return false;
     default:
+        note_writer(task);
         stop->id = task->waits_at = ++tracer->stops;
         stop->owner = task->owner;
         return true;

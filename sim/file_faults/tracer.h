@@ -42,6 +42,8 @@ pid_t sim_tracer_start(struct sim_tracer *tracer, struct sim_child_options optio
 int sim_tracer_end(struct sim_tracer *tracer, pid_t pid);
 /* A process without an owner (NULL) outlives this tracer, and a later one can give it a new one. */
 void sim_tracer_set_owner(struct sim_tracer *tracer, pid_t pid, const void *owner);
+/* Whether a living process with an owner has changed a file in the folder, or has one open. */
+bool sim_tracer_is_in_use(const struct sim_tracer *tracer);
 
 /* Lets threads go on until one is about to make an operation, which then waits for
  * sim_tracer_release. false: none is. Does not block. */

@@ -205,6 +205,17 @@ class Locking(Append):
             super().store()
 
 
+class Holding(Append):
+    """Every process keeps a file open from its first `configure` on; only one creates it."""
+
+    held = None
+
+    def configure(self, call):
+        actions = super().configure(call)
+        Holding.held = Holding.held or os.open(self.folder + "/held", os.O_RDONLY | os.O_CREAT)
+        return actions
+
+
 def main():
     instances = {}
     for line in sys.stdin.buffer:

@@ -2,6 +2,9 @@
 """File faults find planted defects, spare correct exporters, and say what they did not test."""
 
 import json
+import os
+import select
+import signal
 import subprocess
 import sys
 
@@ -17,12 +20,15 @@ from file_runs import (
     at,
     main,
     needs_sqlite,
+    new_folder,
     program,
     python,
+    scenario,
     sqlite_example,
 )
 
 KILL = {"fault": "broker.kill", "target": "all", **DOWN}
+LEADERS_POWER_LOSS = {**LATE_POWER_LOSS, "fault": "broker.powerLoss", "target": {"leaderOf": 1}}
 # Stops at the first line that is no JSON, as jq does.
 STRICT = f"""{CAT} | "{sys.executable}" -S -c 'import json, sys
 for line in sys.stdin: print(json.dumps(json.loads(line)))'"""
@@ -52,6 +58,14 @@ class Defects(Case):
                 exporter = python(design, defect=defect, sink={"powerLoss": "drop"})
                 run = Run(exporter, [LATE_POWER_LOSS])
                 self.assertTrue(run.has_lost_records(), run)
+
+    def test_idle_followers_do_not_prevent_a_power_loss(self):
+        for fault in (LEADERS_POWER_LOSS, LATE_POWER_LOSS):
+            for defect in ("no-sync", None):
+                exporter = python("Append", defect=defect, sink={"powerLoss": "drop"})
+                run = Run(exporter, [fault], brokers=3, partitions=1)
+                self.assertEqual((run.count("file.powerLosses"), run.untested), (1, []), run)
+                self.assertTrue(run.has_lost_records() if defect else run.code == 0, run)
 
     def test_ignored_short_write(self):
         run = self.is_found(python("Append", defect="ignores-short-write"), "short write")
@@ -140,6 +154,22 @@ class Operations(Case):
         for key in ("hash", "violations", "fault_hits", "counters"):
             self.assertEqual(again[key], run.result[key], key)
 
+    def test_a_command_ends_with_the_simulator(self):
+        for number in (signal.SIGINT, signal.SIGKILL):
+            pipe = new_folder() / "pipe"
+            os.mkfifo(pipe)
+            reader = os.open(pipe, os.O_RDONLY | os.O_NONBLOCK)
+            self.addCleanup(os.close, reader)
+            path = scenario(python("Append", contents=f'(echo; sleep 100) > "{pipe}"'))
+            words = [WAGGLE, "run", path, "--seed", "1", "--out", path.parent / "out", "--quiet"]
+            quiet = {"stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
+            with subprocess.Popen(words, **quiet) as waggle:
+                select.select([reader], [], [], 60)
+                self.assertEqual(os.read(reader, 1), b"\n")
+                waggle.send_signal(number)
+            select.select([reader], [], [], 20)
+            self.assertEqual(os.read(reader, 1), b"")  # raises while a writer is left
+
     def test_a_missing_program_is_named(self):
         run = Run(program(["./no-such-program"]))
         self.assertIn("no-such-program", run.errors)
@@ -164,12 +194,16 @@ class NotTested(Case):
         self.says(Run(exporter, [LATE_POWER_LOSS]), "fileTracing is off")
 
     def test_another_broker_lives(self):
-        fault = {**LATE_POWER_LOSS, "fault": "broker.powerLoss", "target": {"leaderOf": 1}}
         exporter = python("Append", defect="no-sync", sink={"powerLoss": "drop"})
-        self.says(Run(exporter, [fault], brokers=3), "still running")
+        self.says(Run(exporter, [LEADERS_POWER_LOSS], brokers=3), "still running")
         run = Run(exporter, [LATE_POWER_LOSS], brokers=3)
         self.assertTrue(run.has_lost_records(), run)
         self.assertEqual((run.count("file.powerLosses"), run.untested), (1, []))
+
+    def test_a_follower_uses_the_files(self):
+        for design in ("Locking", "Holding"):
+            run = Run(python(design), [LEADERS_POWER_LOSS], brokers=3, partitions=1)
+            self.says(run, "still running")
 
     def test_a_fault_hits_nothing(self):
         fault = {"at": "0s", "fault": "file.syncError", "for": "3s"}

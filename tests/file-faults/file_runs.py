@@ -69,13 +69,13 @@ def sqlite_example():
     return {"id": "it", "path": SQLITE_EXPORTER, "args": args, "sink": {"contents": contents}}
 
 
-def scenario(exporter, faults=(), brokers=1):
-    """Two bursts of records on two partitions."""
+def scenario(exporter, faults=(), brokers=1, partitions=2):
+    """Two bursts of records."""
     path = new_folder() / "scenario.yaml"
     keys = {
         "apiVersion": "waggle/v1alpha1",
         "name": "files",
-        "cluster": {"brokers": brokers, "replicationFactor": brokers, "partitions": 2},
+        "cluster": {"brokers": brokers, "replicationFactor": brokers, "partitions": partitions},
         "processes": [{"id": "wait", "steps": [{"timer": "pause", "after": "10ms"}]}],
         "workload": [{"process": "wait", "burst": {"size": 2, "every": "1300ms"}, "until": "3s"}],
         "verify": "brief",
@@ -87,8 +87,8 @@ def scenario(exporter, faults=(), brokers=1):
 
 
 class Run:
-    def __init__(self, exporter, faults=(), *options, brokers=1, seed=1, wrapper=()):
-        self.path, self.faults = scenario(exporter, faults, brokers), faults
+    def __init__(self, exporter, faults=(), *options, seed=1, wrapper=(), **cluster):
+        self.path, self.faults = scenario(exporter, faults, **cluster), faults
         self.out = self.path.parent / "out"
         usual = ["--seed", str(seed), "--out", self.out, "--quiet", "--format", "json"]
         done = subprocess.run(

@@ -44,10 +44,23 @@ static void hold(struct wg_exporter_ctx *ctx) {
     }
 }
 
+/* Version 0.2.0 never held a call there, and its recordings must replay as they ran. */
+static bool exchange_hold(struct sim_plugin_tape *tape) {
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (!sim_plugin_tape_replays(tape)) {
+        sim_plugin_tape_put(tape, SIM_TAPE_HOLD, "", 0);
+        return true;
+    }
+    return sim_plugin_tape_next_is(tape, SIM_TAPE_HOLD) &&
+           sim_plugin_tape_take(tape, &kind, &bytes, &len);
+}
+
 void sim_sink_acknowledgement(struct wg_exporter_ctx *ctx, int64_t position) {
     const struct sim_plugin_port_options *port = &ctx->port->options;
     if (can_hold(ctx) && port->holds_calls &&
-        port->hooks->is_awaited(port->ctx, SIM_TRIGGER_EXPORTER_ACK)) {
+        port->hooks->is_awaited(port->ctx, SIM_TRIGGER_EXPORTER_ACK) && exchange_hold(port->tape)) {
         snprintf(ctx->operation, sizeof ctx->operation, "acknowledgement of position %lld",
                  (long long)position);
         hold(ctx);

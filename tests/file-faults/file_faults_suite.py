@@ -5,6 +5,7 @@ import json
 import os
 import select
 import signal
+import struct
 import subprocess
 import sys
 
@@ -29,9 +30,18 @@ from file_runs import (
 
 KILL = {"fault": "broker.kill", "target": "all", **DOWN}
 LEADERS_POWER_LOSS = {**LATE_POWER_LOSS, "fault": "broker.powerLoss", "target": {"leaderOf": 1}}
+NO_SUCH_EVENT = at("tcp.connect", 1, **KILL)  # fails the run, so that its recording is kept
+EMPTY_HOLD_ENTRY = struct.pack("=II", 12, 0)  # SIM_TAPE_HOLD
 # Stops at the first line that is no JSON, as jq does.
 STRICT = f"""{CAT} | "{sys.executable}" -S -c 'import json, sys
 for line in sys.stdin: print(json.dumps(json.loads(line)))'"""
+
+
+def replay(run):
+    answers = run.left / "answers.bin"
+    words = ["replay", run.path, "--seed", "1", "--answers", answers, "--format", "json"]
+    done = subprocess.run([WAGGLE, *words], capture_output=True, text=True, check=False)
+    return json.loads(done.stdout)["runs"][0]
 
 
 class Defects(Case):
@@ -146,13 +156,19 @@ class Operations(Case):
         keys = json.loads(run.path.read_text())
         keys["exporters"][0]["command"] = ["false"]
         run.path.write_text(json.dumps(keys))
-        answers = next(run.left.glob("answers*"))
-        words = ["replay", run.path, "--seed", "1", "--answers", answers, "--format", "json"]
-        done = subprocess.run([WAGGLE, *words], capture_output=True, text=True, check=False)
-        again = json.loads(done.stdout)
-        again = again["runs"][0] if "runs" in again else again
+        again = replay(run)
         for key in ("hash", "violations", "fault_hits", "counters"):
             self.assertEqual(again[key], run.result[key], key)
+
+    def test_only_a_recorded_hold_at_an_acknowledgement_is_replayed(self):
+        """Recordings of 0.2.0 have none."""
+        for exporter in (python("Append"), {**sqlite_example(), "isolate": "process"}):
+            run = Run(exporter, [at("exporter.ack", 1, **KILL), NO_SUCH_EVENT])
+            self.assertRegex(run.hits[0], "^acknowledgement of position")
+            self.assertEqual(replay(run)["hash"], run.result["hash"])
+            answers = run.left / "answers.bin"
+            answers.write_bytes(answers.read_bytes().replace(EMPTY_HOLD_ENTRY, b""))
+            self.assertFalse(replay(run).get("fault_hits"))
 
     def test_a_command_ends_with_the_simulator(self):
         for number in (signal.SIGINT, signal.SIGKILL):

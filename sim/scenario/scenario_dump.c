@@ -487,7 +487,7 @@ static void put_file_keys(const struct sim_exporter_options *exporter, FILE *out
     static const char *const power_losses[] = {"", ", powerLoss: drop", ", powerLoss: tear",
                                                ", powerLoss: keep"};
     fputs(power_losses[exporter->power_loss], out);
-    fputs(exporter->untraced != 0 ? ", fileTracing: off" : "", out);
+    fputs(exporter->untraced != 0 ? ", fileTracing: \"off\"" : "", out);
 }
 
 static void put_exporters(struct sim_copy *copy, FILE *out) {

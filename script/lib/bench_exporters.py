@@ -34,7 +34,7 @@ def measure(waggle: str, row: Row) -> None:
         ("Java with PostgreSQL, stalls included", exporters.java_postgres, 120),
     )
     fuzzers = (
-        ("C with libFuzzer", exporters.c_libfuzzer, 1000),
+        ("C with libFuzzer, screened inputs included", exporters.c_libfuzzer, 1000),
         ("Python with SQLite", exporters.python_sqlite, 30),
     )
     with tempfile.TemporaryDirectory() as folder:

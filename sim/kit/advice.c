@@ -28,3 +28,19 @@ const struct wg_result_violation *kit_main_violation(const struct wg_run_result 
 bool kit_sink_is_unseen(const struct wg_run_result *run) {
     return run->export_count > 0 && run->exports[0].sink == WG_SINK_UNSEEN;
 }
+
+bool kit_sink_is_compared(const struct wg_run_result *run) {
+    return run->export_count > 0 && run->exports[0].sink == WG_SINK_COMPARED;
+}
+
+const struct wg_result_not_checked *kit_not_checked(const struct wg_run_result *run,
+                                                    const char *check, const char *prefix) {
+    for (uint32_t i = 0; i < run->not_checked_count; i++) {
+        const struct wg_result_not_checked *entry = &run->not_checked[i];
+        if (strcmp(entry->check, check) == 0 &&
+            strncmp(entry->reason, prefix, strlen(prefix)) == 0) {
+            return entry;
+        }
+    }
+    return NULL;
+}

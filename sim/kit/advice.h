@@ -9,6 +9,11 @@
 const struct wg_result_violation *kit_main_violation(const struct wg_run_result *run);
 /* Whether it has stored where judges could not look. */
 bool kit_sink_is_unseen(const struct wg_run_result *run);
+/* Whether the sink's state was compared with a reference run. */
+bool kit_sink_is_compared(const struct wg_run_result *run);
+/* The first `not_checked` entry of that check whose reason begins with `prefix`, or NULL. */
+const struct wg_result_not_checked *kit_not_checked(const struct wg_run_result *run,
+                                                    const char *check, const char *prefix);
 /* A TCP client did not give up within the limit. That is no finding on a card: its timeout, or that
  * of the operating system, may be longer. */
 bool kit_is_unended_stall(const struct wg_result_violation *violation);

@@ -29,12 +29,12 @@ struct kit_card_totals kit_card_totals(const struct kit_card *card) {
 }
 
 bool kit_card_sees_sink(const struct kit_card *card) {
+    bool is_unseen = false, is_compared = false;
     for (uint32_t i = 0; i < card->count; i++) {
-        if (kit_sink_is_unseen(&card->marks[i].job.result)) {
-            return false;
-        }
+        is_unseen = is_unseen || kit_sink_is_unseen(&card->marks[i].job.result);
+        is_compared = is_compared || kit_sink_is_compared(&card->marks[i].job.result);
     }
-    return true;
+    return !is_unseen || is_compared; /* some cases leave a state that is not defined */
 }
 
 const char *kit_mark_word(const struct kit_mark *mark) {
@@ -104,9 +104,10 @@ void kit_card_limits(const struct kit_card *card, void (*put)(const char *line, 
                      FILE *out) {
     const struct kit_mark *end = card->marks + card->count;
     if (card->is_enumerated) {
+        bool has_more = card->tried < card->points && !card->is_exhaustive;
         put_owned(cli_text("fault points: %" PRIu64 " of %" PRIu64 " tried%s", card->tried,
                            card->points,
-                           card->tried < card->points ? "; --exhaustive tries all" : ""),
+                           has_more ? "; --exhaustive tries all" : ""),
                   put, out);
     }
     if (!kit_card_sees_sink(card)) {

@@ -9,6 +9,7 @@ struct kit_card {
     uint64_t seed;
     struct kit_mark *marks;
     uint32_t count;
+    bool is_exhaustive;
     bool is_enumerated;     /* `points` is known */
     uint64_t points, tried; /* fault points */
 };

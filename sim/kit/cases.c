@@ -27,7 +27,7 @@ bool kit_case_fits(const struct kit_case *test, const struct kit_target *target)
 }
 
 /* The case's arrivals take the place of those in each entry of the scenario's workload. */
-static void put_own_load(const struct kit_target *target, const char *load, FILE *out) {
+void kit_put_own_load(const struct kit_target *target, const char *load, FILE *out) {
     static const char rest[] = ", failures: ";
     fprintf(out, "%sworkload:\n", target->processes);
     for (const char *entry = strstr(target->workload, "  - "); entry != NULL;
@@ -56,16 +56,42 @@ void kit_put_setting(const struct kit_target *target, const char *cluster, const
                      bool is_short, FILE *out) {
     put_cluster(cluster, out);
     if (target->workload != NULL) {
-        put_own_load(target, or_default(load), out);
+        kit_put_own_load(target, or_default(load), out);
     } else {
         put_built_in_load(or_default(load), is_short ? SHORT_LOAD : USUAL_LOAD, out);
     }
 }
 
-/* For a quarter more records than the exporter may accept. 0 = that would take too many. */
-static uint64_t flood_instances(const struct kit_target *target) {
-    uint64_t instances = kit_instances_for(target, target->max_backlog + target->max_backlog / 4);
-    return instances > FLOOD_INSTANCES_MAX ? 0 : instances;
+/* Of the records of the fault-free run. */
+static uint64_t records_kept(const struct kit_target *target) {
+    uint64_t left_out = target->steady_skipped;
+    return target->steady_records > left_out ? target->steady_records - left_out : 0;
+}
+
+/* How many records the exporter must be offered to keep `kept` of them. */
+static uint64_t records_for(const struct kit_target *target, uint64_t kept) {
+    return records_kept(target) == 0 ? kept : kept * target->steady_records / records_kept(target);
+}
+
+bool kit_is_flood(const struct kit_target *target, uint64_t instances) {
+    return records_kept(target) > 0 &&
+           instances * records_kept(target) > target->max_backlog * target->steady_instances;
+}
+
+/* Offers a quarter more than the exporter may buffer, unless that would take too many instances.
+ * `maxBacklog` also counts records that it ignores inside `export`, so it is raised by those. */
+static void put_flood(const struct kit_target *target, const char *cluster, FILE *out) {
+    uint64_t most = target->max_backlog, kept = records_kept(target);
+    uint64_t instances = kit_instances_for(target, records_for(target, most + most / 4));
+    uint64_t limit = most + (kept == 0 ? 0 : most * target->steady_unselected / kept);
+    bool is_feasible = instances <= FLOOD_INSTANCES_MAX;
+    char load[80];
+    snprintf(load, sizeof load, "rate: %" PRIu64 "/s, until: %us",
+             is_feasible ? instances / FLOOD_SECONDS + 1 : 1, FLOOD_SECONDS);
+    kit_put_setting(target, cluster, load, false, out);
+    if (is_feasible) {
+        fprintf(out, "maxBacklog: %" PRIu64 "\n", limit);
+    }
 }
 
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target) {
@@ -74,11 +100,7 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
     /* The long load after healing lets logs be compacted, and generated records find a place. */
     bool is_brief = test != kit_case_at(0) && test->records == NULL;
     if (test->floods) {
-        char load[80];
-        snprintf(load, sizeof load, "rate: %" PRIu64 "/s, until: %us",
-                 flood_instances(target) / FLOOD_SECONDS + 1, FLOOD_SECONDS);
-        kit_put_setting(target, test->cluster, load, false, out);
-        fprintf(out, "maxBacklog: %" PRIu64 "\n", target->max_backlog);
+        put_flood(target, test->cluster, out);
     } else if (test->records != NULL || test->needs_built_in_load) {
         put_cluster(test->cluster, out);
         put_built_in_load(or_default(test->workload),

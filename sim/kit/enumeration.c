@@ -218,7 +218,7 @@ static void add_marks(struct kit_test *test, struct kit_points *points,
         mark->points = count;
         test->card.points += count;
         if (count == 0) {
-            kit_mark_not_applicable(mark, "Waggle saw no such operation of the exporter");
+            kit_mark_no_points(mark, &test->bench->target, log);
         } else if (kit_mark_can_check(mark, family->claim, &test->bench->target, log)) {
             marks[i] = mark;
         } else {
@@ -254,6 +254,9 @@ static void run_families(struct kit_test *test, const struct logs *logs) {
 static bool can_enumerate(const struct kit_test *test, struct kit_mark *mark,
                           const struct wg_run_result *steady) {
     const struct kit_target *target = &test->bench->target;
+    if (kit_test_is_over(test)) {
+        return false; /* the mark says that it was not run */
+    }
     if (steady->verdict != WG_PASSED || steady->exported == 0) {
         kit_mark_not_tested(mark, "no fault points were tried, because `steady` did not pass",
                             NULL);

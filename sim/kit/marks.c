@@ -11,6 +11,9 @@
 
 #define LISTS_RECORDS "--contents COMMAND"
 #define SHOWS_SINK "--contents COMMAND or --state COMMAND"
+#define BREAKS_SINK "--proxy HOST:PORT, or files in ${run.folder}"
+#define CANNOT_BREAK "Waggle cannot make this sink fail"
+#define NO_TRACING SIM_FILES_NOT_TESTED "ptrace was not permitted"
 
 uint64_t kit_counter(const struct wg_run_result *run, const char *name) {
     uint64_t sum = 0;
@@ -87,13 +90,18 @@ static struct totals totals_of(const struct wg_run_result *run, const struct kit
 }
 
 /* Why the run did not make that check; NULL = it does not say. */
-static const char *excuse_for(const struct wg_run_result *run, const char *check) {
-    for (uint32_t i = 0; i < run->not_checked_count; i++) {
-        if (strncmp(run->not_checked[i].check, check, strlen(check)) == 0) {
-            return run->not_checked[i].reason;
-        }
-    }
-    return NULL;
+static const char *excuse_for(const struct wg_run_result *run, const char *check,
+                              const char *prefix) {
+    const struct wg_result_not_checked *entry = kit_not_checked(run, check, prefix);
+    return entry == NULL ? NULL : entry->reason;
+}
+
+static const char *file_excuse(const struct wg_run_result *run) {
+    return excuse_for(run, "ack-soundness", SIM_FILES_NOT_TESTED);
+}
+
+static bool is_untraced(const struct wg_run_result *run) {
+    return kit_counter(run, "file.tracingRefused") > 0;
 }
 
 static bool reject(struct kit_mark *mark, const char *reason, const char *option) {
@@ -103,7 +111,7 @@ static bool reject(struct kit_mark *mark, const char *reason, const char *option
 
 static bool can_check_state(struct kit_mark *mark, const struct kit_target *target,
                             const struct wg_run_result *run, const char *option) {
-    const char *excuse = excuse_for(run, "sink-state");
+    const char *excuse = excuse_for(run, "sink-state", "");
     if (target->exporter->state == NULL) {
         return reject(mark,
                       target->exporter->contents == NULL
@@ -111,24 +119,36 @@ static bool can_check_state(struct kit_mark *mark, const struct kit_target *targ
                           : "only stored positions are visible, not counters or other state",
                       option);
     }
-    if (excuse != NULL || kit_counter(run, "sink.referenceRuns") == 0) {
+    if (excuse != NULL || kit_counter(run, "sink.statesCompared") == 0) {
         bool is_shared = sim_exporter_storage(target->exporter) == SIM_STORAGE_SHARED;
+        bool varies = excuse_for(run, "sink-state", SIM_STATE_VARIES) != NULL;
         return reject(mark, excuse != NULL ? excuse : "there was no reference run",
-                      is_shared ? "--clear COMMAND" : "--state-ignore REGEX");
+                      is_shared ? "--clear COMMAND" : varies ? "--state-ignore REGEX" : NULL);
     }
     return true;
 }
 
+/* A server keeps its data when the broker loses power, so there the kill is the whole test. */
 static bool can_check_power_loss(struct kit_mark *mark, const struct kit_target *target,
                                  const struct wg_run_result *run) {
-    const char *excuse = excuse_for(run, "file");
+    const char *excuse = target->exporter->proxy != NULL ? excuse_for(run, "tcp-faults", "")
+                                                         : file_excuse(run);
     if (kit_counter(run, "file.powerLosses") > 0 ||
-        (target->exporter->proxy != NULL && excuse == NULL)) {
+        (target->exporter->proxy != NULL && kit_counter(run, "reached.tcp.connect") > 0)) {
         return true;
     }
-    return excuse != NULL ? reject(mark, excuse, NULL)
-                          : reject(mark, "the exporter wrote no file that Waggle can roll back",
-                                   "--proxy HOST:PORT, or files in ${run.folder}");
+    return reject(mark,
+                  excuse != NULL ? excuse : "the exporter wrote no file that Waggle can roll back",
+                  is_untraced(run) || target->exporter->proxy != NULL ? NULL : BREAKS_SINK);
+}
+
+static bool can_check_acknowledgements(struct kit_mark *mark, const struct kit_target *target,
+                                       const struct wg_run_result *run) {
+    const char *excuse = excuse_for(run, "ack-soundness", SIM_CRASH_NOT_READ);
+    if (target->exporter->contents == NULL) {
+        return reject(mark, "the stored records are not visible", LISTS_RECORDS);
+    }
+    return excuse == NULL || reject(mark, excuse, NULL);
 }
 
 bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
@@ -143,7 +163,7 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
     }
     switch (claim) {
     case KIT_CLAIM_ACKNOWLEDGED:
-        return lists_records || reject(mark, "the stored records are not visible", LISTS_RECORDS);
+        return can_check_acknowledgements(mark, target, run);
     case KIT_CLAIM_STATE:
         return can_check_state(mark, target, run, "--state COMMAND");
     case KIT_CLAIM_STORED:
@@ -168,18 +188,37 @@ static uint64_t times_proved(const struct kit_mark *mark, const struct kit_case 
 
 static void mark_without_proof(struct kit_mark *mark, const struct kit_case *test,
                                const struct kit_target *target, bool is_external) {
-    const char *excuse = excuse_for(&mark->job.result, "file");
+    const struct wg_run_result *run = &mark->job.result;
+    const char *bypass = excuse_for(run, "tcp-faults", "");
     if (test->proof.is_optional) {
         kit_mark_not_applicable(mark, test->proof.otherwise);
     } else if (test->proof.otherwise != NULL) {
         kit_mark_not_tested(mark, test->proof.otherwise, NULL);
     } else if (!is_external || target->exporter->proxy != NULL || target->exporter->url != NULL) {
-        kit_mark_not_tested(mark, "the fault hit no operation of the exporter", NULL);
-    } else if (excuse != NULL && kit_target_has_files(target)) {
-        kit_mark_not_tested(mark, excuse, NULL);
+        kit_mark_not_tested(
+            mark, bypass != NULL ? bypass : "the fault hit no operation of the exporter", NULL);
+    } else if (is_untraced(run)) {
+        kit_mark_not_tested(mark, NO_TRACING, NULL);
+    } else if (file_excuse(run) != NULL && kit_target_has_files(target)) {
+        kit_mark_not_tested(mark, file_excuse(run), NULL);
     } else {
-        kit_mark_not_tested(mark, "Waggle cannot make this sink fail",
-                            "--proxy HOST:PORT, or files in ${run.folder}");
+        kit_mark_not_tested(mark, CANNOT_BREAK, BREAKS_SINK);
+    }
+}
+
+void kit_mark_no_points(struct kit_mark *mark, const struct kit_target *target,
+                        const struct wg_run_result *run) {
+    const char *bypass = excuse_for(run, "tcp-faults", "");
+    bool is_reached = target->writes_files || target->exporter->proxy != NULL ||
+                      target->exporter->url != NULL;
+    if (bypass != NULL) {
+        kit_mark_not_tested(mark, bypass, NULL);
+    } else if (!target->has_external_storage || is_reached) {
+        kit_mark_not_applicable(mark, "Waggle saw no such operation of the exporter");
+    } else if (is_untraced(run)) {
+        kit_mark_not_tested(mark, NO_TRACING, NULL);
+    } else {
+        kit_mark_not_tested(mark, CANNOT_BREAK, BREAKS_SINK);
     }
 }
 
@@ -207,12 +246,6 @@ static char *describe_pass(const struct kit_mark *mark, const struct kit_case *t
     return kit_text_close(&text);
 }
 
-/* Whether the load had more records for the exporter than it may accept. */
-static bool was_flooded(const struct kit_mark *mark, const struct kit_target *target) {
-    uint64_t instances = kit_counter(&mark->job.result, "client.instancesCreated");
-    return instances >= kit_instances_for(target, target->max_backlog);
-}
-
 void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
                    const struct kit_target *target) {
     const struct wg_run_result *run = &mark->job.result;
@@ -226,8 +259,8 @@ void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
         kit_mark_not_tested(mark, KIT_NO_RECORDS, "a scenario as the target, and --workload own");
     } else if (times_proved(mark, test, target) == 0) {
         mark_without_proof(mark, test, target, totals.is_external);
-    } else if (test->floods && !was_flooded(mark, target)) {
-        kit_mark_not_tested(mark, "the exporter's filter accepts too few records",
+    } else if (test->floods && !kit_is_flood(target, kit_counter(run, KIT_INSTANCES))) {
+        kit_mark_not_tested(mark, "the exporter stores too few of the load's records",
                             "a lower --max-backlog N");
     } else if (kit_mark_can_check(mark, test->claim, target, run)) {
         kit_mark_passed(mark, describe_pass(mark, test, target, totals));

@@ -8,6 +8,8 @@
 #define KIT_SINK_NOT_SEEN                                                                          \
     "sink not seen: only calls and positions were checked; --contents or --state finds losses"
 
+#define KIT_INSTANCES "client.instancesCreated" /* a counter */
+
 struct kit_mark {
     const char *name, *expected, *advice;
     struct cli_job job;      /* the run that decided; owns its scenario and result */
@@ -29,6 +31,9 @@ bool kit_mark_fails_as_steady(const struct kit_mark *mark, const struct kit_mark
 void kit_mark_not_tested(struct kit_mark *mark, const char *reason, const char *option);
 void kit_mark_not_applicable(struct kit_mark *mark, const char *reason);
 void kit_mark_passed(struct kit_mark *mark, char *happened); /* takes it over */
+/* For an enumerated case without fault points; `run` has no faults. */
+void kit_mark_no_points(struct kit_mark *mark, const struct kit_target *target,
+                        const struct wg_run_result *run);
 /* If the run failed or ended in an error, sets the verdict and returns true. */
 bool kit_mark_failure(struct kit_mark *mark);
 /* If `run` could not check such a claim, marks the case as not tested and returns false. */

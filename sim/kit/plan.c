@@ -2,6 +2,7 @@
  * the rest the records: a mutation of one leaves the other as it was. */
 #include "sim/kit/plan.h"
 
+#include "sim/kit/cases.h"
 #include "sim/kit/hostile.h"
 #include "sim/kit/text_stream.h"
 #include "sim/scenario/scenario_load.h"
@@ -101,10 +102,17 @@ static char *make_setting(struct kit_input *input, bool small, const struct kit_
             "distributionInterval: 2s%s }\n",
             brokers, brokers, partitions,
             quirks ? ", quirks: [unopened-exporters-are-closed, failed-open-is-tried-again]" : "");
-    fprintf(out,
-            "workload: [{ process: one-task, rate: %u/s, until: %us, failures: 20%%, "
-            "variables: 16B, workers: { timeout: 1s } }]\nverify: brief\n",
-            rate, seconds);
+    char load[48];
+    snprintf(load, sizeof load, "rate: %u/s, until: %us", rate, seconds);
+    if (target->workload != NULL) {
+        kit_put_own_load(target, load, out);
+    } else {
+        fprintf(out,
+                "workload: [{ process: one-task, %s, failures: 20%%, variables: 16B, "
+                "workers: { timeout: 1s } }]\n",
+                load);
+    }
+    fputs("verify: brief\n", out);
     put_faults(input, brokers, target, seconds, out);
     return kit_text_close(&text);
 }

@@ -51,8 +51,12 @@ void cli_bench_print_json(json_t *object);
 int cli_plugin_info(struct cli_bench *bench);
 int cli_plugin_test(struct cli_bench *bench);
 int cli_plugin_fuzz(struct cli_bench *bench);
+struct cli_guided_runs {
+    uint64_t all;
+    uint64_t screened; /* those without a cluster and faults */
+};
 /* Lets libFuzzer search for that long. true: *ret_plan is what it has stopped at. */
-bool cli_plugin_libfuzzer(struct cli_bench *bench, int64_t ns, uint64_t *ret_runs,
+bool cli_plugin_libfuzzer(struct cli_bench *bench, int64_t ns, struct cli_guided_runs *ret_runs,
                           struct kit_plan *ret_plan);
 
 /* The internal command in whose process libFuzzer runs. */

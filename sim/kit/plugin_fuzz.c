@@ -29,8 +29,9 @@
 struct fuzz {
     struct cli_bench *bench;
     int64_t ends_ns; /* the search, and later the shrinking */
-    uint64_t guided_runs, seeded_runs, unfit_runs, records;
-    bool found, sink_unseen;
+    struct cli_guided_runs guided;
+    uint64_t seeded_runs, unfit_runs, records;
+    bool found, sink_unseen, sink_compared;
     struct kit_plan plan;        /* if found */
     struct wg_run_result result; /* of that plan */
 };
@@ -78,7 +79,7 @@ static bool is_time_up(void *ctx) {
 
 static void search_guided(struct fuzz *fuzz) {
     struct cli_bench *bench = fuzz->bench;
-    if (cli_plugin_libfuzzer(bench, bench->time_ns / 4 * 3, &fuzz->guided_runs, &fuzz->plan) &&
+    if (cli_plugin_libfuzzer(bench, bench->time_ns / 4 * 3, &fuzz->guided, &fuzz->plan) &&
         !plan_fails(fuzz, &fuzz->plan)) {
         fprintf(
             stderr,
@@ -117,6 +118,7 @@ static void weigh(struct fuzz *fuzz, struct cli_job *job) {
     uint64_t number = fuzz->seeded_runs++;
     fuzz->records += job->result.exported;
     fuzz->sink_unseen = fuzz->sink_unseen || kit_sink_is_unseen(&job->result);
+    fuzz->sink_compared = fuzz->sink_compared || kit_sink_is_compared(&job->result);
     if (job->status == SIM_RUN_BAD_INPUT) {
         fuzz->bench->stopped = cli_usage_error("%s", job->result.error);
     } else if (is_suspect(job)) {
@@ -157,10 +159,19 @@ static void on_finished(void *ctx, const struct cli_job *job) {
 
 /* A reused process keeps its globals and its environment, so only a new one counts. */
 static void repeat_in_new_process(struct cli_bench *bench, struct cli_job *job) {
+    struct cli_job again = {.scenario = job->scenario, .seed = job->seed, .foreign = true};
+    cli_bench_run(bench, &(struct cli_sweep){.jobs = &again, .job_count = 1});
+    if (!is_suspect(&again) && bench->stopped == 0) {
+        const struct wg_result_violation *violation = finding_in(&job->result);
+        fputs("waggle: a run failed, but passed in a new process, so each run now gets one. "
+              "The failure: ",
+              stderr);
+        wg_print_safe(violation != NULL ? violation->message : job->result.error, stderr);
+        fputc('\n', stderr);
+        bench->reuses_programs = false;
+    }
     cli_jobs_done(job, 1);
-    *job = (struct cli_job){.scenario = job->scenario, .seed = job->seed, .foreign = true};
-    cli_bench_run(bench, &(struct cli_sweep){.jobs = job, .job_count = 1});
-    bench->reuses_programs &= is_suspect(job);
+    *job = again;
 }
 
 static void search_until_suspect(struct search *search, uint64_t runs) {
@@ -174,10 +185,11 @@ static void search_until_suspect(struct search *search, uint64_t runs) {
                                        .ctx = search};
     cli_bench_run(fuzz->bench, &search->sweep);
     while (due_job(search) != NULL && !fuzz->found && fuzz->bench->stopped == 0) {
-        if (reuses && is_suspect(due_job(search))) {
-            repeat_in_new_process(fuzz->bench, due_job(search));
+        struct cli_job *job = due_job(search);
+        if (reuses && is_suspect(job)) {
+            repeat_in_new_process(fuzz->bench, job);
         }
-        weigh(fuzz, due_job(search));
+        weigh(fuzz, job);
     }
 }
 
@@ -187,8 +199,8 @@ static void search_by_seeds(struct fuzz *fuzz) {
     search->fuzz = fuzz;
     search->told_ns = cli_monotonic_ns();
     search->messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
-    while (!fuzz->found && !is_time_up(fuzz) && fuzz->guided_runs + search->started < most) {
-        search_until_suspect(search, most - fuzz->guided_runs - search->started);
+    while (!fuzz->found && !is_time_up(fuzz) && fuzz->guided.all + search->started < most) {
+        search_until_suspect(search, most - fuzz->guided.all - search->started);
     }
     for (uint32_t i = 0; i < RUNS_AHEAD; i++) {
         cli_bench_job_done(&search->jobs[i], false);
@@ -314,10 +326,14 @@ static void print_human(const struct fuzz *fuzz, const json_t *finding, bool ran
                text_in(finding, "repeat"));
     }
     fputs(fuzz->sink_unseen ? KIT_SINK_NOT_SEEN "\n" : "", stdout);
+    if (fuzz->guided.screened > 0) {
+        printf("%" PRIu64 " of the libFuzzer runs were only screened, without faults\n",
+               fuzz->guided.screened);
+    }
     const char *without = fuzz->bench->stopped != 0 ? "stopped after " : "nothing found in ";
     fputs(fuzz->found ? "found after " : without, stdout);
     if (fuzz->bench->has_libfuzzer) {
-        printf("%" PRIu64 " libFuzzer runs and ", fuzz->guided_runs);
+        printf("%" PRIu64 " libFuzzer runs and ", fuzz->guided.all);
     }
     printf("%" PRIu64 " seeded runs", fuzz->seeded_runs);
     if (fuzz->unfit_runs > 0) {
@@ -330,7 +346,7 @@ static int exit_of(const struct fuzz *fuzz) {
     if (fuzz->found) {
         return finding_in(&fuzz->result) == NULL ? CLI_INTERNAL : CLI_FAILED;
     }
-    bool tried = fuzz->seeded_runs == 0 ? fuzz->guided_runs > 0
+    bool tried = fuzz->seeded_runs == 0 ? fuzz->guided.all > 0
                                         : fuzz->records > 0 && fuzz->unfit_runs < fuzz->seeded_runs;
     if (!tried && fuzz->bench->stopped == 0) {
         fputs("waggle: no run could check the exporter; `waggle plugin test` shows why\n", stderr);
@@ -349,12 +365,14 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
         search_guided(&fuzz);
     }
     search_by_seeds(&fuzz);
+    fuzz.sink_unseen &= !fuzz.sink_compared; /* some runs leave a state that is not defined */
     bool ran_last = fuzz.found && write_finding(&fuzz, &job);
     json_t *finding = job.scenario == NULL ? NULL : describe_finding(&fuzz, &job);
     if (bench->json) {
         cli_bench_print_json(json_pack(
-            "{sssIsIsIsIsbsbsO?}", "schema", "waggle.plugin-fuzz/1", "libfuzzer_runs",
-            (json_int_t)fuzz.guided_runs, "seeded_runs", (json_int_t)fuzz.seeded_runs, "unfit_runs",
+            "{sssIsIsIsIsIsbsbsO?}", "schema", "waggle.plugin-fuzz/1", "libfuzzer_runs",
+            (json_int_t)fuzz.guided.all, "screened_runs", (json_int_t)fuzz.guided.screened,
+            "seeded_runs", (json_int_t)fuzz.seeded_runs, "unfit_runs",
             (json_int_t)fuzz.unfit_runs, "records", (json_int_t)fuzz.records, "sink_seen",
             !fuzz.sink_unseen, "leaks_checked", bench->target.checks_leaks, "finding", finding));
     } else {

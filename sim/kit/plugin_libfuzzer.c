@@ -18,12 +18,14 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #define LOG_FILE "libfuzzer.txt"
 #define INPUT_FILE "libfuzzer-input"
+#define COUNTER_VARIABLE "WAGGLE_SCREENED_FD"
 #define FIRST_INPUTS 16u
 #define FIRST_INPUT_BYTES 256u
 #define CLUSTER_EVERY 64u /* inputs; the others run in a cluster only if screening suspects them */
@@ -36,6 +38,7 @@ int cli_libfuzzer_drive(int *argc, char ***argv,
 /* --- in the process of libFuzzer -------------------------------------------------------------- */
 
 static struct kit_target fuzzed; /* its callback has no context */
+static int screened_counter = -1;
 
 static void run_scenario(const struct sim_scenario *scenario, uint64_t seed) {
     struct sim_black_box box = {0};
@@ -73,12 +76,23 @@ static bool passes_screening(struct kit_input input) {
     return passes;
 }
 
+/* Written each time, because the next input may end the process. */
+static void count_screened(void) {
+    static uint64_t count;
+    count++;
+    if (screened_counter >= 0 && pwrite(screened_counter, &count, sizeof count, 0) < 0) {
+        perror("waggle: cannot count the screened inputs");
+    }
+}
+
 /* Which inputs meet faults depends on their bytes alone, so that libFuzzer can repeat one. */
 static int run_input(const uint8_t *bytes, size_t len) {
     struct kit_input input = {bytes, len};
     if (!kit_can_screen(&fuzzed) || wg_hash_bytes(bytes, len, 0) % CLUSTER_EVERY == 0 ||
         !passes_screening(input)) {
         run_in_cluster(input);
+    } else {
+        count_screened();
     }
     return 0;
 }
@@ -92,6 +106,8 @@ int cli_libfuzzer_main(const struct cli *cli, int argc, char **argv) {
         !kit_target_load(&(struct kit_target_words){.words = &path, .count = 1}, &fuzzed)) {
         return cli_usage_error("__libfuzzer needs a plugin that exports LLVMFuzzerRunDriver");
     }
+    const char *counter = getenv(COUNTER_VARIABLE);
+    screened_counter = counter == NULL ? -1 : (int)strtol(counter, NULL, 10);
     kit_probe(fuzzed.source, PROBE_SECONDS, &fuzzed.traits);
     argc--;
     argv++;
@@ -146,13 +162,16 @@ static void become_libfuzzer(const struct cli_bench *bench, int64_t ns, const ch
 }
 
 /* Returns its wait status. */
-static int run_libfuzzer(const struct cli_bench *bench, int64_t ns, const char *corpus) {
+static int run_libfuzzer(const struct cli_bench *bench, int64_t ns, const char *corpus,
+                         int counter) {
     char path[PATH_MAX];
     cli_bench_path(bench, LOG_FILE, path);
     int log = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
     struct sim_masked_pipe *output = sim_masked_pipe_new(bench->target.source->secrets, log);
     pid_t child = fork();
     if (child == 0) {
+        snprintf(path, sizeof path, "%d", dup(counter));
+        setenv(COUNTER_VARIABLE, path, 1);
         become_libfuzzer(bench, ns, corpus, sim_masked_pipe_input(output, log));
     }
     int status = child > 0 ? sim_masked_pipe_wait(output, child) : -1;
@@ -180,6 +199,12 @@ static uint64_t runs_in_log(const struct cli_bench *bench) {
     return runs;
 }
 
+/* libFuzzer repeats some inputs to look for leaks, and does not count all repetitions. */
+static uint64_t screened_in(int counter, uint64_t runs) {
+    uint64_t count = 0;
+    return pread(counter, &count, sizeof count, 0) <= 0 ? 0 : count < runs ? count : runs;
+}
+
 static bool read_plan(const struct cli_bench *bench, const char *path, struct kit_plan *ret_plan) {
     uint8_t bytes[KIT_INPUT_MAX];
     FILE *in = fopen(path, "rb");
@@ -188,11 +213,13 @@ static bool read_plan(const struct cli_bench *bench, const char *path, struct ki
     }
     struct kit_input input = {bytes, fread(bytes, 1, sizeof bytes, in)};
     fclose(in);
-    *ret_plan = kit_plan_of_input(&bench->target, input, true);
+    struct kit_target as_fuzzed = bench->target;
+    as_fuzzed.workload = NULL; /* libFuzzer's process uses the built-in one */
+    *ret_plan = kit_plan_of_input(&as_fuzzed, input, true);
     return true;
 }
 
-bool cli_plugin_libfuzzer(struct cli_bench *bench, int64_t ns, uint64_t *ret_runs,
+bool cli_plugin_libfuzzer(struct cli_bench *bench, int64_t ns, struct cli_guided_runs *ret_runs,
                           struct kit_plan *ret_plan) {
     char own_corpus[PATH_MAX], input[PATH_MAX];
     cli_bench_path(bench, "corpus", own_corpus);
@@ -205,8 +232,11 @@ bool cli_plugin_libfuzzer(struct cli_bench *bench, int64_t ns, uint64_t *ret_run
     remove(input);
     fprintf(stderr, "waggle: fuzzing with libFuzzer; its output goes to %s/" LOG_FILE "\n",
             bench->folder);
-    bool clean = run_libfuzzer(bench, ns, corpus) == 0;
-    *ret_runs = runs_in_log(bench);
+    int counter = memfd_create("screened", MFD_CLOEXEC);
+    bool clean = run_libfuzzer(bench, ns, corpus, counter) == 0;
+    ret_runs->all = runs_in_log(bench);
+    ret_runs->screened = screened_in(counter, ret_runs->all);
+    close(counter);
     bool found = !clean && read_plan(bench, input, ret_plan);
     if (!clean && !found) {
         fputs("waggle: libFuzzer failed without saving an input. Continuing with random seeds.\n",

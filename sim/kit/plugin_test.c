@@ -1,8 +1,10 @@
 /* `waggle plugin test`: the fault-free case first, then the others, then the enumerated ones. */
 #include "sim/kit/plugin.h"
 
+#include "reports/figures.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/kit/advice.h"
 #include "sim/kit/fault_points.h"
 #include "sim/kit/text_stream.h"
 #include "sim/kit/trials.h"
@@ -17,7 +19,6 @@
 #include <unistd.h>
 
 #define CARD_FILE "card.html"
-#define STEADY_INSTANCES "client.instancesCreated"
 
 /* Test cases that are run together. */
 struct batch {
@@ -115,8 +116,13 @@ static void run_batch(struct batch *batch) {
 /* What the other cases need to know about the exporter. */
 static void learn_from(const struct wg_run_result *steady, struct cli_bench *bench) {
     struct kit_target *target = &bench->target;
+    const struct wg_result_not_checked *unselected =
+        kit_not_checked(steady, "ack-soundness", SIM_NOT_SELECTED);
     target->steady_records = steady->exported;
-    target->steady_instances = kit_counter(steady, STEADY_INSTANCES);
+    target->steady_instances = kit_counter(steady, KIT_INSTANCES);
+    target->steady_skipped =
+        wg_run_figures(steady, target->exporter->id).of[WG_FIGURE_SKIPPED].value;
+    target->steady_unselected = unselected == NULL ? 0 : unselected->count;
     target->has_external_storage = target->exporter->url != NULL ||
                                    (steady->export_count > 0 &&
                                     steady->exports[0].sink != WG_SINK_SIMULATED);
@@ -129,19 +135,24 @@ static void learn_from(const struct wg_run_result *steady, struct cli_bench *ben
 static void add_other_cases(struct batch *batch) {
     struct kit_test *test = batch->test;
     const struct kit_target *target = &test->bench->target;
-    for (uint32_t i = 1; i < kit_case_count() && test->bench->stopped == 0; i++) {
+    for (uint32_t i = 1; i < kit_case_count(); i++) {
         const struct kit_case *each = kit_case_at(i);
-        if (!kit_test_wants(test, each->name) || !kit_case_fits(each, target)) {
+        bool fits = kit_case_fits(each, target);
+        if (!kit_test_wants(test, each->name) || (!fits && test->bench->only == NULL)) {
             continue;
         }
         struct kit_mark *mark = kit_test_add(test, each->name, each->expected, each->advice);
-        if (each->claim == KIT_CLAIM_RESOURCES && test->bench->ignores_leaks) {
+        if (!fits) {
+            kit_mark_not_applicable(mark, each->records != NULL
+                                              ? "the exporter gets no generated records"
+                                              : "its sink is no simulated service with this fault");
+        } else if (each->claim == KIT_CLAIM_RESOURCES && test->bench->ignores_leaks) {
             kit_mark_not_applicable(mark, "switched off by --leaks ignore");
         } else if (each->needs_simulated_sink && target->has_external_storage) {
             kit_mark_not_applicable(mark, "with external storage, the enumerated kills cover this");
         } else if (each->not_for_files && kit_target_has_files(target)) {
             kit_mark_not_applicable(mark, "the exporter writes to local files");
-        } else {
+        } else if (test->bench->stopped == 0) {
             add_case(batch, each, mark);
         }
     }
@@ -162,7 +173,7 @@ static void run_cases(struct kit_test *test) {
     batch.is_shown = true;
     add_other_cases(&batch);
     run_batch(&batch);
-    if (wants_enumeration(test) && !kit_test_is_over(test)) {
+    if (wants_enumeration(test)) {
         kit_enumerate(test, &steady->job.result);
     }
     cli_bench_job_done(&hidden.job, true);
@@ -243,16 +254,25 @@ static int report(struct kit_test *test) {
                                 : cli_worse(status, write_report(test, bench->junit, put_junit));
 }
 
+/* A command that ends in an error writes no card, and an earlier one must not pass for it. */
+static void remove_old_card(const struct cli_bench *bench) {
+    char path[PATH_MAX];
+    cli_bench_path(bench, CARD_FILE, path);
+    remove(path);
+}
+
 int cli_plugin_test(struct cli_bench *bench) {
     if (!are_known(bench->only) || !are_known(bench->skip)) {
         return CLI_USAGE;
     }
     struct kit_test test = {.bench = bench, .messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)};
-    test.card.exporter = bench->given.words[bench->given.count - 1];
+    test.card.exporter = kit_target_name(&bench->given);
+    test.card.is_exhaustive = bench->is_exhaustive;
     test.card.seed = bench->seed;
     test.card.marks =
         sim_must_zeros((kit_case_count() + kit_family_count + 1) * sizeof *test.card.marks);
     fprintf(stderr, "waggle: the scenarios of the test cases are written to %s\n", bench->folder);
+    remove_old_card(bench);
     cli_progress_start(&test.progress, 0, false);
     run_cases(&test);
     bool is_broken = bench->stopped == CLI_USAGE || bench->stopped == CLI_INTERNAL;

@@ -81,8 +81,8 @@ const struct kit_case kit_sink_cases[] = {
      .needs_simulated_sink = true},
     {.name = "long-outage",
      .expected = "stops accepting records when its sink is down for long",
-     .advice = "Limit the buffer. When it is full, fail the export call: the broker keeps the "
-               "records on disk and delivers them again.",
+     .advice = "The broker keeps rejected records on disk and delivers them again. If the exporter "
+               "ignores most records, pass those to skip, or raise --max-backlog.",
      .yaml = "faults: [{ at: 0s, fault: sink.down, for: 62s }]\n"
              "steps: [{ at: 61s, do: disableExporter, exporter: @ }]\n",
      .neighbour = "mode: none",

@@ -298,6 +298,14 @@ void kit_target_done(struct kit_target *target) {
     free(target->workload);
 }
 
+const char *kit_target_name(const struct kit_target_words *given) {
+    uint32_t last = given->count - 1;
+    while (last > 0 && access(given->words[last], F_OK) != 0) { /* it could be a password */
+        last--;
+    }
+    return given->words[last];
+}
+
 bool kit_target_is_in_process(const struct kit_target *target) {
     return target->exporter->path != NULL && target->exporter->isolated == 0;
 }

@@ -35,6 +35,8 @@ struct kit_target {
     struct kit_traits traits; /* after kit_probe */
     /* After the fault-free run of a report card. */
     uint64_t steady_records, steady_instances;
+    uint64_t steady_skipped;    /* records that it left out on purpose */
+    uint64_t steady_unselected; /* those of them for which it did not call `skip` */
     bool has_external_storage, writes_files;
 };
 
@@ -43,6 +45,8 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
 /* Makes the paths in `yaml` relative, for scenarios in `folder`. */
 void kit_target_set_folder(struct kit_target *target, const char *folder);
 void kit_target_done(struct kit_target *target);
+/* A word of the command line that names it: the last file, or else the first word. */
+const char *kit_target_name(const struct kit_target_words *given);
 /* Whether it is a shared object in the simulator's own process. */
 bool kit_target_is_in_process(const struct kit_target *target);
 bool kit_target_is_jar(const struct kit_target *target);

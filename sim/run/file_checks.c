@@ -5,8 +5,9 @@
 #include "sim/cluster/cluster.h"
 #include "sim/exporter_host/traced_files.h"
 #include "sim/faults/plan.h"
+#include "sim/spec/storage.h"
 
-#define NOT_TESTED "file faults not tested: "
+#define NOT_TESTED SIM_FILES_NOT_TESTED
 
 static void note(struct sim_cluster *c, const char *reason, uint64_t count) {
     sim_judges_not_checked(c->judges, "ack-soundness", -1, reason, count);
@@ -58,8 +59,7 @@ static void note_power_losses(struct sim_cluster *c, const struct sim_files_repo
     note(c, NOT_TESTED "a power loss dropped nothing, because the exporter of another broker "
                        "was still running (use cluster.powerLoss)",
          report->under_living);
-    note(c, "sink.contents failed after a crash, although the exporter had been opened again",
-         report->unread);
+    note(c, SIM_CRASH_NOT_READ ", although the exporter had been opened again", report->unread);
     if (report->operations == 0 && !has_proxy(c->scenario)) {
         note(c, NOT_TESTED "a power loss dropped nothing, because no file was written under "
                            "${run.folder}",

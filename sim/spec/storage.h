@@ -10,6 +10,12 @@
 #define SIM_RUN_ID "${run.id}"
 #define SIM_RUN_ID_VARIABLE "WAGGLE_RUN_ID"
 
+/* How the reasons of some `not_checked` entries begin; the report card depends on them. */
+#define SIM_FILES_NOT_TESTED "file faults not tested: "
+#define SIM_CRASH_NOT_READ "sink.contents failed after a crash"
+#define SIM_NOT_SELECTED "the exporter does not store these records in a fault-free run either: "
+#define SIM_STATE_VARIES "two fault-free runs leave different states"
+
 /* How a run gets an empty sink. */
 enum sim_storage_kind {
     SIM_STORAGE_SHARED,  /* it does not: there can be no reference run and no second attempt */

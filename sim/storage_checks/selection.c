@@ -8,6 +8,7 @@
 #include "sim/storage_checks/selection.h"
 
 #include "sim/exporter_host/lenient_json.h"
+#include "sim/spec/storage.h"
 #include "sim/storage_checks/reference.h"
 
 #include <stdio.h>
@@ -43,7 +44,8 @@ static int compare_stored(const void *left, const void *right) {
 
 static bool holds(const struct sim_reference *reference, const struct sim_offered_record *offered) {
     struct sim_stored key = {offered->partition, offered->record.position};
-    return bsearch(&key, reference->stored, reference->stored_count, sizeof key, compare_stored);
+    return reference->stored_count > 0 &&
+           bsearch(&key, reference->stored, reference->stored_count, sizeof key, compare_stored);
 }
 
 static bool is_ordinary(text_view json) {
@@ -168,7 +170,7 @@ static void report(struct sim_subject *subject, const struct census *census) {
     json_t *named = sim_must(json_object());
     int64_t count = 0;
     size_t unnamed = 0;
-    text_add(&text, "the exporter does not store these records in a fault-free run either: ");
+    text_add(&text, SIM_NOT_SELECTED);
     size_t start = text.len;
     for (size_t i = 0; i < census->count; i++) {
         const struct candidate *candidate = &census->candidates[i];

@@ -1,6 +1,7 @@
 /* Decides whether a difference from the reference run is the exporter's fault (state_check.h). */
 #include "sim/storage_checks/state_check.h"
 
+#include "sim/spec/storage.h"
 #include "sim/storage_checks/excerpt.h"
 #include "sim/storage_checks/reference.h"
 
@@ -121,7 +122,7 @@ static void report_instability(const struct comparison *c, const struct sim_line
     struct sim_lines only_second = sim_lines_subtract(second, first);
     const struct sim_lines *some = only_first.count > 0 ? &only_first : &only_second;
     struct text text = {0};
-    text_add(&text, "two fault-free runs leave different states, for example in the line ");
+    text_add(&text, SIM_STATE_VARIES ", for example in the line ");
     put_line(&text, some->items[0], some == &only_first ? &only_second : &only_first);
     text_add(&text, "; exclude generated values with sink.stateIgnore");
     find(c, SIM_FOUND_STATE_NOT_CHECKED, text_terminate(&text));

@@ -209,7 +209,8 @@ static bool check_with_reference(const struct sim_storage_checks *checks,
         good = sim_check_state(subject, &check, message, size);
     }
     if (good && why_not == NULL && sim_judges_found_loss(judges, subject->index)) {
-        good = sim_check_selection(subject, &settled, message, size);
+        /* The acknowledged records alone may all be ones that it ignores. */
+        good = sim_check_selection(subject, &offered, message, size);
     }
     free(offered.records);
     free(settled.records);

@@ -1,5 +1,6 @@
 # `waggle plugin`, and what leads an exporter's author to his line of code.
 wg_test(kit_records SOURCES test_records.c DEPS sim_kit)
+wg_test(kit_plans SOURCES test_plans.c DEPS sim_kit)
 
 function(wg_kit_suite name)
   add_test(NAME kit_${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_suite.py ${ARGN})

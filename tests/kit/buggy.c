@@ -16,7 +16,7 @@ enum { BULK = 25, JOB = 0, FORM = 36, KNOWN_TYPES = 64, REJECTION = 2, WORKER_RO
     X(none) X(global) X(put_unchecked) X(flush_unchecked) X(close_unchecked) X(dated) \
     X(metadata) X(unopened) X(opened_twice) X(empty_close) X(gap) X(clock) X(rejection) X(form) \
     X(unknown) X(huge) X(nul) X(number) X(leak) X(overflow) X(long_worker) X(last_words) \
-    X(chatty)
+    X(chatty) X(charset)
 /* clang-format on */
 #define AS_CONSTANT(name) BUG_##name,
 #define AS_TEXT(name) "\"" #name "\"",
@@ -132,6 +132,17 @@ static void misbehave(struct buggy *b, int64_t position, struct wg_exporter_str 
     }
 }
 
+static struct wg_exporter_str as_ascii(struct wg_exporter_str json) {
+    static char ascii[1 << 16];
+    if (json.len > sizeof ascii) {
+        return json;
+    }
+    for (size_t i = 0; i < json.len; i++) {
+        ascii[i] = (char)((unsigned char)json.ptr[i] < 0x80 ? json.ptr[i] : '?');
+    }
+    return (struct wg_exporter_str){ascii, json.len};
+}
+
 static int32_t store(struct buggy *b, const struct wg_exporter_record *r) {
     struct wg_exporter_str json = b->host->record_json(b->ctx, r);
     int64_t now = b->host->now_ms(b->ctx);
@@ -141,6 +152,7 @@ static int32_t store(struct buggy *b, const struct wg_exporter_record *r) {
         return WG_EXPORTER_RETRY;
     }
     json = b->bug == BUG_dated ? (struct wg_exporter_str){(const char *)&now, sizeof now} : json;
+    json = b->bug == BUG_charset ? as_ascii(json) : json;
     if (b->host->sink_put(b->ctx, r->position, json) != 0 && b->bug != BUG_put_unchecked) {
         for (int i = 0; i < 8 && b->bug == BUG_leak; i++) {
             scratch = malloc(24);

@@ -52,6 +52,10 @@ class Card(Bench):
         self.assertEqual(mark["invariant"], "plugin-memory")
         self.assertRegex(self.shell(1, mark["repeat"]).stderr, r"in store .*buggy\.c:\d+")
 
+    def test_a_value_that_is_damaged_on_its_way_to_sink_put_is_shown(self):
+        mark = self.marks(1, *buggy("charset"), "--only", "content", "--leaks", "ignore")["content"]
+        self.assertRegex(mark["happened"], r'^sink-content .* expected ".*", stored ".*\?')
+
     def test_a_program_is_a_target(self):
         program = next((ROOT / "exporters/template").rglob("exporter.py"))
         marks = self.marks(0, "--only", "restart", "--", "python3", program)

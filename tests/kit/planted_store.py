@@ -1,4 +1,5 @@
-"""An exporter with a row per record and one per key in SQLite. Its arg `bug` plants a defect."""
+"""An exporter with a row per record and one per key in SQLite. Its arg `bug` plants a defect.
+With `keeps`, it ignores the records that have another intent."""
 
 import json
 import os
@@ -22,7 +23,7 @@ class Exporter:
     def configure(self, call):
         self.bug, self.partition, self.pending = call["args"].get("bug"), call["partition"], {}
         self.folder = call["args"].get("folder") or os.environ["WAGGLE_RUN_FOLDER"]
-        self.is_open = False
+        self.is_open, self.keeps, self.ignored = False, call["args"].get("keeps"), 0
         marker = call["args"].get("once")
         if marker and self.partition == 2 and not os.path.exists(marker):
             os.mkdir(marker)
@@ -38,12 +39,18 @@ class Exporter:
         return []
 
     def export(self, call):
+        if self.keeps and call["record"]["intent"] != self.keeps:
+            return self.ignore(call["record"]["position"])
         is_full = len(self.pending) >= 40 and self.bug != "unbounded"
         actions = self.flush(call) if is_full else []
         if not self.pending:
             actions.append(LATER)
         self.pending[call["record"]["position"]] = call["record"]
         return actions
+
+    def ignore(self, position):
+        self.ignored = position
+        return [] if self.pending else [{"do": "ack", "position": position}]
 
     def timer(self, call):
         try:
@@ -70,7 +77,7 @@ class Exporter:
     def flush(self, call):
         if not self.pending:
             return []
-        acknowledge = [{"do": "ack", "position": max(self.pending)}]
+        acknowledge = [{"do": "ack", "position": max(*self.pending, self.ignored)}]
         with closing(sqlite3.connect(self.folder + "/sink.db")) as db:
             db.execute("PRAGMA synchronous=" + ("OFF" if self.bug == "no-sync" else "FULL"))
             db.executescript(SCHEMA)
@@ -82,6 +89,9 @@ class Exporter:
                 self.pending = {}
             db.commit()
         self.pending = {}
+        if "TALLY" in os.environ:  # a file that gets one character for each acknowledgement
+            with open(os.environ["TALLY"], "a") as tally:
+                tally.write(".")
         return acknowledge
 
 

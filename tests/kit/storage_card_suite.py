@@ -1,10 +1,12 @@
 """The report card of an exporter with external storage: what it finds, and what it admits."""
 
 import json
+import subprocess
 import sys
+import time
 from xml.etree import ElementTree
 
-from bench import ROOT, Bench, cases, full_tier
+from bench import ROOT, WAGGLE, Bench, cases, full_tier
 
 PROGRAM = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py"]
 QUERY = 'sqlite3 "${run.folder}/sink.db" "SELECT %s" 2>/dev/null || true'
@@ -52,6 +54,11 @@ class Findings(Card):
         mark = self.finds("unbounded", "long-outage", *CONTENTS, "--max-backlog", "500")
         self.assertIn("more than 500 records", mark["happened"])
 
+    def test_ignored_records_are_no_backlog(self):
+        words = [*CONTENTS, "--only", "long-outage", "--max-backlog", "60"]
+        for code, bug in ((0, "none"), (1, "unbounded")):
+            self.card(code, *planted(bug, keeps="SEQUENCE_FLOW_TAKEN"), *words)
+
     def test_what_outlives_close_is_named(self):
         self.assertIn(
             "descriptor `planted_store.py`", self.finds("leaks-file", "leaks")["happened"]
@@ -82,7 +89,16 @@ class Findings(Card):
         card, _ = self.card(
             0, *planted(), *CONTENTS, "--only", "each-acknowledgement", "--exhaustive"
         )
-        self.assertEqual(card["fault_points"]["tried"], card["fault_points"]["total"])
+        acknowledgements = 0  # as the exporter counts them
+        for log in ("short", "restarted", "full"):
+            tally = self.folder / f"{log}.txt"
+            self.environment["TALLY"] = str(tally)
+            scenario = self.folder / f"out/log-{log}.yaml"
+            self.waggle(0, "run", scenario, "--seed", "1")
+            acknowledgements += len(tally.read_text())
+        self.assertEqual(
+            card["fault_points"], {"tried": acknowledgements, "total": acknowledgements}
+        )
 
 
 class Honesty(Card):
@@ -115,13 +131,52 @@ class Honesty(Card):
             "sen", self.waggle(2, "plugin", "test", *planted(), *mistyped, *PROGRAM).stderr
         )
 
+    def test_a_state_command_with_a_mistyped_table_passes_nothing(self):
+        words = [*planted(), "--state", 'sqlite3 "${run.folder}/sink.db" "SELECT * FROM lates"']
+        mark = self.card(4, *words, "--only", "restart")[1]["restart"]
+        self.assertIn("no such table: lates", mark["happened"])
+        self.assertIsNone(mark["option"])
+
+    def test_one_undefined_state_does_not_hide_the_sink(self):
+        words = [*planted(), *STATE, "--only", "restart,long-outage", "--max-backlog", "100"]
+        self.assertTrue(self.card(0, *words)[0]["sink_seen"])
+
+    def test_a_sink_that_faults_cannot_reach_is_not_complete(self):
+        listing = CONTENTS[1].replace("${run.folder}", str(self.folder))
+        words = [*planted(folder=str(self.folder)), "--contents", listing, "--require-complete"]
+        words += ["--clear", "rm -f sink.db", "--only", "each-file-error"]
+        self.assertIn("--proxy", self.card(1, *words)[1]["each-file-error"]["option"])
+
+    def test_power_loss_says_why_files_were_not_traced(self):
+        sink = {"contents": CONTENTS[1], "fileTracing": "off"}
+        keys = {"command": [str(word) for word in PROGRAM[1:]], "sink": sink}
+        target = self.scenario("type: stdio, " + json.dumps(keys)[1:-1])
+        card = self.json(4, "plugin", "test", target, "--only", "power-loss")
+        self.assertIn("sink.fileTracing is off", card["situations"][0]["happened"])
+
+    def test_an_interrupted_card_is_not_complete(self):
+        program = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py", "s3cret"]
+        words = ["plugin", "test", "--format", "json", "--out", "out", *planted(), *CONTENTS]
+        pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+        words += ["--only", "burst,each-restart", "--clear", "touch began; sleep 1"]
+        with subprocess.Popen([WAGGLE, *words, *program], cwd=self.folder, **pipes) as child:
+            while not (self.folder / "began").exists() and child.poll() is None:
+                time.sleep(0.01)
+            child.terminate()
+            card = json.loads(child.communicate()[0])
+        self.assertFalse(card["complete"])
+        self.assertEqual([one["name"] for one in card["situations"]], ["burst", "short-logs"])
+        self.assertNotIn("s3cret", (self.folder / "out/card.html").read_text())
+
     def test_a_shared_sink_needs_clear(self):
         shared = self.folder / "shared"
         shared.mkdir()
         words = [*planted(folder=str(shared)), "--only", "steady,restart", "--contents"]
         words.append(CONTENTS[1].replace("${run.folder}", str(shared)))
-        self.assertIn("not empty", self.waggle(2, "plugin", "test", *words, *PROGRAM).stderr)
         self.card(0, *words, "--clear", f'rm -f "{shared}/sink.db"')
+        said = self.waggle(2, "plugin", "test", "--out", "out", *words, *PROGRAM).stderr
+        self.assertIn("not empty", said)
+        self.assertFalse((self.folder / "out/card.html").exists())
 
     def test_a_failure_that_only_a_reused_process_has_is_no_finding(self):
         words = [*planted(folder=""), *CONTENTS, "--only", "gaps,pause,restart", "-j1"]
@@ -144,6 +199,17 @@ class Honesty(Card):
             self.assertRegex(
                 (self.folder / f"out/{name}.yaml").read_text(), "process: .shipping.*200"
             )
+
+    def test_the_fuzzer_uses_that_workload_too(self):
+        (self.folder / "s.yaml").write_text(
+            "apiVersion: waggle/v1alpha1\nname: s\n"
+            "exporters: [{ id: mine, type: faulty, args: { mode: fails } }]\n"
+            "processes: [{ id: shipping, steps: [{ task: pack }] }]\n"
+            "workload: [{ process: shipping, rate: 50/s, until: 1h }]\n"
+        )
+        words = ["s.yaml", "--workload", "own", "--shrink", "off"]
+        path = self.json(1, "plugin", "fuzz", *words)["finding"]["scenario"]
+        self.assertRegex((self.folder / path).read_text(), "process: .shipping")
 
 
 if __name__ == "__main__":

@@ -124,6 +124,12 @@ class LibFuzzer(Installed):
     def test_libfuzzer_finds_a_lost_record(self):
         self.assertIn("ack-soundness", self.finding(self.by_pkg_config(), "put_unchecked"))
 
+    def test_inputs_without_faults_are_counted(self):
+        words = ["--runs", "60", "--time", "25m"]
+        result = self.json(0, "plugin", "fuzz", self.by_pkg_config(), *words)
+        self.assertGreater(result["screened_runs"], result["libfuzzer_runs"] / 2)
+        self.assertLessEqual(result["screened_runs"], result["libfuzzer_runs"])
+
     def test_secrets_are_masked_in_the_log_of_libfuzzer(self):
         flags = "$(pkg-config --cflags --libs waggle-fuzz)"
         self.shell(0, f"clang -fPIC -shared '{ROOT}/tests/artifacts/leaky.c' {flags} -o a.so")

@@ -109,8 +109,15 @@ class Exporter:
         from urllib import request  # noqa: PLC0415 (slow to load, and rarely needed)
 
         lines = [json.dumps(record, ensure_ascii=False) + "\n" for record in self.pending]
+        headers = {}
+        if self.args["url"].endswith("/_bulk"):
+            headers = {"Content-Type": "application/x-ndjson"}
+            for i, record in enumerate(self.pending):
+                target = {"_index": "records", "_id": f"{self.partition}-{record['position']}"}
+                lines[i] = json.dumps({"index": target}) + "\n" + lines[i]
         body = "".join(lines).encode(self.args.get("charset", "utf-8"), "replace")
-        request.build_opener(request.ProxyHandler({})).open(self.args["url"], body, 10).close()
+        post = request.Request(self.args["url"], body, headers)
+        request.build_opener(request.ProxyHandler({})).open(post, timeout=10).close()
 
     def commit(self):
         with closing(sqlite3.connect(self.args["db"])) as db:

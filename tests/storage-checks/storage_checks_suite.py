@@ -311,8 +311,14 @@ class Content(Case):
             self.assertIn(f'value.worker: expected "Z\u00fcrich", stored "{stored}"', message)
 
     def test_simulated_service(self):
-        more = {"records": [ZURICH], "services": [{"id": "s", "type": "topic"}]}
-        args, sink = {"url": "${sink.url}"}, {"service": "s"}
+        self.check_service("topic", "${sink.url}")
+
+    def test_search_engine(self):
+        self.check_service("search", "${sink.url}/_bulk")
+
+    def check_service(self, kind, url):
+        more = {"records": [ZURICH], "services": [{"id": "s", "type": kind}]}
+        args, sink = {"url": url}, {"service": "s"}
         self.passes(args, sink, "sink.documentsCompared", **more)
         message = self.fails(
             {**args, "charset": "ascii"}, sink, "sink-content", "value-differs", **more

@@ -1,0 +1,140 @@
+/* Every test case and every fault point is a valid scenario, whatever the sink. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "sim/base/memory.h"
+#include "sim/kit/fault_points.h"
+#include "sim/scenario/scenario_load.h"
+
+#include <stdlib.h>
+
+#define EVENTS 3u
+#define SERVICE(type) "services: [{ id: s, type: " type " }]\n"
+#define EXPORTER(keys) "exporters:\n  - { id: it, " keys " }\n"
+#define PROGRAM(sink) EXPORTER("type: stdio, command: [cat], sink: { " sink " }")
+#define IN_SERVICE EXPORTER("type: recorder, sink: { service: s }")
+
+static const struct sink {
+    const char *yaml;
+    const char *events; /* those that only some sinks have */
+} sinks[] = {
+    {EXPORTER("type: recorder"), ""},
+    {PROGRAM("contents: \"cat ${run.folder}/rows\""), "file."},
+    {PROGRAM("proxy: \"127.0.0.1:1\""), "tcp."},
+    {SERVICE("topic") IN_SERVICE, "http."},
+    {SERVICE("table") IN_SERVICE, "http."},
+    {SERVICE("ring") IN_SERVICE, "http."},
+    {SERVICE("search") PROGRAM("service: s"), "http."},
+};
+
+static struct sim_scenario *parse(const char *text) {
+    struct sim_diagnostics diagnostics = {0};
+    struct sim_scenario *scenario = NULL;
+    if (sim_scenario_parse("plan", text, strlen(text), &scenario, &diagnostics) != 0) {
+        sim_diagnostics_print(&diagnostics, stderr);
+        fail();
+    }
+    sim_diagnostics_done(&diagnostics);
+    return scenario;
+}
+
+static struct kit_target target_of(const struct sink *sink) {
+    char text[400];
+    snprintf(text, sizeof text, "apiVersion: " SIM_SCENARIO_API "\nname: t\nduration: 1s\n%s",
+             sink->yaml);
+    struct kit_target target = {
+        .source = parse(text), .yaml = sim_must_copy(sink->yaml), .max_backlog = 100};
+    target.exporter = target.source->exporters;
+    target.writes_files = target.exporter->contents != NULL;
+    target.has_external_storage = target.writes_files || target.exporter->proxy != NULL;
+    memset(&target.traits.filter, 0xff, sizeof target.traits.filter);
+    return target;
+}
+
+/* The text of the plan's scenario, to be freed. Ends the plan. */
+static char *valid_text(struct kit_plan plan, const struct kit_target *target) {
+    char *text = kit_plan_scenario(&plan, target, "plan");
+    sim_scenario_free(parse(text));
+    kit_plan_done(&plan);
+    return text;
+}
+
+static void every_case_is_a_scenario_for_some_sink(void **state) {
+    (void)state;
+    for (uint32_t i = 0; i < kit_case_count(); i++) {
+        const struct kit_case *test = kit_case_at(i);
+        uint32_t fitting = 0;
+        for (const struct sink *sink = sinks; sink < sinks + KIT_COUNT(sinks); sink++) {
+            struct kit_target target = target_of(sink);
+            bool is_repeat = test->records != NULL && fitting > 0; /* some records are huge */
+            if (kit_case_fits(test, &target) && !is_repeat) {
+                free(valid_text(kit_case_plan(test, &target), &target));
+                fitting++;
+            }
+            kit_target_done(&target);
+        }
+        assert_true(fitting > 0);
+    }
+}
+
+/* As if each event of this sink had occurred EVENTS times in each log. */
+static struct kit_points points_of(const struct sink *sink, const struct kit_target *target) {
+    static char names[][32] = {
+        "reached.exporter.export", "reached.exporter.ack", "reached.file.operation",
+        "reached.file.write",      "reached.file.sync",    "reached.tcp.connect",
+        "reached.tcp.request",     "reached.tcp.response", "reached.http.sent",
+        "reached.http.served"};
+    struct wg_result_counter counters[KIT_COUNT(names)];
+    for (uint32_t i = 0; i < KIT_COUNT(names); i++) {
+        bool occurs = i < 2 || (sink->events[0] != '\0' && strstr(names[i], sink->events) != NULL);
+        counters[i] = (struct wg_result_counter){.name = names[i], .value = occurs ? EVENTS : 0};
+    }
+    struct wg_run_result run = {.counters = counters, .counter_count = KIT_COUNT(names)};
+    return kit_points_of(target, (const struct wg_run_result *[]){&run, &run, &run, &run});
+}
+
+static void check_group(const struct kit_point_group *group, const struct kit_target *target) {
+    json_t *seen = json_object();
+    for (uint64_t i = 0; i < group->chosen; i++) {
+        char *text = valid_text(kit_point_plan(target, group, i, 1), target);
+        json_object_set_new(seen, text, json_true());
+        free(text);
+    }
+    assert_int_equal(json_object_size(seen), group->points);
+    json_decref(seen);
+}
+
+static void every_injection_gives_distinct_scenarios_for_some_sink(void **state) {
+    bool(*is_used)[KIT_INJECTIONS_MAX] = sim_must_zeros(kit_family_count * sizeof *is_used);
+    (void)state;
+    for (const struct sink *sink = sinks; sink < sinks + KIT_COUNT(sinks); sink++) {
+        struct kit_target target = target_of(sink);
+        struct kit_points points = points_of(sink, &target);
+        kit_points_choose(&points, UINT64_MAX, false);
+        for (const struct kit_point_group *g = points.groups; g < points.groups + points.count;
+             g++) {
+            check_group(g, &target);
+            is_used[g->family - kit_families][g->injection - g->family->injections] = true;
+        }
+        free(points.groups);
+        kit_target_done(&target);
+    }
+    for (uint32_t i = 0; i < kit_family_count; i++) {
+        for (uint32_t k = 0; kit_families[i].injections[k].event != NULL; k++) {
+            assert_true(is_used[i][k]);
+        }
+    }
+    free(is_used);
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(every_case_is_a_scenario_for_some_sink),
+        cmocka_unit_test(every_injection_gives_distinct_scenarios_for_some_sink),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

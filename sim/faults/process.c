@@ -23,8 +23,7 @@ static uint64_t felt_kill(const struct sim_cluster *c) { return c->ended[SIM_END
 static uint64_t felt_stop(const struct sim_cluster *c) { return c->ended[SIM_END_STOP]; }
 
 static uint64_t felt_power_loss(const struct sim_cluster *c) {
-    struct sim_disk_counters disks = sim_disks_counted(c);
-    return disks.lost_writes + disks.torn_writes;
+    return c->ended[SIM_END_POWER_LOSS];
 }
 
 /* --- standing still --------------------------------------------------------------------------- */

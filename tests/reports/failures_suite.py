@@ -2,6 +2,7 @@
 
 import json
 import re
+import sys
 import xml.etree.ElementTree as ET
 
 from report_case import RENDER, Case, main, words
@@ -13,6 +14,19 @@ SMALL = (
 KILL = "faults: [{at: 5s, fault: broker.kill, target: {leaderOf: 1}, for: 2s}]\n"
 REPORTERS = ("--reporter", "junit=r.xml", "--reporter", "md=r.md")
 NO_FAULT = "fails in the same way without any injected fault"
+# Fails the export of record 50, and acknowledges it before the broker tries again.
+ACKNOWLEDGES_IN_TIMER = """
+import json, sys
+for call in map(json.loads, sys.stdin):
+    result, actions = "ok", []
+    if call["do"] == "timer":
+        actions = [{"do": "ack", "position": 50}]
+    elif call["do"] == "export" and call["record"]["position"] == 50:
+        result, actions = "retry", [{"do": "schedule", "timer": 1, "delayNs": 1000}]
+    elif call["do"] == "export":
+        actions = [{"do": "ack", "position": call["record"]["position"]}]
+    print(json.dumps({"call": call["call"], "result": result, "actions": actions}), flush=True)
+"""
 
 
 def faulty(args, others=""):
@@ -67,6 +81,11 @@ class Grouping(Case):
         self.assertEqual(len(listed), int(count[1]))
         self.assertIn("broker.kill", listed)
         self.assertNotIn("export-order", listed)
+
+    def test_a_power_loss_takes_effect_even_if_everything_was_synced(self):
+        idle = SMALL.replace("until: 20s", "until: 2s") + "exporters: [{id: a, type: recorder}]\n"
+        out = self.run_scenario(idle + "faults: [{at: 5s, fault: cluster.powerLoss, for: 2s}]\n")
+        self.assertRegex(out, r"(?m)^reached: 1 of \d+ faults")
 
 
 class Causes(Case):
@@ -126,6 +145,15 @@ class MissingRecords(Case):
         messages = self.messages("mode: hangs, position: 50")
         self.assertIn("mine never completed its export call", messages["export-at-least-once"])
         self.assertIn("its export call for record 50:", messages["plugin-hang"])
+
+    def test_a_record_that_is_acknowledged_after_its_call_failed_is_not_lost(self):
+        self.write("late.py", ACKNOWLEDGES_IN_TIMER)
+        command = json.dumps([sys.executable, "late.py"])
+        exporters = f"exporters: [{{id: mine, type: stdio, command: {command}}}]\n"
+        out = self.run_scenario(SMALL + "verify: brief\n" + exporters)
+        self.assertIn("lost: mine unknown\n", out)
+        (row,) = self.read_json("out/results.json")["runs"][0]["duplicates"]
+        self.assertEqual(row["delivered"], row["accepted"] - 1)
 
     def test_no_position_is_invented(self):
         messages = self.messages("mode: hangs, in: open")

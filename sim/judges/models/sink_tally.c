@@ -115,7 +115,9 @@ static bool is_lost(const struct stream *stream, wg_position at) {
     if (holding != NULL && judge_holding_is_lost(holding)) {
         return true;
     }
-    bool arrived = has(stream->unseen ? &ledger->delivered : &ledger->tally.stored, at);
+    /* An unseen sink is also assumed to hold a record that was acknowledged after a failed call. */
+    bool arrived = stream->unseen ? has(&ledger->delivered, at) || has(&ledger->durable, at)
+                                  : has(&ledger->tally.stored, at);
     return !arrived && !has(&ledger->tally.skipped, at) && is_due(stream, at);
 }
 

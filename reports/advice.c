@@ -17,11 +17,11 @@ static const struct row {
      "Empty the exporter's storage before each run with `sink.clear`, or name it after ${run.id}.",
      true},
     {"ack-soundness", ANY, ANY,
-     "Acknowledge a position only when every record up to it is durable, or was passed to skip.",
+     "Acknowledge a position only when every record up to it is durable or deliberately skipped.",
      false},
     {"expectation", ANY, ANY,
-     "Replay the run to see the actual values, then fix the cause or correct `expect` in the "
-     "scenario.",
+     "The run does not meet an entry of the scenario's `expect`. Fix the cause, or correct the "
+     "entry.",
      false},
     {"export-at-least-once", ANY, "configuration", BACKLOG, false},
     {"export-at-least-once", ANY, ANY,
@@ -86,12 +86,12 @@ static const struct row {
      "leader.",
      false},
     {"plugin-contract", ANY, ANY,
-     "Check the call against waggle/exporter.h, which says when and how each function may be "
-     "called.",
+     "Check the call against the rules in docs/reference/exporter-api.md. A program must also "
+     "follow docs/reference/programs.md, and log to standard error only.",
      false},
     {"plugin-crash", ANY, ANY,
-     "A crash terminates the broker. Replay the run with a debugger or a sanitizer to find the "
-     "line.",
+     "A crash terminates the broker. For a program or a JAR, read exporters.txt in the run's "
+     "folder. For a shared object, replay the run with a debugger or a sanitizer.",
      false},
     {"plugin-hang", ANY, ANY, "Give every wait a timeout, and fail the call when it expires.",
      false},

@@ -238,10 +238,10 @@ static void print_exports(const struct wg_run_result *run, FILE *out) {
                         sizeof ratio);
         fprintf(out,
                 "  exporter %s, partition %u: %" PRIu64 " accepted, %" PRIu64
-                " delivered, %" PRIu64 " again (%s of deliveries) in %" PRIu64
-                " bursts, longest %" PRIu64,
+                " delivered, %" PRIu64 " again (%s of deliveries) in %s, longest %" PRIu64,
                 export->exporter, export->partition, export->accepted, export->delivered,
-                export->duplicates, ratio, export->bursts, export->longest_burst);
+                export->duplicates, ratio, wg_counted(export->bursts, "burst").text,
+                export->longest_burst);
         for (uint32_t cause = 0; cause < WG_CAUSE_COUNT; cause++) {
             if (export->causes[cause] > 0 && wg_cause_name(cause) != NULL) {
                 fprintf(out, ", %s %" PRIu64, wg_cause_name(cause), export->causes[cause]);

@@ -1,5 +1,5 @@
-# Bursts that a partition cannot take at once, on slow disks: the leader refuses what is beyond its
-# limit, which follows from how long requests take; clients back off and ask again.
+# Bursts exceed what a partition with slow disks can process. The leader rejects requests above its
+# limit, which adapts to their latency, and clients back off and retry.
 apiVersion: waggle/v1alpha1
 name: back-pressure
 question: Does a rejected request leave no trace, and does existing work continue under backpressure?

@@ -1,5 +1,5 @@
-# Clients that wait for their answers and ask again after two seconds, a rate that rises, bursts, and
-# workers that answer late or never.
+# Clients that wait for each response and retry after two seconds, a rising rate, bursts, and workers
+# that complete their jobs late or never.
 apiVersion: waggle/v1alpha1
 name: clients-and-workers
 question: Do instances and jobs match the responses that clients got, when requests are retried and workers fail?

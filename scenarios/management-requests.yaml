@@ -1,8 +1,8 @@
 # Question: how does the management API respond, in a healthy cluster and with a broker down?
 #
-# Steps for the whole cluster are calls to a gateway: it sends nothing unless every partition has its leader
-# and all its followers. Steps with a target are calls to that broker. The answers are in results.json and in
-# the timeline.
+# A step without a target calls a gateway, which sends nothing unless every partition has its leader
+# and all its followers. A step with a target calls that broker. The responses are in results.json
+# and in the timeline.
 apiVersion: waggle/v1alpha1
 name: management-requests
 question: How does the management API respond, in a healthy cluster and with a broker down?
@@ -21,8 +21,8 @@ steps:
   - { at: 30s, do: resumeExporting }                                              # 3
   - { at: 40s, do: disableExporter, exporter: moved }                             # 4
   - { at: 60s, do: exporterStatus }                                               # 5
-  - { at: 70s, do: enableExporter, exporter: steady }                             # 6, runs already
-  - { at: 75s, do: enableExporter, exporter: moved, initializeFrom: named }       # 7, of another type
+  - { at: 70s, do: enableExporter, exporter: steady }                             # 6, already enabled
+  - { at: 75s, do: enableExporter, exporter: moved, initializeFrom: named }       # 7, source of another type
   - { at: 80s, do: enableExporter, exporter: moved, initializeFrom: steady }      # 8
   - { at: 90s, do: prepareUpgrade, target: { broker: 1 } }                        # 9
   - { at: 95s, do: resumeProcessing, target: { broker: 1 } }                      # 10
@@ -30,7 +30,7 @@ steps:
   - { at: 125s, do: pauseExporting }                                              # 12, broker 0 is down
   - { at: 126s, do: takeSnapshot, target: { broker: 0 } }                         # 13
   - { at: 127s, do: exporterStatus }                                              # 14
-  - { at: 128s, do: disableExporter, exporter: named }                            # 15, until it is up
+  - { at: 128s, do: disableExporter, exporter: named }                            # 15, retried until it is up
   - { at: 3m, do: rebalance }                                                     # 16
   - { at: 200s, do: partitionStatus }                                             # 17
 expect:

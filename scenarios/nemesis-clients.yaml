@@ -1,8 +1,8 @@
 # Question: do all invariants hold when clients use wrong keys and repeat requests, and many jobs time out at once?
 #
-# Clients use keys of things that are over, of other instances and of other partitions, and repeat what was
-# not answered. Workers take up to 256 jobs at a time and die with them: these jobs share one due date, and
-# there are more of them than a leader times out in one go. A burst is more than may be on its way at once.
+# Clients use keys of completed entities, other instances and other partitions, and retry requests
+# that got no response. Workers activate up to 256 jobs and crash, so more jobs expire at once than
+# a leader times out in one batch. Each burst exceeds the limit on requests in flight.
 apiVersion: waggle/v1alpha1
 name: nemesis-clients
 question: Do all invariants hold when clients use wrong keys and repeat requests, and many jobs time out at once?

@@ -1,7 +1,7 @@
 # Question: do all invariants hold under every fault that `all` includes, at random and many at once?
 #
-# Short and sparse on purpose, so that tens of thousands of seeds are affordable: the situations are made by the
-# faults, not by the load.
+# The run is short and the load is light, so that tens of thousands of seeds are affordable. The
+# faults provide the coverage, not the load.
 apiVersion: waggle/v1alpha1
 name: nemesis-everything
 question: Do all invariants hold under every fault that `all` includes, at random and many at once?

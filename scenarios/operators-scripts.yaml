@@ -1,6 +1,6 @@
 # Question: do an operator's scripts succeed while brokers and links fail?
 #
-# Made for `waggle live-api`, which lets them in over HTTP; alone it is a cluster under a light load.
+# For `waggle live-api`, which the scripts call over HTTP. With `waggle run`, no script takes part.
 apiVersion: waggle/v1alpha1
 name: operators-scripts
 question: Do an operator's scripts succeed while brokers and links fail?

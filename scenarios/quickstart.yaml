@@ -1,4 +1,4 @@
-# Question: does every record reach its exporter although the leader dies once?
+# Question: does every record reach the exporter if the leader is killed once?
 apiVersion: waggle/v1alpha1
 name: quickstart
 workload: [{ process: one-task, rate: 20/s, until: 2m }]

@@ -1,12 +1,12 @@
-# Question: does the database have every record that was acknowledged, however its writer died?
+# Question: does the database hold every acknowledged record, however the exporter's process ended?
 #
 #   cc -fPIC -shared $(pkg-config --cflags waggle-exporter) exporter.c -lsqlite3 -o libsqlite-exporter.so
 #   waggle run scenario.yaml
 #
-# With `acks: early` in `args` it does not.
+# With `acks: early` in `args`, the exporter loses records and the run fails.
 apiVersion: waggle/v1alpha1
 name: sqlite
-question: Does the database have every record that was acknowledged, however its writer died?
+question: Does the database hold every acknowledged record, however the exporter's process ended?
 workload: [{ process: one-task, rate: 10/s, until: 1m }]
 exporters:
   - id: sqlite

@@ -1,7 +1,7 @@
 # Question: do instances with timers, user tasks, messages and boundary events survive mistaken clients?
 #
-# A command with a wrong key may complete a user task, fail a job or cancel an instance that somebody else is
-# at work on, at any moment; or it comes when that is long over.
+# At any moment, a command with a wrong key may complete a user task, fail a job or cancel an
+# instance that another client is working on. It may also arrive long after that entity has ended.
 apiVersion: waggle/v1alpha1
 name: nemesis-strays
 question: Do timers, user tasks, messages and boundary events survive clients with wrong keys?

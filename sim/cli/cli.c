@@ -21,7 +21,7 @@ const char cli_about[] =
 
 const char cli_exit_codes[] =
     "Exit codes: 0 passed, 1 an invariant or expectation failed, 2 usage error or invalid\n"
-    "input, 3 internal error or non-determinism, 4 nothing selected, 5 an exporter could\n"
+    "input, 3 internal error or non-determinism, 4 nothing checked, 5 an exporter could\n"
     "not be loaded, 130 and 143 interrupted (the partial result is valid).\n";
 
 const struct cli_command *cli_command_shown(size_t index) {

@@ -174,9 +174,11 @@ static int sum_up(struct verification *verification, uint32_t backups, bool fail
     }
     char bytes[32];
     wg_format_bytes(verification->bytes, bytes, sizeof bytes);
-    printf("%" PRIu32 " completed backups, %" PRIu32 " partition copies, %s, %" PRIu32
-           " findings\n",
-           backups, verification->copies, bytes, verification->found);
+    printf("%" PRIu32 " completed backup%s, %" PRIu32 " partition cop%s, %s, %" PRIu32
+           " finding%s\n",
+           backups, backups == 1 ? "" : "s", verification->copies,
+           verification->copies == 1 ? "y" : "ies", bytes, verification->found,
+           verification->found == 1 ? "" : "s");
     return status;
 }
 

@@ -171,9 +171,7 @@ static bool explain_key(const char *word) {
         print_keys(field->table);
     }
     for (uint32_t i = 0; field->shape == SIM_SHAPE_EXPECTS && i < sim_expect_kinds.count; i++) {
-        printf("\n"
-               "matching keys: %s\n",
-               sim_expect_kinds.names[i]);
+        printf("\nkeys with `that: %s`\n", sim_expect_kinds.names[i]);
         print_keys(sim_expect_keys(i));
     }
     return true;

@@ -22,7 +22,8 @@ static const struct cli_exit_meaning exit_meanings[] = {
     {CLI_FAILED, "A check failed, such as an invariant or an expectation."},
     {CLI_USAGE, "The command line or an input is invalid."},
     {CLI_INTERNAL, "An internal error occurred, or a run was not deterministic."},
-    {CLI_NOTHING, "Nothing was selected to run."},
+    {CLI_NOTHING, "Nothing was checked, for example because no run was selected, no case of the "
+                  "report card could be tested, or there is no backup."},
     {CLI_FOREIGN, "An exporter's code could not be loaded."},
     {CLI_INTERRUPTED, "Interrupted by SIGINT (Ctrl-C). The partial result is valid."},
     {CLI_TERMINATED, "Terminated by SIGTERM. The partial result is valid."},

@@ -18,7 +18,7 @@
 const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
     {"bpmn", 0, "FILE", "Run a BPMN file in a small scenario with one failover; repeatable"},
     {"seed", 0, "S", "Run each scenario once with this seed"},
-    {"seeds", 0, "A..B|N", "Run each scenario's seeds number A to B, or its first N seeds"},
+    {"seeds", 0, "A..B|N", "Run the Ath to Bth seed of each scenario, or its first N seeds"},
     {"profile", 0, "demo|ci|nightly",
      "Use the number of seeds that each scenario sets for this profile (default: demo)"},
     {"j", 'j', "N", "Number of parallel workers (default: one per processor)"},

@@ -101,7 +101,7 @@ const struct kit_case kit_broker_cases[] = {
      .proof = {FIRED("broker.pause")}},
     {.name = "re-delivery",
      .expected = "writes the same when acknowledged records are delivered again",
-     .advice = "Brokers keep positions in snapshots only, so writes must be idempotent: upsert by "
+     .advice = "After a restart, a broker resumes from the position in its snapshot. Upsert by "
                "partition and position, and do not increment counters or store the current time.",
      .yaml = KILL_AT("19s", "1s"),
      .proof = {RESTARTED},

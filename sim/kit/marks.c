@@ -232,8 +232,8 @@ static char *describe_pass(const struct kit_mark *mark, const struct kit_case *t
     } else if (test->floods) {
         fprintf(out, "accepted %" PRIu64 " records", totals.delivered - totals.duplicates);
     } else {
-        fprintf(out, "%" PRIu64 " records, %" PRIu64 " again", totals.delivered - totals.duplicates,
-                totals.duplicates);
+        fprintf(out, "%" PRIu64 " records, %" PRIu64 " delivered again",
+                totals.delivered - totals.duplicates, totals.duplicates);
     }
     if (totals.stored_twice > 0) {
         fprintf(out, ", %" PRIu64 " stored twice", totals.stored_twice);

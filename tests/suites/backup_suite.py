@@ -208,7 +208,7 @@ def verifies_a_sound_backup(bench: Bench) -> None:
     make_backup(bench, 7)
     write_manifest(bench, manifest(8, 1, statusCode="IN_PROGRESS"))
     out, err = backup(bench, "verify")
-    assert out.startswith("1 completed backups, 2 partition copies") and out.endswith(
+    assert out.startswith("1 completed backup, 2 partition copies") and out.endswith(
         " 0 findings\n"
     ), out
     assert "backup 8 is INCOMPLETE" in err

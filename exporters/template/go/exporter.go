@@ -123,7 +123,7 @@ func (c *call) carryOut() error {
 	c.answer(object{})
 	for _, result := range nextCall().Results {
 		if result != "ok" {
-			return errors.New("the sink is away")
+			return errors.New("the sink is unavailable")
 		}
 	}
 	return nil

@@ -108,7 +108,7 @@ class Call {
     this.answer();
     const { results } = JSON.parse((await lines.next()).value);
     if (results.some((result) => result !== "ok")) {
-      throw new Error("the sink is away");
+      throw new Error("the sink is unavailable");
     }
   }
 }

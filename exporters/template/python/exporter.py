@@ -79,7 +79,7 @@ class Exporter:
         for position, record in self.pending.items():
             call.do("put", position=position, document=json.dumps(record))
             if not call.succeeds():  # one at a time: a line has at most 16 MiB
-                raise OSError("the sink is away")
+                raise OSError("the sink is unavailable")
         call.do("flush")
         if not call.succeeds():
             raise OSError("the sink did not flush")

@@ -1,7 +1,7 @@
 # waggle run scenario.yaml
 apiVersion: waggle/v1alpha1
 name: my-exporter
-question: Does my exporter keep its promises when leaders die and its sink fails?
+question: Does my exporter store every record when leaders crash and its sink fails?
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3 }
 workload:
   - { process: one-task, rate: 2/s, until: 1m, failures: 2% }

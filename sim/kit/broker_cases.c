@@ -12,6 +12,11 @@
 #define KILL_AT(time, length)                                                                      \
     "faults:\n  - { at: " time ", fault: broker.kill, target: { leaderOf: 1 }, for: " length " }\n"
 
+/* Ten seconds in the life of an instance: its sink fails for a while, and then it is closed. */
+#define CYCLE(tens)                                                                                \
+    "  - { at: " tens "1s, fault: sink.down, for: 6s }\n"                                          \
+    "  - { at: " tens "8s, fault: exporter.disable, exporter: @, for: 1s }\n"
+
 const struct kit_case kit_broker_cases[] = {
     {.name = "steady",
      .expected = "stores and acknowledges every record when nothing goes wrong",
@@ -202,6 +207,14 @@ const struct kit_case kit_broker_cases[] = {
      .records = kit_records_with_odd_texts,
      .proof = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
+    {.name = "long-texts",
+     .expected = "accepts 300 and 5,000 characters in every string",
+     .advice =
+         "Users choose names, IDs and messages freely. Use columns without a length limit, or "
+         "truncate on purpose.",
+     .records = kit_records_with_long_texts,
+     .proof = {STOOD_IN},
+     .claim = KIT_CLAIM_CALLS},
     {.name = "odd-numbers",
      .expected = "accepts 0, -1 and the limits of 32 and 64 bits in every number",
      .advice = "Keys need 64 bits, which a double does not have; -1 means none.",
@@ -210,20 +223,15 @@ const struct kit_case kit_broker_cases[] = {
      .claim = KIT_CLAIM_CALLS},
     {.name = "leaks",
      .expected = "releases its resources when it is closed, also after failed calls",
-     .advice = "Stop threads and close connections and files in close. In C, also free memory on "
-               "the paths that return RETRY, and in destroy: close may not be called.",
-     .workload = "rate: 2/s, until: 50s",
+     .advice = "Check the paths of failed calls too. In C, free memory in destroy: close may not "
+               "be called.",
+     .workload = "rate: 1/s, until: 80s",
      .yaml = "close: check\n"
              "faults:\n"
              "  - { at: 3s, fault: sink.down, for: 3s }\n"
              "  - { at: 9s, fault: broker.stop, target: all, for: 1s }\n"
-             "  - { at: 14s, fault: broker.kill, target: all, for: 1s }\n"
-             "  - { at: 20s, fault: exporter.disable, exporter: @, for: 2s }\n"
-             "  - { at: 25s, fault: exporter.disable, exporter: @, for: 2s }\n"
-             "  - { at: 30s, fault: exporter.disable, exporter: @, for: 2s }\n"
-             "  - { at: 35s, fault: exporter.disable, exporter: @, for: 2s }\n"
-             "  - { at: 40s, fault: exporter.disable, exporter: @, for: 2s }\n"
-             "  - { at: 45s, fault: exporter.disable, exporter: @, for: 2s }\n",
+             "  - { at: 14s, fault: broker.kill, target: all, for: 1s }\n" CYCLE("2") CYCLE("3")
+                 CYCLE("4") CYCLE("5") CYCLE("6") CYCLE("7"),
      .neighbour = "mode: none",
      .proof = {"exporter.resourcesChecked", "the exporter was not closed often enough", false},
      .claim = KIT_CLAIM_RESOURCES},

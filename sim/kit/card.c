@@ -84,7 +84,8 @@ static bool is_first_of_check(const struct kit_card *card,
                               const struct wg_result_not_checked *entry) {
     for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
         const struct wg_run_result *run = &mark->job.result;
-        for (uint32_t i = 0; mark->verdict == WG_PASSED && i < run->not_checked_count; i++) {
+        bool counts = mark->verdict == WG_PASSED && !mark->claims_no_storage;
+        for (uint32_t i = 0; counts && i < run->not_checked_count; i++) {
             if (strcmp(run->not_checked[i].check, entry->check) == 0) {
                 return &run->not_checked[i] == entry;
             }

@@ -36,6 +36,7 @@ struct kit_case {
     bool needs_built_in_load;
     bool needs_simulated_sink;
     bool not_for_files; /* its fault has no counterpart for files */
+    bool must_get_through; /* retrying is no failure here, but it does not show the claim either */
     bool floods;        /* offers more records than --max-backlog */
 };
 

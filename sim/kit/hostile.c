@@ -377,6 +377,13 @@ json_t *kit_records_with_odd_texts(const struct wg_record_filter *filter) {
     return list;
 }
 
+json_t *kit_records_with_long_texts(const struct wg_record_filter *filter) {
+    json_t *list = json_array();
+    add_each_type(list, filter, long_text("x", 300));
+    add_each_type(list, filter, long_text("x", 5000));
+    return list;
+}
+
 json_t *kit_records_with_odd_numbers(const struct wg_record_filter *filter) {
     json_t *list = json_array();
     for (uint32_t i = 0; i < KIT_COUNT(numbers); i++) {

@@ -246,10 +246,21 @@ static char *describe_pass(const struct kit_mark *mark, const struct kit_case *t
     return kit_text_close(&text);
 }
 
+/* Whether the service holds at least half of the records that the exporter accepted. */
+static bool has_got_through(const struct wg_run_result *run, const struct kit_target *target,
+                            struct totals totals) {
+    const char *service = target->source->services[target->exporter->service - 1].id;
+    char *name = cli_text("service.%s.records", service);
+    uint64_t stored = kit_counter(run, name);
+    free(name);
+    return 2 * stored >= totals.delivered - totals.duplicates;
+}
+
 void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
                    const struct kit_target *target) {
     const struct wg_run_result *run = &mark->job.result;
     struct totals totals = totals_of(run, target);
+    mark->claims_no_storage = test->claim == KIT_CLAIM_CALLS || test->claim == KIT_CLAIM_RESOURCES;
     if (kit_mark_failure(mark)) {
         return;
     }
@@ -259,6 +270,11 @@ void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
         kit_mark_not_tested(mark, KIT_NO_RECORDS, "a scenario as the target, and --workload own");
     } else if (times_proved(mark, test, target) == 0) {
         mark_without_proof(mark, test, target, totals.is_external);
+    } else if (test->must_get_through && !has_got_through(run, target, totals)) {
+        kit_mark_not_tested(mark,
+                            "most records were not stored while the limit lasted, so it may stall "
+                            "for ever if a batch exceeds the real server's limit",
+                            "that limit as the service's maxRequestSize, and --skip this case");
     } else if (test->floods && !kit_is_flood(target, kit_counter(run, KIT_INSTANCES))) {
         kit_mark_not_tested(mark, "the exporter stores too few of the load's records",
                             "a lower --max-backlog N");

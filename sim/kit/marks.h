@@ -15,6 +15,7 @@ struct kit_mark {
     struct cli_job job;      /* the run that decided; owns its scenario and result */
     enum wg_verdict verdict; /* SKIPPED: the claim was not checked */
     bool does_not_apply;     /* SKIPPED: this exporter cannot have the defect */
+    bool claims_no_storage;  /* so what its run could not check about the sink is no limit */
     const char *option;      /* SKIPPED: what would test it, or NULL */
     char *happened;
     char *repeat;           /* the command that reproduces the run, or NULL */

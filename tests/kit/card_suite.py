@@ -1,5 +1,7 @@
 """`waggle plugin info` and `test`: a right exporter passes, and a mistake fails its situation."""
 
+import json
+import sys
 from xml.etree import ElementTree
 
 from bench import FULL, ROOT, Bench, buggy, built, cases, full_tier
@@ -23,6 +25,30 @@ MISTAKES = {
     "nul": ("odd-texts", "liveness"),
     "number": ("odd-numbers", "liveness"),
 }
+# Posts 20 records at a time, or what has come by the next timer. With `splits` it halves after 413.
+POSTER = """
+import json, sys, urllib.request
+def post(records):
+    try:
+        urllib.request.urlopen(url, json.dumps(records).encode(), 5).close()
+    except urllib.error.HTTPError:
+        if sys.argv[1] != "splits" or len(records) == 1:
+            raise
+        post(records[::2]), post(records[1::2])
+pending, later = {}, {"do": "schedule", "timer": 1, "delayNs": 10**9}
+for call in map(json.loads, sys.stdin):
+    result, actions = "ok", [later] if call["do"] in ("open", "timer") else []
+    url = call["args"]["url"] if call["do"] == "configure" else url
+    try:
+        if len(pending) >= 20 or (pending and call["do"] == "timer"):
+            post(list(pending.values()))
+            actions, pending = [*actions, {"do": "ack", "position": max(pending)}], {}
+        if call["do"] == "export":
+            pending[call["record"]["position"]] = call["record"]
+    except OSError:
+        result = "retry" if call["do"] == "export" else "ok"
+    print(json.dumps({"call": call["call"], "result": result, "actions": actions}), flush=True)
+"""
 
 
 class Card(Bench):
@@ -67,6 +93,13 @@ class Card(Bench):
         marks = self.marks(1, scenario, "--only", "sink-down,answer-lost", "--leaks", "ignore")
         self.assertEqual(marks["sink-down"]["verdict"], "passed")
         self.assertIn("in the sink already", marks["answer-lost"]["happened"])
+
+    def test_only_an_exporter_that_splits_passes_a_lasting_size_limit(self):
+        for code, bulk in ((0, "splits"), (4, "whole")):
+            exporter = f"type: stdio, command: [{sys.executable}, -c, {json.dumps(POSTER)}, {bulk}]"
+            exporter += ', args: { url: "${sink.url}" }, sink: { service: events }'
+            scenario = self.scenario(exporter, "services: [{ id: events, type: topic }]")
+            self.marks(code, scenario, "--only", "service-size-limit")
 
     @full_tier
     def test_an_exporter_that_blocks_is_given_up(self):

@@ -34,8 +34,6 @@ class Exporter:
         self.is_open = True
         if self.bug == "leaks-thread":
             threading.Thread(target=threading.Event().wait, daemon=True).start()
-        if self.bug == "leaks-file":
-            os.open(__file__, os.O_RDONLY)
         return []
 
     def export(self, call):
@@ -56,6 +54,8 @@ class Exporter:
         try:
             return self.flush(call)
         except sqlite3.Error:
+            if self.bug == "leaks-on-error":
+                os.open(__file__, os.O_RDONLY)
             return [LATER]
 
     def close(self, call):

@@ -61,7 +61,8 @@ class Findings(Card):
 
     def test_what_outlives_close_is_named(self):
         self.assertIn(
-            "descriptor `planted_store.py`", self.finds("leaks-file", "leaks")["happened"]
+            "descriptor `planted_store.py`",
+            self.finds("leaks-on-error", "leaks", *CONTENTS)["happened"],
         )
 
     @full_tier

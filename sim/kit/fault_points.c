@@ -157,12 +157,23 @@ static uint64_t common_divisor(uint64_t a, uint64_t b) {
     return b == 0 ? a : common_divisor(b, a % b);
 }
 
+/* The few slow points come from the third quarter of the run. The first requests set up a
+ * connection, for which drivers have timeouts of their own, and the last ones may close it. */
+static uint64_t slow_point_at(const struct kit_point_group *group, uint64_t index, uint64_t seed) {
+    uint64_t span = clamp(group->points / 4, group->chosen, group->points);
+    uint64_t first = clamp(group->points / 2, 0, group->points - span);
+    return first + (seed % span + index) % span;
+}
+
 /* A permutation with steps of about 0.618 of the range. Any prefix of it is spread over the run,
  * and does not fall into step with an exporter's repeating sequence of operations. */
 static uint64_t point_at(const struct kit_point_group *group, uint64_t index, uint64_t seed) {
     uint64_t step = group->points * 618 / 1000 + 1;
     if (group->chosen == group->points) {
         return index;
+    }
+    if (group->family->slow_points != 0) {
+        return slow_point_at(group, index, seed);
     }
     while (common_divisor(step, group->points * 6) != 1) {
         step++;

@@ -18,13 +18,20 @@ ROOT = Path(__file__).resolve().parents[2]
 FOLDER = ["--args", '{ folder: "${run.folder}" }']
 
 
+def require(program: str) -> None:
+    if shutil.which(program) is None:
+        raise unittest.SkipTest(f"tool: {program} is missing")
+
+
 def compile_plugin(compiler: str, source: str, plugin: Path, *flags: str) -> str:
+    require(compiler)
     usual = ["-O1", "-g", "-fPIC", "-shared", f"-I{ROOT}/engine/include"]
     subprocess.run([compiler, *usual, str(ROOT / source), *flags, "-o", str(plugin)], check=True)
     return str(plugin)
 
 
 def c_sqlite(out: Path) -> list[str]:
+    require("sqlite3")
     plugin = compile_plugin("cc", "exporters/sqlite/exporter.c", out / "libsqlite.so", "-lsqlite3")
     rows = 'sqlite3 -separator " " "$db" "SELECT partition, position FROM records"'
     args = '{ folder: "${run.folder}", bulk: 50 }'
@@ -33,14 +40,14 @@ def c_sqlite(out: Path) -> list[str]:
 
 
 def python_sqlite(_out: Path) -> list[str]:
+    require("sqlite3")
     rows = 'sqlite3 "${run.folder}/sink.db" "SELECT json FROM seen" 2>/dev/null || true'
     program = [sys.executable, "-B", str(ROOT / "tests/kit/planted_store.py")]
     return [*FOLDER, "--contents", rows, "--", *program]
 
 
 def go_files(out: Path) -> list[str]:
-    if shutil.which("go") is None:
-        raise unittest.SkipTest("tool: Go is missing")
+    require("go")
     build = ["go", "build", "-o", str(out / "append"), str(ROOT / "tests/file-faults/append.go")]
     subprocess.run(build, env={**os.environ, "CGO_ENABLED": "0"}, check=True)
     return ["--contents", 'cat "${run.folder}"/*.txt', "--", str(out / "append")]
@@ -48,8 +55,8 @@ def go_files(out: Path) -> list[str]:
 
 def java_postgres(out: Path) -> list[str]:
     sys.path += [str(ROOT / "tests/programs"), str(ROOT / "tests/lib")]
-    import sink_servers  # type: ignore
-    from java_tools import fetch, host, jdk  # type: ignore
+    import sink_servers  # type: ignore  # noqa: PLC0415
+    from java_tools import fetch, host, jdk  # type: ignore  # noqa: PLC0415
 
     jar = shutil.copy(next(fetch("jdbc").glob("postgresql-*.jar")), out / "jdbc.jar")
     source = ROOT / "tests/tcp/java/JdbcExporter.java"

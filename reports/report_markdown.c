@@ -207,19 +207,29 @@ static void put_unseen(const char *scenario, const char *exporter, FILE *out) {
     fputs(": " WG_SINK_NOT_SEEN ".\n", out);
 }
 
+static void put_unreached(const struct wg_reached *reached, uint32_t kind, FILE *out) {
+    const char *before = "";
+    fprintf(out, "\n<details><summary>Not reached: %u of %u %s</summary>\n\n",
+            wg_reached_zeros(reached, kind), reached->counts[kind], wg_reached_kind_label(kind));
+    for (uint32_t i = 0; i < reached->counts[kind]; i++) {
+        if (reached->rows[kind][i].count == 0) {
+            fprintf(out, "%s`%s`", before, reached->rows[kind][i].name);
+            before = ", ";
+        }
+    }
+    fputs("\n\n</details>\n", out);
+}
+
 static void put_reached(const struct wg_reached *reached, FILE *out) {
     fputs("\n## Reached\n\n", out);
     for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
         uint32_t all = reached->counts[kind], zeros = wg_reached_zeros(reached, kind);
-        const char *before = "; not reached: ";
-        fprintf(out, "- %u of %u %s", all - zeros, all, wg_reached_kind_label(kind));
-        for (uint32_t i = 0; i < all; i++) {
-            if (reached->rows[kind][i].count == 0) {
-                fprintf(out, "%s`%s`", before, reached->rows[kind][i].name);
-                before = ", ";
-            }
+        fprintf(out, "- %u of %u %s\n", all - zeros, all, wg_reached_kind_label(kind));
+    }
+    for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
+        if (wg_reached_zeros(reached, kind) > 0) {
+            put_unreached(reached, kind, out);
         }
-        fputc('\n', out);
     }
 }
 

@@ -82,6 +82,13 @@ class Grouping(Case):
         self.assertIn("broker.kill", listed)
         self.assertNotIn("export-order", listed)
 
+    def test_markdown_collapses_what_was_not_reached(self):
+        self.run_scenario(SMALL + "exporters: [{id: a, type: recorder}]\n", "--seed", 1, *REPORTERS)
+        shown, *collapsed = (self.folder / "r.md").read_text().split("<details>")
+        self.assertRegex(shown, r"(?m)^- 0 of \d+ faults$")
+        self.assertNotIn("broker.kill", shown)
+        self.assertRegex(collapsed[0], r"(?s)Not reached: .*`broker.kill`.*</details>")
+
     def test_a_power_loss_takes_effect_even_if_everything_was_synced(self):
         idle = SMALL.replace("until: 20s", "until: 2s") + "exporters: [{id: a, type: recorder}]\n"
         out = self.run_scenario(idle + "faults: [{at: 5s, fault: cluster.powerLoss, for: 2s}]\n")

@@ -591,7 +591,11 @@ static void read_one_exporter(struct sim_loader *loader, const struct sim_yaml_n
         sim_diagnostic_help(entry, "`type` names a built-in exporter, `path` a shared object");
     } else if (has_type && exporter->isolated != 0) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
-                       "built-in exporters do not support `sink.contents` or `isolate`");
+                       "built-in exporters do not support `sink.%s` or `isolate`",
+                       exporter->proxy != NULL   ? "proxy"
+                       : exporter->state != NULL ? "state"
+                       : exporter->clear != NULL ? "clear"
+                                                 : "contents");
     } else if (exporter->place != NULL && exporter->isolated == 0) {
         sim_load_error(loader, node, SIM_WG_CONFLICT, "an exporter with `%s` is always isolated",
                        exporter->contents != NULL ? "contents"

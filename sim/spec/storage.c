@@ -30,6 +30,10 @@ int sim_pattern_compile(const char *pattern, regex_t *ret_compiled) {
         } else if (at[0] == '\\' && at[1] != '\0' && !in_brackets) {
             text_put(&posix, text_between(at, at + 2));
             at++;
+        } else if (in_brackets && at[0] == '[' && at[1] == ':' && strstr(at, ":]") != NULL) {
+            const char *last = strstr(at, ":]") + 1; /* a class such as [:alpha:] ends no list */
+            text_put(&posix, text_between(at, last + 1));
+            at = last;
         } else {
             in_brackets = *at == '[' || (in_brackets && *at != ']');
             text_put(&posix, text_between(at, at + 1));

@@ -160,6 +160,7 @@ class Operations(Case):
         for key in ("hash", "violations", "fault_hits", "counters"):
             self.assertEqual(again[key], run.result[key], key)
 
+    @needs_sqlite
     def test_only_a_recorded_hold_at_an_acknowledgement_is_replayed(self):
         """Recordings of 0.2.0 have none."""
         for exporter in (python("Append"), {**sqlite_example(), "isolate": "process"}):

@@ -1,6 +1,7 @@
 /* An exporter for tests that stores positions in PostgreSQL with libpq, a transaction per batch.
- * Its args are `connect` (a libpq connection string), `run` (keeps the rows of runs apart) and
- * `bug`: none, drops-failed-batch, never-reconnects or no-timeout. */
+ * Its args are `connect` (a libpq connection string), `run` (keeps the rows of runs apart),
+ * `timeout` (seconds, as a string) and `bug`: none, drops-failed-batch, never-reconnects or
+ * no-timeout. */
 #include <waggle/exporter.h>
 
 #include <libpq-fe.h>
@@ -10,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FLUSH = 1, BATCH = 25, TIMEOUT_MS = 400, TEXT = 512 };
+enum { FLUSH = 1, BATCH = 25, TEXT = 512 };
 #define FLUSH_AFTER_NS INT64_C(1000000000)
 
 struct exporter {
@@ -19,7 +20,7 @@ struct exporter {
     char connect[TEXT], run[TEXT], bug[TEXT];
     PGconn *connection;
     long long batch[BATCH];
-    int count;
+    int count, timeout_ms;
 };
 
 static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
@@ -40,11 +41,13 @@ static void read_text(const char *json, const char *prefix, char out[static TEXT
 static int32_t configure(void *self) {
     struct exporter *exporter = self;
     struct wg_exporter_str args = exporter->host->args_json(exporter->ctx);
-    char json[4 * TEXT];
+    char json[4 * TEXT], timeout[TEXT];
     snprintf(json, sizeof json, "%.*s", (int)args.len, args.ptr);
     read_text(json, "\"connect\":\"", exporter->connect);
     read_text(json, "\"run\":\"", exporter->run);
     read_text(json, "\"bug\":\"", exporter->bug);
+    read_text(json, "\"timeout\":\"", timeout);
+    exporter->timeout_ms = (int)(strtod(timeout, NULL) * 1000);
     return WG_EXPORTER_OK;
 }
 
@@ -54,7 +57,7 @@ static bool has_bug(const struct exporter *exporter, const char *name) {
 
 static bool is_readable(const struct exporter *exporter) {
     struct pollfd wanted = {.fd = PQsocket(exporter->connection), .events = POLLIN};
-    return poll(&wanted, 1, has_bug(exporter, "no-timeout") ? -1 : TIMEOUT_MS) > 0;
+    return poll(&wanted, 1, has_bug(exporter, "no-timeout") ? -1 : exporter->timeout_ms) > 0;
 }
 
 static bool connect_in_time(struct exporter *exporter) {

@@ -4,6 +4,7 @@
 usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
   key         of the list
   design      sync (default); retrying: retries inside the call; threaded: sends from a thread
+  timeout     real seconds for each socket operation
   pause       real seconds after a failure in which it does not reconnect
   password    sent with ECHO first, so that tests can look for it in reports
   opens_directly  a port to which it opens a second connection, as to an advertised address
@@ -19,7 +20,6 @@ import threading
 import time
 
 BATCH = 20
-TIMEOUT = 0.3
 TIMER = {"do": "schedule", "timer": 1, "delayNs": 1_000_000_000}
 
 
@@ -42,7 +42,7 @@ class Exporter:
             raise ConnectionError("closed by the server")
 
     def connect(self):
-        timeout = None if self.bug == "no-timeout" else TIMEOUT
+        timeout = None if self.bug == "no-timeout" else self.args["timeout"]
         self.connection = socket.create_connection((sys.argv[1], os.environ["SINK_PORT"]), timeout)
         self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if "opens_directly" in self.args:

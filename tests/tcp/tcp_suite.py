@@ -22,16 +22,23 @@ from tcp_runs import (
 )
 
 case = harness.case
+# The clients' timeouts, in seconds. On a loaded machine a short one can expire without any fault,
+# so it is only for runs that must wait for it, and SHORT only where an extra retry does no harm.
+LONG, MEDIUM, SHORT = 20, 2, 0.3
 
 
-def postgres(bug="none", **sink):
+def timeout_for(fault, if_silent):
+    return if_silent if fault in ("tcp.stall", "tcp.halfOpen") else LONG
+
+
+def postgres(bug="none", timeout=LONG, **sink):
     if "WAGGLE_POSTGRES_EXPORTER" not in os.environ:
         raise SkipTest("tool: libpq is not installed")
     name = next(NAMES)
     connect = "host=${sink.host} port=${sink.port} user=postgres sslmode=disable gssencmode=disable"
     return {
         "path": os.environ["WAGGLE_POSTGRES_EXPORTER"],
-        "args": {"connect": connect, "run": name, "bug": bug},
+        "args": {"connect": connect, "run": name, "timeout": str(timeout), "bug": bug},
         "sink": postgres_sink(database(), name, **sink),
     }
 
@@ -43,7 +50,7 @@ def redis(sink=None, **args):
         "type": "stdio",
         "command": [sys.executable, "-S", str(HERE / "redis_exporter.py"), "${sink.host}"],
         "environment": {"SINK_PORT": "${sink.port}"},
-        "args": {"key": name, **args},
+        "args": {"key": name, "timeout": LONG, **args},
         "sink": {"proxy": server.address, "contents": contents, **(sink or {})},
     }
 
@@ -90,7 +97,8 @@ def postgres_survives_each_fault_once():
     for fault, event in FAULTS.items():
         # The second request inserts, and the third one commits.
         for nth in [1] if event == "tcp.connect" else [2, 3]:
-            run = Run(postgres(), once(fault, nth)).survives(fault, 1)
+            exporter = postgres(timeout=timeout_for(fault, MEDIUM))
+            run = Run(exporter, once(fault, nth)).survives(fault, 1)
             words = {1: "connection 1", 2: "INSERT INTO records", 3: '"COMMIT"'}[nth]
             assert words in run.hits[0]["operation"], run.hits
             assert run.count("reached.tcp.connect") == 2, fault
@@ -101,7 +109,8 @@ def postgres_survives_each_fault_once():
 @case
 def postgres_survives_each_fault_for_a_while():
     for fault in [*FAULTS, "sink.down", "sink.slow"]:
-        Run(postgres(), {"at": "2s", "fault": fault, "for": "3s"}).survives(fault).replays()
+        exporter = postgres(timeout=timeout_for(fault, SHORT))
+        Run(exporter, {"at": "2s", "fault": fault, "for": "3s"}).survives(fault).replays()
 
 
 @case
@@ -130,7 +139,7 @@ def postgres_survives_a_nemesis():
         "workload": [{"process": "one-task", "rate": "1/s", "until": "40s"}],
         "nemesis": {"until": "40s", "every": {"mean": "3s"}, "weights": weights},
     }
-    run = Run(postgres(), **keys).passes().replays()
+    run = Run(postgres(timeout=SHORT), **keys).passes().replays()
     assert sum(run.count(f"fault.effect.{fault}") > 0 for fault in FAULTS) >= 2, run.hits
 
 
@@ -161,7 +170,7 @@ def redis_gets_what_each_fault_lets_through():
     Run(clean).passes()
     log = positions(clean)
     for fault, repeats in [("tcp.reset", 0), ("tcp.halfOpen", 0), ("tcp.responseLoss", 1)]:
-        exporter = redis()
+        exporter = redis(timeout=timeout_for(fault, MEDIUM))
         Run(exporter, once(fault, 2)).survives(fault, 1).replays()
         assert sorted(set(positions(exporter))) == log
         assert (len(positions(exporter)) > len(log)) == bool(repeats), fault
@@ -193,7 +202,8 @@ def redis_client_gets_real_time_to_reconnect():
 @case
 def redis_threads_survive_a_stall_and_a_failover():
     kill = {"at": "4s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
-    Run(redis(design="threaded"), once("tcp.stall", 1), kill, brokers=3).passes().replays()
+    exporter = redis(design="threaded", timeout=SHORT)
+    Run(exporter, once("tcp.stall", 1), kill, brokers=3).passes().replays()
 
 
 @case
@@ -210,8 +220,8 @@ STALL = {"at": "0s", "fault": "tcp.stall", "times": 1}
 
 @case
 def redis_bug_loses_a_record_on_timeout_with_a_backlog():
-    Run(redis(design="threaded"), STALL, **LONG_LOG).survives("tcp.stall", 1)
-    exporter = redis(design="threaded", bug="loses-next-on-timeout")
+    Run(redis(design="threaded", timeout=SHORT), STALL, **LONG_LOG).survives("tcp.stall", 1)
+    exporter = redis(design="threaded", timeout=SHORT, bug="loses-next-on-timeout")
     Run(exporter, STALL, **LONG_LOG).finds("ack-soundness")
 
 
@@ -280,6 +290,7 @@ def configuration_errors():
     Run(with_sink(proxy="redis://localhost:1")).refuses(2, "scheme")
     Run(with_sink(proxy="localhost:1", url="http://localhost:1")).refuses(2, "mutually exclusive")
     Run({"type": "recorder", "sink": {"proxyPort": 1}}).refuses(2, "`proxyPort` needs `proxy`")
+    Run({"type": "recorder", "sink": {"proxy": "localhost:1"}}).refuses(2, "`sink.proxy`")
     Run({"type": "recorder"}, once("tcp.reset", 1)).refuses(2, "needs an exporter with `proxy`")
 
 

@@ -46,6 +46,13 @@ const struct kit_case kit_broker_cases[] = {
      .cluster = KIT_ONE_BROKER ", partitions: 2",
      .yaml = KILL_AT("10s", "2s"),
      .proof = {RESTARTED}},
+    {.name = "many-partitions",
+     .expected = "keeps twelve partitions apart",
+     .advice = "Put a separator between partition and position in an ID. From partition 4 on, keys "
+               "exceed 2^53.",
+     .cluster = KIT_ONE_BROKER ", partitions: 12",
+     .workload = "burst: { size: 24, every: 1s }, until: 1500ms",
+     .proof = {GOT_RECORDS}},
     {.name = "restart",
      .expected = "is closed, and continues after a restart",
      .advice = "In close, acknowledge only what a last flush has made durable.",

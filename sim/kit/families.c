@@ -121,6 +121,7 @@ const struct kit_family kit_families[] = {
                     {AT("http.sent", "service.answerLoss" CERTAIN ONCE, ALL)},
                     {AT("http.sent", "service.refused" ONCE, SHORT)},
                     {AT("http.sent", "service.denied" ONCE, SHORT)},
+                    {AT("http.sent", "service.error, status: internal" ONCE, SHORT)},
                     {AT("http.sent", "service.tooLarge, limit: 1B" ONCE, SHORT | FULL)},
                     {AT("http.sent", "service.truncated" CERTAIN ONCE, SHORT)},
                     {AT("http.sent", "service.readOnly" ONCE, SHORT)},

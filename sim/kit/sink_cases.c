@@ -39,6 +39,13 @@ const struct kit_case kit_sink_cases[] = {
                "the failure, and reconnect at the next attempt.",
      .yaml = "faults: [{ at: 5s, fault: sink.down, for: 12s }]\n",
      .proof = {HIT("sink.down")}},
+    {.name = "sink-down-for-long",
+     .expected = "keeps retrying for ten minutes, and then catches up",
+     .advice = "Do not limit the number of retries or the age of a batch, and cap the back-off at a "
+               "minute or less.",
+     .workload = "rate: 1/s, until: 10s",
+     .yaml = "faults: [{ at: 5s, fault: sink.down, for: 10m }]\n",
+     .proof = {HIT("sink.down")}},
     {.name = "sink-flaps",
      .expected = "loses nothing when its sink fails between write and flush",
      .advice = "A failed flush leaves the batch pending: retry it, from the timer too.",
@@ -95,12 +102,19 @@ const struct kit_case kit_sink_cases[] = {
      .advice = "No response does not mean no effect: make requests idempotent.",
      REQUESTS("service.answerLoss", ", probability: 70%")},
     {.name = "service-errors",
-     .expected = "retries after 503",
+     .expected = "retries after 503, 500, 502 and 504",
      .advice = CHECK_STATUS,
-     REQUESTS("service.error", "")},
+     .workload = "rate: 1/s, until: 48s",
+     .service_fault = "service.error",
+     .yaml = "faults:\n"
+             "  - { at: 2s, fault: service.error, status: unavailable, for: 10s }\n"
+             "  - { at: 13s, fault: service.error, status: internal, for: 10s }\n"
+             "  - { at: 24s, fault: service.error, status: badGateway, for: 10s }\n"
+             "  - { at: 35s, fault: service.error, status: gatewayTimeout, for: 10s }\n",
+     .proof = {HIT("service.error")}},
     {.name = "service-silent",
      .expected = "gives up a request that gets no response, and sends it again",
-     .advice = "Each request needs a timeout.",
+     .advice = "Otherwise one silent request stops the partition.",
      REQUESTS("service.blackHole", "")},
     {.name = "service-resets",
      .expected = "retries when the connection is reset",
@@ -130,9 +144,14 @@ const struct kit_case kit_sink_cases[] = {
      .claim = KIT_CLAIM_CALLS,
      .must_get_through = true},
     {.name = "service-denies",
-     .expected = "retries after 401",
+     .expected = "retries after 401 and 403",
      .advice = "Credentials expire and are renewed. " CHECK_STATUS,
-     REQUESTS("service.denied", "")},
+     .workload = "rate: 1/s, until: 26s",
+     .service_fault = "service.denied",
+     .yaml = "faults:\n"
+             "  - { at: 2s, fault: service.denied, status: unauthorized, for: 10s }\n"
+             "  - { at: 13s, fault: service.denied, status: forbidden, for: 10s }\n",
+     .proof = {HIT("service.denied")}},
     {.name = "service-read-only",
      .expected = "retries while the service rejects writes",
      .advice = "A full disk at the service is temporary: keep the batch and retry.",

@@ -518,7 +518,8 @@ static const struct sim_field sink_rows[] = {
      "(docs/reference/file-faults.md).",
      "any", NULL, 0},
     {"fileTracing", sim_read_word, EXPORTER(untraced), 0, 0, false, &tracings,
-     "`off` lets a debugger attach to exporters. File faults are then not tested.", "on", NULL, 0},
+     "`\"off\"` lets a debugger attach to exporters. File faults are then not tested.", "on",
+     NULL, 0},
 };
 static SIM_TABLE(sink_keys, sink_rows);
 

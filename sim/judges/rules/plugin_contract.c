@@ -88,7 +88,8 @@ const struct judge_rule judge_plugin_contract_rule = {
         "A plugin follows the rules of `exporter.h`: it calls host functions only when allowed, "
         "returns valid results and never FATAL, passes no negative positions or delays, stays "
         "within the limits, and does not fork. Its own HTTP client times out within "
-        "`sink.stallLimit` (30 s of real time by default) if a service never responds.",
+        "`sink.stallLimit` (30 s of real time by default) if a service never responds. With "
+        "`close: check` it closes cleanly, and with `maxBacklog` it limits its buffer.",
     .scope =
         "Every instance except those created for validation. Acknowledging a position again, or a "
         "lower one, is allowed and has no effect.",

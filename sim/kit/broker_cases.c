@@ -39,20 +39,13 @@ const struct kit_case kit_broker_cases[] = {
      .advice = "Flush by count and by bytes, not by time alone.",
      .workload = "burst: { size: 100, every: 5s }, until: 9s",
      .proof = {GOT_RECORDS}},
-    {.name = "two-partitions",
-     .expected = "keeps two partitions of one broker apart",
-     .advice = "Instances share globals, and positions repeat across partitions: keep state in the "
-               "instance, and identify a record by partition and position.",
-     .cluster = KIT_ONE_BROKER ", partitions: 2",
-     .yaml = KILL_AT("10s", "2s"),
-     .proof = {RESTARTED}},
-    {.name = "many-partitions",
-     .expected = "keeps twelve partitions apart",
-     .advice = "Put a separator between partition and position in an ID. From partition 4 on, keys "
-               "exceed 2^53.",
-     .cluster = KIT_ONE_BROKER ", partitions: 12",
-     .workload = "burst: { size: 24, every: 1s }, until: 1500ms",
-     .proof = {GOT_RECORDS}},
+    {.name = "re-delivery",
+     .expected = "writes the same when acknowledged records are delivered again",
+     .advice = "After a restart, a broker resumes from the position in its snapshot. Upsert by "
+               "partition and position, and do not increment counters or store the current time.",
+     .yaml = KILL_AT("19s", "1s"),
+     .proof = {RESTARTED},
+     .claim = KIT_CLAIM_STATE},
     {.name = "restart",
      .expected = "is closed, and continues after a restart",
      .advice = "In close, acknowledge only what a last flush has made durable.",
@@ -108,16 +101,25 @@ const struct kit_case kit_broker_cases[] = {
      .advice =
          "A late flush of the old leader must not undo or collide with what the new one wrote.",
      .cluster = THREE,
+     /* Instances are under way at the pause, and the successor has time to finish them. */
+     .workload = "burst: { size: 15, every: 2s }, until: 5s",
      .yaml = "faults:\n"
-             "  - { at: 8s, fault: broker.pause, target: { leaderOf: 1 }, for: 8s }\n",
+             "  - { at: 4030ms, fault: broker.pause, target: { leaderOf: 1 }, for: 40s }\n",
      .proof = {FIRED("broker.pause")}},
-    {.name = "re-delivery",
-     .expected = "writes the same when acknowledged records are delivered again",
-     .advice = "After a restart, a broker resumes from the position in its snapshot. Upsert by "
-               "partition and position, and do not increment counters or store the current time.",
-     .yaml = KILL_AT("19s", "1s"),
-     .proof = {RESTARTED},
-     .claim = KIT_CLAIM_STATE},
+    {.name = "two-partitions",
+     .expected = "keeps two partitions of one broker apart",
+     .advice = "Instances share globals, and positions repeat across partitions: keep state in the "
+               "instance, and identify a record by partition and position.",
+     .cluster = KIT_ONE_BROKER ", partitions: 2",
+     .yaml = KILL_AT("10s", "2s"),
+     .proof = {RESTARTED}},
+    {.name = "many-partitions",
+     .expected = "keeps twelve partitions apart",
+     .advice = "Put a separator between partition and position in an ID. From partition 4 on, keys "
+               "exceed 2^53.",
+     .cluster = KIT_ONE_BROKER ", partitions: 12",
+     .workload = "burst: { size: 24, every: 1s }, until: 1500ms",
+     .proof = {GOT_RECORDS}},
     {.name = "metadata-round-trip",
      .expected = "reads the metadata that it stored with a position",
      .advice = "Metadata is bytes without a closing NUL, valid during the call, and as old as the "

@@ -59,9 +59,14 @@ bool kit_mark_failure(struct kit_mark *mark) {
     const struct wg_run_result *run = &mark->job.result;
     const struct wg_result_violation *violation = kit_main_violation(run);
     if (violation != NULL) {
+        char place[32] = "";
+        if (violation->partition != 0 && run->export_count > 1 &&
+            strstr(violation->message, "partition") == NULL) {
+            snprintf(place, sizeof place, ", in partition %u", violation->partition);
+        }
         set_verdict(mark, WG_FAILED,
-                    cli_text("%s (blame: %s): %s", violation->invariant, violation->blame,
-                             violation->message));
+                    cli_text("%s (blame: %s): %s%s", violation->invariant, violation->blame,
+                             violation->message, place));
     } else if (run->verdict == WG_ERROR) {
         set_verdict(mark, WG_ERROR, sim_must_copy(run->error == NULL ? "error" : run->error));
     }

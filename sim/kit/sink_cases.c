@@ -41,8 +41,9 @@ const struct kit_case kit_sink_cases[] = {
      .proof = {HIT("sink.down")}},
     {.name = "sink-down-for-long",
      .expected = "keeps retrying for ten minutes, and then catches up",
-     .advice = "Do not limit the number of retries or the age of a batch, and cap the back-off at a "
-               "minute or less.",
+     .advice =
+         "Do not limit the number of retries or the age of a batch, and cap the back-off at a "
+         "minute or less.",
      .workload = "rate: 1/s, until: 10s",
      .yaml = "faults: [{ at: 5s, fault: sink.down, for: 10m }]\n",
      .proof = {HIT("sink.down")}},

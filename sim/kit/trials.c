@@ -59,7 +59,8 @@ void kit_test_show(struct kit_test *test, struct kit_mark *mark) {
         if (test->progress.terminal) {
             dprintf(test->messages, "\r\033[K");
         }
-        if (!test->bench->json) {
+        /* The last lines list what an interrupt has kept from running. */
+        if (!test->bench->json && (each->verdict != WG_SKIPPED || test->bench->stopped == 0)) {
             kit_card_print_mark(&test->card, each, stdout);
         }
     }
@@ -171,10 +172,11 @@ static void take(struct state *state, bool doubt) {
     state->is_ended = !state->trials->take(state->trials->ctx, state->taken++, doubt);
 }
 
-static void show_progress(struct kit_test *test, bool failed) {
+static void show_progress(struct kit_test *test) {
     int muted = dup(STDERR_FILENO);
     dup2(test->messages, STDERR_FILENO);
-    cli_progress_update(&test->progress, test->progress.done + 1, test->progress.failed + failed);
+    cli_progress_update(&test->progress, test->progress.done + 1,
+                        kit_card_totals(&test->card).failed);
     cli_bench_unmute(muted);
 }
 
@@ -185,7 +187,7 @@ static void on_finished(void *ctx, const struct cli_job *job) {
         take(state, false);
     }
     state->sweep.is_enough |= state->is_ended;
-    show_progress(state->test, has_failed(job));
+    show_progress(state->test);
 }
 
 static void take_paused(struct state *state) {

@@ -89,7 +89,7 @@ static void report_loss(struct sim_judges *b, wg_partition_id p, uint32_t export
                         wg_position first, uint64_t lost) {
     judge_violate(b, RULE_ACK_SOUNDNESS, sim_reason_position(LOST, first), SIM_BLAME_PLUGIN, p,
                   (int32_t)exporter,
-                  "exporter %s had acknowledged position %lld when its process died, but record "
+                  "exporter %s had acknowledged position %lld when its process ended, but record "
                   "%lld is not in its storage (records missing: %llu)",
                   judge_exporter_id(b, exporter), (long long)judge_ledger(b, p, exporter)->max_ack,
                   (long long)first, (unsigned long long)lost);

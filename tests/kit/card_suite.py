@@ -61,7 +61,7 @@ class Card(Bench):
         self.assertEqual([name for name in marks if marks[name]["verdict"] != "passed"], ["leaks"])
         self.assertGreater(marks["each-outage"]["fault_points"]["tried"], 20)
         for name in ("re-delivery", "kill-in-mid-flush", "kill-at-acknowledge"):
-            self.assertRegex(marks[name]["happened"], r", [1-9]\d* again")
+            self.assertRegex(marks[name]["happened"], r", [1-9]\d* delivered again")
 
     def test_each_mistake_fails_its_situation_and_not_the_steady_one(self):
         for bug, (name, invariant) in list(MISTAKES.items())[:: 1 if FULL else 3]:
@@ -118,7 +118,9 @@ class Usage(Bench):
     def test_a_failure_says_what_to_do_and_its_line_can_be_pasted(self):
         words = ["--only", "gaps", "--out", "it's out", "--junit", "j.xml"]
         card = self.waggle(1, "plugin", "test", *buggy("gap"), *words).stdout
-        self.assertRegex(card, r"(?s)expected: it accepts.*happened: liveness.*log of mine.*advice: ")
+        self.assertRegex(
+            card, r"(?s)expected: it accepts.*happened: liveness.*log of mine.*advice: "
+        )
         line = card.split("repeat:")[1].splitlines()[0]
         self.assertIn("rejecting record 24 ", self.shell(1, line).stdout)
         self.assertEqual(len(ElementTree.parse(self.folder / "j.xml").findall(".//failure")), 1)

@@ -157,7 +157,7 @@ def what_cannot_start_is_refused_before_any_run():
 def a_program_is_foreign_code():
     path = scenario(program("touch", "started"))
     assert execute(WAGGLE, "check", path).returncode == 0
-    Run(path, "--no-foreign-code").refuses(5, "rejected because it runs user-supplied code: touch started")
+    Run(path, "--no-foreign-code").refuses(5, "it runs user-supplied code: touch started")
     assert not (path.parent / "started").exists()
 
 

@@ -71,7 +71,9 @@ class Figures(Case):
         self.assertEqual(run["duplicates"][0]["lost"], wanted)
         story = self.read_json("out/runs/s/1/story.json")
         text = (self.folder / "out/runs/s/1/last-moments.txt").read_text()
-        steps = f"wrote record {lost[0]:,}.*committed.*received the record.*acknowledged.*learned from"
+        steps = (
+            f"wrote record {lost[0]:,}.*committed.*received the record.*acknowledged.*learned from"
+        )
         self.assertRegex(
             text, rf"(?s){steps}.*0:20.000 \* Broker 0 was killed.*not delivered.* ! "
         )

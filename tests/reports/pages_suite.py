@@ -79,7 +79,9 @@ class Pages(Case):
         rest = "The cluster did not converge (exporter search): 2 of 59 seeds"
         self.assertEqual((news["New"], news["Rare"]), ([rest, once], [once]))
         self.assertRegex("\n".join(news["Resolved"]), "^A timer, timeout.*none now$")
-        self.assertRegex("\n".join(news["Not retested"]), "^The log was not compacted.*not checked now$")
+        self.assertRegex(
+            "\n".join(news["Not retested"]), "^The log was not compacted.*not checked now$"
+        )
         self.assertEqual(list(self.news("now")), ["Rare"])
         self.assertRegex(self.news("before", "now", "now")["New"][0], "^No failure")
 

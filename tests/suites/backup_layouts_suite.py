@@ -308,7 +308,9 @@ class S3Test(BackupTest):
         self.assertEqual(self.states(self.store), {7: "COMPLETED"})
         page = "<IsTruncated>true</IsTruncated><NextContinuationToken>a</NextContinuationToken>"
         self.server.faults = [(200, f"<ListBucketResult>{page}</ListBucketResult>".encode())] * 2
-        self.assertIn("not a valid object listing", self.waggle("backup", "list", expect=2, **self.store))
+        self.assertIn(
+            "not a valid object listing", self.waggle("backup", "list", expect=2, **self.store)
+        )
 
     def test_long_session_tokens(self):
         for size in (2100, 20000):

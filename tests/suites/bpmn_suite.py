@@ -470,7 +470,7 @@ def answers_have_to_fit():
     said = waggle("check", scenario(text, [{"for": "charg"}, {"for": "p", "error": "E"}]), status=2)
     assert "`charge`" in said and "apply only to jobs" in said, said
     text = d.document(d.process("p", d.start("s"), d.call("c", "q")), d.process("q", d.start("qs")))
-    assert "`q` is given" in waggle("check", scenario(text, [given("c", n=1)]), status=2)
+    assert "`q` is defined" in waggle("check", scenario(text, [given("c", n=1)]), status=2)
 
 
 @case

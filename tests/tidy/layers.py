@@ -135,7 +135,7 @@ def check_folders(root):
         if not os.path.isdir(os.path.join(root, name)):
             findings.append(f"tests/tidy/layers.py: there is no folder {name}")
         if f"`{name}/`" not in table:
-            findings.append(f"docs/contributing/architecture.md: the table of folders lacks `{name}/`")
+            findings.append(f"docs/contributing/architecture.md: the table lacks `{name}/`")
         has_library = os.path.exists(os.path.join(root, name, "CMakeLists.txt"))
         if name.startswith(("sim/", "reports")) and not has_library:
             findings.append(f"{name}: it has no CMakeLists.txt")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A small, complete exporter in Python: copy it and change `store`. docs/reference/programs.md has the rules.
+"""A small, complete exporter in Python: copy it and change `store`. The manual has the rules.
 
 It stores each event as a JSON document in Waggle's sink, a batch at a time, and acknowledges a
 batch once that is durable."""

@@ -44,7 +44,7 @@ struct wg_result_not_checked { /* a check that was not made */
 enum wg_sink {
     WG_SINK_SIMULATED,
     WG_SINK_UNSEEN, /* in storage of its own, which nobody could see */
-    WG_SINK_TOLD,   /* in storage of its own, of which `sink: { contents }` told */
+    WG_SINK_TOLD,   /* in its own storage, which `sink: { contents }` listed */
     WG_SINK_COMPARED /* in its own storage, whose state was compared with a reference run */
 };
 

@@ -70,13 +70,6 @@ static bool read_image(const struct reading *reading, enum image image, struct l
     return good;
 }
 
-static int compare(const struct sim_stored *one, const struct sim_stored *other) {
-    if (one->partition != other->partition) {
-        return one->partition < other->partition ? -1 : 1;
-    }
-    return (one->position > other->position) - (one->position < other->position);
-}
-
 /* Adds what only `exact` has, except for positions that two joined lines have made up. */
 static void unite(const struct sim_traced_files *files, struct listing *trimmed,
                   const struct listing *exact) {
@@ -84,10 +77,10 @@ static void unite(const struct sim_traced_files *files, struct listing *trimmed,
     size_t count = 0, at = 0;
     for (size_t i = 0; i < exact->count; i++) {
         const struct sim_stored *entry = &exact->entries[i];
-        while (at < trimmed->count && compare(&trimmed->entries[at], entry) <= 0) {
+        while (at < trimmed->count && sim_stored_compare(&trimmed->entries[at], entry) <= 0) {
             all[count++] = trimmed->entries[at++];
         }
-        if ((at == 0 || compare(&trimmed->entries[at - 1], entry) != 0) &&
+        if ((at == 0 || sim_stored_compare(&trimmed->entries[at - 1], entry) != 0) &&
             entry->position <= files->exported[entry->partition]) {
             all[count++] = *entry;
         }

@@ -1,6 +1,8 @@
 /* Repairs a document that did not parse and tries again (lenient_json.h). */
 #include "sim/exporter_host/lenient_json.h"
 
+#include "reports/text.h"
+
 #include <ctype.h>
 #include <errno.h>
 #include <math.h>
@@ -8,28 +10,9 @@
 
 enum { ESCAPE_BYTES = 6 };
 
-/* The length of the character at `at`; 0 if it is invalid. */
-static size_t character_length(const uint8_t *at, size_t left) {
-    if (at[0] < 0x80) {
-        return 1;
-    }
-    size_t len = at[0] >= 0xF0 ? 4 : at[0] >= 0xE0 ? 3 : 2;
-    if (at[0] < 0xC2 || at[0] > 0xF4 || len > left) {
-        return 0;
-    }
-    uint8_t low = at[0] == 0xE0 ? 0xA0 : at[0] == 0xF0 ? 0x90 : 0x80;
-    uint8_t high = at[0] == 0xED ? 0x9F : at[0] == 0xF4 ? 0x8F : 0xBF;
-    for (size_t i = 1; i < len; i++, low = 0x80, high = 0xBF) {
-        if (at[i] < low || at[i] > high) {
-            return 0;
-        }
-    }
-    return len;
-}
-
 void sim_put_valid_utf8(struct text *out, text_view text) {
     for (size_t at = 0; at < text.len;) {
-        size_t len = character_length((const uint8_t *)text.ptr + at, text.len - at);
+        size_t len = wg_utf8_length(text.ptr + at, text.len - at);
         text_put(out, len == 0 ? text_of(SIM_REPLACEMENT_CHARACTER)
                                : (text_view){text.ptr + at, len});
         at += len == 0 ? 1 : len;

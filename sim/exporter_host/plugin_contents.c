@@ -48,10 +48,16 @@ static const char *read_line(const char *line, const char *end, uint32_t partiti
                                      : NULL;
 }
 
-static bool is_before(const void *left, const void *right) {
+int sim_stored_compare(const void *left, const void *right) {
     const struct sim_stored *one = left, *other = right;
-    return one->partition != other->partition ? one->partition < other->partition
-                                              : one->position < other->position;
+    if (one->partition != other->partition) {
+        return one->partition < other->partition ? -1 : 1;
+    }
+    return (one->position > other->position) - (one->position < other->position);
+}
+
+static bool is_before(const void *left, const void *right) {
+    return sim_stored_compare(left, right) < 0;
 }
 
 bool sim_contents_read(const struct sim_contents_options *options, struct sim_stored **ret_list,

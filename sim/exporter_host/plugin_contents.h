@@ -20,6 +20,9 @@ struct sim_contents_options {
     void *ctx;
 };
 
+/* Orders two struct sim_stored by partition and position, as bsearch expects. */
+int sim_stored_compare(const void *left, const void *right);
+
 /* In order of partition and position, each as often as the program has printed it. The caller frees
  * *ret_list. false: `message` says which line is wrong, or what became of the program. */
 bool sim_contents_read(const struct sim_contents_options *options, struct sim_stored **ret_list,

@@ -56,10 +56,10 @@ static bool listen_on_fixed_port(struct sim_plugin_proxy *proxy, char *why, size
             return false;
         }
     }
-    int64_t deadline = sim_tcp_now() + LOCK_TIMEOUT;
+    int64_t deadline = cli_monotonic_ns() + LOCK_TIMEOUT;
     run->proxy_hooks->expect_delay(run->ctx, true);
     while ((proxy->port_lock = sim_tcp_lock_port(number)) < 0 && errno == EADDRINUSE &&
-           sim_tcp_now() < deadline) {
+           cli_monotonic_ns() < deadline) {
         poll(NULL, 0, LOCK_RETRY_MS);
     }
     run->proxy_hooks->expect_delay(run->ctx, false);
@@ -181,7 +181,7 @@ static bool wait_for_client(struct sim_plugin_proxy *proxy) {
         return false;
     }
     proxy->is_stuck = true;
-    for (int64_t now = sim_tcp_now(), end = now + slice; now < end; now = sim_tcp_now()) {
+    for (int64_t now = cli_monotonic_ns(), end = now + slice; now < end; now = cli_monotonic_ns()) {
         sim_watchers_wait(&proxy->port->watchers, NULL, -1, 0, (int)((end - now) / WG_MS) + 1);
     }
     proxy->is_stuck = false;

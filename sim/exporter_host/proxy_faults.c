@@ -149,7 +149,7 @@ static void check_expiry(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx 
         return;
     }
     if (ctx != NULL && (expiry.owner == ctx->broker || expiry.owner == SIM_TCP_SHARED) &&
-        sim_tcp_now() - ctx->proxy_call.began_at >= limit / 2) {
+        cli_monotonic_ns() - ctx->proxy_call.began_at >= limit / 2) {
         proxy->has_no_timeout = true;
         record_and_apply(ctx, (struct sim_proxy_note){.flags = SIM_PROXY_NO_TIMEOUT});
     } else if (proxy->is_stuck && !expiry.was_replaced) {
@@ -210,7 +210,7 @@ void sim_proxy_begin_call(struct wg_exporter_ctx *ctx) {
     }
     bool had_response = call->had_response;
     *call = (struct sim_proxy_call){
-        .id = ctx->call->call_id, .has_begun = true, .began_at = sim_tcp_now()};
+        .id = ctx->call->call_id, .has_begun = true, .began_at = cli_monotonic_ns()};
     if (proxy->has_delayed && proxy->calls_until_late == 0) {
         proxy->has_delayed = false;
         sim_tcp_proxy_deliver_delayed(proxy->tcp);

@@ -32,12 +32,12 @@ static wg_time slice_for(const struct sim_plugin_proxy *proxy, uint32_t idle_tim
 static void wait_for_threads(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
                              wg_time slice) {
     struct sim_proxy_pacing *pacing = &proxy->pacing;
-    int64_t began = sim_tcp_now(), now = began, end = began + slice;
+    int64_t began = cli_monotonic_ns(), now = began, end = began + slice;
     bool was_used = false;
     while (now < end && now < began + slice + BURST_LIMIT && !ctx->wait.is_cut_off) {
         uint64_t before = proxy->operations;
         sim_watchers_wait(&ctx->port->watchers, ctx, -1, 0, (int)((end - now) / WG_MS) + 1);
-        now = sim_tcp_now();
+        now = cli_monotonic_ns();
         if (proxy->operations != before) {
             was_used = true;
             end = now + QUIET;

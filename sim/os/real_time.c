@@ -3,8 +3,8 @@
 
 #include <time.h>
 
-int64_t sim_real_time_ms(void) {
+int64_t cli_monotonic_ns(void) {
     struct timespec now;
     clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
 }

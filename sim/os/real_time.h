@@ -1,10 +1,14 @@
-/* The machine's clock, for waits on other processes. Nothing else in a run may depend on it. */
+/* The machine's clock, for waits and time limits. Nothing else in a run may depend on it. */
 #ifndef SIM_OS_REAL_TIME_H
 #define SIM_OS_REAL_TIME_H
 
 #include <stdint.h>
 
 /* Monotonic, from an arbitrary start. */
-int64_t sim_real_time_ms(void);
+int64_t cli_monotonic_ns(void);
+
+static inline int64_t sim_real_time_ms(void) {
+    return cli_monotonic_ns() / 1000000;
+}
 
 #endif

@@ -8,6 +8,7 @@
 #include "sim/storage_checks/selection.h"
 
 #include "sim/exporter_host/lenient_json.h"
+#include "sim/exporter_host/plugin_contents.h"
 #include "sim/spec/storage.h"
 #include "sim/storage_checks/reference.h"
 
@@ -35,17 +36,10 @@ struct census {
 };
 enum { STORED, DROPPED, ORDINARY, TELLING, COUNTS };
 
-static int compare_stored(const void *left, const void *right) {
-    const struct sim_stored *one = left, *other = right;
-    return one->partition != other->partition
-               ? (one->partition > other->partition) - (one->partition < other->partition)
-               : (one->position > other->position) - (one->position < other->position);
-}
-
 static bool holds(const struct sim_reference *reference, const struct sim_offered_record *offered) {
     struct sim_stored key = {offered->partition, offered->record.position};
-    return reference->stored_count > 0 &&
-           bsearch(&key, reference->stored, reference->stored_count, sizeof key, compare_stored);
+    return reference->stored_count > 0 && bsearch(&key, reference->stored, reference->stored_count,
+                                                  sizeof key, sim_stored_compare);
 }
 
 static bool is_ordinary(text_view json) {

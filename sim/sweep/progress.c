@@ -3,18 +3,11 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 #include <unistd.h>
 
 #define BAR_WIDTH 30
 #define TERMINAL_EVERY_NS 100000000
 #define PLAIN_EVERY_NS INT64_C(5000000000)
-
-int64_t cli_monotonic_ns(void) {
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
-}
 
 void cli_progress_start(struct cli_progress *progress, uint32_t total, bool quiet) {
     const char *no_color = getenv("NO_COLOR");

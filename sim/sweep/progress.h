@@ -2,6 +2,8 @@
 #ifndef SIM_CLI_PROGRESS_H
 #define SIM_CLI_PROGRESS_H
 
+#include "sim/os/real_time.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -16,6 +18,5 @@ void cli_progress_start(struct cli_progress *progress, uint32_t total, bool quie
 /* Call as often as you like; it shows something only now and then. */
 void cli_progress_update(struct cli_progress *progress, uint32_t done, uint32_t failed);
 void cli_progress_end(struct cli_progress *progress);
-int64_t cli_monotonic_ns(void);
 
 #endif

@@ -199,7 +199,7 @@ struct sim_tcp_connection *sim_tcp_connection_new(int client, uint32_t owner, ui
     connection->owner = owner;
     connection->operation.connection = number;
     connection->awaits_response = true; /* some servers speak first */
-    stop_at(connection, SIM_TCP_CONNECT, 0, sim_tcp_now());
+    stop_at(connection, SIM_TCP_CONNECT, 0, cli_monotonic_ns());
     return connection;
 }
 
@@ -227,7 +227,7 @@ int64_t sim_tcp_connection_step(struct sim_tcp_connection *connection, int64_t n
 void sim_tcp_connection_decide(struct sim_tcp_connection *connection, enum sim_tcp_action action) {
     struct sim_tcp_side *client = &connection->client;
     connection->is_pending = false;
-    connection->since = sim_tcp_now();
+    connection->since = cli_monotonic_ns();
     switch (action) {
     case SIM_TCP_PASS:
         pass(connection);
@@ -268,12 +268,12 @@ static void discard_responses(struct sim_tcp_side *server) {
 
 static void deliver(struct sim_tcp_connection *connection) {
     struct sim_tcp_side *client = &connection->client, *server = &connection->server;
-    int64_t deadline = sim_tcp_now() + FINISH_LIMIT;
+    int64_t deadline = cli_monotonic_ns() + FINISH_LIMIT;
     client->is_readable = true;
     fill(client, DELAYED_LIMIT);
     client->released = client->len;
     client->end_was_passed = true; /* not yet */
-    while (flush(client, server->fd) && client->len > 0 && sim_tcp_now() < deadline) {
+    while (flush(client, server->fd) && client->len > 0 && cli_monotonic_ns() < deadline) {
         sim_tcp_wait(server->fd, POLLIN | POLLOUT, deadline);
         discard_responses(server);
     }
@@ -288,11 +288,11 @@ void sim_tcp_connection_finish(struct sim_tcp_connection *connection, bool deliv
         }
         /* Some servers cancel a request when its client closes the connection. */
         if (connection->mode == SIM_TCP_MODE_DELAYED) {
-            sim_tcp_wait(server->fd, POLLIN, sim_tcp_now() + FINISH_LIMIT);
+            sim_tcp_wait(server->fd, POLLIN, cli_monotonic_ns() + FINISH_LIMIT);
         }
         shutdown(server->fd, SHUT_WR);
-        int64_t deadline = sim_tcp_now() + FINISH_LIMIT;
-        while (!server->has_ended && sim_tcp_now() < deadline) {
+        int64_t deadline = cli_monotonic_ns() + FINISH_LIMIT;
+        while (!server->has_ended && cli_monotonic_ns() < deadline) {
             sim_tcp_wait(server->fd, POLLIN, deadline);
             discard_responses(server);
         }

@@ -197,7 +197,7 @@ bool sim_tcp_proxy_next(struct sim_tcp_proxy *proxy, uint32_t caller,
     EACH_CONNECTION(each, proxy) {
         has_delayed = has_delayed || is_delayed(each);
     }
-    int64_t now = sim_tcp_now(), due = NEVER;
+    int64_t now = cli_monotonic_ns(), due = NEVER;
     EACH_CONNECTION(each, proxy) {
         due = earlier(due, sim_tcp_connection_step(each, now));
         int64_t deadline = deadline_of(proxy, each, has_delayed);

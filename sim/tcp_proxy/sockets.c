@@ -9,23 +9,16 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/un.h>
-#include <time.h>
 #include <unistd.h>
 
 #define CONNECT_TIMEOUT (5000 * SIM_TCP_MS)
 #define FLAGS (SOCK_NONBLOCK | SOCK_CLOEXEC)
 
-int64_t sim_tcp_now(void) {
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec * 1000 * SIM_TCP_MS + now.tv_nsec;
-}
-
 bool sim_tcp_wait(int fd, short events, int64_t deadline) {
     struct pollfd wanted = {.fd = fd, .events = events};
     int ready;
     do {
-        int64_t left = deadline - sim_tcp_now();
+        int64_t left = deadline - cli_monotonic_ns();
         ready = poll(&wanted, 1, left <= 0 ? 0 : (int)(left / SIM_TCP_MS) + 1);
     } while (ready < 0 && errno == EINTR);
     return ready > 0;
@@ -54,7 +47,7 @@ int sim_tcp_connect(const struct sim_tcp_endpoint *endpoint) {
                     : errno;
     if (error == EINPROGRESS) {
         error = ETIMEDOUT;
-        if (sim_tcp_wait(fd, POLLOUT, sim_tcp_now() + CONNECT_TIMEOUT)) {
+        if (sim_tcp_wait(fd, POLLOUT, cli_monotonic_ns() + CONNECT_TIMEOUT)) {
             getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error});
         }
     }

@@ -2,6 +2,7 @@
 #ifndef SIM_TCP_PROXY_SOCKETS_H
 #define SIM_TCP_PROXY_SOCKETS_H
 
+#include "sim/os/real_time.h"
 #include "sim/tcp_proxy/address.h"
 
 #include <stdbool.h>
@@ -15,9 +16,7 @@ struct sim_tcp_endpoint {
     socklen_t len;
 };
 
-/* Monotonic real time in nanoseconds. */
-int64_t sim_tcp_now(void);
-/* Whether one of the poll events occurs before the deadline. */
+/* Whether one of the poll events occurs before the deadline (cli_monotonic_ns). */
 bool sim_tcp_wait(int fd, short events, int64_t deadline);
 
 /* Finds the first address of the host that accepts a connection. */

@@ -70,7 +70,7 @@ class Strictness(Case):
             self.refused("s/1 x", says)
         for change, says in [
             (lambda: self.scenario("more"), "starting at more"),
-            (lambda: self.write("scenarios/mine.so", "mended"), "different exporter code"),
+            (lambda: self.write("scenarios/mine.so", "fixed"), "different exporter code"),
             (lambda: self.scenario("good"), "a different version of the scenario good"),
         ]:
             change()

@@ -25,17 +25,18 @@ struct fixture {
 /* Serves the proxy as another owner, which is given no operation, until `fd` is readable. */
 static void serve_until_readable(struct fixture *f, int fd) {
     struct sim_tcp_operation operation;
-    int64_t deadline = sim_tcp_now() + PATIENCE;
+    int64_t deadline = cli_monotonic_ns() + PATIENCE;
     while (!sim_tcp_wait(fd, POLLIN, 0)) {
         struct pollfd both[] = {{fd, POLLIN, 0}, {sim_tcp_proxy_fd(f->proxy), POLLIN, 0}};
-        assert_true(poll(both, 2, (int)(PATIENCE / SIM_TCP_MS)) > 0 && sim_tcp_now() < deadline);
+        assert_true(poll(both, 2, (int)(PATIENCE / SIM_TCP_MS)) > 0 &&
+                    cli_monotonic_ns() < deadline);
         assert_false(sim_tcp_proxy_next(f->proxy, OTHER, &operation));
     }
 }
 
 static struct sim_tcp_operation await(struct fixture *f, enum sim_tcp_operation_kind kind) {
     struct sim_tcp_operation operation;
-    int64_t deadline = sim_tcp_now() + PATIENCE;
+    int64_t deadline = cli_monotonic_ns() + PATIENCE;
     while (!sim_tcp_proxy_next(f->proxy, OWNER, &operation)) {
         assert_true(sim_tcp_wait(sim_tcp_proxy_fd(f->proxy), POLLIN, deadline));
     }
@@ -63,7 +64,7 @@ static void expect(struct fixture *f, int fd, const char *text) {
 }
 
 static int accept_next(const struct fixture *f) {
-    assert_true(sim_tcp_wait(f->listener, POLLIN, sim_tcp_now() + PATIENCE));
+    assert_true(sim_tcp_wait(f->listener, POLLIN, cli_monotonic_ns() + PATIENCE));
     return sim_tcp_accept(f->listener);
 }
 
@@ -178,7 +179,7 @@ static void a_stall_ends_when_the_client_sends_again(void **state) {
     request(&f, "first");
     put(f.server, "stale");
     act(&f, SIM_TCP_RESPONSE, SIM_TCP_STALL);
-    assert_false(sim_tcp_wait(f.client, POLLIN, sim_tcp_now() + 150 * SIM_TCP_MS));
+    assert_false(sim_tcp_wait(f.client, POLLIN, cli_monotonic_ns() + 150 * SIM_TCP_MS));
     assert_true(sim_tcp_proxy_is_silent(f.proxy));
     request(&f, "retry");
     expect(&f, f.client, "stale");

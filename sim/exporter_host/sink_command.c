@@ -27,27 +27,31 @@ static bool read_more(int fd, struct text *output) {
     return got > 0 || (got < 0 && errno == EINTR);
 }
 
-/* Both ends were closed by the program; false: it took too long. */
+static bool is_too_long(const struct text *out, const struct text *err) {
+    return out->len + err->len > (size_t)SIM_SINK_OUTPUT_LIMIT_MIB << 20;
+}
+
+/* Both ends were closed by the program; false: it took too long, or printed too much. */
 static bool listen_to(int out, int err, struct text *ret_out, struct text *ret_err) {
     struct itimerspec limit = {.it_value = {.tv_sec = SIM_SINK_COMMAND_LIMIT_S}};
     int timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
     timerfd_settime(timer, 0, &limit, NULL);
     struct pollfd fds[] = {{out, POLLIN, 0}, {err, POLLIN, 0}, {timer, POLLIN, 0}};
-    bool late = false;
-    while (!late && (fds[0].fd >= 0 || fds[1].fd >= 0)) {
+    bool is_over_limit = false;
+    while (!is_over_limit && (fds[0].fd >= 0 || fds[1].fd >= 0)) {
         if (poll(fds, 3, -1) < 0) {
             continue;
         }
-        late = fds[2].revents != 0;
         if (fds[0].fd >= 0 && fds[0].revents != 0 && !read_more(out, ret_out)) {
             fds[0].fd = -1;
         }
         if (fds[1].fd >= 0 && fds[1].revents != 0 && !read_more(err, ret_err)) {
             fds[1].fd = -1;
         }
+        is_over_limit = fds[2].revents != 0 || is_too_long(ret_out, ret_err);
     }
     close(timer);
-    return !late;
+    return !is_over_limit;
 }
 
 /* Why the program's answer is no answer; NULL = it is one. */
@@ -112,7 +116,11 @@ static bool run(const struct sim_sink_command *options, struct text *out, char *
         snprintf(why, size, "cannot be started: %s", strerror(error));
     } else if (!listen_to(to_us[0], complaints[0], out, &err)) {
         sim_child_end(pid);
-        snprintf(why, size, "has not ended within %d s", SIM_SINK_COMMAND_LIMIT_S);
+        if (is_too_long(out, &err)) {
+            snprintf(why, size, "printed more than %d MiB", SIM_SINK_OUTPUT_LIMIT_MIB);
+        } else {
+            snprintf(why, size, "has not ended within %d s", SIM_SINK_COMMAND_LIMIT_S);
+        }
         good = false;
     } else {
         sim_secrets_mask(options->secrets, err.ptr, err.len);

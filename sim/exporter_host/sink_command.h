@@ -6,6 +6,7 @@
 #include "sim/secrets/secrets.h"
 
 #define SIM_SINK_COMMAND_LIMIT_S 20 /* real seconds; then it is killed */
+#define SIM_SINK_OUTPUT_LIMIT_MIB 1000 /* more would exhaust the memory of a worker */
 
 struct sim_sink_command {
     const char *command; /* for the shell */

@@ -179,6 +179,10 @@ class State(Case):
             self.not_checked({"design": "counter"}, {"state": "echo total 0"}),
         )
 
+    def test_command_that_prints_without_end(self):
+        self.play({"design": "counter"}, {"state": f'test -f "{OWN}" && yes'}, code=2)
+        self.assertIn("printed more than 1000 MiB", self.said)
+
     def test_command_that_fails(self):
         absent = {"state": query("SELECT * FROM later")}
         self.assertIn("no such table: later", self.not_checked({"design": "counter"}, absent))

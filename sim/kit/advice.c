@@ -29,8 +29,8 @@ bool kit_sink_is_unseen(const struct wg_run_result *run) {
     return run->export_count > 0 && run->exports[0].sink == WG_SINK_UNSEEN;
 }
 
-bool kit_sink_is_compared(const struct wg_run_result *run) {
-    return run->export_count > 0 && run->exports[0].sink == WG_SINK_COMPARED;
+bool kit_sink_is_seen(const struct wg_run_result *run) {
+    return run->export_count > 0 && run->exports[0].delivered > 0 && !kit_sink_is_unseen(run);
 }
 
 const struct wg_result_not_checked *kit_not_checked(const struct wg_run_result *run,

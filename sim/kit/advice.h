@@ -9,8 +9,9 @@
 const struct wg_result_violation *kit_main_violation(const struct wg_run_result *run);
 /* Whether it has stored where judges could not look. */
 bool kit_sink_is_unseen(const struct wg_run_result *run);
-/* Whether the sink's state was compared with a reference run. */
-bool kit_sink_is_compared(const struct wg_run_result *run);
+/* Whether it has stored where they could. One such run shows that the sink is visible: in others,
+ * nothing may reach a service, or the state may be undefined. */
+bool kit_sink_is_seen(const struct wg_run_result *run);
 /* The first `not_checked` entry of that check whose reason begins with `prefix`, or NULL. */
 const struct wg_result_not_checked *kit_not_checked(const struct wg_run_result *run,
                                                     const char *check, const char *prefix);

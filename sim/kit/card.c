@@ -29,12 +29,12 @@ struct kit_card_totals kit_card_totals(const struct kit_card *card) {
 }
 
 bool kit_card_sees_sink(const struct kit_card *card) {
-    bool is_unseen = false, is_compared = false;
+    bool is_unseen = false, is_seen = false;
     for (uint32_t i = 0; i < card->count; i++) {
         is_unseen = is_unseen || kit_sink_is_unseen(&card->marks[i].job.result);
-        is_compared = is_compared || kit_sink_is_compared(&card->marks[i].job.result);
+        is_seen = is_seen || kit_sink_is_seen(&card->marks[i].job.result);
     }
-    return !is_unseen || is_compared; /* some cases leave a state that is not defined */
+    return !is_unseen || is_seen;
 }
 
 const char *kit_mark_word(const struct kit_mark *mark) {

@@ -153,6 +153,11 @@ static bool can_check_acknowledgements(struct kit_mark *mark, const struct kit_t
     if (target->exporter->contents == NULL) {
         return reject(mark, "the stored records are not visible", LISTS_RECORDS);
     }
+    /* Only a run with a power loss has a file excuse; without the rollback it was a mere kill. */
+    if (excuse == NULL && target->exporter->proxy == NULL &&
+        kit_counter(run, "file.powerLosses") == 0) {
+        excuse = file_excuse(run);
+    }
     return excuse == NULL || reject(mark, excuse, NULL);
 }
 
@@ -162,6 +167,9 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
     if (claim == KIT_CLAIM_CONTENT && kit_counter(run, "sink.documentsCompared") == 0) {
         return reject(mark, "no stored document is visible",
                       "--contents COMMAND that prints the stored JSON documents");
+    }
+    if (claim == KIT_CLAIM_CONTENT && kit_counter(run, "sink.largeKeysCompared") == 0) {
+        return reject(mark, "the exporter stored none of the generated records", NULL);
     }
     if (!totals_of(run, target).is_external) {
         return true;
@@ -251,14 +259,15 @@ static char *describe_pass(const struct kit_mark *mark, const struct kit_case *t
     return kit_text_close(&text);
 }
 
-/* Whether the service holds at least half of the records that the exporter accepted. */
+/* An exporter that is stuck on a batch has accepted records that the service does not hold. */
 static bool has_got_through(const struct wg_run_result *run, const struct kit_target *target,
                             struct totals totals) {
     const char *service = target->source->services[target->exporter->service - 1].id;
     char *name = cli_text("service.%s.records", service);
     uint64_t stored = kit_counter(run, name);
     free(name);
-    return 2 * stored >= totals.delivered - totals.duplicates;
+    uint64_t skipped = wg_run_figures(run, target->exporter->id).of[WG_FIGURE_SKIPPED].value;
+    return stored + skipped >= totals.delivered - totals.duplicates;
 }
 
 void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
@@ -277,7 +286,7 @@ void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
         mark_without_proof(mark, test, target, totals.is_external);
     } else if (test->must_get_through && !has_got_through(run, target, totals)) {
         kit_mark_not_tested(mark,
-                            "most records were not stored while the limit lasted, so it may stall "
+                            "some records were not stored while the limit lasted, so it may stall "
                             "for ever if a batch exceeds the real server's limit",
                             "that limit as the service's maxRequestSize, and --skip this case");
     } else if (test->floods && !kit_is_flood(target, kit_counter(run, KIT_INSTANCES))) {

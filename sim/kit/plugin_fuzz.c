@@ -31,7 +31,7 @@ struct fuzz {
     int64_t ends_ns; /* the search, and later the shrinking */
     struct cli_guided_runs guided;
     uint64_t seeded_runs, unfit_runs, records;
-    bool found, sink_unseen, sink_compared;
+    bool found, sink_unseen, sink_seen;
     struct kit_plan plan;        /* if found */
     struct wg_run_result result; /* of that plan */
 };
@@ -118,7 +118,7 @@ static void weigh(struct fuzz *fuzz, struct cli_job *job) {
     uint64_t number = fuzz->seeded_runs++;
     fuzz->records += job->result.exported;
     fuzz->sink_unseen = fuzz->sink_unseen || kit_sink_is_unseen(&job->result);
-    fuzz->sink_compared = fuzz->sink_compared || kit_sink_is_compared(&job->result);
+    fuzz->sink_seen = fuzz->sink_seen || kit_sink_is_seen(&job->result);
     if (job->status == SIM_RUN_BAD_INPUT) {
         fuzz->bench->stopped = cli_usage_error("%s", job->result.error);
     } else if (is_suspect(job)) {
@@ -365,7 +365,7 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
         search_guided(&fuzz);
     }
     search_by_seeds(&fuzz);
-    fuzz.sink_unseen &= !fuzz.sink_compared; /* some runs leave a state that is not defined */
+    fuzz.sink_unseen &= !fuzz.sink_seen;
     bool ran_last = fuzz.found && write_finding(&fuzz, &job);
     json_t *finding = job.scenario == NULL ? NULL : describe_finding(&fuzz, &job);
     if (bench->json) {

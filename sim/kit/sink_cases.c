@@ -103,7 +103,7 @@ const struct kit_case kit_sink_cases[] = {
      .advice = "No response does not mean no effect: make requests idempotent.",
      REQUESTS("service.answerLoss", ", probability: 70%")},
     {.name = "service-errors",
-     .expected = "retries after 503, 500, 502 and 504",
+     .expected = "retries after a 5xx response",
      .advice = CHECK_STATUS,
      .workload = "rate: 1/s, until: 48s",
      .service_fault = "service.error",
@@ -136,7 +136,8 @@ const struct kit_case kit_sink_cases[] = {
     {.name = "service-size-limit",
      .expected = "sends smaller requests when a size limit lasts",
      .advice = "Split a batch that gets 413, or limit batches by bytes.",
-     .workload = "burst: { size: 10, every: 1s }, until: 1500ms",
+     /* The record of a larger job batch would exceed the limit by itself. */
+     .workload = "burst: { size: 3, every: 2s }, until: 7s",
      .service_fault = "service.tooLarge",
      .yaml = "faults: [{ at: 0s, fault: service.tooLarge, limit: 4KiB, for: 62s }]\n"
              "steps: [{ at: 61s, do: disableExporter, exporter: @ }]\n",
@@ -145,7 +146,7 @@ const struct kit_case kit_sink_cases[] = {
      .claim = KIT_CLAIM_CALLS,
      .must_get_through = true},
     {.name = "service-denies",
-     .expected = "retries after 401 and 403",
+     .expected = "retries after 401 or 403",
      .advice = "Credentials expire and are renewed. " CHECK_STATUS,
      .workload = "rate: 1/s, until: 26s",
      .service_fault = "service.denied",

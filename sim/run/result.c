@@ -254,8 +254,10 @@ static void fill_file_counters(const struct sim_files_report *files, struct wg_r
 
 static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_result *r) {
     struct sim_storage_counters s = sim_storage_checks_counters(c->plugins.storage_checks);
-    const char *const names[] = {"documentsCompared", "referenceRuns", "statesCompared"};
-    const uint64_t values[] = {s.documents_compared, s.reference_runs, s.states_compared};
+    const char *const names[] = {"documentsCompared", "largeKeysCompared", "referenceRuns",
+                                 "statesCompared"};
+    const uint64_t values[] = {s.documents_compared, s.large_keys_compared, s.reference_runs,
+                               s.states_compared};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (values[i] > 0) {
             add_counter(r, "sink.", names[i], values[i]);

@@ -14,7 +14,6 @@
 #include <stdlib.h>
 
 enum { VALUE_WIDTH = 80, PATH_WIDTH = 60 };
-#define EXACT_IN_DOUBLE (INT64_C(1) << 53)
 
 struct walk {
     const struct sim_matchers *ignore;
@@ -104,7 +103,7 @@ static bool numbers_agree(struct walk *walk, json_t *expected, json_t *stored) {
         return walk->only_damage ||
                conclude(walk, error <= magnitude(want) / 1000000, expected, stored);
     }
-    bool is_rounded = magnitude(want) > EXACT_IN_DOUBLE && (double)want == (double)have;
+    bool is_rounded = magnitude(want) > SIM_EXACT_IN_DOUBLE && (double)want == (double)have;
     if (walk->only_damage && error != 0 && !is_rounded) {
         return true;
     }

@@ -5,6 +5,8 @@
 #include "sim/secrets/secrets.h"
 #include "sim/storage_checks/patterns.h"
 
+#define SIM_EXACT_IN_DOUBLE (INT64_C(1) << 53)
+
 enum sim_comparison {
     SIM_NOT_COMPARED, /* it is not JSON, or has only the partition and position of the record */
     SIM_DOCUMENT_AGREES,

@@ -16,8 +16,9 @@ enum sim_finding_kind {
     SIM_FOUND_LINES_MISSING,
     SIM_FOUND_LINES_EXTRA,
     SIM_FOUND_COLLISION,
-    SIM_FOUND_UNSELECTED, /* the exporter deliberately does not store position `number` */
-    SIM_FOUND_SELECTION   /* ends these: `number` records of the kinds in the text */
+    SIM_FOUND_UNSELECTED,         /* the exporter deliberately does not store position `number` */
+    SIM_FOUND_SELECTION,          /* ends these: `number` records of the kinds in the text */
+    SIM_FOUND_LARGE_KEYS_COMPARED /* `number` of the compared documents have a key above 2^53 */
 };
 
 struct sim_finding {

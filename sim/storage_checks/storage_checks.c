@@ -134,6 +134,8 @@ static void compare_content(struct sim_storage_checks *checks, struct sim_subjec
         sim_document_compare(text_all(&checks->json), document->text, &subject->content_ignore,
                              subject->scenario->secrets, &checks->description);
     subject->documents_compared += result != SIM_NOT_COMPARED;
+    subject->large_keys_compared +=
+        result != SIM_NOT_COMPARED && offered->record.key > SIM_EXACT_IN_DOUBLE;
     if (result == SIM_DOCUMENT_DIFFERS && subject->documents_differing++ < WRONG_DOCUMENTS_SHOWN) {
         sim_findings_add(&checks->findings, finding_about(document),
                          text_terminate(&checks->description));
@@ -228,6 +230,9 @@ static bool check_all(struct sim_storage_checks *checks, const struct sim_judges
         if (subject->documents_compared > 0) {
             find(subject, SIM_FOUND_DOCUMENTS_COMPARED, subject->documents_compared, "");
         }
+        if (subject->large_keys_compared > 0) {
+            find(subject, SIM_FOUND_LARGE_KEYS_COMPARED, subject->large_keys_compared, "");
+        }
         if (subject->reference_runs > 0) {
             find(subject, SIM_FOUND_REFERENCE_RUNS, subject->reference_runs, "");
         }
@@ -241,6 +246,9 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
     case SIM_FOUND_DOCUMENTS_COMPARED:
         checks->counters.documents_compared += (uint64_t)f->number;
         sim_judges_documents_compared(judges, (uint64_t)f->number);
+        break;
+    case SIM_FOUND_LARGE_KEYS_COMPARED:
+        checks->counters.large_keys_compared += (uint64_t)f->number;
         break;
     case SIM_FOUND_WRONG_CONTENT:
         sim_judges_wrong_content(judges, f->exporter, f->partition, f->number, text);

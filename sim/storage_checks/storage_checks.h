@@ -46,7 +46,7 @@ bool sim_storage_checks_finish(struct sim_storage_checks *checks, struct sim_jud
                                char *message, size_t size);
 
 struct sim_storage_counters {
-    uint64_t documents_compared, reference_runs, states_compared;
+    uint64_t documents_compared, large_keys_compared, reference_runs, states_compared;
 };
 struct sim_storage_counters sim_storage_checks_counters(const struct sim_storage_checks *checks);
 bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter);

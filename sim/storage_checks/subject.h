@@ -22,7 +22,7 @@ struct sim_subject {
     struct sim_findings *findings;
     struct sim_offered offered; /* without partitions if records are not kept */
     struct sim_matchers state_ignore, content_ignore;
-    uint64_t documents_compared, documents_differing;
+    uint64_t documents_compared, large_keys_compared, documents_differing;
     uint32_t reference_runs;
 };
 

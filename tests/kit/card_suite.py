@@ -25,7 +25,7 @@ MISTAKES = {
     "nul": ("odd-texts", "liveness"),
     "number": ("odd-numbers", "liveness"),
 }
-# Posts 20 records at a time, or what has come by the next timer. With `splits` it halves after 413.
+# Posts a batch at a time, or what has come by the next timer. With `splits` it halves after 413.
 POSTER = """
 import json, sys, urllib.request
 def post(records):
@@ -40,7 +40,7 @@ for call in map(json.loads, sys.stdin):
     result, actions = "ok", [later] if call["do"] in ("open", "timer") else []
     url = call["args"]["url"] if call["do"] == "configure" else url
     try:
-        if len(pending) >= 20 or (pending and call["do"] == "timer"):
+        if len(pending) >= int(sys.argv[2]) or (pending and call["do"] == "timer"):
             post(list(pending.values()))
             actions, pending = [*actions, {"do": "ack", "position": max(pending)}], {}
         if call["do"] == "export":
@@ -94,12 +94,21 @@ class Card(Bench):
         self.assertEqual(marks["sink-down"]["verdict"], "passed")
         self.assertIn("in the sink already", marks["answer-lost"]["happened"])
 
+    def poster(self, bulk, batch):
+        command = json.dumps([sys.executable, "-c", POSTER, bulk, str(batch)])
+        exporter = f"type: stdio, command: {command}"
+        exporter += ', args: { url: "${sink.url}" }, sink: { service: events }'
+        return self.scenario(exporter, "services: [{ id: events, type: topic }]")
+
     def test_only_an_exporter_that_splits_passes_a_lasting_size_limit(self):
-        for code, bulk in ((0, "splits"), (4, "whole")):
-            exporter = f"type: stdio, command: [{sys.executable}, -c, {json.dumps(POSTER)}, {bulk}]"
-            exporter += ', args: { url: "${sink.url}" }, sink: { service: events }'
-            scenario = self.scenario(exporter, "services: [{ id: events, type: topic }]")
-            self.marks(code, scenario, "--only", "service-size-limit")
+        # With batches of 6, the first ones fit and a later one does not.
+        for code, bulk, batch in ((0, "splits", 20), (4, "whole", 20), (4, "whole", 6)):
+            marks = self.marks(code, self.poster(bulk, batch), "--only", "service-size-limit")
+            self.assertTrue(marks["service-size-limit"].get("applies", True))
+
+    def test_a_case_in_which_nothing_is_stored_does_not_hide_the_service(self):
+        words = [self.poster("whole", 20), "--only", "steady,long-outage", "--max-backlog", "100"]
+        self.assertTrue(self.json(0, "plugin", "test", *words)["sink_seen"])
 
     @full_tier
     def test_an_exporter_that_blocks_is_given_up(self):

@@ -155,6 +155,25 @@ class Honesty(Card):
         card = self.json(4, "plugin", "test", target, "--only", "power-loss")
         self.assertIn("sink.fileTracing is off", card["situations"][0]["happened"])
 
+    @full_tier
+    def test_acknowledgements_are_not_durable_without_a_rollback(self):
+        sink = {"contents": CONTENTS[1], "fileTracing": "off"}
+        keys = {"command": [str(word) for word in PROGRAM[1:]], "sink": sink}
+        target = self.scenario(
+            "type: stdio, " + json.dumps({**keys, "args": {"bug": "no-sync"}})[1:-1]
+        )
+        card = self.json(0, "plugin", "test", target, "--only", "each-acknowledgement")
+        self.assertEqual(card["situations"][-1]["verdict"], "skipped")
+        self.assertIn("sink.fileTracing is off", card["situations"][-1]["happened"])
+
+    def test_content_needs_one_of_the_generated_records(self):
+        self.card(0, *planted(), *CONTENTS, "--only", "content")
+        marks = self.card(4, *planted(keeps="ELEMENT_COMPLETED"), *CONTENTS, "--only", "content")[1]
+        self.assertIn("none of the generated records", marks["content"]["happened"])
+
+    def test_a_neighbour_does_not_make_the_sink_visible(self):
+        self.assertFalse(self.card(0, *planted(), "--only", "neighbour-refuses")[0]["sink_seen"])
+
     def test_an_interrupted_card_is_not_complete(self):
         program = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py", "s3cret"]
         words = ["plugin", "test", "--format", "json", "--out", "out", *planted(), *CONTENTS]

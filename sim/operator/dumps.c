@@ -100,12 +100,10 @@ struct fit {
 static void refuse(struct fit *fit, wg_partition_id p, const char *who, const char *what,
                    wg_position position, wg_position stored) {
     if (fit->fits) {
-        snprintf(
-            fit->reason, fit->size,
-            "backup %" PRId64
-            " is not consistent with the dump of the sinks: in partition %u %s%s is at %" PRId64
-            ", the sink at %" PRId64,
-            fit->id, p, what, who, position, stored);
+        snprintf(fit->reason, fit->size,
+                 "backup %" PRId64 " does not fit the dump of the sinks: in partition %u %s%s is "
+                 "at %" PRId64 ", the sink at %" PRId64,
+                 fit->id, p, what, who, position, stored);
     }
     fit->fits = false;
 }

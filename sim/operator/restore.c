@@ -282,7 +282,7 @@ static int64_t find_newest(const struct sim_cluster *c, bool from_dump, char *re
 static int64_t choose(const struct sim_cluster *c, const struct sim_step_options *step,
                       char *reason, size_t size) {
     if (step->from_dump != 0 && !sim_dump_is_taken(c)) {
-        snprintf(reason, size, "there is no earlier dump of the sinks");
+        snprintf(reason, size, "there is no dump of the sinks from before this");
         return 0;
     }
     if (step->backup == 0) {
@@ -297,7 +297,7 @@ void sim_restore_call(struct sim_cluster *c, uint32_t step) {
     const struct sim_step_options *options = &c->scenario->steps[step];
     char reason[REASON_BYTES];
     if (c->restoring) {
-        answer(c, step, options->backup, c->now, "another restore is in progress");
+        answer(c, step, options->backup, c->now, "another restore is under way");
         return;
     }
     int64_t backup = choose(c, options, reason, sizeof reason);

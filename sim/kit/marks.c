@@ -153,12 +153,14 @@ static bool can_check_acknowledgements(struct kit_mark *mark, const struct kit_t
     if (target->exporter->contents == NULL) {
         return reject(mark, "the stored records are not visible", LISTS_RECORDS);
     }
-    /* Only a run with a power loss has a file excuse; without the rollback it was a mere kill. */
-    if (excuse == NULL && target->exporter->proxy == NULL &&
-        kit_counter(run, "file.powerLosses") == 0) {
-        excuse = file_excuse(run);
+    if (excuse != NULL) {
+        return reject(mark, excuse, NULL);
     }
-    return excuse == NULL || reject(mark, excuse, NULL);
+    /* A power loss before the first write has nothing to roll back, and that is no excuse. */
+    bool is_doubtful =
+        kit_counter(run, "fault.fired.broker.powerLoss") > 0 &&
+        (file_excuse(run) != NULL || target->exporter->power_loss == SIM_POWER_LOSS_KEEP);
+    return !is_doubtful || can_check_power_loss(mark, target, run);
 }
 
 bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,

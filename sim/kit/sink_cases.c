@@ -144,6 +144,7 @@ const struct kit_case kit_sink_cases[] = {
      .neighbour = "mode: none",
      .proof = {ONLY_IF("service.tooLarge", "its requests are small")},
      .claim = KIT_CLAIM_CALLS,
+     .needs_built_in_load = true,
      .must_get_through = true},
     {.name = "service-denies",
      .expected = "retries after 401 or 403",

@@ -157,14 +157,22 @@ class Honesty(Card):
 
     @full_tier
     def test_acknowledgements_are_not_durable_without_a_rollback(self):
-        sink = {"contents": CONTENTS[1], "fileTracing": "off"}
-        keys = {"command": [str(word) for word in PROGRAM[1:]], "sink": sink}
-        target = self.scenario(
-            "type: stdio, " + json.dumps({**keys, "args": {"bug": "no-sync"}})[1:-1]
-        )
-        card = self.json(0, "plugin", "test", target, "--only", "each-acknowledgement")
-        self.assertEqual(card["situations"][-1]["verdict"], "skipped")
-        self.assertIn("sink.fileTracing is off", card["situations"][-1]["happened"])
+        command = [str(word) for word in PROGRAM[1:]]
+        for key, value, reason in (
+            ("fileTracing", "off", "sink.fileTracing is off"),
+            ("powerLoss", "keep", "that Waggle can roll back"),
+        ):
+            sink = {"contents": CONTENTS[1], key: value}
+            keys = {"command": command, "sink": sink, "args": {"bug": "no-sync"}}
+            target = self.scenario("type: stdio, " + json.dumps(keys)[1:-1])
+            card = self.json(0, "plugin", "test", target, "--only", "each-acknowledgement")
+            self.assertEqual(card["situations"][-1]["verdict"], "skipped")
+            self.assertIn(reason, card["situations"][-1]["happened"])
+
+    @full_tier
+    def test_an_acknowledgement_before_the_first_write_is_checked(self):
+        words = [*planted(keeps="ELEMENT_COMPLETED"), *CONTENTS, "--require-complete"]
+        self.card(0, *words, "--only", "each-acknowledgement")
 
     def test_content_needs_one_of_the_generated_records(self):
         self.card(0, *planted(), *CONTENTS, "--only", "content")

@@ -71,7 +71,8 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
     if (!good && options->flaws != NULL && strstr(message, "` ended with code") != NULL) {
         good = options->flaws->has_failed = true;
     }
-    for (char *line = out.ptr, *end; good && line != NULL && *line != '\0';
+    size_t mark = out.len >= 3 && memcmp(out.ptr, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0; /* a BOM */
+    for (char *line = out.ptr + mark, *end; good && line != NULL && *line != '\0';
          line = end + (*end == '\n')) {
         struct sim_stored entry = {0};
         end = line + strcspn(line, "\n");

@@ -335,6 +335,10 @@ class Content(Case):
         message = self.fails(args, LISTED, "sink-content", "value-differs", records=[BIG_KEY])
         self.assertIn("key: expected 9007199254740993, stored 9007199254740992", message)
 
+    def test_listing_with_a_byte_order_mark(self):
+        sink = {"contents": r"printf '\357\273\277'; " + DOCUMENTS}
+        self.passes({"design": "keys"}, sink, "sink.documentsCompared")
+
     def test_deliberate_change(self):
         self.fails(
             {"design": "redacted"}, LISTED, "sink-content", "value-differs", records=[ZURICH]

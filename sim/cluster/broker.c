@@ -126,6 +126,7 @@ static void init_options(struct sim_broker *broker) {
     const struct sim_cluster_options *from = &c->scenario->cluster;
     struct wg_node_options *o = &broker->options;
     wg_node_options_init(o);
+    o->zeebe_version = from->version;
     o->behaviour = from->behaviour;
     o->quirks = from->quirks;
     o->partitions = broker->partitions;

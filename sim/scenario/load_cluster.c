@@ -65,6 +65,7 @@ static const char *const preset_names[] = {"small", "zeebe"};
 static const struct sim_words presets = {preset_names, SIM_COUNT_OF(preset_names)};
 static const char *const behaviour_names[] = {"documented", "zeebe-8.6"};
 static const struct sim_words behaviours = {behaviour_names, SIM_COUNT_OF(behaviour_names)};
+static const struct sim_words versions = {wg_zeebe_version_names, WG_ZEEBE_VERSION_COUNT};
 static const char *const deployment_names[] = {"eachPartition", "distributed"};
 static const struct sim_words deployments = {deployment_names, SIM_COUNT_OF(deployment_names)};
 static const char *const cost_names[] = {"default", "none"};
@@ -342,6 +343,9 @@ static const struct sim_field cluster_rows[] = {
      "Number of partitions.", "1", NULL, 0},
     {"replicationFactor", sim_read_count, CLUSTER(replication_factor), 1, WG_MAX_REPLICAS, false,
      NULL, "Replicas of each partition.", "3", NULL, 0},
+    {"version", sim_read_word, CLUSTER(version), 0, 0, false, &versions,
+     "The version of Camunda to simulate: its records, exporter contract and management API.",
+     "\"8.6\"", NULL, 0},
     {"behaviour", sim_read_word, CLUSTER(behaviour), 0, 0, false, &behaviours,
      "Follow Zeebe's documentation, or the actual behaviour of 8.6 where the two differ (`waggle "
      "list --quirks`).",
@@ -381,6 +385,20 @@ static const struct sim_field cluster_rows[] = {
 };
 SIM_TABLE(sim_cluster_keys, cluster_rows);
 
+/* The quirks were observed in 8.6. Whether later versions have them is unknown. */
+static void check_version(struct sim_loader *loader, const struct sim_yaml_node *node,
+                          struct sim_cluster_options *cluster) {
+    const struct sim_yaml_node *version = sim_find_key(node, "version");
+    cluster->has_version = version != NULL;
+    if (cluster->version != WG_ZEEBE_8_6 && cluster->behaviour == WG_BEHAVIOUR_ZEEBE_8_6) {
+        struct sim_diagnostic *entry =
+            sim_load_error(loader, version, SIM_WG_CONFLICT,
+                           "`behaviour: zeebe-8.6` cannot be combined with version %s",
+                           wg_zeebe_version_names[cluster->version]);
+        sim_diagnostic_help(entry, "remove `behaviour`; `quirks` enables single behaviours of 8.6");
+    }
+}
+
 void sim_read_cluster(struct sim_loader *loader, const struct sim_yaml_node *node,
                       const struct sim_field *field, void *target) {
     (void)field;
@@ -391,6 +409,7 @@ void sim_read_cluster(struct sim_loader *loader, const struct sim_yaml_node *nod
     apply_preset(loader, node, cluster);
     cluster->min_free_processing = cluster->min_free_replication = UINT64_MAX;
     sim_load_fields(loader, node, cluster_rows, SIM_COUNT_OF(cluster_rows), cluster);
+    check_version(loader, node, cluster);
     uint64_t processing = cluster->min_free_processing;
     uint64_t replication = cluster->min_free_replication;
     scale_watermarks(cluster); /* to the size that was read, unless they were given */

@@ -136,6 +136,9 @@ static void put_store(const struct sim_store_options *store, FILE *out) {
 static void put_cluster(const struct sim_cluster_options *cluster, FILE *out) {
     fprintf(out, "cluster:\n  brokers: %u\n  partitions: %u\n  replicationFactor: %u\n",
             cluster->brokers, cluster->partitions, cluster->replication_factor);
+    if (cluster->has_version) {
+        fprintf(out, "  version: \"%s\"\n", wg_zeebe_version_names[cluster->version]);
+    }
     fprintf(out, "  behaviour: %s\n",
             behaviour_name(cluster->behaviour));
     put_quirks(cluster->quirks, out);

@@ -31,6 +31,8 @@ struct sim_store_options {
 
 struct sim_cluster_options {
     uint32_t brokers, partitions, replication_factor;
+    uint32_t version;   /* enum wg_zeebe_version, at the start of the run */
+    bool has_version;   /* the scenario names it */
     uint32_t behaviour; /* enum wg_behaviour */
     uint64_t quirks;    /* bits of wg_quirk_bit that are on besides */
     uint32_t segment_bytes;

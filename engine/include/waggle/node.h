@@ -12,6 +12,7 @@
 #include "waggle/quirks.h"
 #include "waggle/record.h"
 #include "waggle/store.h"
+#include "waggle/zeebe_version.h"
 
 /* Who does the work. RAFT has a thread of its own per partition; PROCESSOR, SNAPSHOT and PARTITION
  * share the broker's CPU threads (2), EXPORTER the I/O threads (2). */
@@ -498,8 +499,12 @@ struct wg_node_options {
 
     struct wg_backup_options backup;
     struct wg_costs costs;
+    uint32_t zeebe_version; /* enum wg_zeebe_version: what this broker process runs */
 };
 
+static inline const struct wg_zeebe_traits *wg_traits_of(const struct wg_node_options *options) {
+    return &wg_zeebe_traits[options->zeebe_version];
+}
 static inline uint64_t wg_quirks_of(const struct wg_node_options *options) {
     return options->behaviour == WG_BEHAVIOUR_ZEEBE_8_6 ? WG_ALL_QUIRKS : options->quirks;
 }

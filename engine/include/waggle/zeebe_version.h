@@ -1,0 +1,46 @@
+/* The versions of Zeebe that can be simulated, and the one table of their differences. Code asks
+ * for a trait and never compares versions, so that a new version is a new row. */
+#ifndef WAGGLE_ZEEBE_VERSION_H
+#define WAGGLE_ZEEBE_VERSION_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Ascending. Zero is the version of a scenario that names none. */
+enum wg_zeebe_version {
+    WG_ZEEBE_8_6,
+    WG_ZEEBE_8_7,
+    WG_ZEEBE_8_8,
+    WG_ZEEBE_8_9,
+    WG_ZEEBE_8_10,
+    WG_ZEEBE_VERSION_COUNT,
+    WG_ZEEBE_NEWEST = WG_ZEEBE_VERSION_COUNT - 1
+};
+
+struct wg_zeebe_traits {
+    /* Records */
+    int32_t broker_version[3];
+    uint32_t protocol; /* enum wg_zeebe_version: whose value types, intents and properties it has */
+    bool identity_setup; /* a fresh cluster writes identity records before any client does */
+
+    /* Exporter contract */
+    bool accept_intent;
+    bool accept_record;
+    bool purge;
+    bool request_replay;
+    bool reopen; /* a failed export may ask for its exporter to be closed and opened */
+    bool strict_configuration;
+    bool context_identity; /* cluster ID, physical tenant and licence key */
+
+    /* Retention and management */
+    bool removed_exporter_holds_log;
+    bool continuous_backups;
+    bool backup_runtime_route;
+};
+
+/* As users write them: "8.6" to "8.10". */
+extern const char *const wg_zeebe_version_names[WG_ZEEBE_VERSION_COUNT];
+/* Indexed by enum wg_zeebe_version. */
+extern const struct wg_zeebe_traits wg_zeebe_traits[WG_ZEEBE_VERSION_COUNT];
+
+#endif

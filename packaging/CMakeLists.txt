@@ -48,7 +48,7 @@ install(DIRECTORY ${top}/exporters/java-host DESTINATION ${CMAKE_INSTALL_DATADIR
         USE_SOURCE_PERMISSIONS PATTERN target EXCLUDE)
 install(FILES ${top}/exporters/sqlite/exporter.c ${top}/exporters/sqlite/scenario.yaml
         DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle/sqlite)
-install(DIRECTORY ${top}/scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle)
+install(DIRECTORY ${top}/scenarios sample-backup DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle)
 install(DIRECTORY sweeps DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle USE_SOURCE_PERMISSIONS)
 install(FILES ${top}/README.md ${top}/CHANGELOG.md ${top}/CONTRIBUTING.md ${top}/LICENSE copyright
         DESTINATION ${CMAKE_INSTALL_DOCDIR})

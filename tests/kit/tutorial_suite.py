@@ -2,16 +2,13 @@
 (tests/lib/manual_pages.py), and plugins with libFuzzer in them."""
 
 import subprocess
-import sys
 import unittest
 from pathlib import Path
 
 from bench import BUGGY, FULL, ROOT, SCRATCH, WAGGLE, Bench, cases, full_tier
 
-sys.path.append(str(ROOT / "tests" / "suites"))
+# isort: split
 import manual_pages  # type: ignore
-import wire_suite  # type: ignore
-from backup_suite import make_backup  # type: ignore
 
 PREFIX = SCRATCH / "prefix"
 
@@ -48,7 +45,6 @@ class Guides(Installed):
     def follow(self, name, at_least, **options):
         self.environment.pop("WAGGLE_SHRINK", None)
         page = (ROOT / name).read_text().replace("/usr/share/", f"{PREFIX}/share/")
-        page = page.replace("/mnt/backups", "store")
         count = manual_pages.follow(page, self.folder, self.environment, **options)
         self.assertGreaterEqual(count, at_least)
 
@@ -105,8 +101,7 @@ class Guides(Installed):
         self.follow("docs/guides/duplicates.md", 6)
 
     def test_backups(self):
-        make_backup(wire_suite.Bench(str(WAGGLE), str(self.folder)), 7)
-        self.follow("docs/guides/backups.md", 8)
+        self.follow("docs/guides/backups.md", 9)
 
 
 class LibFuzzer(Installed):

@@ -51,4 +51,13 @@ typedef bool (*cli_take)(void *ctx, const struct cli_option *option, const char 
 bool cli_parse(const struct cli_command *command, int argc, char **argv, cli_take take, void *ctx,
                int *ret_exit);
 
+/* --zeebe-version, for commands that take a BPMN file in place of a scenario. */
+#define CLI_ZEEBE_VERSIONS "8.6|8.7|8.8|8.9|8.10"
+#define CLI_BPMN_VERSION_OPTION                                                                    \
+    {"zeebe-version", 0, CLI_ZEEBE_VERSIONS, "Version of Zeebe for BPMN files (default: 8.6)"}
+/* The enum wg_zeebe_version with that name, or -1. */
+int cli_find_zeebe_version(const char *name);
+/* false after a complaint. */
+bool cli_take_bpmn_version(const char *value);
+
 #endif

@@ -22,6 +22,7 @@ enum option {
     PROXY,
     CLASS,
     EXPORTER,
+    ZEEBE_VERSION,
     FORMAT,
     RUN_TIMEOUT,
     OUT,
@@ -60,6 +61,8 @@ static const struct cli_option options[] = {
                "Inject faults in front of this server; connect to ${sink.host}:${sink.port}"},
     [CLASS] = {"class", 0, "NAME", "The exporter's class in a JAR"},
     [EXPORTER] = {"exporter", 0, "ID", "Which of the scenario's exporters to use"},
+    [ZEEBE_VERSION] = {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
+                       "Version of Zeebe (default: cluster.version of a target scenario, or 8.6)"},
     [FORMAT] = {"format", 0, "human|json", "Format of the standard output (default: human)"},
     [RUN_TIMEOUT] =
         {"run-timeout", 0, "D",
@@ -135,6 +138,10 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
                             [JUNIT] = &bench->junit,
                             [CORPUS] = &bench->corpus};
     switch (option) {
+    case ZEEBE_VERSION:
+        bench->given.has_version = cli_find_zeebe_version(value) >= 0;
+        bench->given.version = (uint32_t)cli_find_zeebe_version(value);
+        return bench->given.has_version;
     case FORMAT:
         return take_either(value, "human", "json", &bench->json);
     case LEAKS:

@@ -43,6 +43,7 @@ static const struct cli_option options[] = {
     {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
     {"assertions", 0, "stop|report",
      "Whether a failed engine assertion ends the run or is only counted (default: stop)"},
+    CLI_BPMN_VERSION_OPTION,
     {"shortcuts", 0, SIM_SHORTCUT_WORDS, NULL},
     {"perturb", 0, NULL, NULL},
 };
@@ -84,6 +85,9 @@ static bool take_value(struct arguments *arguments, const struct cli_option *opt
     }
     if (strcmp(option->name, "shortcuts") == 0) {
         return sim_shortcuts_parse(value, &arguments->shortcuts_off) || complain(option, value);
+    }
+    if (strcmp(option->name, "zeebe-version") == 0) {
+        return cli_take_bpmn_version(value);
     }
     if (strcmp(option->name, "until") == 0) {
         return take_until(arguments, value);

@@ -35,6 +35,7 @@ static const struct cli_option options[] = {
      "Print the shrunk scenario (human) or one line of statistics (json)"},
     {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
     {"assertions", 0, "stop|report", "Use the same value as in the failed run (default: stop)"},
+    CLI_BPMN_VERSION_OPTION,
 };
 
 static void print_json(const struct cli_shrink *shrink) {

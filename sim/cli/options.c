@@ -1,6 +1,8 @@
 /* Reads options by a table, so that parsing and help cannot disagree. */
 #include "sim/cli/cli.h"
 
+#include "sim/scenario/scenario_load.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -100,5 +102,22 @@ bool cli_parse(const struct cli_command *command, int argc, char **argv, cli_tak
             return false;
         }
     }
+    return true;
+}
+
+int cli_find_zeebe_version(const char *name) {
+    int version = WG_ZEEBE_NEWEST;
+    while (version >= 0 && strcmp(name, wg_zeebe_version_names[version]) != 0) {
+        version--;
+    }
+    return version;
+}
+
+bool cli_take_bpmn_version(const char *value) {
+    if (cli_find_zeebe_version(value) < 0) {
+        cli_usage_error("--zeebe-version takes " CLI_ZEEBE_VERSIONS ", not '%s'", value);
+        return false;
+    }
+    sim_bpmn_set_version(value);
     return true;
 }

@@ -17,6 +17,7 @@
 
 const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
     {"bpmn", 0, "FILE", "Run a BPMN file in a small scenario with one failover; repeatable"},
+    CLI_BPMN_VERSION_OPTION,
     {"seed", 0, "S", "Run each scenario once with this seed"},
     {"seeds", 0, "A..B|N", "Run the Ath to Bth seed of each scenario, or its first N seeds"},
     {"profile", 0, "demo|ci|nightly",
@@ -276,6 +277,9 @@ bool cli_run_take(void *ctx, const struct cli_option *option, const char *value)
     }
     if (option->argument == NULL) {
         return take_flag(arguments, option);
+    }
+    if (is(option, "zeebe-version")) {
+        return cli_take_bpmn_version(value);
     }
     if (is(option, "seed")) {
         return take_seed(arguments, option, value);

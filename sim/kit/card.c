@@ -174,7 +174,7 @@ void kit_card_print_mark(const struct kit_card *card, const struct kit_mark *mar
 
 void kit_card_print_end(const struct kit_card *card, FILE *out) {
     struct kit_card_totals totals = kit_card_totals(card);
-    fputc('\n', out);
+    fprintf(out, "\ntested with Zeebe %s\n", card->zeebe_version);
     kit_card_limits(card, print_line, out);
     fprintf(out, "%u passed, %u failed, %u skipped\n", totals.passed, totals.failed,
             totals.skipped);
@@ -211,9 +211,9 @@ json_t *kit_card_json(const struct kit_card *card) {
     for (uint32_t i = 0; i < card->count; i++) {
         json_array_append_new(list, mark_json(&card->marks[i]));
     }
-    return json_pack("{sssbsbso?so}", "schema", "waggle.plugin-test/1", "sink_seen",
-                     kit_card_sees_sink(card), "complete", kit_card_totals(card).not_tested == 0,
-                     "fault_points",
+    return json_pack("{sssssbsbso?so}", "schema", "waggle.plugin-test/1", "zeebe_version",
+                     card->zeebe_version, "sink_seen", kit_card_sees_sink(card), "complete",
+                     kit_card_totals(card).not_tested == 0, "fault_points",
                      card->is_enumerated ? points_json(card->points, card->tried) : NULL,
                      "situations", list);
 }

@@ -6,6 +6,7 @@
 
 struct kit_card {
     const char *exporter; /* what the user named */
+    const char *zeebe_version;
     uint64_t seed;
     struct kit_mark *marks;
     uint32_t count;

@@ -11,8 +11,8 @@
 
 static void put_head(const struct kit_card *card, FILE *out) {
     struct kit_card_totals totals = kit_card_totals(card);
-    wg_html(out, "<p class=\"meta\">Report card · %s · %s</p>\n", card->exporter,
-            wg_phrase("seed %" PRIu64, card->seed).text);
+    wg_html(out, "<p class=\"meta\">Report card · %s · Zeebe %s · %s</p>\n", card->exporter,
+            card->zeebe_version, wg_phrase("seed %" PRIu64, card->seed).text);
     if (totals.failed > 0) {
         wg_html(out, "<h1><span class=\"bad\">%u of %u test cases failed</span></h1>\n",
                 totals.failed, card->count);

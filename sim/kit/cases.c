@@ -38,11 +38,6 @@ void kit_put_own_load(const struct kit_target *target, const char *load, FILE *o
     }
 }
 
-static void put_cluster(const char *cluster, FILE *out) {
-    fprintf(out, "cluster: { %s, distributionInterval: 2s }\n",
-            cluster == NULL ? KIT_ONE_BROKER : cluster);
-}
-
 static void put_built_in_load(const char *load, const char *keys, FILE *out) {
     fprintf(out, "workload: [{ process: one-task, %s, %s, variables: 16B, trickle: 4s }]\n", load,
             keys);
@@ -54,7 +49,7 @@ static const char *or_default(const char *load) {
 
 void kit_put_setting(const struct kit_target *target, const char *cluster, const char *load,
                      bool is_short, FILE *out) {
-    put_cluster(cluster, out);
+    kit_put_cluster(target, cluster, out);
     if (target->workload != NULL) {
         kit_put_own_load(target, or_default(load), out);
     } else {
@@ -102,7 +97,7 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
     if (test->floods) {
         put_flood(target, test->cluster, out);
     } else if (test->records != NULL || test->needs_built_in_load) {
-        put_cluster(test->cluster, out);
+        kit_put_cluster(target, test->cluster, out);
         put_built_in_load(or_default(test->workload),
                           test->records == NULL ? USUAL_LOAD : MANY_INCIDENTS, out);
     } else {

@@ -88,6 +88,14 @@ static void put_faults(struct kit_input *input, uint32_t brokers, const struct k
     }
 }
 
+void kit_put_cluster(const struct kit_target *target, const char *keys, FILE *out) {
+    fputs("cluster: { ", out);
+    if (target->source->cluster.has_version) {
+        fprintf(out, "version: \"%s\", ", kit_target_version(target));
+    }
+    fprintf(out, "%s, distributionInterval: 2s }\n", keys == NULL ? KIT_ONE_BROKER : keys);
+}
+
 static char *make_setting(struct kit_input *input, bool small, const struct kit_target *target) {
     static const uint32_t lengths[] = {2, 5, 10, 20};
     uint32_t brokers = kit_choose(input, 2) == 1 && !small ? 3 : 1;
@@ -97,11 +105,11 @@ static char *make_setting(struct kit_input *input, bool small, const struct kit_
     uint32_t rate = (small ? 1 : 2) + kit_choose(input, small ? 1 : 4);
     struct kit_text text;
     FILE *out = kit_text_open(&text);
-    fprintf(out,
-            "cluster: { brokers: %u, replicationFactor: %u, partitions: %u, "
-            "distributionInterval: 2s%s }\n",
-            brokers, brokers, partitions,
-            quirks ? ", quirks: [unopened-exporters-are-closed, failed-open-is-tried-again]" : "");
+    char keys[160];
+    snprintf(keys, sizeof keys, "brokers: %u, replicationFactor: %u, partitions: %u%s", brokers,
+             brokers, partitions,
+             quirks ? ", quirks: [unopened-exporters-are-closed, failed-open-is-tried-again]" : "");
+    kit_put_cluster(target, keys, out);
     char load[48];
     snprintf(load, sizeof load, "rate: %u/s, until: %us", rate, seconds);
     if (target->workload != NULL) {

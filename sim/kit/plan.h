@@ -26,6 +26,8 @@ void kit_plan_done(struct kit_plan *plan);
 /* Writes `text` with the exporter's id for `@`; if its sink is a service or files, with their
  * faults for `sink.down` and `sink.slow`. */
 void kit_put_for_target(const char *text, const struct kit_target *target, FILE *out);
+/* Writes `cluster:` with the target's version and `keys`; NULL = one broker. */
+void kit_put_cluster(const struct kit_target *target, const char *keys, FILE *out);
 /* The text of its scenario, to be freed. */
 char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *target,
                         const char *name);

@@ -186,7 +186,11 @@ static void set_defaults(struct cli_bench *bench) {
 }
 
 static int try_target(struct cli_bench *bench) {
-    char yaml[] = "duration: 1s\n";
+    char yaml[64] = "duration: 1s\n";
+    if (bench->target.source->cluster.has_version) {
+        snprintf(yaml, sizeof yaml, "duration: 1s\ncluster: { version: \"%s\" }\n",
+                 kit_target_version(&bench->target));
+    }
     struct cli_job job;
     int status = CLI_INTERNAL;
     if (cli_bench_job(bench, &(struct kit_plan){.yaml = yaml}, CLI_BENCH_TARGET, true, &job)) {

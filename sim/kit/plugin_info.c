@@ -31,6 +31,7 @@ static json_t *describe(const struct cli_bench *bench) {
     json_object_set_new(info, "name", wg_json_text(traits->name));
     json_object_set_new(info, "version", wg_json_text(traits->version));
     json_object_set_new(info, "abi", json_sprintf("%u.%u", traits->abi_major, traits->abi_minor));
+    json_object_set_new(info, "zeebe_version", json_string(kit_target_version(&bench->target)));
     json_object_set_new(info, "code", wg_json_text(exporter->path ? exporter->path : "built in"));
     json_object_set_new(info, "process", json_string(exporter->isolated ? "its own" : "Waggle's"));
     json_object_set_new(info, "record_types",

@@ -267,6 +267,7 @@ int cli_plugin_test(struct cli_bench *bench) {
     }
     struct kit_test test = {.bench = bench, .messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)};
     test.card.exporter = kit_target_name(&bench->given);
+    test.card.zeebe_version = kit_target_version(&bench->target);
     test.card.is_exhaustive = bench->is_exhaustive;
     test.card.seed = bench->seed;
     test.card.marks =

@@ -106,9 +106,11 @@ static void parse_words(const struct kit_target_words *given, struct sim_scenari
                         struct sim_diagnostics *diagnostics) {
     struct kit_text text;
     FILE *out = kit_text_open(&text);
-    fputs("apiVersion: " SIM_SCENARIO_API "\nname: target\nduration: 1s\n"
-          "exporters:\n  - id: mine\n    ",
-          out);
+    fputs("apiVersion: " SIM_SCENARIO_API "\nname: target\nduration: 1s\n", out);
+    if (given->has_version) { /* the arguments of built-in exporters depend on it */
+        fprintf(out, "cluster: { version: \"%s\" }\n", wg_zeebe_version_names[given->version]);
+    }
+    fputs("exporters:\n  - id: mine\n    ", out);
     put_code(given, out);
     if (has_sink_options(given)) {
         put_sink(given, out);
@@ -264,6 +266,10 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
     if (exporter == NULL) {
         return false;
     }
+    if (given->has_version) {
+        ret_target->source->cluster.version = given->version;
+        ret_target->source->cluster.has_version = true;
+    }
     if (ret_target->source->origin == NULL) { /* no file for workers to read its secrets from */
         sim_secrets_export(ret_target->source->secrets);
         ret_target->source->origin = file_in_project(given, ret_target->source->project);
@@ -304,6 +310,10 @@ const char *kit_target_name(const struct kit_target_words *given) {
         last--;
     }
     return given->words[last];
+}
+
+const char *kit_target_version(const struct kit_target *target) {
+    return wg_zeebe_version_names[target->source->cluster.version];
 }
 
 bool kit_target_is_in_process(const struct kit_target *target) {

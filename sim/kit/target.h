@@ -15,6 +15,8 @@ struct kit_target_words {
     bool state_at_least;
     bool log_only, own_workload;
     uint64_t max_backlog;
+    uint32_t version; /* enum wg_zeebe_version, if has_version */
+    bool has_version;
 };
 
 /* What the exporter says of itself. */
@@ -47,6 +49,8 @@ void kit_target_set_folder(struct kit_target *target, const char *folder);
 void kit_target_done(struct kit_target *target);
 /* A word of the command line that names it: the last file, or else the first word. */
 const char *kit_target_name(const struct kit_target_words *given);
+/* The version of Zeebe under which it is tested: "8.6" to "8.10". */
+const char *kit_target_version(const struct kit_target *target);
 /* Whether it is a shared object in the simulator's own process. */
 bool kit_target_is_in_process(const struct kit_target *target);
 bool kit_target_is_jar(const struct kit_target *target);

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#define VERSION_VARIABLE "WAGGLE_BPMN_ZEEBE_VERSION"
 #define NAME_MOST 40u
 #define ID_ROOM (WG_MODEL_GENERAL_NAME_MAX + 1)
 
@@ -19,6 +20,10 @@ struct search {
     char ids[SIM_PROCESSES_MAX][ID_ROOM]; /* those of the file, then those that are called */
     uint32_t count;
 };
+
+void sim_bpmn_set_version(const char *version) { setenv(VERSION_VARIABLE, version, 1); }
+
+const char *sim_bpmn_version(void) { return getenv(VERSION_VARIABLE); }
 
 static bool is_named_bpmn(const char *name) {
     const char *dot = strrchr(name, '.');
@@ -110,8 +115,11 @@ static void put_scenario(struct search *s, uint32_t own, const char *path, FILE 
     snprintf(folder, sizeof folder, "%.*s.", (int)(file - path), path);
     fputs("apiVersion: " SIM_SCENARIO_API "\n", out);
     put_name(file, out);
-    fputs("\ncluster: { logSegmentSize: 8MiB, disk: { size: 1GiB }, distributionInterval: 1s "
-          "}\nprocesses:\n",
+    fputs("\ncluster: { ", out);
+    if (sim_bpmn_version() != NULL) {
+        fprintf(out, "version: \"%s\", ", sim_bpmn_version());
+    }
+    fputs("logSegmentSize: 8MiB, disk: { size: 1GiB }, distributionInterval: 1s }\nprocesses:\n",
           out);
     for (uint32_t i = 0; i < s->count; i++) {
         if (i < own) {

@@ -100,6 +100,19 @@ static bool expand(const char *path, struct paths *paths) {
     return good;
 }
 
+/* --zeebe-version does not override a scenario, so it must not seem to. */
+static bool check_version(const struct sim_scenario *scenario) {
+    const char *wanted = sim_bpmn_version();
+    const char *own = wg_zeebe_version_names[scenario->cluster.version];
+    if (wanted == NULL || strcmp(wanted, own) == 0) {
+        return true;
+    }
+    cli_usage_error("--zeebe-version applies only to BPMN files, and %s is a scenario for Zeebe %s: "
+                    "set its cluster.version instead",
+                    scenario->path, own);
+    return false;
+}
+
 static bool load_one(const char *path, struct cli_selection *selection) {
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
@@ -107,6 +120,7 @@ static bool load_one(const char *path, struct cli_selection *selection) {
     if (good) {
         selection->scenarios[selection->count++] = scenario;
         cli_exporter_files_add_as_input(scenario);
+        good = check_version(scenario);
     }
     sim_diagnostics_print(&diagnostics, stderr); /* warnings, too */
     sim_diagnostics_done(&diagnostics);

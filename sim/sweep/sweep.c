@@ -15,6 +15,7 @@
 #include "sim/cluster/run_folder.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
+#include "sim/scenario/scenario_load.h"
 #include "sim/spec/verdict_rules.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/run_dir.h"
@@ -122,6 +123,9 @@ static char *replay_line(const struct cli_sweep *sweep, const struct cli_job *jo
                                   job->seed);
     if (sweep->worker.assertions_report) {
         line = add_option(line, " --assertions report");
+    }
+    if (sim_bpmn_version() != NULL) {
+        line = add_option(add_option(line, " --zeebe-version "), sim_bpmn_version());
     }
     if (isolated && given != NULL) {
         char *word = wg_shell_word(given);

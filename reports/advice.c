@@ -74,6 +74,10 @@ static const struct row {
      "Set a timeout on every request: without one, it can block the partition forever. If its "
      "timeout is longer than `sink.stallLimit`, raise that limit in the scenario.",
      false},
+    {"plugin-contract", "misconfigured", ANY,
+     "Test with the version of Zeebe that the exporter was built for (`cluster.version`), and name "
+     "the libraries that your brokers provide in `classPath`.",
+     true},
     {"plugin-contract", "backlog-unbounded", ANY,
      "Limit the buffer and fail export when it is full. Otherwise the broker runs out of memory "
      "in a long outage.",

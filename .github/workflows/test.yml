@@ -22,6 +22,10 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # some tests use the files of earlier releases
+      - uses: actions/setup-java@v4 # Debian 12 has no JDK 21
+        with:
+          distribution: temurin
+          java-version: 21
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - if: env.FULL != 'true'
         run: script/test

@@ -1,71 +1,145 @@
 <?xml version="1.0" encoding="UTF-8"?>
+<!-- Only fetches libraries; the script `build` compiles the host. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>waggle</groupId>
   <artifactId>waggle-java-host</artifactId>
   <version>0.1.0</version>
+  <packaging>pom</packaging>
   <description>Runs unmodified Zeebe exporters behind Waggle's line protocol.</description>
 
   <properties>
-    <maven.compiler.release>24</maven.compiler.release>
-    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <output>${project.basedir}/target</output>
   </properties>
 
-  <!-- Exporters see these, as they see a broker's. Only open source: of io.camunda the API and the
-       protocol of 8.6 are Apache-2.0; zeebe-protocol-jackson and what 8.8 pulls in are not. -->
+  <!-- Exporters see these, as they see a broker's. -->
   <dependencies>
-    <dependency>
-      <groupId>io.camunda</groupId>
-      <artifactId>zeebe-exporter-api</artifactId>
-      <version>8.6.0</version>
-    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>2.17.2</version>
+      <version>2.19.2</version>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <version>2.0.17</version>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <version>1.17.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <version>9.8</version>
     </dependency>
   </dependencies>
 
   <build>
     <directory>${output}</directory>
-    <finalName>waggle-java-host</finalName>
     <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.0</version>
-        <configuration>
-          <compilerArgs>
-            <arg>-Xlint:all,-classfile</arg>
-            <arg>-XDstringConcat=inline</arg> <!-- starts faster -->
-          </compilerArgs>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.8.1</version>
         <executions>
           <execution>
-            <phase>package</phase>
+            <id>libraries</id>
+            <phase>validate</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration><outputDirectory>${output}/lib</outputDirectory></configuration>
           </execution>
+          <!-- The goal `copy` fetches no dependencies. That matters: these JARs are Apache-2.0, but
+               camunda-security-protocol, on which they depend from 8.8 on, is not open source. -->
+          <execution>
+            <id>api-8.6</id>
+            <phase>validate</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${output}/api/8.6</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.camunda</groupId><artifactId>zeebe-exporter-api</artifactId>
+                  <version>8.6.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.camunda</groupId><artifactId>zeebe-protocol</artifactId>
+                  <version>8.6.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.agrona</groupId><artifactId>agrona</artifactId>
+                  <version>1.23.0</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>api-8.7</id>
+            <phase>validate</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${output}/api/8.7</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.camunda</groupId><artifactId>zeebe-exporter-api</artifactId>
+                  <version>8.7.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.camunda</groupId><artifactId>zeebe-protocol</artifactId>
+                  <version>8.7.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.agrona</groupId><artifactId>agrona</artifactId>
+                  <version>1.23.1</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>api-8.8</id>
+            <phase>validate</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${output}/api/8.8</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.camunda</groupId><artifactId>zeebe-exporter-api</artifactId>
+                  <version>8.8.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.camunda</groupId><artifactId>zeebe-protocol</artifactId>
+                  <version>8.8.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.agrona</groupId><artifactId>agrona</artifactId>
+                  <version>1.23.1</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>api-8.10</id>
+            <phase>validate</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${output}/api/8.10</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.camunda</groupId><artifactId>zeebe-exporter-api</artifactId>
+                  <version>8.10.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.camunda</groupId><artifactId>zeebe-protocol</artifactId>
+                  <version>8.10.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.agrona</groupId><artifactId>agrona</artifactId>
+                  <version>2.6.1</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
-        <configuration>
-          <archive>
-            <manifest>
-              <mainClass>waggle.host.Host</mainClass>
-              <addClasspath>true</addClasspath>
-              <classpathPrefix>lib/</classpathPrefix>
-            </manifest>
-            <!-- VirtualTimer asks a TimerTask whether it was cancelled. -->
-            <manifestEntries><Add-Opens>java.base/java.util</Add-Opens></manifestEntries>
-          </archive>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -2,14 +2,16 @@
  * of a JVM for each broker. */
 #include "exporters/loader/java.h"
 
+#include "waggle/zeebe_version.h"
+
 #include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#define JAVA_LEAST 24 /* has java.lang.classfile */
-#define HOST_JAR "waggle-java-host.jar"
+#define JAVA_LEAST 21
+#define HOST "waggle-java-host"
 
 static const char *variable(const char *name) {
     const char *value = getenv(name);
@@ -33,7 +35,7 @@ static bool resolve_beside(const char *file, const char *name, char ret_path[sta
     return resolve(folder, name, ret_path);
 }
 
-static long version_of(const char *java) {
+long wg_java_version(const char *java) {
     static const char key[] = "JAVA_VERSION=\"";
     char path[PATH_MAX], line[256];
     long version = 0;
@@ -51,7 +53,7 @@ static long version_of(const char *java) {
 }
 
 static bool fits(const char *folder, const char *name, char ret_path[static PATH_MAX]) {
-    return resolve(folder, name, ret_path) && version_of(ret_path) >= JAVA_LEAST;
+    return resolve(folder, name, ret_path) && wg_java_version(ret_path) >= JAVA_LEAST;
 }
 
 static bool find_along_path(char ret_path[static PATH_MAX]) {
@@ -78,36 +80,71 @@ static bool find_installed(char ret_path[static PATH_MAX]) {
     return found;
 }
 
+/* The same from Waggle's folder in the user's cache. */
+static bool resolve_cached(const char *name, char ret_path[static PATH_MAX]) {
+    const char *cache = variable("XDG_CACHE_HOME");
+    char folder[PATH_MAX];
+    return (cache != NULL ? resolve(cache, "waggle", folder)
+                          : resolve(variable("HOME"), ".cache/waggle", folder)) &&
+           resolve(folder, name, ret_path);
+}
+
+static bool resolve_beside_program(const char *name, char ret_path[static PATH_MAX]) {
+    char program[PATH_MAX];
+    return realpath("/proc/self/exe", program) != NULL && resolve_beside(program, name, ret_path);
+}
+
+static bool find_anywhere(char ret_path[static PATH_MAX]) {
+    return fits(variable("JAVA_HOME"), "bin/java", ret_path) || find_along_path(ret_path) ||
+           find_installed(ret_path) ||
+           (resolve_cached("jdk/bin/java", ret_path) && wg_java_version(ret_path) >= JAVA_LEAST);
+}
+
 bool wg_java_find(char ret_path[static PATH_MAX], char *message, size_t size) {
     const char *home = variable("WAGGLE_JAVA_HOME");
-    bool found = home != NULL ? fits(home, "bin/java", ret_path)
-                              : fits(variable("JAVA_HOME"), "bin/java", ret_path) ||
-                                    find_along_path(ret_path) || find_installed(ret_path);
+    bool found = home != NULL ? fits(home, "bin/java", ret_path) : find_anywhere(ret_path);
     if (!found) {
         snprintf(message, size,
-                 "JARs need Java %d or later, and there is none in %s: set WAGGLE_JAVA_HOME to its "
-                 "folder",
+                 "JARs need Java %d or later, and there is none in %s: install a JDK, or set "
+                 "WAGGLE_JAVA_HOME to its folder",
                  JAVA_LEAST, home != NULL ? home : "JAVA_HOME, PATH or /usr/lib/jvm");
     }
     return found;
 }
 
-bool wg_java_find_host(char ret_path[static PATH_MAX], char *message, size_t size) {
-    char program[PATH_MAX], script[PATH_MAX];
-    const char *named = variable("WAGGLE_JAVA_HOST"), *cache = variable("XDG_CACHE_HOME");
+bool wg_java_find_builder(char ret_path[static PATH_MAX]) {
+    return variable("WAGGLE_JAVA_HOST") == NULL &&
+           (resolve_beside_program("../../exporters/java-host/build", ret_path) ||
+            resolve_beside_program("../share/waggle/java-host/build", ret_path));
+}
+
+static bool find_default_host(char ret_path[static PATH_MAX], char *message, size_t size) {
+    char script[PATH_MAX];
+    const char *named = variable("WAGGLE_JAVA_HOST");
     if (named != NULL) {
         snprintf(message, size, "WAGGLE_JAVA_HOST: there is no file %s", named);
         return realpath(named, ret_path) != NULL;
     }
-    bool known = realpath("/proc/self/exe", program) != NULL;
-    if ((known && resolve_beside(program, "../java-host/" HOST_JAR, ret_path)) ||
-        (cache != NULL
-             ? resolve(cache, "waggle/java-host/" HOST_JAR, ret_path)
-             : resolve(variable("HOME"), ".cache/waggle/java-host/" HOST_JAR, ret_path))) {
+    if (resolve_beside_program("../java-host/" HOST ".jar", ret_path) ||
+        resolve_cached("java-host/" HOST ".jar", ret_path)) {
         return true;
     }
-    bool installed = known && resolve_beside(program, "../share/waggle/java-host/build", script);
     snprintf(message, size, "JARs need the Java host, which is not built yet: run %s",
-             installed ? script : "exporters/java-host/build");
+             wg_java_find_builder(script) ? script : "exporters/java-host/build");
     return false;
+}
+
+bool wg_java_find_host(const char *zeebe_version, char ret_path[static PATH_MAX], char *message,
+                       size_t size) {
+    char host[PATH_MAX], name[64];
+    if (zeebe_version == NULL || strcmp(zeebe_version, wg_zeebe_version_names[0]) == 0) {
+        return find_default_host(ret_path, message, size);
+    }
+    if (!find_default_host(host, message, size)) {
+        return false;
+    }
+    snprintf(name, sizeof name, HOST "-%s.jar", zeebe_version);
+    snprintf(message, size, "the Java host %s has no API for Zeebe %s: build it again", host,
+             zeebe_version);
+    return resolve_beside(host, name, ret_path);
 }

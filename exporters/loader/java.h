@@ -6,9 +6,17 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* A `java` that is new enough: of WAGGLE_JAVA_HOME, else of JAVA_HOME, PATH or /usr/lib/jvm. */
+/* A `java` that is new enough: of WAGGLE_JAVA_HOME, else of JAVA_HOME, PATH, /usr/lib/jvm or the
+ * folder in which script/bootstrap installs one. */
 bool wg_java_find(char ret_path[static PATH_MAX], char *message, size_t size);
-/* The JAR of exporters/java-host: WAGGLE_JAVA_HOST, else where its `build` has put it. */
-bool wg_java_find_host(char ret_path[static PATH_MAX], char *message, size_t size);
+/* The feature version, such as 21, of the `java` that wg_java_find has returned. */
+long wg_java_version(const char *java);
+/* The JAR of exporters/java-host that has the API for this version of Zeebe, such as "8.8" (NULL =
+ * the default): beside WAGGLE_JAVA_HOST, else where the host's `build` puts it. */
+bool wg_java_find_host(const char *zeebe_version, char ret_path[static PATH_MAX], char *message,
+                       size_t size);
+/* The script that builds the host if it is missing or out of date. False if WAGGLE_JAVA_HOST names
+ * a host, or if the script is not installed beside this program. */
+bool wg_java_find_builder(char ret_path[static PATH_MAX]);
 
 #endif

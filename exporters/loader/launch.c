@@ -30,7 +30,30 @@ __attribute__((format(printf, 2, 3))) static void add(char ***list, const char *
     *list = grown;
 }
 
-static bool add_java(char ***argv, const char *jar, char *message, size_t size) {
+/* An entry of classPath that ends with a star stands for the JARs of its folder. */
+static bool is_readable(const char *path, char *message, size_t size) {
+    char file[PATH_MAX];
+    size_t len = strlen(path);
+    snprintf(file, sizeof file, "%.*s", (int)(len - (len > 0 && path[len - 1] == '*')), path);
+    if (access(file, R_OK) != 0) {
+        snprintf(message, size, "%s: %s", path, strerror(errno));
+        return false;
+    }
+    return true;
+}
+
+static bool add_class_path(char ***argv, const json_t *entries, char *message, size_t size) {
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        const char *entry = json_string_value(json_array_get(entries, i));
+        if (!is_readable(entry, message, size)) {
+            return false;
+        }
+        add(argv, "%s", entry);
+    }
+    return true;
+}
+
+static bool add_java(char ***argv, const json_t *program, char *message, size_t size) {
     static const char *const flags[] = {
         /* The JVM would print its own messages into the protocol. */
         "-Xlog:disable", "-XX:+DisplayVMOutputToStderr",
@@ -38,13 +61,13 @@ static bool add_java(char ***argv, const char *jar, char *message, size_t size) 
         "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
         "-Xms32m", "-Xmx1g", "-XX:+ExitOnOutOfMemoryError", "-Duser.timezone=UTC",
         /* Libraries of exporters use what the Java of a broker allows without a warning. */
-        "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"};
+        "-Dsun.misc.unsafe.memory.access=allow"};
+    const char *jar = json_string_value(json_object_get(program, "jarPath"));
+    const char *version = json_string_value(json_object_get(program, WG_LAUNCH_ZEEBE_VERSION));
+    json_int_t debug_port = json_integer_value(json_object_get(program, WG_LAUNCH_DEBUG_PORT));
     char java[PATH_MAX], host[PATH_MAX], archive[PATH_MAX + 8];
-    if (access(jar, R_OK) != 0) {
-        snprintf(message, size, "%s: %s", jar, strerror(errno));
-        return false;
-    }
-    if (!wg_java_find(java, message, size) || !wg_java_find_host(host, message, size)) {
+    if ((jar != NULL && !is_readable(jar, message, size)) || !wg_java_find(java, message, size) ||
+        !wg_java_find_host(version, host, message, size)) {
         return false;
     }
     add(argv, "%s", java);
@@ -55,9 +78,14 @@ static bool add_java(char ***argv, const char *jar, char *message, size_t size) 
     if (access(archive, R_OK) == 0) {
         add(argv, "-XX:SharedArchiveFile=%s", archive);
     }
+    if (debug_port != 0) {
+        add(argv, "-Dwaggle.debug=true");
+        add(argv, "-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,quiet=y,address=%s:%d",
+            WG_LAUNCH_DEBUG_HOST, (int)debug_port);
+    }
     add(argv, "-jar");
     add(argv, "%s", host);
-    return true;
+    return add_class_path(argv, json_object_get(program, "classPath"), message, size);
 }
 
 /* Java exporters read variables of their own over their args. One that happens to be set here could
@@ -109,8 +137,12 @@ static void add_inherited(char ***list, const json_t *declared, bool is_jar) {
     }
 }
 
+bool wg_launch_is_java(const json_t *program) {
+    return json_object_get(program, "className") != NULL;
+}
+
 bool wg_launch_init(struct wg_launch *launch, const json_t *program, char *message, size_t size) {
-    const char *jar = json_string_value(json_object_get(program, "jarPath"));
+    bool is_java = wg_launch_is_java(program);
     const json_t *command = json_object_get(program, "command");
     json_t *declared = json_object_get(program, "environment"), *value;
     const char *name;
@@ -120,12 +152,12 @@ bool wg_launch_init(struct wg_launch *launch, const json_t *program, char *messa
             return false;
         }
     }
-    add_inherited(&launch->variables, declared, jar != NULL);
+    add_inherited(&launch->variables, declared, is_java);
     for (size_t i = 0; i < json_array_size(command); i++) {
         const char *word = json_string_value(json_array_get(command, i));
         add_expanded(&launch->argv, NULL, word, message, size);
     }
-    return jar == NULL || add_java(&launch->argv, jar, message, size);
+    return !is_java || add_java(&launch->argv, program, message, size);
 }
 
 static void free_list(char **list) {
@@ -141,7 +173,8 @@ void wg_launch_done(struct wg_launch *launch) {
 }
 
 bool wg_launch_is_same(const json_t *a, const json_t *b) {
-    static const char *const keys[] = {"command", "directory", "environment"};
+    static const char *const keys[] = {"command", "directory", "environment", "classPath",
+                                       WG_LAUNCH_ZEEBE_VERSION};
     for (size_t i = 0; i < COUNT_OF(keys); i++) {
         const json_t *of_a = json_object_get(a, keys[i]), *of_b = json_object_get(b, keys[i]);
         if (of_a != of_b && !json_equal(of_a, of_b)) {

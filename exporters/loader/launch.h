@@ -5,14 +5,22 @@
 #include <jansson.h>
 #include <stdbool.h>
 
+/* Optional keys of a Java exporter's `program` that do not come from the scenario: the version
+ * whose API it gets, and the port at which its JVM waits for a debugger. */
+#define WG_LAUNCH_ZEEBE_VERSION "zeebeVersion"
+#define WG_LAUNCH_DEBUG_PORT "debugPort"
+#define WG_LAUNCH_DEBUG_HOST "127.0.0.1"
+
 struct wg_launch {
     char **argv, **variables; /* NULL ends each */
 };
 
-/* `program` has the keys of the scenario: command or jarPath, and environment. False: `message`
- * says what is missing on this machine. End it with wg_launch_done in both cases. */
+/* `program` has the keys of the scenario: command, or className with jarPath or classPath; and
+ * environment. False: `message` says what is missing on this machine. End it with wg_launch_done
+ * in both cases. */
 bool wg_launch_init(struct wg_launch *launch, const json_t *program, char *message, size_t size);
 void wg_launch_done(struct wg_launch *launch);
+bool wg_launch_is_java(const json_t *program);
 /* Whether one process can serve both. */
 bool wg_launch_is_same(const json_t *a, const json_t *b);
 

@@ -556,7 +556,8 @@ static bool read_features(const json_t *list, struct stdio_answer *answer,
 
 bool stdio_answer_read(const char *line, size_t len, struct stdio_answer *ret_answer,
                        struct stdio_error *reterr) {
-    static const char *const keys[] = {"call", "result", "reason", "features", "actions", NULL};
+    static const char *const keys[] = {"call", "result", "reason", "features", "actions",
+                                       "misconfigured", NULL};
     struct stdio_answer answer = {.call = 0};
     *reterr = (struct stdio_error){STDIO_ERROR_NONE, ""};
     answer.root = parse_line(line, len, reterr);
@@ -566,6 +567,7 @@ bool stdio_answer_read(const char *line, size_t len, struct stdio_answer *ret_an
     const json_t *result = json_object_get(answer.root, "result");
     answer.goes_on = result == NULL && json_array_size(json_object_get(answer.root, "actions")) > 0;
     answer.result = answer.goes_on ? WG_EXPORTER_OK : find_name(result_names, RESULTS, result);
+    answer.is_misconfigured = json_is_true(json_object_get(answer.root, "misconfigured"));
     bool good = only_keys(answer.root, keys, reterr) &&
                 take_number(answer.root, "call", 1, &answer.call, reterr) &&
                 (answer.result >= 0 ||
@@ -616,6 +618,7 @@ char *stdio_answer_write(const struct stdio_answer *answer, size_t *ret_len,
                 (answer->goes_on ||
                  put(root, "result", json_string(result_names[answer->result]))) &&
                 put_optional(root, "reason", answer->reason) &&
+                (!answer->is_misconfigured || put(root, "misconfigured", json_true())) &&
                 (answer->features == 0 || put_features(root, answer->features)) &&
                 (answer->action_count == 0 || put_actions(root, answer));
     return write_line(root, good, ret_len, reterr);

@@ -89,6 +89,7 @@ struct stdio_answer {
     bool goes_on;                  /* no result yet: it waits for those of its actions */
     uint32_t features;             /* enum stdio_feature */
     int32_t result;                /* WG_EXPORTER_OK, RETRY or FATAL */
+    bool is_misconfigured;         /* the failure is due to the configuration, not to the program */
     struct wg_exporter_str reason; /* for the user when it is not OK; may be empty */
     const struct stdio_action *actions;
     uint32_t action_count;

@@ -1,4 +1,5 @@
 /* `waggle doctor`: is this machine fit to run? One line per check; a failed one gives 1. */
+#include "exporters/loader/java.h"
 #include "sim/base/version.h"
 #include "sim/cli/cli.h"
 #include "sim/os/child_process.h"
@@ -126,6 +127,35 @@ static void check_workers(struct doctor *doctor) {
                 : "cannot start /proc/self/exe as a worker process");
 }
 
+static bool succeeds(const char *program, const char *first, const char *second) {
+    char *output = sim_child_output(program, (const char *[]){program, first, second, NULL});
+    bool good = output != NULL;
+    free(output);
+    return good;
+}
+
+/* Only JARs need Java, so nothing here fails. */
+static void check_java(struct doctor *doctor) {
+    char path[PATH_MAX], message[PATH_MAX + 200];
+    if (!wg_java_find(path, message, sizeof message)) {
+        say(doctor, WARN, "java", "%s", message);
+        return;
+    }
+    say(doctor, OK, "java", "%ld, %s", wg_java_version(path), path);
+    if (!wg_java_find_builder(path)) {
+        bool found = wg_java_find_host(NULL, path, message, sizeof message);
+        say(doctor, found ? OK : WARN, "java host", "%s", found ? path : message);
+    } else if (succeeds(path, "--check", NULL)) {
+        say(doctor, OK, "java host", "up to date");
+    } else if (!succeeds(path, "--jdk", NULL)) {
+        say(doctor, WARN, "java host", "building it needs javac: install a JDK, not only a JRE");
+    } else if (!succeeds("sh", "-c", "command -v mvn")) {
+        say(doctor, WARN, "java host", "building it needs Maven (apt install maven)");
+    } else {
+        say(doctor, OK, "java host", "will be built when the first JAR runs");
+    }
+}
+
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     (void)ctx;
     (void)option;
@@ -150,6 +180,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     check_temporary(&doctor);
     check_folder(&doctor);
     check_workers(&doctor);
+    check_java(&doctor);
     printf("%u ok, %u warnings, %u failed\n", doctor.counts[OK], doctor.counts[WARN],
            doctor.counts[FAIL]);
     return doctor.counts[FAIL] > 0 ? CLI_FAILED : CLI_OK;

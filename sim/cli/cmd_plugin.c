@@ -21,6 +21,7 @@ enum option {
     CLEAR,
     PROXY,
     CLASS,
+    CLASS_PATH,
     EXPORTER,
     ZEEBE_VERSION,
     FORMAT,
@@ -36,6 +37,7 @@ enum option {
     EXHAUSTIVE,
     REQUIRE_COMPLETE,
     MAX_BACKLOG,
+    DEBUG,
     HTML,
     JUNIT,
     TIME,
@@ -60,6 +62,8 @@ static const struct cli_option options[] = {
     [PROXY] = {"proxy", 0, "HOST:PORT",
                "Inject faults in front of this server; connect to ${sink.host}:${sink.port}"},
     [CLASS] = {"class", 0, "NAME", "The exporter's class in a JAR"},
+    [CLASS_PATH] = {"class-path", 0, "A:B",
+                    "Further JARs and folders of classes; may replace the target"},
     [EXPORTER] = {"exporter", 0, "ID", "Which of the scenario's exporters to use"},
     [ZEEBE_VERSION] = {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
                        "Version of Zeebe (default: cluster.version of a target scenario, or 8.6)"},
@@ -83,6 +87,8 @@ static const struct cli_option options[] = {
     [MAX_BACKLOG] =
         {"max-backlog", 0, "N",
          "test: records that the exporter may buffer during an outage (default: 20000)"},
+    [DEBUG] = {"debug", 0, NULL,
+               "test: make each JVM that exports wait for a debugger (port 5005); no time limits"},
     [HTML] = {"html", 0, "FILE", "test: file for the HTML report (default: card.html in --out)"},
     [JUNIT] = {"junit", 0, "FILE", "test: also write JUnit XML"},
     [TIME] = {"time", 0, "D", "fuzz: how long to search (default: 1m)"},
@@ -91,12 +97,12 @@ static const struct cli_option options[] = {
     [CORPUS] = {"corpus", 0, "DIR", "fuzz: folder in which libFuzzer keeps its inputs"},
 };
 
-#define UP_TO(option) ((2u << (option)) - 1)
+#define UP_TO(option) ((UINT64_C(2) << (option)) - 1)
 
 static const struct verb {
     const char *name;
     int (*run)(struct cli_bench *bench);
-    uint32_t options; /* bit per option that it takes */
+    uint64_t options; /* bit per option that it takes */
 } verbs[] = {
     {"info", cli_plugin_info, UP_TO(RUN_TIMEOUT)},
     {"test", cli_plugin_test, UP_TO(JUNIT)},
@@ -105,7 +111,7 @@ static const struct verb {
 
 struct arguments {
     const struct verb *verb;
-    uint32_t options;
+    uint64_t options;
     struct cli_bench bench;
 };
 
@@ -132,6 +138,7 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
                             [SKIP] = &bench->skip,
                             [HTML] = &bench->html,
                             [CLASS] = &bench->given.class_name,
+                            [CLASS_PATH] = &bench->given.class_path,
                             [EXPORTER] = &bench->given.exporter,
                             [OUT] = &bench->out,
                             [ONLY] = &bench->only,
@@ -156,6 +163,8 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return append(bench->given.state_ignore, value);
     case CONTENT_IGNORE:
         return append(bench->given.content_ignore, value);
+    case DEBUG:
+        return bench->debug = true;
     case EXHAUSTIVE:
         return bench->is_exhaustive = true;
     case REQUIRE_COMPLETE:
@@ -206,7 +215,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     if (option == NULL) {
         return take_word(arguments, value);
     }
-    arguments->options |= 1u << (option - options);
+    arguments->options |= UINT64_C(1) << (option - options);
     if (take_value(&arguments->bench, (enum option)(option - options), value)) {
         return true;
     }
@@ -238,12 +247,16 @@ static int run_in_scratch(const struct verb *verb, struct cli_bench *bench) {
 
 static int run_verb(struct arguments *arguments) {
     const struct verb *verb = arguments->verb;
-    if (verb == NULL || arguments->bench.given.count == 0) {
+    struct kit_target_words *given = &arguments->bench.given;
+    if (given->count == 0 && given->class_path != NULL) {
+        given->words[given->count++] = given->class_path;
+    }
+    if (verb == NULL || given->count == 0) {
         return cli_usage_error("plugin needs info, test or fuzz, and an exporter: a .so, a .jar, "
                                "a scenario, a built-in type, or -- and a command");
     }
     for (uint32_t i = 0; i < KIT_COUNT(options); i++) {
-        if ((arguments->options & ~verb->options & 1u << i) != 0) {
+        if ((arguments->options & ~verb->options & UINT64_C(1) << i) != 0) {
             return cli_usage_error("plugin %s has no option %s%s", verb->name, dashes(&options[i]),
                                    options[i].name);
         }

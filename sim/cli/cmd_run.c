@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "sim/run/run.h"
 #include "sim/shrink/sweep_shrink.h"
+#include "sim/sweep/java_host.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/provenance.h"
@@ -183,6 +184,16 @@ int cli_run_selection(const struct cli *cli, const struct cli_run_arguments *arg
     return status == CLI_OK ? sweep_and_report(cli, arguments, selection) : status;
 }
 
+/* Further runs of a seed would each wait for the debugger again. */
+static int start_debugging(struct cli_run_arguments *arguments,
+                           const struct cli_selection *selection) {
+    arguments->jobs = 1;
+    arguments->quiet = true;
+    arguments->time_budget_ns = arguments->shrink_ns = 0;
+    arguments->retries = arguments->repeat_percent = 0;
+    return cli_start_debugging(selection, &arguments->run_timeout_ns) ? CLI_OK : CLI_USAGE;
+}
+
 static int run(const struct cli *cli, int argc, char **argv) {
     struct cli_run_arguments *arguments = sim_must_alloc(sizeof *arguments);
     struct cli_selection selection = {0};
@@ -197,6 +208,9 @@ static int run(const struct cli *cli, int argc, char **argv) {
                 cli_usage_error("--resume needs the original command, including its --out DIR");
         } else {
             status = cli_select(arguments->paths, arguments->path_count, &selection);
+        }
+        if (status == CLI_OK && arguments->debug) {
+            status = start_debugging(arguments, &selection);
         }
         if (status == CLI_OK && selection.count > 0) {
             status = cli_run_selection(cli, arguments, &selection);

@@ -5,7 +5,7 @@
 #include "sim/cli/cli.h"
 #include "sim/sweep/sweep_options.h"
 
-#define CLI_RUN_OPTIONS 30
+#define CLI_RUN_OPTIONS 31
 extern const struct cli_option cli_run_options[CLI_RUN_OPTIONS];
 
 /* Fills the arguments; a cli_take. Set the defaults first. */

@@ -36,6 +36,8 @@ const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
      "Start no run after this wall time, and stop running ones 8s later (default: no limit)"},
     {"run-timeout", 0, "D",
      "Report a hang if virtual time does not advance for this much wall time (default: 30s)"},
+    {"debug", 0, NULL,
+     "Make each JVM that exports wait for a debugger (port 5005); no time limits, one worker"},
     {"format", 0, "human|json|ndjson", "Format of the standard output (default: human)"},
     {"reporter", 0, CLI_REPORTER_FORMS,
      "Also write a report to file F, or GitHub annotations; repeatable"},
@@ -262,6 +264,7 @@ static bool take_flag(struct cli_run_arguments *arguments, const struct cli_opti
     arguments->require_complete = arguments->require_complete || is(option, "require-complete");
     arguments->list_unreached = arguments->list_unreached || is(option, "list-unreached");
     arguments->resume = arguments->resume || is(option, "resume");
+    arguments->debug = arguments->debug || is(option, "debug");
     return true;
 }
 

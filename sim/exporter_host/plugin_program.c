@@ -171,13 +171,21 @@ static bool ask(struct instance *instance, struct stdio_call call,
     call.instance = instance->number;
     call.now_ms = instance->ctx->wall_ms + instance->ctx->spent / WG_MS;
     instance->process->talk.pipe.caller = instance->ctx;
-    instance->programs->awaited = instance->process->talk.pipe.pid;
-    return !instance->ctx->wait.is_cut_off &&
-           sim_program_talk_ask(&instance->process->talk, &call, ret_answer);
+    if (instance->ctx->wait.is_cut_off ||
+        !sim_program_talk_prepare(&instance->process->talk, &call)) {
+        return false;
+    }
+    instance->programs->awaited = instance->ctx->pid = instance->process->talk.pipe.pid;
+    return sim_program_talk_ask(&instance->process->talk, &call, ret_answer);
 }
 
 static int32_t conclude(struct instance *instance, const struct stdio_answer *answer) {
     bool stored = act_on(instance, answer, NULL);
+    if (answer->is_misconfigured && answer->result != WG_EXPORTER_OK) {
+        sim_plugin_breach(instance->ctx, SIM_BREACH_MISCONFIGURED, 0, "cannot run: %.*s",
+                          (int)answer->reason.len,
+                          answer->reason.len == 0 ? "" : answer->reason.ptr);
+    }
     if (answer->result != WG_EXPORTER_OK && answer->reason.len > 0) {
         sim_plugin_host()->log(instance->ctx, 0, answer->reason);
     }

@@ -6,6 +6,8 @@
 #include "sim/os/child_process.h"
 #include "waggle/exporter.h"
 
+#include <jansson.h>
+
 struct sim_program_pipe {
     pid_t pid; /* 0 = not started, or ended */
     int to, from;
@@ -16,6 +18,9 @@ struct sim_program_pipe {
     struct sim_traced_files *files;
     const struct sim_programs *programs;
     uint32_t exporter;
+    /* With --debug, of a JVM in which nothing has been opened yet: its `program`, and the `lines`
+     * that it was sent. Else NULL. */
+    json_t *history;
 };
 
 enum sim_pipe_outcome {

@@ -1,6 +1,7 @@
 /* See program_talk.h. The tape holds each line that was understood, and how the talk ended. */
 #include "sim/exporter_host/program_talk.h"
 
+#include "exporters/loader/debugger.h"
 #include "exporters/loader/launch.h"
 #include "sim/exporter_host/plugin_door.h"
 #include "sim/exporter_host/plugin_tape.h"
@@ -179,6 +180,10 @@ bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call
     if (line == NULL) {
         return stop(talk, error.what);
     }
+    if (talk->pipe.history != NULL) {
+        json_array_append_new(json_object_get(talk->pipe.history, "lines"),
+                              json_stringn_nocheck(line, len));
+    }
     leave_words(talk, "it has never responded; does it flush its standard output after each line?");
     struct wg_exporter_str answer = ask_live(talk, (struct wg_exporter_str){line, len});
     leave_words(talk, "");
@@ -213,5 +218,43 @@ bool sim_program_talk_start(struct sim_program_talk *talk, const json_t *program
         }
     }
     wg_launch_done(&launch);
+    if (good && wg_launch_is_java(program) && wg_debugger_is_enabled()) {
+        talk->pipe.history = json_pack("{s:o, s:[]}", "program", json_deep_copy(program), "lines");
+    }
+    return good;
+}
+
+/* Sends the calls so far again. Their responses have been acted on and recorded already. */
+static bool restart_for_debugger(struct sim_program_talk *talk, json_t *history) {
+    json_t *program = json_object_get(history, "program");
+    const json_t *lines = json_object_get(history, "lines");
+    char message[400] = "--debug: no loopback port is free";
+    uint16_t port = wg_debugger_free_port();
+    json_object_set_new(program, WG_LAUNCH_DEBUG_PORT, json_integer(port));
+    sim_program_pipe_end(&talk->pipe);
+    if (port == 0 || !sim_program_talk_start(talk, program, message, sizeof message)) {
+        return stop(talk, message);
+    }
+    json_decref(talk->pipe.history);
+    talk->pipe.history = NULL;
+    wg_debugger_announce(port, talk->pipe.pid, talk->port->exporters[talk->pipe.exporter].id);
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        const json_t *line = json_array_get(lines, i);
+        struct wg_exporter_str text = {json_string_value(line), json_string_length(line)};
+        if (ask_live(talk, text).ptr == NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool sim_program_talk_prepare(struct sim_program_talk *talk, const struct stdio_call *call) {
+    if (talk->pipe.history == NULL || call->kind == STDIO_CONFIGURE || call->kind == STDIO_CLOSE ||
+        call->kind == STDIO_DESTROY || call->kind == STDIO_RESULTS) {
+        return true;
+    }
+    json_t *history = json_incref(talk->pipe.history);
+    bool good = restart_for_debugger(talk, history);
+    json_decref(history);
     return good;
 }

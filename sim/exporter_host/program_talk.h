@@ -15,6 +15,10 @@ struct sim_program_talk {
 /* `program`: as for wg_launch_init. False: `message` says why not. */
 bool sim_program_talk_start(struct sim_program_talk *talk, const json_t *program, char *message,
                             size_t size);
+/* With --debug, replaces a JVM that is about to export by one that waits for a debugger. Nobody
+ * knows at its start whether a broker will lead, and a running JVM cannot load the debug agent.
+ * False: as for sim_program_talk_ask. */
+bool sim_program_talk_prepare(struct sim_program_talk *talk, const struct stdio_call *call);
 /* Numbers the call and has it answered. If the program dies or breaks the protocol, the simulator
  * leaves word of it and ends, as with a plugin that crashes. False: the run has been stopped for a
  * reason that is not the program's, or its broker has died. */

@@ -8,6 +8,7 @@
 #include "sim/scenario/scenario_load.h"
 #include "sim/spec/storage.h"
 #include "sim/sweep/exporter_files.h"
+#include "sim/sweep/java_host.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/preload.h"
 #include "sim/sweep/reporters.h"
@@ -73,7 +74,7 @@ int cli_bench_mute(const struct cli_bench *bench) {
     char path[PATH_MAX];
     cli_bench_path(bench, CLI_BENCH_OUTPUT, path);
     int saved = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
-    int file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND, 0666);
+    int file = bench->debug ? -1 : open(path, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND, 0666);
     if (file >= 0) {
         dup2(file, STDERR_FILENO);
         close(file);
@@ -210,6 +211,11 @@ int cli_bench_open(struct cli_bench *bench) {
         return CLI_USAGE;
     }
     cli_exporter_files_add_as_input(bench->target.source);
+    struct cli_selection source = {.scenarios = &bench->target.source, .count = 1};
+    if (bench->debug && !cli_start_debugging(&source, &bench->run_timeout_ns)) {
+        return CLI_USAGE;
+    }
+    bench->workers = bench->debug ? 1 : bench->workers;
     int status = bring_sanitizer(bench);
     if (status != CLI_OK) {
         return status;

@@ -54,11 +54,43 @@ static void put_command(const struct kit_target_words *given, FILE *out) {
     fputc(']', out);
 }
 
+/* Entries are separated by colons, as for `java`. */
+static void put_class_path(const char *list, FILE *out) {
+    char *entries = sim_must_copy(list), *rest;
+    for (char *entry = strtok_r(entries, ":", &rest); entry != NULL;
+         entry = strtok_r(NULL, ":", &rest)) {
+        put_quoted("\n      - ", entry, out);
+    }
+    free(entries);
+}
+
+/* The target is a JAR, a folder of classes, or the value of --class-path itself. */
+static void put_java(const struct kit_target_words *given, FILE *out) {
+    const char *first = given->words[0];
+    bool is_jar = first != given->class_path && ends_with(first, ".jar");
+    put_quoted("className: ", given->class_name, out);
+    if (is_jar) {
+        put_quoted("\n    jarPath: ", first, out);
+    }
+    if (!is_jar || given->class_path != NULL) {
+        fputs("\n    classPath:", out);
+        put_class_path(is_jar || first == given->class_path ? "" : first, out);
+        put_class_path(given->class_path == NULL ? "" : given->class_path, out);
+    }
+}
+
+static bool is_java_code(const struct kit_target_words *given) {
+    const char *first = given->words[0];
+    struct stat info;
+    bool is_folder = stat(first, &info) == 0 && S_ISDIR(info.st_mode);
+    return given->count == 1 && (first == given->class_path || ends_with(first, ".jar") ||
+                                 (given->class_name != NULL && is_folder));
+}
+
 static void put_code(const struct kit_target_words *given, FILE *out) {
     const char *first = given->words[0];
     if (given->class_name != NULL) {
-        put_quoted("jarPath: ", first, out);
-        put_quoted("\n    className: ", given->class_name, out);
+        put_java(given, out);
     } else if (given->count == 1 && (ends_with(first, ".so") || strstr(first, ".so.") != NULL)) {
         put_quoted("path: ", first, out);
     } else if (given->count == 1 && sim_exporter_type(first) != NULL) {
@@ -129,9 +161,12 @@ static void parse_words(const struct kit_target_words *given, struct sim_scenari
 static bool load_source(const struct kit_target_words *given, struct sim_scenario **ret) {
     const char *only = given->count == 1 ? given->words[0] : "";
     bool is_scenario = ends_with(only, ".yaml") || ends_with(only, ".yml");
-    if (ends_with(only, ".jar") != (given->class_name != NULL)) {
-        return refuse(
-            "a JAR needs --class with the exporter's class name; --class applies only to JARs");
+    if (given->class_path != NULL && given->class_name == NULL) {
+        return refuse("--class-path needs --class; in a scenario, set `classPath` instead");
+    }
+    if (is_java_code(given) != (given->class_name != NULL)) {
+        return refuse("a JAR needs --class with the exporter's class name; --class applies only to "
+                      "JARs and existing folders of classes");
     }
     if (is_scenario && (given->args != NULL || has_sink_options(given))) {
         return refuse("--args, --contents, --state, --clear and --proxy cannot be used with a "

@@ -9,7 +9,7 @@
 struct kit_target_words {
     const char **words; /* a shared object, JAR, scenario or built-in type; else a command */
     uint32_t count;
-    const char *args, *contents, *class_name, *exporter;
+    const char *args, *contents, *class_name, *class_path, *exporter;
     const char *proxy, *state, *clear;
     const char **state_ignore, **content_ignore; /* each ends with NULL; may be NULL */
     bool state_at_least;

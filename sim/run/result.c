@@ -61,12 +61,26 @@ static void excuse(const struct sim_cluster *c, const struct sim_violation *from
     v->blame = copy_text(sim_blame_text(SIM_BLAME_CONFIGURATION));
 }
 
+/* An exporter is not blamed for what follows its report that it is misconfigured. */
+static bool follows_misconfiguration(const struct sim_cluster *c, uint32_t index) {
+    const struct sim_violation *own = sim_judges_violation(c->judges, index);
+    for (uint32_t i = 0; i < index && own->blame == SIM_BLAME_PLUGIN; i++) {
+        const struct sim_violation *earlier = sim_judges_violation(c->judges, i);
+        if (earlier->exporter == own->exporter && earlier->reason.id != NULL &&
+            strcmp(earlier->reason.id, "misconfigured") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void fill_violations(struct sim_cluster *c, struct wg_run_result *r) {
     for (uint32_t i = 0; i < sim_judges_violation_count(c->judges); i++) {
         const struct sim_violation *from = sim_judges_violation(c->judges, i);
         struct wg_result_violation *v = add_violation(r);
         v->invariant = copy_text(from->invariant);
-        v->blame = copy_text(sim_blame_text(from->blame));
+        uint32_t blame = follows_misconfiguration(c, i) ? SIM_BLAME_CONFIGURATION : from->blame;
+        v->blame = copy_text(sim_blame_text(blame));
         v->message = sim_refusals_explain(c->plugins.refusals, from, c->t0);
         excuse(c, from, v);
         fill_reason(&from->reason, v);

@@ -554,7 +554,7 @@ static const struct sim_field exporter_rows[] = {
     {"path", read_path, EXPORTER(path), 0, 0, false, NULL,
      "A shared object, relative to this file; one of `type`, `path` and `jarPath` is required.",
      NULL, NULL, SIM_SHAPE_TEXT},
-    /* These five are read by sim_load_program. */
+    /* These six are read by sim_load_program. */
     {"command", sim_read_nothing, 0, 0, 0, false, NULL,
      "For `type: stdio`: the program and its arguments.", NULL, NULL, SIM_SHAPE_NESTED},
     {"jarPath", sim_read_nothing, 0, 0, 0, false, NULL,
@@ -562,6 +562,10 @@ static const struct sim_field exporter_rows[] = {
      SIM_SHAPE_TEXT},
     {"className", sim_read_nothing, 0, 0, 0, false, NULL, "The exporter's class in that JAR.", NULL,
      NULL, SIM_SHAPE_TEXT},
+    {"classPath", sim_read_nothing, 0, 0, 0, false, NULL,
+     "Further JARs, folders of classes, or `FOLDER/*` for all JARs in a folder, relative to this "
+     "file. With it, `jarPath` is optional.",
+     NULL, NULL, SIM_SHAPE_NESTED},
     {"directory", sim_read_nothing, 0, 0, 0, false, NULL,
      "Working directory of a program or a JAR, relative to this file.", ".", NULL, SIM_SHAPE_TEXT},
     {"environment", sim_read_nothing, 0, 0, 0, false, NULL,

@@ -135,7 +135,8 @@ static void complete(struct sim_loader *loader, const struct sim_yaml_node *node
     if (json_string_length(class_name) == 0) {
         sim_load_error(loader, node, SIM_WG_MISSING, "its exporter `%s` has no className",
                        exporter->id);
-    } else if (json_object_get(program, "jarPath") == NULL) {
+    } else if (json_object_get(program, "jarPath") == NULL &&
+               json_object_get(program, "classPath") == NULL) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_MISSING,
                            "its exporter `%s` has no jarPath that ends in .jar", exporter->id);

@@ -62,6 +62,20 @@ static json_t *jar_of(struct sim_loader *loader, const struct sim_yaml_node *nod
     return place_of(loader, node, text);
 }
 
+static json_t *class_path_of(struct sim_loader *loader, const struct sim_yaml_node *node) {
+    if (node->kind != SIM_YAML_SEQUENCE || node->item_count == 0) {
+        struct sim_diagnostic *entry =
+            sim_load_error(loader, node, SIM_WG_WRONG_KIND, "expected a list of JARs and folders");
+        sim_diagnostic_help(entry, "for example `classPath: [target/classes, lib/*]`");
+        return NULL;
+    }
+    json_t *entries = json_array();
+    for (uint32_t i = 0; i < node->item_count; i++) {
+        json_array_append_new(entries, directory_of(loader, node->items[i]));
+    }
+    return entries;
+}
+
 static json_t *command_of(struct sim_loader *loader, const struct sim_yaml_node *node) {
     if (node->kind != SIM_YAML_SEQUENCE || node->item_count == 0) {
         struct sim_diagnostic *entry = sim_load_error(
@@ -92,8 +106,13 @@ static json_t *environment_of(struct sim_loader *loader, const struct sim_yaml_n
 static const struct {
     const char *key;
     json_t *(*read)(struct sim_loader *loader, const struct sim_yaml_node *node);
-} keys[] = {{"type", name_of},      {"command", command_of},     {"jarPath", jar_of},
-            {"className", name_of}, {"directory", directory_of}, {"environment", environment_of}};
+} keys[] = {{"type", name_of},
+            {"command", command_of},
+            {"jarPath", jar_of},
+            {"className", name_of},
+            {"classPath", class_path_of},
+            {"directory", directory_of},
+            {"environment", environment_of}};
 
 /* --- entries ---------------------------------------------------------------------------------- */
 
@@ -123,6 +142,7 @@ static bool check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
         exclude(loader, node, "path", "a program");
         exclude(loader, node, "jarPath", "a program");
         exclude(loader, node, "className", "a program");
+        exclude(loader, node, "classPath", "a program");
     } else if (has(node, "type") || has(node, "path")) {
         for (size_t i = 1; i < SIM_COUNT_OF(keys); i++) {
             exclude(loader, node, keys[i].key, "built-in exporters and shared objects");
@@ -133,9 +153,11 @@ static bool check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
                        SIM_PROGRAM_TYPE);
     } else if (!has(node, "className") && has(loader->root, "exportersFrom")) {
         exporter->from_file = true;
-    } else if (has(node, "className") || has(node, "jarPath")) {
+    } else if (has(node, "className") || has(node, "jarPath") || has(node, "classPath")) {
         need(loader, node, "className");
-        need(loader, node, "jarPath");
+        if (!has(node, "classPath")) {
+            need(loader, node, "jarPath");
+        }
     } else {
         return false;
     }
@@ -144,7 +166,9 @@ static bool check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
 
 static char *name_for_people(const json_t *program) {
     const json_t *command = json_object_get(program, "command");
-    const char *jar = json_string_value(json_object_get(program, "jarPath"));
+    const json_t *code = json_object_get(program, "jarPath");
+    const char *jar = json_string_value(
+        code != NULL ? code : json_array_get(json_object_get(program, "classPath"), 0));
     const char *class_name = json_string_value(json_object_get(program, "className"));
     char *text;
     size_t len;
@@ -203,6 +227,14 @@ bool sim_load_program(struct sim_loader *loader, const struct sim_yaml_node *nod
     return true;
 }
 
+static void dump_paths(const json_t *paths, struct sim_copy *copy, FILE *out) {
+    for (size_t i = 0; i < json_array_size(paths); i++) {
+        fputs(i == 0 ? "[" : ", ", out);
+        sim_copy_write_path(copy, json_string_value(json_array_get(paths, i)), out);
+    }
+    fputc(']', out);
+}
+
 void sim_dump_program(const struct sim_exporter_options *exporter, struct sim_copy *copy,
                       FILE *out) {
     json_t *program = json_loads(exporter->program_json, 0, NULL);
@@ -217,6 +249,8 @@ void sim_dump_program(const struct sim_exporter_options *exporter, struct sim_co
         fprintf(out, "\n    %s: ", keys[i].key);
         if (keys[i].read == jar_of || keys[i].read == directory_of) {
             sim_copy_write_path(copy, json_string_value(value), out);
+        } else if (keys[i].read == class_path_of) {
+            dump_paths(value, copy, out);
         } else {
             char *json = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT);
             bool is_name = keys[i].read == name_of;

@@ -41,6 +41,13 @@ struct sim_yaml_node *sim_working_directory_of(const struct sim_yaml_node *root)
     return is_text(named) ? named : NULL;
 }
 
+static void visit_path(struct sim_yaml_node *node,
+                       void (*visit)(void *ctx, struct sim_yaml_node *node), void *ctx) {
+    if (is_text(node) && node->text[0] != '$') { /* not ${run.folder} */
+        visit(ctx, node);
+    }
+}
+
 void sim_each_path(const struct sim_yaml_node *root,
                    void (*visit)(void *ctx, struct sim_yaml_node *node), void *ctx) {
     const struct sim_yaml_node *exporters = value_of(root, "exporters");
@@ -49,13 +56,15 @@ void sim_each_path(const struct sim_yaml_node *root,
     }
     for (uint32_t i = 0; exporters != NULL && i < exporters->item_count; i++) {
         const struct sim_yaml_node *exporter = exporters->items[i];
+        struct sim_yaml_node *class_path = value_of(exporter, "classPath");
         struct sim_yaml_node *nodes[] = {value_of(exporter, "path"), value_of(exporter, "jarPath"),
                                          value_of(exporter, "directory"),
                                          value_of(value_of(exporter, "sink"), "directory")};
         for (size_t k = 0; k < SIM_COUNT_OF(nodes); k++) {
-            if (is_text(nodes[k]) && nodes[k]->text[0] != '$') { /* not ${run.folder} */
-                visit(ctx, nodes[k]);
-            }
+            visit_path(nodes[k], visit, ctx);
+        }
+        for (uint32_t k = 0; class_path != NULL && k < class_path->item_count; k++) {
+            visit_path(class_path->items[k], visit, ctx);
         }
     }
 }

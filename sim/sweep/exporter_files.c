@@ -114,6 +114,44 @@ static void add_word(struct search *search, const char *folder, const char *word
     free(path);
 }
 
+static void add_files_below(struct search *search, const char *path) {
+    struct stat info;
+    if (stat(path, &info) != 0 || !is_new(search, path)) {
+        return;
+    }
+    if (S_ISREG(info.st_mode)) {
+        search->visit(search->ctx, path);
+    }
+    struct sim_listing listing = sim_list_folder(path, SIM_BY_BYTES);
+    for (size_t i = 0; i < listing.count; i++) {
+        char *below = cli_text("%s/%s", path, listing.names[i]);
+        bool is_folder = stat(below, &info) == 0 && S_ISDIR(info.st_mode);
+        if (is_folder ? is_candidate(listing.names[i])
+                      : strcmp(extension_of(below), ".class") == 0) {
+            add_files_below(search, below);
+        }
+        free(below);
+    }
+    free(listing.names);
+}
+
+/* A JAR, a folder of classes, or a folder of JARs followed by a star. */
+static void add_class_path_entry(struct search *search, const char *entry) {
+    if (strcmp(basename(entry), "*") != 0) {
+        add_files_below(search, entry);
+        return;
+    }
+    char *folder = cli_text("%.*s.", (int)strlen(entry) - 1, entry);
+    struct sim_listing listing = sim_list_folder(folder, SIM_BY_BYTES);
+    for (size_t i = 0; i < listing.count; i++) {
+        if (strcmp(extension_of(listing.names[i]), ".jar") == 0) {
+            add_word(search, folder, listing.names[i], strlen(listing.names[i]));
+        }
+    }
+    free(listing.names);
+    free(folder);
+}
+
 static void add_program(struct search *search, const char *program_json) {
     json_t *program = json_loads(program_json, 0, NULL);
     const json_t *command = json_object_get(program, "command");
@@ -125,6 +163,10 @@ static void add_program(struct search *search, const char *program_json) {
     }
     if (jar != NULL) {
         add_with_modules(search, jar);
+    }
+    const json_t *class_path = json_object_get(program, "classPath");
+    for (size_t i = 0; i < json_array_size(class_path); i++) {
+        add_class_path_entry(search, json_string_value(json_array_get(class_path, i)));
     }
     json_decref(program);
 }

@@ -5,6 +5,7 @@
 #include "sim/os/files.h"
 #include "sim/run/run.h"
 #include "sim/secrets/environment.h"
+#include "sim/sweep/java_host.h"
 #include "sim/sweep/preload.h"
 #include "sim/sweep/refused_args.h"
 
@@ -96,6 +97,9 @@ static int explain(const struct cli_job *job) {
 
 int cli_validate_exporters(const struct cli_selection *selection, uint32_t workers,
                            int64_t run_timeout_ns, bool only_built_in) {
+    if (!only_built_in && !cli_prepare_java_host(selection)) {
+        return CLI_FOREIGN;
+    }
     struct cli_sweep sweep = {.job_count = selection->count,
                               .workers = workers,
                               .run_timeout_ns = run_timeout_ns,

@@ -46,6 +46,7 @@ struct cli_run_arguments {
     bool coverage;
     bool require_reached, require_complete, list_unreached;
     bool resume;
+    bool debug;
     uint32_t retries;        /* of each red run */
     uint32_t repeat_percent; /* of the green ones */
     int64_t shrink_ns;       /* 0 = nothing is shrunk */

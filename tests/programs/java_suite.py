@@ -24,11 +24,11 @@ from harness import (
     new_folder,
     scenario,
 )
-from java_tools import fetch, host, java, jdk
+from java_tools import fetch, host, host_jars, java, javac, jdk
 
 
 def add_class(jar, library, name):
-    with zipfile.ZipFile(next(host().parent.glob(library))) as source:
+    with zipfile.ZipFile(next(one for one in host_jars() if one.match(library))) as source:
         jar.writestr(name, source.read(name))
 
 
@@ -36,7 +36,7 @@ def add_class(jar, library, name):
 def probe_jar():
     folder = new_folder()
     sources = (HERE / "java" / "probe").glob("*.java")
-    must(jdk() / "bin" / "javac", "-cp", host(), "-d", folder, *sources)
+    javac(host(), folder, *sources)
     with zipfile.ZipFile(folder / "probe.jar", "w") as jar:
         for path in folder.rglob("*.class"):
             jar.write(path, path.relative_to(folder))
@@ -148,13 +148,14 @@ def the_odd_records_of_the_kit_reach_every_getter():
     must(WAGGLE, "plugin", "test", probe_jar(), "--class", "probe.Looking", *options)
 
 
-def converse(args, records):
+def converse(args, records, suffix=""):
     """With the host alone; the folder in which the exporter has written."""
     folder = new_folder()
     calls = [{"do": "configure", **looking(args=args)}, {"do": "open", "position": -1}]
     calls += [{"do": "export", "record": record} for record in records]
     lines = "".join(json.dumps(call) + "\n" for call in calls)
-    command = [*java(os.environ["WAGGLE_JAVA_HOST"]), "waggle.host.Host"]
+    launcher = os.environ["WAGGLE_JAVA_HOST"].replace(".jar", suffix + ".jar")
+    command = [jdk() / "bin" / "java", "-jar", launcher]
     answers = must(*command, input=lines, variables={"WAGGLE_RUN_FOLDER": str(folder)})
     assert [json.loads(line).get("reason") for line in answers.splitlines()] == [None] * len(calls)
     return folder
@@ -184,9 +185,6 @@ def what_a_broker_would_not_load_is_named():
     Run(scenario(looking(className="java.lang.String"))).refuses(2, "does not implement")
     Run(scenario(looking(args={"unit": "weeks"}))).refuses(2, "weeks", "Looking.java")
     other = shutil.copy(probe_jar(), new_folder())
-    with zipfile.ZipFile(other, "a") as jar:
-        add_class(jar, "zeebe-exporter-api*", "io/camunda/zeebe/exporter/api/Exporter.class")
-    Run(scenario(looking(jarPath=other))).refuses(2, "`provided`")
     Path(other).write_text("<html>")
     Run(scenario(looking(jarPath=other))).refuses(2, "ZipException")
 

@@ -10,14 +10,14 @@ from harness import HERE, ROOT, execute, must
 
 SOURCE = ROOT / "exporters" / "java-host"
 HOST = ROOT / "build" / "java-host"
-QUICK = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "--sun-misc-unsafe-memory-access=allow"]
+QUICK = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dsun.misc.unsafe.memory.access=allow"]
 
 
 @functools.cache
 def jdk():
     found = execute(SOURCE / "build", "--jdk")
     if found.returncode != 0:
-        raise SkipTest("tool: JDK 24 or later is missing")
+        raise SkipTest("tool: JDK 21 or later is missing")
     if shutil.which("mvn") is None:
         raise SkipTest("tool: Maven is missing")
     return Path(found.stdout.strip())
@@ -32,19 +32,33 @@ def is_fresh(made, *sources):
 
 
 @functools.cache
-def host():
-    """The class path of its libraries."""
+def build_host():
     jdk()
-    if not is_fresh(HOST / "waggle-java-host.jar.jsa", *SOURCE.rglob("*")):
-        must(SOURCE / "build")
-    os.environ["WAGGLE_JAVA_HOST"] = str(HOST / "waggle-java-host.jar")
-    return HOST / "lib" / "*"
+    os.environ["WAGGLE_JAVA_HOST"] = must(SOURCE / "build").strip()
+
+
+def host_jars(api="8.6"):
+    """The libraries that the host offers with that version of the API."""
+    build_host()
+    stand_ins = [] if api in ("8.6", "8.7") else [HOST / "enums.jar"]
+    return sorted([*HOST.glob("lib/*.jar"), *HOST.glob(f"api/{api}/*.jar"), *stand_ins])
+
+
+def host(api="8.6"):
+    """The same as a class path."""
+    return ":".join(map(str, host_jars(api)))
+
+
+def javac(class_path, folder, *sources):
+    options = [f"-J{option}" for option in QUICK] + ["--release", 21, "-g", "-proc:none"]
+    must(jdk() / "bin" / "javac", *options, "-cp", class_path, "-d", folder, *sources)
 
 
 def fetch(profile):
     """The folder with the JARs of that profile."""
     pom, folder = HERE / "java" / "pom.xml", ROOT / "build" / "java-tests" / profile
-    variables = {"JAVA_HOME": str(jdk()), "MAVEN_OPTS": " ".join(QUICK)}
+    jdk()
+    variables = {"MAVEN_OPTS": " ".join(QUICK)}
     if not is_fresh(folder / "fetched", pom):
         shutil.rmtree(folder, ignore_errors=True)
         goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"

@@ -150,7 +150,7 @@ def what_cannot_start_is_refused_before_any_run():
     path = scenario(jar)
     Run(path).refuses(5, "x.jar: No such file")
     (path.parent / "x.jar").touch()
-    Run(path, variables={"WAGGLE_JAVA_HOME": str(path.parent)}).refuses(5, "Java 24 or later")
+    Run(path, variables={"WAGGLE_JAVA_HOME": str(path.parent)}).refuses(5, "Java 21 or later")
 
 
 @case

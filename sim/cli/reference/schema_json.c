@@ -258,7 +258,7 @@ static json_t *exporter_without(const char *others) {
 }
 
 static void add_programs(json_t *variants) {
-    json_t *program = exporter_without(" path jarPath className ");
+    json_t *program = exporter_without(" path jarPath className classPath ");
     fix_word(program, "type", "stdio");
     add(json_object_get(program, "required"), json_string("type"));
     add(json_object_get(program, "required"), json_string("command"));
@@ -275,7 +275,7 @@ static json_t *exporters(void) {
     for (uint32_t i = 0; i < sim_exporter_type_count; i++) {
         const struct sim_exporter_type *type = &sim_exporter_types[i];
         json_t *variant =
-            exporter_without(" path command jarPath className directory environment ");
+            exporter_without(" path command jarPath className classPath directory environment ");
         json_t *properties = json_object_get(variant, "properties");
         fix_word(variant, "type", type->name);
         if (type->args != NULL) {
@@ -287,7 +287,8 @@ static json_t *exporters(void) {
         set(variant, "description", json_string(type->about));
         add(variants, variant);
     }
-    json_t *foreign = exporter_without(" type command jarPath className directory environment ");
+    json_t *foreign =
+        exporter_without(" type command jarPath className classPath directory environment ");
     add(json_object_get(foreign, "required"), json_string("path"));
     set(foreign, "description", json_string("A shared object that implements waggle/exporter.h."));
     add(variants, foreign);

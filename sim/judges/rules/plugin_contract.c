@@ -55,6 +55,8 @@ static const char *reason_id(enum sim_breach breach) {
         return "invalid-metric";
     case SIM_BREACH_NO_TIMEOUT:
         return "no-timeout";
+    case SIM_BREACH_MISCONFIGURED:
+        return "misconfigured";
     case SIM_BREACH_BACKLOG:
         return "backlog-unbounded";
     case SIM_BREACH_RESOURCES:
@@ -76,7 +78,9 @@ static void on_breach(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->b >= b->setup->exporter_count) {
         return;
     }
-    judge_violate(b, RULE_PLUGIN_CONTRACT, reason_of(fact), SIM_BLAME_PLUGIN, fact->partition,
+    uint32_t blame =
+        fact->more == SIM_BREACH_MISCONFIGURED ? SIM_BLAME_CONFIGURATION : SIM_BLAME_PLUGIN;
+    judge_violate(b, RULE_PLUGIN_CONTRACT, reason_of(fact), blame, fact->partition,
                   (int32_t)fact->b, "exporter %s on broker %u %.*s",
                   judge_exporter_id(b, (uint32_t)fact->b), fact->node, (int)fact->len,
                   (const char *)fact->ptr);
@@ -93,6 +97,6 @@ const struct judge_rule judge_plugin_contract_rule = {
     .scope =
         "Every instance except those created for validation. Acknowledging a position again, or a "
         "lower one, is allowed and has no effect.",
-    .blame = "plugin",
+    .blame = "plugin; configuration if a library or a part of the API is missing",
     .on = {.fact[SIM_FACT_PLUGIN_RETURN] = on_return, .fact[SIM_FACT_PLUGIN_BREACH] = on_breach},
 };

@@ -24,6 +24,8 @@ final class Alarms {
   private static final long TICK = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long LOOK = TimeUnit.MICROSECONDS.toNanos(50);
   private static final long BLOCKED_AFTER = TimeUnit.SECONDS.toNanos(2);
+  // Stepping through a call takes long, but must not move the clock.
+  private static final boolean IS_DEBUGGED = Boolean.getBoolean("waggle.debug");
   private static final Thread CALLER = Thread.currentThread();
   private static final Set<Thread> SLEEPERS = ConcurrentHashMap.newKeySet();
   private static final TreeSet<Alarm> QUEUE =
@@ -163,7 +165,8 @@ final class Alarms {
   private static void watch() {
     while (true) {
       long began = callBegan;
-      boolean blocked = began != NEVER && System.nanoTime() - began > BLOCKED_AFTER;
+      boolean blocked = began != NEVER && System.nanoTime() - began > BLOCKED_AFTER
+          && !(IS_DEBUGGED && CALLER.getState() == Thread.State.RUNNABLE);
       if (blocked) {
         synchronized (Alarms.class) {
           pass(TICK);

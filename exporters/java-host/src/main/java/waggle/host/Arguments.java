@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -19,10 +20,17 @@ import com.fasterxml.jackson.databind.type.LogicalType;
 import io.camunda.zeebe.exporter.api.context.Configuration;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 
-/** The args of an exporter. As in a broker, case does not count and unknown keys are ignored. */
+/**
+ * The args of an exporter. As in a broker, case does not count, and unknown keys are ignored unless
+ * the class has the annotation StrictConfiguration.
+ */
 final class Arguments implements Configuration {
+  private static final String STRICT =
+      "Lio/camunda/zeebe/exporter/api/context/StrictConfiguration;";
   private static final ObjectMapper MAPPER = JsonMapper.builder()
       .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
       .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
@@ -35,9 +43,13 @@ final class Arguments implements Configuration {
 
   private final String id;
   private final Map<String, Object> arguments;
+  private final Capabilities capabilities;
+  private Set<String> unknown; // null until a strict class is instantiated
+  private boolean isConfigured;
 
-  Arguments(String id, JsonNode args) {
+  Arguments(String id, JsonNode args, Capabilities capabilities) {
     this.id = id;
+    this.capabilities = capabilities;
     arguments = Json.MAPPER.convertValue(args, new TypeReference<Map<String, Object>>() {});
   }
 
@@ -52,8 +64,39 @@ final class Arguments implements Configuration {
   }
 
   @Override
-  public <T> T instantiate(Class<T> type) {
-    return MAPPER.convertValue(arguments, type);
+  public synchronized <T> T instantiate(Class<T> type) {
+    if (!ClassFiles.hasAnnotation(type, STRICT)) {
+      return MAPPER.convertValue(arguments, type);
+    }
+    var keys = new UnknownKeys();
+    T result = MAPPER.copy().addHandler(keys).convertValue(arguments, type);
+    if (isConfigured && !keys.paths.isEmpty() && capabilities.use("strictConfiguration")) {
+      throw new IllegalArgumentException("unknown arguments: " + String.join(", ", keys.paths));
+    }
+    unknown = unknown == null ? new LinkedHashSet<>() : unknown;
+    unknown.addAll(keys.paths);
+    return result;
+  }
+
+  /** Waggle decides whether unknown arguments stop the broker. */
+  synchronized void endConfigure(ArrayNode actions) {
+    isConfigured = true;
+    if (unknown != null) {
+      unknown.forEach(Json.action(actions, "strict").putArray("unknown")::add);
+    }
+  }
+
+  private static final class UnknownKeys extends DeserializationProblemHandler {
+    private final Set<String> paths = new LinkedHashSet<>();
+
+    @Override
+    public boolean handleUnknownProperty(DeserializationContext context, JsonParser parser,
+        JsonDeserializer<?> deserializer, Object bean, String name) throws IOException {
+      parser.skipChildren();
+      String path = parser.getParsingContext().pathAsPointer().toString().replace('/', '.');
+      paths.add(path.endsWith("." + name) ? path.substring(1) : name);
+      return true;
+    }
   }
 
   /** Spring has made a map with the keys 0, 1, ... of each list; a lone value is a list of one. */

@@ -1,5 +1,6 @@
 package waggle.host;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
@@ -39,20 +40,24 @@ final class Conversation {
     return Thread.currentThread() == caller && current == controller;
   }
 
-  static void send(ArrayNode actions) {
+  /** Returns whether the result of the last action is `ok`. */
+  static boolean send(ArrayNode actions) {
     if (actions.isEmpty()) {
-      return;
+      return true;
     }
     ObjectNode answer = Json.MAPPER.createObjectNode().put("call", number);
     answer.set("actions", actions);
     try {
       answers.write((answer + "\n").getBytes(StandardCharsets.UTF_8));
-      if (calls.readLine() != null) {
-        return;
+      String line = calls.readLine();
+      if (line != null) {
+        JsonNode results = Json.MAPPER.readTree(line).path("results");
+        return results.path(actions.size() - 1).asText().equals("ok");
       }
     } catch (IOException failure) {
       failure.printStackTrace();
     }
     Runtime.getRuntime().halt(0); // Waggle is gone
+    return false;
   }
 }

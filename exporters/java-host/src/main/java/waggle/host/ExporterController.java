@@ -24,6 +24,8 @@ final class ExporterController implements Controller {
     position = storedPosition;
     toldPosition = storedPosition;
     metadata = storedMetadata;
+    hasNewMetadata = false;
+    tasks.clear(); // they ended with close
   }
 
   @Override
@@ -39,6 +41,26 @@ final class ExporterController implements Controller {
       drainAcknowledgement(actions);
       Conversation.send(actions);
     }
+  }
+
+  @Override
+  public boolean requestReplay(long after) {
+    if (!Conversation.isInCallOf(this)) {
+      return false;
+    }
+    ArrayNode actions = Json.MAPPER.createArrayNode();
+    drainAcknowledgement(actions);
+    Json.action(actions, "replay").put("position", after);
+    boolean isGranted = Conversation.send(actions);
+    if (isGranted) {
+      rewind(after);
+    }
+    return isGranted;
+  }
+
+  private synchronized void rewind(long after) {
+    position = Math.min(position, after);
+    toldPosition = position;
   }
 
   /** The new position leaves with the answer, after the actions so far. */

@@ -3,6 +3,7 @@ package waggle.host;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.camunda.zeebe.protocol.record.Record;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -11,6 +12,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The JVM of one broker process: answers the line protocol for all its Java exporters. */
@@ -20,12 +22,15 @@ public final class Host {
   // As in a broker, statics of a JAR are shared by partitions and last until the process ends.
   private final Map<String, JarLoader> loaders = new HashMap<>();
   private final Map<Long, Instance> instances = new HashMap<>();
+  private final List<String> classPath;
 
-  Host() {}
+  Host(List<String> classPath) {
+    this.classPath = classPath;
+  }
 
-  /** Serves standard input until it ends. */
+  /** Serves standard input until it ends. The arguments are the entries of `classPath`. */
   public static void main(String[] arguments) throws IOException {
-    if (arguments.length > 0) {
+    if (List.of(arguments).equals(List.of("--rehearse"))) {
       Rehearsal.play();
       return;
     }
@@ -34,7 +39,12 @@ public final class Host {
     System.setIn(InputStream.nullInputStream());
     System.setOut(System.err);
     Conversation.connect(calls, answers);
-    var host = new Host();
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      Linkage.note(failure);
+      System.err.print("Exception in thread \"" + thread.getName() + "\" ");
+      failure.printStackTrace();
+    });
+    var host = new Host(List.of(arguments));
     int status = 0;
     try {
       for (String line = calls.readLine(); line != null; line = calls.readLine()) {
@@ -61,20 +71,20 @@ public final class Host {
     Alarms.beginCall(call.path("now").asLong());
     try {
       if (what.equals("configure")) {
-        answer.putArray("features").add("instances").add("idle");
+        ArrayNode features = answer.putArray("features").add("instances").add("idle");
         instances.put(number, new Instance(loader(call.path("jarPath").asText()), call));
+        instances.get(number).describeFeatures(features);
       } else {
         Conversation.beginCall(call.path("call").asLong(), instances.get(number).controller());
-        dispatch(instances.get(number), what, call, line);
+        answer.put("result", dispatch(instances.get(number), what, call, line));
       }
     } catch (Throwable failure) {
-      answer.put("result", "retry").put("reason", Logs.describe(failure));
+      boolean reopens = what.equals("export") && instances.get(number).asksToReopen(failure);
+      answer.put("result", reopens ? "reopen" : "retry").put("reason", Logs.describe(failure));
+      Linkage.note(failure);
     }
     Conversation.endCall();
-    String misuse = Lifetime.takeMisuse();
-    if (misuse != null) {
-      answer.put("result", "fatal").put("reason", misuse);
-    }
+    addMistakes(answer);
     Thread.interrupted(); // an exporter's interrupt must not reach the next call
     ArrayNode actions = answer.putArray("actions");
     long slept = Alarms.endCall();
@@ -88,24 +98,45 @@ public final class Host {
     return answer;
   }
 
-  private static void dispatch(Instance instance, String what, JsonNode call, String line)
-      throws IOException, InterruptedException {
+  /** These fail the call even if they happened in another thread, or were caught. */
+  private static void addMistakes(ObjectNode answer) throws IOException {
+    String misuse = Lifetime.takeMisuse();
+    String linkage = Linkage.take();
+    if (linkage != null) {
+      answer.put("result", "retry").put("reason", linkage).put("misconfigured", true);
+    } else if (misuse != null) {
+      answer.put("result", "fatal").put("reason", misuse);
+    }
+  }
+
+  /** Returns the call's result. */
+  private static String dispatch(Instance instance, String what, JsonNode call, String line)
+      throws Exception {
     instance.enter();
     switch (what) {
       case "open" -> instance.open(
           call.path("position").asLong(), call.path("metadataBase64").binaryValue());
-      case "export" -> export(instance, call.path("record"), recordText(line));
+      case "accept", "export" -> {
+        return offer(instance, what, call.path("record"), recordText(line));
+      }
       case "timer" -> instance.timer(call.path("timer").asLong());
       case "idle" -> instance.idle();
+      case "purge" -> instance.purge();
       case "close" -> instance.close();
       default -> throw new IllegalStateException("build the Java host again: it lacks " + what);
     }
+    return "ok";
   }
 
-  private static void export(Instance instance, JsonNode record, String text) {
-    var lifetime = new Lifetime(record.path("position").asLong());
+  private static String offer(Instance instance, String what, JsonNode tree, String text) {
+    var lifetime = new Lifetime(tree.path("position").asLong());
     try {
-      instance.export(Records.of(record, text, lifetime));
+      Record<?> record = Records.of(tree, text, lifetime);
+      if (what.equals("accept")) {
+        return instance.accepts(record) ? "ok" : "filtered";
+      }
+      instance.export(record);
+      return "ok";
     } finally {
       lifetime.end();
     }
@@ -117,7 +148,7 @@ public final class Host {
 
   private JarLoader loader(String path) throws IOException {
     if (!loaders.containsKey(path)) {
-      loaders.put(path, new JarLoader(path));
+      loaders.put(path, new JarLoader(path, classPath));
     }
     return loaders.get(path);
   }

@@ -3,6 +3,7 @@ package waggle.host;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.camunda.zeebe.exporter.api.Exporter;
+import io.camunda.zeebe.exporter.api.ExporterException;
 import io.camunda.zeebe.protocol.record.Record;
 
 /** One exporter of one partition. Only the thread that answers calls comes here. */
@@ -14,6 +15,7 @@ final class Instance {
 
   private final JarLoader loader;
   private final Exporter exporter;
+  private final Capabilities capabilities;
   private final ExporterContext context;
   private final ExporterController controller = new ExporterController();
   private final ArrayNode actions = Json.MAPPER.createArrayNode();
@@ -27,9 +29,26 @@ final class Instance {
     this.loader = loader;
     enter();
     exporter = loader.newExporter(call.path("className").asText());
-    context = new ExporterContext(call);
+    capabilities = new Capabilities(call);
+    context = new ExporterContext(call, capabilities);
     exporter.configure(context);
-    context.describeFilter(Json.action(actions, "filter"));
+    context.arguments().endConfigure(actions);
+    context.filter().describe(Json.action(actions, "filter"));
+  }
+
+  void describeFeatures(ArrayNode features) {
+    if (capabilities.has("purge") && Capabilities.overrides(exporter, "purge")) {
+      features.add("purge");
+    }
+    if (context.filter().asksRecord()) {
+      features.add("acceptRecord");
+    }
+  }
+
+  /** Older APIs have no compensation to ask for. */
+  boolean asksToReopen(Throwable failure) {
+    return capabilities.has("reopen") && failure instanceof ExporterException exception
+        && exception.getCompensation() == ExporterException.Compensation.REOPEN;
   }
 
   ExporterController controller() {
@@ -42,13 +61,24 @@ final class Instance {
 
   void open(long position, byte[] metadata) {
     controller.reset(position, metadata);
+    accepted = -1;
+    armedFor = Alarms.NEVER;
     exporter.open(controller);
     isOpen = true;
   }
 
+  /** A record that the other filter methods reject by now is skipped in export. */
+  boolean accepts(Record<?> record) {
+    return !context.filter().acceptsMetadata(record) || context.filter().acceptsRecord(record);
+  }
+
+  void purge() throws Exception {
+    exporter.purge();
+  }
+
   void export(Record<?> record) {
     long position = record.getPosition();
-    if (context.accepts(record)) {
+    if (context.filter().acceptsMetadata(record)) {
       exporter.export(record);
       accepted = position;
       return;
@@ -91,6 +121,7 @@ final class Instance {
   void drainTo(ArrayNode answer) {
     answer.addAll(actions);
     actions.removeAll();
+    capabilities.drainTo(answer);
     controller.drainTo(answer, isOpen);
     long next = Alarms.next();
     if (isOpen && next < armedFor) {

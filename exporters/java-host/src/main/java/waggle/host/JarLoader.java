@@ -6,33 +6,71 @@ import java.io.InputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.net.URLConnection;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.CodeSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import java.util.zip.ZipException;
 
-/** Loads from the JAR first and from the host second, as a broker does. */
+/** Loads from the JAR first, from `classPath` second and from the host last. */
 final class JarLoader extends URLClassLoader {
-  private final TimeRewriter rewriter = new TimeRewriter(this);
+  // The exporter and the host exchange objects of these packages, so both need the same classes.
+  private static final List<String> SHARED = List.of("io.camunda.zeebe.exporter.api.",
+      "io.camunda.zeebe.protocol.", "org.slf4j.", "io.micrometer.");
 
-  JarLoader(String path) throws IOException {
-    super(new URL[] {Path.of(path).toUri().toURL()}, JarLoader.class.getClassLoader());
-    new JarFile(path).close(); // or a damaged JAR would only seem to lack the class
+  /** The JAR is empty if all code is on the class path. */
+  JarLoader(String jar, List<String> classPath) throws IOException {
+    super(new URL[0], JarLoader.class.getClassLoader());
+    List<Path> entries = new ArrayList<>(jar.isEmpty() ? List.of() : List.of(Path.of(jar)));
+    for (String entry : classPath) {
+      entries.addAll(expand(Path.of(entry)));
+    }
+    for (Path entry : entries) {
+      checkReadable(entry);
+      addURL(entry.toUri().toURL());
+    }
+  }
+
+  private static List<Path> expand(Path entry) throws IOException {
+    if (!entry.endsWith("*")) {
+      return List.of(entry);
+    }
+    try (Stream<Path> files = Files.list(entry.getParent())) {
+      return files.filter(file -> file.toString().matches("(?is).*\\.jar")).sorted().toList();
+    }
+  }
+
+  /** Otherwise a damaged JAR would only seem to lack a class. */
+  private static void checkReadable(Path entry) throws IOException {
+    try {
+      if (!Files.isDirectory(entry)) {
+        new JarFile(entry.toFile()).close();
+      }
+    } catch (ZipException failure) {
+      throw new ZipException(entry.getFileName() + ": " + failure.getMessage());
+    }
   }
 
   Exporter newExporter(String className) throws ReflectiveOperationException {
     OwnPackages.addThatOf(className);
     Class<?> type = loadClass(className);
     if (!Exporter.class.isAssignableFrom(type)) {
-      boolean hasApi = findResource(fileOf(Exporter.class.getName())) != null;
-      throw new ClassCastException(hasApi
-          ? "the JAR has a copy of the exporter API: give that dependency the scope `provided`"
-          : className + " does not implement " + Exporter.class.getName());
+      throw new ClassCastException(className + " does not implement " + Exporter.class.getName());
     }
     return (Exporter) type.getConstructor().newInstance();
   }
 
-  private static String fileOf(String className) {
-    return className.replace('.', '/') + ".class";
+  private boolean comesFromHost(String name) {
+    for (String prefix : SHARED) {
+      if (name.startsWith(prefix)) {
+        return getParent().getResource(ClassFiles.fileOf(name)) != null;
+      }
+    }
+    return name.startsWith("java.");
   }
 
   @Override
@@ -42,8 +80,8 @@ final class JarLoader extends URLClassLoader {
       if (loaded != null) {
         return loaded;
       }
-      URL file = name.startsWith("java.") ? null : findResource(fileOf(name));
-      if (file == null) {
+      URL file = findResource(ClassFiles.fileOf(name));
+      if (file == null || comesFromHost(name)) {
         return getParent().loadClass(name);
       }
       return OwnPackages.have(name) ? defineRewritten(name, file) : findClass(name);
@@ -52,20 +90,25 @@ final class JarLoader extends URLClassLoader {
 
   private Class<?> defineRewritten(String name, URL file) throws ClassNotFoundException {
     try {
-      if (!(file.openConnection() instanceof JarURLConnection jar)) {
-        return findClass(name);
-      }
-      try (InputStream in = jar.getInputStream()) {
-        byte[] bytes = rewriter.rewrite(in.readAllBytes());
-        String packageName = OwnPackages.packageOf(name);
-        if (getDefinedPackage(packageName) == null && jar.getManifest() != null) {
-          definePackage(packageName, jar.getManifest(), jar.getJarFileURL());
-        }
-        var source = new CodeSource(jar.getJarFileURL(), jar.getCertificates());
-        return defineClass(name, bytes, 0, bytes.length, source);
+      URLConnection connection = file.openConnection();
+      try (InputStream in = connection.getInputStream()) {
+        byte[] bytes = TimeRewriter.rewrite(in.readAllBytes());
+        return defineClass(name, bytes, 0, bytes.length, sourceOf(name, connection));
       }
     } catch (IOException failure) {
       throw new ClassNotFoundException(name, failure);
     }
+  }
+
+  /** Also defines the class's package from the manifest, if there is one. */
+  private CodeSource sourceOf(String name, URLConnection connection) throws IOException {
+    if (!(connection instanceof JarURLConnection jar)) {
+      return null;
+    }
+    String packageName = OwnPackages.packageOf(name);
+    if (getDefinedPackage(packageName) == null && jar.getManifest() != null) {
+      definePackage(packageName, jar.getManifest(), jar.getJarFileURL());
+    }
+    return new CodeSource(jar.getJarFileURL(), jar.getCertificates());
   }
 }

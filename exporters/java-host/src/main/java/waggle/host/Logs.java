@@ -37,6 +37,7 @@ public final class Logs implements SLF4JServiceProvider {
 
   /** The cause goes first, because reports cut long lines. */
   static void add(String level, String message, Throwable failure) {
+    Linkage.noteIfOfApi(failure);
     String text = cut(failure == null ? message : describe(failure) + "; " + message);
     synchronized (LINES) {
       if (LINES.size() < LINES_MAX) {
@@ -73,7 +74,7 @@ public final class Logs implements SLF4JServiceProvider {
     return cut(cause) + place + (addsNothing ? "" : "; " + cut(outer));
   }
 
-  private static String placeOf(Throwable failure) {
+  static String placeOf(Throwable failure) {
     for (StackTraceElement frame : failure.getStackTrace()) {
       if (OwnPackages.have(frame.getClassName())) {
         return " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")";

@@ -2,6 +2,7 @@ package waggle.host;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.camunda.zeebe.protocol.record.Record;
 import io.camunda.zeebe.protocol.record.ValueType;
 import io.camunda.zeebe.protocol.record.ValueTypeMapping;
@@ -121,9 +122,10 @@ final class Records implements InvocationHandler {
       return items;
     }
     if (type.isMapLikeType()) {
-      Map<String, Object> entries = new LinkedHashMap<>();
+      Map<Object, Object> entries = new LinkedHashMap<>();
       for (var entry : value.properties()) {
-        entries.put(entry.getKey(), convert(entry.getValue(), type.getContentType()));
+        entries.put(convert(TextNode.valueOf(entry.getKey()), type.getKeyType()),
+            convert(entry.getValue(), type.getContentType()));
       }
       return entries;
     }

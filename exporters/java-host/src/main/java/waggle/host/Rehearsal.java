@@ -40,7 +40,7 @@ public final class Rehearsal implements Exporter {
   }
 
   static void play() throws IOException {
-    var host = new Host();
+    var host = new Host(List.of());
     String jar = Json.MAPPER.writeValueAsString(makeJar().toString());
     for (String line : CALLS.formatted(jar).split("\n")) {
       String answer = host.answer(line).toString();

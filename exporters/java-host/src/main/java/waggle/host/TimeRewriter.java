@@ -1,169 +1,141 @@
 package waggle.host;
 
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.ClassHierarchyResolver;
-import java.lang.classfile.ClassHierarchyResolver.ClassHierarchyInfo;
-import java.lang.classfile.ClassModel;
-import java.lang.classfile.ClassTransform;
-import java.lang.classfile.CodeBuilder;
-import java.lang.classfile.CodeElement;
-import java.lang.classfile.MethodModel;
-import java.lang.classfile.Opcode;
-import java.lang.classfile.instruction.InvokeDynamicInstruction;
-import java.lang.classfile.instruction.InvokeInstruction;
-import java.lang.classfile.instruction.NewObjectInstruction;
-import java.lang.constant.ClassDesc;
-import java.lang.constant.ConstantDesc;
-import java.lang.constant.ConstantDescs;
-import java.lang.constant.DirectMethodHandleDesc;
-import java.lang.constant.DynamicCallSiteDesc;
-import java.lang.constant.MethodHandleDesc;
-import java.lang.constant.MethodTypeDesc;
-import java.lang.invoke.MethodType;
-import java.lang.reflect.Method;
-import java.time.Clock;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneId;
-import java.util.Date;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.Timer;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Handle;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
 
 /** Points a class's uses of the JDK's clocks and timers at virtual ones while it is loaded. */
-final class TimeRewriter {
-  private static final ClassDesc VIRTUAL = of(VirtualTime.class);
-  private static final ClassDesc CLOCK = of(Clock.class);
-  private static final Set<ClassDesc> OWNERS = Set.of(of(System.class), of(Thread.class), CLOCK,
-      of(Instant.class), of(InstantSource.class), of(TimeUnit.class), of(Executors.class));
-  private static final Map<ClassDesc, ClassDesc> SUBCLASSES = Map.of(
-      of(Timer.class), of(VirtualTimer.class),
-      of(ScheduledThreadPoolExecutor.class), of(VirtualScheduler.class));
+final class TimeRewriter extends ClassVisitor {
+  private static final String VIRTUAL = Type.getInternalName(VirtualTime.class);
+  private static final String THREAD = "java/lang/Thread";
+  private static final String CLOCK = "Ljava/time/Clock;";
+  private static final String ZONE = "(Ljava/time/ZoneId;)";
+  private static final Set<String> OWNERS = Set.of("java/lang/System", THREAD, "java/time/Clock",
+      "java/time/Instant", "java/time/InstantSource", "java/util/concurrent/TimeUnit",
+      "java/util/concurrent/Executors");
+  private static final Map<String, String> SUBCLASSES = Map.of(
+      "java/util/Timer", Type.getInternalName(VirtualTimer.class),
+      "java/util/concurrent/ScheduledThreadPoolExecutor",
+      Type.getInternalName(VirtualScheduler.class));
   private static final Set<String> TWINS = twins();
 
-  private final ClassFile files;
+  private final String thisClass;
+  private final String superclass;
+  private boolean hasChanged;
 
-  TimeRewriter(ClassLoader loader) {
-    // A method may name optional libraries that are not there.
-    ClassHierarchyResolver hierarchy = ClassHierarchyResolver.ofResourceParsing(loader)
-        .orElse(missing -> ClassHierarchyInfo.ofClass(ConstantDescs.CD_Object)).cached();
-    files = ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(hierarchy));
+  private TimeRewriter(ClassReader reader, ClassWriter writer) {
+    super(Opcodes.ASM9, writer);
+    thisClass = reader.getClassName();
+    superclass = reader.getSuperName();
   }
 
-  private static ClassDesc of(Class<?> type) {
-    return ClassDesc.of(type.getName());
+  static byte[] rewrite(byte[] bytes) {
+    ClassReader reader = ClassFiles.reader(bytes);
+    // No replacement changes a stack map frame, so optional libraries need not be present.
+    var writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
+    var rewriter = new TimeRewriter(reader, writer);
+    reader.accept(rewriter, 0);
+    return rewriter.hasChanged ? ClassFiles.withVersionOf(bytes, writer.toByteArray()) : bytes;
   }
 
   private static Set<String> twins() {
     Set<String> twins = new HashSet<>();
-    for (Method method : VirtualTime.class.getDeclaredMethods()) {
-      var type = MethodType.methodType(method.getReturnType(), method.getParameterTypes());
-      twins.add(method.getName() + type.descriptorString());
+    for (var method : VirtualTime.class.getDeclaredMethods()) {
+      twins.add(method.getName() + Type.getMethodDescriptor(method));
     }
     return twins;
   }
 
-  private static boolean hasTwin(ClassDesc owner, String name, MethodTypeDesc type) {
-    return OWNERS.contains(owner) && TWINS.contains(name + type.descriptorString());
-  }
-
-  byte[] rewrite(byte[] bytes) {
-    ClassModel model = files.parse(bytes);
-    if (model.methods().stream().noneMatch(method -> usesTime(model, method))) {
-      return bytes;
+  /** The descriptor of the method's static twin in VirtualTime, or null if it has none. */
+  private static String twinOf(boolean isStatic, String owner, String name, String descriptor) {
+    if (!OWNERS.contains(owner)) {
+      return null;
     }
-    return files.transformClass(model, ClassTransform.transformingMethodBodies(
-        method -> usesTime(model, method), (code, element) -> {
-          Consumer<CodeBuilder> other = replacement(model, element);
-          if (other == null) {
-            code.with(element);
-          } else {
-            other.accept(code);
-          }
-        }));
+    String twin = isStatic ? descriptor : "(L" + owner + ";" + descriptor.substring(1);
+    return TWINS.contains(name + twin) ? twin : null;
   }
 
-  private static boolean usesTime(ClassModel model, MethodModel method) {
-    return method.code().isPresent()
-        && method.code().get().elementStream().anyMatch(each -> replacement(model, each) != null);
-  }
-
-  /** What is written in place of the element; null if it stays. */
-  private static Consumer<CodeBuilder> replacement(ClassModel model, CodeElement element) {
-    if (element instanceof NewObjectInstruction creation) {
-      ClassDesc subclass = subclass(model, creation.className().asSymbol());
-      return subclass == null ? null : code -> code.new_(subclass);
-    }
-    if (element instanceof InvokeInstruction call) {
-      return call.name().equalsString(ConstantDescs.INIT_NAME)
-          ? forConstructor(model, call) : forCall(model, call);
-    }
-    return element instanceof InvokeDynamicInstruction site ? forReference(site) : null;
-  }
-
-  private static boolean inherits(ClassModel model, ClassDesc type) {
-    return model.superclass().isPresent() && model.superclass().get().asSymbol().equals(type);
+  /** LocalDate and the like all have now(), now(ZoneId) and now(Clock). */
+  private static boolean readsSystemClock(String owner, String name, String descriptor) {
+    return name.equals("now") && owner.matches("java/time/\\w+")
+        && (descriptor.startsWith("()") || descriptor.startsWith(ZONE));
   }
 
   /** A subclass of the exporter's own has to call the constructor of what it extends. */
-  private static ClassDesc subclass(ClassModel model, ClassDesc type) {
-    return inherits(model, type) ? null : SUBCLASSES.get(type);
+  private String typeToCreate(String type) {
+    String created = type.equals(superclass) ? type : SUBCLASSES.getOrDefault(type, type);
+    hasChanged |= !created.equals(type);
+    return created;
   }
 
-  private static Consumer<CodeBuilder> forConstructor(ClassModel model, InvokeInstruction call) {
-    ClassDesc owner = call.owner().asSymbol();
-    MethodTypeDesc type = call.typeSymbol();
-    if (owner.equals(of(Date.class)) && type.parameterCount() == 0) {
-      return code -> code
-          .invokestatic(VIRTUAL, "currentTimeMillis", MethodTypeDesc.of(ConstantDescs.CD_long))
-          .invokespecial(owner, ConstantDescs.INIT_NAME,
-              type.insertParameterTypes(0, ConstantDescs.CD_long));
-    }
-    ClassDesc subclass = subclass(model, owner);
-    return subclass == null ? null
-        : code -> code.invokespecial(subclass, ConstantDescs.INIT_NAME, type);
+  @Override
+  public MethodVisitor visitMethod(
+      int access, String name, String descriptor, String signature, String[] exceptions) {
+    return new Code(super.visitMethod(access, name, descriptor, signature, exceptions));
   }
 
-  private static Consumer<CodeBuilder> forCall(ClassModel model, InvokeInstruction call) {
-    ClassDesc owner = call.owner().asSymbol();
-    String name = call.name().stringValue();
-    MethodTypeDesc type = call.opcode() == Opcode.INVOKESTATIC
-        ? call.typeSymbol() : call.typeSymbol().insertParameterTypes(0, owner);
-    boolean isInheritedSleep = name.equals("sleep") && inherits(model, of(Thread.class))
-        && call.owner().equals(model.thisClass());
-    if (hasTwin(isInheritedSleep ? of(Thread.class) : owner, name, type)) {
-      return code -> code.invokestatic(VIRTUAL, name, type);
+  private final class Code extends MethodVisitor {
+    Code(MethodVisitor next) {
+      super(Opcodes.ASM9, next);
     }
-    // LocalDate and its kin all have now(), now(ZoneId) and now(Clock).
-    boolean hasZone = type.parameterList().equals(List.of(of(ZoneId.class)));
-    if (name.equals("now") && owner.packageName().equals("java.time")
-        && (hasZone || type.parameterCount() == 0)) {
-      return code -> code
-          .invokestatic(
-              VIRTUAL, hasZone ? "system" : "systemDefaultZone", type.changeReturnType(CLOCK))
-          .invokestatic(owner, name, MethodTypeDesc.of(owner, CLOCK));
-    }
-    return null;
-  }
 
-  /** Method references, such as System::nanoTime. */
-  private static Consumer<CodeBuilder> forReference(InvokeDynamicInstruction site) {
-    ConstantDesc[] arguments = site.bootstrapArgs().toArray(ConstantDesc[]::new);
-    for (int i = 0; i < arguments.length; i++) {
-      if (arguments[i] instanceof DirectMethodHandleDesc target
-          && hasTwin(target.owner(), target.methodName(), target.invocationType())) {
-        arguments[i] = MethodHandleDesc.ofMethod(DirectMethodHandleDesc.Kind.STATIC, VIRTUAL,
-            target.methodName(), target.invocationType());
-        return code -> code.invokedynamic(DynamicCallSiteDesc.of(
-            site.bootstrapMethod(), site.name().stringValue(), site.typeSymbol(), arguments));
+    private void callTwin(String name, String descriptor) {
+      hasChanged = true;
+      super.visitMethodInsn(Opcodes.INVOKESTATIC, VIRTUAL, name, descriptor, false);
+    }
+
+    @Override
+    public void visitTypeInsn(int opcode, String type) {
+      super.visitTypeInsn(opcode, opcode == Opcodes.NEW ? typeToCreate(type) : type);
+    }
+
+    @Override
+    public void visitMethodInsn(
+        int opcode, String owner, String name, String descriptor, boolean isInterface) {
+      boolean isInheritedSleep =
+          name.equals("sleep") && THREAD.equals(superclass) && owner.equals(thisClass);
+      String twin = twinOf(
+          opcode == Opcodes.INVOKESTATIC, isInheritedSleep ? THREAD : owner, name, descriptor);
+      boolean isConstructor = name.equals("<init>");
+      if (twin != null) {
+        callTwin(name, twin);
+      } else if (isConstructor && owner.equals("java/util/Date") && descriptor.equals("()V")) {
+        callTwin("currentTimeMillis", "()J");
+        super.visitMethodInsn(opcode, owner, name, "(J)V", false);
+      } else if (readsSystemClock(owner, name, descriptor)) {
+        boolean hasZone = descriptor.startsWith(ZONE);
+        callTwin(hasZone ? "system" : "systemDefaultZone", (hasZone ? ZONE : "()") + CLOCK);
+        super.visitMethodInsn(opcode, owner, name, "(" + CLOCK + ")L" + owner + ";", false);
+      } else {
+        String target = isConstructor ? typeToCreate(owner) : owner;
+        super.visitMethodInsn(opcode, target, name, descriptor, isInterface);
       }
     }
-    return null;
+
+    /** Method references, such as System::nanoTime. */
+    @Override
+    public void visitInvokeDynamicInsn(
+        String name, String descriptor, Handle bootstrap, Object... arguments) {
+      Object[] replaced = arguments.clone();
+      for (int i = 0; i < replaced.length; i++) {
+        if (replaced[i] instanceof Handle target) {
+          String twin = twinOf(target.getTag() == Opcodes.H_INVOKESTATIC, target.getOwner(),
+              target.getName(), target.getDesc());
+          if (twin != null) {
+            hasChanged = true;
+            replaced[i] =
+                new Handle(Opcodes.H_INVOKESTATIC, VIRTUAL, target.getName(), twin, false);
+          }
+        }
+      }
+      super.visitInvokeDynamicInsn(name, descriptor, bootstrap, replaced);
+    }
   }
 }

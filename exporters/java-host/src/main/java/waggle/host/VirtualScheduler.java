@@ -158,6 +158,7 @@ public final class VirtualScheduler extends ScheduledThreadPoolExecutor {
       if (period != 0) { // the JDK ends it in silence, and nobody would know why nothing is flushed
         Logs.add("warning", "a periodic task has ended for good", failure);
       }
+      Linkage.note(failure);
       super.setException(failure);
     }
 

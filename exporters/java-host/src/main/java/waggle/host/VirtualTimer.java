@@ -80,6 +80,7 @@ public final class VirtualTimer extends Timer {
       task.run();
     } catch (Throwable failure) {
       Logs.add("warning", "a timer has ended for good", failure);
+      Linkage.note(failure);
       cancel();
     }
     if (period > 0 && !scheduler.isShutdown()) {

@@ -1,0 +1,8 @@
+package io.camunda.zeebe.protocol.record.value;
+
+/** What an authorization applies to. A stand-in: see package-info.java. */
+public enum AuthorizationResourceType {
+  AUDIT_LOG, AUTHORIZATION, BATCH, CLUSTER_VARIABLE, COMPONENT, DECISION_DEFINITION,
+  DECISION_REQUIREMENTS_DEFINITION, DOCUMENT, EXPRESSION, GLOBAL_LISTENER, GROUP, MAPPING_RULE,
+  MESSAGE, PROCESS_DEFINITION, RESOURCE, ROLE, SYSTEM, TENANT, UNSPECIFIED, USER, USER_TASK
+}

@@ -1,0 +1,63 @@
+/* See java_host.h. The script decides what is out of date, and locks out other builds. */
+#include "sim/sweep/java_host.h"
+
+#include "exporters/loader/debugger.h"
+#include "exporters/loader/java.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define DEBUG_RUN_TIMEOUT (365 * 24 * 60 * WG_MINUTE)
+
+static bool has_java_exporter(const struct cli_selection *selection) {
+    for (uint32_t i = 0; i < selection->count; i++) {
+        const struct sim_scenario *scenario = selection->scenarios[i];
+        for (uint32_t k = 0; k < scenario->exporter_count; k++) {
+            if (scenario->exporters[k].bound_args_json != NULL) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* In our own process group, unlike sim_child_start, so that Ctrl-C ends it too. */
+static bool run_builder(char *script) {
+    posix_spawn_file_actions_t actions;
+    pid_t pid;
+    int status = 1;
+    posix_spawn_file_actions_init(&actions);
+    posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
+    int error = posix_spawn(&pid, script, &actions, NULL, (char *[]){script, NULL}, environ);
+    posix_spawn_file_actions_destroy(&actions);
+    if (error != 0) {
+        fprintf(stderr, "waggle: cannot start %s: %s\n", script, strerror(error));
+        return false;
+    }
+    while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+    }
+    return status == 0;
+}
+
+bool cli_prepare_java_host(const struct cli_selection *selection) {
+    char path[PATH_MAX], message[256];
+    /* If Java or the host is missing, the start of the exporter says so. */
+    return !has_java_exporter(selection) || !wg_java_find(path, message, sizeof message) ||
+           !wg_java_find_builder(path) || run_builder(path);
+}
+
+bool cli_start_debugging(const struct cli_selection *selection, int64_t *ret_run_timeout_ns) {
+    if (!has_java_exporter(selection)) {
+        fputs("waggle: --debug needs a Java exporter\n", stderr);
+        return false;
+    }
+    wg_debugger_enable();
+    *ret_run_timeout_ns = DEBUG_RUN_TIMEOUT;
+    return true;
+}

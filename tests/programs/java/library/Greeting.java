@@ -1,0 +1,10 @@
+package library;
+
+/** Stands for a library with the scope `provided`, which is not in the exporter's JAR. */
+public final class Greeting {
+  private Greeting() {}
+
+  public static String text() {
+    return "hello from the library";
+  }
+}

@@ -1,0 +1,298 @@
+#!/usr/bin/env python3
+"""Java exporters and the versions of Zeebe: the API, the class path, the contract, the debugger."""
+
+import functools
+import json
+import os
+import re
+import shutil
+import subprocess
+import time
+import zipfile
+from concurrent.futures import ThreadPoolExecutor
+from unittest import SkipTest
+
+from harness import (
+    HERE,
+    KILL,
+    ONE_BROKER,
+    WAGGLE,
+    Run,
+    case,
+    execute,
+    main,
+    must,
+    new_folder,
+    scenario,
+)
+from java_tools import SOURCE, fetch, host, host_jars, javac, jdk
+
+LISTING = 'cd "${run.folder}" && touch records && cat records'
+SHORT = [{"process": "one-task", "rate": "2/s", "until": "3s"}]
+VERSIONS = ("8.6", "8.7", "8.8", "8.9", "8.10")
+
+
+def pack(folder, *libraries):
+    """A JAR of the folder's classes and those of the libraries."""
+    path = new_folder() / f"{folder.name}.jar"
+    with zipfile.ZipFile(path, "w") as jar:
+        for file in folder.rglob("*.class"):
+            jar.write(file, file.relative_to(folder))
+        for library in libraries:
+            with zipfile.ZipFile(library) as source:
+                for name in source.namelist():
+                    if name.endswith(".class") and "module-info" not in name:
+                        jar.writestr(name, source.read(name))
+    return str(path)
+
+
+@functools.cache
+def classes():
+    """The folders of the exporter's classes and of its library's."""
+    own, library = new_folder() / "classes", new_folder() / "library"
+    javac(host("8.10"), own, HERE / "java/api/Modern.java", HERE / "java/library/Greeting.java")
+    library.mkdir()
+    shutil.move(own / "library", library)
+    return own, library
+
+
+@functools.cache
+def jar():
+    return pack(classes()[0])
+
+
+def modern(use="", args=None, **keys):
+    exporter = {"id": "mine", "className": "api.Modern", "jarPath": jar(), **keys}
+    exporter |= {"args": {"use": use, **(args or {})}, "sink": {"contents": LISTING}}
+    return {key: value for key, value in exporter.items() if value is not None}
+
+
+def under(version, exporter, **keys):
+    keys = {"workload": SHORT, "cluster": {**ONE_BROKER, "version": version}, **keys}
+    return scenario(exporter, **keys)
+
+
+def stored(run):
+    return [json.loads(line) for line in run.stored("records")]
+
+
+def blames_configuration(run, *words):
+    assert run.code == 1 and {one["blame"] for one in run.violations} == {"configuration"}, run
+    assert all(word in run.violations[0]["message"] for word in words), run
+
+
+def card(code, *words):
+    options = ["--out", new_folder() / "out", "--format", "json", "-j", 1]
+    done = execute(WAGGLE, "plugin", "test", *words, *options)
+    assert done.returncode == code, done.stdout + done.stderr
+    return {one["name"]: one for one in json.loads(done.stdout)["situations"]}
+
+
+@case
+def a_jar_runs_through_a_failover_with_the_api_of_its_version():
+    try:
+        jdk()
+    except SkipTest as reason:
+        assert not os.environ.get("CI"), f"this test must not be skipped in CI: {reason}"
+        raise
+    path = scenario(modern("getter"), cluster={"version": "8.8"}, faults=[KILL])
+    assert any(note.startswith("path [") for note in Run(path).passes().stored("notes"))
+    lack = "exporter API 8.6 has no ProcessInstanceRecordValue.getElementInstancePath()"
+    blames_configuration(Run(under("8.6", modern("getter"))), lack, "Modern.java", "has it")
+
+
+@case
+def a_linkage_error_blames_the_configuration_wherever_it_happens():
+    Run(under("8.6", modern("constant"))).refuses(
+        2, "configuration", "exporter API 8.6 has no ValueType.RESOURCE", "has it"
+    )
+    Run(under("8.8", modern("constant"))).passes()
+    for use in ("timer", "executor"):
+        words = ("API 8.8 (used for Zeebe 8.9) has no Context.getClusterId()", "8.10 has it")
+        blames_configuration(Run(under("8.9", modern(use))), *words)
+    words = ("has no ExporterException$Compensation", "8.10 has it")
+    blames_configuration(Run(under("8.8", modern("reopen"))), *words)
+
+
+@case
+def a_class_for_a_newer_java_is_named():
+    folder = shutil.copytree(classes()[0], new_folder() / "classes")
+    code = bytearray((folder / "api/Modern.class").read_bytes())
+    code[7] = 99  # the major version
+    (folder / "api/Modern.class").write_bytes(code)
+    Run(under("8.6", modern(jarPath=pack(folder)))).refuses(2, "api.Modern needs a newer Java")
+
+
+@case
+def a_jar_of_the_oldest_api_runs_under_each_version():
+    folder = new_folder() / "classes"
+    javac(f"{fetch('api-8.0')}/*:{host()}", folder, HERE / "java/old/Early.java")
+    exporter = {"id": "mine", "className": "old.Early", "jarPath": pack(folder)}
+    for version in VERSIONS:
+        run = Run(under(version, exporter)).passes()
+        assert "job with 3 retries" in str(run.result["logs"]), run
+
+
+@case
+def a_jar_that_bundles_an_api_gets_the_brokers():
+    for built, version in (("8.10", "8.6"), ("8.6", "8.10")):
+        bundle = pack(classes()[0], *(one for one in host_jars(built) if "jackson" not in one.name))
+        Run(under(version, modern("jackson", jarPath=bundle))).passes()
+
+
+@case
+def the_class_path_adds_libraries_or_holds_all_code():
+    own, library = classes()
+    Run(under("8.6", modern("library"))).refuses(2, "library.Greeting", "classPath")
+    packed = pack(library)
+    for keys in (
+        {"classPath": [packed]},
+        {"classPath": [os.path.dirname(packed) + "/*"]},
+        {"classPath": [str(own), str(library)], "jarPath": None},
+    ):
+        run = Run(under("8.6", modern("library", **keys))).passes()
+        assert "hello from the library" in run.stored("notes")
+    Run(under("8.6", modern(classPath=["nowhere"]))).refuses(5, "nowhere: No such file")
+    Run(under("8.6", modern(classPath=[__file__]))).refuses(2, "java_api_suite.py", "Zip")
+    Run(under("8.6", modern(classPath="a.jar"))).refuses(2, "expected a list")
+    usual = ["--class", "api.Modern", "--args", "{ use: library }", "--only", "steady"]
+    usual += ["--contents", LISTING]
+    card(0, jar(), "--class-path", packed, *usual)
+    card(0, own, "--class-path", library, *usual)
+    card(0, "--class-path", f"{own}:{packed}", *usual)
+
+
+@case
+def the_scenario_of_a_run_directory_finds_a_relative_class_path():
+    folder = new_folder()
+    shutil.copytree(classes()[0], folder / "target/classes")
+    exporter = modern(jarPath=None, classPath=["target/classes"])
+    run = Run(under("8.6", exporter, folder=folder)).passes()
+    Run(next(run.out.rglob("*.yaml"))).passes()
+
+
+@case
+def intents_are_filtered_from_the_version_that_asks():
+    kinds = {(r["valueType"], r["intent"]) for r in stored(Run(under("8.8", modern("intent"))))}
+    assert kinds == {("JOB", "CREATED")}, kinds
+    old = Run(under("8.6", modern("intent"))).passes()
+    assert len({record["intent"] for record in stored(old)}) > 3
+    assert "acceptIntent" in json.dumps(old.result) + old.errors, old
+
+
+@case
+def records_are_filtered_from_the_version_that_asks():
+    records = stored(Run(under("8.10", modern("record"))).passes())
+    assert {record["value"]["bpmnElementType"] for record in records} == {"PROCESS"}
+    old = Run(under("8.8", modern("record"))).passes()
+    assert "JOB" in {record["valueType"] for record in stored(old)}
+    assert "acceptRecord" in json.dumps(old.result) + old.errors, old
+
+
+@case
+def an_exception_reopens_the_exporter_which_may_request_a_replay():
+    run = Run(under("8.10", modern("reopen"))).passes()
+    positions = [record["position"] for record in stored(run)]
+    notes = run.stored("notes")
+    assert notes[notes.index(f"open 2 at {positions[18]}") - 1] == "close", notes
+    assert positions == sorted(set(positions))
+    run = Run(under("8.10", modern("replay"))).passes()
+    assert "replay true" in run.stored("notes")
+    assert [record["position"] for record in stored(run)] == positions[:19] + positions
+
+
+@case
+def strict_configuration_rejects_unknown_arguments():
+    Run(under("8.10", modern("strict"))).passes()
+    typo = modern("strict", {"inner": {"usse": {"a": 1}}})
+    Run(under("8.10", typo)).refuses(2, "inner.usse")
+    Run(under("8.8", typo)).passes()
+    Run(under("8.10", modern("", {"usse": 1}))).passes()
+
+
+@case
+def the_context_names_the_cluster():
+    tenant, cluster, _ = Run(under("8.10", modern("context"))).passes().stored("notes")[0].split()
+    assert tenant == "default" and cluster != "null"
+
+
+@case
+def purge_must_empty_the_sink():
+    target = [jar(), "--class", "api.Modern", "--contents", LISTING, "--zeebe-version", "8.8"]
+    assert card(0, *target, "--only", "purge")["purge"]["verdict"] == "passed"
+    marks = card(1, *target, "--only", "purge", "--args", "{ use: keeps-data }")
+    assert marks["purge"]["verdict"] == "failed"
+
+
+@case
+def every_value_type_can_be_serialised_by_jackson():
+    target = [jar(), "--class", "api.Modern", "--args", "{ use: jackson }"]
+    for version in ("8.8", "8.10"):
+        marks = card(0, *target, "--zeebe-version", version, "--only", "every-type")
+        assert marks["every-type"]["verdict"] == "passed"
+
+
+def debug_until_export(port):
+    """With jdb: stops at the first record, waits beyond the time limit, and lets the JVM go on."""
+    for _ in range(100):  # until the JVM listens
+        command = [jdk() / "bin/jdb", "-attach", f"127.0.0.1:{port}"]
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        with subprocess.Popen(command, text=True, bufsize=1, **pipes) as jdb:
+            if not any("VM Started" in line for line in jdb.stdout):
+                continue
+            jdb.stdin.write("stop in api.Modern.export\ncont\n")
+            hit = next(line for line in jdb.stdout if "Modern.export()" in line)
+            time.sleep(3)
+            jdb.stdin.write("clear api.Modern.export\nexit\n")
+            return hit
+    raise AssertionError("no JVM listens")
+
+
+def debugged(*words):
+    """The number of JVMs that waited for the debugger."""
+    command = [WAGGLE, *map(str, words), "--debug", "--run-timeout", "2s"]
+    waits = 0
+    with subprocess.Popen(command, cwd=new_folder(), text=True, stderr=subprocess.PIPE) as waggle:
+        try:
+            for line in waggle.stderr:
+                if found := re.search(r"waits for a Java debugger at 127\.0\.0\.1:(\d+)", line):
+                    assert "line=" in debug_until_export(found[1])
+                    waits += 1
+            assert waggle.wait() == 0
+        finally:
+            waggle.terminate()
+    return waits
+
+
+@case
+def only_the_jvms_that_export_wait_for_the_debugger():
+    assert debugged("run", scenario(modern(), faults=[KILL]), "--seed", 1) == 2
+    target = [jar(), "--class", "api.Modern", "--contents", LISTING]
+    assert debugged("plugin", "test", *target, "--only", "steady") == 1
+    Run(scenario({"id": "other", "type": "recorder"}), "--debug").refuses(2, "a Java exporter")
+
+
+@case
+def an_installed_host_builds_itself_once_and_again_when_it_is_stale():
+    path, prefix = under("8.8", modern()), new_folder()
+    source = shutil.copytree(SOURCE, prefix / "share/waggle/java-host")
+    (prefix / "bin").mkdir()
+    program = shutil.copy(WAGGLE, prefix / "bin")
+    variables = {"WAGGLE_JAVA_HOST": "", "WAGGLE_JAVA_HOME": str(jdk())}
+    variables["XDG_CACHE_HOME"] = str(prefix / "cache")
+
+    def builds(_=None):
+        done = execute(program, "run", path, "--seed", 1, cwd=new_folder(), variables=variables)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stderr.count("waggle: building the Java host")
+
+    assert "will be built" in must(program, "doctor", variables=variables)
+    with ThreadPoolExecutor() as pool:
+        assert sum(pool.map(builds, range(3))) == 1
+    assert "up to date" in must(program, "doctor", variables=variables)
+    with (source / "src/main/java/waggle/host/Host.java").open("a") as file:
+        file.write("// changed\n")
+    assert (builds(), builds()) == (1, 0)
+
+
+main()

@@ -120,6 +120,10 @@ static const struct row {
      "Give each record its own ID, made of partition and position, and do not delete stored "
      "records.",
      false},
+    {"exporter-upgrade", ANY, ANY,
+     "Make `open` accept every format of metadata that earlier builds stored. A broker keeps the "
+     "metadata across upgrades, and retries `open` with it for ever.",
+     false},
     {"sink-state", ANY, ANY,
      "Make writes idempotent: the sink must end up as if every record had been exported exactly "
      "once. For a queue that may hold duplicates, use `sink.stateMatch: atLeast` (--state-match "

@@ -96,6 +96,8 @@ struct wg_result_peak { /* the moment at which a log was largest */
     char *held_by;       /* that exporter, or NULL */
     bool paused, backup; /* exporting was paused; a backup kept the log */
     uint64_t outdated_bytes; /* that it kept because its exporter positions were outdated */
+    uint64_t unsaved_bytes;  /* that it kept because no continuous backup contained them yet */
+    bool removed;            /* `held_by` was not in the configuration */
 };
 
 struct wg_result_retention { /* per broker and partition */

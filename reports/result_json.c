@@ -216,6 +216,12 @@ static json_t *peak_moment(const struct wg_result_peak *peak) {
     if (peak->outdated_bytes > 0) {
         set(object, "outdated_positions_bytes", number(peak->outdated_bytes));
     }
+    if (peak->unsaved_bytes > 0) {
+        set(object, "continuous_backup_bytes", number(peak->unsaved_bytes));
+    }
+    if (peak->removed) {
+        set(object, "removed_from_configuration", json_true());
+    }
     if (peak->paused) {
         set(object, "paused", json_true());
     }

@@ -142,6 +142,8 @@ static struct wg_result_peak parse_peak(const json_t *replica) {
         .held_bytes = number_of(peak, "held_bytes"),
         .held_by = text_of(peak, "held_by"),
         .outdated_bytes = number_of(peak, "outdated_positions_bytes"),
+        .unsaved_bytes = number_of(peak, "continuous_backup_bytes"),
+        .removed = json_is_true(json_object_get(peak, "removed_from_configuration")),
         .paused = json_is_true(json_object_get(peak, "paused")),
         .backup = json_is_true(json_object_get(peak, "backup")),
     };

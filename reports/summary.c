@@ -203,7 +203,7 @@ struct wg_phrase wg_causes_phrase(const uint64_t causes[WG_CAUSE_COUNT]) {
 }
 
 static uint64_t held_bytes(const struct wg_result_peak *peak) {
-    return peak->held_by != NULL ? peak->held_bytes : peak->outdated_bytes;
+    return peak->held_by != NULL ? peak->held_bytes : peak->outdated_bytes + peak->unsaved_bytes;
 }
 
 /* An exporter that collects a bulk holds a little all the time: that explains no peak. */
@@ -212,6 +212,12 @@ static bool is_held(const struct wg_result_peak *peak) {
 }
 
 static struct wg_phrase holder_of(const struct wg_result_peak *peak) {
+    if (is_held(peak) && peak->unsaved_bytes > 0) {
+        return wg_phrase("held for the next continuous backup");
+    }
+    if (is_held(peak) && peak->removed) {
+        return wg_phrase("held by %s, which was removed from the configuration", peak->held_by);
+    }
     if (is_held(peak) && peak->held_by == NULL) {
         return wg_phrase("held by outdated exporter positions on a follower");
     }

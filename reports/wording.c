@@ -73,6 +73,7 @@ static const struct {
     {"sink-content", "a record was stored with the wrong content"},
     {"sink-duplicates", "a service contains a record twice"},
     {"sink-loss", "a service lost a record that it had confirmed"},
+    {"exporter-upgrade", "a new build of an exporter cannot read its old metadata"},
     {"sink-state", "a sink differs from that of a fault-free run"},
     {"snapshot", "a snapshot is inconsistent with its log"},
     {"snapshot-install", "a snapshot transfer to a follower went wrong"},

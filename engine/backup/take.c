@@ -228,6 +228,10 @@ static struct wg_backup_task *saved(struct take *t, struct wg_backup_task *done)
         note(t, why);
         return fail(t);
     }
+    if (status == WG_OK && t->work.service->options->backup.continuous) {
+        wg_emit_post(t->work.service->env, t->work.service->partition, WG_ACTOR_PROCESSOR,
+                     WG_POST_CONFIRM_BACKUP, false, (uint64_t)t->id, (uint64_t)t->position, NULL);
+    }
     return end(t, status == WG_OK ? WG_BACKUP_COMPLETED : WG_BACKUP_FAILED);
 }
 
@@ -279,15 +283,14 @@ void wg_backups_take(struct wg_backups *backups, int64_t id, wg_position positio
     backups->begun = id > backups->begun ? id : backups->begun;
     backup_look_later(backups); /* after a restore the store holds what nobody here has begun */
     struct take *t = (struct take *)backup_work_new(backups, &take_ops);
-    struct wg_record record;
-    wg_record_init(&record);
+    const int32_t *version = wg_traits_of(backups->options)->broker_version;
     t->id = id;
     t->position = position;
     t->snapshot = (struct files){t, NULL, &t->snapshot.first, 0};
     t->segments = (struct files){t, NULL, &t->segments.first, 0};
     for (uint32_t i = 0; i < 3; i++) {
         wg_path_add(backups->env, &t->version, i == 0 ? "" : ".");
-        wg_path_add_number(backups->env, &t->version, (uint64_t)record.broker_version[i]);
+        wg_path_add_number(backups->env, &t->version, (uint64_t)version[i]);
     }
     backup_work_begin(&t->work);
 }

@@ -11,6 +11,7 @@ const char *const wg_zeebe_version_names[WG_ZEEBE_VERSION_COUNT] = {"8.6", "8.7"
     .accept_intent = true, \
     .purge = true, \
     .removed_exporter_holds_log = true, \
+    .exporter_deletion = true, \
     .backup_runtime_route = true
 
 #define SINCE_8_9 SINCE_8_8, \
@@ -18,6 +19,7 @@ const char *const wg_zeebe_version_names[WG_ZEEBE_VERSION_COUNT] = {"8.6", "8.7"
 
 #define SINCE_8_10 SINCE_8_9, \
     .accept_record = true, \
+    .backup_state_route = true, \
     .request_replay = true, \
     .reopen = true, \
     .strict_configuration = true, \

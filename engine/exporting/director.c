@@ -352,7 +352,7 @@ static void end_step(struct wg_director *director) {
 static void publish_progress(struct wg_director *director) {
     wg_position handled = director->in_record ? director->record.position - 1 : director->read_to;
     if (handled == WG_POSITION_NONE) {
-        handled = wg_exporter_rows_lowest(director->state);
+        handled = wg_director_lowest_running(director);
     }
     *director->exported = director->count == 0 ? WG_POSITION_MAX : handled;
 }

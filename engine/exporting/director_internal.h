@@ -114,6 +114,13 @@ void wg_director_remove_row(struct wg_director *director, struct wg_container *c
 void wg_director_begin_close(struct wg_director *director);
 void wg_director_close_step(struct wg_director *director);
 
+/* held_rows.c: rows of exporters whose setting is `held`; at the start, and after a change. */
+void wg_director_load_held_rows(struct wg_director *director);
+void wg_director_update_held_rows(struct wg_director *director);
+bool wg_director_is_held(const struct wg_director *director, const char *id);
+/* Like wg_exporter_rows_lowest, without the held rows. */
+wg_position wg_director_lowest_running(const struct wg_director *director);
+
 /* opening.c: opens who is not open yet, one call each time; *ret_more = there may be another. */
 WG_MUST_USE wg_status wg_director_open_step(struct wg_director *director, bool *ret_more);
 void wg_director_opened(struct wg_director *director, struct wg_container *container,

@@ -193,10 +193,11 @@ struct apply {
 static bool concerns(const struct apply *apply, uint32_t exporter,
                      const struct wg_exporter_row *received, const struct wg_exporter_row *stored) {
     struct wg_exporter_setting setting = wg_setting_of(apply->options, exporter);
+    bool has_row = setting.enabled || setting.held;
     return wg_has_quirk(apply->options, WG_QUIRK_BROADCAST_REVIVES) ||
-           (setting.enabled && (received->metadata_version == stored->metadata_version ||
-                                received->metadata_version > setting.version ||
-                                stored->metadata_version > setting.version));
+           (has_row && (received->metadata_version == stored->metadata_version ||
+                        received->metadata_version > setting.version ||
+                        stored->metadata_version > setting.version));
 }
 
 static void apply_row(void *ctx, struct wg_bytes id, const struct wg_exporter_row *row) {

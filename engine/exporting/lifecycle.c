@@ -13,7 +13,8 @@
  * when ACTIVE, closed iff it was opened (or, with WG_QUIRK_CLOSE_UNOPENED, configured), destroyed
  * iff it was configured, in this order.
  *  2. Rows of ids that do not run here (not configured, or disabled) are gone once the configure
- *     phase is over; each that does then has a row, so it holds back compaction.
+ *     phase is over, except those of held_rows.c; each that does then has a row, so it holds back
+ *     compaction.
  *  3. What is left of an exporter that was enabled anew since is overwritten before anything reads
  * it. */
 #include "exporting/director_internal.h"
@@ -89,7 +90,8 @@ static void find_unknown(void *ctx, const char *id, const struct wg_exporter_row
         }
     }
     size_t len = strlen(id);
-    if (!unknown->found && len < sizeof unknown->id) {
+    if (!unknown->found && len < sizeof unknown->id &&
+        !wg_director_is_held(unknown->director, id)) {
         unknown->found = true;
         memcpy(unknown->id, id, len + 1);
     }
@@ -154,6 +156,7 @@ static void load(struct wg_director *director) {
                                  : director->options->exporters[setting.source].id;
         wg_container_initialise(container, director->env, director->state, setting.version, source);
     }
+    wg_director_load_held_rows(director);
     remove_unknown_rows(director);
     /* All rows first, then the opens: an exporter must hold back compaction even while another
      * one's open fails again and again. */
@@ -181,7 +184,7 @@ wg_status wg_director_go_live(struct wg_director *director) {
     wg_log_reader_init(&director->reader, director->env, director->log, director->commit);
     director->reader_open = true;
     wg_status status =
-        wg_log_reader_seek_after(&director->reader, wg_exporter_rows_lowest(director->state));
+        wg_log_reader_seek_after(&director->reader, wg_director_lowest_running(director));
     if (status != WG_OK) {
         director->phase = WG_DIRECTOR_DEAD;
         return status;

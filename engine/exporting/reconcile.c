@@ -293,6 +293,7 @@ static bool may_enable(const struct wg_director *director, uint32_t exporter) {
 
 static wg_status __attribute__((noinline)) follow_settings(struct wg_director *director,
                                                            bool *ret_done) {
+    wg_director_update_held_rows(director);
     uint32_t unwanted = find_unwanted(director), missing = find_missing(director);
     if (unwanted < director->count) {
         disable(director, unwanted);

@@ -192,6 +192,13 @@ static int64_t next_id(const struct wg_backup_part *parts, uint32_t count, int64
     return next;
 }
 
+static bool has_prefix(int64_t id, int64_t prefix) {
+    while (id > prefix) {
+        id /= 10;
+    }
+    return id == prefix;
+}
+
 uint32_t wg_management_backup_answer(enum wg_admin_kind kind, int64_t id,
                                      const struct wg_backup_part *parts, uint32_t count,
                                      struct wg_json_out *out) {
@@ -214,8 +221,10 @@ uint32_t wg_management_backup_answer(enum wg_admin_kind kind, int64_t id,
     }
     wg_json_put(out, "[");
     for (int64_t one = next_id(parts, count, 0); one > 0; one = next_id(parts, count, one)) {
-        wg_json_put(out, out->len > 1 ? "," : "");
-        put_backup(out, one, parts, count);
+        if (id <= 0 || has_prefix(one, id)) {
+            wg_json_put(out, out->len > 1 ? "," : "");
+            put_backup(out, one, parts, count);
+        }
     }
     wg_json_put(out, "]");
     return 200;

@@ -10,10 +10,14 @@
  * disk, and what it then began would lose against what the others know. The request waits until a majority
  * has answered, a second at most, and is then refused.
  *
+ * A deleted exporter is marked as such. When broker 0 finds it in its configuration again, it
+ * begins a change that removes the mark, so that the exporter holds the log after its next removal.
+ *
  *   configuration/exporters, little-endian:
- *   u32 magic  u16 format  u64 version  u8 change (0 none, 1 enable, 2 disable)  u32 brokers done
+ *   u32 magic  u16 format  u64 version  u8 change (enum change_kind)  u32 brokers done
  *   id, source of the change  u16 count
- *   count times: id  u8 flags (1 enabled, 2 left the configuration here)  i64 metadata version  source
+ *   count times: id  u8 flags (1 enabled, 2 left the configuration here, 4 deleted)
+ *                i64 metadata version  source
  *   u32 CRC-32C of all before it; id and source: u16 length, bytes; no source = empty
  * The message holds the same, without flag 2. The file is written under another name, synced and renamed.
  *
@@ -36,8 +40,8 @@
 #define TEMPORARY_NAME "configuration/exporters.tmp"
 #define TIMER_SLOT (WG_TIMER_SLOTS - 4u)
 
-enum { MAGIC = 0x53454757, FORMAT = 1, ENABLED = 1, LEFT = 2 };
-enum change_kind { NO_CHANGE, ENABLE, DISABLE };
+enum { MAGIC = 0x53454757, FORMAT = 1, ENABLED = 1, LEFT = 2, DELETED = 4 };
+enum change_kind { NO_CHANGE, ENABLE, DISABLE, DELETE, ADD_AGAIN };
 
 static const wg_time SEND_EVERY = 10 * WG_SECOND;
 /* A change that came before the others have said what they know waits for them, no longer than this. */
@@ -96,6 +100,10 @@ static uint32_t own_turn(const struct wg_exporter_settings *s) {
     return s->shared->options.settings_brokers > 0 ? env_of(s)->node : 0;
 }
 
+static bool removed_ones_hold(const struct wg_exporter_settings *s) {
+    return wg_traits_of(&s->shared->options)->removed_exporter_holds_log;
+}
+
 static uint32_t find_exporter(const struct wg_exporter_settings *s, struct wg_bytes id) {
     for (uint32_t i = 0; i < count_of(s); i++) {
         if (wg_bytes_equal(wg_bytes_str(exporter_at(s, i)->id), id)) {
@@ -110,7 +118,7 @@ static uint32_t find_exporter(const struct wg_exporter_settings *s, struct wg_by
 static struct wg_exporter_setting *new_rows(const struct wg_exporter_settings *s) {
     struct wg_exporter_setting *rows = wg_alloc(env_of(s), rows_bytes(s));
     for (uint32_t i = 0; i < count_of(s); i++) {
-        rows[i] = (struct wg_exporter_setting){true, 0, WG_NO_EXPORTER};
+        rows[i] = (struct wg_exporter_setting){.enabled = true, .source = WG_NO_EXPORTER};
     }
     return rows;
 }
@@ -128,6 +136,7 @@ struct wg_exporter_settings *wg_exporter_settings_new(struct wg_partition_shared
     memset(s->left, 0, count_of(s) + 1);
     for (uint32_t i = 0; i < count_of(s); i++) {
         s->own[i].enabled = s->in_force[i].enabled = !exporter_at(s, i)->absent;
+        s->own[i].held = s->in_force[i].held = exporter_at(s, i)->absent && removed_ones_hold(s);
     }
     shared->options.exporter_settings = s->in_force;
     return s;
@@ -157,7 +166,8 @@ uint64_t wg_exporter_settings_last_change(const struct wg_exporter_settings *s) 
 
 bool wg_exporter_settings_differ(const struct wg_exporter_settings *s, uint32_t exporter,
                                  bool *ret_enables) {
-    return wg_exporter_settings_pending(s, ret_enables) && s->document.exporter == exporter;
+    return wg_exporter_settings_pending(s, ret_enables) && s->document.exporter == exporter &&
+           s->document.change <= DISABLE;
 }
 
 /* --- bytes ------------------------------------------------------------------------------------ */
@@ -198,7 +208,8 @@ static struct wg_buf *encode(const struct wg_exporter_settings *s, const struct 
     for (uint32_t i = 0; i < count_of(s); i++) {
         const struct wg_exporter_setting *row = &d->rows[i];
         write_id(&out, id_of(s, i));
-        wg_write_le(&out, (row->enabled ? ENABLED : 0u) | (for_file && s->left[i] ? LEFT : 0u), 1);
+        uint32_t flags = (row->enabled ? ENABLED : 0u) | (row->deleted ? DELETED : 0u);
+        wg_write_le(&out, flags | (for_file && s->left[i] ? LEFT : 0u), 1);
         wg_write_le(&out, (uint64_t)row->version, 8);
         write_id(&out, id_of(s, row->source));
     }
@@ -222,8 +233,10 @@ static void read_row(const struct wg_exporter_settings *s, struct wg_reader *in,
     if (in->failed || exporter == WG_NO_EXPORTER) {
         return; /* of somebody who knows more exporters than this broker */
     }
-    d->rows[exporter] =
-        (struct wg_exporter_setting){(flags & ENABLED) != 0, version, source};
+    d->rows[exporter] = (struct wg_exporter_setting){.enabled = (flags & ENABLED) != 0,
+                                                     .version = version,
+                                                     .source = source,
+                                                     .deleted = (flags & DELETED) != 0};
     if (left != NULL) {
         left[exporter] = (flags & LEFT) != 0;
     }
@@ -247,7 +260,7 @@ static bool decode(const struct wg_exporter_settings *s, struct wg_bytes bytes,
     for (uint32_t i = 0; i < count && !in.failed; i++) {
         read_row(s, &in, d, left);
     }
-    return !in.failed && wg_reader_left(&in) == 4 && d->change <= DISABLE;
+    return !in.failed && wg_reader_left(&in) == 4 && d->change <= ADD_AGAIN;
 }
 
 /* --- file ------------------------------------------------------------------------------------- */
@@ -317,20 +330,30 @@ static struct wg_exporter_setting after(const struct document *d, uint32_t expor
     if (d->change == NO_CHANGE || d->exporter != exporter) {
         return row;
     }
-    return d->change == ENABLE ? (struct wg_exporter_setting){true, row.version + 1, d->source}
-                               : (struct wg_exporter_setting){false, row.version, WG_NO_EXPORTER};
+    if (d->change == DELETE || d->change == ADD_AGAIN) {
+        row.deleted = d->change == DELETE;
+        return row;
+    }
+    bool enables = d->change == ENABLE;
+    return (struct wg_exporter_setting){.enabled = enables,
+                                        .version = row.version + enables,
+                                        .source = enables ? d->source : WG_NO_EXPORTER};
 }
 
 static struct wg_exporter_setting setting_here(const struct wg_exporter_settings *s, uint32_t i) {
     const struct document *d = &s->document;
     struct wg_exporter_setting setting = own_turn(s) < d->done ? after(d, i) : d->rows[i];
-    setting.enabled = setting.enabled && !exporter_at(s, i)->absent && !s->left[i];
+    bool absent = exporter_at(s, i)->absent;
+    setting.deleted = setting.deleted && absent;
+    setting.held = setting.enabled && absent && !setting.deleted && removed_ones_hold(s);
+    setting.enabled = setting.enabled && !absent && !s->left[i];
     return setting;
 }
 
 static void claim(const struct wg_exporter_settings *s, uint32_t exporter) {
     const struct wg_exporter_setting *own = &s->own[exporter];
-    uint64_t how = exporter_at(s, exporter)->absent ? 2 : own->enabled ? 1 : 0;
+    bool dropped = own->deleted || (exporter_at(s, exporter)->absent && !removed_ones_hold(s));
+    uint64_t how = own->held ? 3 : dropped ? 2 : own->enabled ? 1 : 0;
     for (uint32_t i = 0; i < s->shared->options.partition_count; i++) {
         wg_claim(env_of(s), WG_CLAIM_EXPORTER_SETTING, s->shared->options.partitions[i].id, exporter,
                  how, (uint64_t)own->version,
@@ -350,6 +373,7 @@ static void put_in_force(struct wg_exporter_settings *s, bool claims_all) {
     bool changed = false;
     for (uint32_t i = 0; i < count_of(s); i++) {
         bool differs = s->own[i].enabled != s->in_force[i].enabled ||
+                       s->own[i].held != s->in_force[i].held ||
                        s->own[i].version != s->in_force[i].version;
         s->in_force[i] = s->own[i];
         changed |= differs;
@@ -469,6 +493,18 @@ static bool same_type(const struct wg_exporter_settings *s, uint32_t a, uint32_t
     return one != NULL && other != NULL && strcmp(one, other) == 0;
 }
 
+/* Of a request to disable or delete an exporter that is not configured here. */
+static wg_status check_removed(const struct wg_exporter_settings *s, uint8_t kind,
+                               uint32_t exporter) {
+    if (!removed_ones_hold(s) || s->own[exporter].deleted || kind == WG_ADMIN_ENABLE_EXPORTER) {
+        return WG_NOT_FOUND;
+    }
+    if (kind == WG_ADMIN_DELETE_EXPORTER && !s->own[exporter].held) {
+        return WG_EXISTS;
+    }
+    return s->document.change == NO_CHANGE ? WG_OK : WG_STALE;
+}
+
 /* Zeebe's rules (PartitionEnableExporterApplier, PartitionConfigurationManager). */
 static wg_status check(const struct wg_exporter_settings *s,
                        const struct wg_admin_request *request, uint32_t exporter,
@@ -477,10 +513,13 @@ static wg_status check(const struct wg_exporter_settings *s,
     if (own_turn(s) != 0) {
         return WG_NOT_LEADER;
     }
-    if (exporter == WG_NO_EXPORTER || exporter_at(s, exporter)->absent) {
+    if (exporter == WG_NO_EXPORTER) {
         return WG_NOT_FOUND;
     }
-    if (enables && s->own[exporter].enabled) {
+    if (exporter_at(s, exporter)->absent) {
+        return check_removed(s, request->kind, exporter);
+    }
+    if (request->kind == WG_ADMIN_DELETE_EXPORTER || (enables && s->own[exporter].enabled)) {
         return WG_EXISTS;
     }
     if (enables && request->initialize_from != NULL &&
@@ -496,6 +535,17 @@ static bool knows_enough(const struct wg_exporter_settings *s) {
         heard += s->heard[i];
     }
     return s->document.version > 0 || heard > broker_count(s) / 2;
+}
+
+static wg_status begin_change(struct wg_exporter_settings *s, enum change_kind change,
+                              uint32_t exporter, uint32_t source) {
+    struct document next = copy_of(s);
+    next.version++;
+    next.change = (uint8_t)change;
+    next.exporter = exporter;
+    next.source = source;
+    next.done = 0;
+    return adopt(s, &next);
 }
 
 /* *ret_unheard: it could be done, but not before enough of the others are heard; CLOSED. */
@@ -519,13 +569,10 @@ static wg_status carry_out(struct wg_exporter_settings *s, const struct wg_admin
     if (request->dry_run) {
         return WG_OK;
     }
-    struct document next = copy_of(s);
-    next.version++;
-    next.change = request->kind == WG_ADMIN_ENABLE_EXPORTER ? ENABLE : DISABLE;
-    next.exporter = exporter;
-    next.source = source;
-    next.done = 0;
-    return adopt(s, &next);
+    enum change_kind change = request->kind == WG_ADMIN_ENABLE_EXPORTER    ? ENABLE
+                              : request->kind == WG_ADMIN_DISABLE_EXPORTER ? DISABLE
+                                                                           : DELETE;
+    return begin_change(s, change, exporter, source);
 }
 
 static void reply(const struct wg_exporter_settings *s, wg_partition_id partition, uint64_t request,
@@ -597,6 +644,12 @@ static void on_timer(struct wg_exporter_settings *s) {
         (void)adopt(s, &next);
         return;
     }
+    for (uint32_t i = 0; i < count_of(s) && own_turn(s) == 0 && d->change == NO_CHANGE; i++) {
+        if (d->rows[i].deleted && !exporter_at(s, i)->absent) {
+            (void)begin_change(s, ADD_AGAIN, i, WG_NO_EXPORTER); /* or at the next timer */
+            return;
+        }
+    }
     if (d->version > 0) {
         send_to_all(s, false);
         arm(s);
@@ -605,7 +658,8 @@ static void on_timer(struct wg_exporter_settings *s) {
 
 /* Who is not in the configuration has left it; who is back is remembered as gone only by the quirk. */
 static bool note_who_left(struct wg_exporter_settings *s) {
-    bool quirk = wg_has_quirk(&s->shared->options, WG_QUIRK_RETURNED_STAYS_DISABLED);
+    bool quirk = wg_has_quirk(&s->shared->options, WG_QUIRK_RETURNED_STAYS_DISABLED) &&
+                 !removed_ones_hold(s);
     bool changed = false;
     for (uint32_t i = 0; i < count_of(s); i++) {
         bool left = quirk && (s->left[i] || exporter_at(s, i)->absent);
@@ -639,8 +693,7 @@ bool wg_exporter_settings_step(struct wg_exporter_settings *s, const struct wg_e
     }
     switch (event->kind) {
     case WG_EVENT_ADMIN:
-        if (event->u.admin.kind != WG_ADMIN_ENABLE_EXPORTER &&
-            event->u.admin.kind != WG_ADMIN_DISABLE_EXPORTER) {
+        if (!wg_admin_changes_exporter(event->u.admin.kind)) {
             return false;
         }
         on_request(s, event);

@@ -26,6 +26,9 @@ uint64_t wg_exporter_settings_last_change(const struct wg_exporter_settings *set
  * coordinator could not be reached. */
 void wg_exporter_settings_json(const struct wg_exporter_settings *settings,
                                const struct wg_node_options *options, struct wg_json_out *out);
+void wg_exporter_settings_topology(const struct wg_node_options *options,
+                                   const struct wg_management_cluster *cluster,
+                                   struct wg_json_out *out);
 uint32_t wg_exporter_settings_answer(const struct wg_exporter_settings *settings,
                                      const struct wg_node_options *options,
                                      const struct wg_management_cluster *cluster,

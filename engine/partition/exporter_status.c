@@ -7,7 +7,7 @@
 #include "waggle/base/bytes.h"
 
 uint32_t wg_admin_http_status(enum wg_admin_kind kind, wg_status status) {
-    bool changes = kind == WG_ADMIN_ENABLE_EXPORTER || kind == WG_ADMIN_DISABLE_EXPORTER;
+    bool changes = wg_admin_changes_exporter(kind);
     switch (status) {
     case WG_OK:
         return changes ? 202 : 204;
@@ -25,18 +25,27 @@ uint32_t wg_admin_http_status(enum wg_admin_kind kind, wg_status status) {
     }
 }
 
+static const char *state_name(struct wg_exporter_setting setting) {
+    return setting.held ? "CONFIG_NOT_FOUND" : setting.enabled ? "ENABLED" : "DISABLED";
+}
+
 void wg_exporter_settings_json(const struct wg_exporter_settings *settings,
                                const struct wg_node_options *options, struct wg_json_out *out) {
     static const char *const names[] = {"DISABLED", "ENABLED", "DISABLING", "ENABLING"};
+    const char *before = "{\"exporterId\":";
     wg_json_put(out, "[");
     for (uint32_t i = 0; i < options->exporter_count; i++) {
         bool enables;
-        bool here = wg_setting_of(options, i).enabled;
+        struct wg_exporter_setting here = wg_setting_of(options, i);
+        if (here.deleted) {
+            continue;
+        }
         bool differs = wg_exporter_settings_differ(settings, i, &enables);
-        wg_json_put(out, i == 0 ? "{\"exporterId\":" : ",{\"exporterId\":");
+        wg_json_put(out, before);
+        before = ",{\"exporterId\":";
         wg_json_put_string(out, options->exporters[i].id);
         wg_json_put(out, ",\"status\":\"");
-        wg_json_put(out, names[differs ? 2 + enables : here]);
+        wg_json_put(out, differs ? names[2 + enables] : state_name(here));
         wg_json_put(out, "\"}");
     }
     wg_json_put(out, "]");
@@ -55,16 +64,22 @@ static void put_exporters(const struct plan *plan, bool expected, struct wg_json
     const struct wg_node_options *options = plan->options;
     const char *before = "";
     for (uint32_t i = 0; i < options->exporter_count; i++) {
-        bool is_it = strcmp(options->exporters[i].id, plan->change->exporter) == 0;
-        bool enabled = wg_setting_of(options, i).enabled;
-        if (is_it) {
-            enabled = expected ? plan->change->kind == WG_ADMIN_ENABLE_EXPORTER
-                               : plan->change->was_enabled;
+        struct wg_exporter_setting setting = wg_setting_of(options, i);
+        if (strcmp(options->exporters[i].id, plan->change->exporter) == 0) {
+            setting.enabled = expected ? plan->change->kind == WG_ADMIN_ENABLE_EXPORTER
+                                       : plan->change->was_enabled;
+            setting.held = !expected && plan->change->was_held;
+            setting.deleted = expected && plan->change->kind == WG_ADMIN_DELETE_EXPORTER;
+        }
+        if (setting.deleted) {
+            continue;
         }
         wg_json_put(out, before);
         wg_json_put(out, "{\"id\":");
         wg_json_put_string(out, options->exporters[i].id);
-        wg_json_put(out, enabled ? ",\"state\":\"ENABLED\"}" : ",\"state\":\"DISABLED\"}");
+        wg_json_put(out, ",\"state\":");
+        wg_json_put_string(out, state_name(setting));
+        wg_json_put(out, "}");
         before = ",";
     }
 }
@@ -109,6 +124,22 @@ static void put_topology(const struct plan *plan, bool expected, struct wg_json_
     }
 }
 
+void wg_exporter_settings_topology(const struct wg_node_options *options,
+                                   const struct wg_management_cluster *cluster,
+                                   struct wg_json_out *out) {
+    struct wg_exporter_change none = {.exporter = ""};
+    struct plan plan = {options, cluster, &none};
+    wg_json_put(out, "[");
+    put_topology(&plan, false, out);
+    wg_json_put(out, "]");
+}
+
+static const char *operation_name(enum wg_admin_kind kind) {
+    return kind == WG_ADMIN_ENABLE_EXPORTER    ? "PARTITION_ENABLE_EXPORTER"
+           : kind == WG_ADMIN_DISABLE_EXPORTER ? "PARTITION_DISABLE_EXPORTER"
+                                               : "PARTITION_DELETE_EXPORTER";
+}
+
 /* Broker by broker, as the change goes. */
 static void put_operations(const struct plan *plan, struct wg_json_out *out) {
     const char *before = "";
@@ -119,9 +150,9 @@ static void put_operations(const struct plan *plan, struct wg_json_out *out) {
                 continue;
             }
             wg_json_put(out, before);
-            wg_json_put(out, plan->change->kind == WG_ADMIN_ENABLE_EXPORTER
-                                 ? "{\"operation\":\"PARTITION_ENABLE_EXPORTER\",\"brokerId\":"
-                                 : "{\"operation\":\"PARTITION_DISABLE_EXPORTER\",\"brokerId\":");
+            wg_json_put(out, "{\"operation\":");
+            wg_json_put_string(out, operation_name(plan->change->kind));
+            wg_json_put(out, ",\"brokerId\":");
             wg_json_put_number(out, broker);
             wg_json_put(out, ",\"partitionId\":");
             wg_json_put_number(out, partition->id);
@@ -133,12 +164,14 @@ static void put_operations(const struct plan *plan, struct wg_json_out *out) {
     }
 }
 
-static const char *complaint(wg_status status) {
+static const char *complaint(enum wg_admin_kind kind, wg_status status) {
     switch (status) {
     case WG_NOT_FOUND:
         return "There is no exporter of that id";
     case WG_EXISTS:
-        return "The exporter is enabled already";
+        return kind == WG_ADMIN_DELETE_EXPORTER
+                   ? "Only an exporter with the status CONFIG_NOT_FOUND can be deleted"
+                   : "The exporter is enabled already";
     case WG_INVALID:
         return "The exporter to initialize from is unknown, disabled or of another type";
     case WG_STALE:
@@ -160,12 +193,12 @@ uint32_t wg_exporter_settings_answer(const struct wg_exporter_settings *settings
     wg_status status = settings == NULL ? WG_CLOSED : change->status;
     if (status != WG_OK) {
         wg_json_put(out, "{\"message\":");
-        wg_json_put_string(out, complaint(status));
+        wg_json_put_string(out, complaint(change->kind, status));
         wg_json_put(out, "}");
         return wg_admin_http_status(change->kind, status);
     }
     wg_json_put(out, "{\"changeId\":");
-    wg_json_put_number(out, wg_exporter_settings_last_change(settings));
+    wg_json_put_number(out, wg_exporter_settings_last_change(settings) + change->id_offset);
     wg_json_put(out, ",\"currentTopology\":[");
     put_topology(&plan, false, out);
     wg_json_put(out, "],\"plannedChanges\":[");

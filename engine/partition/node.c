@@ -137,6 +137,28 @@ void wg_node_exporters_json(const struct wg_node *node, struct wg_json_out *out)
     wg_exporter_settings_json(node->exporter_settings, &node->shared.options, out);
 }
 
+void wg_node_topology_json(const struct wg_node *node, const struct wg_management_cluster *cluster,
+                           struct wg_json_out *out) {
+    wg_exporter_settings_topology(&node->shared.options, cluster, out);
+}
+
+uint64_t wg_node_last_change(const struct wg_node *node) {
+    return wg_exporter_settings_last_change(node->exporter_settings);
+}
+
+void wg_node_set_write_limit(struct wg_node *node, const struct wg_write_limit_options *limit) {
+    node->shared.options.write_limit = *limit;
+    for (wg_partition_id id = 1; id <= node->highest; id++) {
+        if (node->by_id[id] != NULL) {
+            wg_partition_write_limit_changed(node->by_id[id]);
+        }
+    }
+}
+
+const struct wg_write_limit_options *wg_node_write_limit(const struct wg_node *node) {
+    return &node->shared.options.write_limit;
+}
+
 uint32_t wg_management_change_answer(const struct wg_node *coordinator,
                                      const struct wg_management_cluster *cluster,
                                      const struct wg_exporter_change *change,

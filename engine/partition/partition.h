@@ -34,6 +34,7 @@ void wg_partition_step(struct wg_partition *partition, const struct wg_event *ev
 /* CLOSED: its services do not run. */
 WG_MUST_USE wg_status wg_partition_status(const struct wg_partition *partition,
                                           struct wg_partition_status *ret_status);
+void wg_partition_write_limit_changed(struct wg_partition *p);
 void wg_partition_glance(const struct wg_partition *p, struct wg_partition_view *ret_view);
 void wg_partition_add_positions(const struct wg_partition *p, struct wg_partition_view *ret_view);
 const struct wg_exporter_metrics *

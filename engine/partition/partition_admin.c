@@ -135,8 +135,15 @@ void wg_partition_on_admin(struct wg_partition *p, const struct wg_admin_request
         break;
     case WG_ADMIN_ENABLE_EXPORTER: /* of the broker, not of a replica: exporter_settings.c */
     case WG_ADMIN_DISABLE_EXPORTER:
+    case WG_ADMIN_DELETE_EXPORTER:
     case WG_ADMIN_KIND_COUNT:
         wg_partition_refuse_admin(p, request);
         break;
+    }
+}
+
+void wg_partition_write_limit_changed(struct wg_partition *p) {
+    if (p->processor != NULL) {
+        wg_processor_write_limit_changed(p->processor);
     }
 }

@@ -53,6 +53,7 @@ static const struct entry entries[] = {
      wg_handle_distribution_acknowledge},
     {WG_VT_RESOURCE_DELETION, WG_RESOURCE_DELETE, true, wg_handle_resource_delete},
     {WG_VT_CHECKPOINT, WG_CHECKPOINT_CREATE, false, wg_handle_checkpoint_create},
+    {WG_VT_CHECKPOINT, WG_CHECKPOINT_CONFIRM_BACKUP, false, wg_handle_checkpoint_confirm},
     {WG_VT_SIGNAL, WG_SIGNAL_BROADCAST, true, wg_handle_signal_broadcast},
     {WG_VT_VARIABLE_DOCUMENT, WG_VARIABLE_DOCUMENT_UPDATE, true, wg_handle_variables_update},
 };

@@ -3,6 +3,7 @@
  *
  * family            key                          row
  * META              "checkpoint"                 struct wg_checkpoint (checkpoint.h)
+ * META              "backup"                     wg_position (seams/backup_row.h)
  * KEY               "k"                          i64 counter
  * PROCESS           process key                  struct wg_process_row
  * PROCESS_BY_ID     bpmn process id, 0, version  struct wg_process_row; version 0 = the latest

@@ -127,6 +127,7 @@ wg_status wg_handle_job_recur(struct wg_step *step);
 wg_status wg_handle_incident_resolve(struct wg_step *step);
 wg_status wg_handle_variables_update(struct wg_step *step);
 wg_status wg_handle_checkpoint_create(struct wg_step *step);
+wg_status wg_handle_checkpoint_confirm(struct wg_step *step);
 
 /* The typed value of a process instance's element. Borrows the model. */
 void wg_element_value(const struct wg_model *model, uint32_t element,

@@ -10,9 +10,11 @@
  *   to the state before they are committed, and another leader may never know them.
  * - The id's index is below the entry that holds min(P, E): the processor and every exporter find
  *   in the log, or directly behind it, where they left off.
+ * - With continuous backups it is also below the checkpoint of the newest confirmed backup.
  * - One run at a time; a tick during one is skipped. */
 #include "snapshot/snapshot_director.h"
 
+#include "seams/backup_row.h"
 #include "waggle/base/assert.h"
 
 #define TIMER_PERIOD 0u
@@ -124,7 +126,7 @@ static wg_position lowest_exported(const struct wg_snapshot_director *director) 
     for (uint32_t i = 0; i < options->exporter_count; i++) {
         struct wg_exporter_setting setting = wg_setting_of(options, i);
         struct wg_exporter_row row;
-        if (setting.enabled &&
+        if ((setting.enabled || setting.held) &&
             (!wg_exporter_row_get(director->state, options->exporters[i].id, &row) ||
              row.metadata_version < setting.version)) {
             return WG_POSITION_NONE;
@@ -153,8 +155,16 @@ static bool next_id(const struct wg_snapshot_director *director, struct wg_snaps
         *ret_id = id;
         return true;
     }
-    const struct wg_log_entry *entry =
-        entry_before(director->log, exported < processed ? exported : processed);
+    wg_position needed = exported < processed ? exported : processed;
+    if (director->options->backup.continuous) {
+        wg_position backed_up = wg_backup_row_get(director->state);
+        if (backed_up == WG_POSITION_NONE) {
+            *ret_id = id;
+            return true;
+        }
+        needed = backed_up < needed ? backed_up : needed;
+    }
+    const struct wg_log_entry *entry = entry_before(director->log, needed);
     if (entry != NULL) {
         id.index = entry->index;
         id.term = entry->term;

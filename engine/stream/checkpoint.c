@@ -21,14 +21,16 @@ void wg_checkpoint_start(struct wg_processor *p) {
     }
 }
 
-wg_status wg_checkpoint_create(struct wg_processor *p, int64_t id, uint64_t request) {
+static wg_status write_command(struct wg_processor *p, uint8_t intent, struct wg_checkpoint about,
+                               uint64_t request) {
     struct wg_value_checkpoint value;
     uint8_t bytes[VALUE_BYTES];
     struct wg_writer out = wg_writer_on(bytes, sizeof bytes);
     struct wg_record record;
     wg_position position;
     wg_status status = wg_value_init(WG_VT_CHECKPOINT, &value);
-    value.id = id;
+    value.id = about.id;
+    value.position = about.position;
     if (status == WG_OK) {
         status = wg_value_encode(WG_VT_CHECKPOINT, &value, &out);
     }
@@ -38,7 +40,7 @@ wg_status wg_checkpoint_create(struct wg_processor *p, int64_t id, uint64_t requ
     wg_record_init(&record);
     record.record_type = WG_COMMAND;
     record.value_type = WG_VT_CHECKPOINT;
-    record.intent = WG_CHECKPOINT_CREATE;
+    record.intent = intent;
     record.value = wg_writer_bytes(&out);
     if (request != WG_NO_REQUEST) {
         record.request_id = request;
@@ -46,6 +48,19 @@ wg_status wg_checkpoint_create(struct wg_processor *p, int64_t id, uint64_t requ
     }
     wg_charge(p->env, p->options->costs.process_record);
     return wg_stream_write(p, &record, 1, &position);
+}
+
+wg_status wg_checkpoint_create(struct wg_processor *p, int64_t id, uint64_t request) {
+    struct wg_checkpoint wanted = {id, WG_POSITION_NONE};
+    return write_command(p, WG_CHECKPOINT_CREATE, wanted, request);
+}
+
+/* If the command cannot be written, the log is kept until the next backup is confirmed. */
+void wg_checkpoint_confirm(struct wg_processor *p, int64_t id, wg_position position) {
+    struct wg_checkpoint backup = {id, position};
+    if (wg_processor_is_processing(p)) {
+        (void)write_command(p, WG_CHECKPOINT_CONFIRM_BACKUP, backup, WG_NO_REQUEST);
+    }
 }
 
 static void answer(struct wg_processor *p, uint64_t request, wg_status status, bool created,

@@ -97,6 +97,8 @@ WG_MUST_USE wg_status wg_peers_receive(struct wg_processor *p, const struct wg_m
 
 /* The processor begins to process and knows its latest checkpoint. */
 void wg_checkpoint_start(struct wg_processor *p);
+/* The backup of that checkpoint is complete. */
+void wg_checkpoint_confirm(struct wg_processor *p, int64_t id, wg_position position);
 /* Writes the command that makes one; `request` is answered when it is processed. */
 WG_MUST_USE wg_status wg_checkpoint_create(struct wg_processor *p, int64_t id, uint64_t request);
 /* The same for an operator, who hears at once if it cannot be. */

@@ -213,6 +213,9 @@ static wg_status on_post(struct wg_processor *p, const struct wg_event *event) {
         return work(p);
     case WG_POST_WAKE:
         return work(p);
+    case WG_POST_CONFIRM_BACKUP:
+        wg_checkpoint_confirm(p, (int64_t)event->u.post.value, (wg_position)event->u.post.value2);
+        return WG_OK;
     case WG_POST_CHECKPOINT:
         wg_checkpoint_asked(p, (int64_t)event->u.post.value, event->u.post.value2);
         return WG_OK;
@@ -261,4 +264,12 @@ wg_status wg_processor_step(struct wg_processor *processor, const struct wg_even
         wg_due_arm(processor);
     }
     return processor->failed;
+}
+
+void wg_processor_write_limit_changed(struct wg_processor *p) {
+    if (wg_processor_is_processing(p)) {
+        wg_write_limiter_free(p->write_limiter);
+        p->write_limiter =
+            wg_write_limiter_new(p->env, &p->options->write_limit, wg_stream_progress(p));
+    }
 }

@@ -32,6 +32,8 @@ void wg_processor_use_topology(struct wg_processor *processor, const struct wg_t
  * for the life of the processor. */
 void wg_processor_use_exported(struct wg_processor *processor, const wg_position *exported);
 
+/* The options have another write limit: a leader applies it from now on, like a new leader. */
+void wg_processor_write_limit_changed(struct wg_processor *p);
 /* Somebody takes backups: `hold` is called when the checkpoint of one is being made, before
  * anything else happens, and WG_POST_TAKE_BACKUP follows. */
 void wg_processor_use_backups(struct wg_processor *processor, void (*hold)(void *ctx, int64_t id),

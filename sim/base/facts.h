@@ -11,7 +11,8 @@
 /* kind and the meaning of a..d and of ptr/len */
 #define SIM_FACT_MAP(X)                                                                            \
     X(PHASE)             /* a=enum sim_phase begins */                                             \
-    X(BROKER_START)      /* node; a=incarnation */                                                 \
+    X(BROKER_START)      /* node; a=incarnation b=bit per exporter that is not configured c=enum   \
+                            wg_zeebe_version d=number of upgrades that the broker has had */       \
     X(BROKER_END)        /* node; a=incarnation b=enum sim_end: kill, stop, power loss */          \
     X(MESSAGE_SENT)      /* node=from; a=to b=kind c=digest */                                     \
     X(MESSAGE_DELIVERED) /* node=to; a=from b=kind c=digest */                                     \
@@ -75,7 +76,9 @@
     X(HTTP)        /* node, partition; a=number of the exchange b=exporter c=enum sim_http_moment  \
                       d=bytes sent (SENT), status (SERVED), outcome<<16|status (ENDED) */          \
     X(SINK_HOLDS)  /* partition; a=exporter b=position c=content hash, 0 = not to be compared      \
-                      d=enum sim_holding: what a service has done with a record */
+                      d=enum sim_holding: what a service has done with a record */         \
+    X(WRITE_LIMIT) /* node; a=records per second, 0 = no limit b=the broker's wall clock in ms: an \
+                      operator has changed the limit until the process ends */
 
 enum sim_fact_kind {
 #define SIM_FACT_ENUM(name) SIM_FACT_##name,

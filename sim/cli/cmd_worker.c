@@ -343,6 +343,9 @@ static int validate_built_in(const struct sim_scenario *scenario, char *message,
             only.exporters[only.exporter_count++] = scenario->exporters[i];
         }
     }
+    if (only.exporter_count < scenario->exporter_count) {
+        only.step_count = 0; /* upgrades name exporters by their index */
+    }
     int status = sim_run_validate(&only, &(struct sim_black_box){0}, message, size);
     free(only.exporters);
     return status;

@@ -4,6 +4,7 @@
 #include "sim/cluster/cluster.h"
 
 #include "sim/cluster/second_process.h"
+#include "sim/spec/upgrades.h"
 #include "sim/world/shortcuts.h"
 
 #include <stdlib.h>
@@ -152,6 +153,7 @@ static void init_options(struct sim_broker *broker) {
     o->min_free_replication = from->min_free_replication;
     o->backup.store = from->store.on != 0 ? WG_BACKUPS_AS_FILES : WG_BACKUPS_NOWHERE;
     o->backup.partitions = from->partitions;
+    o->backup.continuous = from->store.continuous != 0;
     o->max_message_bytes = sim_max_message_bytes(from);
 }
 
@@ -212,6 +214,7 @@ static void hand_over(const struct sim_broker *from, struct sim_broker *to) {
     to->damaged = from->damaged;
     to->rejoining = from->rejoining;
     to->tearing = from->tearing;
+    to->upgrades = from->upgrades;
     memcpy(to->left_at, from->left_at, from->partition_count * sizeof *to->left_at);
     memcpy(to->rejoin_at, from->rejoin_at, from->partition_count * sizeof *to->rejoin_at);
     memcpy(to->promised, from->promised, from->partition_count * sizeof *to->promised);
@@ -273,6 +276,17 @@ static void fact(struct sim_broker *broker, enum sim_fact_kind kind, uint64_t b)
     sim_cluster_fact(broker->cluster, &f);
 }
 
+static void started(struct sim_broker *broker) {
+    struct sim_fact f = {.kind = SIM_FACT_BROKER_START,
+                         .node = broker->id,
+                         .at = broker->cluster->now,
+                         .a = broker->incarnation,
+                         .b = broker->unconfigured,
+                         .c = broker->options.zeebe_version,
+                         .d = broker->upgrades};
+    sim_cluster_fact(broker->cluster, &f);
+}
+
 static void refused(struct sim_broker *broker) {
     const char *why = wg_status_text(WG_LOCKED);
     struct sim_fact f = {.kind = SIM_FACT_BROKER_REFUSED,
@@ -290,6 +304,8 @@ static void refused(struct sim_broker *broker) {
 /* What the configuration files say now; the process keeps to it. */
 static void note_configuration(struct sim_broker *broker) {
     struct sim_cluster *c = broker->cluster;
+    broker->options.zeebe_version = sim_version_after(c->scenario, broker->upgrades);
+    sim_plugins_use_builds(c, broker->upgrades);
     broker->unconfigured = 0;
     for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
         bool absent = !c->hooks->has_exporter(c, e);
@@ -330,7 +346,7 @@ bool sim_broker_start(struct sim_broker *broker) {
     if (c->brokers[broker->id] != broker) {
         sim_duplicate_takes_over(c, broker);
     }
-    fact(broker, SIM_FACT_BROKER_START, broker->unconfigured);
+    started(broker);
     if (broker->altered && broker->incarnation == 1) {
         sim_broker_tell_clock(broker);
     }

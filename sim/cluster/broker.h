@@ -60,6 +60,7 @@ struct sim_broker {
     wg_index *left_at;    /* by replica: highest commit index of the partition when the process ended */
     struct sim_promise *promised; /* by replica: what it may have acknowledged by then */
     wg_index *rejoin_at;  /* the same when it was wiped */
+    uint32_t upgrades;    /* how many of the scenario's upgrades its next process has */
     uint32_t tearing;     /* by disk.tornWrites, per mille */
 
     struct wg_node_options options;

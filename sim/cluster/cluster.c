@@ -14,8 +14,10 @@
 
 bool sim_cluster_documents_backups(const struct sim_cluster *c) {
     const struct sim_cluster_options *o = &c->scenario->cluster;
-    uint32_t answers = o->store.answers == UINT32_MAX ? o->behaviour : o->store.answers;
-    return answers == WG_BEHAVIOUR_DOCUMENTED;
+    if (o->store.answers != UINT32_MAX) {
+        return o->store.answers == WG_BEHAVIOUR_DOCUMENTED;
+    }
+    return !o->has_version && o->behaviour == WG_BEHAVIOUR_DOCUMENTED;
 }
 
 uint64_t sim_cluster_quirks(const struct sim_cluster *c) {

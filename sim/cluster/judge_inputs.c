@@ -4,6 +4,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/general_processes.h"
 #include "sim/spec/step_table.h"
+#include "sim/spec/upgrades.h"
 #include "sim/world/sim_store.h"
 
 #include <stdio.h>
@@ -75,6 +76,16 @@ static uint64_t store_read(void *ctx, const char *name, uint64_t offset, void *o
     return sim_store_read(((const struct sim_cluster *)ctx)->store, name, offset, out, len);
 }
 
+static void add_upgrades(const struct sim_scenario *scenario, struct sim_judge_inputs *inputs) {
+    uint32_t count = sim_upgrade_count(scenario);
+    inputs->upgraded = sim_must_zeros((count + 1) * sizeof *inputs->upgraded);
+    for (uint32_t i = 0; i < count; i++) {
+        inputs->upgraded[i] = scenario->steps[sim_upgrade_step(scenario, i + 1)].exporter;
+    }
+    inputs->setup.upgrade_count = count;
+    inputs->setup.upgraded = inputs->upgraded;
+}
+
 struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
     struct sim_judge_inputs *inputs = &c->judge_inputs;
     uint32_t count = c->scenario->exporter_count;
@@ -117,10 +128,12 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .value_type_name = wg_value_type_name,
         .intent_name = wg_intent_name,
         .distributes = c->scenario->cluster.distribute_deployments,
+        .continuous_backups = c->scenario->cluster.store.continuous != 0,
         .restores = restores(c->scenario),
         .keeps_backups = keeps_backups(c->scenario, c->run->session != NULL),
         .store = {c, c->scenario->cluster.store.on != 0 ? store_look : NULL, store_read},
         .budget_exceeded = c->scenario->budget_exceed};
+    add_upgrades(c->scenario, inputs);
     sim_general_setup(c, &inputs->setup);
     struct sim_disk_reader disks = {c, disk_list, disk_read};
     return sim_judges_new(&inputs->setup, &disks);
@@ -130,6 +143,7 @@ void sim_judge_inputs_done(struct sim_judge_inputs *inputs) {
     free(inputs->exporter_opaque);
     free(inputs->exporter_told);
     free(inputs->exporter_lies);
+    free(inputs->upgraded);
     free(inputs->bodies);
     free(inputs->multis);
     sim_general_setup_done(&inputs->setup);

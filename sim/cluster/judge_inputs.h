@@ -12,6 +12,7 @@ struct sim_judge_inputs {
     bool *exporter_opaque, *exporter_told, *exporter_lies;
     struct sim_body *bodies;        /* of processes that collect results */
     struct sim_judge_multi *multis; /* the same for judges */
+    int32_t *upgraded;
 };
 
 /* Fills c->judge_inputs and returns the judges. */

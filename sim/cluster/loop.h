@@ -33,6 +33,8 @@ enum sim_item_kind {
     SIM_ITEM_RESTORE,       /* target = node, a = number of its process, ptr = struct sim_errand */
     SIM_ITEM_SCHEDULE,      /* of the operator's backups at intervals: target, a = schedule.c's */
     SIM_ITEM_SERVICE,       /* target, a = those of sim_services_due */
+    SIM_ITEM_UPGRADE,       /* the operator looks whether a broker is back */
+    SIM_ITEM_PURGE,         /* the operator looks whether all brokers have stopped */
     SIM_ITEM_KIND_COUNT
 };
 

@@ -14,6 +14,7 @@
 #include "sim/secrets/encodings.h"
 #include "sim/secrets/environment.h"
 #include "sim/spec/storage.h"
+#include "sim/spec/upgrades.h"
 #include "sim/storage_checks/storage_checks.h"
 #include "sim/world/shortcuts.h"
 
@@ -365,6 +366,23 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
         options.export_cost = options.call_cost = 0;
     }
     return sim_plugin_port_new(&options);
+}
+
+void sim_plugins_use_builds(struct sim_cluster *c, uint32_t upgrades) {
+    for (uint32_t i = 0; upgrades != c->plugins.upgrades && i < c->scenario->exporter_count; i++) {
+        const struct sim_exporter_options *build = sim_build_after(c->scenario, upgrades, i);
+        struct sim_plugin_exporter *exporter = &c->plugins.exporters[i];
+        if (build == sim_build_after(c->scenario, c->plugins.upgrades, i)) {
+            continue;
+        }
+        free((char *)(uintptr_t)exporter->args_json);
+        free((char *)(uintptr_t)exporter->program_json);
+        exporter->path = build->path;
+        exporter->args_json = expanded_args(c, build);
+        exporter->program_json =
+            build->program_json == NULL ? NULL : args_for_run(c, build, build->program_json);
+    }
+    c->plugins.upgrades = upgrades;
 }
 
 /* enum sim_run_status for what the loader found. */

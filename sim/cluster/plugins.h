@@ -17,6 +17,7 @@ struct sim_plugins {
     struct sim_refusals *refusals;
     struct sim_stand_ins *stand_ins; /* NULL = the scenario has no `records` */
     struct sim_storage_checks *storage_checks;
+    uint32_t upgrades; /* after which `exporters` have their present builds */
     uint64_t opened_with_metadata;
     struct sim_files_report files; /* at the end of the run */
 };
@@ -24,6 +25,8 @@ struct sim_plugins {
 /* Fills c->plugins and returns the port. */
 struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c);
 void sim_plugins_done(struct sim_cluster *c);
+/* Processes that start from now on have the exporters' builds after that many upgrades. */
+void sim_plugins_use_builds(struct sim_cluster *c, uint32_t upgrades);
 /* What a broker start does with the exporters, and nothing else; enum sim_run_status. */
 int sim_plugins_validate(struct sim_cluster *c, char *message, size_t size);
 /* Empties real sinks before the run, and checks what they hold once the exporters have ended. After

@@ -323,6 +323,7 @@ static enum wg_loader_code load_isolated(struct sim_plugin_port *port,
 
 static enum wg_loader_code load(struct sim_plugin_port *port, struct sim_plugin_broker *broker,
                                 uint32_t exporter, char *message, size_t size) {
+    port->specs[exporter].path = port->options.exporters[exporter].path; /* upgrades change it */
     if (!sim_door_open(&broker->doors[exporter], &port->options, exporter, message, size)) {
         return WG_LOADER_MISSING;
     }

@@ -137,3 +137,7 @@ wg_partition_id sim_gauge_segment_partition(const char *path) {
 bool sim_gauge_backup_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     return b->kept[judge_replica_number(b, node, p)].count > 0;
 }
+
+wg_position sim_gauge_backed_up(const struct sim_judges *b, wg_partition_id p) {
+    return b->finished_logs[p - 1].backed_up;
+}

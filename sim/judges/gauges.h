@@ -56,5 +56,10 @@ uint64_t sim_gauge_log_behind(const struct sim_judges *b, wg_node_id node, wg_pa
 /* The partition whose log segment that path names, 0 = it is another file. */
 wg_partition_id sim_gauge_segment_partition(const char *path);
 bool sim_gauge_backup_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p);
+/* With continuous backups, the position up to which the log may be compacted; 0 = no backup yet. */
+wg_position sim_gauge_backed_up(const struct sim_judges *b, wg_partition_id p);
+/* The first position after the snapshot of the backup that this broker took; 0 = unknown. */
+wg_position sim_gauge_backup_start(const struct sim_judges *b, wg_partition_id p, wg_node_id node,
+                                   int64_t id);
 
 #endif

@@ -74,6 +74,9 @@ struct sim_judge_setup {
     const char *(*value_type_name)(uint8_t value_type);
     const char *(*intent_name)(uint8_t value_type, uint8_t intent);
     bool restores;               /* the cluster may be restored from a backup */
+    uint32_t upgrade_count;
+    const int32_t *upgraded; /* by upgrade: the exporter that gets a new build, or -1 */
+    bool continuous_backups;     /* the log is kept until a completed backup contains it */
     bool keeps_backups;          /* they are deleted for their age, and for nothing else */
     struct sim_store_reader store;
     bool raft_only;              /* entries hold opaque bytes, not record batches (benchmarks) */
@@ -134,6 +137,9 @@ wg_index sim_judges_last_index(const struct sim_judges *judges, wg_partition_id 
 bool sim_judges_all_delivered(const struct sim_judges *judges, wg_partition_id partition, uint32_t exporter);
 /* Whether the exporter gets every record: it is enabled on all replicas, and the operator wants that. */
 bool sim_judges_owes(const struct sim_judges *judges, wg_partition_id partition, uint32_t exporter);
+/* Whether some replica holds its log for the exporter, which is not in its configuration. */
+bool sim_judges_is_held_for(const struct sim_judges *judges, wg_partition_id partition,
+                            uint32_t exporter);
 /* The exporter that stops exporting in a partition now, or -1: its last call failed and was made
  * no longer ago than the longest back-off, or it owes an answer for more than a minute. */
 int32_t sim_judges_refuser(const struct sim_judges *judges, wg_partition_id partition);
@@ -223,6 +229,8 @@ void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_
 /* Entry `i`, in order of first occurrence; NULL after the last. */
 const struct sim_not_checked *sim_judges_not_checked_at(const struct sim_judges *judges,
                                                         uint32_t i);
+/* The run driver is about to give up: reports new builds that fail on old metadata first. */
+void sim_judges_report_failed_upgrades(struct sim_judges *judges);
 /* Violations found by others (liveness by the run driver, plugin crash by the worker). */
 void sim_judges_report(struct sim_judges *judges, struct sim_reason reason,
                        const struct sim_violation *violation);

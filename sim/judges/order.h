@@ -74,6 +74,7 @@
     X(BACKUP_END, backup_end, __VA_ARGS__)                                                         \
     X(BACKUP_KEPT, backup_kept, __VA_ARGS__)                                                       \
     /* Stored results count by these numbers, so later additions follow here. */                   \
-    X(SINK_STATE, sink_state, __VA_ARGS__)
+    X(SINK_STATE, sink_state, __VA_ARGS__)                                                         \
+    X(EXPORTER_UPGRADE, exporter_upgrade, __VA_ARGS__)
 
 #endif

@@ -53,7 +53,8 @@ void judge_heard_free(struct sim_judges *b) {
 static bool makes_checkpoint(const struct judge_entry *entry, int64_t backup) {
     const struct judge_record *first = entry->records;
     return entry->count > 0 && first->value_type == WG_VT_CHECKPOINT &&
-           first->record_type == WG_COMMAND && first->checkpoint == backup;
+           first->record_type == WG_COMMAND && first->intent == WG_CHECKPOINT_CREATE &&
+           first->checkpoint == backup;
 }
 
 /* Forgets what came behind the first command of each partition that asked for the checkpoint. A

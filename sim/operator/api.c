@@ -28,7 +28,7 @@ struct call {
     uint32_t sent, open;
     bool failed;
     int32_t exporter;  /* CHANGE: its index, -1 = there is none of that name */
-    bool was_enabled;  /* CHANGE: the exporter, when it was asked */
+    struct wg_exporter_setting before; /* CHANGE: of the exporter, when it was asked */
     char text[PATH_MAX_BYTES]; /* "POST /exporting/pause" */
 };
 
@@ -123,7 +123,8 @@ void sim_api_keep(struct sim_cluster *c, uint32_t step, const char *request, wg_
 }
 
 static bool is_as_8_6(const struct sim_cluster *c) {
-    return (sim_cluster_quirks(c) & wg_quirk_bit(WG_QUIRK_EXPORTING_ANSWERS_OK)) != 0;
+    return c->scenario->cluster.has_version ||
+           (sim_cluster_quirks(c) & wg_quirk_bit(WG_QUIRK_EXPORTING_ANSWERS_OK)) != 0;
 }
 
 /* The broker whose state an answer shows; NULL if it is down. */
@@ -143,8 +144,10 @@ static uint32_t write_answer(const struct sim_cluster *c, const struct call *cal
     struct wg_exporter_change change = {
         .kind = (enum wg_admin_kind)call->what.admins[0],
         .exporter = call->exporter < 0 ? "" : c->exporters[call->exporter].id,
-        .was_enabled = call->was_enabled,
-        .status = status};
+        .was_enabled = call->before.enabled,
+        .status = status,
+        .was_held = call->before.held,
+        .id_offset = c->operator->change.id_offset};
     bool reached = call->what.action == WG_MANAGEMENT_CHANGE && outcome != WG_OUTCOME_INCOMPLETE;
     return wg_management_change_answer(reached ? node : NULL, &cluster, &change, out);
 }
@@ -325,13 +328,14 @@ void sim_api_change(struct sim_cluster *c, uint32_t step) {
         answer(c, call, c->now, WG_OUTCOME_INCOMPLETE, WG_CLOSED);
         remove_call(c->operator->api, call);
     }
-    snprintf(path, sizeof path, "/exporters/%.200s/%s", c->exporters[options->exporter].id,
-             options->action == WG_ADMIN_ENABLE_EXPORTER ? "enable" : "disable");
-    call = new_call(c, step, WG_NODE_NONE, "POST", path);
+    bool deletes = options->action == WG_ADMIN_DELETE_EXPORTER;
+    snprintf(path, sizeof path, "/exporters/%.200s%s", c->exporters[options->exporter].id,
+             deletes ? "" : options->action == WG_ADMIN_ENABLE_EXPORTER ? "/enable" : "/disable");
+    call = new_call(c, step, WG_NODE_NONE, deletes ? "DELETE" : "POST", path);
     call->exporter = options->exporter;
     if (node != NULL && !c->brokers[0]->stopping) {
         (void)wg_node_exporter_setting(node, (uint32_t)options->exporter, &setting);
-        call->was_enabled = setting.enabled;
+        call->before = setting;
         return;
     }
     answer(c, call, c->now, WG_OUTCOME_INCOMPLETE, WG_CLOSED);
@@ -364,7 +368,13 @@ static wg_status foresee(const struct sim_cluster *c, const struct call *call, i
     if (call->exporter < 0) {
         return WG_NOT_FOUND;
     }
-    if (enables && call->was_enabled) {
+    bool is_removed = (c->brokers[0]->unconfigured >> call->exporter & 1) != 0;
+    if (is_removed && sim_gateway_traits(c)->removed_exporter_holds_log &&
+        (enables || call->before.deleted)) {
+        return WG_NOT_FOUND;
+    }
+    if ((enables && call->before.enabled) ||
+        (call->what.admins[0] == WG_ADMIN_DELETE_EXPORTER && !call->before.held)) {
         return WG_EXISTS;
     }
     if (!enables || call->what.source_len == 0) {
@@ -390,7 +400,7 @@ static void request_change(struct sim_cluster *c, struct call *call) {
     call->exporter = find_exporter(c, what->exporter, what->exporter_len);
     if (call->exporter >= 0) {
         (void)wg_node_exporter_setting(broker->node, (uint32_t)call->exporter, &setting);
-        call->was_enabled = setting.enabled;
+        call->before = setting;
     }
     bool known = call->exporter >= 0 && (what->source_len == 0 || source >= 0);
     if (!known || what->dry_run) {
@@ -404,8 +414,18 @@ static void request_change(struct sim_cluster *c, struct call *call) {
     }
 }
 
+/* /exporters/{id}, which exists only for DELETE. */
+static bool is_exporter_path(const struct sim_step_options *step) {
+    struct wg_management_call call;
+    wg_management_parse("DELETE", strchr(step->request, '/'), &call);
+    return call.action == WG_MANAGEMENT_CHANGE || call.answer == WG_ANSWER_BAD_BOOLEAN;
+}
+
 void sim_api_request(struct sim_cluster *c, uint32_t step) {
     const struct sim_step_options *options = &c->scenario->steps[step];
+    if (sim_routes_take(c, step)) {
+        return;
+    }
     char method[SIM_METHOD_MAX + 1] = "";
     size_t len = strcspn(options->request, " ");
     memcpy(method, options->request, len);
@@ -416,6 +436,9 @@ void sim_api_request(struct sim_cluster *c, uint32_t step) {
     if (what->documented_only && !documented) {
         *what = (struct wg_management_call){.answer = WG_ANSWER_BAD_METHOD};
     }
+    if (!sim_gateway_traits(c)->exporter_deletion && is_exporter_path(options)) {
+        *what = (struct wg_management_call){.answer = WG_ANSWER_NOT_FOUND};
+    }
     /* Long after everybody has given up; then there must be an answer. */
     sim_cluster_push(c, c->now + SIM_GATEWAY_WAITS, SIM_ITEM_STEP, step, 1, NULL);
     if (what->action == WG_MANAGEMENT_BACKUP) {
@@ -423,7 +446,9 @@ void sim_api_request(struct sim_cluster *c, uint32_t step) {
         bool on_page = what->documented_only || kind == WG_ADMIN_BACKUP_STATUS;
         int64_t id = what->backup;
         remove_call(c->operator->api, call);
-        sim_backup_request(c, step, kind, id, documented && on_page, options->request);
+        sim_backup_request(c, step, kind, id,
+                           documented && on_page ? SIM_BACKUP_DOCUMENTED : SIM_BACKUP_PLAIN,
+                           options->request);
     } else if (what->action == WG_MANAGEMENT_CHANGE) {
         request_change(c, call);
     } else {

@@ -26,7 +26,7 @@ struct backup_call {
     uint32_t step;
     enum wg_admin_kind kind;
     int64_t id;
-    bool documented; /* the form of its answer */
+    enum sim_backup_form form;
     char request[SIM_REQUEST_MAX + 1]; /* "GET /backups/7" */
     wg_time asked_at;
     bool over;
@@ -64,9 +64,21 @@ void sim_backup_calls_free(const struct sim_cluster *c, struct sim_backup_calls 
 
 static uint32_t write_answer(const struct sim_cluster *c, const struct backup_call *call,
                              struct wg_json_out *out) {
-    return (call->documented ? wg_management_documented_backup_answer
-                             : wg_management_backup_answer)(call->kind, call->id, call->parts,
-                                                            c->partition_count, out);
+    if (call->form == SIM_BACKUP_DOCUMENTED) {
+        return wg_management_documented_backup_answer(call->kind, call->id, call->parts,
+                                                      c->partition_count, out);
+    }
+    return wg_management_backup_answer(call->kind, call->id, call->parts, c->partition_count, out);
+}
+
+/* The body that /backupRuntime has in place of that of /backups; NULL = the same. */
+static json_t *runtime_body(const struct sim_cluster *c, const struct backup_call *call,
+                            uint32_t http) {
+    if (call->form == SIM_BACKUP_STATE && http == 200) {
+        return sim_backup_state_json(c, call->parts);
+    }
+    return call->form == SIM_BACKUP_RUNTIME && http == 202 ? sim_backup_scheduled_json(c, call->id)
+                                                           : NULL;
 }
 
 static void tell_schedule(struct sim_cluster *c, struct backup_call *call) {
@@ -90,6 +102,12 @@ static void answer(struct sim_cluster *c, struct backup_call *call) {
     char *body = sim_must_zeros(out.len + 1);
     out = (struct wg_json_out){body, out.len + 1, 0};
     uint32_t http = write_answer(c, call, &out);
+    json_t *other = runtime_body(c, call, http);
+    if (other != NULL) {
+        free(body);
+        body = sim_must(json_dumps(other, JSON_COMPACT));
+        json_decref(other);
+    }
     sim_api_keep(c, call->step, call->request, call->asked_at, http, body);
     free(body);
     end_call(c, call);
@@ -136,7 +154,7 @@ void sim_operator_look_at_backup(struct sim_cluster *c, uint32_t number) {
 }
 
 void sim_backup_request(struct sim_cluster *c, uint32_t step, enum wg_admin_kind kind, int64_t id,
-                        bool documented, const char *request) {
+                        enum sim_backup_form form, const char *request) {
     struct sim_backup_calls *calls = c->operator->backups;
     if (kind == WG_ADMIN_TAKE_BACKUP) {
         sim_past_uses(c, id);
@@ -147,7 +165,7 @@ void sim_backup_request(struct sim_cluster *c, uint32_t step, enum wg_admin_kind
         .step = step,
         .kind = kind,
         .id = id,
-        .documented = documented,
+        .form = form,
         .asked_at = c->now,
         .parts = sim_must_zeros(c->partition_count * sizeof *call->parts),
         .asked = sim_must_zeros(c->partition_count * sizeof *call->asked)};
@@ -166,9 +184,11 @@ void sim_backup_call(struct sim_cluster *c, uint32_t step) {
                          : kind == WG_ADMIN_DELETE_BACKUP ? "DELETE"
                                                           : "GET";
     bool has_id = kind == WG_ADMIN_BACKUP_STATUS || kind == WG_ADMIN_DELETE_BACKUP;
-    snprintf(request, sizeof request, has_id ? "%s /backups/%lld" : "%s /backups", method,
-             (long long)o->backup);
-    sim_backup_request(c, step, kind, o->backup, false, request);
+    bool runtime = sim_gateway_traits(c)->backup_runtime_route;
+    snprintf(request, sizeof request, has_id ? "%s %s/%lld" : "%s %s", method,
+             runtime ? "/backupRuntime" : "/backups", (long long)o->backup);
+    int64_t id = kind == WG_ADMIN_TAKE_BACKUP && o->backup == 0 ? sim_past_next(c) : o->backup;
+    sim_backup_request(c, step, kind, id, runtime ? SIM_BACKUP_RUNTIME : SIM_BACKUP_PLAIN, request);
 }
 
 void sim_backup_replied(struct sim_cluster *c, const struct wg_effect *effect) {

@@ -10,6 +10,7 @@
  * answered. It has one request at a time to answer. */
 #include "sim/operator/parts.h"
 #include "sim/faults/active.h"
+#include "waggle/management.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -17,7 +18,7 @@
 #define LOOK_EVERY WG_SECOND
 
 struct change {
-    uint32_t kind; /* WG_ADMIN_ENABLE_EXPORTER or DISABLE_ */
+    uint32_t kind; /* WG_ADMIN_ENABLE_EXPORTER, DISABLE_ or DELETE_ */
     int32_t exporter, source;
     uint32_t step; /* that asked for it, SIM_NO_STEP = a fault did */
 };
@@ -160,6 +161,10 @@ bool sim_exporter_changes_request(struct sim_cluster *c, uint32_t kind, int32_t 
     return true;
 }
 
+static uint64_t accepted_id(const struct sim_cluster *c) {
+    return wg_node_last_change(c->brokers[0]->node) + c->operator->change.id_offset;
+}
+
 /* Broker 0 carries out one change at a time. So one that it had accepted before is done; this one
  * has taken its place. */
 static void direct_replied(struct sim_cluster *c, uint64_t request, uint32_t status) {
@@ -178,6 +183,7 @@ static void direct_replied(struct sim_cluster *c, uint64_t request, uint32_t sta
         o->changes[0].step = SIM_NO_STEP; /* who asked has his answer, also if it gets lost again */
         o->accepted = true;
         o->request = 0;
+        sim_cluster_change_begins(c, accepted_id(c));
         look_later(c);
     }
     sim_api_changed(c, change.step, status);
@@ -200,10 +206,26 @@ void sim_exporter_changes_replied(struct sim_cluster *c, uint64_t request, uint3
     }
     if (status == WG_OK) {
         o->accepted = true;
+        sim_cluster_change_begins(c, accepted_id(c));
         c->felt.admin[change->kind]++;
     } else if (status == WG_INVALID || status == WG_NOT_FOUND || status == WG_EXISTS) {
         next(c); /* nobody can do that: asking again would not help */
     }
+}
+
+/* Whether that broker, which runs, can tell how the exporter stands. */
+static bool knows(const struct sim_broker *broker, const struct change *change,
+                  const struct wg_exporter_setting *setting) {
+    bool has = (broker->unconfigured >> change->exporter & 1) == 0;
+    return has || change->kind == WG_ADMIN_DELETE_EXPORTER ||
+           (wg_traits_of(&broker->options)->removed_exporter_holds_log && !setting->deleted);
+}
+
+static bool is_in_force(const struct change *change, const struct wg_exporter_setting *setting) {
+    if (change->kind == WG_ADMIN_DELETE_EXPORTER) {
+        return !setting->held;
+    }
+    return (setting->enabled || setting->held) == (change->kind == WG_ADMIN_ENABLE_EXPORTER);
 }
 
 /* Whether every broker that shares the settings has them; none that is down has. While nobody has
@@ -217,8 +239,8 @@ static bool is_carried_out(const struct sim_cluster *c, const struct change *cha
             wg_node_exporter_setting(broker->node, (uint32_t)change->exporter, &setting)) {
             return false; /* or some change is still on its way there */
         }
-        bool has = (broker->unconfigured >> change->exporter & 1) == 0;
-        if (has && setting.enabled != (change->kind == WG_ADMIN_ENABLE_EXPORTER)) {
+        bool has = knows(broker, change, &setting);
+        if (has && !is_in_force(change, &setting)) {
             return false;
         }
         anybody |= has;
@@ -231,8 +253,7 @@ static bool has_been_lost(const struct sim_cluster *c, const struct change *chan
     struct wg_exporter_setting setting;
     return c->brokers[0]->node != NULL &&
            !wg_node_exporter_setting(c->brokers[0]->node, (uint32_t)change->exporter, &setting) &&
-           (c->brokers[0]->unconfigured >> change->exporter & 1) == 0 &&
-           setting.enabled != (change->kind == WG_ADMIN_ENABLE_EXPORTER);
+           knows(c->brokers[0], change, &setting) && !is_in_force(change, &setting);
 }
 
 void sim_operator_look_at_change(struct sim_cluster *c) {
@@ -242,6 +263,7 @@ void sim_operator_look_at_change(struct sim_cluster *c) {
         return;
     }
     if (o->accepted && is_carried_out(c, &o->changes[0])) {
+        sim_cluster_change_ends(c);
         next(c);
     } else if (!is_busy(c) && (!o->accepted || has_been_lost(c, &o->changes[0]))) {
         o->accepted = false;
@@ -253,6 +275,9 @@ void sim_operator_look_at_change(struct sim_cluster *c) {
 
 bool sim_operator_waits(const struct sim_cluster *c, char *text, size_t size) {
     const struct sim_exporter_changes *o = c->operator->changes;
+    if (sim_upgrade_waits(c, text, size)) {
+        return true;
+    }
     for (wg_node_id id = 0; id < c->broker_count; id++) {
         if (sim_exporter_changes_miss(c, c->brokers[id])) {
             snprintf(text, size, "broker %u still runs with an old configuration", id);
@@ -262,7 +287,9 @@ bool sim_operator_waits(const struct sim_cluster *c, char *text, size_t size) {
     if (o->count > 0) {
         snprintf(text, size, "exporter \"%s\" is not %s on every broker yet",
                  id_of(c, o->changes[0].exporter),
-                 o->changes[0].kind == WG_ADMIN_ENABLE_EXPORTER ? "enabled" : "disabled");
+                 o->changes[0].kind == WG_ADMIN_ENABLE_EXPORTER    ? "enabled"
+                 : o->changes[0].kind == WG_ADMIN_DISABLE_EXPORTER ? "disabled"
+                                                                   : "deleted");
     }
     return o->count > 0;
 }

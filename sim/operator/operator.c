@@ -52,7 +52,7 @@ void sim_operator_replied(struct sim_cluster *c, struct sim_broker *broker,
     uint64_t request = effect->u.admin_reply.request_id;
     uint32_t status = effect->u.admin_reply.status;
     uint32_t kind = (uint32_t)(request & 0xff);
-    if (kind == WG_ADMIN_ENABLE_EXPORTER || kind == WG_ADMIN_DISABLE_EXPORTER) {
+    if (wg_admin_changes_exporter(kind)) {
         sim_exporter_changes_replied(c, request, status);
         return;
     }
@@ -100,6 +100,10 @@ void sim_operator_step(struct sim_cluster *c, uint32_t index) {
     wg_node_id only;
     if (!c->operator->healing && step->action == SIM_STEP_REQUEST) {
         sim_api_request(c, index);
+        return;
+    }
+    if (step->action == SIM_STEP_UPGRADE) {
+        sim_upgrade_call(c);
         return;
     }
     if (!c->operator->healing && step->action == SIM_STEP_DUMP_SINKS) {

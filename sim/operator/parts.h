@@ -4,8 +4,30 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/operator/operator.h"
+#include "waggle/management.h"
+
+#include <jansson.h>
+
+/* The last change of the cluster's configuration, as GET /cluster shows it. */
+struct sim_change {
+    uint64_t id; /* 0 = none */
+    int64_t started_ms, completed_ms;
+};
+struct sim_cluster_changes {
+    struct sim_change pending, last;
+    uint64_t id_offset; /* of changes of exporters, which broker 0 numbers by itself */
+};
+
+struct sim_rollout {
+    uint32_t due, done;    /* upgrades whose time has come, and those that every broker has */
+    uint32_t brokers_done; /* of the one in progress */
+    uint64_t replaced;     /* incarnation of the process that is to end */
+    wg_time began, stop_began;
+};
 
 struct sim_operator {
+    struct sim_rollout rollout;
+    struct sim_cluster_changes change;
     struct sim_requests *requests;
     struct sim_exporter_changes *changes;
     struct sim_api *api;
@@ -16,6 +38,7 @@ struct sim_operator {
     struct sim_dump *dump;
     struct sim_restores *restores;
     struct sim_outside *outside;
+    int64_t forgotten_backups; /* DELETE /backupRuntime/state has hidden those up to this ID */
     struct sim_stream targets; /* draws of steps with a random target */
     bool healing;              /* no steps any more */
 };
@@ -63,6 +86,50 @@ void sim_api_request(struct sim_cluster *c, uint32_t step);
 /* It has waited long enough, if it still waits. */
 void sim_api_request_is_over(struct sim_cluster *c, uint32_t step);
 
+/* --- routes.c: endpoints that depend on the version, or that no replica responds to ----------- */
+/* Of the version that the gateway runs; it is part of broker 0. */
+const struct wg_zeebe_traits *sim_gateway_traits(const struct sim_cluster *c);
+/* Whether the request of that step is one of them; then it has or will get its response. */
+bool sim_routes_take(struct sim_cluster *c, uint32_t step);
+/* Takes over `body`. */
+void sim_respond(struct sim_cluster *c, uint32_t step, uint32_t status, json_t *body);
+/* With {"message":...}. */
+void sim_respond_message(struct sim_cluster *c, uint32_t step, uint32_t status, const char *format,
+                         ...) __attribute__((format(printf, 4, 5)));
+/* "2024-01-01T00:00:00.000Z" */
+json_t *sim_json_instant(int64_t epoch_ms);
+
+/* --- cluster_routes.c: /cluster and /health --------------------------------------------------- */
+void sim_cluster_change_begins(struct sim_cluster *c, uint64_t id);
+void sim_cluster_change_ends(struct sim_cluster *c);
+/* The brokers and their partitions; broker 0 runs. */
+json_t *sim_topology_json(const struct sim_cluster *c);
+void sim_route_cluster(struct sim_cluster *c, uint32_t step);
+void sim_route_liveness(struct sim_cluster *c, uint32_t step);
+void sim_route_health(struct sim_cluster *c, uint32_t step);
+/* Whether the broker runs, and all of its replicas have their services. */
+bool sim_broker_is_ready(const struct sim_broker *broker);
+
+/* --- flow_control.c: /flowControl ------------------------------------------------------------- */
+void sim_route_get_flow_control(struct sim_cluster *c, uint32_t step);
+void sim_route_set_flow_control(struct sim_cluster *c, uint32_t step);
+
+/* --- backup_runtime.c: /backupRuntime --------------------------------------------------------- */
+/* `rest`: the path after /backupRuntime, with its query. */
+void sim_route_backup_runtime(struct sim_cluster *c, uint32_t step, const char *method,
+                              const char *rest);
+/* The body of /backupRuntime/state, from the partitions' lists of backups. */
+json_t *sim_backup_state_json(const struct sim_cluster *c, const struct wg_backup_part *parts);
+json_t *sim_backup_scheduled_json(const struct sim_cluster *c, int64_t id);
+
+/* --- upgrade.c: rolling upgrades -------------------------------------------------------------- */
+/* The time of the next `upgrade` step has come. */
+void sim_upgrade_call(struct sim_cluster *c);
+/* Like sim_operator_waits. */
+bool sim_upgrade_waits(const struct sim_cluster *c, char *text, size_t size);
+/* How long a broker may take to stop before it is killed; Kubernetes' default. */
+#define SIM_STOP_GRACE (30 * WG_SECOND)
+
 /* --- outside.c: requests that come from outside, one after the other -------------------------- */
 struct sim_outside *sim_outside_new(const struct sim_cluster *c);
 void sim_outside_free(struct sim_outside *outside);
@@ -81,10 +148,15 @@ void sim_repairs_begin(struct sim_cluster *c);
 struct sim_backup_calls *sim_backup_calls_new(void);
 void sim_backup_calls_free(const struct sim_cluster *c, struct sim_backup_calls *calls);
 void sim_backup_call(struct sim_cluster *c, uint32_t step);
-/* `documented`: answered as Zeebe's page on backups has it; `request` = "GET /backups/7". `step` =
- * SIM_NO_STEP: the schedule asks, and hears the answer. */
+enum sim_backup_form {
+    SIM_BACKUP_PLAIN,
+    SIM_BACKUP_DOCUMENTED, /* as Zeebe's old page on backups has it */
+    SIM_BACKUP_RUNTIME, /* of /backupRuntime; a list has only IDs that begin with `id`, if not 0 */
+    SIM_BACKUP_STATE    /* the list as /backupRuntime/state */
+};
+/* `request` = "GET /backups/7". `step` = SIM_NO_STEP: the schedule asks, and hears the answer. */
 void sim_backup_request(struct sim_cluster *c, uint32_t step, enum wg_admin_kind kind, int64_t id,
-                        bool documented, const char *request);
+                        enum sim_backup_form form, const char *request);
 /* A leader has answered. */
 void sim_backup_replied(struct sim_cluster *c, const struct wg_effect *effect);
 /* Nobody will answer any more. */
@@ -148,5 +220,7 @@ void sim_dump_restored(struct sim_cluster *c, bool from_dump);
 struct sim_restores *sim_restores_new(const struct sim_cluster *c);
 void sim_restores_free(const struct sim_cluster *c, struct sim_restores *restores);
 void sim_restore_call(struct sim_cluster *c, uint32_t step);
+/* Whether a fault keeps that broker from starting. */
+bool sim_broker_is_held_down(const struct sim_cluster *c, wg_node_id node);
 
 #endif

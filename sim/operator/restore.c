@@ -144,7 +144,7 @@ void sim_operator_restore_again(struct sim_cluster *c, wg_node_id node) {
 
 /* --- all of them ------------------------------------------------------------------------------ */
 
-static bool is_held_down(const struct sim_cluster *c, wg_node_id node) {
+bool sim_broker_is_held_down(const struct sim_cluster *c, wg_node_id node) {
     bool held = false;
     for (uint32_t i = 0; i < c->active_count; i++) {
         const struct sim_fault_action *action = &c->active[i].action;
@@ -218,7 +218,7 @@ static void finish(struct sim_cluster *c) {
     }
     answer(c, restores->step, restores->backup, restores->asked_at, reason);
     for (wg_node_id node = 0; node < c->broker_count; node++) {
-        if (!is_held_down(c, node)) {
+        if (!sim_broker_is_held_down(c, node)) {
             sim_cluster_push(c, c->now, SIM_ITEM_BROKER_START, node, 0, NULL);
         }
     }
@@ -318,7 +318,7 @@ void sim_restore_call(struct sim_cluster *c, uint32_t step) {
     c->restoring = true;
     sim_listeners_hear_all(c);
     for (wg_node_id node = 0; node < c->broker_count; node++) {
-        if (!is_held_down(c, node)) {
+        if (!sim_broker_is_held_down(c, node)) {
             start(c, node);
         }
     }

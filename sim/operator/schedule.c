@@ -51,7 +51,8 @@ void sim_schedule_breaks_off(struct sim_cluster *c) {
 /* --- taking ----------------------------------------------------------------------------------- */
 
 static void ask(struct sim_cluster *c) {
-    sim_backup_request(c, SIM_NO_STEP, WG_ADMIN_TAKE_BACKUP, c->operator->schedule->id, false, "");
+    sim_backup_request(c, SIM_NO_STEP, WG_ADMIN_TAKE_BACKUP, c->operator->schedule->id,
+                       SIM_BACKUP_PLAIN, "");
 }
 
 static void is_due(struct sim_cluster *c) {
@@ -98,7 +99,8 @@ static void delete_old(struct sim_cluster *c, const struct sim_points *points, i
     for (uint32_t i = 0; i < points->count; i++) {
         const struct sim_point *point = &points->list[i];
         if (point->id < newest && point->created_ms < oldest_ms && !point->goes_on) {
-            sim_backup_request(c, SIM_NO_STEP, WG_ADMIN_DELETE_BACKUP, point->id, false, "");
+            sim_backup_request(c, SIM_NO_STEP, WG_ADMIN_DELETE_BACKUP, point->id, SIM_BACKUP_PLAIN,
+                               "");
         }
     }
 }

@@ -86,6 +86,11 @@ static void backup_is_looked_at(struct sim_cluster *c, const struct sim_item *it
     sim_operator_look_at_backup(c, item->target);
 }
 
+static void upgrade_is_looked_at(struct sim_cluster *c, const struct sim_item *item) {
+    (void)item;
+    sim_operator_look_at_upgrade(c);
+}
+
 static void change_exporter(struct sim_cluster *c, uint32_t kind, int32_t exporter) {
     sim_operator_change_exporter(c, kind, exporter, -1, SIM_NO_STEP);
 }
@@ -101,6 +106,7 @@ static const struct sim_cluster_hooks hooks = {
               [SIM_ITEM_STEP] = step_is_due,
               [SIM_ITEM_REQUESTS] = requests_are_repeated,
               [SIM_ITEM_EXPORTER_CHANGE] = exporter_change_is_looked_at,
+              [SIM_ITEM_UPGRADE] = upgrade_is_looked_at,
               [SIM_ITEM_BACKUP] = backup_is_looked_at,
               [SIM_ITEM_RESTORE] = sim_operator_restore_goes_on,
               [SIM_ITEM_SCHEDULE] = sim_operator_keeps_schedule},

@@ -2,6 +2,10 @@
  * reckoning, not the engine's. */
 #include "sim/run/overload.h"
 
+#include "sim/judges/gauges.h"
+
+#include <string.h>
+
 static wg_partition_id withheld_on(const struct sim_cluster *c, const struct sim_broker *broker) {
     for (uint32_t i = 0; i < broker->partition_count; i++) {
         wg_partition_id p = broker->partitions[i].id;
@@ -168,7 +172,14 @@ bool sim_overload_is_held(const struct sim_cluster *c, wg_partition_id p, char *
 
 bool sim_overload_is_full(const struct sim_cluster *c, wg_partition_id p, char *story,
                           size_t size) {
-    return has_no_room(c, p, story, size) || is_too_small(c, p, story, size);
+    bool full = has_no_room(c, p, story, size) || is_too_small(c, p, story, size);
+    if (full && c->scenario->cluster.store.continuous != 0) {
+        size_t used = strlen(story);
+        snprintf(story + used, size - used,
+                 ", and continuous backups hold the log after record %lld",
+                 (long long)sim_gauge_backed_up(c->judges, p));
+    }
+    return full;
 }
 
 bool sim_overload_is_slow(const struct sim_cluster *c, wg_partition_id p, char *story,

@@ -109,6 +109,8 @@ static const struct sim_field disk_rows[] = {
 };
 static SIM_TABLE(disk_keys, disk_rows);
 
+static const char *const switch_names[] = {"false", "true"};
+static const struct sim_words switches = {switch_names, SIM_COUNT_OF(switch_names)};
 static const char *const store_names[] = {"none", "simulated"};
 static const struct sim_words stores = {store_names, SIM_COUNT_OF(store_names)};
 
@@ -123,7 +125,7 @@ static const struct sim_field backup_rows[] = {
      "Data that each broker can upload or download per second.", "100MiB", NULL, 0},
     {"answers", sim_read_word, CLUSTER(store.answers), 0, 0, false, &behaviours,
      "Which responses the backup API gives: those in Zeebe's documentation, or those of Zeebe 8.6.",
-     "as `behaviour`", NULL, 0},
+     "as `version`, or else as `behaviour`", NULL, 0},
     {"every", sim_read_duration, CLUSTER(store.every), NS(WG_SECOND), NS(DAY), false, NULL,
      "Interval at which the operator takes a backup with the next free ID, retrying while a "
      "partition has no leader. If unset, only `steps` take backups.",
@@ -132,6 +134,9 @@ static const struct sim_field backup_rows[] = {
      "When a newer backup completes, backups older than this are deleted, except the newest "
      "restorable one. If unset, all are kept.",
      NULL, NULL, 0},
+    {"continuous", sim_read_word, CLUSTER(store.continuous), 0, 0, false, &switches,
+     "Whether the log is kept until a completed backup contains it (from version 8.9).", "false",
+     NULL, 0},
 };
 static SIM_TABLE(backup_keys, backup_rows);
 
@@ -185,8 +190,6 @@ static void read_quirks(struct sim_loader *loader, const struct sim_yaml_node *n
 
 #define LIMIT(member) offsetof(struct sim_cluster_options, request_limit.member)
 
-static const char *const switch_names[] = {"false", "true"};
-static const struct sim_words switches = {switch_names, SIM_COUNT_OF(switch_names)};
 static const char *const algorithm_names[] = {"fixed", "aimd"};
 static const struct sim_words algorithms = {algorithm_names, SIM_COUNT_OF(algorithm_names)};
 
@@ -588,8 +591,8 @@ void sim_exporter_defaults(struct sim_exporter_options *exporter) {
                                               .sink_latency.base = 100 * WG_US};
 }
 
-static void read_one_exporter(struct sim_loader *loader, const struct sim_yaml_node *node,
-                              const struct sim_field *field, void *target) {
+void sim_read_exporter_entry(struct sim_loader *loader, const struct sim_yaml_node *node,
+                             const struct sim_field *field, void *target) {
     (void)field;
     struct sim_exporter_options *exporter = target;
     sim_exporter_defaults(exporter);
@@ -634,5 +637,5 @@ void sim_read_exporters(struct sim_loader *loader, const struct sim_yaml_node *n
     struct sim_scenario *scenario = target;
     scenario->exporters =
         sim_load_list(loader, node, sizeof *scenario->exporters, SIM_EXPORTERS_MAX,
-                      read_one_exporter, &scenario->exporter_count);
+                      sim_read_exporter_entry, &scenario->exporter_count);
 }

@@ -9,6 +9,7 @@
 #include "sim/scenario/yaml_write.h"
 #include "sim/secrets/detect.h"
 #include "sim/secrets/environment.h"
+#include "sim/spec/upgrades.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -129,9 +130,10 @@ void sim_load_outside_secrets(struct sim_scenario *scenario) {
     if (reaches_outside) {
         sim_secrets_add_inherited(scenario->secrets);
     }
-    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        if (scenario->exporters[i].program_json != NULL) { /* then `path` is only for display */
-            sim_secrets_mask_text(scenario->secrets, scenario->exporters[i].path);
+    for (uint32_t i = 0; sim_build_at(scenario, i) != NULL; i++) {
+        const struct sim_exporter_options *build = sim_build_at(scenario, i);
+        if (build->program_json != NULL) { /* then `path` is only for display */
+            sim_secrets_mask_text(scenario->secrets, build->path);
         }
     }
 }

@@ -1,4 +1,5 @@
 /* `steps:` what an operator asks of the brokers at given times. */
+#include "sim/scenario/load_upgrades.h"
 #include "sim/scenario/loader.h"
 #include "sim/spec/step_table.h"
 
@@ -22,6 +23,8 @@ static void read_target(struct sim_loader *loader, const struct sim_yaml_node *n
 static const char *const sinks_names[] = {"keep", "dump"};
 static const struct sim_words sinks = {sinks_names, SIM_COUNT_OF(sinks_names)};
 
+static const struct sim_words versions = {wg_zeebe_version_names, WG_ZEEBE_VERSION_COUNT};
+
 static const struct sim_field rows[] = {
     {"at", sim_read_duration, STEP(at), 0, NS(MONTH), true, NULL,
      "Time of the request, counted from the end of warm-up.", NULL, NULL, 0},
@@ -30,7 +33,8 @@ static const struct sim_field rows[] = {
     {"partition", sim_read_count, STEP(partition), 1, 1000, false, NULL,
      "Apply only to this partition's replicas; by default to all.", NULL, NULL, 0},
     {"exporter", sim_read_exporter, STEP(exporter), 0, 0, false, NULL,
-     "The exporter to enable or disable, on all brokers.", NULL, NULL, SIM_SHAPE_EXPORTER_ID},
+     "The exporter to enable, disable, delete or upgrade, on all brokers.", NULL, NULL,
+     SIM_SHAPE_EXPORTER_ID},
     {"initializeFrom", sim_read_exporter, STEP(source), 0, 0, false, NULL,
      "The exporter from which a newly enabled one copies its position and metadata.", NULL, NULL,
      SIM_SHAPE_EXPORTER_ID},
@@ -41,6 +45,12 @@ static const struct sim_field rows[] = {
      "For `restoreBackup`: whether sinks keep their data or revert to the last `dumpSinks`. If "
      "they revert, only a backup that is consistent with that dump is restored.",
      "keep", NULL, 0},
+    {"version", sim_read_word, STEP(version), 0, 0, false, &versions,
+     "For `upgrade`: the next version of Camunda.", NULL, NULL, 0},
+    {"build", sim_read_nothing, 0, 0, 0, false, NULL,
+     "For `upgrade`: the keys of `exporter` that change, such as `jarPath`, `command`, `path` or "
+     "`args` (docs/reference/management.md).",
+     NULL, NULL, SIM_SHAPE_ARGS},
     {"request", sim_read_text, STEP(request), 0, 0, false, NULL,
      "A management API request, such as `POST /backups`. Requests about a broker's own partitions "
      "go to broker 0.",
@@ -54,7 +64,7 @@ static const struct sim_field rows[] = {
 SIM_TABLE(sim_step_keys, rows);
 
 static bool is_of_exporters(uint32_t action) {
-    return action == WG_ADMIN_ENABLE_EXPORTER || action == WG_ADMIN_DISABLE_EXPORTER;
+    return wg_admin_changes_exporter(action);
 }
 
 static void check_backups(struct sim_loader *loader, const struct sim_yaml_node *node,
@@ -69,7 +79,13 @@ static void check_backups(struct sim_loader *loader, const struct sim_yaml_node 
     if (backups && loader->scenario->cluster.store.on == 0) {
         sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` needs `cluster.backup.store`", name);
     }
-    if (one && backup == NULL && step->action != SIM_STEP_RESTORE_BACKUP) {
+    bool gets_id =
+        step->action == WG_ADMIN_TAKE_BACKUP && loader->scenario->cluster.store.continuous != 0;
+    if (gets_id && backup != NULL) {
+        sim_load_error(loader, backup, SIM_WG_CONFLICT,
+                       "with continuous backups, the cluster chooses the ID of a backup");
+    }
+    if (one && backup == NULL && step->action != SIM_STEP_RESTORE_BACKUP && !gets_id) {
         sim_load_error(loader, node, SIM_WG_MISSING, "`%s` needs a `backup`", name);
     }
     if (!one && backup != NULL) {
@@ -112,6 +128,24 @@ static void check_request(struct sim_loader *loader, const struct sim_yaml_node 
     }
 }
 
+static void check_upgrade(struct sim_loader *loader, const struct sim_yaml_node *node,
+                          const struct sim_step_options *step) {
+    const struct sim_yaml_node *version = sim_find_key(node, "version");
+    const struct sim_yaml_node *build = sim_find_key(node, "build");
+    if (step->action != SIM_STEP_UPGRADE) {
+        if (version != NULL || build != NULL) {
+            sim_load_error(loader, version != NULL ? version : build, SIM_WG_CONFLICT,
+                           "`version` and `build` apply only to an `upgrade` step");
+        }
+    } else if ((build != NULL) != (sim_find_key(node, "exporter") != NULL) ||
+               (build == NULL && version == NULL)) {
+        sim_load_error(loader, node, SIM_WG_MISSING,
+                       "`upgrade` needs a `version`, or an `exporter` and its new `build`");
+    } else if (sim_find_key(node, "target") != NULL) {
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`upgrade` applies to the whole cluster");
+    }
+}
+
 /* Which keys belong to what is asked for. */
 static void check_keys(struct sim_loader *loader, const struct sim_yaml_node *node,
                        const struct sim_step_options *step) {
@@ -129,12 +163,13 @@ static void check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
         sim_load_error(loader, node, SIM_WG_CONFLICT,
                        "`%s` always applies to all brokers and partitions", name);
     }
+    check_upgrade(loader, node, step);
     check_request(loader, node, step);
     if (step->action == SIM_STEP_REQUEST) {
         return;
     }
     check_backups(loader, node, step);
-    if (!exporters && sim_find_key(node, "exporter") != NULL) {
+    if (!exporters && step->action != SIM_STEP_UPGRADE && sim_find_key(node, "exporter") != NULL) {
         sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` does not apply to exporters", name);
     }
     if (step->action >= WG_ADMIN_KIND_COUNT && sim_find_key(node, "partition") != NULL) {
@@ -179,4 +214,7 @@ void sim_read_steps(struct sim_loader *loader, const struct sim_yaml_node *node,
     struct sim_scenario *scenario = target;
     scenario->steps = sim_load_list(loader, node, sizeof *scenario->steps, SIM_STEPS_MAX, read_one,
                                     &scenario->step_count);
+    if (loader->diagnostics->errors == 0) {
+        sim_load_upgrades(loader, node);
+    }
 }

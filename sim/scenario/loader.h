@@ -136,6 +136,7 @@ void sim_load_bpmn(struct sim_loader *loader, const struct sim_yaml_node *node,
                    struct sim_process *process);
 SIM_READER(sim_read_workload);
 SIM_READER(sim_read_exporters);
+SIM_READER(sim_read_exporter_entry); /* struct sim_exporter_options */
 void sim_exporter_defaults(struct sim_exporter_options *exporter);
 SIM_READER(sim_read_faults);
 SIM_READER(sim_read_nemesis);

@@ -264,6 +264,24 @@ static void check_schedule(struct sim_loader *loader, const struct sim_yaml_node
     }
 }
 
+static void check_continuous(struct sim_loader *loader, const struct sim_yaml_node *root) {
+    const struct sim_cluster_options *cluster = &loader->scenario->cluster;
+    if (cluster->store.continuous == 0) {
+        return;
+    }
+    const struct sim_yaml_node *node = place(sim_find_key(root, "cluster"), "backup", "continuous");
+    size_t length = sim_path_push_key(loader, "cluster.backup.continuous");
+    if (!wg_zeebe_traits[cluster->version].continuous_backups) {
+        struct sim_diagnostic *entry =
+            sim_load_error(loader, node, SIM_WG_CONFLICT, "version %s has no continuous backups",
+                           wg_zeebe_version_names[cluster->version]);
+        sim_diagnostic_help(entry, "set `version: \"8.9\"` or later under `cluster`");
+    } else if (cluster->store.on == 0) {
+        sim_load_error(loader, node, SIM_WG_CONFLICT, "`continuous` needs `store`");
+    }
+    sim_path_pop(loader, length);
+}
+
 void sim_check_scenario(struct sim_loader *loader, const struct sim_yaml_node *root) {
     check_replication(loader, root);
     check_disk(loader, root);
@@ -276,4 +294,5 @@ void sim_check_scenario(struct sim_loader *loader, const struct sim_yaml_node *r
     check_peers(loader, root);
     check_store(loader, root);
     check_schedule(loader, root);
+    check_continuous(loader, root);
 }

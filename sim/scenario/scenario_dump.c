@@ -2,6 +2,7 @@
  * the same text. */
 #include "sim/scenario/scenario_dump.h"
 
+#include "sim/base/memory.h"
 #include "sim/base/units.h"
 #include "sim/faults/fault.h"
 #include "sim/scenario/load_program.h"
@@ -131,6 +132,7 @@ static void put_store(const struct sim_store_options *store, FILE *out) {
         fputs("\n    keep: ", out);
         put_time(store->keep, out);
     }
+    fputs(store->continuous != 0 ? "\n    continuous: true" : "", out);
 }
 
 static void put_cluster(const struct sim_cluster_options *cluster, FILE *out) {
@@ -493,6 +495,37 @@ static void put_file_keys(const struct sim_exporter_options *exporter, FILE *out
     fputs(exporter->untraced != 0 ? ", fileTracing: \"off\"" : "", out);
 }
 
+static void put_code(struct sim_copy *copy, const struct sim_exporter_options *exporter,
+                     FILE *out) {
+    if (exporter->program_json != NULL) {
+        sim_dump_program(exporter, copy, out);
+    } else if (exporter->path != NULL) {
+        fputs("\n    path: ", out);
+        sim_copy_write_path(copy, exporter->path, out);
+    } else {
+        fputs("\n    type: ", out);
+        put_text(exporter->type, out);
+    }
+}
+
+/* The keys of an exporter, indented one level deeper. */
+static void put_build(struct sim_copy *copy, const struct sim_exporter_options *build, FILE *out) {
+    char *text;
+    size_t len;
+    FILE *keys = sim_must(open_memstream(&text, &len));
+    put_code(copy, build, keys);
+    fputs("\n    args: ", keys);
+    sim_yaml_write_json(build->args_json, copy->scenario->secrets, keys);
+    fclose(keys);
+    fputs("    build:", out);
+    for (size_t i = 0; i < len; i++) {
+        fputc(text[i], out);
+        fputs(text[i] == '\n' ? "  " : "", out);
+    }
+    fputc('\n', out);
+    free(text);
+}
+
 static void put_exporters(struct sim_copy *copy, FILE *out) {
     const struct sim_scenario *scenario = copy->scenario;
     if (scenario->exporters_from != NULL) {
@@ -505,15 +538,7 @@ static void put_exporters(struct sim_copy *copy, FILE *out) {
         const struct sim_exporter_options *exporter = &scenario->exporters[i];
         fputs("  - id: ", out);
         put_text(exporter->id, out);
-        if (exporter->program_json != NULL) {
-            sim_dump_program(exporter, copy, out);
-        } else if (exporter->path != NULL) {
-            fputs("\n    path: ", out);
-            sim_copy_write_path(copy, exporter->path, out);
-        } else {
-            fputs("\n    type: ", out);
-            put_text(exporter->type, out);
-        }
+        put_code(copy, exporter, out);
         put_sink(scenario, exporter, out);
         put_storage_checks(copy, exporter, out);
         put_file_keys(exporter, out);
@@ -764,6 +789,9 @@ void sim_scenario_dump_step(const struct sim_scenario *scenario, uint32_t index,
     if (step->backup > 0) {
         fprintf(out, "\n    backup: %lld", (long long)step->backup);
     }
+    if (step->version != 0) {
+        fprintf(out, "\n    version: \"%s\"", wg_zeebe_version_names[step->version]);
+    }
     if (step->from_dump != 0) {
         fputs("\n    sinks: dump", out);
     }
@@ -776,8 +804,7 @@ void sim_scenario_dump_step(const struct sim_scenario *scenario, uint32_t index,
         put_text(step->body, out);
     }
     if (step->exporter < 0 && step->action != SIM_STEP_EXPORTER_STATUS &&
-        step->action != SIM_STEP_REQUEST &&
-        !sim_step_is_of_backups(step->action)) {
+        step->action < SIM_STEP_REQUEST && !sim_step_is_of_backups(step->action)) {
         put_target(&as_fault, out);
     }
     fputc('\n', out);
@@ -845,5 +872,8 @@ void sim_scenario_dump_into(const struct sim_scenario *scenario, const char *fol
     sim_copy_write_origin(&copy, out);
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         sim_scenario_dump_step(scenario, i, out);
+        if (scenario->steps[i].build != NULL) {
+            put_build(&copy, scenario->steps[i].build, out);
+        }
     }
 }

@@ -132,6 +132,18 @@ static const struct sim_field top_fields[] = {
 };
 SIM_TABLE(sim_top_keys, top_fields);
 
+static void exporter_done(struct sim_exporter_options *exporter) {
+    free(exporter->id);
+    free(exporter->type);
+    free(exporter->path);
+    free(exporter->args_json);
+    sim_storage_options_done(exporter);
+    free(exporter->url);
+    free(exporter->proxy);
+    free(exporter->program_json);
+    free(exporter->bound_args_json);
+}
+
 void sim_scenario_free(struct sim_scenario *scenario) {
     if (scenario == NULL) {
         return;
@@ -142,15 +154,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
     free(scenario->processes);
     free(scenario->cluster.skip_records);
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        free(scenario->exporters[i].id);
-        free(scenario->exporters[i].type);
-        free(scenario->exporters[i].path);
-        free(scenario->exporters[i].args_json);
-        sim_storage_options_done(&scenario->exporters[i]);
-        free(scenario->exporters[i].url);
-        free(scenario->exporters[i].proxy);
-        free(scenario->exporters[i].program_json);
-        free(scenario->exporters[i].bound_args_json);
+        exporter_done(&scenario->exporters[i]);
     }
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         sim_service_options_done(&scenario->services[i]);
@@ -170,6 +174,10 @@ void sim_scenario_free(struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         free(scenario->steps[i].request);
         free(scenario->steps[i].body);
+        if (scenario->steps[i].build != NULL) {
+            exporter_done(scenario->steps[i].build);
+            free(scenario->steps[i].build);
+        }
     }
     free(scenario->steps);
     sim_free_records(scenario);

@@ -27,6 +27,7 @@ struct sim_store_options {
     uint32_t answers; /* to requests: enum wg_behaviour; UINT32_MAX = that of the cluster */
     wg_time every;    /* a backup is taken that often; 0 = only by steps */
     wg_time keep;     /* then older ones are deleted; 0 = never */
+    uint32_t continuous; /* the log is kept until a completed backup contains it */
 };
 
 struct sim_cluster_options {
@@ -290,6 +291,8 @@ struct sim_step_options {
     int32_t exporter, source;     /* of enabling and disabling: indexes, -1 = none */
     int64_t backup;               /* of those about one backup: its id */
     uint32_t from_dump;           /* of a restore: not 0 = the sinks go back to their dump */
+    uint32_t version;             /* of an upgrade: enum wg_zeebe_version; 0 = it stays */
+    struct sim_exporter_options *build; /* of an upgrade: `exporter` from then on, or NULL */
     char *request, *body;         /* of a request: "POST /backups"; NULL = without a body */
     uint32_t line;
 };

@@ -10,8 +10,10 @@ static const char *const names[] = {"pauseExporting",  "softPauseExporting", "re
                                     "pauseProcessing", "resumeProcessing",   "takeSnapshot",
                                     "rebalance",       "enableExporter",     "disableExporter",
                                     "takeBackup", "backupStatus", "listBackups", "deleteBackup",
+                                    "deleteExporter",
                                     "prepareUpgrade",  "partitionStatus",    "exporterStatus",
-                                    "restoreBackup",   "dumpSinks",          "request"};
+                                    "restoreBackup",   "dumpSinks",          "request",
+                                    "upgrade"};
 _Static_assert(SIM_COUNT_OF(names) == SIM_STEP_ACTION_COUNT, "a name for each action");
 const struct sim_words sim_step_words = {names, SIM_COUNT_OF(names)};
 

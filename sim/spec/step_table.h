@@ -13,6 +13,7 @@ enum sim_step_action {
     SIM_STEP_RESTORE_BACKUP,
     SIM_STEP_DUMP_SINKS,
     SIM_STEP_REQUEST, /* as it came over HTTP */
+    SIM_STEP_UPGRADE,
     SIM_STEP_ACTION_COUNT
 };
 

@@ -4,6 +4,7 @@
 #include "sim/exporter_host/plugin_tape.h"
 #include "sim/judges/stored.h"
 #include "sim/os/scratch.h"
+#include "sim/spec/upgrades.h"
 #include "sim/storage_checks/document_compare.h"
 #include "sim/storage_checks/empty_sink.h"
 #include "sim/storage_checks/reference.h"
@@ -176,6 +177,11 @@ static void find(struct sim_subject *subject, enum sim_finding_kind kind, uint64
 /* Why no reference run can stand for this run; NULL if one can. */
 static const char *obstacle(const struct sim_subject *subject, const struct sim_judges *judges,
                             const struct sim_feed *offered) {
+    const struct sim_scenario *scenario = subject->scenario;
+    if (sim_build_after(scenario, sim_upgrade_count(scenario), subject->index) !=
+        subject->options) {
+        return "several builds of the exporter wrote to the sink";
+    }
     return !allows_reference(subject->options) ? SIM_NEEDS_EMPTY_SINK
            : offered->count == 0               ? "the exporter received no records"
            : subject->offered.position_reused || sim_judges_was_restored(judges)

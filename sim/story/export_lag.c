@@ -63,6 +63,16 @@ static int32_t cause_of(const struct sim_cluster *c, wg_partition_id p, wg_posit
     return cause;
 }
 
+/* The exporter at that position that is not in the configuration; -1 = none. */
+static int32_t removed_holder(const struct sim_cluster *c, wg_partition_id p, wg_position lowest) {
+    for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
+        if (position_of(c, p, e) == lowest && sim_judges_is_held_for(c->judges, p, e)) {
+            return (int32_t)e;
+        }
+    }
+    return -1;
+}
+
 /* Of the director on the broker where the exporter was opened last; NULL if that is down. */
 static const struct wg_exporter_metrics *director_of(const struct sim_cluster *c, wg_partition_id p,
                                                      uint32_t exporter) {
@@ -88,13 +98,20 @@ static void sample_partition(struct sim_export_lag *lag, wg_partition_id p) {
     if (now->sample.lowest >= earlier->committed || now->sample.lowest >= now->committed) {
         return;
     }
-    int32_t exporter = cause_of(lag->c, p, now->sample.lowest);
+    int32_t exporter = removed_holder(lag->c, p, now->sample.lowest);
+    if (exporter >= 0) {
+        now->sample.exporter = exporter;
+        now->sample.removed = true;
+        return;
+    }
+    exporter = cause_of(lag->c, p, now->sample.lowest);
     const struct wg_exporter_metrics *director = director_of(lag->c, p, (uint32_t)exporter);
     bool changes_leader = director == NULL || now->instances != earlier->instances;
     bool refuses = sim_judges_refuser(lag->c->judges, p) == exporter;
     if (changes_leader && !refuses) {
         now->sample.exporter = before->sample.exporter;
         now->sample.paused = before->sample.paused;
+        now->sample.removed = before->sample.removed;
     } else {
         now->sample.exporter = exporter;
         now->sample.paused = director != NULL && director->state != WG_EXPORTING;

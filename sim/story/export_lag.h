@@ -17,6 +17,7 @@ struct sim_lag_sample {
     wg_position lowest; /* of the exporters' positions; WG_POSITION_MAX = there is no exporter */
     int32_t exporter;   /* that is late, -1 = none */
     bool paused;        /* because exporting is paused */
+    bool removed;       /* because it was removed from the configuration */
 };
 
 struct sim_export_lag *sim_export_lag_new(const struct sim_cluster *c);

@@ -16,7 +16,8 @@
 struct hold {
     uint64_t bytes;
     int32_t exporter; /* -1: the replica's exporter positions were outdated */
-    bool paused;
+    bool paused, removed;
+    bool continuous; /* not an exporter: no backup contained these bytes yet */
 };
 
 struct peak {
@@ -157,7 +158,14 @@ void sim_log_sizes_snapshot(struct sim_log_sizes *sizes, wg_node_id node,
         exported < processed) {
         uint64_t bytes = sim_gauge_log_behind(judges, node, p, exported) -
                          sim_gauge_log_behind(judges, node, p, processed);
-        replica->next_hold = (struct hold){bytes, lag.exporter, lag.paused};
+        replica->next_hold = (struct hold){bytes, lag.exporter, lag.paused, lag.removed, false};
+    }
+    wg_position backed_up = sim_gauge_backed_up(judges, p);
+    if (sizes->c->scenario->cluster.store.continuous != 0 && backed_up < exported &&
+        backed_up < processed) {
+        uint64_t bytes = sim_gauge_log_behind(judges, node, p, backed_up) -
+                         sim_gauge_log_behind(judges, node, p, processed);
+        replica->next_hold = (struct hold){.bytes = bytes, .exporter = -1, .continuous = true};
     }
 }
 
@@ -178,7 +186,9 @@ void sim_log_sizes_fill(const struct sim_log_sizes *sizes, struct wg_result_rete
         .used_bytes = peak->used,
         .held_bytes = by_exporter ? held : 0,
         .held_by = by_exporter ? strdup(c->exporters[peak->hold.exporter].id) : NULL,
-        .outdated_bytes = by_exporter ? 0 : held,
+        .outdated_bytes = by_exporter || peak->hold.continuous ? 0 : held,
+        .unsaved_bytes = peak->hold.continuous ? held : 0,
+        .removed = by_exporter && peak->hold.removed,
         .paused = peak->hold.paused,
         .backup = peak->backup};
 }

@@ -5,6 +5,7 @@
 
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
+#include "sim/spec/upgrades.h"
 
 #include <ctype.h>
 #include <jansson.h>
@@ -193,8 +194,8 @@ static void add_contents_command(struct search *search, const char *folder, cons
 void cli_exporter_files(const struct sim_scenario *scenario,
                         void (*visit)(void *ctx, const char *path), void *ctx) {
     struct search search = {visit, ctx, json_object()};
-    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        const struct sim_exporter_options *exporter = &scenario->exporters[i];
+    for (uint32_t i = 0; sim_build_at(scenario, i) != NULL; i++) {
+        const struct sim_exporter_options *exporter = sim_build_at(scenario, i);
         if (exporter->program_json != NULL) {
             add_program(&search, exporter->program_json);
         } else if (exporter->path != NULL) {

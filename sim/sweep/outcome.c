@@ -5,6 +5,7 @@
 #include "sim/os/files.h"
 #include "sim/run/run.h"
 #include "sim/secrets/environment.h"
+#include "sim/spec/upgrades.h"
 #include "sim/sweep/java_host.h"
 #include "sim/sweep/preload.h"
 #include "sim/sweep/refused_args.h"
@@ -44,8 +45,8 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
     int status = refuse ? CLI_OK : cli_preload_sanitizer(selection);
     for (uint32_t i = 0; i < selection->count; i++) {
         const struct sim_scenario *scenario = selection->scenarios[i];
-        for (uint32_t j = 0; j < scenario->exporter_count; j++) {
-            const struct sim_exporter_options *exporter = &scenario->exporters[j];
+        for (uint32_t j = 0; sim_build_at(scenario, j) != NULL; j++) {
+            const struct sim_exporter_options *exporter = sim_build_at(scenario, j);
             if (exporter->path == NULL) {
                 continue;
             }

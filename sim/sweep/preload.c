@@ -8,6 +8,7 @@
 #include "sim/os/child_process.h"
 #include "sim/os/files.h"
 #include "sim/run/sanitizer.h"
+#include "sim/spec/upgrades.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -106,8 +107,8 @@ int cli_preload_sanitizer(const struct cli_selection *selection) {
     bool leaks = false;
     for (uint32_t i = 0; i < selection->count; i++) {
         const struct sim_scenario *scenario = selection->scenarios[i];
-        for (uint32_t k = 0; k < scenario->exporter_count; k++) {
-            const char *path = scenario->exporters[k].path;
+        for (uint32_t k = 0; sim_build_at(scenario, k) != NULL; k++) {
+            const char *path = sim_build_at(scenario, k)->path;
             sanitized = path != NULL && cli_plugin_names(path, "__asan_init") ? path : sanitized;
             leaks = leaks || (path != NULL && scenario->checks_leaks != 0);
         }

@@ -10,7 +10,7 @@ static struct wg_exporter_setting settings[8];
 static struct harness *with_settings(uint32_t exporters, void **state) {
     struct harness *h = scripted(exporters, state);
     for (uint32_t e = 0; e < 8; e++) {
-        settings[e] = (struct wg_exporter_setting){true, 0, WG_NO_EXPORTER};
+        settings[e] = (struct wg_exporter_setting){true, 0, WG_NO_EXPORTER, false, false};
         script.exporters[e].acks = true;
     }
     h->options.exporter_settings = settings;

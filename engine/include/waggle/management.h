@@ -52,8 +52,8 @@ void wg_json_put_escaped(struct wg_json_out *out, const char *text, size_t len);
 void wg_partition_status_json(const struct wg_partition_status *status, struct wg_json_out *out);
 /* {"1":{...},"2":{...}} of all replicas whose services run. */
 void wg_node_status_json(const struct wg_node *node, struct wg_json_out *out);
-/* [{"exporterId":"x","status":"ENABLED"},..], as GET exporters answers: ENABLED, DISABLED, or ENABLING,
- * DISABLING while brokers differ. */
+/* [{"exporterId":"x","status":"ENABLED"},..], as GET exporters answers: ENABLED, DISABLED,
+ * CONFIG_NOT_FOUND, or ENABLING, DISABLING while brokers differ. */
 void wg_node_exporters_json(const struct wg_node *node, struct wg_json_out *out);
 
 /* --- requests --------------------------------------------------------------------------------- */
@@ -144,7 +144,18 @@ struct wg_exporter_change {
     const char *exporter; /* its id */
     bool was_enabled;     /* on the coordinator, when it was asked */
     wg_status status;     /* its answer */
+    bool was_held;        /* like `was_enabled` */
+    uint64_t id_offset;   /* added to the change ID: other kinds of changes have used up IDs */
 };
+
+/* [{"id":0,"state":"ACTIVE","partitions":[..]},..] with the exporters as this broker knows them. */
+void wg_node_topology_json(const struct wg_node *node, const struct wg_management_cluster *cluster,
+                           struct wg_json_out *out);
+/* Of broker 0: the number of the change of exporters that it accepted last. */
+uint64_t wg_node_last_change(const struct wg_node *node);
+/* Replaces the write limit of this broker's partitions until its process ends. */
+void wg_node_set_write_limit(struct wg_node *node, const struct wg_write_limit_options *limit);
+const struct wg_write_limit_options *wg_node_write_limit(const struct wg_node *node);
 
 /* Writes the body into `out` and returns the HTTP status (wg_admin_http_status): 202 with
  * {"changeId":..,"currentTopology":[..],"plannedChanges":[..],"expectedTopology":[..]}, one planned
@@ -170,7 +181,8 @@ struct wg_backup_part {
 
 /* Writes the body that all partitions together amount to, and returns the HTTP status: POST
  * /backups (TAKE_BACKUP) 202 or 409, GET /backups/{id} 200 or 404, GET /backups 200, DELETE
- * /backups/{id} 204; 400, 500, 503, 504 if a partition has refused, failed or said nothing. */
+ * /backups/{id} 204; 400, 500, 503, 504 if a partition has refused, failed or said nothing. With
+ * an `id` above 0, the list has only the backups whose ID begins with its digits. */
 uint32_t wg_management_backup_answer(enum wg_admin_kind kind, int64_t id,
                                      const struct wg_backup_part *parts, uint32_t count,
                                      struct wg_json_out *out);

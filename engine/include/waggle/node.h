@@ -136,8 +136,16 @@ enum wg_admin_kind {
     WG_ADMIN_BACKUP_STATUS,
     WG_ADMIN_LIST_BACKUPS,
     WG_ADMIN_DELETE_BACKUP, /* OK also if there was none */
+    /* Like DISABLE_EXPORTER, for an exporter that was removed from the configuration and still
+     * holds the log. EXISTS = it is configured or disabled. */
+    WG_ADMIN_DELETE_EXPORTER,
     WG_ADMIN_KIND_COUNT
 };
+
+static inline bool wg_admin_changes_exporter(uint64_t kind) {
+    return kind == WG_ADMIN_ENABLE_EXPORTER || kind == WG_ADMIN_DISABLE_EXPORTER ||
+           kind == WG_ADMIN_DELETE_EXPORTER;
+}
 
 struct wg_admin_request {
     uint64_t request_id; /* unique per run; echoed in the answer */
@@ -251,6 +259,8 @@ enum wg_post {
                                  of the latest checkpoint in it */
     WG_POST_PLUGIN_TIMER,     /* host -> EXPORTER: something that an instance waits for has come, so
                                  its timer is due; value = instance, value2 = timer */
+    WG_POST_CONFIRM_BACKUP,   /* PARTITION -> PROCESSOR: a backup is complete; value = id, value2 =
+                                 position of its checkpoint */
     WG_POST_COUNT
 };
 
@@ -397,7 +407,8 @@ struct wg_exporter_options {
                          NULL = unknown, fits nothing else; borrowed as well */
     bool opens_again; /* an instance whose open failed may be opened once more, see the quirk
                          failed-open-is-tried-again; else a new one takes its place */
-    bool absent;      /* not in the configuration of this process: it does not run, and its rows go */
+    bool absent;      /* not in the configuration of this process: it does not run, and its rows go
+                         unless its setting is `held` */
 };
 
 #define WG_NO_EXPORTER UINT32_MAX
@@ -407,6 +418,8 @@ struct wg_exporter_setting {
     bool enabled;
     int64_t version; /* of its metadata: 0 = from the configuration, each enabling adds 1 */
     uint32_t source; /* index of the exporter that it begins as a copy of, or WG_NO_EXPORTER */
+    bool held;       /* enabled but absent: it does not run, and its position holds the log */
+    bool deleted;    /* absent, and an operator has deleted it */
 };
 
 /* Virtual time that work costs; all in ns. All zero is allowed. */
@@ -451,6 +464,7 @@ struct wg_backup_options {
     uint32_t store;      /* enum wg_backup_store; NOWHERE: none can be taken */
     uint32_t partitions; /* of the whole cluster */
     const char *base;    /* folder of all names, NULL = none; borrowed for the node's life */
+    bool continuous;     /* the log is kept until a completed backup contains it */
 };
 
 enum wg_behaviour { WG_BEHAVIOUR_DOCUMENTED, WG_BEHAVIOUR_ZEEBE_8_6 };
@@ -515,7 +529,8 @@ static inline bool wg_has_quirk(const struct wg_node_options *options, enum wg_q
 
 static inline struct wg_exporter_setting wg_setting_of(const struct wg_node_options *options,
                                                        uint32_t exporter) {
-    struct wg_exporter_setting setting = {!options->exporters[exporter].absent, 0, WG_NO_EXPORTER};
+    struct wg_exporter_setting setting = {.enabled = !options->exporters[exporter].absent,
+                                          .source = WG_NO_EXPORTER};
     return options->exporter_settings == NULL ? setting : options->exporter_settings[exporter];
 }
 

@@ -32,8 +32,9 @@
     X(PROCESSING)      /* a=0 may go on, else bits of enum wg_pause_reason b=term */               \
     X(ASSERTION)       /* a=line b=hash of file name: an assertion does not hold and execution     \
                           goes on (WG_ENV_ASSERTIONS_REPORT) */                                \
-    X(EXPORTER_SETTING) /* a=exporter b=0 disabled, 1 enabled, 2 not configured here c=metadata    \
-                          version d=source + 1, 0 = none: in force on this replica from now on */ \
+    X(EXPORTER_SETTING) /* a=exporter b=0 disabled, 1 enabled, 2 not configured here, 3 the same   \
+                          but it holds the log c=metadata version d=source + 1, 0 = none: in      \
+                          force on this replica from now on */                                    \
     X(CHECKPOINT) /* a=id b=position of its command: made by this leader */                        \
     X(BACKUP) /* a=id b=enum wg_backup_status that it has now, by this leader's word c=position    \
                  of its checkpoint d=files, of one that begins */                                  \

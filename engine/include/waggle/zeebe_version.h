@@ -36,6 +36,8 @@ struct wg_zeebe_traits {
     bool removed_exporter_holds_log;
     bool continuous_backups;
     bool backup_runtime_route;
+    bool backup_state_route; /* /backupRuntime/state, and the ID in the response to a new backup */
+    bool exporter_deletion;
 };
 
 /* As users write them: "8.6" to "8.10". */

@@ -68,6 +68,22 @@ bool judge_enabled_runs(const struct sim_judges *b, wg_node_id node, wg_partitio
     return !setting->disabled && !setting->absent;
 }
 
+bool judge_enabled_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                         uint32_t exporter) {
+    const struct judge_setting *setting = setting_of(b, node, p, exporter);
+    return setting->absent && !setting->dropped && !setting->disabled;
+}
+
+bool sim_judges_is_held_for(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+    const struct wg_partition_options *members = judge_members(b, p);
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        if (judge_enabled_holds(b, members->members[i], p, exporter)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool judge_enabled_owes(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
     const struct judge_stream *stream = stream_of(b, p, exporter);
     return !stream->unwanted && !stream->unsettled;
@@ -102,7 +118,7 @@ static bool agree(const struct sim_judges *b, wg_partition_id p, uint32_t export
     uint64_t version = setting_of(b, members->members[0], p, exporter)->version;
     for (uint32_t i = 0; i < members->member_count; i++) {
         const struct judge_setting *setting = setting_of(b, members->members[i], p, exporter);
-        if (setting->absent || setting->disabled != stream->unwanted || setting->opens_soon ||
+        if (setting->dropped || setting->disabled != stream->unwanted || setting->opens_soon ||
             setting->version != version) {
             return false;
         }
@@ -201,7 +217,7 @@ void judge_enabled_director(struct sim_judges *b, wg_node_id node, const struct 
 /* --- what is said ----------------------------------------------------------------------------- */
 
 static bool changes_exporters(const struct sim_fact *fact) {
-    return fact->b == WG_ADMIN_ENABLE_EXPORTER || fact->b == WG_ADMIN_DISABLE_EXPORTER;
+    return wg_admin_changes_exporter(fact->b);
 }
 
 static void note_source(struct sim_judges *b, uint32_t exporter, uint32_t source) {
@@ -212,7 +228,11 @@ static void note_source(struct sim_judges *b, uint32_t exporter, uint32_t source
 
 void judge_enabled_asked(struct sim_judges *b, const struct sim_fact *fact) {
     uint32_t exporter = (uint32_t)(fact->d >> 32);
-    if (changes_exporters(fact) && exporter < b->setup->exporter_count) {
+    if (fact->b == WG_ADMIN_DELETE_EXPORTER && exporter < b->setup->exporter_count) {
+        for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+            stream_of(b, p, exporter)->may_be_deleted = true;
+        }
+    } else if (changes_exporters(fact) && exporter < b->setup->exporter_count) {
         b->enabled.asked = (struct judge_asked){.any = true,
                                                 .enables = fact->b == WG_ADMIN_ENABLE_EXPORTER,
                                                 .node = fact->node,
@@ -262,7 +282,8 @@ static void take_answer(struct sim_judges *b, const struct sim_fact *fact) {
         take_no_answer(b);
     }
     b->enabled.asked = (struct judge_asked){.any = false};
-    if (fact->c != WG_OK || exporter >= b->setup->exporter_count) {
+    if (fact->c != WG_OK || exporter >= b->setup->exporter_count ||
+        fact->b == WG_ADMIN_DELETE_EXPORTER) {
         return;
     }
     if (enables) {
@@ -281,6 +302,7 @@ static void take_answer(struct sim_judges *b, const struct sim_fact *fact) {
 }
 
 static void take_process(struct sim_judges *b, const struct sim_fact *fact) {
+    bool holds = wg_zeebe_traits[fact->c].removed_exporter_holds_log;
     for (wg_partition_id p = 1; fact->node < b->setup->brokers && p <= b->setup->partition_count;
          p++) {
         b->enabled.mail[judge_replica_number(b, fact->node, p)] = 0;
@@ -291,6 +313,7 @@ static void take_process(struct sim_judges *b, const struct sim_fact *fact) {
             setting->calls = setting->allowed = 0;
             if (absent != setting->absent) {
                 setting->absent = absent;
+                setting->dropped = absent && !holds;
                 setting->since = b->now;
                 settle(b, p, e);
             }
@@ -311,7 +334,8 @@ static void forget(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
             struct judge_setting *setting = setting_of(b, fact->node, p, e);
-            *setting = (struct judge_setting){.absent = setting->absent, .since = b->now};
+            *setting = (struct judge_setting){
+                .absent = setting->absent, .dropped = setting->dropped, .since = b->now};
             settle(b, p, e);
         }
     }
@@ -344,10 +368,15 @@ void judge_enabled_claim(struct sim_judges *b, wg_node_id node, const struct wg_
     setting->opens_soon = claim->b == 1 && (setting->disabled || setting->version != claim->c) &&
                           judge_replica(b, node, claim->partition)->director == 1;
     setting->disabled = claim->b == 0 || (claim->b == 2 && setting->disabled);
+    /* A replica is believed to have let go only if an operator has asked for that. */
+    bool deleted = stream_of(b, claim->partition, (uint32_t)claim->a)->may_be_deleted;
+    setting->dropped = claim->b == 2 && (setting->dropped || deleted);
     setting->version = claim->c;
     setting->since = b->now;
     setting->calls = 0;
     setting->allowed =
-        claim->b == 2 ? 0 : LAST_CALLS + b->enabled.mail[judge_replica_number(b, node, claim->partition)];
+        setting->absent
+            ? 0
+            : LAST_CALLS + b->enabled.mail[judge_replica_number(b, node, claim->partition)];
     settle(b, claim->partition, (uint32_t)claim->a);
 }

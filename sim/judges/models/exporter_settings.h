@@ -15,6 +15,9 @@
  * change after another, so what it accepts stands behind what it had in its file. Meanwhile what all
  * replicas go by, if that is the same, stands for what he wants.
  *
+ * From 8.8 a replica that lacks an exporter in its configuration still holds the log for it, so the
+ * exporter is owed every record until an operator disables or deletes it.
+ *
  * Also how much a director may still hand to an exporter that its replica has just disabled: it works on
  * from its mailbox until it comes to the news, which lies behind all that was there before.
  *
@@ -27,6 +30,7 @@
 struct judge_setting {
     bool disabled;   /* says the replica */
     bool absent;     /* from its process's configuration */
+    bool dropped;    /* absent, and the log is not held for it: before 8.8, or deleted */
     uint64_t version;
     wg_time since;   /* of this; 0 = from the beginning */
     uint32_t calls;  /* export calls since it is disabled */
@@ -39,6 +43,7 @@ struct judge_stream {
     bool unwanted; /* by the operator; while in doubt: by what the first replica goes by */
     bool in_doubt; /* a request may come into force that was not answered with success */
     bool unsettled;
+    bool may_be_deleted; /* an operator has asked for that */
     bool changed;  /* it ever was: an older snapshot may lack its row */
     bool copies;   /* the enabling that is not settled began as a copy */
     uint32_t opens; /* by active directors since the change was accepted */
@@ -75,6 +80,9 @@ const struct judge_setting *judge_enabled_on(const struct sim_judges *b, wg_node
 /* Whether that replica goes by a setting in which the exporter runs. */
 bool judge_enabled_runs(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                         uint32_t exporter);
+/* Whether that replica must hold its log for an exporter that is not in its configuration. */
+bool judge_enabled_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                         uint32_t exporter);
 /* Whether it ever was disabled or away on some replica. */
 bool judge_enabled_changed(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
 /* Whether the operator surely wants it enabled. */

@@ -1,5 +1,6 @@
 /* Takes a sample each second of how far a partition's log is done with (see finished_log.h). */
 #include "sim/base/memory.h"
+#include "sim/judges/detail.h"
 #include "sim/judges/models/models.h"
 
 #include <stdlib.h>
@@ -31,6 +32,9 @@ void judge_finished_free(struct sim_judges *b) {
 static wg_position acknowledged(const struct sim_judges *b, wg_node_id leader, wg_partition_id p) {
     wg_position lowest = judge_canon(b, p)->last_position;
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
+        if (sim_judges_is_held_for(b, p, e)) {
+            return WG_POSITION_NONE;
+        }
         if (!judge_enabled_runs(b, leader, p, e)) {
             continue;
         }
@@ -66,6 +70,9 @@ static struct judge_finished_sample take_sample(const struct sim_judges *b, wg_p
     wg_position position = leader == WG_NODE_NONE ? 0 : acknowledged(b, leader, p);
     wg_position followed = b->finished_logs[p - 1].followed;
     position = position < followed ? position : followed;
+    if (b->setup->continuous_backups && b->finished_logs[p - 1].backed_up < position) {
+        position = b->finished_logs[p - 1].backed_up;
+    }
     wg_index index = position <= 0 ? 0 : judge_finished_entry_before(b, p, position);
     return (struct judge_finished_sample){b->now, index};
 }
@@ -77,11 +84,25 @@ static void keep(struct judge_deque *samples, struct judge_finished_sample sampl
     *(struct judge_finished_sample *)judge_deque_push(samples) = sample;
 }
 
+static void note_backups(struct judge_finished *log, const struct judge_entry *entry) {
+    for (uint32_t i = 0; i < entry->count; i++) {
+        const struct judge_record *record = &entry->records[i];
+        if (record->value_type == WG_VT_CHECKPOINT && record->record_type == WG_EVENT &&
+            record->intent == WG_CHECKPOINT_CONFIRMED_BACKUP) {
+            wg_position position = judge_entry_detail(entry, record)->cut;
+            log->backed_up = position > log->backed_up ? position : log->backed_up;
+        }
+    }
+}
+
 void judge_finished_entry(struct sim_judges *b, wg_partition_id p,
                           const struct judge_entry *entry) {
     struct judge_finished *log = &b->finished_logs[p - 1];
     wg_position source = entry->count == 0 ? WG_POSITION_NONE : entry->records[0].source;
     log->followed = source > log->followed ? source : log->followed;
+    if (b->setup->continuous_backups) {
+        note_backups(log, entry);
+    }
     if (b->now - log->last_commit > LONGEST_SILENCE) {
         log->busy_since = b->now;
     }

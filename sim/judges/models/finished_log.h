@@ -23,6 +23,7 @@ struct judge_finished {
     wg_time busy_since;         /* commits have gone on since */
     wg_time last_commit, next_look, next_move, last_move;
     wg_position followed;       /* highest command with committed follow-ups */
+    wg_position backed_up;      /* continuous backups: highest confirmed checkpoint, 0 = none */
 };
 
 void judge_finished_init(struct sim_judges *b);

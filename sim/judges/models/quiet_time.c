@@ -125,7 +125,7 @@ static void take_admin(struct sim_judges *b, const struct sim_fact *fact) {
         return;
     }
     b->calm.partitions[fact->partition - 1] = b->now;
-    if (fact->b == WG_ADMIN_ENABLE_EXPORTER || fact->b == WG_ADMIN_DISABLE_EXPORTER) {
+    if (wg_admin_changes_exporter(fact->b)) {
         b->calm.since = b->now;
         return;
     }

@@ -59,6 +59,12 @@ struct judge_broker {
     bool call_failed;  /* of the disk, since this process started */
     bool was_short;    /* the disk of space, at some time since then */
     struct judge_deque files; /* uint64_t by file number: what it is (disk_mirror.c), 0 = unknown */
+    uint32_t upgrades; /* that its process has */
+    struct {
+        uint64_t incarnation;
+        uint32_t rate;    /* records per second, 0 = no limit */
+        int64_t since_ms; /* by its wall clock; 0 = never */
+    } write_limit; /* the last one that an operator has set */
 };
 
 /* Highest committed index up to which this replica has everything durable: in its log, by the

@@ -3,6 +3,7 @@
 #include "sim/judges/rule.h"
 
 #include "sim/base/memory.h"
+#include "sim/judges/gauges.h"
 #include "waggle/store.h"
 
 #include <stdio.h>
@@ -161,6 +162,24 @@ bool sim_judges_backup_goes_on(const struct sim_judges *judges, wg_partition_id 
 
 /* --- what happens ----------------------------------------------------------------------------- */
 
+/* Known while the broker still keeps the log for the backup. */
+static wg_position first_position_of(const struct sim_judges *b,
+                                     const struct judge_manifest *manifest) {
+    const char *name = manifest->snapshot_id;
+    wg_index index = strtoull(name, NULL, 10);
+    const struct judge_canon_entry *entry =
+        judge_canon_at(judge_canon(b, manifest->backup.partition), index);
+    return index == 0 ? 1 : entry == NULL ? 0 : entry->highest + 1;
+}
+
+wg_position sim_gauge_backup_start(const struct sim_judges *b, wg_partition_id p, wg_node_id node,
+                                   int64_t id) {
+    struct judge_backup wanted = {.id = id, .partition = p, .node = node};
+    uint32_t at;
+    const struct judge_backup *backup = find(b, &wanted, &at);
+    return backup == NULL ? 0 : backup->first_position;
+}
+
 /* Those that are there stay in the order of their first manifests. */
 static void keep(struct sim_judges *b, const struct judge_backup *now) {
     uint32_t at;
@@ -214,6 +233,8 @@ void judge_stored_fact(struct sim_judges *b, const struct sim_fact *fact) {
     struct wg_bytes text = {bytes, (uint32_t)b->setup->store.read(b->setup->store.ctx, fact->ptr, 0,
                                                                   bytes, MOST_BYTES)};
     if (read_manifest(text, &manifest)) {
+        manifest.backup.first_position =
+            known != NULL ? known->first_position : first_position_of(b, &manifest);
         judge_tell_manifest(b, &manifest);
         keep(b, &manifest.backup);
     }

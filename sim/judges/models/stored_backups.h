@@ -1,7 +1,7 @@
 /* What the store of backups holds, by its own account: each backup of a partition with its state,
  * from the manifests that were written, read by readers of our own.
  *
- * Memory: 32 bytes per manifest that is there. */
+ * Memory: 48 bytes per manifest that is there. */
 #ifndef SIM_JUDGES_MODELS_STORED_BACKUPS_H
 #define SIM_JUDGES_MODELS_STORED_BACKUPS_H
 
@@ -18,6 +18,7 @@ struct judge_backup {
     wg_node_id node; /* that took it */
     uint32_t state;  /* enum wg_backup_status */
     wg_time since;
+    wg_position first_position; /* of the first record after its snapshot; 0 = unknown */
     bool damaged; /* somebody was given another manifest than was written, or will be */
 };
 

@@ -52,7 +52,7 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
         if (record->intent == WG_CHECKPOINT_CREATED) {
             created(b, p, latest, record, detail);
             *latest = (struct latest){detail->checkpoint, detail->cut};
-        } else {
+        } else if (record->intent != WG_CHECKPOINT_CONFIRMED_BACKUP) {
             ignored(b, p, latest, record, detail);
         }
     }

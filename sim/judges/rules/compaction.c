@@ -7,10 +7,42 @@
  * that has taken nothing yet (enabled again, say) keeps the index of the one before, by which the
  * log may still be cut later: on a full disk the last 100 entries go as well.
  * Evidence: facts DISK_REMOVED, DISK_RENAMED (the disk's account); claims SNAPSHOT,
- * SNAPSHOT_RECEIVED; claim COMPACT (a=first index) must agree with the disk.
+ * SNAPSHOT_RECEIVED; claim COMPACT (a=first index) must agree with the disk; manifests.
  * Memory: two snapshot ids per replica, kept by the models. */
 #include "sim/judges/rule.h"
 #include "sim/judges/scan.h"
+
+/* The highest checkpoint whose backup the store has completed; 0 = none. */
+static wg_position *backed_up(const struct sim_judges *b, wg_partition_id p) {
+    return judge_state(b, RULE_COMPACTION, p - 1);
+}
+
+static void on_manifest(struct sim_judges *b, const struct judge_manifest *manifest) {
+    wg_position *highest = backed_up(b, manifest->backup.partition);
+    if (manifest->backup.state == WG_BACKUP_COMPLETED && manifest->position > *highest) {
+        *highest = manifest->position;
+    }
+}
+
+/* A restored log ends at the checkpoint of a completed backup. */
+static void on_restored(struct sim_judges *b, int64_t backup) {
+    (void)backup;
+    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+        *backed_up(b, p) = judge_canon(b, p)->last_position;
+    }
+}
+
+static void check_backed_up(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                            const struct judge_canon_entry *last) {
+    if (b->setup->continuous_backups && last != NULL && last->highest > *backed_up(b, p)) {
+        judge_violate(b, RULE_COMPACTION,
+                      sim_reason_position("records-not-backed-up", last->highest), SIM_BLAME_ENGINE,
+                      p, -1,
+                      "broker %u removed records up to %lld although backups are continuous and "
+                      "contain only records up to %lld",
+                      node, (long long)last->highest, (long long)*backed_up(b, p));
+    }
+}
 
 static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_index first) {
     const struct judge_snapshot *snapshot = &judge_replica(b, node, p)->snapshot;
@@ -37,6 +69,7 @@ static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_
                       node, (unsigned long long)first, (unsigned long long)snapshot->index);
     }
     const struct judge_canon_entry *last = judge_canon_at(judge_canon(b, p), first - 1);
+    check_backed_up(b, node, p, last);
     wg_position bound = snapshot->processed < snapshot->exported ? snapshot->processed
                                                                  : snapshot->exported;
     bound = bound > snapshot->cleared ? bound : snapshot->cleared;
@@ -66,10 +99,15 @@ const struct judge_rule judge_compaction_rule = {
     .id = "compaction",
     .demand =
         "A replica compacts only the part of its log that its own persisted snapshot covers, and "
-        "removes only records that were both processed and exported according to that snapshot.",
+        "removes only records that were both processed and exported according to that snapshot. "
+        "With continuous backups, a completed backup must also contain them.",
     .scope =
         "Every removal at the start of a log while the broker runs. Resetting a log for a received "
         "snapshot is not compaction.",
+    .copies = JUDGE_PER_PARTITION,
+    .bytes = sizeof(wg_position),
     .on = {.cut = on_cut,
+           .manifest = on_manifest,
+           .restored = on_restored,
            .claim[WG_CLAIM_COMPACT] = on_claim},
 };

@@ -55,7 +55,8 @@ static bool all_configured(const struct sim_judges *b, wg_node_id node, wg_parti
 static bool is_gone(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                     const struct judge_snapshot_state *state, uint32_t exporter) {
     const struct judge_setting *setting = judge_enabled_on(b, node, p, exporter);
-    return !judge_enabled_runs(b, node, p, exporter) && b->now >= setting->since + GONE_WITHIN &&
+    return !judge_enabled_runs(b, node, p, exporter) &&
+           !judge_enabled_holds(b, node, p, exporter) && b->now >= setting->since + GONE_WITHIN &&
            judge_instance_was_gone(b, node, p, exporter, state->processed);
 }
 
@@ -63,7 +64,7 @@ static bool is_gone(const struct sim_judges *b, wg_node_id node, wg_partition_id
  * does not let it run. */
 static void check_wanted(struct sim_judges *b, wg_node_id node, wg_partition_id p, uint32_t e) {
     const struct judge_setting *setting = judge_enabled_on(b, node, p, e);
-    if (setting->disabled && !setting->absent && judge_enabled_wanted(b, p, e) &&
+    if (setting->disabled && !setting->dropped && judge_enabled_wanted(b, p, e) &&
         b->now >= setting->since + WANTED_WITHIN && b->now >= judge_calm_since(b, p) &&
         b->now - judge_calm_since(b, p) >= WANTED_WITHIN) {
         judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("disabled-unasked"),
@@ -75,6 +76,13 @@ static void check_wanted(struct sim_judges *b, wg_node_id node, wg_partition_id 
     }
 }
 
+/* No exporter call shows that a director has written such a row; a quiet cluster must do. */
+static bool has_held_long(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                          uint32_t e) {
+    return b->now >= judge_enabled_on(b, node, p, e)->since + WANTED_WITHIN &&
+           judge_calm_since(b, p) <= b->now - WANTED_WITHIN;
+}
+
 static void check_row(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                       const struct judge_snapshot_state *state, uint32_t e) {
     bool row = has_row(b, state, e);
@@ -83,6 +91,12 @@ static void check_row(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                       SIM_BLAME_ENGINE, p, (int32_t)e,
                       "broker %u took a snapshot without a position for exporter %s, which is "
                       "configured",
+                      node, judge_exporter_id(b, e));
+    } else if (!row && judge_enabled_holds(b, node, p, e) && has_held_long(b, node, p, e)) {
+        judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("removed-exporter-forgotten"),
+                      SIM_BLAME_ENGINE, p, (int32_t)e,
+                      "broker %u took a snapshot without a position for exporter %s, which was "
+                      "removed from the configuration but neither disabled nor deleted",
                       node, judge_exporter_id(b, e));
     } else if (row && is_gone(b, node, p, state, e)) {
         judge_violate(b, RULE_CONFIGURATION_FIDELITY,
@@ -200,6 +214,8 @@ const struct judge_rule judge_configuration_fidelity_rule = {
     .demand =
         "Exactly the configured and enabled exporters run: they are open on the leader, only they "
         "receive records, and every snapshot has a position for each of them and for no other. "
+        "From version 8.8, an exporter that was removed from the configuration keeps its position "
+        "until it is disabled or deleted. "
         "Records listed in `skipRecords` are delivered to no exporter.",
     .scope =
         "Every snapshot, every export call, and every leader 30 s after the last disruption. An "

@@ -203,7 +203,7 @@ static void on_started(struct sim_judges *b, const struct sim_fact *fact) {
          p++) {
         for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
             struct row *row = row_of(b, fact->node, p, e);
-            row->live = row->live && !judge_enabled_on(b, fact->node, p, e)->absent;
+            row->live = row->live && !judge_enabled_on(b, fact->node, p, e)->dropped;
         }
     }
 }

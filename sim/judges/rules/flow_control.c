@@ -117,13 +117,34 @@ static void on_processed(struct sim_judges *b, wg_node_id node, const struct wg_
 
 /* --- records per second ----------------------------------------------------------------------- */
 
+static void on_write_limit(struct sim_judges *b, const struct sim_fact *fact) {
+    struct judge_broker *broker = &b->brokers[fact->node];
+    broker->write_limit.incarnation = broker->incarnation;
+    broker->write_limit.rate = (uint32_t)fact->a;
+    broker->write_limit.since_ms = (int64_t)fact->b;
+}
+
+/* The limit under which the broker admitted that batch; 0 = none, or one that was replaced since.
+ */
+static uint32_t write_limit_of(const struct sim_judges *b, wg_node_id node,
+                               const struct judge_entry *entry) {
+    const struct judge_broker *broker = &b->brokers[node];
+    if (broker->write_limit.since_ms == 0 ||
+        broker->write_limit.incarnation != broker->incarnation) {
+        return b->setup->write_limit.enabled != 0 ? b->setup->write_limit.limit : 0;
+    }
+    bool is_later = entry->records[0].timestamp_ms > broker->write_limit.since_ms;
+    return is_later ? broker->write_limit.rate : 0;
+}
+
 /* A leaky bucket on the records' own timestamps: a slow disk may receive batches in bunches. */
 static void check_write_rate(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                              struct flow *flow, const struct judge_entry *entry) {
-    int64_t limit = b->setup->write_limit.limit, now_ms = entry->records[0].timestamp_ms;
+    int64_t limit = write_limit_of(b, node, entry), now_ms = entry->records[0].timestamp_ms;
     bool is_sure = !is_clock_unsure(b, node);
     wg_time clock_since = b->calm.brokers[node].clock_since;
-    int64_t excess = is_sure && flow->is_timed && flow->clock_since == clock_since
+    bool is_same_limit = flow->written_ms > b->brokers[node].write_limit.since_ms;
+    int64_t excess = is_sure && flow->is_timed && flow->clock_since == clock_since && is_same_limit
                          ? flow->excess - (now_ms - flow->written_ms) * limit
                          : 0;
     if (excess > limit * (1000 + ROUNDING_MS)) {
@@ -148,7 +169,7 @@ static void __attribute__((noinline)) check_batch(struct sim_judges *b, wg_node_
     struct flow *flow = flow_in(b, node, p, entry);
     judge_weigh(b, RULE_FLOW_CONTROL);
     check_appends(b, node, p, flow, entry);
-    if (b->setup->write_limit.enabled != 0) {
+    if (write_limit_of(b, node, entry) != 0) {
         check_write_rate(b, node, p, flow, entry);
     }
     if (entry->records[0].record_type == WG_COMMAND && entry->records[0].request_id != UINT64_MAX &&
@@ -178,5 +199,6 @@ const struct judge_rule judge_flow_control_rule = {
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct flow),
     .release = release,
-    .on = {.claim[WG_CLAIM_PROCESSED] = on_processed, .written = on_written},
+    .on = {.fact[SIM_FACT_WRITE_LIMIT] = on_write_limit,
+           .claim[WG_CLAIM_PROCESSED] = on_processed, .written = on_written},
 };

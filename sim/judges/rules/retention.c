@@ -130,7 +130,9 @@ const struct judge_rule judge_retention_rule = {
     .scope =
         "Every replica, if nothing has disrupted the partition for that long and commits keep up "
         "with the load. Disabled exporters do not delay compaction. A backup in progress does, and "
-        "so does an exporter call that lasts 30 s or more.",
+        "so does an exporter call that lasts 30 s or more. So do an exporter that was removed from "
+        "the configuration (from version 8.8) and records that a continuous backup does not "
+        "contain yet.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct retention),
     .on = {.entry = on_entry},

@@ -60,7 +60,7 @@ static bool lacks_row(const struct sim_judges *b, wg_node_id node, wg_partition_
                       const struct judge_snapshot_state *state) {
     bool lacks = false;
     for (uint32_t e = 0; e < b->setup->exporter_count && !lacks; e++) {
-        lacks = judge_enabled_runs(b, node, p, e) &&
+        lacks = (judge_enabled_runs(b, node, p, e) || judge_enabled_holds(b, node, p, e)) &&
                 !has_row(b, state, e, judge_enabled_on(b, node, p, e)->version);
     }
     return lacks;

@@ -28,7 +28,7 @@ static enum wg_plugin_result script(struct harness *h, const struct wg_plugin_ca
 static struct harness *with_exporters(uint32_t count) {
     struct harness *h = harness_new(count);
     for (uint32_t e = 0; e < 8; e++) {
-        settings[e] = (struct wg_exporter_setting){true, 0, WG_NO_EXPORTER};
+        settings[e] = (struct wg_exporter_setting){true, 0, WG_NO_EXPORTER, false, false};
     }
     failing_exports = failing_opens = silent = 0;
     h->script = script;

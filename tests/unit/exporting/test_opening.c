@@ -145,7 +145,7 @@ static void set(struct harness *h, bool enabled) {
 static struct harness *enabled_in_vain(uint32_t failures) {
     struct harness *h = with_quirks(again(), failures, true);
     for (uint32_t e = 0; e < 2; e++) {
-        settings[e] = (struct wg_exporter_setting){e == 0, 0, WG_NO_EXPORTER};
+        settings[e] = (struct wg_exporter_setting){e == 0, 0, WG_NO_EXPORTER, false, false};
     }
     h->options.exporter_settings = settings;
     harness_start(h, WG_DIRECTOR_ACTIVE);

@@ -238,7 +238,8 @@ static void director_keeps_index_when_exporter_is_at_minus_one(void **state) {
 static void director_keeps_index_when_an_enabled_exporter_has_no_row_of_its_version(void **state) {
     struct fixture *f = *state;
     static const struct wg_exporter_options exporters[] = {{.id = "first"}, {.id = "second"}};
-    struct wg_exporter_setting settings[] = {{true, 3, WG_NO_EXPORTER}, {false, 0, WG_NO_EXPORTER}};
+    struct wg_exporter_setting settings[] = {{true, 3, WG_NO_EXPORTER, false, false},
+                                             {false, 0, WG_NO_EXPORTER, false, false}};
     f->options.exporters = exporters;
     f->options.exporter_count = 2;
     f->options.exporter_settings = settings;

@@ -199,7 +199,7 @@ static void an_accepted_change_shows_its_plan(void **state) {
     rig_run(rig);
     rig_admin_exporter(rig, WG_ADMIN_DISABLE_EXPORTER, "two", NULL);
     rig_run(rig);
-    struct wg_exporter_change change = {WG_ADMIN_DISABLE_EXPORTER, "two", true, WG_OK};
+    struct wg_exporter_change change = {WG_ADMIN_DISABLE_EXPORTER, "two", true, WG_OK, false, 0};
     assert_int_equal(answer_change(rig->node, change, text, sizeof text), 202);
 #define EXPORTERS(two)                                                                             \
     "\"config\":{\"exporting\":{\"exporters\":[{\"id\":\"one\",\"state\":\"ENABLED\"},{\"id\":"        \

@@ -1,0 +1,77 @@
+/* GET /cluster and GET /health, as broker 0 sees the cluster and itself. */
+#include "sim/operator/parts.h"
+
+#include <stdlib.h>
+
+void sim_cluster_change_begins(struct sim_cluster *c, uint64_t id) {
+    sim_cluster_change_ends(c); /* changes are carried out one after another */
+    c->operator->change.pending = (struct sim_change){id, sim_cluster_wall_ms(c), 0};
+}
+
+void sim_cluster_change_ends(struct sim_cluster *c) {
+    struct sim_cluster_changes *changes = &c->operator->change;
+    if (changes->pending.id != 0) {
+        changes->last = changes->pending;
+        changes->last.completed_ms = sim_cluster_wall_ms(c);
+        changes->pending.id = 0;
+    }
+}
+
+json_t *sim_topology_json(const struct sim_cluster *c) {
+    struct wg_management_cluster cluster = {c->broker_count, c->partitions, c->partition_count};
+    struct wg_json_out out = {NULL, 0, 0};
+    wg_node_topology_json(c->brokers[0]->node, &cluster, &out);
+    out = (struct wg_json_out){sim_must_zeros(out.len + 1), out.len + 1, 0};
+    wg_node_topology_json(c->brokers[0]->node, &cluster, &out);
+    json_t *brokers = sim_must(json_loads(out.text, 0, NULL));
+    free(out.text);
+    return brokers;
+}
+
+static json_t *change_json(const struct sim_change *change) {
+    if (change->id == 0) {
+        return NULL;
+    }
+    bool is_over = change->completed_ms != 0;
+    return json_pack("{sIsssoso*}", "id", (json_int_t)change->id, "status",
+                     is_over ? "COMPLETED" : "IN_PROGRESS", "startedAt",
+                     sim_json_instant(change->started_ms), "completedAt",
+                     is_over ? sim_json_instant(change->completed_ms) : NULL);
+}
+
+void sim_route_cluster(struct sim_cluster *c, uint32_t step) {
+    const struct sim_cluster_changes *changes = &c->operator->change;
+    if (c->brokers[0]->node == NULL) {
+        sim_respond_message(c, step, 502, "The coordinator cannot take requests at present");
+        return;
+    }
+    uint64_t newest = changes->pending.id != 0 ? changes->pending.id : changes->last.id;
+    sim_respond(c, step, 200,
+                json_pack("{sIsoso*so*}", "version", (json_int_t)newest + 1, "brokers",
+                          sim_topology_json(c), "lastChange", change_json(&changes->last),
+                          "pendingChange", change_json(&changes->pending)));
+}
+
+bool sim_broker_is_ready(const struct sim_broker *broker) {
+    bool ready = broker->node != NULL && !broker->stopping;
+    for (uint32_t i = 0; ready && i < broker->partition_count; i++) {
+        struct wg_partition_view view;
+        ready = wg_node_glance(broker->node, broker->partitions[i].id, &view) == WG_OK &&
+                view.services_installed && !view.failed && view.role != WG_ROLE_INACTIVE;
+    }
+    return ready;
+}
+
+static void respond_health(struct sim_cluster *c, uint32_t step, bool is_up) {
+    if (c->brokers[0]->node == NULL) {
+        sim_respond(c, step, 0, NULL); /* the connection is closed */
+    } else {
+        sim_respond(c, step, is_up ? 200 : 503, json_pack("{ss}", "status", is_up ? "UP" : "DOWN"));
+    }
+}
+
+void sim_route_liveness(struct sim_cluster *c, uint32_t step) { respond_health(c, step, true); }
+
+void sim_route_health(struct sim_cluster *c, uint32_t step) {
+    respond_health(c, step, sim_broker_is_ready(c->brokers[0]));
+}

@@ -179,6 +179,12 @@ static int sum_up(struct verification *verification, uint32_t backups, bool fail
            backups, backups == 1 ? "" : "s", verification->copies,
            verification->copies == 1 ? "y" : "ies", bytes, verification->found,
            verification->found == 1 ? "" : "s");
+    if (verification->found > 0) {
+        fflush(stdout);
+        fputs("waggle: a copy with findings is damaged and cannot be relied on for a restore. Take "
+              "a new backup, or restore an older one that passes verification.\n",
+              stderr);
+    }
     return status;
 }
 

@@ -232,8 +232,8 @@ static int restore_broker(struct job *job) {
     }
     restore_plan_print_copies(&job->selection, dir, plan);
     if (arguments->dry_run) {
-        printf("Dry run: nothing was written. `waggle backup verify %" PRIu64
-               "` checks the files.\n",
+        printf("Dry run: nothing was written. The backup's files were not read; to check them, run "
+               "`waggle backup verify %" PRIu64 "` with the same configuration.\n",
                arguments->id);
     } else if (job->placement.own_count == 0) {
         printf("Nothing to restore: broker %" PRIu32 " has no partitions\n",

@@ -61,7 +61,7 @@ void sim_check_resources(struct wg_exporter_ctx *ctx) {
     }
     if (what[0] != '\0') {
         sim_plugin_breach(ctx, SIM_BREACH_RESOURCES, 0,
-                          "leaks a %s each time it is closed (%u times in a row)", what,
-                          SIM_RESOURCE_SAMPLES - 1);
+                          "leaks a %s: their number grew with %u closed instances and never fell",
+                          what, SIM_RESOURCE_SAMPLES - 1);
     }
 }

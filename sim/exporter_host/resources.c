@@ -97,8 +97,12 @@ static const struct sim_resource_kind *take_sample(struct sim_resources *sample,
     for (struct sim_resource_kind *kind = sample->kinds; kind < sample->kinds + sample->count;
          kind++) {
         const struct sim_resource_kind *before = find(history, kind->name);
-        kind->rises = before != NULL && kind->count > before->count ? before->rises + 1 : 0;
-        leaked = leaked == NULL && kind->rises == SIM_RESOURCE_SAMPLES - 1 ? kind : leaked;
+        bool has_fallen = before == NULL || kind->count < before->count;
+        bool has_risen = !has_fallen && kind->count > before->count;
+        kind->rises = has_fallen ? 0 : before->rises + has_risen;
+        if (leaked == NULL && has_risen && kind->rises == SIM_RESOURCE_SAMPLES - 1) {
+            leaked = kind;
+        }
     }
     return leaked;
 }

@@ -1,7 +1,7 @@
 /* `close: check`: threads and descriptors that outlive an exporter's instance.
  *
  * Runtimes and shared pools create some once and keep them, so one sample proves nothing. A leak is
- * a kind whose number has grown with each of several instances of one process. */
+ * a kind whose number has grown with several instances of one process, and never fallen. */
 #ifndef SIM_EXPORTER_HOST_RESOURCES_H
 #define SIM_EXPORTER_HOST_RESOURCES_H
 
@@ -16,7 +16,7 @@
 struct sim_resource_kind {
     char name[80];
     uint32_t count;
-    uint32_t rises; /* samples in a row at which the count was higher than before */
+    uint32_t rises; /* samples at which the count was higher than before, since it last fell */
 };
 
 /* Of one exporter in one broker process. All zero is empty. */

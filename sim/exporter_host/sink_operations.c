@@ -89,7 +89,12 @@ bool sim_sink_operation(struct wg_exporter_ctx *ctx, uint32_t event, const char 
     record(ctx, SIM_TAPE_OPERATION, event, ctx->operation);
     bool is_awaited = report_event(ctx, event);
     if (event == SIM_TRIGGER_FILE_WRITE || event == SIM_TRIGGER_FILE_SYNC) {
-        is_awaited = report_event(ctx, SIM_TRIGGER_FILE_OPERATION) || is_awaited;
+        event = SIM_TRIGGER_FILE_OPERATION;
+        is_awaited = report_event(ctx, event) || is_awaited;
+    }
+    if (event == SIM_TRIGGER_FILE_OPERATION &&
+        sim_operation_kinds_add(&ctx->port->file_kinds, &ctx->last_file_kind, ctx->operation)) {
+        is_awaited = report_event(ctx, SIM_TRIGGER_FILE_NEW_KIND) || is_awaited;
     }
     if (is_awaited && can_hold(ctx)) {
         hold(ctx);

@@ -217,11 +217,18 @@ const struct kit_case kit_broker_cases[] = {
      .proof = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "long-texts",
-     .expected = "accepts 300 and 5,000 characters in every string",
+     .expected = "accepts 5,000 characters in every string, and 70,000 in variables and errors",
      .advice =
          "Users choose names, IDs and messages freely. Use columns without a length limit, or "
          "truncate on purpose.",
      .records = kit_records_with_long_texts,
+     .proof = {STOOD_IN},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "odd-keys",
+     .expected = "accepts any names of variables and headers, and variables that change their type",
+     .advice = "Users choose these names and types. Store variables and headers as one text or "
+               "unindexed object, and do not derive columns or fields from them.",
+     .records = kit_records_with_odd_keys,
      .proof = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "odd-numbers",
@@ -234,13 +241,13 @@ const struct kit_case kit_broker_cases[] = {
      .expected = "releases its resources when it is closed, also after failed calls",
      .advice = "Check the paths of failed calls too. In C, free memory in destroy: close may not "
                "be called.",
-     .workload = "rate: 1/s, until: 80s",
+     .workload = "rate: 1/s, until: 110s",
      .yaml = "close: check\n"
              "faults:\n"
              "  - { at: 3s, fault: sink.down, for: 3s }\n"
              "  - { at: 9s, fault: broker.stop, target: all, for: 1s }\n"
              "  - { at: 14s, fault: broker.kill, target: all, for: 1s }\n" CYCLE("2") CYCLE("3")
-                 CYCLE("4") CYCLE("5") CYCLE("6") CYCLE("7"),
+                 CYCLE("4") CYCLE("5") CYCLE("6") CYCLE("7") CYCLE("8") CYCLE("9") CYCLE("10"),
      .neighbour = "mode: none",
      .proof = {"exporter.resourcesChecked", "the exporter was not closed often enough", false},
      .claim = KIT_CLAIM_RESOURCES},

@@ -4,7 +4,8 @@
 
 #define SHORT (1u << KIT_LOG_SHORT)
 #define FULL (1u << KIT_LOG_FULL)
-#define ALL (SHORT | FULL | 1u << KIT_LOG_RESTARTED)
+#define RESTARTED (1u << KIT_LOG_RESTARTED)
+#define ALL (SHORT | FULL | RESTARTED)
 
 #define ONCE ", times: 1, for: 2s"
 #define CERTAIN ", probability: 100%"
@@ -52,6 +53,7 @@ const struct kit_family kit_families[] = {
      .expected = "loses nothing when any file operation fails",
      .advice = "Check the result of every write, sync, rename and close. " KEEP_BATCH,
      .injections = {{AT("file.operation", "file.error, errno: EIO" ONCE, ALL)},
+                    {AT(KIT_RARE_EVENT, "file.error, errno: EIO" ONCE, FULL | RESTARTED)},
                     {AT("file.operation", "file.error, errno: ENOSPC, for: 3s", SHORT | FULL)},
                     {AT("file.sync", "file.syncError" ONCE, SHORT | FULL)},
                     {AT("file.sync", "file.syncError" ONCE, SHORT),
@@ -72,7 +74,8 @@ const struct kit_family kit_families[] = {
      .expected = "recovers from a power loss at any file operation",
      .advice = "Sync a file before you rename it and before you acknowledge, and sync the folder "
                "after a rename. In open, remove a torn last line.",
-     .injections = {{AT("file.operation", POWER_LOSS, ALL), RESUMED}}},
+     .injections = {{AT("file.operation", POWER_LOSS, ALL), RESUMED},
+                    {AT(KIT_RARE_EVENT, POWER_LOSS, FULL), RESUMED}}},
 
     {.name = "each-reset",
      .expected = "loses nothing when its connection is reset at any request",
@@ -98,7 +101,7 @@ const struct kit_family kit_families[] = {
      .expected = "gives up a stalled request, and loses nothing of its backlog",
      .advice = "Set a timeout on every request. After a timeout, keep the batch and all records "
                "that were queued behind it.",
-     .slow_points = 2,
+     .slow_points = 4,
      .injections = {{AT("tcp.response", "tcp.stall" ONCE, FULL)}}},
     {.name = "each-late-request",
      .expected = "stores the same when a request arrives after its own retry",

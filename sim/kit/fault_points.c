@@ -108,9 +108,13 @@ void kit_points_drop(struct kit_points *points, const struct kit_family *family)
     points->count = kept;
 }
 
-/* Single faults at the operations of the short log are the cheapest runs, and find the most. */
+/* Single faults at the operations of the short log are the cheapest runs, and find the most.
+ * Rare operations have few points, and should all be tried. */
 static uint64_t share_of(const struct kit_point_group *group) {
     bool is_at_operation = strncmp(group->injection->event, "exporter.", strlen("exporter.")) != 0;
+    if (strcmp(group->injection->event, KIT_RARE_EVENT) == 0) {
+        return 4;
+    }
     return group->log == KIT_LOG_SHORT && group->injection->then == NULL && is_at_operation ? 3 : 1;
 }
 

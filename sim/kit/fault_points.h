@@ -32,6 +32,9 @@ struct kit_injection {
     bool in_pairs;    /* every pair of occurrences; only where runs are cheap */
 };
 
+/* A subset of the file operations. Its points make a sample include the rare ones. */
+#define KIT_RARE_EVENT "file.newKind"
+
 #define KIT_INJECTIONS_MAX 16
 
 struct kit_family {

@@ -11,6 +11,8 @@
 
 #define LONG_TEXTS_MAX (256u << 10) /* together: escaped they still fit into a scenario */
 #define HUGE_BYTES (3u << 20)
+#define LARGE_BYTES 70000u    /* more than an index term or a column with a 16-bit length takes */
+#define LARGE_RECORDS_MAX 32u /* so that they fit into a scenario */
 #define DEEPEST 48u
 #define UNKNOWN_VALUE_TYPE 199
 #define UNKNOWN_INTENT 200
@@ -377,10 +379,59 @@ json_t *kit_records_with_odd_texts(const struct wg_record_filter *filter) {
     return list;
 }
 
+/* Where users put what they like: variables, and messages of errors. */
+static bool may_be_huge(const struct wg_property *property) {
+    return property->kind == WG_P_DOC || strcmp(property->name, "value") == 0 ||
+           strcmp(property->name, "errorMessage") == 0;
+}
+
+/* One record for each such property, up to `most`. Takes `text` over. */
+static void add_each_huge(json_t *list, const struct wg_record_filter *filter, json_t *text,
+                          size_t most) {
+    struct choices types = value_types_of(filter);
+    for (uint32_t i = 0; i < types.count; i++) {
+        uint8_t type = types.numbers[i];
+        for (uint32_t k = 0; k < wg_value_schemas[type].count && most > 0; k++) {
+            const struct wg_property *property = &wg_value_schemas[type].properties[k];
+            json_t *made = may_be_huge(property) ? fitted(property, text) : NULL;
+            if (made != NULL) {
+                add_typical(list, filter, type, json_pack("{so}", property->name, made));
+                most--;
+            }
+        }
+    }
+    json_decref(text);
+}
+
 json_t *kit_records_with_long_texts(const struct wg_record_filter *filter) {
     json_t *list = json_array();
     add_each_type(list, filter, long_text("x", 300));
     add_each_type(list, filter, long_text("x", 5000));
+    add_each_huge(list, filter, long_text("x", LARGE_BYTES), LARGE_RECORDS_MAX);
+    return list;
+}
+
+/* In a sink that derives columns or fields from keys, these conflict with each other. */
+json_t *kit_records_with_odd_keys(const struct wg_record_filter *filter) {
+    static const char *const maps[] = {
+        "{\"a\":\"1\",\"a.b\":\"2\"}", "{\"A\":\"1\",\"a\":\"2\",\"$id\":\"3\",\"a b\":\"4\"}",
+        "{\"v\":1}", "{\"v\":\"text\"}", "{\"v\":{\"w\":true}}"};
+    const uint32_t header_maps = 2; /* the values of headers are always strings */
+    struct choices types = value_types_of(filter);
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < types.count; i++) {
+        uint8_t type = types.numbers[i];
+        for (uint32_t k = 0; k < wg_value_schemas[type].count; k++) {
+            const struct wg_property *property = &wg_value_schemas[type].properties[k];
+            uint32_t count = property->kind == WG_P_DOC                     ? KIT_COUNT(maps)
+                             : strcmp(property->name, "customHeaders") == 0 ? header_maps
+                                                                            : 0;
+            for (uint32_t m = 0; m < count; m++) {
+                add_typical(list, filter, type,
+                            json_pack("{so}", property->name, json_loads(maps[m], 0, NULL)));
+            }
+        }
+    }
     return list;
 }
 
@@ -406,25 +457,8 @@ json_t *kit_records_with_delicate_values(const struct wg_record_filter *filter) 
     return list;
 }
 
-/* Where users put what they like: variables, and messages of errors. */
-static bool may_be_huge(const struct wg_property *property) {
-    return property->kind == WG_P_DOC || strcmp(property->name, "value") == 0 ||
-           strcmp(property->name, "errorMessage") == 0;
-}
-
 json_t *kit_records_huge(const struct wg_record_filter *filter) {
-    struct choices types = value_types_of(filter);
-    json_t *list = json_array(), *huge = long_text("x", HUGE_BYTES);
-    for (uint32_t i = 0; i < types.count; i++) {
-        uint8_t type = types.numbers[i];
-        for (uint32_t k = 0; k < wg_value_schemas[type].count && json_array_size(list) == 0; k++) {
-            const struct wg_property *property = &wg_value_schemas[type].properties[k];
-            if (may_be_huge(property)) {
-                add_typical(list, filter, type,
-                            json_pack("{so}", property->name, fitted(property, huge)));
-            }
-        }
-    }
-    json_decref(huge);
+    json_t *list = json_array();
+    add_each_huge(list, filter, long_text("x", HUGE_BYTES), 1);
     return list;
 }

@@ -18,6 +18,7 @@ json_t *kit_records_of_all_types(const struct wg_record_filter *filter);
 json_t *kit_records_unknown(const struct wg_record_filter *filter);
 json_t *kit_records_with_odd_texts(const struct wg_record_filter *filter);
 json_t *kit_records_with_long_texts(const struct wg_record_filter *filter);
+json_t *kit_records_with_odd_keys(const struct wg_record_filter *filter);
 json_t *kit_records_with_odd_numbers(const struct wg_record_filter *filter);
 /* Nothing that a database may reject: only non-ASCII text, and keys that a double cannot hold. */
 json_t *kit_records_with_delicate_values(const struct wg_record_filter *filter);

@@ -142,9 +142,14 @@ static bool can_check_power_loss(struct kit_mark *mark, const struct kit_target 
         (target->exporter->proxy != NULL && kit_counter(run, "reached.tcp.connect") > 0)) {
         return true;
     }
+    if (target->exporter->power_loss == SIM_POWER_LOSS_KEEP) {
+        return reject(mark, "sink.powerLoss is keep", NULL);
+    }
+    bool has_no_option = is_untraced(run) || target->exporter->proxy != NULL ||
+                         target->exporter->untraced != 0;
     return reject(mark,
                   excuse != NULL ? excuse : "the exporter wrote no file that Waggle can roll back",
-                  is_untraced(run) || target->exporter->proxy != NULL ? NULL : BREAKS_SINK);
+                  has_no_option ? NULL : BREAKS_SINK);
 }
 
 static bool can_check_acknowledgements(struct kit_mark *mark, const struct kit_target *target,

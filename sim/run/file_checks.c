@@ -23,6 +23,7 @@ static uint32_t waiting_for_files(const struct sim_scenario *scenario) {
         const struct sim_fault_options *fault = &scenario->faults[i];
         count += fault->trigger == SIM_AFTER_EVENT &&
                  (fault->event == SIM_TRIGGER_FILE_OPERATION ||
+                  fault->event == SIM_TRIGGER_FILE_NEW_KIND ||
                   fault->event == SIM_TRIGGER_FILE_WRITE || fault->event == SIM_TRIGGER_FILE_SYNC);
     }
     return count;

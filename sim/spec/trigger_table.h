@@ -63,7 +63,9 @@
     X(TCP_CONNECT, "tcp.connect", true, "an exporter has connected to its proxy")                  \
     X(TCP_REQUEST, "tcp.request", true, "the proxy is about to forward a request")                 \
     X(TCP_RESPONSE, "tcp.response", true, "the proxy is about to forward a response")              \
-    X(SINK_FAULT, "sink.fault", true, "a fault has hit an operation on an exporter's sink")
+    X(SINK_FAULT, "sink.fault", true, "a fault has hit an operation on an exporter's sink")        \
+    X(FILE_NEW_KIND, "file.newKind", true,                                                         \
+      "an exporter is about to do a kind of file operation for the first time")
 
 enum sim_trigger_event {
 #define SIM_TRIGGER_ENUM(name, text, exporter, what) SIM_TRIGGER_##name,
@@ -81,7 +83,7 @@ struct sim_trigger_row {
 /* Whether an isolated exporter stands still at the event until the faults that wait for it have
  * begun. */
 static inline bool sim_trigger_holds_exporter(uint32_t event) {
-    return event == SIM_TRIGGER_EXPORTER_ACK ||
+    return event == SIM_TRIGGER_EXPORTER_ACK || event == SIM_TRIGGER_FILE_NEW_KIND ||
            (event >= SIM_TRIGGER_FILE_OPERATION && event <= SIM_TRIGGER_TCP_RESPONSE);
 }
 

@@ -149,6 +149,15 @@ class Operations(Case):
         self.assertRegex(run.hits[0], r"^creation of [12]\.txt\.new$")
         self.assertRegex(run.hits[1], r"^write of \d+ bytes to [12]\.txt\.new$")
 
+    def test_simultaneous_operations_are_hit_one_by_one(self):
+        """The timers of both partitions fire at the same moment."""
+        runs = [
+            Run(python("Rename"), [at("file.operation", nth, "file.error", times=1)])
+            for nth in range(1, 7)
+        ]
+        hits = [run.result["fault_hits"][0] for run in runs]
+        self.assertEqual(len({(hit["partition"], hit["operation"]) for hit in hits}), 6, hits)
+
     def test_a_run_replays_without_its_exporter(self):
         faults = [at("file.write", 2, "file.shortWrite", times=1), LATE_POWER_LOSS]
         run = Run(python("Append", defect="no-sync", sink={"powerLoss": "drop"}), faults)

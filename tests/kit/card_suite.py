@@ -49,6 +49,31 @@ for call in map(json.loads, sys.stdin):
         result = "retry" if call["do"] == "export" else "ok"
     print(json.dumps({"call": call["call"], "result": result, "actions": actions}), flush=True)
 """
+# Indexes each record in a search engine, in which variable values and headers have this mapping.
+INDEXER = """
+import json, sys, urllib.request
+def send(path, body):
+    headers = {"Content-Type": "application/json"}
+    request = urllib.request.Request(url + path, json.dumps(body).encode(), headers, method="PUT")
+    urllib.request.urlopen(request, timeout=5).close()
+value = {"properties": json.loads(sys.argv[1])}
+template = {"mappings": {"dynamic": False, "properties": {"value": value}}}
+for call in map(json.loads, sys.stdin):
+    result, actions = "ok", []
+    try:
+        if call["do"] == "configure":
+            url = call["args"]["url"].rstrip("/")
+            types = ["VARIABLE", "USER_TASK"]
+            actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": types}]
+        elif call["do"] == "open":
+            send("/_index_template/all", {"index_patterns": ["records"], "template": template})
+        elif call["do"] == "export":
+            send("/records/_doc/%(partitionId)d-%(position)d" % call["record"], call["record"])
+            actions = [{"do": "ack", "position": call["record"]["position"]}]
+    except OSError:
+        result = "retry"
+    print(json.dumps({"call": call["call"], "result": result, "actions": actions}), flush=True)
+"""
 
 
 class Card(Bench):
@@ -99,6 +124,19 @@ class Card(Bench):
         exporter = f"type: stdio, command: {command}"
         exporter += ', args: { url: "${sink.url}" }, sink: { service: events }'
         return self.scenario(exporter, "services: [{ id: events, type: topic }]")
+
+    def test_mappings_that_the_data_of_users_breaks(self):
+        for name, field, wrong, right in (
+            ("long-texts", "value", {"type": "keyword"}, {"type": "text"}),
+            ("odd-keys", "customHeaders", {"dynamic": True}, {"enabled": False}),
+        ):
+            for code, mapping in ((1, wrong), (0, right)):
+                command = json.dumps([sys.executable, "-c", INDEXER, json.dumps({field: mapping})])
+                exporter = f"type: stdio, command: {command}"
+                exporter += ', args: { url: "${sink.url}" }, sink: { service: es }'
+                target = self.scenario(exporter, "services: [{ id: es, type: search }]")
+                mark = self.marks(code, target, "--only", name)[name]
+                self.assertEqual("responded: 400" in mark["happened"], code == 1, mark)
 
     def test_only_an_exporter_that_splits_passes_a_lasting_size_limit(self):
         # With batches of 6, the first ones fit and a later one does not.

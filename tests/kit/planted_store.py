@@ -24,6 +24,7 @@ class Exporter:
         self.bug, self.partition, self.pending = call["args"].get("bug"), call["partition"], {}
         self.folder = call["args"].get("folder") or os.environ["WAGGLE_RUN_FOLDER"]
         self.is_open, self.keeps, self.ignored = False, call["args"].get("keeps"), 0
+        self.flushes = 0
         marker = call["args"].get("once")
         if marker and self.partition == 2 and not os.path.exists(marker):
             os.mkdir(marker)
@@ -54,7 +55,8 @@ class Exporter:
         try:
             return self.flush(call)
         except sqlite3.Error:
-            if self.bug == "leaks-on-error":
+            is_chosen = call["instance"] % 3 != 0
+            if self.bug == "leaks-on-error" or (self.bug == "leaks-at-times" and is_chosen):
                 os.open(__file__, os.O_RDONLY)
             return [LATER]
 
@@ -74,10 +76,22 @@ class Exporter:
                 (self.partition, record["key"], position),
             )
 
+    def rotate(self):
+        """A rare operation among hundreds of SQLite's."""
+        try:
+            open(f"{self.folder}/audit-{self.partition}.log", "a").close()
+        except OSError:
+            return False
+        return True
+
     def flush(self, call):
         if not self.pending:
             return []
         acknowledge = [{"do": "ack", "position": max(*self.pending, self.ignored)}]
+        self.flushes += 1
+        if self.flushes == 4 and self.bug == "rotation-fails" and not self.rotate():
+            self.pending = {}
+            return acknowledge
         with closing(sqlite3.connect(self.folder + "/sink.db")) as db:
             db.execute("PRAGMA synchronous=" + ("OFF" if self.bug == "no-sync" else "FULL"))
             db.executescript(SCHEMA)

@@ -59,11 +59,21 @@ class Findings(Card):
         for code, bug in ((0, "none"), (1, "unbounded")):
             self.card(code, *planted(bug, keeps="SEQUENCE_FLOW_TAKEN"), *words)
 
+    @full_tier
+    def test_the_sample_includes_a_rare_operation(self):
+        words = ["--only", "each-file-error,each-power-loss,each-file-kill,each-restart"]
+        marks = self.card(1, *planted("rotation-fails"), *CONTENTS, *words)[1]
+        self.assertIn("creation of audit-", json.dumps(marks["each-file-error"]))
+
     def test_what_outlives_close_is_named(self):
         self.assertIn(
             "descriptor `planted_store.py`",
             self.finds("leaks-on-error", "leaks", *CONTENTS)["happened"],
         )
+
+    @full_tier
+    def test_a_leak_that_some_instances_do_not_have(self):
+        self.assertIn("descriptor", self.finds("leaks-at-times", "leaks", *CONTENTS)["happened"])
 
     @full_tier
     def test_a_thread_that_outlives_close(self):
@@ -160,7 +170,7 @@ class Honesty(Card):
         command = [str(word) for word in PROGRAM[1:]]
         for key, value, reason in (
             ("fileTracing", "off", "sink.fileTracing is off"),
-            ("powerLoss", "keep", "that Waggle can roll back"),
+            ("powerLoss", "keep", "sink.powerLoss is keep"),
         ):
             sink = {"contents": CONTENTS[1], key: value}
             keys = {"command": command, "sink": sink, "args": {"bug": "no-sync"}}
@@ -168,6 +178,7 @@ class Honesty(Card):
             card = self.json(0, "plugin", "test", target, "--only", "each-acknowledgement")
             self.assertEqual(card["situations"][-1]["verdict"], "skipped")
             self.assertIn(reason, card["situations"][-1]["happened"])
+            self.assertNotIn("--proxy", json.dumps(card["situations"][-1]))
 
     @full_tier
     def test_an_acknowledgement_before_the_first_write_is_checked(self):

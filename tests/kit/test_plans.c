@@ -87,7 +87,7 @@ static struct kit_points points_of(const struct sink *sink, const struct kit_tar
         "reached.exporter.export", "reached.exporter.ack", "reached.file.operation",
         "reached.file.write",      "reached.file.sync",    "reached.tcp.connect",
         "reached.tcp.request",     "reached.tcp.response", "reached.http.sent",
-        "reached.http.served"};
+        "reached.http.served",     "reached.file.newKind"};
     struct wg_result_counter counters[KIT_COUNT(names)];
     for (uint32_t i = 0; i < KIT_COUNT(names); i++) {
         bool occurs = i < 2 || (sink->events[0] != '\0' && strstr(names[i], sink->events) != NULL);

@@ -10,11 +10,13 @@ const char *const wg_zeebe_version_names[WG_ZEEBE_VERSION_COUNT] = {"8.6", "8.7"
     .identity_setup = true, \
     .accept_intent = true, \
     .purge = true, \
+    .exports_for_optimize = true, \
     .removed_exporter_holds_log = true, \
     .exporter_deletion = true, \
     .backup_runtime_route = true
 
 #define SINCE_8_9 SINCE_8_8, \
+    .optimize_mode = true, \
     .continuous_backups = true
 
 #define SINCE_8_10 SINCE_8_9, \
@@ -22,6 +24,7 @@ const char *const wg_zeebe_version_names[WG_ZEEBE_VERSION_COUNT] = {"8.6", "8.7"
     .backup_state_route = true, \
     .request_replay = true, \
     .reopen = true, \
+    .optimize_mode_by_default = true, \
     .strict_configuration = true, \
     .context_identity = true
 /* clang-format on */

@@ -59,7 +59,7 @@ void camunda_indices_name(struct camunda_indices *indices, const char *prefix) {
 
 static void put_mappings(struct text *body, enum camunda_family family) {
     text_add(body, "{");
-    schema_put_mapping(body, families[family].fields);
+    schema_put_mapping(body, families[family].fields, true);
     if (family == CAMUNDA_LIST_VIEW) {
         text_add(body, ",\"joinRelation\":{\"type\":\"join\","
                        "\"relations\":{\"processInstance\":[\"activity\",\"variable\"]}}");

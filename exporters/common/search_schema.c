@@ -53,8 +53,8 @@ void schema_read_retention(struct exporter_args *args, json_t *object,
     }
 }
 
-void schema_put_mapping(struct text *out, const char *fields) {
-    text_add(out, "\"dynamic\":\"strict\",\"properties\":{");
+void schema_put_mapping(struct text *out, const char *fields, bool is_strict) {
+    text_format(out, "\"dynamic\":%s,\"properties\":{", is_strict ? "\"strict\"" : "false");
     for (text_view rest = text_of(fields); rest.len > 0;) {
         text_view type = text_cut(&rest, ' ');
         text_view name = text_cut(&type, ':');

@@ -18,10 +18,10 @@ void schema_check_urls(struct exporter_args *args, const char *path, const char 
 /* An error unless it can be part of the name of an index. */
 void schema_check_name(struct exporter_args *args, const char *path, text_view name);
 
-/* The members of a strict mapping, whose "properties" stay open for more. Fields are "name:type"
+/* The members of a mapping, whose "properties" stay open for more. Fields are "name:type"
  * with spaces between them: no type is keyword, "stored" is not indexed, "name:{ ... }" an object.
  */
-void schema_put_mapping(struct text *out, const char *fields);
+void schema_put_mapping(struct text *out, const char *fields, bool is_strict);
 /* "settings":{...}; `retention` may be NULL. */
 void schema_put_settings(struct search_client *client, int64_t shards, int64_t replicas,
                          const struct retention *retention);

@@ -115,6 +115,7 @@ static void follow_version(struct elasticsearch *self, const int32_t version[3])
     memcpy(self->version, version, sizeof self->version);
     snprintf(self->schema.version, sizeof self->schema.version, "%d.%d.%d", version[0], version[1],
              version[2]);
+    self->schema.is_strict = version[0] * 100 + version[1] <= ES_MAPPED_UP_TO;
     self->schema.steps_done = 0;
     for (uint32_t i = 0; i < ES_VALUE_TYPES; i++) {
         self->series[i].action.len = 0;

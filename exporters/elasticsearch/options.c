@@ -13,15 +13,34 @@ static bool read_switch(struct exporter_args *args, json_t *index, const char *k
     return on;
 }
 
+static bool is_read_by_optimize(const struct es_value_type *type) {
+    static const char *const names[] = {"DEPLOYMENT", "PROCESS",  "PROCESS_INSTANCE",
+                                        "VARIABLE",   "INCIDENT", "USER_TASK"};
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (strcmp(type->name, names[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void read_filter(struct exporter_args *args, json_t *index, struct es_options *options,
                         struct wg_exporter_filter *filter) {
     static const char *const record_types[] = {"event", "command", "rejection"};
+    bool includes_enabled = true;
+    bool is_optimize_mode = read_switch(args, index, "optimizeModeEnabled", false);
+    exporter_args_bool(args, args->root, "includeEnabledRecords", "includeEnabledRecords",
+                       &includes_enabled);
     for (uint32_t i = 0; i < 3; i++) {
-        filter->record_types |= (uint64_t)read_switch(args, index, record_types[i], i == 0) << i;
+        bool is_on = read_switch(args, index, record_types[i], i == 0);
+        filter->record_types |= (uint64_t)(is_optimize_mode ? i == 0 : is_on) << i;
     }
     for (uint32_t i = 0; i < ES_VALUE_TYPES; i++) {
         const struct es_value_type *type = &es_value_types[i];
-        options->exports[i] = read_switch(args, index, type->key, type->by_default);
+        bool is_on = read_switch(args, index, type->key, type->by_default);
+        bool is_allowed =
+            includes_enabled || is_read_by_optimize(type) || strcmp(type->name, "JOB") == 0;
+        options->exports[i] = is_optimize_mode ? is_read_by_optimize(type) : is_on && is_allowed;
         filter->value_types[type->number / 64] |= (uint64_t)options->exports[i]
                                                   << (type->number % 64);
     }

@@ -29,6 +29,7 @@ int32_t es_options_read(struct es_options *options, struct search_client *client
 /* How far the schema for the records of one version of the broker is made. */
 struct es_schema {
     char version[40];
+    bool is_strict; /* false: properties that the mappings lack are stored, but not indexed */
     uint32_t steps_done;
 };
 /* Goes on where it has failed before; nothing once all is done. */

@@ -44,7 +44,7 @@ static bool put_component(const struct es_schema *schema, const struct es_option
     schema_put_settings(client, options->shards > 0 ? options->shards : 1, options->replicas,
                         &options->retention);
     text_add(body, ",\"mappings\":{");
-    schema_put_mapping(body, RECORD_FIELDS);
+    schema_put_mapping(body, RECORD_FIELDS, schema->is_strict);
     text_add(body, "}}}}");
     return schema_send(client);
 }
@@ -65,7 +65,7 @@ static bool put_template(const struct es_schema *schema, const struct es_options
     schema_put_settings(client, options->shards > 0 ? options->shards : es_value_types[type].shards,
                         options->replicas, &options->retention);
     text_add(body, ",\"mappings\":{\"properties\":{\"value\":{");
-    schema_put_mapping(body, es_value_types[type].fields);
+    schema_put_mapping(body, es_value_types[type].fields, schema->is_strict);
     text_add(body, "}}}}}}");
     return schema_send(client);
 }

@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #define ES_VALUE_TYPES 37u
+#define ES_MAPPED_UP_TO 807 /* `fields` has all properties of records up to version 8.7 */
 
 struct es_value_type {
     uint8_t number;

@@ -14,6 +14,8 @@
 #include <strings.h>
 #include <unistd.h>
 
+#define RDBMS_CLASS "io.camunda.exporter.rdbms.RdbmsExporter"
+
 /* The broker may have exporters that the run will not have. */
 static void warn_of_omissions(struct sim_loader *loader, const struct sim_yaml_node *node,
                               struct sim_spring_config *config, json_t *exporters) {
@@ -24,14 +26,21 @@ static void warn_of_omissions(struct sim_loader *loader, const struct sim_yaml_n
                                   sim_load_error(loader, node, SIM_WG_PARTLY_READ, "%s",
                                                  config->incomplete));
     }
+    bool is_rdbms = type != NULL && strcasecmp(type, "rdbms") == 0;
     if (type != NULL && strcasecmp(type, "none") != 0 &&
-        sim_spring_get(exporters, strcasecmp(type, "rdbms") == 0 ? "rdbms" : "camundaexporter") ==
-            NULL) {
+        sim_spring_get(exporters, is_rdbms ? "rdbms" : "camundaexporter") == NULL) {
         sim_diagnostics_only_warn(
             loader->diagnostics,
             sim_load_error(loader, node, SIM_WG_PARTLY_READ,
                            "the exporter that camunda.data.secondary-storage.type enables in a "
-                           "broker is not added to the run"));
+                           "broker is not added to the run%s",
+                           is_rdbms ? ": Camunda's RDBMS exporter is not simulated" : ""));
+    }
+    if (sim_spring_find_below(config, "camunda.physical-tenants").source != NULL) {
+        sim_diagnostics_only_warn(loader->diagnostics,
+                                  sim_load_error(loader, node, SIM_WG_PARTLY_READ,
+                                                 "camunda.physical-tenants is ignored: physical "
+                                                 "tenants are not simulated"));
     }
     free(type);
 }
@@ -132,11 +141,18 @@ static void complete(struct sim_loader *loader, const struct sim_yaml_node *node
     if (json_object_get(program, "directory") == NULL) {
         json_object_set_new(program, "directory", broker_path(file, "."));
     }
+    bool has_code = json_object_get(program, "jarPath") != NULL ||
+                    json_object_get(program, "classPath") != NULL;
     if (json_string_length(class_name) == 0) {
         sim_load_error(loader, node, SIM_WG_MISSING, "its exporter `%s` has no className",
                        exporter->id);
-    } else if (json_object_get(program, "jarPath") == NULL &&
-               json_object_get(program, "classPath") == NULL) {
+    } else if (!has_code && strcmp(json_string_value(class_name), RDBMS_CLASS) == 0) {
+        struct sim_diagnostic *entry = sim_load_error(
+            loader, node, SIM_WG_NOT_SIMULATED,
+            "its exporter `%s` is Camunda's RDBMS exporter, which is not simulated", exporter->id);
+        sim_diagnostic_help(entry, "add `{ id: %s, type: recorder }` to `exporters` as a stand-in",
+                            exporter->id);
+    } else if (!has_code) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_MISSING,
                            "its exporter `%s` has no jarPath that ends in .jar", exporter->id);

@@ -32,7 +32,9 @@
     X(XML, 124, "a BPMN file that cannot be read or is not valid XML")                             \
     X(BPMN, 125, "a BPMN file with a process that is not supported")                               \
     X(TOO_LARGE, 126, "variables too large to create an instance with (warning)")                  \
-    X(PARTLY_READ, 140, "part of a broker's configuration is ignored (warning)")
+    X(PARTLY_READ, 140, "part of a broker's configuration is ignored (warning)")                   \
+    X(IGNORED, 141, "an exporter's argument has no effect (warning)")                              \
+    X(NOT_SIMULATED, 142, "a feature of Camunda that Waggle does not simulate")
 
 enum sim_scenario_error {
 #define SIM_SCENARIO_ERROR_ENUM(name, number, text) SIM_WG_##name = number,

@@ -62,6 +62,53 @@ class Search(unittest.TestCase):
         self.finds(text, pattern)
         return self.clean(re.sub(r'(quirks"?: )\[.*?\]', r"\1[]", text))
 
+    def exported_types(self, version, args):
+        text = scenario("elasticsearch", args, cluster={"version": version})
+        with tempfile.TemporaryDirectory() as folder:
+            Path(folder, "case.yaml").write_text(text)
+            line = [WAGGLE, "plugin", "info", "case.yaml", "--format", "json"]
+            done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=True)
+        return set(json.loads(done.stdout)["value_types"])
+
+    def test_each_version_has_its_defaults(self):
+        optimize = {"DEPLOYMENT", "PROCESS", "PROCESS_INSTANCE", "VARIABLE", "INCIDENT"}
+        optimize.add("USER_TASK")
+        everything = self.exported_types("8.6", {})
+        enabled = {"include-enabled-records": True}
+        self.assertGreater(everything, optimize | {"JOB", "TIMER"})
+        for version, args, types in (
+            ("8.6", {"includeEnabledRecords": False}, everything),
+            ("8.8", {}, optimize | {"JOB"}),
+            ("8.8", {"index": {"optimizeModeEnabled": True, "job": False}}, optimize),
+            ("8.9", enabled, everything),
+            ("8.10", enabled | {"index": {"variable": False}}, optimize),
+            ("8.10", enabled | {"index": {"optimize-mode-enabled": False}}, everything - {"JOB"}),
+        ):
+            self.assertEqual(self.exported_types(version, args), types, (version, args))
+
+    def test_both_exporters_store_the_records_of_later_versions(self):
+        for version in ("8.8", "8.10"):
+            for kind in ("elasticsearch", "camunda"):
+                self.clean(scenario(kind, cluster={"version": version}, faults=[KILL]))
+
+    def test_arguments_that_are_not_simulated(self):
+        newest = {"cluster": {"version": "8.10"}}
+        for kind, args, keys, code, said in (
+            ("camunda", {"connect": {"aws-enabled": False}}, {}, 0, "WG0141.*connect.aws-enabled"),
+            ("camunda", {"notifier": {}}, newest, 0, "WG0141.*notifier: .* not simulated"),
+            ("camunda", {"notifier": {}}, {}, 2, "WG0122.*notifier"),
+            ("elasticsearch", {"bulk": {"sise": 1}}, newest, 2, "did you mean `bulk.size`"),
+            ("elasticsearch", {"includeEnabledRecords": True}, {}, 0, "later `cluster.version`"),
+            ("camunda", {"createSchema": True, "create-schema": True}, {}, 2, "another spelling"),
+            ("rdbms", {}, newest, 2, "RDBMS exporter is not simulated"),
+        ):
+            with tempfile.TemporaryDirectory() as folder:
+                Path(folder, "case.yaml").write_text(scenario(kind, args, **keys))
+                line = [WAGGLE, "run", "case.yaml", "--seed", "1"]
+                done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=False)
+            self.assertEqual(done.returncode, code, done.stderr)
+            self.assertRegex(done.stderr, said)
+
     def test_process_reappears(self):
         pattern = r"operator-view plugin: .* partition (\d), .* partition (?!\1)"
         self.quirk_shows(shipped("process-reappears"), pattern)

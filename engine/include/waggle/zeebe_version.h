@@ -32,6 +32,11 @@ struct wg_zeebe_traits {
     bool strict_configuration;
     bool context_identity; /* cluster ID, physical tenant and licence key */
 
+    /* The Elasticsearch exporter */
+    bool exports_for_optimize; /* only the value types that Optimize reads, by default */
+    bool optimize_mode;
+    bool optimize_mode_by_default; /* and no jobs, and one replica */
+
     /* Retention and management */
     bool removed_exporter_holds_log;
     bool continuous_backups;

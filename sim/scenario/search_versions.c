@@ -1,0 +1,147 @@
+/* See search_versions.h. A key that is left unknown is rejected by the exporter itself. */
+#include "sim/scenario/search_versions.h"
+
+#include "sim/base/memory.h"
+#include "sim/scenario/exporter_table.h"
+#include "sim/spring/spring_names.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define KEYS_MAX 64u /* of one section */
+
+/* Documented keys without an effect here, in any section. */
+static const char *const unsimulated[] = {
+    "aws",           "awsEnabled",          "clusterName",           "connectTimeout",
+    "dateFormat",    "elsRolloverDateFormat", "ignoreMissingData",   "interceptorPlugins",
+    "managePolicy",  "proxy",               "replicasByIndexName",   "security",
+    "shardsByIndexName", "templatePriority", "urls",                 "usageMetricsMinimumAge",
+    "usageMetricsPolicyName"};
+
+struct walk {
+    struct sim_loader *loader;
+    const struct wg_zeebe_traits *traits;
+};
+
+static bool is_alike(const char *a, const char *b) {
+    return sim_spring_is_alike(sim_spring_name_of(a), sim_spring_name_of(b));
+}
+
+static const struct sim_field *field_like(const struct sim_table *table, const char *key) {
+    for (size_t i = 0; i < table->count; i++) {
+        if (is_alike(table->fields[i].key, key)) {
+            return &table->fields[i];
+        }
+    }
+    return NULL;
+}
+
+static bool is_misspelt(const struct sim_table *table, const char *key) {
+    const char *names[KEYS_MAX];
+    size_t count = 0;
+    for (; count < table->count && count < KEYS_MAX; count++) {
+        names[count] = table->fields[count].key;
+    }
+    return sim_nearest(key, names, count) != NULL;
+}
+
+/* A broker ignores unknown keys, and each version adds some. Without a version they are errors. */
+static bool is_unsimulated(const struct walk *walk, const struct sim_table *table,
+                           const char *key) {
+    for (size_t i = 0; i < SIM_COUNT_OF(unsimulated); i++) {
+        if (is_alike(unsimulated[i], key)) {
+            return true;
+        }
+    }
+    return walk->loader->scenario->cluster.has_version && !is_misspelt(table, key);
+}
+
+static bool is_in_version(const struct wg_zeebe_traits *traits, const char *key) {
+    return (traits->exports_for_optimize || strcmp(key, "includeEnabledRecords") != 0) &&
+           (traits->optimize_mode || strcmp(key, "optimizeModeEnabled") != 0);
+}
+
+static void warn(struct walk *walk, const struct sim_yaml_node *key, const char *message) {
+    struct sim_diagnostic *entry = sim_load_error(walk->loader, key, SIM_WG_IGNORED, "%s", message);
+    sim_diagnostics_only_warn(walk->loader->diagnostics, entry);
+}
+
+static void adapt_section(struct walk *walk, const struct sim_yaml_node *node,
+                          const struct sim_table *table, json_t *args);
+
+static void adapt_key(struct walk *walk, const struct sim_yaml_node *key,
+                      const struct sim_yaml_node *value, const struct sim_table *table,
+                      json_t *args) {
+    const struct sim_field *field = field_like(table, key->text);
+    if (field == NULL && is_unsimulated(walk, table, key->text)) {
+        warn(walk, key, "this argument is not simulated, and has no effect");
+        json_object_del(args, key->text);
+    } else if (field != NULL && !is_in_version(walk->traits, field->key)) {
+        warn(walk, key, "this argument has no effect, because it needs a later `cluster.version`");
+        json_object_del(args, key->text);
+    } else if (field != NULL && strcmp(field->key, key->text) != 0 &&
+               json_object_get(args, field->key) != NULL) {
+        sim_load_error(walk->loader, key, SIM_WG_DUPLICATE_KEY,
+                       "`%s` is also given in another spelling", field->key);
+    } else if (field != NULL) {
+        json_t *member = json_incref(json_object_get(args, key->text));
+        if (strcmp(field->key, key->text) != 0) {
+            json_object_del(args, key->text);
+            json_object_set(args, field->key, member);
+        }
+        if (field->table != NULL && value->kind == SIM_YAML_MAPPING) {
+            adapt_section(walk, value, field->table, member);
+        }
+        json_decref(member);
+    }
+}
+
+static void adapt_section(struct walk *walk, const struct sim_yaml_node *node,
+                          const struct sim_table *table, json_t *args) {
+    for (uint32_t i = 0; node != NULL && i + 1 < node->item_count; i += 2) {
+        size_t length = sim_path_push_key(walk->loader, node->items[i]->text);
+        adapt_key(walk, node->items[i], node->items[i + 1], table, args);
+        sim_path_pop(walk->loader, length);
+    }
+}
+
+/* The exporter's own defaults are those of 8.6. */
+static void add_defaults(const struct wg_zeebe_traits *traits, json_t *args) {
+    if (traits->exports_for_optimize && json_object_get(args, "includeEnabledRecords") == NULL) {
+        json_object_set_new(args, "includeEnabledRecords", json_false());
+    }
+    if (traits->optimize_mode_by_default) {
+        json_t *index =
+            json_pack("{sbsbsi}", "optimizeModeEnabled", true, "job", false, "numberOfReplicas", 1);
+        if (json_object_get(args, "index") == NULL) {
+            json_object_set_new(args, "index", json_object());
+        }
+        json_object_update_missing(json_object_get(args, "index"), index);
+        json_decref(index);
+    }
+}
+
+void sim_adapt_search_args(struct sim_loader *loader, const struct sim_yaml_node *node,
+                           const char *type, char **args_json) {
+    bool writes_records = type != NULL && strcmp(type, "elasticsearch") == 0;
+    if (!writes_records && (type == NULL || strcmp(type, "camunda") != 0)) {
+        return;
+    }
+    struct walk walk = {loader, &wg_zeebe_traits[loader->scenario->cluster.version]};
+    json_t *args = json_loads(*args_json, JSON_ALLOW_NUL, NULL);
+    if (args == NULL) {
+        return;
+    }
+    json_t *before = json_deep_copy(args);
+    adapt_section(&walk, node, sim_exporter_type(type)->args, args);
+    if (writes_records) {
+        add_defaults(walk.traits, args);
+    }
+    if (!json_equal(before, args)) {
+        free(*args_json);
+        *args_json = sim_must(json_dumps(args, JSON_COMPACT));
+    }
+    json_decref(before);
+    json_decref(args);
+}

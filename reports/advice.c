@@ -13,6 +13,9 @@ static const struct row {
     const char *invariant, *reason, *blame, *advice;
     bool stands_alone;
 } rows[] = {
+    {ANY, "capability-missing", ANY,
+     "The exporter needs a newer version of Zeebe. Set `cluster.version`, or --zeebe-version.",
+     true},
     {"ack-soundness", ANY, "configuration",
      "Empty the exporter's storage before each run with `sink.clear`, or name it after ${run.id}.",
      true},
@@ -26,6 +29,16 @@ static const struct row {
     {"export-at-least-once", ANY, "configuration", BACKLOG, false},
     {"export-at-least-once", ANY, ANY,
      "Accept every record eventually, and write every accepted record to the sink.", false},
+    {"exporter-filter", ANY, "plugin",
+     "Let acceptRecord depend only on the record, so that every instance decides alike.", true},
+    {"exporter-purge", ANY, ANY,
+     "Connect in purge itself, because open is not called. Delete the records of all partitions, "
+     "and do not fail if there are none.",
+     true},
+    {"plugin-contract", "license-key-logged", ANY, "Keep the licence key out of log messages.",
+     true},
+    {"plugin-contract", "unknown-argument-accepted", ANY,
+     "Report every argument that the exporter does not know.", true},
     {"export-committed", ANY, ANY, "Store the same document each time a record is delivered.",
      false},
     {"fault-target", ANY, ANY,

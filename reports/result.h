@@ -74,7 +74,7 @@ struct wg_result_export { /* per exporter and partition */
     char *exporter;
     uint32_t partition;
     uint64_t accepted, delivered, duplicates, bursts, longest_burst;
-    uint64_t causes[8]; /* enum sim_duplicate_cause, names in result.c */
+    uint64_t causes[9]; /* enum sim_duplicate_cause, names in result.c */
     uint32_t sink;      /* enum wg_sink */
     uint64_t stored, stored_again; /* TOLD: entries at the end, and those that are there already */
     struct wg_result_loss lost;

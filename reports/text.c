@@ -10,7 +10,7 @@
 static const char *const verdict_names[] = {"passed", "failed", "error", "skipped"};
 static const char *const cause_names[WG_CAUSE_COUNT] = {
     "failover",         "restart",          "power_loss",  "retry",
-    "director_restart", "snapshot_install", "unexplained", "restore"};
+    "director_restart", "snapshot_install", "unexplained", "restore", "replay"};
 
 const char *wg_verdict_name(enum wg_verdict verdict) {
     return verdict_names[verdict];

@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#define WG_CAUSE_COUNT 8
+#define WG_CAUSE_COUNT 9
 
 const char *wg_verdict_name(enum wg_verdict verdict);
 /* -1 if unknown */

@@ -16,6 +16,8 @@
 
 #include <string.h>
 
+#define INTENT_TABLE_BYTES ((UINT8_MAX + 1) * sizeof(uint64_t))
+
 void wg_container_init(struct wg_container *container, uint32_t exporter, const char *id) {
     memset(container, 0, sizeof *container);
     container->exporter = exporter;
@@ -31,6 +33,9 @@ void wg_container_done(struct wg_container *container, struct wg_env *env) {
     wg_free(env, container->remembered_metadata, container->remembered_capacity);
     container->remembered_metadata = NULL;
     container->remembered_capacity = 0;
+    wg_free(env, container->rejected_intents,
+            container->rejected_intents == NULL ? 0 : INTENT_TABLE_BYTES);
+    container->rejected_intents = NULL;
 }
 
 void wg_container_replace(struct wg_container *container, uint32_t instance) {
@@ -39,6 +44,10 @@ void wg_container_replace(struct wg_container *container, uint32_t instance) {
     container->opened = false;
     container->closed = false;
     memset(&container->filter, 0xFF, sizeof container->filter);
+    container->wants_replay = container->replays = false;
+    if (container->rejected_intents != NULL) {
+        memset(container->rejected_intents, 0, INTENT_TABLE_BYTES);
+    }
 }
 
 void wg_container_renew(struct wg_container *container, uint32_t instance) {
@@ -226,6 +235,21 @@ void wg_container_store(struct wg_container *container, struct wg_env *env,
     }
     wg_claim(env, WG_CLAIM_EXPORTER_POSITION, partition, container->exporter,
              (uint64_t)container->position, container->cause, 0);
+}
+
+void wg_container_reject_intents(struct wg_container *container, struct wg_env *env,
+                                 uint8_t value_type, uint64_t intents) {
+    if (container->rejected_intents == NULL) {
+        container->rejected_intents = wg_alloc(env, INTENT_TABLE_BYTES);
+        memset(container->rejected_intents, 0, INTENT_TABLE_BYTES);
+    }
+    container->rejected_intents[value_type] = intents;
+}
+
+bool wg_container_accepts(const struct wg_container *container, const struct wg_record *record) {
+    return wg_filter_accepts(&container->filter, record) &&
+           (container->rejected_intents == NULL ||
+            wg_intent_passes(container->rejected_intents[record->value_type], record->intent));
 }
 
 bool wg_filter_accepts(const struct wg_record_filter *filter, const struct wg_record *record) {

@@ -32,6 +32,10 @@ struct wg_container {
     uint8_t *metadata; /* own copy: the state may change while a call borrows it */
     uint32_t metadata_len, metadata_capacity;
     struct wg_record_filter filter;
+    uint64_t *rejected_intents; /* by value type; NULL = it has never rejected any */
+    bool wants_replay;          /* of what follows `replay_after`; it has not begun */
+    bool replays;               /* it gets what follows `replayed_to`, whatever it has had */
+    wg_position replay_after, replayed_to;
     /* Soft pause: acknowledgements and skips are only remembered until the exporter is unfrozen. */
     bool frozen;
     bool remembers_metadata;
@@ -75,6 +79,10 @@ void wg_container_unfreeze(struct wg_container *container, struct wg_env *env,
 void wg_container_store(struct wg_container *container, struct wg_env *env,
                         struct wg_state *state, wg_partition_id partition);
 
+void wg_container_reject_intents(struct wg_container *container, struct wg_env *env,
+                                 uint8_t value_type, uint64_t intents);
+/* Whether its filters of record type, value type and intent all accept the record. */
+bool wg_container_accepts(const struct wg_container *container, const struct wg_record *record);
 /* Whether both masks accept the record. */
 bool wg_filter_accepts(const struct wg_record_filter *filter, const struct wg_record *record);
 

@@ -84,6 +84,14 @@ void wg_director_free(struct wg_director *director) {
 
 /* --- calls --------------------------------------------------------------------------------- */
 
+/* A log without records has lost all that the exporter has had. */
+__attribute__((noinline))
+static wg_position compacted_to(const struct wg_director *director,
+                                const struct wg_container *container) {
+    wg_position before = wg_log_position_before_first(director->log);
+    return before == WG_POSITION_NONE && container->position > 0 ? container->position : before;
+}
+
 void wg_director_call(struct wg_director *director, enum wg_plugin_call_kind kind,
                       uint32_t container, uint32_t timer) {
     struct wg_container *target = &director->containers[container];
@@ -104,6 +112,7 @@ void wg_director_call(struct wg_director *director, enum wg_plugin_call_kind kin
         .record = kind == WG_PLUGIN_EXPORT ? &director->record : NULL,
         .timer = timer,
         .last_position = target->position,
+        .compacted_to = kind == WG_PLUGIN_OPEN ? compacted_to(director, target) : 0,
         .metadata = {target->metadata_len == 0 ? NULL : target->metadata, target->metadata_len}};
     wg_effect_end(director->env, &spare, effect);
 }
@@ -134,6 +143,12 @@ static void apply_action(struct wg_director *director, uint32_t container,
     case WG_PLUGIN_COMPLETE:
         wg_director_complete(director, container, action);
         break;
+    case WG_PLUGIN_REPLAY:
+        wg_director_want_replay(director, target, action->position);
+        break;
+    case WG_PLUGIN_REOPEN:
+        director->reopen = WG_REOPEN_CLOSE;
+        break;
     default: /* filters belong to configure; what a newer host knows is ignored */
         break;
     }
@@ -154,11 +169,14 @@ void wg_director_apply(struct wg_director *director, uint32_t container,
     }
 }
 
-void wg_director_take_filter(struct wg_container *container,
+void wg_director_take_filter(struct wg_director *director, struct wg_container *container,
                              const struct wg_plugin_return *returned) {
     for (uint32_t i = 0; i < returned->action_count; i++) {
         if (returned->actions[i].kind == WG_PLUGIN_SET_FILTER) {
             container->filter = returned->actions[i].filter;
+        } else if (returned->actions[i].kind == WG_PLUGIN_REJECT_INTENTS) {
+            wg_container_reject_intents(container, director->env, returned->actions[i].value_type,
+                                        returned->actions[i].intents);
         }
     }
 }
@@ -174,6 +192,10 @@ static void on_returned(struct wg_director *director, const struct wg_plugin_ret
     bool ok = returned->result == WG_PLUGIN_OK;
     if (director->change != WG_CHANGE_NONE) {
         wg_director_change_returned(director, container, returned);
+        return;
+    }
+    if (director->reopen != WG_REOPEN_NONE) {
+        wg_director_reopen_returned(director, container, returned);
         return;
     }
     switch (director->pending.kind) {
@@ -262,6 +284,10 @@ static void on_message(struct wg_director *director, const struct wg_message *me
 /* One thing to do while LIVE or IDLE; what an operator has changed comes first. */
 static wg_status go_on(struct wg_director *director, bool *ret_more) {
     bool done = false;
+    if (director->reopen != WG_REOPEN_NONE) {
+        wg_director_reopen_step(director);
+        return WG_OK;
+    }
     wg_status status = wg_director_reconcile(director, &done);
     *ret_more = done;
     if (done || status != WG_OK || director->mode == WG_DIRECTOR_PASSIVE ||

@@ -28,6 +28,9 @@ enum wg_director_change {
     WG_CHANGE_OPENED
 };
 
+/* The next call for an exporter that has asked to be reopened (recovery.c). */
+enum wg_reopen_step { WG_REOPEN_NONE, WG_REOPEN_CLOSE, WG_REOPEN_OPEN };
+
 struct wg_pending_call {
     bool active;
     uint8_t kind; /* enum wg_plugin_call_kind */
@@ -76,6 +79,9 @@ struct wg_director {
     uint32_t attempts;       /* failed ones of this record */
     bool awaiting;           /* container `next` answered PENDING and has not completed yet */
     wg_time retry_at;
+    enum wg_reopen_step reopen;     /* of container `next` */
+    bool replay_wanted;             /* by some container */
+    wg_position replay_unprotected; /* a replay reads up to here what compaction may delete */
 
     struct wg_exporter_metrics *metrics; /* NULL = nobody asks */
     wg_position *exported;               /* the same */
@@ -136,6 +142,16 @@ WG_MUST_USE wg_status wg_director_reconcile(struct wg_director *director, bool *
 void wg_director_change_returned(struct wg_director *director, struct wg_container *container,
                                  const struct wg_plugin_return *returned);
 
+/* recovery.c: replay and reopen. */
+void wg_director_want_replay(struct wg_director *director, struct wg_container *container,
+                             wg_position position);
+/* Begins the replays whose time has come. false: the director has failed. */
+bool wg_director_begin_replays(struct wg_director *director);
+/* Makes the call that `reopen` names; and takes its answer. */
+void wg_director_reopen_step(struct wg_director *director);
+void wg_director_reopen_returned(struct wg_director *director, struct wg_container *container,
+                                 const struct wg_plugin_return *returned);
+
 /* export_loop.c: one thing to do while LIVE and ACTIVE; *ret_more = there may be another. */
 WG_MUST_USE wg_status wg_director_export_step(struct wg_director *director, bool *ret_more);
 void wg_director_export_returned(struct wg_director *director, struct wg_container *container,
@@ -153,7 +169,7 @@ bool wg_director_may_go_on(const struct wg_director *director);
 void wg_director_apply(struct wg_director *director, uint32_t container,
                        const struct wg_plugin_return *returned);
 /* The filter that a configure call set, if it set one. */
-void wg_director_take_filter(struct wg_container *container,
+void wg_director_take_filter(struct wg_director *director, struct wg_container *container,
                              const struct wg_plugin_return *returned);
 
 /* Whether a record that an exporter failed to take waits for its next attempt. */

@@ -56,6 +56,9 @@ void wg_director_forget_turn(struct wg_director *director, uint32_t at) {
  * another one. */
 static bool is_past(const struct wg_director *director, const struct wg_container *container,
                     wg_position position) {
+    if (container->replays) {
+        return container->replayed_to >= position;
+    }
     return container->position >= position ||
            (director->rereads_to >= position && container->last_unacked >= position);
 }
@@ -64,6 +67,28 @@ static bool is_past(const struct wg_director *director, const struct wg_containe
 static void gauge_turn(struct wg_director *director, const struct wg_container *container) {
     if (director->metrics != NULL) {
         director->metrics->last_exported[container->exporter] = director->record.position;
+    }
+}
+
+/* The exporter has taken the current record, or does not want it. */
+static void pass_turn(struct wg_director *director, struct wg_container *container) {
+    wg_position position = director->record.position;
+    gauge_turn(director, container);
+    if (container->replays) {
+        container->replayed_to = position;
+        container->replays = position < container->position || position < container->last_unacked;
+    }
+}
+
+static void skip(struct wg_director *director, struct wg_container *container) {
+    pass_turn(director, container);
+    wg_container_skip(container, director->env, director->state, director->partition->id,
+                      director->record.position);
+}
+
+static void note_accepted(struct wg_director *director, struct wg_container *container) {
+    if (!container->replays || director->record.position > container->last_unacked) {
+        container->last_unacked = director->record.position;
     }
 }
 
@@ -76,13 +101,11 @@ static void visit(struct wg_director *director) {
             gauge_turn(director, container);
             continue;
         }
-        if (wg_filter_accepts(&container->filter, record)) {
+        if (wg_container_accepts(container, record)) {
             wg_director_call(director, WG_PLUGIN_EXPORT, director->order[director->next], 0);
             return;
         }
-        gauge_turn(director, container);
-        wg_container_skip(container, director->env, director->state, director->partition->id,
-                          record->position);
+        skip(director, container);
     }
     if (director->metrics != NULL) {
         director->metrics->exported[record->value_type]++;
@@ -150,6 +173,10 @@ static wg_status read_one(struct wg_director *director, bool *ret_more) {
     wg_status status = WG_OK;
     const struct wg_record *record = wg_log_reader_next(&director->reader, &status);
     if (record == NULL) {
+        if (status == WG_GAP && director->reader.after < director->replay_unprotected) {
+            wg_director_fail(director);
+            return WG_OK;
+        }
         *ret_more = false;
         if (status != WG_OK) {
             director->phase = WG_DIRECTOR_DEAD;
@@ -194,6 +221,9 @@ wg_status wg_director_export_step(struct wg_director *director, bool *ret_more) 
         distribute(director);
         return WG_OK;
     }
+    if (director->replay_wanted && !wg_director_begin_replays(director)) {
+        return WG_OK;
+    }
     if (!director->in_record) {
         if (director->exporting == WG_EXPORTING_PAUSED || director->stalled) {
             *ret_more = false;
@@ -213,7 +243,7 @@ wg_status wg_director_export_step(struct wg_director *director, bool *ret_more) 
 static void answered(struct wg_director *director, bool ok) {
     director->awaiting = false;
     if (ok) {
-        gauge_turn(director, visited(director, director->next));
+        pass_turn(director, visited(director, director->next));
         director->next++;
         return;
     }
@@ -231,7 +261,7 @@ void wg_director_complete(struct wg_director *director, uint32_t container,
     }
     bool ok = action->result == WG_PLUGIN_OK;
     if (ok) {
-        director->containers[container].last_unacked = director->record.position;
+        note_accepted(director, &director->containers[container]);
     }
     answered(director, ok);
 }
@@ -240,9 +270,14 @@ void wg_director_export_returned(struct wg_director *director, struct wg_contain
                                  const struct wg_plugin_return *returned) {
     bool ok = returned->result == WG_PLUGIN_OK;
     if (ok) {
-        container->last_unacked = director->record.position;
+        note_accepted(director, container);
     }
     wg_director_apply(director, director->pending.container, returned);
+    if (returned->result == WG_PLUGIN_FILTERED) {
+        skip(director, container);
+        director->next++;
+        return;
+    }
     if (returned->result == WG_PLUGIN_PENDING) {
         wg_met(director->env, WG_MET_EXPORT_PENDING);
         director->awaiting = true;

@@ -221,7 +221,7 @@ void wg_director_configure_step(struct wg_director *director) {
 __attribute__((noinline))
 void wg_director_configured(struct wg_director *director, struct wg_container *container,
                             const struct wg_plugin_return *returned) {
-    wg_director_take_filter(container, returned);
+    wg_director_take_filter(director, container, returned);
     if (director->phase == WG_DIRECTOR_OPENING) { /* it has taken the place of another instance */
         wg_container_load(container, director->env, director->state, director->partition->id);
         wg_director_unite_filters(director);
@@ -306,6 +306,8 @@ void wg_director_begin_close(struct wg_director *director) {
         wg_director_gauge_state(director, WG_EXPORTING_PAUSED);
     }
     director->change = WG_CHANGE_NONE;
+    director->reopen = WG_REOPEN_NONE;
+    director->replay_unprotected = 0;
     director->next_distribution = WG_TIME_NEVER;
     wg_exporter_timers_clear(&director->timers);
     wg_director_drop_record(director);

@@ -221,7 +221,7 @@ void wg_director_change_returned(struct wg_director *director, struct wg_contain
         end_disable(director, director->changing, returned);
         return;
     case WG_CHANGE_CONFIGURING:
-        wg_director_take_filter(container, returned);
+        wg_director_take_filter(director, container, returned);
         director->change = WG_CHANGE_CONFIGURED;
         if (ok ||
             has_quirk(director, WG_QUIRK_OPEN_TRIED_AGAIN)) { /* also what is owed is in its row */

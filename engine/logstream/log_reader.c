@@ -53,6 +53,11 @@ static const struct wg_log_entry *first_application(const struct wg_log *log) {
     return NULL;
 }
 
+wg_position wg_log_position_before_first(const struct wg_log *log) {
+    const struct wg_log_entry *first = first_application(log);
+    return first == NULL ? WG_POSITION_NONE : first->lowest - 1;
+}
+
 wg_status wg_log_reader_seek_after(struct wg_log_reader *reader, wg_position position) {
     wg_index before = wg_log_first_index(reader->log) - 1;
     if (position >= 0) {

@@ -10,6 +10,10 @@
 
 #include <stddef.h>
 
+/* What a record counts for besides its value. It does not grow with the ABI, or bulks would end at
+ * other records after an update. */
+#define RECORD_OVERHEAD offsetof(struct wg_exporter_record, batch_operation_reference)
+
 void exporter_bulk_init(struct exporter_bulk *bulk, const struct wg_exporter_host *host,
                         struct wg_exporter_ctx *ctx, void *self,
                         int32_t (*put)(void *self, const struct wg_exporter_record *record),
@@ -64,7 +68,7 @@ int32_t exporter_bulk_add(struct exporter_bulk *bulk, const struct wg_exporter_r
         }
         bulk->last_put = record->position;
         bulk->pending++;
-        bulk->pending_bytes += (int64_t)(sizeof *record + record->value.len);
+        bulk->pending_bytes += (int64_t)(RECORD_OVERHEAD + record->value.len);
     }
     bool full = bulk->pending >= bulk->size || bulk->pending_bytes >= bulk->memory_limit;
     int32_t result = full ? flush(bulk) : WG_EXPORTER_OK;

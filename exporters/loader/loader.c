@@ -174,6 +174,15 @@ static enum wg_loader_code take_table(const struct wg_exporter_spec *spec,
     return WG_LOADER_OK;
 }
 
+uint32_t wg_loader_offers(const struct wg_exporter_plugin *plugin) {
+    size_t end = offsetof(struct wg_exporter_plugin, purge) + sizeof plugin->purge;
+    if (plugin == NULL || plugin->struct_size < end) {
+        return 0;
+    }
+    return (plugin->accept_record != NULL ? WG_EXPORTER_CAN_ACCEPT_RECORD : 0) |
+           (plugin->purge != NULL ? WG_EXPORTER_CAN_PURGE : 0);
+}
+
 const char *wg_loader_builtin_type(uint32_t index) {
     const struct wg_builtin_exporter *builtin = wg_builtin_exporter(index);
     return builtin == NULL ? NULL : builtin->type;

@@ -56,4 +56,7 @@ const char *wg_loader_configure_error(const struct wg_exporter_spec *spec, const
 /* Names of the built-in types, for help and for messages; NULL ends the list. */
 const char *wg_loader_builtin_type(uint32_t index);
 
+/* WG_EXPORTER_CAN_ACCEPT_RECORD and WG_EXPORTER_CAN_PURGE, if the table has these functions. */
+uint32_t wg_loader_offers(const struct wg_exporter_plugin *plugin);
+
 #endif

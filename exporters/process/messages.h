@@ -11,15 +11,19 @@
 #include "exporters/process/parcel.h"
 
 enum wg_call_kind {
-    WG_CALL_LOAD,      /* id, path. Returns enum wg_loader_code; x=message y=none, b=ABI minor */
+    WG_CALL_LOAD,      /* id, path. Returns enum wg_loader_code; x=message y=none, b=ABI minor,
+                          and from bit WG_OFFERS_SHIFT on what wg_loader_offers says */
     WG_CALL_CREATE,    /* id, args; partition in `detail`. Returns 1 if there is an instance */
     WG_CALL_DESTROY,
     WG_CALL_CONFIGURE,
     WG_CALL_OPEN,
-    WG_CALL_EXPORT,    /* the struct, rejection reason, value, JSON or none */
+    WG_CALL_EXPORT,    /* the struct, rejection reason, value, JSON or none, agent, tool name */
     WG_CALL_TIMER,     /* number in `detail` */
-    WG_CALL_CLOSE
+    WG_CALL_CLOSE,
+    WG_CALL_ACCEPT, /* as EXPORT */
+    WG_CALL_PURGE
 };
+#define WG_OFFERS_SHIFT 32
 
 struct wg_call_head {
     uint32_t kind;     /* enum wg_call_kind */
@@ -51,6 +55,13 @@ enum wg_ask_kind {
     WG_ASK_HTTP_START, /* a=timer x=request */
     WG_ASK_HTTP_TAKE,  /* a=timer b=as above */
     WG_ASK_METRIC,     /* a=more x=name */
+    WG_ASK_CAPABILITIES,
+    WG_ASK_USES,    /* a=capabilities */
+    WG_ASK_CONTEXT, /* a=key */
+    WG_ASK_INTENTS, /* a=value type b=intents */
+    WG_ASK_STRICT,  /* x=unknown args */
+    WG_ASK_REPLAY,  /* a=position */
+    WG_ASK_CLEAR,
     WG_ASK_KINDS
 };
 

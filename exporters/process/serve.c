@@ -29,6 +29,7 @@ enum phase {
     EXPORT = 1 << 3,
     TIMER = 1 << 4,
     CLOSE = 1 << 5,
+    PURGE = 1 << 6,
     BEFORE_CLOSE = OPEN | EXPORT | TIMER,
     RUNNING = BEFORE_CLOSE | CLOSE
 };
@@ -300,6 +301,41 @@ static int32_t http_take(struct wg_exporter_ctx *ctx, uint32_t timer,
     return use_http(ctx, (struct wg_ask){.kind = WG_ASK_HTTP_TAKE, .a = timer}, NULL, response);
 }
 
+static struct answer ask_host(struct wg_exporter_ctx *ctx, struct wg_ask ask) {
+    ask.wants = true;
+    return tell(ctx, ask);
+}
+
+static uint32_t capabilities(struct wg_exporter_ctx *ctx) {
+    struct wg_ask ask = {.kind = WG_ASK_CAPABILITIES};
+    return serves ? (uint32_t)ask_host(ctx, ask).number : 0;
+}
+
+static void uses(struct wg_exporter_ctx *ctx, uint32_t used) {
+    ask_host(ctx, (struct wg_ask){.kind = WG_ASK_USES, .a = used});
+}
+
+static struct wg_exporter_str context(struct wg_exporter_ctx *ctx, uint32_t key) {
+    return ask_host(ctx, (struct wg_ask){.kind = WG_ASK_CONTEXT, .a = key}).text;
+}
+
+static int32_t accept_intents(struct wg_exporter_ctx *ctx, uint32_t value_type, uint64_t intents) {
+    struct wg_ask ask = {.kind = WG_ASK_INTENTS, .a = value_type, .b = (int64_t)intents};
+    return (int32_t)ask_host(ctx, ask).number;
+}
+
+static int32_t strict_args(struct wg_exporter_ctx *ctx, struct wg_exporter_str unknown) {
+    return (int32_t)ask_host(ctx, (struct wg_ask){.kind = WG_ASK_STRICT, .x = unknown}).number;
+}
+
+static int32_t request_replay(struct wg_exporter_ctx *ctx, int64_t position) {
+    return (int32_t)ask_host(ctx, (struct wg_ask){.kind = WG_ASK_REPLAY, .a = position}).number;
+}
+
+static int32_t sink_clear(struct wg_exporter_ctx *ctx) {
+    return use_sink(ctx, (struct wg_ask){.kind = WG_ASK_CLEAR});
+}
+
 static const struct wg_exporter_host host_table = {.struct_size = sizeof host_table,
                                                    .abi_major = WG_EXPORTER_ABI_MAJOR,
                                                    .abi_minor = WG_EXPORTER_ABI_MINOR,
@@ -326,7 +362,14 @@ static const struct wg_exporter_host host_table = {.struct_size = sizeof host_ta
                                                    .http = http,
                                                    .http_start = http_start,
                                                    .http_take = http_take,
-                                                   .metric = metric};
+                                                   .metric = metric,
+                                                   .capabilities = capabilities,
+                                                   .uses = uses,
+                                                   .context = context,
+                                                   .accept_intents = accept_intents,
+                                                   .strict_args = strict_args,
+                                                   .request_replay = request_replay,
+                                                   .sink_clear = sink_clear};
 
 /* --- calls ---------------------------------------------------------------------------------- */
 
@@ -353,9 +396,12 @@ static struct wg_ask load(struct server *server, const struct wg_call_head *head
         wg_loader_find(server->loader, &spec, &loaded->plugin, message, sizeof message);
     free(id_text);
     free(path);
-    return (struct wg_ask){.a = code,
-                           .b = code == WG_LOADER_OK ? loaded->plugin->abi_minor : 0,
-                           .x = text_of(message)};
+    struct wg_ask found = {.a = code, .x = text_of(message)};
+    if (code == WG_LOADER_OK) {
+        int64_t offers = wg_loader_offers(loaded->plugin);
+        found.b = offers << WG_OFFERS_SHIFT | loaded->plugin->abi_minor;
+    }
+    return found;
 }
 
 static int64_t create(struct server *server, const struct wg_call_head *head) {
@@ -389,7 +435,8 @@ static void destroy(struct wg_exporter_ctx *ctx) {
     free(ctx);
 }
 
-static int32_t export_record(struct server *server, struct wg_exporter_ctx *ctx) {
+static int32_t pass_record(struct server *server, struct wg_exporter_ctx *ctx,
+                           int32_t (*function)(void *, const struct wg_exporter_record *)) {
     struct wg_exporter_str bytes = wg_unpack_text(&server->in);
     struct wg_exporter_record record = {0};
     if (bytes.ptr != NULL) {
@@ -398,9 +445,11 @@ static int32_t export_record(struct server *server, struct wg_exporter_ctx *ctx)
     record.rejection_reason = wg_unpack_text(&server->in);
     record.value = wg_unpack_text(&server->in);
     ctx->json = wg_unpack_text(&server->in);
+    record.agent = wg_unpack_text(&server->in);
+    record.request_tool_name = wg_unpack_text(&server->in);
     ctx->record = &record;
     record.host_record = &record;
-    int32_t result = ctx->plugin->export_record(ctx->self, &record);
+    int32_t result = function(ctx->self, &record);
     ctx->record = NULL;
     return result;
 }
@@ -409,7 +458,8 @@ static int32_t call_instance(struct server *server, struct wg_exporter_ctx *ctx,
                              const struct wg_call_head *head) {
     static const uint32_t phases[] = {[WG_CALL_CONFIGURE] = CONFIGURE, [WG_CALL_OPEN] = OPEN,
                                       [WG_CALL_EXPORT] = EXPORT,       [WG_CALL_TIMER] = TIMER,
-                                      [WG_CALL_CLOSE] = CLOSE};
+                                      [WG_CALL_CLOSE] = CLOSE,         [WG_CALL_ACCEPT] = EXPORT,
+                                      [WG_CALL_PURGE] = PURGE};
     int32_t result = WG_EXPORTER_RETRY;
     ctx->phase = phases[head->kind];
     ctx->now_ms = head->now_ms;
@@ -423,7 +473,13 @@ static int32_t call_instance(struct server *server, struct wg_exporter_ctx *ctx,
         result = ctx->plugin->open(ctx->self);
         break;
     case WG_CALL_EXPORT:
-        result = export_record(server, ctx);
+        result = pass_record(server, ctx, ctx->plugin->export_record);
+        break;
+    case WG_CALL_ACCEPT:
+        result = pass_record(server, ctx, ctx->plugin->accept_record);
+        break;
+    case WG_CALL_PURGE:
+        result = ctx->plugin->purge(ctx->self);
         break;
     case WG_CALL_TIMER:
         result = ctx->plugin->on_timer == NULL

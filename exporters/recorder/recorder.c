@@ -1,10 +1,13 @@
 /* recorder: puts every record into the host's document sink.
  *
  * args: {"bulk": {"size": 1, "delay": "1s", "memoryLimit": "10MiB"},
- *        "filter": {"recordTypes": ["EVENT"], "valueTypes": ["JOB", ...]}}
+ *        "filter": {"recordTypes": ["EVENT"], "valueTypes": ["JOB", ...]},
+ *        "reopen": true,  after a failed write: be reopened, and request what was not flushed
+ *        "rewind": 100}   when first opened, request that many acknowledged records again
  * Invariant: a position is acknowledged only after the flush that made its document durable. */
 #include "exporters/recorder/recorder.h"
 
+#include "exporters/common/args.h"
 #include "exporters/common/bulk_exporter.h"
 #include "exporters/common/sink_document.h"
 
@@ -13,10 +16,16 @@
 struct recorder {
     struct exporter_bulk bulk; /* first: bulk_exporter.h */
     struct sink_document document;
+    bool reopens, was_opened;
+    int64_t rewind;
+    int64_t first_unflushed; /* position, while the bulk has pending records */
 };
 
 static int32_t put(void *self, const struct wg_exporter_record *record) {
     struct recorder *recorder = self;
+    if (recorder->bulk.pending == 0) {
+        recorder->first_unflushed = record->position;
+    }
     return sink_document_put(&recorder->document, recorder->bulk.host, recorder->bulk.ctx, record);
 }
 
@@ -40,6 +49,51 @@ static void destroy(void *instance) {
     free(recorder);
 }
 
+static int32_t configure(void *instance) {
+    struct recorder *recorder = instance;
+    struct exporter_bulk *bulk = &recorder->bulk;
+    struct exporter_args args;
+    struct wg_exporter_filter filter;
+    if (exporter_args_parse(&args, bulk->host->args_json(bulk->ctx))) {
+        exporter_args_bulk(&args, bulk);
+        exporter_args_filter(&args, &filter);
+        exporter_args_bool(&args, args.root, "reopen", "reopen", &recorder->reopens);
+        exporter_args_int(&args, args.root, "rewind", "rewind", 0, &recorder->rewind);
+    }
+    return exporter_args_apply(&args, bulk->host, bulk->ctx, &filter);
+}
+
+static int32_t open(void *instance) {
+    struct recorder *recorder = instance;
+    struct exporter_bulk *bulk = &recorder->bulk;
+    const struct wg_exporter_host *host = bulk->host;
+    if (bulk->pending > 0 && /* reopened: the close has discarded them */
+        host->request_replay(bulk->ctx, recorder->first_unflushed - 1) != WG_EXPORTER_OK) {
+        return WG_EXPORTER_RETRY;
+    }
+    if (recorder->rewind > 0 && !recorder->was_opened) { /* a refusal does no harm */
+        int64_t position = host->last_position(bulk->ctx);
+        host->request_replay(bulk->ctx,
+                             position > recorder->rewind ? position - recorder->rewind : -1);
+    }
+    recorder->was_opened = true;
+    bulk->last_put = -1;
+    bulk->pending = bulk->pending_bytes = 0;
+    bulk->timer_armed = false;
+    return WG_EXPORTER_OK;
+}
+
+static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
+    struct recorder *recorder = instance;
+    int32_t result = exporter_bulk_add(&recorder->bulk, record);
+    return result == WG_EXPORTER_RETRY && recorder->reopens ? WG_EXPORTER_REOPEN : result;
+}
+
+static int32_t purge(void *instance) {
+    struct recorder *recorder = instance;
+    return recorder->bulk.host->sink_clear(recorder->bulk.ctx);
+}
+
 const struct wg_exporter_plugin *wg_recorder_exporter(uint32_t host_abi_major,
                                                       uint32_t host_abi_minor) {
     static const struct wg_exporter_plugin plugin = {.struct_size = sizeof plugin,
@@ -49,11 +103,12 @@ const struct wg_exporter_plugin *wg_recorder_exporter(uint32_t host_abi_major,
                                                      .version = "1",
                                                      .create = create,
                                                      .destroy = destroy,
-                                                     .configure = bulk_exporter_configure,
-                                                     .open = bulk_exporter_open,
-                                                     .export_record = bulk_exporter_export,
+                                                     .configure = configure,
+                                                     .open = open,
+                                                     .export_record = export_record,
                                                      .on_timer = bulk_exporter_timer,
-                                                     .close = bulk_exporter_close};
+                                                     .close = bulk_exporter_close,
+                                                     .purge = purge};
     (void)host_abi_minor;
     return host_abi_major == WG_EXPORTER_ABI_MAJOR ? &plugin : NULL;
 }

@@ -4,6 +4,8 @@
 #include "exporters/stdio/protocol.h"
 
 #include "exporters/common/names.h"
+#include "sim/base/capabilities.h"
+#include "waggle/record.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -12,13 +14,20 @@
 #include <string.h>
 
 static const char *const call_names[STDIO_CALL_KINDS] = {
-    "configure", "open", "export", "timer", "close", "idle", "destroy", "results"};
-static const char *const feature_names[] = {"instances", "idle"};
-static const char *const result_names[] = {"ok", "retry", "fatal"};
+    "configure", "open",    "export",  "timer",  "close",
+    "idle",      "destroy", "results", "accept", "purge"};
+static const char *const feature_names[] = {"instances", "idle", "purge", "acceptRecord"};
+static const char *const result_names[] = {[WG_EXPORTER_OK] = "ok",
+                                           [WG_EXPORTER_RETRY] = "retry",
+                                           [WG_EXPORTER_FATAL] = "fatal",
+                                           [WG_EXPORTER_REOPEN] = "reopen",
+                                           [WG_EXPORTER_FILTERED] = "filtered"};
 static const char *const action_names[STDIO_ACTION_KINDS] = {
-    "ack", "schedule", "cancel", "filter", "spend", "log", "put", "flush", "skip", "choose"};
+    "ack",   "schedule", "cancel", "filter", "spend",  "log",   "put",
+    "flush", "skip",     "choose", "replay", "strict", "clear", "uses"};
 static const char *const level_names[] = {"error", "warning", "info", "debug"};
-enum { RESULTS = 3, LEVELS = 4, FEATURES = 2, VALUE_TYPES = 256, RECORD_TYPES = 64 };
+enum { RESULTS = 6, LEVELS = 4, FEATURES = 4 };
+enum { VALUE_TYPES = STDIO_VALUE_TYPES, RECORD_TYPES = 64, INTENTS = 64 };
 
 const char *stdio_error_name(enum stdio_error_code code) {
     static const char *const names[] = {
@@ -79,7 +88,7 @@ static bool take_object(const json_t *object, const char *key, const json_t **in
 /* The position of a name in a list, -1 if it is not there. */
 static int find_name(const char *const *names, int count, const json_t *value) {
     for (int i = 0; json_is_string(value) && i < count; i++) {
-        if (strcmp(names[i], json_string_value(value)) == 0) {
+        if (names[i] != NULL && strcmp(names[i], json_string_value(value)) == 0) {
             return i;
         }
     }
@@ -164,10 +173,61 @@ static char *write_line(json_t *root, bool good, size_t *ret_len, struct stdio_e
 
 #define CALL_KEYS "call", "do", "now", "instance"
 
+static bool take_names(const json_t *list, const char *key, const char *const *names, int count,
+                       uint32_t *ret_bits, struct stdio_error *error) {
+    if (list != NULL && !json_is_array(list)) {
+        return fail(error, STDIO_ERROR_FIELD, "`%s` must be a list", key);
+    }
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        int found = find_name(names, count, json_array_get(list, i));
+        if (found < 0) {
+            return fail(error, STDIO_ERROR_KIND, "`%s` contains an unknown name", key);
+        }
+        *ret_bits |= 1u << found;
+    }
+    return true;
+}
+
+static json_t *names_value(const char *const *names, int count, uint32_t bits) {
+    json_t *list = json_array();
+    for (int i = 0; i < count; i++) {
+        if ((bits >> i & 1) != 0) {
+            json_array_append_new(list, json_string(names[i]));
+        }
+    }
+    return list;
+}
+
+static bool read_broker(const json_t *root, struct stdio_call *call, struct stdio_error *error) {
+    return take_optional(root, "zeebeVersion", &call->zeebe_version, error) &&
+           take_names(json_object_get(root, "capabilities"), "capabilities", sim_capability_names,
+                      SIM_CAPABILITY_COUNT, &call->capabilities, error) &&
+           take_optional(root, "clusterId", &call->cluster_id, error) &&
+           take_optional(root, "physicalTenantId", &call->physical_tenant_id, error) &&
+           (json_is_null(json_object_get(root, "licenseKey")) ||
+            take_optional(root, "licenseKey", &call->license_key, error));
+}
+
+static bool put_broker(json_t *root, const struct stdio_call *call) {
+    if (call->zeebe_version.len == 0) {
+        return true;
+    }
+    return put(root, "zeebeVersion", text_value(call->zeebe_version)) &&
+           put(root, "capabilities",
+               names_value(sim_capability_names, SIM_CAPABILITY_COUNT, call->capabilities)) &&
+           ((call->capabilities & WG_EXPORTER_CAN_CONTEXT) == 0 ||
+            (put(root, "clusterId", text_value(call->cluster_id)) &&
+             put(root, "physicalTenantId", text_value(call->physical_tenant_id)) &&
+             put(root, "licenseKey",
+                 call->license_key.len == 0 ? json_null() : text_value(call->license_key))));
+}
+
 static bool read_call_fields(const json_t *root, struct stdio_call *call,
                              struct stdio_error *error) {
-    static const char *const configure[] = {CALL_KEYS, "version", "exporter",  "partition",
-                                            "args",    "jarPath", "className", NULL};
+    static const char *const configure[] = {
+        CALL_KEYS,      "version",      "exporter",  "partition",        "args",       "jarPath",
+        "className",    "zeebeVersion", "clusterId", "physicalTenantId", "licenseKey",
+        "capabilities", NULL};
     static const char *const open[] = {CALL_KEYS, "position", "metadata", "metadataBase64", NULL};
     static const char *const export[] = {CALL_KEYS, "record", NULL};
     static const char *const timer[] = {CALL_KEYS, "timer", NULL};
@@ -184,7 +244,7 @@ static bool read_call_fields(const json_t *root, struct stdio_call *call,
                take_number(root, "partition", INT32_MIN, &call->partition, error) &&
                take_optional(root, "jarPath", &call->jar_path, error) &&
                take_optional(root, "className", &call->class_name, error) &&
-               take_object(root, "args", &call->args, error);
+               read_broker(root, call, error) && take_object(root, "args", &call->args, error);
     case STDIO_OPEN:
         call->has_metadata = !json_is_null(json_object_get(root, "metadata"));
         return only_keys(root, open, error) &&
@@ -192,6 +252,7 @@ static bool read_call_fields(const json_t *root, struct stdio_call *call,
                take_optional(root, "metadataBase64", &call->metadata_base64, error) &&
                (!call->has_metadata || take_text(root, "metadata", &call->metadata, error));
     case STDIO_EXPORT:
+    case STDIO_ACCEPT:
         return only_keys(root, export, error) &&
                take_object(root, "record", &call->record, error);
     case STDIO_TIMER:
@@ -250,13 +311,14 @@ static bool put_call_fields(json_t *root, const struct stdio_call *call) {
                put(root, "exporter", text_value(call->exporter)) &&
                put(root, "partition", json_integer(call->partition)) &&
                put_optional(root, "jarPath", call->jar_path) &&
-               put_optional(root, "className", call->class_name) &&
+               put_optional(root, "className", call->class_name) && put_broker(root, call) &&
                put(root, "args", json_incref((json_t *)(uintptr_t)call->args));
     case STDIO_OPEN:
         return put(root, "position", json_integer(call->position)) && put_metadata(root, call);
     case STDIO_RESULTS:
         return put(root, "results", json_incref((json_t *)(uintptr_t)call->results));
     case STDIO_EXPORT:
+    case STDIO_ACCEPT:
         return put(root, "record", json_incref((json_t *)(uintptr_t)call->record));
     case STDIO_TIMER:
         return put(root, "timer", json_integer(call->timer));
@@ -277,9 +339,9 @@ static char *write_export(const struct stdio_call *call, size_t *ret_len,
         return NULL;
     }
     size_t len = (size_t)snprintf(line, HEAD_BYTES,
-                                  "{\"call\":%" PRId64 ",\"do\":\"export\",\"now\":%" PRId64
+                                  "{\"call\":%" PRId64 ",\"do\":\"%s\",\"now\":%" PRId64
                                   ",\"instance\":%" PRId64 ",\"record\":",
-                                  call->call, call->now_ms, call->instance);
+                                  call->call, call_names[call->kind], call->now_ms, call->instance);
     memcpy(line + len, call->record_text.ptr, call->record_text.len);
     len += call->record_text.len;
     memcpy(line + len, tail, sizeof tail);
@@ -289,7 +351,7 @@ static char *write_export(const struct stdio_call *call, size_t *ret_len,
 
 char *stdio_call_write(const struct stdio_call *call, size_t *ret_len, struct stdio_error *reterr) {
     *reterr = (struct stdio_error){STDIO_ERROR_NONE, ""};
-    if (call->kind == STDIO_EXPORT && call->record_text.len > 0) {
+    if ((call->kind == STDIO_EXPORT || call->kind == STDIO_ACCEPT) && call->record_text.len > 0) {
         return write_export(call, ret_len, reterr);
     }
     json_t *root = json_object();
@@ -303,6 +365,66 @@ char *stdio_call_write(const struct stdio_call *call, size_t *ret_len, struct st
 }
 
 /* --- filters ----------------------------------------------------------------------------------- */
+
+static int find_value_type(const char *name) {
+    for (int type = 0; type < VALUE_TYPES; type++) {
+        const char *known = wg_value_type_name((uint8_t)type);
+        if (known != NULL && strcmp(known, name) == 0) {
+            return type;
+        }
+    }
+    return -1;
+}
+
+/* By name or by number; -1 = neither. */
+static int find_intent(int value_type, const json_t *value) {
+    for (int intent = 0; intent < INTENTS; intent++) {
+        const char *name = wg_intent_name((uint8_t)value_type, (uint8_t)intent);
+        if (json_is_integer(value) ? json_integer_value(value) == intent
+                                   : find_name(&name, 1, value) == 0) {
+            return intent;
+        }
+    }
+    return -1;
+}
+
+static bool take_intents(const json_t *intents, uint64_t masks[VALUE_TYPES],
+                         struct stdio_error *error) {
+    const char *key;
+    json_t *list;
+    memset(masks, 0xff, VALUE_TYPES * sizeof *masks);
+    if (intents != NULL && !json_is_object(intents)) {
+        return fail(error, STDIO_ERROR_FIELD, "`intents` must be an object");
+    }
+    json_object_foreach((json_t *)(uintptr_t)intents, key, list) {
+        size_t digits = strspn(key, "0123456789");
+        bool is_number = digits > 0 && digits <= 3 && key[digits] == '\0';
+        int type = is_number ? (int)strtol(key, NULL, 10) : find_value_type(key);
+        if (type < 0 || type >= VALUE_TYPES) {
+            return fail(error, STDIO_ERROR_KIND, "`%.60s` in `intents` is not a value type", key);
+        }
+        if (!json_is_array(list)) {
+            return fail(error, STDIO_ERROR_FIELD, "the intents of %.60s must be a list", key);
+        }
+        masks[type] = 0;
+        for (size_t i = 0; i < json_array_size(list); i++) {
+            int intent = find_intent(type, json_array_get(list, i));
+            if (intent < 0) {
+                return fail(error, STDIO_ERROR_KIND,
+                            "entry %zu for %.40s is not one of its intents, or a number below %d",
+                            i + 1, key, INTENTS);
+            }
+            masks[type] |= (uint64_t)1 << intent;
+        }
+    }
+    return true;
+}
+
+void stdio_filter_intents(const struct stdio_action *filter,
+                          uint64_t ret_masks[STDIO_VALUE_TYPES]) {
+    struct stdio_error error = {STDIO_ERROR_NONE, ""};
+    take_intents(filter->list, ret_masks, &error);
+}
 
 /* A list of names, or of numbers below `bound`, as a mask; null stands for all of them. */
 static bool take_mask(const json_t *object, const char *key, size_t bound, uint64_t *mask,
@@ -320,7 +442,7 @@ static bool take_mask(const json_t *object, const char *key, size_t bound, uint6
         json_int_t number = json_is_integer(each) ? json_integer_value(each) : -1;
         if (json_is_string(each)) {
             const char *name = json_string_value(each);
-            number = bound == RECORD_TYPES ? exporter_record_type(name) : exporter_value_type(name);
+            number = bound == RECORD_TYPES ? exporter_record_type(name) : find_value_type(name);
             if (number < 0) {
                 return fail(error, STDIO_ERROR_KIND, "`%.60s` is not one of the `%s`", name, key);
             }
@@ -355,8 +477,12 @@ static json_t *mask_value(const uint64_t *mask, size_t bound) {
 
 static bool read_filter(const json_t *object, struct stdio_action *action,
                         struct stdio_error *error) {
+    uint64_t masks[VALUE_TYPES];
     action->filter.struct_size = sizeof action->filter;
-    return take_mask(object, "recordTypes", RECORD_TYPES, &action->filter.record_types, error) &&
+    action->list = json_object_get(object, "intents");
+    action->list = json_is_null(action->list) ? NULL : action->list;
+    return take_intents(action->list, masks, error) &&
+           take_mask(object, "recordTypes", RECORD_TYPES, &action->filter.record_types, error) &&
            take_mask(object, "valueTypes", VALUE_TYPES, action->filter.value_types, error);
 }
 
@@ -420,12 +546,33 @@ static bool read_timer(const json_t *object, struct stdio_action *action,
             take_number(object, "delayNs", 0, &action->more, error));
 }
 
+static bool read_strict(const json_t *object, struct stdio_action *action,
+                        struct stdio_error *error) {
+    action->list = json_object_get(object, "unknown");
+    bool good = json_is_array(action->list);
+    for (size_t i = 0; i < json_array_size(action->list); i++) {
+        good = good && json_is_string(json_array_get(action->list, i));
+    }
+    return good || fail(error, STDIO_ERROR_FIELD, "`unknown` must be a list of strings");
+}
+
+static bool read_uses(const json_t *object, struct stdio_action *action,
+                      struct stdio_error *error) {
+    action->number = find_name(sim_capability_names, SIM_CAPABILITY_COUNT,
+                               json_object_get(object, "capability"));
+    return action->number >= 0 ||
+           fail(error, STDIO_ERROR_KIND, "`capability` is not a known capability");
+}
+
 /* The keys that each kind has, `do` first. */
 static const char *const action_keys[STDIO_ACTION_KINDS][5] = {
     [STDIO_ACK] = {"do", "position", "metadata", "metadataBase64"},
     [STDIO_SCHEDULE] = {"do", "timer", "delayNs"},
     [STDIO_SKIP] = {"do", "position"},            [STDIO_CHOOSE] = {"do", "site", "bound"},
-    [STDIO_CANCEL] = {"do", "timer"},             [STDIO_FILTER] = {"do", "recordTypes", "valueTypes"},
+    [STDIO_FILTER] = {"do", "recordTypes", "valueTypes", "intents"},
+    [STDIO_CANCEL] = {"do", "timer"},             [STDIO_REPLAY] = {"do", "position"},
+    [STDIO_STRICT] = {"do", "unknown"},           [STDIO_USES] = {"do", "capability"},
+    [STDIO_CLEAR] = {"do"},
     [STDIO_SPEND] = {"do", "ns"},                 [STDIO_LOG] = {"do", "level", "text"},
     [STDIO_PUT] = {"do", "position", "document"}, [STDIO_FLUSH] = {"do"}};
 
@@ -457,6 +604,12 @@ static bool read_action(const json_t *object, struct stdio_action *action,
         return take_number(object, "position", 0, &action->number, error);
     case STDIO_CHOOSE:
         return read_choose(object, action, error);
+    case STDIO_REPLAY:
+        return take_number(object, "position", -1, &action->number, error);
+    case STDIO_STRICT:
+        return read_strict(object, action, error);
+    case STDIO_USES:
+        return read_uses(object, action, error);
     default:
         return true;
     }
@@ -469,6 +622,7 @@ static json_t *action_value(const struct stdio_action *action) {
     switch (action->kind) {
     case STDIO_ACK:
     case STDIO_SKIP:
+    case STDIO_REPLAY:
     case STDIO_PUT:
         good = good && put(object, "position", json_integer(action->number)) &&
                (!action->has_text ||
@@ -487,7 +641,15 @@ static json_t *action_value(const struct stdio_action *action) {
     case STDIO_FILTER:
         good = good &&
                put(object, "recordTypes", mask_value(&action->filter.record_types, RECORD_TYPES)) &&
-               put(object, "valueTypes", mask_value(action->filter.value_types, VALUE_TYPES));
+               put(object, "valueTypes", mask_value(action->filter.value_types, VALUE_TYPES)) &&
+               (action->list == NULL || put(object, "intents", json_deep_copy(action->list)));
+        break;
+    case STDIO_STRICT:
+        good = good && put(object, "unknown", json_deep_copy(action->list));
+        break;
+    case STDIO_USES:
+        good = good && (uint64_t)action->number < SIM_CAPABILITY_COUNT &&
+               put(object, "capability", json_string(sim_capability_names[action->number]));
         break;
     case STDIO_SPEND:
         good = good && put(object, "ns", json_integer(action->number));
@@ -539,21 +701,6 @@ static bool read_actions(const json_t *list, struct stdio_answer *answer,
     return true;
 }
 
-static bool read_features(const json_t *list, struct stdio_answer *answer,
-                          struct stdio_error *error) {
-    if (list != NULL && !json_is_array(list)) {
-        return fail(error, STDIO_ERROR_FIELD, "`features` must be a list");
-    }
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        int feature = find_name(feature_names, FEATURES, json_array_get(list, i));
-        if (feature < 0) {
-            return fail(error, STDIO_ERROR_KIND, "`features` may contain only instances and idle");
-        }
-        answer->features |= 1u << feature;
-    }
-    return true;
-}
-
 bool stdio_answer_read(const char *line, size_t len, struct stdio_answer *ret_answer,
                        struct stdio_error *reterr) {
     static const char *const keys[] = {"call", "result", "reason", "features", "actions",
@@ -571,9 +718,11 @@ bool stdio_answer_read(const char *line, size_t len, struct stdio_answer *ret_an
     bool good = only_keys(answer.root, keys, reterr) &&
                 take_number(answer.root, "call", 1, &answer.call, reterr) &&
                 (answer.result >= 0 ||
-                 fail(reterr, STDIO_ERROR_KIND, "`result` must be ok, retry or fatal")) &&
+                 fail(reterr, STDIO_ERROR_KIND,
+                      "`result` must be ok, retry, fatal, reopen or filtered")) &&
                 take_optional(answer.root, "reason", &answer.reason, reterr) &&
-                read_features(json_object_get(answer.root, "features"), &answer, reterr) &&
+                take_names(json_object_get(answer.root, "features"), "features", feature_names,
+                           FEATURES, &answer.features, reterr) &&
                 read_actions(json_object_get(answer.root, "actions"), &answer, reterr);
     if (!good) {
         stdio_answer_done(&answer);
@@ -599,16 +748,6 @@ static bool put_actions(json_t *root, const struct stdio_answer *answer) {
     return put(root, "actions", list) && good;
 }
 
-static bool put_features(json_t *root, uint32_t features) {
-    json_t *list = json_array();
-    for (uint32_t i = 0; i < FEATURES; i++) {
-        if ((features >> i & 1) != 0) {
-            json_array_append_new(list, json_string(feature_names[i]));
-        }
-    }
-    return put(root, "features", list);
-}
-
 char *stdio_answer_write(const struct stdio_answer *answer, size_t *ret_len,
                          struct stdio_error *reterr) {
     json_t *root = json_object();
@@ -619,7 +758,8 @@ char *stdio_answer_write(const struct stdio_answer *answer, size_t *ret_len,
                  put(root, "result", json_string(result_names[answer->result]))) &&
                 put_optional(root, "reason", answer->reason) &&
                 (!answer->is_misconfigured || put(root, "misconfigured", json_true())) &&
-                (answer->features == 0 || put_features(root, answer->features)) &&
+                (answer->features == 0 ||
+                 put(root, "features", names_value(feature_names, FEATURES, answer->features))) &&
                 (answer->action_count == 0 || put_actions(root, answer));
     return write_line(root, good, ret_len, reterr);
 }

@@ -31,13 +31,17 @@ enum stdio_call_kind {
     STDIO_IDLE,      /* with STDIO_FEATURE_IDLE */
     STDIO_DESTROY,   /* with STDIO_FEATURE_INSTANCES */
     STDIO_RESULTS,   /* results: of the actions of an answer that goes on */
+    STDIO_ACCEPT,    /* record; with STDIO_FEATURE_ACCEPT_RECORD */
+    STDIO_PURGE,     /* with STDIO_FEATURE_PURGE */
     STDIO_CALL_KINDS
 };
 
 /* What a program asks for in its answer to configure. */
 enum stdio_feature {
     STDIO_FEATURE_INSTANCES = 1 << 0, /* one process serves all instances of a broker */
-    STDIO_FEATURE_IDLE = 1 << 1       /* it is called while records wait to be acknowledged */
+    STDIO_FEATURE_IDLE = 1 << 1,      /* it is called while records wait to be acknowledged */
+    STDIO_FEATURE_PURGE = 1 << 2,
+    STDIO_FEATURE_ACCEPT_RECORD = 1 << 3
 };
 
 /* Fields that the kind does not have are unset: 0, -1 for `position`, empty texts, NULL. */
@@ -48,6 +52,9 @@ struct stdio_call {
     int64_t instance; /* counts up from 1 in each process */
     struct wg_exporter_str exporter;
     struct wg_exporter_str jar_path, class_name; /* for the Java host */
+    struct wg_exporter_str zeebe_version; /* if empty, the next two lines are not written */
+    uint32_t capabilities;                /* WG_EXPORTER_CAN_ bits */
+    struct wg_exporter_str cluster_id, physical_tenant_id, license_key; /* with CAN_CONTEXT */
     int64_t partition;
     int64_t position; /* last acknowledged, -1 = none */
     bool has_metadata;
@@ -72,6 +79,10 @@ enum stdio_action_kind {
     STDIO_FLUSH,    /* what was put becomes durable */
     STDIO_SKIP,     /* number = position */
     STDIO_CHOOSE,   /* number = bound, text = site */
+    STDIO_REPLAY,   /* number = position */
+    STDIO_STRICT,   /* list = names of unknown args */
+    STDIO_CLEAR,    /* empties the sink; only in answer to purge */
+    STDIO_USES,     /* number = index of the capability */
     STDIO_ACTION_KINDS
 };
 
@@ -82,13 +93,14 @@ struct stdio_action {
     bool is_base64; /* the text of an acknowledgement */
     struct wg_exporter_str text;
     struct wg_exporter_filter filter;
+    const json_t *list; /* also the `intents` of a filter, or NULL; borrowed */
 };
 
 struct stdio_answer {
     int64_t call;                  /* of the call that is answered */
     bool goes_on;                  /* no result yet: it waits for those of its actions */
     uint32_t features;             /* enum stdio_feature */
-    int32_t result;                /* WG_EXPORTER_OK, RETRY or FATAL */
+    int32_t result;                /* WG_EXPORTER_OK, RETRY, FATAL, REOPEN or FILTERED */
     bool is_misconfigured;         /* the failure is due to the configuration, not to the program */
     struct wg_exporter_str reason; /* for the user when it is not OK; may be empty */
     const struct stdio_action *actions;
@@ -125,6 +137,9 @@ bool stdio_call_read(const char *line, size_t len, struct stdio_call *ret_call,
                      struct stdio_error *reterr);
 bool stdio_answer_read(const char *line, size_t len, struct stdio_answer *ret_answer,
                        struct stdio_error *reterr);
+/* The intents that a filter which was read accepts, by value type; all bits where it names none. */
+#define STDIO_VALUE_TYPES 256
+void stdio_filter_intents(const struct stdio_action *filter, uint64_t ret_masks[STDIO_VALUE_TYPES]);
 void stdio_call_done(struct stdio_call *call);
 void stdio_answer_done(struct stdio_answer *answer);
 

@@ -141,6 +141,12 @@ static int32_t on_timer(void *instance, uint32_t timer) {
 /* The last chance to flush and acknowledge. A killed broker does not call it. */
 static int32_t close_it(void *instance) { return flush(instance); }
 
+/* Since Zeebe 8.8: deletes the records of all partitions. open is not called first. */
+static int32_t purge(void *instance) {
+    struct mine *mine = instance;
+    return mine->host->sink_clear(mine->ctx);
+}
+
 /* --- function table ------------------------------------------------------------------------ */
 
 const struct wg_exporter_plugin *waggle_exporter(uint32_t host_abi_major,
@@ -156,7 +162,8 @@ const struct wg_exporter_plugin *waggle_exporter(uint32_t host_abi_major,
                                                      .open = open_it,
                                                      .export_record = export_record,
                                                      .on_timer = on_timer,
-                                                     .close = close_it};
-    (void)host_abi_minor; /* nothing that came after 0.1 is used */
+                                                     .close = close_it,
+                                                     .purge = purge};
+    (void)host_abi_minor; /* only purge needs more than 0.1, and older hosts do not call it */
     return host_abi_major == WG_EXPORTER_ABI_MAJOR ? &plugin : NULL;
 }

@@ -61,6 +61,9 @@ public:
     // The last chance to flush and acknowledge. A killed broker does not call it.
     std::int32_t close() { return flush(); }
 
+    // Since Zeebe 8.8: deletes the records of all partitions. open is not called first.
+    std::int32_t purge() { return host_->sink_clear(ctx_); }
+
     void complain(const char *words) { host_->log(ctx_, 0, text(words)); }
 
 private:
@@ -149,6 +152,9 @@ std::int32_t on_timer(void *instance, std::uint32_t timer) noexcept {
 std::int32_t close_it(void *instance) noexcept {
     return guarded(instance, [](Exporter &exporter) { return exporter.close(); });
 }
+std::int32_t purge(void *instance) noexcept {
+    return guarded(instance, [](Exporter &exporter) { return exporter.purge(); });
+}
 
 } // namespace
 
@@ -166,6 +172,8 @@ const wg_exporter_plugin *waggle_exporter(std::uint32_t host_abi_major, std::uin
                                               open_it,
                                               export_record,
                                               on_timer,
-                                              close_it};
+                                              close_it,
+                                              nullptr, // accept_record
+                                              purge};
     return host_abi_major == WG_EXPORTER_ABI_MAJOR ? &plugin : nullptr;
 }

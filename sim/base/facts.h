@@ -78,7 +78,8 @@
     X(SINK_HOLDS)  /* partition; a=exporter b=position c=content hash, 0 = not to be compared      \
                       d=enum sim_holding: what a service has done with a record */         \
     X(WRITE_LIMIT) /* node; a=records per second, 0 = no limit b=the broker's wall clock in ms: an \
-                      operator has changed the limit until the process ends */
+                      operator has changed the limit until the process ends */                     \
+    X(PLUGIN_CONTRACT) /* node, partition; a=instance b=exporter c=enum sim_contract_event */
 
 enum sim_fact_kind {
 #define SIM_FACT_ENUM(name) SIM_FACT_##name,
@@ -124,6 +125,18 @@ enum sim_breach {
     SIM_BREACH_BACKLOG = 20 << 8 | SIM_BREACH_LIMIT,
     SIM_BREACH_RESOURCES = 21 << 8 | SIM_BREACH_LIMIT,
     SIM_BREACH_UNOPENED_CLOSE = 22 << 8 | SIM_BREACH_RESULT,
+    SIM_BREACH_UNKNOWN_ARGUMENT = 23 << 8 | SIM_BREACH_RESULT,
+    SIM_BREACH_LICENSE_KEY = 24 << 8 | SIM_BREACH_ARGUMENT,
+};
+/* What an exporter has done with the contract of newer versions of Zeebe. */
+enum sim_contract_event {
+    SIM_CONTRACT_MISSING, /* d=index of a capability that the broker lacks; ptr=a clause */
+    SIM_CONTRACT_INTENTS, /* d=value type; ptr=uint64_t, a bit for each intent that it rejects */
+    SIM_CONTRACT_REPLAY_GRANTED, /* d=position; it takes effect if the open succeeds */
+    SIM_CONTRACT_REPLAY_REFUSED, /* d=position */
+    SIM_CONTRACT_REOPEN,         /* the export that returns next has asked for it */
+    SIM_CONTRACT_PURGED,         /* d=records that its sink still has */
+    SIM_CONTRACT_PURGE_FAILED    /* d=0 the first time, 1 when repeated; ptr=its error, if any */
 };
 enum sim_http_moment { SIM_HTTP_SENT, SIM_HTTP_ARRIVED, SIM_HTTP_SERVED, SIM_HTTP_ENDED };
 enum sim_holding {

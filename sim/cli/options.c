@@ -1,7 +1,8 @@
 /* Reads options by a table, so that parsing and help cannot disagree. */
 #include "sim/cli/cli.h"
 
-#include "sim/scenario/scenario_load.h"
+#include "sim/os/bpmn_version.h"
+#include "waggle/zeebe_version.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -324,6 +324,7 @@ bool sim_broker_start(struct sim_broker *broker) {
     }
     broker->incarnation++;
     note_configuration(broker);
+    sim_plugin_port_set_version(c->port, broker->options.zeebe_version);
     if (sim_plugin_port_start_broker(c->port, broker->process, (uint32_t)broker->incarnation,
                                      sim_broker_wall_ms(broker), c->error,
                                      sizeof c->error) != WG_LOADER_OK) {

@@ -298,6 +298,14 @@ static char *with_version(char *program_json, uint32_t version) {
     return program_json;
 }
 
+static void set_contract(const struct sim_scenario *scenario,
+                         struct sim_plugin_port_options *options) {
+    options->zeebe_version = scenario->cluster.version;
+    options->has_license_key = scenario->contract_check == SIM_CHECK_CONTEXT;
+    options->checks_close = scenario->checks_close != 0;
+    options->max_backlog = scenario->max_backlog;
+}
+
 struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     uint32_t count = c->scenario->exporter_count;
     c->plugins.exporters = sim_must_alloc((count + 1) * sizeof *c->plugins.exporters);
@@ -348,8 +356,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.hooks = &sim_cluster_sink_hooks;
     options.proxy_hooks = &sim_cluster_proxy_hooks;
     options.holds_calls = sim_scenario_holds_calls(c->scenario);
-    options.checks_close = c->scenario->checks_close != 0;
-    options.max_backlog = c->scenario->max_backlog;
+    set_contract(c->scenario, &options);
     options.services = c->services;
     options.ctx = c;
     options.partition_count = c->partition_count;

@@ -24,6 +24,7 @@ bool sim_duplicate_hides_fact(const struct sim_cluster *c, const struct sim_fact
     case SIM_FACT_PLUGIN_RETURN:
     case SIM_FACT_PLUGIN_ACK:
     case SIM_FACT_PLUGIN_FILTER:
+    case SIM_FACT_PLUGIN_CONTRACT:
     case SIM_FACT_PLUGIN_BREACH: {
         const struct sim_broker *newest = c->brokers[fact->node];
         return newest->twin != NULL &&

@@ -48,8 +48,8 @@ static void trigger_from_return(struct sim_cluster *c, const struct sim_fact *fa
         return;
     }
     bool ok = (fact->c & 0xff) == WG_PLUGIN_OK;
-    if ((fact->c & 0xff) == WG_PLUGIN_PENDING) {
-        return; /* its answer comes as another fact */
+    if (!ok && (fact->c & 0xff) != WG_PLUGIN_FAILED) {
+        return; /* filtered, or its answer comes as another fact */
     }
     sim_cluster_trigger(c, ok ? SIM_TRIGGER_EXPORTER_EXPORT : SIM_TRIGGER_EXPORTER_ERROR,
                         (int32_t)fact->b, fact->node, fact->partition);

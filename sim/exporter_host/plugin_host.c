@@ -112,6 +112,11 @@ static struct wg_plugin_action *add_action(struct wg_exporter_ctx *ctx,
     return action;
 }
 
+struct wg_plugin_action *sim_plugin_add_action(struct wg_exporter_ctx *ctx,
+                                               enum wg_plugin_action_kind kind) {
+    return add_action(ctx, kind);
+}
+
 static int32_t set_filter(struct wg_exporter_ctx *ctx, const struct wg_exporter_filter *filter) {
     if (!allowed(ctx, SIM_IN_CONFIGURE, "set_filter")) {
         return WG_EXPORTER_RETRY;
@@ -276,7 +281,7 @@ static struct wg_exporter_str metadata(struct wg_exporter_ctx *ctx) {
 }
 
 static int64_t now_ms(struct wg_exporter_ctx *ctx) {
-    return allowed(ctx, SIM_IN_RUNNING | SIM_IN_CONFIGURE, "now_ms")
+    return allowed(ctx, SIM_IN_RUNNING | SIM_IN_CONFIGURE | SIM_IN_PURGE, "now_ms")
                ? ctx->wall_ms + ctx->spent / WG_MS
                : 0;
 }
@@ -317,7 +322,7 @@ static uint32_t choose(struct wg_exporter_ctx *ctx, struct wg_exporter_str site,
 /* --- deeds --------------------------------------------------------------------------------- */
 
 static void spend(struct wg_exporter_ctx *ctx, int64_t ns) {
-    if (!allowed(ctx, SIM_IN_RUNNING | SIM_IN_CONFIGURE, "spend")) {
+    if (!allowed(ctx, SIM_IN_RUNNING | SIM_IN_CONFIGURE | SIM_IN_PURGE, "spend")) {
         return;
     }
     if (ns < 0 || ns > WG_TIME_NEVER / 2 - ctx->spent) {
@@ -332,6 +337,7 @@ static void log_text(struct wg_exporter_ctx *ctx, int32_t level, struct wg_expor
     if (!allowed(ctx, SIM_IN_ANY, "log")) {
         return;
     }
+    sim_contract_check_log(ctx, text);
     char *masked = NULL; /* before anybody truncates the line */
     if (sim_secrets_count(options->secrets) > 0 && text.ptr != NULL && text.len > 0) {
         text.ptr = masked = memcpy(sim_must(malloc(text.len)), text.ptr, text.len);
@@ -387,7 +393,7 @@ static int32_t flush(struct wg_exporter_ctx *ctx) {
         return sim_plugin_http_flush(ctx);
     }
     wg_time waited = 0;
-    bool done = allowed(ctx, SIM_IN_RUNNING, "sink_flush") &&
+    bool done = allowed(ctx, SIM_IN_RUNNING | SIM_IN_PURGE, "sink_flush") &&
                 sim_sink_flush(&ctx->session, ctx->now, &waited);
     wait_for_sink(ctx, waited);
     return done ? WG_EXPORTER_OK : WG_EXPORTER_RETRY;
@@ -454,6 +460,13 @@ const struct wg_exporter_host *sim_plugin_host(void) {
                                                  .http = sim_plugin_http,
                                                  .http_start = sim_plugin_http_start,
                                                  .http_take = sim_plugin_http_take,
-                                                 .metric = metric};
+                                                 .metric = metric,
+                                                 .capabilities = sim_contract_capabilities,
+                                                 .uses = sim_contract_uses,
+                                                 .context = sim_contract_context,
+                                                 .accept_intents = sim_contract_accept_intents,
+                                                 .strict_args = sim_contract_strict_args,
+                                                 .request_replay = sim_contract_request_replay,
+                                                 .sink_clear = sim_contract_sink_clear};
     return &host;
 }

@@ -22,6 +22,7 @@ struct sim_plugin_broker {
     bool is_beside;  /* a second process of `node` */
     wg_node_id node; /* if is_beside */
     uint32_t incarnation;
+    uint32_t zeebe_version; /* enum wg_zeebe_version */
     struct wg_loader *loader;
     struct sim_plugin_process *process; /* of isolated exporters; NULL = there are none */
     const struct wg_exporter_plugin **plugins; /* by exporter */
@@ -47,6 +48,7 @@ struct sim_plugin_port {
     struct sim_plugin_broker *brokers;
     uint32_t broker_count;
     uint64_t injected_errors, resources_checked;
+    struct sim_contract_counters contract;
     struct wg_env json_env; /* memory of `json` */
     struct wg_text json;    /* answer of record_json, reused */
     struct sim_call_stack *spare_stacks[SIM_SPARE_STACKS];
@@ -67,9 +69,10 @@ enum sim_plugin_phase {
     SIM_IN_EXPORT = 1 << 3,
     SIM_IN_TIMER = 1 << 4,
     SIM_IN_CLOSE = 1 << 5,
+    SIM_IN_PURGE = 1 << 6, /* and in the close after it */
     SIM_IN_BEFORE_CLOSE = SIM_IN_OPEN | SIM_IN_EXPORT | SIM_IN_TIMER,
     SIM_IN_RUNNING = SIM_IN_BEFORE_CLOSE | SIM_IN_CLOSE,
-    SIM_IN_ANY = SIM_IN_RUNNING | SIM_IN_CREATE | SIM_IN_CONFIGURE
+    SIM_IN_ANY = SIM_IN_RUNNING | SIM_IN_CREATE | SIM_IN_CONFIGURE | SIM_IN_PURGE
 };
 
 /* The host's side of one instance. */
@@ -104,6 +107,7 @@ struct wg_exporter_ctx {
     struct sim_proxy_progress proxy_progress;
     pid_t pid;                    /* of the process in which it lives; 0 = the simulator's */
     bool was_opened, was_closed;
+    struct sim_contract contract;
     wg_position acknowledged;     /* the highest position */
     uint64_t backlog;             /* records accepted since then, if the scenario limits them */
     char operation[SIM_OPERATION_TEXT]; /* the last one on its storage */
@@ -113,6 +117,17 @@ struct wg_exporter_ctx {
 /* A process of that node has been killed (WG_NODE_NONE: all of them, at the end). Looks at what its
  * exporters have stored, and tells it as facts. */
 void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node);
+/* How many records `sink.contents` lists now; 0 if there is no such command. */
+uint64_t sim_plugin_count_contents(struct sim_plugin_port *port, uint32_t exporter);
+/* An instance for partition 1 that belongs to no director. Like one that is validated, it causes
+ * no facts and meets no faults. From begin to end, a crash is blamed on its call of that `kind`. */
+struct wg_exporter_ctx *sim_plugin_trial_begin(struct sim_plugin_port *port, wg_node_id process,
+                                               uint32_t exporter, uint8_t kind, int64_t wall_ms);
+int32_t sim_plugin_trial_configure(struct wg_exporter_ctx *ctx);
+void sim_plugin_trial_end(struct wg_exporter_ctx *ctx);
+/* NULL after a breach: there are too many. */
+struct wg_plugin_action *sim_plugin_add_action(struct wg_exporter_ctx *ctx,
+                                               enum wg_plugin_action_kind kind);
 /* The table every plugin gets. */
 const struct wg_exporter_host *sim_plugin_host(void);
 /* Whether a host function may be called now; tells the breach if not. */

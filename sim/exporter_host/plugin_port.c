@@ -135,7 +135,8 @@ void sim_plugin_port_note_stored(struct sim_plugin_port *port, uint32_t exporter
 
 struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port *port) {
     struct sim_plugin_counters counters = {.injected_errors = port->injected_errors,
-                                           .resources_checked = port->resources_checked};
+                                           .resources_checked = port->resources_checked,
+                                           .contract = port->contract};
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         struct sim_sink_counters sink = sim_sink_counters(port->sinks[i]);
         counters.sink_refusals += sink.refusals;
@@ -163,6 +164,8 @@ static struct wg_exporter_ctx *instance_new(struct sim_plugin_port *port, wg_nod
     ctx->instance = broker->is_beside ? instance | BESIDE : instance;
     ctx->partition = partition;
     ctx->waits_for = WG_POSITION_NONE;
+    ctx->contract.available = sim_contract_of_version(broker->zeebe_version);
+    ctx->contract.offered = wg_loader_offers(ctx->plugin);
     sim_sink_session_init(&ctx->session, port->sinks[exporter], ctx->node,
                           (wg_partition_id)partition, ctx->instance);
     return ctx;
@@ -182,7 +185,7 @@ static bool create(struct wg_exporter_ctx *ctx) {
 
 static int32_t configure(struct wg_exporter_ctx *ctx) {
     enter(ctx, SIM_IN_CONFIGURE);
-    int32_t result = ctx->plugin->configure(ctx->self);
+    int32_t result = sim_contract_configured(ctx, ctx->plugin->configure(ctx->self));
     enter(ctx, SIM_IN_OFF);
     return result;
 }
@@ -216,7 +219,7 @@ static void instance_free(struct wg_exporter_ctx *ctx) {
 
 const char *sim_plugin_call_name(uint32_t kind) {
     static const char *const names[] = {"validate", "configure", "open",   "export",
-                                        "timer",    "close",     "destroy"};
+                                        "timer",    "close",     "destroy", "purge"};
     return kind < sizeof names / sizeof names[0] ? names[kind] : "unknown";
 }
 
@@ -293,6 +296,31 @@ static enum wg_loader_code validate(struct sim_plugin_port *port, wg_node_id nod
     return code;
 }
 
+struct wg_exporter_ctx *sim_plugin_trial_begin(struct sim_plugin_port *port, wg_node_id process,
+                                               uint32_t exporter, uint8_t kind, int64_t wall_ms) {
+    struct wg_exporter_ctx *ctx = instance_new(port, process, exporter, 0, 1);
+    ctx->wall_ms = wall_ms;
+    ctx->wait.call = (struct wg_plugin_call){.exporter = exporter, .kind = kind, .partition = 1};
+    before(port, process, &ctx->wait.call, 0);
+    return ctx;
+}
+
+int32_t sim_plugin_trial_configure(struct wg_exporter_ctx *ctx) {
+    return create(ctx) ? configure(ctx) : WG_EXPORTER_RETRY;
+}
+
+void sim_plugin_trial_end(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_port *port = ctx->port;
+    struct wg_plugin_call call = ctx->wait.call;
+    wg_node_id process = ctx->broker;
+    instance_free(ctx);
+    after(port, process, &call);
+}
+
+void sim_plugin_port_set_version(struct sim_plugin_port *port, uint32_t version) {
+    port->options.zeebe_version = version;
+}
+
 void sim_plugin_port_close_tried(struct sim_plugin_port *port, bool on) { port->closes_tried = on; }
 
 bool sim_plugin_port_opens_again(const struct sim_plugin_port *port, wg_node_id node,
@@ -345,6 +373,7 @@ enum wg_loader_code sim_plugin_port_start_broker(struct sim_plugin_port *port, w
     sim_plugin_port_end_broker(port, node);
     struct sim_plugin_broker *broker = broker_of(port, node);
     broker->incarnation = incarnation;
+    broker->zeebe_version = port->options.zeebe_version;
     broker->loader = wg_loader_new();
     broker->plugins = sim_must(calloc(count + 1u, sizeof(struct wg_exporter_plugin *)));
     broker->doors = sim_must(calloc(count + 1u, sizeof *broker->doors));
@@ -499,9 +528,27 @@ static int32_t call_export(struct wg_exporter_ctx *ctx) {
                            from->broker_version[2]},
         .rejection_reason = {(const char *)from->rejection_reason.ptr, from->rejection_reason.len},
         .value = {(const char *)from->value.ptr, from->value.len},
-        .host_record = from};
+        .host_record = from,
+        .batch_operation_reference = from->batch_operation_reference,
+        .request_channel_type = -1};
     enter(ctx, SIM_IN_EXPORT);
+    if ((ctx->contract.offered & ctx->contract.available & WG_EXPORTER_CAN_ACCEPT_RECORD) != 0) {
+        int32_t answer = ctx->plugin->accept_record(ctx->self, &record);
+        ctx->contract.has_filtered = answer == WG_EXPORTER_FILTERED;
+        if (answer != WG_EXPORTER_OK || ctx->hangs) {
+            return answer;
+        }
+    }
     return ctx->plugin->export_record(ctx->self, &record);
+}
+
+/* What an instance had under way ended when it was closed. */
+static void end_previous_life(struct wg_exporter_ctx *ctx) {
+    sim_sink_session_done(&ctx->session);
+    sim_plugin_files_free(&ctx->files);
+    sim_plugin_http_free(ctx);
+    ctx->was_closed = false;
+    ctx->backlog = 0;
 }
 
 static int32_t call_timer(struct wg_exporter_ctx *ctx) {
@@ -520,6 +567,9 @@ static int32_t enter_plugin(struct wg_exporter_ctx *ctx) {
     case WG_PLUGIN_CONFIGURE:
         return call_configure(ctx);
     case WG_PLUGIN_OPEN:
+        if (ctx->was_closed) {
+            end_previous_life(ctx);
+        }
         enter(ctx, SIM_IN_OPEN);
         ctx->was_opened = true;
         return ctx->plugin->open(ctx->self);
@@ -592,7 +642,13 @@ static enum wg_plugin_result judge_answer(struct wg_exporter_ctx *ctx, int32_t a
         ctx->waits_for = position;
         return WG_PLUGIN_PENDING;
     }
-    if (answer == WG_EXPORTER_FATAL && !ctx->hangs) {
+    if (answer == WG_EXPORTER_FILTERED && kind == WG_PLUGIN_EXPORT && ctx->contract.has_filtered) {
+        ctx->port->contract.filtered_records++;
+        return WG_PLUGIN_FILTERED;
+    }
+    if (answer == WG_EXPORTER_REOPEN && kind == WG_PLUGIN_EXPORT) {
+        sim_contract_reopen(ctx);
+    } else if (answer == WG_EXPORTER_FATAL && !ctx->hangs) {
         sim_plugin_breach(ctx, SIM_BREACH_FATAL, position,
                           "returned FATAL from its %s call (position %lld)%s%s", name,
                           (long long)position, ctx->error[0] == '\0' ? "" : ": ", ctx->error);

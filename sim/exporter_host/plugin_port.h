@@ -5,6 +5,7 @@
 
 #include "exporters/loader/loader.h"
 #include "sim/base/facts.h"
+#include "sim/exporter_host/contract.h"
 #include "sim/kernel/choice.h"
 #include "waggle/node.h"
 
@@ -83,6 +84,8 @@ struct sim_plugin_port_options {
     const struct sim_proxy_hooks *proxy_hooks; /* needed if an exporter has a proxy */
     bool holds_calls;                    /* some fault begins in the middle of a call */
     bool checks_close;                   /* instance_checks.h */
+    uint32_t zeebe_version;              /* enum wg_zeebe_version of brokers that start */
+    bool has_license_key;                /* in the exporters' context */
     uint64_t max_backlog;                /* 0 = no limit */
     struct sim_watchers *watchers;       /* set by the port */
     struct sim_traced_files *files;      /* likewise; may be NULL */
@@ -115,6 +118,8 @@ void sim_plugin_port_free(struct sim_plugin_port *port);
 /* Which exporters processes that start from now on do not have in their configuration: bit per exporter.
  * They are not loaded. */
 void sim_plugin_port_set_absent(struct sim_plugin_port *port, uint32_t absent);
+/* The enum wg_zeebe_version of processes that start from now on. */
+void sim_plugin_port_set_version(struct sim_plugin_port *port, uint32_t version);
 /* Loads and validates every exporter for a new process of `node`: one instance each is created,
  * configured with partition INT32_MIN and destroyed. Not OK: the broker does not
  * start, and `message` says why. `wall_ms` is the
@@ -163,6 +168,7 @@ const char *sim_plugin_call_name(uint32_t kind);
 struct sim_plugin_counters {
     uint64_t injected_errors, sink_refusals, sink_slowed;
     uint64_t resources_checked; /* processes in which enough instances were closed to see a leak */
+    struct sim_contract_counters contract;
 };
 struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port *port);
 

@@ -186,6 +186,32 @@ static struct answer use_http(struct remote *remote, const struct wg_ask *ask) {
     return answer;
 }
 
+static struct answer use_contract(struct remote *remote, const struct wg_ask *ask) {
+    const struct wg_exporter_host *host = sim_plugin_host();
+    struct wg_exporter_ctx *ctx = remote->ctx;
+    struct wg_exporter_str none = {NULL, 0};
+    switch (ask->kind) {
+    case WG_ASK_CAPABILITIES:
+        return (struct answer){host->capabilities(ctx), none};
+    case WG_ASK_USES:
+        host->uses(ctx, (uint32_t)ask->a);
+        return (struct answer){0, none};
+    case WG_ASK_CONTEXT:
+        return (struct answer){0, host->context(ctx, (uint32_t)ask->a)};
+    case WG_ASK_INTENTS:
+        return (struct answer){host->accept_intents(ctx, (uint32_t)ask->a, (uint64_t)ask->b), none};
+    case WG_ASK_STRICT:
+        return (struct answer){host->strict_args(ctx, ask->x), none};
+    case WG_ASK_REPLAY:
+        return (struct answer){host->request_replay(ctx, ask->a), none};
+    case WG_ASK_CLEAR:
+        return (struct answer){host->sink_clear(ctx), none};
+    default:
+        go_astray(remote->process);
+        return (struct answer){WG_EXPORTER_RETRY, none};
+    }
+}
+
 static struct answer answer_to(struct remote *remote, const struct wg_ask *ask) {
     const struct wg_exporter_host *host = sim_plugin_host();
     struct wg_exporter_ctx *ctx = remote->ctx;
@@ -233,8 +259,7 @@ static struct answer answer_to(struct remote *remote, const struct wg_ask *ask) 
     case WG_ASK_HTTP_TAKE:
         return use_http(remote, ask);
     default:
-        go_astray(remote->process);
-        return (struct answer){WG_EXPORTER_RETRY, none};
+        return use_contract(remote, ask);
     }
 }
 
@@ -325,16 +350,17 @@ static void destroy(void *self) {
 static int32_t configure(void *self) { return call(self, WG_CALL_CONFIGURE, 0); }
 static int32_t open_it(void *self) { return call(self, WG_CALL_OPEN, 0); }
 static int32_t close_it(void *self) { return call(self, WG_CALL_CLOSE, 0); }
+static int32_t purge(void *self) { return call(self, WG_CALL_PURGE, 0); }
 static int32_t on_timer(void *self, uint32_t timer) {
     return call(self, WG_CALL_TIMER, (int32_t)timer);
 }
 
-static int32_t export_record(void *self, const struct wg_exporter_record *record) {
-    struct remote *remote = self;
+static int32_t pass_record(struct remote *remote, enum wg_call_kind kind,
+                           const struct wg_exporter_record *record) {
     struct sim_plugin_process *process = remote->process;
     struct wg_exporter_ctx *ctx = remote->ctx;
     struct wg_exporter_str none = {NULL, 0};
-    struct wg_call_head head = {.kind = WG_CALL_EXPORT,
+    struct wg_call_head head = {.kind = (uint32_t)kind,
                                 .exporter = ctx->exporter,
                                 .instance = remote->number,
                                 .now_ms = ctx->wall_ms,
@@ -346,7 +372,17 @@ static int32_t export_record(void *self, const struct wg_exporter_record *record
     wg_pack_text(&process->out, record->value);
     wg_pack_text(&process->out,
                  remote->wants_json ? sim_plugin_host()->record_json(ctx, record) : none);
+    wg_pack_text(&process->out, record->agent);
+    wg_pack_text(&process->out, record->request_tool_name);
     return (int32_t)converse(process, remote).a;
+}
+
+static int32_t export_record(void *self, const struct wg_exporter_record *record) {
+    return pass_record(self, WG_CALL_EXPORT, record);
+}
+
+static int32_t accept_record(void *self, const struct wg_exporter_record *record) {
+    return pass_record(self, WG_CALL_ACCEPT, record);
 }
 
 /* --- the process ------------------------------------------------------------------------------ */
@@ -452,6 +488,10 @@ enum wg_loader_code sim_plugin_process_find(struct sim_plugin_process *process, 
                                     .export_record = export_record,
                                     .on_timer = on_timer,
                                     .close = close_it};
+    int64_t offers = found.b >> WG_OFFERS_SHIFT;
+    process->plugins[exporter].accept_record =
+        (offers & WG_EXPORTER_CAN_ACCEPT_RECORD) != 0 ? accept_record : NULL;
+    process->plugins[exporter].purge = (offers & WG_EXPORTER_CAN_PURGE) != 0 ? purge : NULL;
     *ret_plugin = &process->plugins[exporter];
     return WG_LOADER_OK;
 }

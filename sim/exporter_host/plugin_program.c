@@ -105,6 +105,29 @@ static int32_t acknowledge(struct instance *instance, const struct stdio_action 
     return result;
 }
 
+static int32_t set_filter(struct wg_exporter_ctx *ctx, const struct stdio_action *action) {
+    uint64_t intents[STDIO_VALUE_TYPES];
+    int32_t result = sim_plugin_host()->set_filter(ctx, &action->filter);
+    stdio_filter_intents(action, intents);
+    for (uint32_t type = 0; type < STDIO_VALUE_TYPES && result == WG_EXPORTER_OK; type++) {
+        if (intents[type] != UINT64_MAX) {
+            result = sim_plugin_host()->accept_intents(ctx, type, intents[type]);
+        }
+    }
+    return result;
+}
+
+static int32_t declare_strict(struct wg_exporter_ctx *ctx, const json_t *unknown) {
+    struct text names = {0};
+    for (size_t i = 0; i < json_array_size(unknown); i++) {
+        text_put(&names, view_of(i == 0 ? "" : ", "));
+        text_put(&names, view_of(json_string_value(json_array_get(unknown, i))));
+    }
+    int32_t result = sim_plugin_host()->strict_args(ctx, text_all(&names));
+    text_free(&names);
+    return result;
+}
+
 /* What the host's function returns. */
 static int64_t act(struct instance *instance, const struct stdio_action *action) {
     const struct wg_exporter_host *host = sim_plugin_host();
@@ -117,7 +140,16 @@ static int64_t act(struct instance *instance, const struct stdio_action *action)
     case STDIO_CANCEL:
         return host->cancel(ctx, (uint32_t)action->number);
     case STDIO_FILTER:
-        return host->set_filter(ctx, &action->filter);
+        return set_filter(ctx, action);
+    case STDIO_REPLAY:
+        return host->request_replay(ctx, action->number);
+    case STDIO_STRICT:
+        return declare_strict(ctx, action->list);
+    case STDIO_CLEAR:
+        return host->sink_clear(ctx);
+    case STDIO_USES:
+        host->uses(ctx, 1u << action->number);
+        break;
     case STDIO_PUT:
         return host->sink_put(ctx, action->number, action->text);
     case STDIO_FLUSH:
@@ -153,7 +185,8 @@ static bool act_on(struct instance *instance, const struct stdio_answer *answer,
     bool refused = false;
     for (uint32_t i = 0; i < answer->action_count; i++) {
         const struct stdio_action *action = &answer->actions[i];
-        bool stores = action->kind == STDIO_PUT || action->kind == STDIO_FLUSH;
+        bool stores = action->kind == STDIO_PUT || action->kind == STDIO_FLUSH ||
+                      action->kind == STDIO_CLEAR;
         bool is_void = refused && (stores || action->kind == STDIO_ACK);
         int64_t result = is_void ? WG_EXPORTER_RETRY : act(instance, action);
         refused = refused || (stores && result != WG_EXPORTER_OK);
@@ -192,6 +225,15 @@ static int32_t conclude(struct instance *instance, const struct stdio_answer *an
     return stored || answer->result != WG_EXPORTER_OK ? answer->result : WG_EXPORTER_RETRY;
 }
 
+static void take_features(struct instance *instance, uint32_t features) {
+    instance->process->is_shared |= (features & STDIO_FEATURE_INSTANCES) != 0;
+    instance->wants_idle = (features & STDIO_FEATURE_IDLE) != 0;
+    /* The table of functions is the same for all programs. */
+    instance->ctx->contract.offered =
+        ((features & STDIO_FEATURE_PURGE) != 0 ? WG_EXPORTER_CAN_PURGE : 0) |
+        ((features & STDIO_FEATURE_ACCEPT_RECORD) != 0 ? WG_EXPORTER_CAN_ACCEPT_RECORD : 0);
+}
+
 static int32_t converse(struct instance *instance, struct stdio_call call) {
     struct stdio_answer answer;
     bool answered = ask(instance, call, &answer);
@@ -207,8 +249,7 @@ static int32_t converse(struct instance *instance, struct stdio_call call) {
         return WG_EXPORTER_RETRY;
     }
     if (call.kind == STDIO_CONFIGURE) {
-        instance->process->is_shared |= (answer.features & STDIO_FEATURE_INSTANCES) != 0;
-        instance->wants_idle = (answer.features & STDIO_FEATURE_IDLE) != 0;
+        take_features(instance, answer.features);
     }
     int32_t result = conclude(instance, &answer);
     stdio_answer_done(&answer);
@@ -243,6 +284,7 @@ static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx 
                                   .accepted = WG_POSITION_NONE,
                                   .acknowledged = WG_POSITION_NONE};
     process->living = instance;
+    ctx->contract.offered = 0; /* until it names its features */
     return instance;
 }
 
@@ -277,6 +319,11 @@ static int32_t configure(void *self) {
         .exporter = sim_plugin_host()->id(ctx),
         .jar_path = view_of(json_string_value(json_object_get(program, "jarPath"))),
         .class_name = view_of(json_string_value(json_object_get(program, "className"))),
+        .zeebe_version = sim_contract_text(ctx, WG_EXPORTER_ZEEBE_VERSION),
+        .capabilities = ctx->contract.available,
+        .cluster_id = sim_contract_text(ctx, WG_EXPORTER_CLUSTER_ID),
+        .physical_tenant_id = sim_contract_text(ctx, WG_EXPORTER_PHYSICAL_TENANT_ID),
+        .license_key = sim_contract_text(ctx, WG_EXPORTER_LICENSE_KEY),
         .partition = ctx->partition,
         .args = args};
     int32_t result = converse(instance, call);
@@ -296,6 +343,10 @@ static int32_t open_it(void *self) {
                               .metadata_base64 = view_of(encoded)};
     int32_t result = converse(instance, call);
     instance->is_open = true;
+    instance->idle_is_scheduled = false; /* a reopened instance has lost its timers */
+    if (result == WG_EXPORTER_OK) {
+        schedule_idle(instance);
+    }
     free(encoded);
     return result;
 }
@@ -306,10 +357,22 @@ static int32_t export_record(void *self, const struct wg_exporter_record *record
                               .record_text = sim_plugin_host()->record_json(instance->ctx, record)};
     int32_t result = converse(instance, call);
     if (result == WG_EXPORTER_OK) {
-        instance->accepted = record->position;
+        instance->accepted =
+            record->position > instance->accepted ? record->position : instance->accepted;
         schedule_idle(instance);
     }
     return result;
+}
+
+static int32_t accept_record(void *self, const struct wg_exporter_record *record) {
+    struct instance *instance = self;
+    struct stdio_call call = {.kind = STDIO_ACCEPT,
+                              .record_text = sim_plugin_host()->record_json(instance->ctx, record)};
+    return converse(instance, call);
+}
+
+static int32_t purge(void *self) {
+    return converse(self, (struct stdio_call){.kind = STDIO_PURGE});
 }
 
 static int32_t on_timer(void *self, uint32_t timer) {
@@ -423,7 +486,9 @@ enum wg_loader_code sim_programs_find(struct sim_programs *programs, uint32_t ex
                                                      .open = open_it,
                                                      .export_record = export_record,
                                                      .on_timer = on_timer,
-                                                     .close = close_it};
+                                                     .close = close_it,
+                                                     .accept_record = accept_record,
+                                                     .purge = purge};
     const struct sim_plugin_exporter *options = &programs->port->exporters[exporter];
     programs->described[exporter] = json_loads(program_json, 0, NULL);
     if (programs->described[exporter] == NULL) {

@@ -81,6 +81,19 @@ static void tell(const struct sim_plugin_port *port, wg_node_id node, uint32_t e
     }
 }
 
+uint64_t sim_plugin_count_contents(struct sim_plugin_port *port, uint32_t exporter) {
+    char message[512];
+    struct sim_stored *list = NULL;
+    size_t count = 0;
+    if (port->options.exporters[exporter].contents != NULL &&
+        !read_contents(port, exporter, false, &list, &count, message, sizeof message)) {
+        port->options.fail(port->options.ctx, message);
+        count = 0;
+    }
+    free(list);
+    return count;
+}
+
 void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
     char message[512];
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {

@@ -49,8 +49,8 @@ static void take_return(struct stream *stream, const struct sim_fact *fact) {
     uint32_t kind = (uint32_t)(fact->c >> 8), result = fact->c & 0xff;
     wg_position position = (wg_position)fact->d;
     bool same_kind = stream->tries > 0 && stream->refused.kind == kind;
-    if (result == WG_PLUGIN_OK) {
-        stream->accepted += kind == WG_PLUGIN_EXPORT;
+    if (result == WG_PLUGIN_OK || result == WG_PLUGIN_FILTERED) {
+        stream->accepted += kind == WG_PLUGIN_EXPORT && result == WG_PLUGIN_OK;
         stream->tries = same_kind && position >= stream->refused.position ? 0 : stream->tries;
         return;
     }

@@ -51,6 +51,14 @@ void sim_sink_note_stored(struct sim_sink *sink, wg_partition_id partition, wg_p
     sink->stored[partition - 1] = position;
 }
 
+bool sim_sink_delete_all(struct sim_sink *sink) {
+    sink->counters.refusals += sink->down;
+    for (uint32_t i = 0; i < sink->partitions && !sink->down; i++) {
+        sink->stored[i] = WG_POSITION_NONE;
+    }
+    return !sink->down;
+}
+
 void sim_sink_set_down(struct sim_sink *sink, bool down) { sink->down = down; }
 void sim_sink_set_slow(struct sim_sink *sink, wg_time extra) { sink->slow = extra; }
 

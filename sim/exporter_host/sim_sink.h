@@ -29,6 +29,9 @@ bool sim_sink_admits(struct sim_sink *sink, wg_time *ret_delay);
 wg_position sim_sink_stored(const struct sim_sink *sink, wg_partition_id partition);
 void sim_sink_note_stored(struct sim_sink *sink, wg_partition_id partition, wg_position position);
 
+/* Deletes all documents. false: the sink is away. */
+bool sim_sink_delete_all(struct sim_sink *sink);
+
 struct sim_sink_put {
     wg_position position;
     uint64_t hash; /* of the content */

@@ -15,6 +15,7 @@
 
 struct stream {
     struct wg_record_filter filter;
+    uint64_t rejected_intents[UINT8_MAX + 1]; /* by value type */
     wg_position highest;
     uint32_t next;          /* the first stand-in that waits */
     wg_position *positions; /* by stand-in, of those before `next`; 0 = filtered out */
@@ -83,7 +84,9 @@ static const struct sim_stand_in *stand_in_for(const struct sim_scenario *scenar
     while (stream->next < scenario->stand_in_count &&
            scenario->stand_ins[stream->next].from <= (uint64_t)position) {
         const struct sim_stand_in *next = &scenario->stand_ins[stream->next++];
-        if (sim_filter_takes(&stream->filter, next->record.record_type, next->record.value_type)) {
+        const struct wg_record *record = &next->record;
+        if (sim_filter_takes(&stream->filter, record->record_type, record->value_type) &&
+            wg_intent_passes(stream->rejected_intents[record->value_type], record->intent)) {
             stream->positions[stream->next - 1] = position;
             return next;
         }
@@ -119,6 +122,9 @@ struct sim_fact sim_stand_ins_fact(struct sim_stand_ins *stand_ins, const struct
     if (fact->kind == SIM_FACT_PLUGIN_FILTER) {
         const struct wg_record_filter *filter = fact->ptr;
         stream_of(stand_ins, fact->b, fact->partition)->filter = *filter;
+    } else if (fact->kind == SIM_FACT_PLUGIN_CONTRACT && fact->c == SIM_CONTRACT_INTENTS) {
+        const uint64_t *rejected = fact->ptr;
+        stream_of(stand_ins, fact->b, fact->partition)->rejected_intents[fact->d] = *rejected;
     } else if (stand_ins->last != NULL && fact->ptr == &stand_ins->last->record) {
         judged.ptr = stand_ins->last->original;
     }

@@ -12,7 +12,7 @@
 static const judge_fact_fn model_facts[SIM_FACT_COUNT][MOST_MODELS + 1] = {
     [SIM_FACT_PHASE] = {judge_replica_phase, judge_calm_fact},
     [SIM_FACT_BROKER_START] = {judge_replica_start, judge_calm_fact, judge_unclaimed_started,
-                               judge_enabled_fact},
+                               judge_enabled_fact, judge_ledger_broker_start},
     [SIM_FACT_BROKER_END] = {judge_replica_end, judge_calm_fact, judge_enabled_fact,
                              judge_instance_end, judge_kept_end, judge_repeats_end},
     [SIM_FACT_BROKER_PAUSED] = {judge_calm_fact},
@@ -44,6 +44,7 @@ static const judge_fact_fn model_facts[SIM_FACT_COUNT][MOST_MODELS + 1] = {
     [SIM_FACT_PLUGIN_RETURN] = {judge_ledger_return, judge_instance_return, judge_calm_return},
     [SIM_FACT_PLUGIN_ACK] = {judge_ledger_ack},
     [SIM_FACT_PLUGIN_FILTER] = {judge_ledger_filter},
+    [SIM_FACT_PLUGIN_CONTRACT] = {judge_ledger_contract, judge_missing_note},
     [SIM_FACT_PLUGIN_SKIP] = {judge_ledger_skip},
     [SIM_FACT_STORAGE] = {judge_tally_storage},
     [SIM_FACT_OBJECT] = {judge_stored_fact},
@@ -101,7 +102,7 @@ static void hear_claims(struct judge_audience *audience, const judge_claim_fn *c
 static inline __attribute__((always_inline)) void
 tell_row(struct sim_judges *b, const struct sim_fact *fact, uint32_t kind) {
     bool of_plugin = kind == SIM_FACT_PLUGIN_CALL || kind == SIM_FACT_PLUGIN_RETURN ||
-                     kind == SIM_FACT_PLUGIN_ACK;
+                     kind == SIM_FACT_PLUGIN_ACK || kind == SIM_FACT_PLUGIN_CONTRACT;
     if (of_plugin &&
         (!judge_knows(b, fact->node, fact->partition) || fact->b >= b->exporter_count)) {
         return;

@@ -106,6 +106,8 @@ struct judge_attempt {
     X(progress, (struct sim_judges * b, wg_partition_id p), (b, p))                                \
     /* --- exporting --- */                                                                        \
     X(delivery, (struct sim_judges * b, const struct judge_delivery *delivery), (b, delivery))     \
+    /* An exporter's acceptRecord has rejected a record; `duplicate` as for a delivery. */         \
+    X(filtered, (struct sim_judges * b, const struct judge_delivery *delivery), (b, delivery))     \
     X(attempt, (struct sim_judges * b, const struct judge_attempt *attempt), (b, attempt))         \
     /* An exporter had acknowledged `acked` before it gave its first record to the sink: record    \
      * `missing`, which it vouched for by that, is not there. */                                   \

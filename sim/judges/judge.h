@@ -99,7 +99,7 @@ struct sim_export_stats {
     uint64_t duplicates;   /* deliveries of a position delivered before */
     uint64_t bursts;       /* runs of consecutive duplicates */
     uint64_t longest_burst;
-    uint64_t by_cause[8];  /* enum sim_duplicate_cause */
+    uint64_t by_cause[9];  /* enum sim_duplicate_cause */
     wg_position sink_highest; /* highest durable position, -1 = none */
     bool sink_unseen;         /* it has storage of its own: accepted calls stand in for that */
     bool sink_told;           /* it has, and facts have told what that holds */
@@ -110,7 +110,8 @@ struct sim_export_stats {
 };
 enum sim_duplicate_cause {
     SIM_DUP_FAILOVER, SIM_DUP_RESTART, SIM_DUP_POWER_LOSS, SIM_DUP_RETRY, SIM_DUP_DIRECTOR_RESTART,
-    SIM_DUP_SNAPSHOT_INSTALL, SIM_DUP_UNEXPLAINED, SIM_DUP_RESTORE
+    SIM_DUP_SNAPSHOT_INSTALL, SIM_DUP_UNEXPLAINED, SIM_DUP_RESTORE, SIM_DUP_REPLAY,
+    SIM_DUP_CAUSES
 };
 
 struct sim_judges;

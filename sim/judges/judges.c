@@ -324,6 +324,7 @@ void sim_judges_free(struct sim_judges *judges) {
         free(judges->states[rule]);
     }
     free_models(judges);
+    judge_missing_free(judges);
     free(judges->violations);
     judge_deque_free(&judges->not_checked);
     free(judges);
@@ -410,6 +411,7 @@ void sim_judges_finish(struct sim_judges *judges, wg_time at) {
     judges->now = at;
     judge_tell_finish(judges);
     tell_unkept(judges);
+    judge_missing_finish(judges);
     note_exceeded_budget(judges);
 }
 

@@ -75,6 +75,9 @@
     X(BACKUP_KEPT, backup_kept, __VA_ARGS__)                                                       \
     /* Stored results count by these numbers, so later additions follow here. */                   \
     X(SINK_STATE, sink_state, __VA_ARGS__)                                                         \
-    X(EXPORTER_UPGRADE, exporter_upgrade, __VA_ARGS__)
+    X(EXPORTER_UPGRADE, exporter_upgrade, __VA_ARGS__)                                             \
+    X(EXPORTER_FILTER, exporter_filter, __VA_ARGS__)                                               \
+    X(EXPORTER_REPLAY, exporter_replay, __VA_ARGS__)                                               \
+    X(EXPORTER_PURGE, exporter_purge, __VA_ARGS__)
 
 #endif

@@ -1,8 +1,11 @@
 /* From a test case to the plan of its run. */
 #include "sim/kit/cases.h"
 
+#include "sim/base/capabilities.h"
+#include "sim/exporter_host/contract.h"
 #include "sim/faults/fault.h"
 #include "sim/kit/text_stream.h"
+#include "sim/os/files.h"
 
 #include <inttypes.h>
 
@@ -12,15 +15,47 @@
 #define FLOOD_SECONDS 50u
 #define FLOOD_INSTANCES_MAX 20000u
 
-uint32_t kit_case_count(void) { return kit_broker_case_count + kit_sink_case_count; }
+/* An exporter shows that it uses these when it is configured. */
+#define DECLARED                                                                                   \
+    (WG_EXPORTER_CAN_ACCEPT_INTENT | WG_EXPORTER_CAN_ACCEPT_RECORD | WG_EXPORTER_CAN_PURGE |       \
+     WG_EXPORTER_CAN_STRICT_ARGS)
+
+uint32_t kit_case_count(void) {
+    return kit_broker_case_count + kit_sink_case_count + kit_contract_case_count;
+}
 
 const struct kit_case *kit_case_at(uint32_t index) {
-    return index < kit_broker_case_count ? &kit_broker_cases[index]
-                                         : &kit_sink_cases[index - kit_broker_case_count];
+    if (index < kit_broker_case_count) {
+        return &kit_broker_cases[index];
+    }
+    index -= kit_broker_case_count;
+    return index < kit_sink_case_count ? &kit_sink_cases[index]
+                                       : &kit_contract_cases[index - kit_sink_case_count];
+}
+
+static bool version_has(const struct kit_target *target, uint32_t capability) {
+    return (capability & ~sim_contract_of_version(target->source->cluster.version)) == 0;
+}
+
+char *kit_case_unused(const struct kit_case *test, const struct kit_target *target) {
+    if (test->capability == 0) {
+        return NULL;
+    }
+    const char *name = sim_capability_names[__builtin_ctz(test->capability)];
+    if (!version_has(target, test->capability)) {
+        return cli_text("Zeebe %s has no %s; --zeebe-version %s tests it",
+                        kit_target_version(target), name, sim_contract_since(test->capability));
+    }
+    return (test->capability & DECLARED & ~target->traits.capabilities) != 0
+               ? cli_text("the exporter does not use %s", name)
+               : NULL;
 }
 
 bool kit_case_fits(const struct kit_case *test, const struct kit_target *target) {
     if (test->records != NULL && target->log_only) {
+        return false;
+    }
+    if (!version_has(target, test->capability & ~target->traits.capabilities)) {
         return false;
     }
     return test->service_fault == NULL || kit_target_fits_fault(target, test->service_fault);

@@ -33,6 +33,7 @@ struct kit_case {
     enum kit_claim claim;
     /* The case exists only for exporters whose simulated service this fault fits. */
     const char *service_fault;
+    uint32_t capability; /* WG_EXPORTER_CAN_ bit that the version must have, or 0 */
     bool needs_built_in_load;
     bool needs_simulated_sink;
     bool not_for_files; /* its fault has no counterpart for files */
@@ -44,6 +45,8 @@ struct kit_case {
 uint32_t kit_case_count(void);
 const struct kit_case *kit_case_at(uint32_t index);
 bool kit_case_fits(const struct kit_case *test, const struct kit_target *target);
+/* Why a case with a capability need not be run, to be freed; NULL = it must. */
+char *kit_case_unused(const struct kit_case *test, const struct kit_target *target);
 /* The YAML of cluster and workload. `cluster` and `load` are keys; NULL = the defaults.
  * `is_short`: the built-in workers stop polling, and so writing records, soon after the load. */
 void kit_put_setting(const struct kit_target *target, const char *cluster, const char *load,
@@ -54,9 +57,9 @@ void kit_put_own_load(const struct kit_target *target, const char *load, FILE *o
 bool kit_is_flood(const struct kit_target *target, uint64_t instances);
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target);
 
-/* The tables: broker_cases.c and sink_cases.c. */
-extern const struct kit_case kit_broker_cases[], kit_sink_cases[];
-extern const uint32_t kit_broker_case_count, kit_sink_case_count;
+/* The tables: broker_cases.c, sink_cases.c and contract_cases.c. */
+extern const struct kit_case kit_broker_cases[], kit_sink_cases[], kit_contract_cases[];
+extern const uint32_t kit_broker_case_count, kit_sink_case_count, kit_contract_case_count;
 
 #define KIT_ONE_BROKER "brokers: 1, replicationFactor: 1"
 #define KIT_NO_RECORDS "the exporter's filter accepts no record of this load"

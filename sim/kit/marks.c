@@ -2,6 +2,7 @@
 #include "sim/kit/marks.h"
 
 #include "reports/figures.h"
+#include "sim/exporter_host/purge.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
@@ -210,7 +211,12 @@ static void mark_without_proof(struct kit_mark *mark, const struct kit_case *tes
                                const struct kit_target *target, bool is_external) {
     const struct wg_run_result *run = &mark->job.result;
     const char *bypass = excuse_for(run, "tcp-faults", "");
-    if (test->proof.is_optional) {
+    const char *not_purged = excuse_for(run, "exporter-purge", "");
+    if (not_purged != NULL) {
+        bool is_unseen = is_external && target->exporter->contents == NULL &&
+                         strcmp(not_purged, SIM_PURGE_SINK_UNSEEN) == 0;
+        kit_mark_not_tested(mark, not_purged, is_unseen ? LISTS_RECORDS : NULL);
+    } else if (test->proof.is_optional) {
         kit_mark_not_applicable(mark, test->proof.otherwise);
     } else if (test->proof.otherwise != NULL) {
         kit_mark_not_tested(mark, test->proof.otherwise, NULL);

@@ -4,6 +4,7 @@
 
 #include "reports/result_json.h"
 #include "reports/text.h"
+#include "sim/base/capabilities.h"
 
 /* The names of those that the mask takes, or "all". */
 static json_t *names_in(const uint64_t *mask, uint32_t end, const char *(*name_of)(uint8_t)) {
@@ -24,6 +25,16 @@ static json_t *names_in(const uint64_t *mask, uint32_t end, const char *(*name_o
     return names;
 }
 
+static json_t *capabilities_in(uint32_t used) {
+    json_t *names = json_array();
+    for (uint32_t i = 0; i < SIM_CAPABILITY_COUNT; i++) {
+        if ((used >> i & 1) != 0) {
+            json_array_append_new(names, json_string(sim_capability_names[i]));
+        }
+    }
+    return names;
+}
+
 static json_t *describe(const struct cli_bench *bench) {
     const struct kit_traits *traits = &bench->target.traits;
     const struct sim_exporter_options *exporter = bench->target.exporter;
@@ -38,6 +49,7 @@ static json_t *describe(const struct cli_bench *bench) {
                         names_in(&traits->filter.record_types, 64, wg_record_type_name));
     json_object_set_new(info, "value_types",
                         names_in(traits->filter.value_types, WG_VT_NULL, wg_value_type_name));
+    json_object_set_new(info, "capabilities", capabilities_in(traits->capabilities));
     json_object_set_new(info, "fuzzer", json_string(bench->has_libfuzzer ? "libFuzzer" : "seeds"));
     return info;
 }

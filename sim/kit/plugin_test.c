@@ -142,7 +142,11 @@ static void add_other_cases(struct batch *batch) {
             continue;
         }
         struct kit_mark *mark = kit_test_add(test, each->name, each->expected, each->advice);
-        if (!fits) {
+        char *unused = kit_case_unused(each, target);
+        if (unused != NULL) {
+            kit_mark_not_applicable(mark, unused);
+            free(unused);
+        } else if (!fits) {
             kit_mark_not_applicable(mark, each->records != NULL
                                               ? "the exporter gets no generated records"
                                               : "its sink is no simulated service with this fault");
@@ -153,6 +157,9 @@ static void add_other_cases(struct batch *batch) {
         } else if (each->not_for_files && kit_target_has_files(target)) {
             kit_mark_not_applicable(mark, "the exporter writes to local files");
         } else if (test->bench->stopped == 0) {
+            if (each->capability == WG_EXPORTER_CAN_PURGE && batch->count > 0) {
+                run_batch(batch); /* or it might delete their records from a shared server */
+            }
             add_case(batch, each, mark);
         }
     }

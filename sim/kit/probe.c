@@ -22,6 +22,7 @@ static void ask(struct sim_cluster *c, struct kit_traits *traits) {
     struct wg_plugin_call call = {.instance = 1, .kind = WG_PLUGIN_CONFIGURE, .partition = 1};
     struct sim_plugin_outcome outcome;
     sim_plugin_port_call(c->port, 0, &call, 0, sim_cluster_wall_ms(c), &outcome);
+    traits->capabilities = c->port->brokers[0].instances[call.instance]->contract.used;
     for (uint32_t i = 0; i < outcome.returned.action_count; i++) {
         if (outcome.returned.actions[i].kind == WG_PLUGIN_SET_FILTER) {
             traits->filter = outcome.returned.actions[i].filter;

@@ -28,7 +28,9 @@ struct screen {
 
 bool kit_can_screen(const struct kit_target *target) {
     const struct sim_exporter_options *exporter = target->exporter;
+    uint32_t filters = WG_EXPORTER_CAN_ACCEPT_INTENT | WG_EXPORTER_CAN_ACCEPT_RECORD;
     return kit_target_is_in_process(target) && exporter->service == 0 && exporter->url == NULL &&
+           (target->traits.capabilities & filters) == 0 &&
            strstr(exporter->args_json, "${") == NULL;
 }
 
@@ -140,6 +142,7 @@ bool kit_passes_screening(const struct kit_target *target, const struct kit_plan
     port.exporters = &exporter;
     port.exporter_count = port.partition_count = 1;
     port.choices = sim_choices_new(plan->seed);
+    port.zeebe_version = target->source->cluster.version;
     port.fact = take_fact;
     port.ctx = &screen;
     screen.port = sim_plugin_port_new(&port);

@@ -24,6 +24,7 @@ struct kit_traits {
     char name[128], version[64];
     uint32_t abi_major, abi_minor;
     struct wg_record_filter filter;
+    uint32_t capabilities; /* WG_EXPORTER_CAN_ bits of those that it uses when it is configured */
 };
 
 struct kit_target {

@@ -6,6 +6,7 @@
  *
  * Warm-up and convergence are bounded in virtual time. The clock of a scenario starts at the end of
  * warm-up. */
+#include "sim/cluster/contract_checks.h"
 #include "sim/run/phases.h"
 
 #include "sim/faults/active.h"
@@ -47,6 +48,9 @@ void sim_phases_run(struct sim_cluster *c) {
     }
     if (!c->failed_start) {
         sim_plugins_check_sinks(c);
+    }
+    if (!c->failed_start) {
+        sim_contract_checks_finish(c);
     }
     if (c->failed_start) {
         return;

@@ -155,7 +155,7 @@ static void fill_exports(struct sim_cluster *c, struct wg_run_result *r) {
                                        .longest_burst = stats.longest_burst,
                                        .stored = stats.stored,
                                        .stored_again = stats.stored_again};
-        for (uint32_t cause = 0; cause < 8; cause++) {
+        for (uint32_t cause = 0; cause < SIM_DUP_CAUSES; cause++) {
             e->causes[cause] = stats.by_cause[cause];
         }
         fill_record_figures(c, exporter, e, &r->export_figures[i]);
@@ -213,6 +213,16 @@ static void add_counter(struct wg_run_result *r, const char *prefix, const char 
     snprintf(text, sizeof text, "%s%s", prefix, name);
     r->counters = sim_must_realloc(r->counters, (r->counter_count + 1) * sizeof *r->counters);
     r->counters[r->counter_count++] = (struct wg_result_counter){copy_text(text), value};
+}
+
+static void fill_contract_counters(const struct sim_cluster *c, struct wg_run_result *r) {
+    struct sim_contract_counters counters = sim_plugin_port_counters(c->port).contract;
+#define ADD_IF_USED(member, name)                                                                  \
+    if (counters.member > 0) {                                                                     \
+        add_counter(r, "exporter.", name, counters.member);                                        \
+    }
+    SIM_CONTRACT_COUNTERS(ADD_IF_USED)
+#undef ADD_IF_USED
 }
 
 static void add_reached(void *ctx, const char *name, uint64_t count) {
@@ -333,6 +343,7 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
     if (c->plugins.opened_with_metadata > 0) {
         add_counter(r, "exporter.", "openedWithMetadata", c->plugins.opened_with_metadata);
     }
+    fill_contract_counters(c, r);
     fill_storage_counters(c, r);
     add_counter(r, "engine.", "steps", c->steps);
     if (c->assertions > 0) {

@@ -1,6 +1,7 @@
 /* The scenario around a BPMN file that is given in the place of one. The processes that it calls
  * are looked for in the .bpmn files beside it, in the order of their names. */
 #include "sim/base/memory.h"
+#include "sim/os/bpmn_version.h"
 #include "sim/os/files.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/scenario_load.h"
@@ -10,7 +11,6 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#define VERSION_VARIABLE "WAGGLE_BPMN_ZEEBE_VERSION"
 #define NAME_MOST 40u
 #define ID_ROOM (WG_MODEL_GENERAL_NAME_MAX + 1)
 
@@ -20,10 +20,6 @@ struct search {
     char ids[SIM_PROCESSES_MAX][ID_ROOM]; /* those of the file, then those that are called */
     uint32_t count;
 };
-
-void sim_bpmn_set_version(const char *version) { setenv(VERSION_VARIABLE, version, 1); }
-
-const char *sim_bpmn_version(void) { return getenv(VERSION_VARIABLE); }
 
 static bool is_named_bpmn(const char *name) {
     const char *dot = strrchr(name, '.');

@@ -35,7 +35,21 @@ static SIM_TABLE(filter_keys, filter_rows);
         ARG("filter", SIM_SHAPE_BY_READER, 0, NULL,                                                \
             "Record filter; by default all records are exported.", NULL, &filter_keys)
 
-static const struct sim_field recorder_rows[] = {BULK_AND_FILTER};
+static const char *const switch_names[] = {"false", "true"};
+static const struct sim_words switches = {switch_names, SIM_COUNT_OF(switch_names)};
+
+static const struct sim_field ndjson_rows[] = {BULK_AND_FILTER};
+static SIM_TABLE(ndjson_args, ndjson_rows);
+
+static const struct sim_field recorder_rows[] = {
+    BULK_AND_FILTER,
+    ARG("reopen", SIM_SHAPE_BY_READER, 0, &switches,
+        "After a failed write, ask to be reopened and replay what was not flushed (Zeebe 8.10).",
+        "false", NULL),
+    ARG("rewind", SIM_SHAPE_ARG_COUNT, 0, NULL,
+        "Each new instance requests a replay from this many positions back (Zeebe 8.10).", "0",
+        NULL),
+};
 static SIM_TABLE(recorder_args, recorder_rows);
 
 static const char *const mode_names[] = {
@@ -81,8 +95,6 @@ static SIM_TABLE(faulty_args, faulty_rows);
 
 static const char *const strategy_names[] = {"once", "retry", "until-delivered"};
 static const struct sim_words strategies = {strategy_names, SIM_COUNT_OF(strategy_names)};
-static const char *const switch_names[] = {"false", "true"};
-static const struct sim_words switches = {switch_names, SIM_COUNT_OF(switch_names)};
 static const struct sim_field webhook_rows[] = {
     ARG("url", SIM_SHAPE_TEXT, 0, NULL,
         "A path or a full URL on the exporter's sink; defaults to the sink's URL.", NULL, NULL),
@@ -107,7 +119,7 @@ const struct sim_exporter_type sim_exporter_types[] = {
     {"recorder", "Stores every record in the simulated document sink.", &recorder_args},
     {"ndjson",
      "Writes every record as a line of JSON to a file per partition in the run directory.",
-     &recorder_args},
+     &ndjson_args},
     {"faulty", "A recorder with one deliberate bug, which the checkers should detect.",
      &faulty_args},
     {"webhook", "Posts an alert for each new incident, without blocking the other exporters.",

@@ -9,6 +9,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+/* In the order of enum sim_contract_check. */
+static const char *const contract_names[] = {"none", "purge", "strictConfiguration", "context"};
+const struct sim_words sim_contract_words = {contract_names, SIM_COUNT_OF(contract_names)};
+
 static json_t *default_of(const struct wg_property *property) {
     switch (property->kind) {
     case WG_P_INT64:
@@ -135,6 +139,9 @@ void sim_stand_in_dump(uint64_t from, const char *json, FILE *out) {
 void sim_dump_records(const struct sim_scenario *scenario, FILE *out) {
     fputs(scenario->checks_leaks != 0 ? "leaks: check\n" : "", out);
     fputs(scenario->checks_close != 0 ? "close: check\n" : "", out);
+    if (scenario->contract_check != 0) {
+        fprintf(out, "contract: %s\n", contract_names[scenario->contract_check]);
+    }
     if (scenario->max_backlog != 0) {
         fprintf(out, "maxBacklog: %" PRIu64 "\n", scenario->max_backlog);
     }

@@ -92,6 +92,11 @@ static const struct sim_field top_fields[] = {
     {"leaks", sim_read_word, SCENARIO(checks_leaks), 0, 0, false, &leak_words,
      "`check`: use LeakSanitizer to detect memory leaks in shared objects that are not isolated.",
      "ignore", NULL, 0},
+    {"contract", sim_read_word, SCENARIO(contract_check), 0, 0, false, &sim_contract_words,
+     "An additional check of the exporters (docs/reference/exporter-api.md). `purge`: at the end, "
+     "purge must empty the sink. `strictConfiguration`: an unknown argument must be rejected. "
+     "`context`: the brokers have a licence key, which must not be logged.",
+     "none", NULL, 0},
     {"close", sim_read_word, SCENARIO(checks_close), 0, 0, false, &leak_words,
      "`check`: closing an instance that was never opened must succeed, and threads and descriptors "
      "must not grow with each of six instances that one broker process closes.",

@@ -11,11 +11,7 @@
  * the caller, done by the caller in both cases). */
 int sim_scenario_load(const char *path, struct sim_scenario **ret,
                       struct sim_diagnostics *diagnostics);
-/* The Zeebe version of the scenarios that are built around BPMN files; NULL = none was chosen. It
- * is kept in the environment, because worker processes load the same files again. */
-void sim_bpmn_set_version(const char *version);
-const char *sim_bpmn_version(void);
-/* Loads from memory; relative paths inside are relative to the folder of `path`. */
+/* The same from memory; relative paths inside are relative to the folder of `path`. */
 int sim_scenario_parse(const char *path, const char *text, size_t len, struct sim_scenario **ret,
                        struct sim_diagnostics *diagnostics);
 void sim_scenario_free(struct sim_scenario *scenario);

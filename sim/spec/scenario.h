@@ -329,6 +329,7 @@ struct sim_scenario {
     uint32_t stand_in_count;
     uint32_t checks_leaks;
     uint32_t checks_close;
+    uint32_t contract_check; /* enum sim_contract_check */
     uint64_t max_backlog;  /* records; 0 = no limit */
     uint32_t brief_verify; /* `verify: brief` */
     bool budget_exceed; /* budget: exceed */

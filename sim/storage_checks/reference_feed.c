@@ -186,7 +186,7 @@ static bool deliver(struct director *d, wg_partition_id p, const struct wg_recor
         while (instance->result == WG_PLUGIN_PENDING && fire_timer(d, limit)) {
         }
         if (instance->result != WG_PLUGIN_FAILED) {
-            return instance->result == WG_PLUGIN_OK;
+            return instance->result != WG_PLUGIN_PENDING;
         }
         sim_proxies_grant_time(d->port);
         let_pass(d, BACK_OFF);
@@ -225,10 +225,11 @@ static enum sim_feed_end feed_partition(struct director *d, wg_partition_id p) {
         }
         struct wg_record record = feed->records[i]->record;
         record.source_position += record.source_position > 0 ? shift_of(d, p) : 0;
-        last = record.position += shift_of(d, p);
+        record.position += shift_of(d, p);
         if (!deliver(d, p, &record)) {
             return SIM_FEED_REJECTED;
         }
+        last = d->instances[p].result == WG_PLUGIN_FILTERED ? last : record.position;
         let_pass(d, is_varied(d) && i % pause_every == 2 ? 5 * WG_SECOND : 0);
     }
     await_acknowledgement(d, p, last);
@@ -360,6 +361,8 @@ static enum sim_feed_end direct(const struct sim_feed_options *options) {
     }
     port.exporters = options->hosted;
     port.exporter_count = 1;
+    port.zeebe_version = alone.cluster.version;
+    port.has_license_key = alone.contract_check == SIM_CHECK_CONTEXT;
     port.fact = drop_fact;
     port.fail = note_failure;
     port.wake = wake;

@@ -73,6 +73,10 @@ static bool tell_open(struct sim_trail *trail, const struct sim_fact *fact) {
 
 static bool tell_return(struct sim_trail *trail, const struct sim_fact *fact) {
     bool failed = (fact->c & 0xff) == WG_PLUGIN_FAILED;
+    if ((fact->c & 0xff) == WG_PLUGIN_FILTERED) {
+        return tell(trail, WG_NODE_NONE,
+                    wg_phrase("The filter of %s rejected the record", id_of(trail, fact->b)));
+    }
     trail->brokers[fact->node].in_memory = !failed && trail->moments->focus->exporter >= 0;
     return failed &&
            tell(trail, WG_NODE_NONE, wg_phrase(

@@ -2,6 +2,7 @@
 #include "sim/sweep/selection.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
+#include "sim/os/bpmn_version.h"
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/exporter_files.h"
@@ -107,8 +108,8 @@ static bool check_version(const struct sim_scenario *scenario) {
     if (wanted == NULL || strcmp(wanted, own) == 0) {
         return true;
     }
-    cli_usage_error("--zeebe-version applies only to BPMN files, and %s is a scenario for Zeebe %s: "
-                    "set its cluster.version instead",
+    cli_usage_error("--zeebe-version applies only to BPMN files, and %s is a scenario for Zeebe "
+                    "%s: set its cluster.version instead",
                     scenario->path, own);
     return false;
 }

@@ -1,8 +1,100 @@
 """The exporter contract of each version of Zeebe, and --zeebe-version."""
 
-from bench import ROOT, Bench, cases
+import sys
+
+from bench import ROOT, Bench, built, cases
 
 LOAN = ROOT / "scenarios/processes/loan.bpmn"
+SOURCE = ROOT / "tests/kit/contract.c"
+CASES = "accept-intent,accept-record,replay,reopen,strict-configuration,context,purge"
+# The case that catches each bug, and the invariant.
+BUGS = {
+    "drops-old": ("accept-record", "exporter-filter"),
+    "replays-late": ("replay", "plugin-contract"),
+    "forgets-batch": ("reopen", "ack-soundness"),
+    "lax": ("strict-configuration", "plugin-contract"),
+    "logs-key": ("context", "plugin-contract"),
+    "purges-nothing": ("purge", "exporter-purge"),
+    "purge-needs-open": ("purge", "exporter-purge"),
+    "purges-once": ("purge", "exporter-purge"),
+}
+
+
+def program(args=""):
+    return (
+        *("--args", f'{{ file: "${{run.folder}}/records", {args} }}'),
+        *("--", sys.executable, ROOT / "tests/kit/contract_program.py"),
+    )
+
+
+class Contract(Bench):
+    def marks(self, code, version, only, *words):
+        words = ("--zeebe-version", version, "--only", only, "--leaks", "ignore", *words)
+        return {one["name"]: one for one in self.json(code, "plugin", "test", *words)["situations"]}
+
+    def verdicts(self, *words):
+        return {one["verdict"] for one in self.marks(0, "8.10", CASES, *words).values()}
+
+    def run_once(self, code, version, args, more=""):
+        cluster = f'version: "{version}", brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB'
+        path = self.scenario(f'path: "{built(SOURCE)}", args: {{ {args} }}', more, cluster)
+        return self.json(code, "run", path, "--seed", 1)["runs"][0]
+
+    def test_a_correct_plugin_passes_in_process_and_isolated(self):
+        self.assertEqual(self.verdicts(built(SOURCE)), {"passed"})
+        isolated = self.scenario(f'path: "{built(SOURCE)}", isolate: process')
+        self.assertEqual(self.verdicts(isolated), {"passed"})
+
+    def test_each_planted_bug_fails_its_case(self):
+        for bug, (name, invariant) in BUGS.items():
+            with self.subTest(bug):
+                mark = self.marks(1, "8.10", name, built(SOURCE), "--args", f"bug: {bug}")[name]
+                self.assertEqual(mark["invariant"], invariant)
+                self.assertIn("blame: plugin", mark["happened"])
+
+    def test_a_correct_program_passes_and_its_purge_is_checked_in_its_storage(self):
+        contents = ("--contents", 'cat "${run.folder}/records"')
+        self.assertEqual(self.verdicts(*contents, *program()), {"passed"})
+        mark = self.marks(1, "8.10", "purge", *contents, *program("bug: own-partition"))["purge"]
+        self.assertIn("still holds records", mark["happened"])
+        mark = self.marks(4, "8.10", "purge", *program())["purge"]
+        self.assertEqual((mark["applies"], mark["option"]), (True, "--contents COMMAND"))
+
+    def test_a_case_is_skipped_if_the_exporter_or_the_version_lacks_its_capability(self):
+        for mark in self.marks(4, "8.10", CASES, "faulty").values():
+            self.assertRegex(mark["happened"], "^the exporter (does not|did not|re\\w+ no)")
+        marks = self.marks(4, "8.6", "purge,reopen", "recorder")
+        self.assertIn("--zeebe-version 8.8 tests it", marks["purge"]["happened"])
+        self.assertIn("--zeebe-version 8.10 tests it", marks["reopen"]["happened"])
+
+    def test_an_older_version_ignores_capabilities_and_says_so(self):
+        outage = "faults: [{ at: 3s, fault: sink.down, for: 3s }]"
+        newer = {"acceptRecord", "requestReplay", "reopen", "strictConfiguration", "context"}
+        for version, missing in ("8.6", newer | {"acceptIntent"}), ("8.8", newer), ("8.10", set()):
+            run = self.run_once(0, version, "mode: tolerant from-start", outage)
+            self.assertEqual({entry["check"] for entry in run.get("not_checked", [])}, missing)
+            self.assertEqual("exporter.reopens" in run["counters"], version == "8.10")
+
+    def test_an_exporter_that_relies_on_a_missing_filter_is_not_blamed(self):
+        violations = self.run_once(1, "8.6", "")["violations"]
+        self.assertEqual({each["blame"] for each in violations}, {"configuration"})
+        self.assertIn("acceptIntent needs Zeebe 8.8", violations[0]["message"])
+
+    def test_an_unknown_argument_stops_only_a_broker_of_8_10(self):
+        words = ("plugin", "info", built(SOURCE), "--args", "typo: 1", "--zeebe-version")
+        self.assertIn("strictConfiguration", self.waggle(0, *words, "8.9").stdout)
+        self.assertIn('unknown argument "typo"', self.waggle(2, *words, "8.10").stderr)
+
+    def test_a_replay_has_its_own_cause_and_is_refused_after_compaction(self):
+        restart = "faults: [{ at: 5s, fault: broker.stop, target: all, for: 1s }]\n"
+        snapshot = "steps: [{ at: 4s, do: takeSnapshot }]"
+        run = self.run_once(0, "8.10", "mode: from-start", restart + snapshot.replace("4s", "1s"))
+        self.assertGreater(run["duplicates"][0]["causes"]["replay"], 0)
+        self.assertNotIn("exporter.replaysRefused", run["counters"])
+        restart, snapshot = restart.replace("5s", "30s"), snapshot.replace("4s", "20s")
+        run = self.run_once(0, "8.10", "mode: from-start", restart + snapshot)
+        self.assertEqual(run["duplicates"][0]["causes"]["replay"], 0)
+        self.assertEqual(run["counters"]["exporter.replaysRefused"], 1)
 
 
 class VersionOption(Bench):

@@ -22,6 +22,8 @@
  *   0.2  host->complete; PENDING has a meaning
  *   0.3  an instance whose open failed may be opened again; host->skip
  *   0.4  host->http, http_start, http_take, metric
+ *   0.5  the contract of Zeebe 8.8 to 8.10: host->capabilities and what follows it;
+ *        plugin->accept_record and purge; REOPEN; the last members of a record
  * This header stands alone and is valid C and C++. */
 #ifndef WAGGLE_EXPORTER_H
 #define WAGGLE_EXPORTER_H
@@ -33,7 +35,7 @@ extern "C" {
 #endif
 
 #define WG_EXPORTER_ABI_MAJOR 0u
-#define WG_EXPORTER_ABI_MINOR 4u
+#define WG_EXPORTER_ABI_MINOR 5u
 #define WG_EXPORTER_SYMBOL "waggle_exporter"
 
 /* Bytes or UTF-8 text, not NUL-terminated. */
@@ -49,6 +51,28 @@ struct wg_exporter_str {
                                  because Zeebe does, and reports it */
 #define WG_EXPORTER_PENDING 3 /* only export_record: the answer comes with host->complete, from a
                                  timer; until then no exporter of the partition gets a record */
+#define WG_EXPORTER_REOPEN 4 /* since 0.5, only export_record: as RETRY, but first this instance is
+                                closed and opened again. Its timers, HTTP exchanges and unflushed
+                                writes to the host's sink end with the close. Records that it had
+                                accepted come again only if it requests a replay */
+#define WG_EXPORTER_FILTERED 5 /* since 0.5, only accept_record */
+
+/* Capabilities: parts of the contract that only newer versions of Zeebe have. A plugin may use all
+ * of them with any version. The host then acts like a broker without that capability, as described
+ * below, and tells the user which version has it. */
+#define WG_EXPORTER_CAN_ACCEPT_INTENT 0x01u  /* without it, accept_intents has no effect */
+#define WG_EXPORTER_CAN_PURGE 0x02u          /* ... purge is never called */
+#define WG_EXPORTER_CAN_ACCEPT_RECORD 0x04u  /* ... accept_record is never called */
+#define WG_EXPORTER_CAN_REQUEST_REPLAY 0x08u /* ... request_replay refuses */
+#define WG_EXPORTER_CAN_REOPEN 0x10u         /* ... REOPEN counts as RETRY */
+#define WG_EXPORTER_CAN_STRICT_ARGS 0x20u    /* ... strict_args has no effect */
+#define WG_EXPORTER_CAN_CONTEXT 0x40u        /* ... context knows only the version */
+
+/* Keys of host->context. */
+#define WG_EXPORTER_ZEEBE_VERSION 0u /* such as "8.10" */
+#define WG_EXPORTER_CLUSTER_ID 1u
+#define WG_EXPORTER_PHYSICAL_TENANT_ID 2u
+#define WG_EXPORTER_LICENSE_KEY 3u
 
 /* One record. Numbers are Zeebe's wire values (record type, value type, intent, ...). */
 struct wg_exporter_record {
@@ -68,6 +92,12 @@ struct wg_exporter_record {
     struct wg_exporter_str rejection_reason;
     struct wg_exporter_str value; /* MessagePack map */
     const void *host_record;      /* opaque; for host->record_json */
+    /* Since 0.5. Records of older versions of Zeebe have none of these. */
+    int64_t batch_operation_reference; /* -1 = none */
+    int32_t request_channel_type;      /* -1 = none */
+    uint32_t reserved;
+    struct wg_exporter_str agent; /* MessagePack map; empty = none */
+    struct wg_exporter_str request_tool_name;
 };
 
 struct wg_exporter_ctx; /* the host's side of one instance */
@@ -202,6 +232,26 @@ struct wg_exporter_host {
      * instances of this exporter share. A name is up to 63 letters, digits, "_", "." and "-"; a run
      * has up to 256; `more` is not negative. */
     void (*metric)(struct wg_exporter_ctx *, struct wg_exporter_str name, int64_t more);
+    /* Since 0.5. Any call. The WG_EXPORTER_CAN_ bits of this broker. During an upgrade, brokers
+     * differ. */
+    uint32_t (*capabilities)(struct wg_exporter_ctx *);
+    /* Since 0.5. Any call. Declares that the plugin would use these capabilities, so that the user
+     * learns of a missing one that the plugin works around. */
+    void (*uses)(struct wg_exporter_ctx *, uint32_t capabilities);
+    /* Since 0.5. Any call. The text for a key; empty if the broker has none. */
+    struct wg_exporter_str (*context)(struct wg_exporter_ctx *, uint32_t key);
+    /* Since 0.5. Only in configure. Of that value type (below 256) the instance takes only these
+     * intents: bit n accepts number n. Intents from 64 on pass only a mask with all bits. */
+    int32_t (*accept_intents)(struct wg_exporter_ctx *, uint32_t value_type, uint64_t intents);
+    /* Since 0.5. Only in configure. Declares that unknown args are an error, and names those that
+     * it has found (empty = none). RETRY: there is one, and configure fails whatever it returns. */
+    int32_t (*strict_args)(struct wg_exporter_ctx *, struct wg_exporter_str unknown);
+    /* Since 0.5. Only in open. OK = all records after `position` (-1 = the whole log) come again,
+     * even acknowledged ones, provided that open succeeds. RETRY = refused, because some of them
+     * have been compacted; nothing changes. The stored position stays where it is. */
+    int32_t (*request_replay)(struct wg_exporter_ctx *, int64_t position);
+    /* Since 0.5. Only in purge. Deletes all documents of this exporter id from the host's sink. */
+    int32_t (*sink_clear)(struct wg_exporter_ctx *);
 };
 
 /* What a plugin offers. Every function gets the instance that create() made. */
@@ -234,6 +284,15 @@ struct wg_exporter_plugin {
      * calls neither. Later versions of Zeebe 8.6 also close instances that were never opened (quirk
      * unopened-exporters-are-closed). */
     int32_t (*close)(void *instance);
+    /* Since 0.5. May be NULL. The last filter, called before each export_record and with the same
+     * host functions. OK = export it. FILTERED = it is skipped like a record that the filter of
+     * configure rejects. Anything else counts as the result of export_record. */
+    int32_t (*accept_record)(void *instance, const struct wg_exporter_record *record);
+    /* Since 0.5. May be NULL. Deletes all that this exporter has stored, in all partitions, but
+     * keeps schemas; it may be repeated. The instance gets configure, purge and close, but no open.
+     * Of the functions for running instances, purge and that close may use now_ms, spend,
+     * sink_flush and sink_clear. */
+    int32_t (*purge)(void *instance);
 };
 
 /* The exported symbol: the plugin's description, or NULL if it cannot work with this host. */

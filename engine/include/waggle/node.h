@@ -169,7 +169,8 @@ enum wg_plugin_call_kind {
     WG_PLUGIN_EXPORT,
     WG_PLUGIN_TIMER,
     WG_PLUGIN_CLOSE,
-    WG_PLUGIN_DESTROY /* no return event: the instance is gone */
+    WG_PLUGIN_DESTROY, /* no return event: the instance is gone */
+    WG_PLUGIN_PURGE    /* never made by a director */
 };
 
 /* The director never calls a plugin: it asks for a call and waits for WG_EVENT_PLUGIN_RETURNED
@@ -184,17 +185,23 @@ struct wg_plugin_call {
     uint32_t timer;                 /* TIMER only */
     wg_position last_position;      /* the container's position at the time of the call */
     struct wg_bytes metadata;       /* stored metadata (OPEN, TIMER); empty = none */
+    wg_position compacted_to;       /* OPEN only: the log has all records after this position */
 };
 
-/* PENDING: of EXPORT only; the result comes as an action COMPLETE of a later call. */
-enum wg_plugin_result { WG_PLUGIN_OK, WG_PLUGIN_FAILED, WG_PLUGIN_PENDING };
+/* PENDING: of EXPORT only; the result comes as an action COMPLETE of a later call.
+ * FILTERED: of EXPORT only; the exporter's acceptRecord has rejected the record. */
+enum wg_plugin_result { WG_PLUGIN_OK, WG_PLUGIN_FAILED, WG_PLUGIN_PENDING, WG_PLUGIN_FILTERED };
 
 enum wg_plugin_action_kind {
     WG_PLUGIN_ACK,          /* position, metadata */
     WG_PLUGIN_SET_FILTER,   /* filter */
     WG_PLUGIN_SCHEDULE,     /* timer, delay */
     WG_PLUGIN_CANCEL_TIMER, /* timer */
-    WG_PLUGIN_COMPLETE      /* position, result: of the record whose export returned PENDING */
+    WG_PLUGIN_COMPLETE,     /* position, result: of the record whose export returned PENDING */
+    /* The host passes these on only if the broker's version has them. */
+    WG_PLUGIN_REJECT_INTENTS, /* value_type, intents; of CONFIGURE */
+    WG_PLUGIN_REPLAY,         /* position; of OPEN */
+    WG_PLUGIN_REOPEN          /* of an EXPORT that has failed */
 };
 
 /* Which records an exporter takes: both masks must accept. */
@@ -203,12 +210,20 @@ struct wg_record_filter {
     uint64_t value_types[4]; /* bit n accepts value type n (0..255) */
 };
 
+/* `rejected` has a bit for each intent of one value type. Intents without a bit pass only if no
+ * intent is rejected. */
+static inline bool wg_intent_passes(uint64_t rejected, uint8_t intent) {
+    return intent < 64 ? (rejected >> intent & 1) == 0 : rejected == 0;
+}
+
 /* What the plugin did during the call, in order. */
 struct wg_plugin_action {
     uint8_t kind;   /* enum wg_plugin_action_kind */
     uint8_t result; /* COMPLETE: WG_PLUGIN_OK or WG_PLUGIN_FAILED */
     bool has_metadata;
+    uint8_t value_type;
     uint32_t timer;
+    uint64_t intents;
     wg_time delay;
     wg_position position;
     struct wg_bytes metadata; /* borrowed until the step returns */

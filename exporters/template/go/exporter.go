@@ -139,7 +139,7 @@ func main() {
 		switch c.Do {
 		case "configure":
 			exporters[c.Instance] = &exporter{Batch: 1}
-			outcome["features"] = []string{"instances"}
+			outcome["features"] = []string{"instances", "purge"}
 			err = exporters[c.Instance].configure(c)
 		case "open": // on the leader, before the first record: connect to your sink here
 		case "export":
@@ -148,6 +148,8 @@ func main() {
 			exporters[c.Instance].timer(c)
 		case "close":
 			err = exporters[c.Instance].flush(c)
+		case "purge": // since Zeebe 8.8, without open: delete the records of all partitions
+			c.act(object{"do": "clear"})
 		case "destroy":
 			delete(exporters, c.Instance)
 		}

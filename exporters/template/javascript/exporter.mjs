@@ -49,6 +49,11 @@ class Exporter {
     await this.flush(call);
   }
 
+  /** Since Zeebe 8.8: deletes the records of all partitions. `open` is not called first. */
+  purge(call) {
+    call.do("clear");
+  }
+
   async flush(call) {
     if (this.pending.size > 0) {
       await this.store(call);
@@ -122,7 +127,7 @@ async function main() {
     const outcome = { result: "ok" };
     if (what === "configure") {
       exporters.set(instance, new Exporter());
-      outcome.features = ["instances"];
+      outcome.features = ["instances", "purge"];
     }
     try {
       await (what === "destroy" ? exporters.delete(instance) : exporters.get(instance)[what](call));

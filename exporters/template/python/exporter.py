@@ -68,6 +68,10 @@ class Exporter:
     def close(self, call: Call) -> None:
         self.flush(call)
 
+    def purge(self, call: Call) -> None:
+        """Since Zeebe 8.8: deletes the records of all partitions. `open` is not called first."""
+        call.do("clear")
+
     def flush(self, call: Call) -> None:
         if self.pending:
             self.store(call)
@@ -94,7 +98,7 @@ def main() -> None:
         outcome: Json = {"result": "ok"}
         if what == "configure":
             exporters[instance] = Exporter()
-            outcome["features"] = ["instances"]
+            outcome["features"] = ["instances", "purge"]
         try:
             if what == "destroy":
                 del exporters[instance]

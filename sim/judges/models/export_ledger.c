@@ -20,6 +20,7 @@ void judge_ledger_init(struct judge_ledger *ledger, uint32_t brokers) {
     judge_bits_init(&ledger->vouched);
     judge_bits_init(&ledger->passed_over);
     judge_bits_init(&ledger->owed);
+    judge_bits_init(&ledger->filtered);
     judge_tally_init(&ledger->tally);
     ledger->brokers = brokers;
     ledger->digests.elem = sizeof(uint32_t);
@@ -39,6 +40,8 @@ void judge_ledger_free(struct judge_ledger *ledger) {
     judge_bits_free(&ledger->vouched);
     judge_bits_free(&ledger->passed_over);
     judge_bits_free(&ledger->owed);
+    judge_bits_free(&ledger->filtered);
+    free(ledger->rejected_intents);
     judge_tally_free(&ledger->tally);
     judge_deque_free(&ledger->stale_rows.positions);
     for (uint32_t i = 0; i < ledger->brokers; i++) {
@@ -78,6 +81,7 @@ void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t ex
         judge_deque_pop_back(&ledger->digests, ledger->digests.count - (uint32_t)kept);
     }
     judge_bits_cut(&ledger->owed, (uint64_t)last + 1);
+    judge_bits_cut(&ledger->filtered, (uint64_t)last + 1);
     judge_stale_rows_restored(&ledger->stale_rows, last);
     judge_holdings_cut(&ledger->holdings, last);
     judge_tally_log_restored(&ledger->tally, last);
@@ -123,12 +127,21 @@ bool judge_ledger_accepts(const struct judge_ledger *ledger, uint8_t record_type
     return type && (ledger->filter.value_types[value_type / 64] >> (value_type % 64) & 1) != 0;
 }
 
+__attribute__((noinline))
+static bool passes_newer_filters(const struct judge_ledger *ledger,
+                                 const struct judge_canon_record *record, wg_position position) {
+    return !judge_bits_get(&ledger->filtered, (uint64_t)position) &&
+           (ledger->rejected_intents == NULL ||
+            wg_intent_passes(ledger->rejected_intents[record->value_type], record->intent));
+}
+
 /* Whether the exporter is to get that committed record. */
 static bool takes(const struct sim_judges *b, wg_partition_id p, const struct judge_ledger *ledger,
                   wg_position position) {
     const struct judge_canon_record *record = judge_canon_record(judge_canon(b, p), position);
     return record != NULL && !judge_skips(b, position) &&
-           judge_ledger_accepts(ledger, record->record_type, record->value_type);
+           judge_ledger_accepts(ledger, record->record_type, record->value_type) &&
+           (!ledger->filters_more || passes_newer_filters(ledger, record, position));
 }
 
 bool judge_ledger_takes(const struct sim_judges *b, wg_partition_id p,
@@ -311,6 +324,43 @@ void judge_ledger_filter(struct sim_judges *b, const struct sim_fact *fact) {
     judge_ledger_advance(b, fact->partition, (uint32_t)fact->b);
 }
 
+void judge_ledger_broker_start(struct sim_judges *b, const struct sim_fact *fact) {
+    for (uint32_t i = 0; fact->d > 0 && i < b->partition_count * b->exporter_count; i++) {
+        b->ledgers[i].may_refilter = true;
+    }
+}
+
+void judge_ledger_contract(struct sim_judges *b, const struct sim_fact *fact) {
+    struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->b);
+    if (fact->c == SIM_CONTRACT_INTENTS) {
+        if (ledger->rejected_intents == NULL) {
+            ledger->rejected_intents = sim_must_zeros((UINT8_MAX + 1) * sizeof(uint64_t));
+        }
+        ledger->filters_more = true;
+        ledger->rejected_intents[fact->d] |= *(const uint64_t *)fact->ptr;
+        judge_ledger_advance(b, fact->partition, (uint32_t)fact->b);
+    } else if (fact->c == SIM_CONTRACT_REPLAY_GRANTED) {
+        struct judge_slot *slot = slot_of(b, fact->node, ledger, fact->a);
+        if (!slot->has_requested || (wg_position)fact->d < slot->requested) {
+            slot->requested = (wg_position)fact->d;
+        }
+        slot->has_requested = true;
+    }
+}
+
+/* A replay that was granted begins if the open succeeds. */
+__attribute__((noinline))
+static void end_open(struct judge_slot *slot, bool has_succeeded) {
+    wg_position had = judge_slot_had(slot);
+    had = slot->last_ok >= slot->replay_to && slot->stored > had ? slot->stored : had;
+    if (slot->has_requested && has_succeeded && slot->requested < had) {
+        slot->replay_to = had > slot->replay_to ? had : slot->replay_to;
+        slot->replay_from = slot->last_ok = slot->requested;
+    }
+    slot->has_requested = false;
+    slot->ended = slot->ended && !has_succeeded; /* it may have been reopened */
+}
+
 /* Who holds up whom: an instance answers each call but destroy. */
 static void note_call(struct sim_judges *b, const struct sim_fact *fact) {
     struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->b);
@@ -327,6 +377,7 @@ static void note_answer(struct sim_judges *b, const struct sim_fact *fact) {
     uint64_t result = fact->c & 0xff;
     uint64_t kind = fact->c >> 8;
     struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->b);
+    bool is_reopened = ledger->slots[fact->node].ended; /* then its export is still failing */
     wg_time began = ledger->slots[fact->node].call_began; /* other brokers call meanwhile */
     began = began != 0 ? began : ledger->called_at;
     if (began != 0 && fact->at - began >= JUDGE_LONG_CALL) {
@@ -343,7 +394,8 @@ static void note_answer(struct sim_judges *b, const struct sim_fact *fact) {
             ledger->rejections = again ? ledger->rejections + 1 : 1;
             ledger->rejected = (wg_position)fact->d;
         }
-    } else if (result == WG_PLUGIN_OK && (kind == WG_PLUGIN_OPEN || kind == WG_PLUGIN_EXPORT)) {
+    } else if (result != WG_PLUGIN_PENDING &&
+               (kind == WG_PLUGIN_EXPORT || (kind == WG_PLUGIN_OPEN && !is_reopened))) {
         ledger->refused_at = 0;
     }
 }
@@ -393,7 +445,7 @@ static struct judge_slot *running_slot(const struct sim_judges *b, wg_node_id no
  * is for it. */
 static wg_position read_past(const struct sim_judges *b, wg_partition_id p, uint32_t exporter,
                              struct judge_slot *slot) {
-    wg_position had = slot->last_ok > slot->start ? slot->last_ok : slot->start;
+    wg_position had = judge_slot_had(slot);
     return clear_up_to(b, p, judge_ledger(b, p, exporter), slot, had > 0 ? had : 0);
 }
 
@@ -413,7 +465,8 @@ wg_position judge_ledger_earned(const struct sim_judges *b, wg_node_id node, wg_
         clear_up_to(b, p, judge_ledger(b, p, exporter), own, told > 0 ? told : 0);
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
         struct judge_slot *slot = running_slot(b, node, p, e);
-        wg_position read = slot == NULL || e == exporter ? earned : read_past(b, p, e, slot);
+        bool holds_up = slot != NULL && (e != exporter || slot->last_ok < slot->replay_to);
+        wg_position read = holds_up ? read_past(b, p, e, slot) : earned;
         earned = read < earned ? read : earned;
     }
     return earned > told && earned > own->passed ? earned : told;
@@ -576,12 +629,46 @@ static void deliver(struct sim_judges *b, const struct sim_fact *fact,
     }
 }
 
+/* A record that some instance has accepted stays owed: the filter may know that it is stored. */
+__attribute__((noinline))
+static void note_filtered(struct sim_judges *b, const struct sim_fact *fact) {
+    struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->b);
+    wg_position position = (wg_position)fact->d;
+    if (is_nonsense(b, fact->partition, position)) {
+        return;
+    }
+    struct judge_delivery filtered = {.node = fact->node,
+                                      .partition = fact->partition,
+                                      .exporter = (uint32_t)fact->b,
+                                      .position = position,
+                                      .duplicate = judge_bits_get(&ledger->delivered, fact->d) &&
+                                                   !ledger->may_refilter,
+                                      .slot = slot_of(b, fact->node, ledger, fact->a)};
+    judge_tell_filtered(b, &filtered);
+    filtered.slot->last_ok = position;
+    if (!filtered.duplicate) {
+        ledger->filters_more = true;
+        judge_bits_set(&ledger->filtered, fact->d);
+        judge_bits_set(&ledger->passed_over, fact->d);
+        judge_ledger_advance(b, fact->partition, (uint32_t)fact->b);
+    } else if (b->setup->exporter_told != NULL && b->setup->exporter_told[fact->b] &&
+               !judge_bits_get(&ledger->passed_over, fact->d)) {
+        judge_bits_set(&ledger->owed, fact->d);
+    }
+}
+
 void judge_ledger_return(struct sim_judges *b, const struct sim_fact *fact) {
     note_answer(b, fact);
+    if (fact->c >> 8 == WG_PLUGIN_OPEN) {
+        struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->b);
+        end_open(&ledger->slots[fact->node], (fact->c & 0xff) == WG_PLUGIN_OK);
+    }
     if (fact->c >> 8 != WG_PLUGIN_EXPORT) {
         return;
     }
-    if ((fact->c & 0xff) == WG_PLUGIN_OK) {
+    if ((fact->c & 0xff) == WG_PLUGIN_FILTERED) {
+        note_filtered(b, fact);
+    } else if ((fact->c & 0xff) == WG_PLUGIN_OK) {
         deliver(b, fact, judge_ledger(b, fact->partition, (uint32_t)fact->b));
     } /* an attempt that failed is no delivery; what is PENDING is answered by another return */
 }

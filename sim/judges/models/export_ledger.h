@@ -50,8 +50,19 @@ struct judge_slot {
     wg_position looked_from, looked_for;
     uint32_t rank;        /* the director's how-manieth it was to be opened; 0 = not opened */
     struct judge_repeats repeats;
+    /* A replay: it gets the records after `replay_from` again, up to `replay_to` (0 = none), and
+     * `last_ok` has gone back. */
+    wg_position replay_from, replay_to;
+    bool has_requested; /* one after `requested`, in the open call that is going on */
+    wg_position requested;
     wg_position earlier_progress; /* judge_slot_progress of the instance before it */
 };
+
+/* The last record that the instance will not get, or not again. */
+static inline wg_position judge_slot_had(const struct judge_slot *slot) {
+    return slot->last_ok > slot->start || slot->last_ok < slot->replay_to ? slot->last_ok
+                                                                          : slot->start;
+}
 
 /* How far the instance that opened last on this broker has come. */
 static inline wg_position judge_slot_progress(const struct judge_slot *slot) {
@@ -63,6 +74,10 @@ static inline wg_position judge_slot_progress(const struct judge_slot *slot) {
 
 struct judge_ledger {
     struct wg_record_filter filter;
+    bool filters_more;          /* than by types: by intent or by record */
+    bool may_refilter;          /* a broker was upgraded, so acceptRecord may decide differently */
+    uint64_t *rejected_intents; /* by value type; may be NULL */
+    struct judge_bits filtered; /* by acceptRecord; never forgotten */
     struct judge_bits delivered, durable;
     struct judge_bits passed_over; /* by the exporter: not for its sink */
     bool uses_sink;                /* it has given something to the simulated one */
@@ -141,6 +156,8 @@ void judge_ledger_sink_restored(struct sim_judges *b, const struct sim_fact *fac
 
 /* Handlers. */
 void judge_ledger_filter(struct sim_judges *b, const struct sim_fact *fact);
+void judge_ledger_broker_start(struct sim_judges *b, const struct sim_fact *fact);
+void judge_ledger_contract(struct sim_judges *b, const struct sim_fact *fact);
 /* sim_judges_refuser */
 int32_t judge_ledger_refuser(const struct sim_judges *b, wg_partition_id p);
 void judge_ledger_call(struct sim_judges *b, const struct sim_fact *fact);

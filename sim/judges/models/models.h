@@ -16,6 +16,7 @@
 #include "sim/judges/models/finished_log.h"
 #include "sim/judges/models/kept_logs.h"
 #include "sim/judges/models/links.h"
+#include "sim/judges/models/missing_capabilities.h"
 #include "sim/judges/models/quiet_time.h"
 #include "sim/judges/models/replicas.h"
 #include "sim/judges/models/stored_backups.h"
@@ -23,7 +24,7 @@
 #include "sim/judges/paths.h"
 
 #define JUDGE_BLAMES 5u /* enum sim_blame */
-#define JUDGE_MOST_RULES 64u
+#define JUDGE_MOST_RULES 80u
 
 struct judge_filed {
     uint32_t count;
@@ -65,6 +66,7 @@ struct sim_judges {
     uint32_t violation_count, violation_cap;
     struct judge_deque not_checked; /* struct sim_not_checked */
     uint8_t *backlog_excused; /* by partition - 1: who else is to blame, + 1; 0 = nobody */
+    struct judge_missing *missing; /* by exporter; NULL = no capability was missing */
     bool finished;
     struct judge_deque heard; /* struct judge_heard (restored.h) */
     bool goes_back;           /* to a checkpoint: whatever judges hear now was judged before */

@@ -12,6 +12,9 @@ static uint32_t cause_of(const struct judge_ledger *ledger, const struct judge_d
     if (delivery->position <= slot->last_ok) {
         return SIM_DUP_UNEXPLAINED; /* a retry comes only where the attempt failed: no delivery */
     }
+    if (delivery->position <= slot->replay_to) {
+        return SIM_DUP_REPLAY;
+    }
     if (slot->has_start && delivery->position <= slot->start) {
         return SIM_DUP_UNEXPLAINED;
     }
@@ -45,8 +48,9 @@ const struct judge_rule judge_duplicates_rule = {
     .id = "duplicates",
     .demand =
         "A record is delivered again only if a new director started at an earlier position, after "
-        "a failover, a restart, a power loss, a restore or a received snapshot. Even then only "
-        "records above that position are repeated, in order and once each.",
+        "a failover, a restart, a power loss, a restore or a received snapshot, or if the "
+        "exporter requested a replay. Even then only records above that position are repeated, in "
+        "order and once each.",
     .scope = "All successful export calls. A retry after a failed call is not a duplicate.",
     .on = {.delivery = on_delivery},
 };

@@ -112,7 +112,7 @@ static void on_return(struct sim_judges *b, const struct sim_fact *fact) {
     if ((fact->c & 0xff) == WG_PLUGIN_PENDING || turns->position != (wg_position)fact->d) {
         return;
     }
-    if ((fact->c & 0xff) == WG_PLUGIN_OK) {
+    if ((fact->c & 0xff) != WG_PLUGIN_FAILED) {
         turns->failures = 0;
     } else {
         turns->failures++;
@@ -133,7 +133,7 @@ const struct judge_rule judge_export_order_rule = {
         "An exporter instance receives each record once, in ascending order of position. Exporters "
         "are called in a fixed order. After a failed call, the same record is retried with the "
         "same exporter first, unless the exporter has acknowledged it in the meantime.",
-    .scope = "Each exporter director on each broker separately.",
+    .scope = "Each exporter director on each broker separately. A replay restarts the order.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct turns),
     .on = {.fact[SIM_FACT_PLUGIN_CALL] = on_call,

@@ -13,7 +13,7 @@
  * Memory: 24 bytes per broker, partition and exporter. */
 #include "sim/judges/rule.h"
 
-enum stage { FRESH, CONFIGURED, OPENING, NOT_OPENED, OPENED, CLOSED };
+enum stage { FRESH, CONFIGURED, OPENING, NOT_OPENED, OPENED, CLOSED, TO_CLOSE, TO_REOPEN };
 
 struct life {
     uint64_t instance, incarnation;
@@ -28,12 +28,14 @@ static bool has_quirk(const struct sim_judges *b, enum wg_quirk quirk) {
 static bool may_open(const struct sim_judges *b, const struct life *life, uint64_t exporter) {
     bool again =
         has_quirk(b, WG_QUIRK_OPEN_TRIED_AGAIN) && b->setup->exporters[exporter].opens_again;
-    return life->stage == CONFIGURED || (life->stage == NOT_OPENED && again);
+    return life->stage == CONFIGURED || life->stage == TO_REOPEN ||
+           (life->stage == NOT_OPENED && again);
 }
 
 static bool may_close(const struct sim_judges *b, const struct life *life) {
     bool unopened = life->stage == CONFIGURED || life->stage == NOT_OPENED;
-    return life->stage == OPENED || (unopened && has_quirk(b, WG_QUIRK_CLOSE_UNOPENED));
+    return life->stage == OPENED || life->stage == TO_CLOSE ||
+           (unopened && has_quirk(b, WG_QUIRK_CLOSE_UNOPENED));
 }
 
 /* The stage that a call needs, and the one it leads to. */
@@ -51,11 +53,11 @@ static bool fits(const struct sim_judges *b, const struct life *life, const stru
     case WG_PLUGIN_TIMER:
         return life->stage == OPENED;
     case WG_PLUGIN_CLOSE:
-        *ret_next = CLOSED;
+        *ret_next = life->stage == TO_CLOSE ? TO_REOPEN : CLOSED;
         return may_close(b, life);
     case WG_PLUGIN_DESTROY:
         *ret_next = CLOSED;
-        return life->stage != OPENED;
+        return life->stage != OPENED && life->stage != TO_CLOSE;
     default:
         return true;
     }
@@ -83,6 +85,8 @@ static const char *reason_of(uint32_t stage, bool active) {
         return "called-after-failed-open";
     case OPENED:
         return "called-while-open";
+    case TO_CLOSE:
+        return "not-reopened";
     default:
         return "called-after-close";
     }
@@ -108,6 +112,7 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
                                                            : "by an inactive director"
                       : life->stage == NOT_OPENED ? "after its open call had failed"
                       : life->stage == OPENED     ? "while it was open"
+                      : life->stage == TO_CLOSE   ? "although it had asked to be reopened"
                                                   : "after it was closed");
     }
     life->stage = next;
@@ -123,16 +128,25 @@ static void on_return(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
+static void on_contract(struct sim_judges *b, const struct sim_fact *fact) {
+    struct life *life = life_of(b, fact);
+    if (fact->c == SIM_CONTRACT_REOPEN && life->instance == fact->a && life->stage == OPENED) {
+        life->stage = TO_CLOSE;
+    }
+}
+
 const struct judge_rule judge_exporter_lifecycle_rule = {
     .id = "exporter-lifecycle",
     .demand =
         "Every exporter instance is configured once, before any other call. It is opened at most "
         "once and only by an active director, called only while it is open, and closed before it "
-        "is destroyed.",
+        "is destroyed. An instance that asks to be reopened, and no other, is closed and opened "
+        "again before its next record.",
     .scope = "Every instance in every broker process. A process that is killed does not close its "
              "instances.",
     .copies = JUDGE_PER_REPLICA_STREAM,
     .bytes = sizeof(struct life),
     .on = {.fact[SIM_FACT_PLUGIN_CALL] = on_call,
+           .fact[SIM_FACT_PLUGIN_CONTRACT] = on_contract,
            .fact[SIM_FACT_PLUGIN_RETURN] = on_return},
 };

@@ -63,6 +63,10 @@ static const char *reason_id(enum sim_breach breach) {
         return "resources-outlive-close";
     case SIM_BREACH_UNOPENED_CLOSE:
         return "close-without-open-fails";
+    case SIM_BREACH_UNKNOWN_ARGUMENT:
+        return "unknown-argument-accepted";
+    case SIM_BREACH_LICENSE_KEY:
+        return "license-key-logged";
     }
     return "unknown";
 }
@@ -93,7 +97,9 @@ const struct judge_rule judge_plugin_contract_rule = {
         "returns valid results and never FATAL, passes no negative positions or delays, stays "
         "within the limits, and does not fork. Its own HTTP client times out within "
         "`sink.stallLimit` (30 s of real time by default) if a service never responds. With "
-        "`close: check` it closes cleanly, and with `maxBacklog` it limits its buffer.",
+        "`close: check` it closes cleanly, and with `maxBacklog` it limits its buffer. With "
+        "`contract`, a strict configuration rejects an unknown argument, and the licence key is "
+        "not logged.",
     .scope =
         "Every instance except those created for validation. Acknowledging a position again, or a "
         "lower one, is allowed and has no effect.",

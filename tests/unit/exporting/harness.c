@@ -85,6 +85,10 @@ void wg_log_reader_set_commit(struct wg_log_reader *reader, wg_index commit) {
 }
 
 /* Record n is entry n. */
+wg_position wg_log_position_before_first(const struct wg_log *log) {
+    return log->first > 0 ? log->first - 1 : 0;
+}
+
 wg_status wg_log_reader_seek_after(struct wg_log_reader *reader, wg_position position) {
     wg_position first = reader->log->first;
     if (position >= 0 && position + 1 < first) {

@@ -1,0 +1,108 @@
+/* See purge.h. */
+#include "sim/exporter_host/purge.h"
+
+#include "sim/exporter_host/plugin_internal.h"
+
+#include <stdio.h>
+#include <string.h>
+
+struct purge {
+    struct sim_plugin_port *port;
+    wg_node_id process;
+    uint32_t exporter;
+    int64_t wall_ms;
+    char error[sizeof((struct wg_exporter_ctx *)NULL)->error];
+};
+
+static void tell(const struct purge *purge, enum sim_contract_event event, uint64_t value) {
+    const struct sim_plugin_broker *broker = &purge->port->brokers[purge->process];
+    struct sim_fact fact = {.kind = SIM_FACT_PLUGIN_CONTRACT,
+                            .node = broker->is_beside ? broker->node : purge->process,
+                            .partition = 1,
+                            .b = purge->exporter,
+                            .c = event,
+                            .d = value,
+                            .ptr = purge->error,
+                            .len = (uint32_t)strlen(purge->error)};
+    purge->port->options.fact(purge->port->options.ctx, &fact);
+}
+
+/* A lower bound: of the simulated sink, only the last record of each partition is known. */
+static uint64_t count_records(const struct purge *purge) {
+    uint64_t count = sim_plugin_count_contents(purge->port, purge->exporter);
+    for (wg_partition_id p = 1; p <= purge->port->options.partition_count; p++) {
+        count += sim_plugin_port_stored(purge->port, purge->exporter, p) != WG_POSITION_NONE;
+    }
+    return count;
+}
+
+/* UNSEEN stands for success. */
+static enum sim_purge_outcome purge_once(struct purge *purge) {
+    enum sim_purge_outcome outcome = SIM_PURGE_FAILED;
+    struct wg_exporter_ctx *ctx = sim_plugin_trial_begin(
+        purge->port, purge->process, purge->exporter, WG_PLUGIN_PURGE, purge->wall_ms);
+    bool is_configured = sim_plugin_trial_configure(ctx) == WG_EXPORTER_OK;
+    if (is_configured && (ctx->contract.offered & WG_EXPORTER_CAN_PURGE) == 0) {
+        outcome = SIM_PURGE_NOT_OFFERED;
+    } else if (is_configured && ctx->port->options.exporters[ctx->exporter].sink != SIM_SINK_OWN) {
+        outcome = SIM_PURGE_NOT_SIMULATED;
+    } else if (is_configured) {
+        ctx->phase = SIM_IN_PURGE;
+        ctx->error[0] = '\0';
+        outcome = ctx->plugin->purge(ctx->self) == WG_EXPORTER_OK ? SIM_PURGE_UNSEEN : outcome;
+        snprintf(purge->error, sizeof purge->error, "%s", ctx->error);
+        ctx->plugin->close(ctx->self);
+    } else {
+        snprintf(purge->error, sizeof purge->error, "%s", ctx->error);
+    }
+    sim_plugin_trial_end(ctx);
+    return outcome;
+}
+
+enum sim_purge_outcome sim_plugin_purge(struct sim_plugin_port *port, wg_node_id process,
+                                        uint32_t exporter, int64_t wall_ms) {
+    const struct sim_plugin_broker *broker = &port->brokers[process];
+    struct purge purge = {port, process, exporter, wall_ms, ""};
+    if (!wg_zeebe_traits[broker->zeebe_version].purge) {
+        return SIM_PURGE_NOT_IN_VERSION;
+    }
+    if (broker->plugins[exporter] == NULL) {
+        return SIM_PURGE_NOT_OFFERED;
+    }
+    uint64_t before = count_records(&purge);
+    for (uint64_t round = 0; round < 2; round++) {
+        enum sim_purge_outcome outcome = purge_once(&purge);
+        if (outcome == SIM_PURGE_FAILED) {
+            tell(&purge, SIM_CONTRACT_PURGE_FAILED, round);
+        }
+        if (outcome != SIM_PURGE_UNSEEN) {
+            return outcome;
+        }
+        uint64_t left = round == 0 && before > 0 ? count_records(&purge) : 0;
+        if (left > 0) {
+            tell(&purge, SIM_CONTRACT_PURGED, left);
+            return SIM_PURGE_LEFT_RECORDS;
+        }
+    }
+    if (before == 0) {
+        return SIM_PURGE_UNSEEN;
+    }
+    port->contract.purges_checked++;
+    tell(&purge, SIM_CONTRACT_PURGED, 0);
+    return SIM_PURGE_EMPTIED;
+}
+
+const char *sim_purge_excuse(enum sim_purge_outcome outcome) {
+    switch (outcome) {
+    case SIM_PURGE_UNSEEN:
+        return SIM_PURGE_SINK_UNSEEN;
+    case SIM_PURGE_NOT_IN_VERSION:
+        return "this version of Zeebe never calls purge";
+    case SIM_PURGE_NOT_OFFERED:
+        return "the exporter does not implement purge";
+    case SIM_PURGE_NOT_SIMULATED:
+        return "purge is not simulated for exporters with sink.service or sink.url";
+    default:
+        return NULL;
+    }
+}

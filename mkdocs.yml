@@ -18,11 +18,11 @@ nav:
   - Overview: index.md
   - Getting started:
       - getting-started/installation.md
+      - getting-started/java-tutorial.md
       - getting-started/first-run.md
       - getting-started/concepts.md
   - Guides:
       - guides/test-an-exporter.md
-      - guides/java-exporter.md
       - guides/python-exporter.md
       - guides/c-exporter.md
       - guides/external-storage.md

@@ -1,5 +1,7 @@
-/* `waggle init`: a scenario to begin with. */
+/* `waggle init`: a scenario or a project to begin with. */
 #include "sim/cli/cli.h"
+#include "sim/cli/init_project.h"
+#include "waggle/zeebe_version.h"
 
 #include <errno.h>
 #include <string.h>
@@ -14,6 +16,7 @@ static const char starter[] =
     "name: my-scenario\n"
     "question: Does every record reach the exporter if the leader crashes under load?\n\n"
     "cluster:\n"
+    "  version: \"%s\"\n"
     "  brokers: 3\n"
     "  partitions: 1\n"
     "  replicationFactor: 3\n\n"
@@ -40,25 +43,43 @@ static const char starter[] =
     "  - { that: logBytes, at: end, max: 8MiB }\n\n"
     "seeds: { demo: 3, ci: 50, nightly: 5000 }\n";
 
+enum { LANGUAGE, VERSION };
+static const struct cli_option options[] = {
+    [LANGUAGE] = {"language", 0, CLI_PROJECT_LANGUAGES,
+                  "Create an exporter project in the folder PATH (default: the current one)"},
+    [VERSION] = {"zeebe-version", 0, CLI_ZEEBE_VERSIONS, "Version of Zeebe (default: the newest)"},
+};
+
+struct arguments {
+    const char *path, *language, *version;
+};
+
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
-    const char **path = ctx;
-    (void)option;
-    if (*path != NULL) {
-        cli_usage_error("init writes one file");
+    struct arguments *arguments = ctx;
+    if (option == &options[LANGUAGE]) {
+        arguments->language = value;
+    } else if (option == &options[VERSION] && cli_find_zeebe_version(value) < 0) {
+        cli_usage_error("--zeebe-version takes one of " CLI_ZEEBE_VERSIONS);
         return false;
+    } else if (option == &options[VERSION]) {
+        arguments->version = value;
+    } else if (arguments->path != NULL) {
+        cli_usage_error("init takes one path");
+        return false;
+    } else {
+        arguments->path = value;
     }
-    *path = value;
     return true;
 }
 
-static int write_file(const char *path) {
+static int write_file(const char *path, const char *version) {
     FILE *out = fopen(path, "wx"); /* x: what is there stays as it is */
     if (out == NULL) {
         return cli_usage_error(errno == EEXIST ? "%s already exists; nothing was written%s"
                                                : "%s: %s",
                                path, errno == EEXIST ? "" : strerror(errno));
     }
-    fprintf(out, starter, path);
+    fprintf(out, starter, path, version);
     bool good = !ferror(out);
     if (fclose(out) != 0 || !good) {
         fprintf(stderr, "waggle: cannot write %s\n", path);
@@ -69,18 +90,26 @@ static int write_file(const char *path) {
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
-    const char *path = NULL;
+    struct arguments arguments = {.version = wg_zeebe_version_names[WG_ZEEBE_NEWEST]};
     int status;
     (void)cli;
-    if (!cli_parse(&cli_command_init, argc, argv, take, &path, &status)) {
+    if (!cli_parse(&cli_command_init, argc, argv, take, &arguments, &status)) {
         return status;
     }
-    path = path == NULL ? "scenario.yaml" : path;
-    if (strpbrk(path, "\n\r") != NULL) {
-        return cli_usage_error("a path with a line break");
+    const char *path = arguments.path;
+    if (path != NULL && (path[0] == '\0' || strpbrk(path, "\n\r") != NULL)) {
+        return cli_usage_error("the path is empty or contains a line break");
     }
-    return write_file(path);
+    if (arguments.language != NULL) {
+        return cli_init_project(arguments.language, path == NULL ? "." : path, arguments.version);
+    }
+    return write_file(path == NULL ? "scenario.yaml" : path, arguments.version);
 }
 
 const struct cli_command cli_command_init = {
-    "init", "[FILE]", "Create a starter scenario (default: scenario.yaml)", NULL, 0, run};
+    "init",
+    "[PATH]",
+    "Create a starter scenario (default: scenario.yaml) or an exporter project",
+    options,
+    sizeof options / sizeof options[0],
+    run};

@@ -40,7 +40,7 @@ class Installed(Bench):
 
 
 class Guides(Installed):
-    """tests/tcp/jdbc_suite.py follows the Java guide, which needs a database."""
+    """tests/tcp/jdbc_suite.py follows the Java tutorial, which needs a database."""
 
     def follow(self, name, at_least, **options):
         self.environment.pop("WAGGLE_SHRINK", None)

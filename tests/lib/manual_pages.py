@@ -1,6 +1,7 @@
 """Follows a page of the manual as a reader would, and compares what its commands print.
 
 - A code block after "Save this as `NAME`:" is written to that file.
+- A `diff` block after "Apply this change to `NAME`:" edits that file.
 - Each `$` line of a `console` block is run. The lines below it must appear in its output, in that
   order; `...` stands for any text, and the amount of white space does not matter.
 - The exit code must be what a following `echo $?` shows. Otherwise it must be 1 if the page shows
@@ -12,7 +13,8 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-BLOCK = re.compile(r"(?:Save\s+this\s+as\s+`(\S+)`:\n\n)?^```(\w*)\n(.*?)^```", re.S | re.M)
+INTRODUCTION = r"(?:Save\s+this\s+as|Apply\s+this\s+change\s+to)"
+BLOCK = re.compile(rf"(?:{INTRODUCTION}\s+`(\S+)`:\n\n)?^```(\w*)\n(.*?)^```", re.S | re.M)
 FAILURE = re.compile(r"^FAILED|\b[1-9]\d* failed, \d+ skipped", re.M)
 
 
@@ -20,6 +22,17 @@ FAILURE = re.compile(r"^FAILED|\b[1-9]\d* failed, \d+ skipped", re.M)
 class File:
     name: str
     text: str
+    is_diff: bool = False
+
+    def write(self, folder: Path) -> None:
+        path, text = folder / self.name, self.text
+        if self.is_diff:
+            lines = text.splitlines(keepends=True)
+            old, new = ("".join(one[1:] for one in lines if one[0] != sign) for sign in "+-")
+            assert path.read_text().count(old) == 1, f"{self.name} does not have this once:\n{old}"
+            text = path.read_text().replace(old, new)
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
 
 
 @dataclass
@@ -43,7 +56,7 @@ def commands_of(block: str) -> list[Command]:
 def steps_of(page: str) -> Iterator[File | Command]:
     for name, kind, block in BLOCK.findall(page):
         if name:
-            yield File(name, block)
+            yield File(name, block, kind == "diff")
         elif kind == "console":
             yield from commands_of(block)
 
@@ -73,8 +86,7 @@ def follow(
     exports, count = "", 0
     for step in steps_of(page):
         if isinstance(step, File):
-            (folder / step.name).parent.mkdir(parents=True, exist_ok=True)
-            (folder / step.name).write_text(step.text)
+            step.write(folder)
         elif step.line.startswith("export "):
             exports += f"{step.line}; "
         elif wanted(step.line):

@@ -5,9 +5,10 @@ if(WG_SANITIZE)
   set(cases in_an_entry in_a_brokers_file metadata) # parts of their names
 else()
   add_test(NAME programs_template COMMAND Python3::Interpreter ${here}/templates_suite.py $<TARGET_FILE:waggle> python)
+  add_test(NAME programs_init COMMAND Python3::Interpreter ${here}/init_suite.py $<TARGET_FILE:waggle> overwritten)
   # One JAR in the default tier; it fails instead of being skipped if the variable CI is set.
   add_test(NAME programs_jar COMMAND Python3::Interpreter ${here}/java_api_suite.py $<TARGET_FILE:waggle> a_jar_runs)
-  set_tests_properties(programs_template programs_jar PROPERTIES TIMEOUT 300 LABELS integration)
+  set_tests_properties(programs_template programs_init programs_jar PROPERTIES TIMEOUT 300 LABELS integration)
 endif()
 add_test(NAME programs_keys COMMAND Python3::Interpreter ${here}/keys_suite.py $<TARGET_FILE:waggle> ${cases})
 add_test(NAME programs_protocol COMMAND Python3::Interpreter ${here}/protocol_suite.py $<TARGET_FILE:waggle> ${cases})

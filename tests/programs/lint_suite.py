@@ -13,7 +13,8 @@ TEMPLATES = ROOT / "exporters" / "template"
 @case
 def checkstyle():
     program = [*java(fetch("checkstyle") / "*"), "com.puppycrawl.tools.checkstyle.Main"]
-    told = must(*program, "-c", "/google_checks.xml", SOURCE / "src", HERE / "java")
+    folders = [SOURCE / "src", HERE / "java", TEMPLATES / "java" / "src"]
+    told = must(*program, "-c", "/google_checks.xml", *folders)
     assert "[WARN]" not in told, told
 
 

@@ -621,6 +621,7 @@ def init_writes_a_scenario_that_runs_and_overwrites_nothing(b):
     b.run("init", "other.yaml")
     b.run("init", "missing/other.yaml", expect=2)
     b.run("init", "a", "b", expect=2)
+    assert 'version: "8.10"' in before
 
 
 @case

@@ -18,6 +18,7 @@ from wire_suite import ENTRY, RECORD, Bench, zdb_entries  # type: ignore
 
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/**/*.md"))]
 TUTORIALS = {ROOT / "README.md", ROOT / "docs/getting-started/first-run.md"}
+TUTORIALS |= {ROOT / "docs/getting-started/java-tutorial.md"}
 TUTORIALS |= set(ROOT.glob("docs/guides/*.md"))
 IDLE = SMALL + "duration: 1s\nseeds: { demo: 1, ci: 2, nightly: 16 }\n"
 RED_ON_PURPOSE = r"^waggle (run|replay) my-exporter"

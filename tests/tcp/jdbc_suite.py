@@ -17,12 +17,10 @@ case = harness.case
 
 
 @functools.cache
-def jar(default_bug="NONE"):
+def jar():
     folder = harness.new_folder()
     path = shutil.copy(next(fetch("jdbc").glob("postgresql-*.jar")), folder / "jdbc.jar")
-    source = folder / "JdbcExporter.java"
-    text = (HERE / "java" / source.name).read_text()
-    source.write_text(text.replace("bug = Bug.NONE", f"bug = Bug.{default_bug}"))
+    source = HERE / "java" / "JdbcExporter.java"
     harness.must(jdk() / "bin" / "javac", "-cp", f"{host()}:{path}", "-d", folder, source)
     with zipfile.ZipFile(path, "a") as archive:
         for compiled in folder.rglob("*.class"):
@@ -72,14 +70,12 @@ def the_driver_has_no_timeout_by_default():
 
 
 @case
-def the_java_guide_prints_what_it_shows():
+def the_java_tutorial_prints_what_it_shows():
     folder, server = harness.new_folder(), database()
-    (folder / "target").mkdir()
-    shutil.copy(jar("DROPS_FAILED_BATCH"), folder / "target" / "exporter.jar")
-    page = (harness.ROOT / "docs/guides/java-exporter.md").read_text()
+    page = (harness.ROOT / "docs/getting-started/java-tutorial.md").read_text()
     programs = (Path(harness.WAGGLE).parent, Path(server.client[0]).parent, os.environ["PATH"])
-    environment = {**os.environ, "PATH": ":".join(map(str, programs))}
-    assert manual_pages.follow(page.replace("5432", str(server.port)), folder, environment) >= 2
+    environment = {**os.environ, "PATH": ":".join(map(str, programs)), "JAVA_HOME": str(jdk())}
+    assert manual_pages.follow(page.replace("5432", str(server.port)), folder, environment) == 5
 
 
 if __name__ == "__main__":

@@ -67,7 +67,10 @@ add_test(NAME report_sums COMMAND Python3::Interpreter
 add_test(NAME backup_schedule
          COMMAND Python3::Interpreter
                  ${CMAKE_CURRENT_SOURCE_DIR}/integration/backup_schedule.py $<TARGET_FILE:waggle>)
+add_test(NAME operations COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/integration/operations.py
+                                 $<TARGET_FILE:waggle>)
 set_tests_properties(exporter_metrics report_sums backup_schedule PROPERTIES TIMEOUT 120 LABELS integration)
+set_tests_properties(operations PROPERTIES TIMEOUT 600 LABELS integration)
 if(MICROHTTPD_FOUND)
   add_test(NAME live_api COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/integration/live_api.py
                                  $<TARGET_FILE:waggle>)

@@ -166,7 +166,7 @@ const struct sim_fault_row sim_faults_of_management[] = {
     {.kind = 33,
      .name = "exporter.unconfigure",
      .effect = "The exporter is removed from the brokers' configuration, which takes effect when "
-               "each broker restarts.",
+               "each broker restarts. From version 8.8 its position still holds the log.",
      .healing = "The exporter is added back; at the end of the run an operator restarts the "
                 "brokers that still use the old configuration.",
      .targets = SIM_TARGETS_EXPORTER,

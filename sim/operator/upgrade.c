@@ -9,6 +9,7 @@
 #define LOOK_EVERY (500 * WG_MS)
 /* A replica that lacks more committed entries than this is still catching up. */
 #define CAUGHT_UP_WITHIN 100u
+#define ELECTION_WITHIN (10 * WG_SECOND)
 #define POSITION_WITHIN (30 * WG_SECOND) /* twice the default distribution interval */
 
 static wg_node_id whose_turn(const struct sim_cluster *c) {
@@ -53,6 +54,16 @@ static bool waits_for_position(const struct sim_cluster *c, const struct sim_bro
            lacks_position(c, broker, (uint32_t)exporter);
 }
 
+/* A real broker takes longer to start than the others take to elect a leader. */
+static bool may_start(const struct sim_cluster *c, const struct sim_broker *broker) {
+    bool has_successors = true;
+    for (uint32_t i = 0; i < broker->partition_count; i++) {
+        has_successors &= sim_cluster_leader(c, broker->partitions[i].id) != WG_NODE_NONE;
+    }
+    return !sim_broker_is_held_down(c, broker->id) &&
+           (has_successors || c->now >= c->operator->rollout.stop_began + ELECTION_WITHIN);
+}
+
 static void respond(struct sim_cluster *c) {
     const struct sim_rollout *rollout = &c->operator->rollout;
     uint32_t index = sim_upgrade_step(c->scenario, rollout->done);
@@ -75,7 +86,7 @@ static bool advance(struct sim_cluster *c, struct sim_broker *broker) {
         sim_broker_stop(broker);
     }
     if (broker->node == NULL) {
-        if (!sim_broker_is_held_down(c, broker->id)) {
+        if (may_start(c, broker)) {
             sim_cluster_push(c, c->now, SIM_ITEM_BROKER_START, broker->id, 0, NULL);
         }
         return false;

@@ -406,11 +406,25 @@ static int status_of_loader(enum wg_loader_code code) {
     }
 }
 
+static enum wg_loader_code try_start(struct sim_cluster *c, uint32_t upgrades, char *message,
+                                     size_t size) {
+    sim_plugins_use_builds(c, upgrades);
+    enum wg_loader_code code =
+        sim_plugin_port_start_broker(c->port, 0, 1, sim_cluster_wall_ms(c), message, size);
+    sim_plugin_port_end_broker(c->port, 0);
+    if (code != WG_LOADER_OK && upgrades > 0) {
+        size_t used = strlen(message);
+        snprintf(message + used, size - used, " (after the upgrade of step %u)",
+                 sim_upgrade_step(c->scenario, upgrades) + 1);
+    }
+    return code;
+}
+
 int sim_plugins_validate(struct sim_cluster *c, char *message, size_t size) {
     enum wg_loader_code code = WG_LOADER_OK;
-    if (!c->run->is_validated) {
-        code = sim_plugin_port_start_broker(c->port, 0, 1, sim_cluster_wall_ms(c), message, size);
-        sim_plugin_port_end_broker(c->port, 0);
+    uint32_t upgrades = sim_upgrade_count(c->scenario);
+    for (uint32_t i = 0; i <= upgrades && code == WG_LOADER_OK && !c->run->is_validated; i++) {
+        code = try_start(c, i, message, size);
     }
     /* Not here: what it brings to light is a mistake of the exporter, not of its configuration. */
     bool close = (sim_cluster_quirks(c) & wg_quirk_bit(WG_QUIRK_CLOSE_UNOPENED)) != 0;

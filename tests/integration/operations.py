@@ -61,7 +61,12 @@ def requests(*calls, start=2):
 
 def restarts(start):
     return [
-        {"at": f"{start + 8 * i}s", "fault": "broker.stop", "target": {"broker": 2 - i}, "for": "2s"}
+        {
+            "at": f"{start + 8 * i}s",
+            "fault": "broker.stop",
+            "target": {"broker": 2 - i},
+            "for": "2s",
+        }
         for i in range(3)
     ]
 
@@ -73,28 +78,37 @@ class Case(unittest.TestCase):
         self.folder = Path(folder.name)
 
     def waggle(self, *words):
-        return subprocess.run([WAGGLE, *words], cwd=self.folder, capture_output=True, text=True, check=False)
+        return subprocess.run(
+            [WAGGLE, *words], cwd=self.folder, capture_output=True, text=True, check=False
+        )
 
     def write(self, document):
         (self.folder / "s.yaml").write_text(json.dumps(document), encoding="utf-8")
         return "s.yaml"
 
     def run_file(self, file, verdict="passed", out="out"):
-        done = self.waggle("run", file, "--seed", "1", "--shrink", "off", "--format", "json", "--out", out)
-        self.assertEqual(done.returncode, 0 if verdict == "passed" else 1, done.stderr + done.stdout[:3000])
+        done = self.waggle(
+            "run", file, "--seed", "1", "--shrink", "off", "--format", "json", "--out", out
+        )
+        self.assertEqual(
+            done.returncode, 0 if verdict == "passed" else 1, done.stderr + done.stdout[:3000]
+        )
         return json.loads(done.stdout)["runs"][0]
 
     def run_one(self, document, verdict="passed"):
         return self.run_file(self.write(document), verdict)
 
     def report(self):
-        return self.waggle("run", "s.yaml", "--seed", "1", "--shrink", "off", "--out", "text").stdout
+        return self.waggle(
+            "run", "s.yaml", "--seed", "1", "--shrink", "off", "--out", "text"
+        ).stdout
 
     def responses(self, document):
         """Status and parsed body of each step."""
         answers = sorted(self.run_one(document)["answers"], key=lambda answer: answer["step"])
         return [
-            (a["status"], json.loads(a["body"]) if a["body"][:1] in ("{", "[") else a["body"]) for a in answers
+            (a["status"], json.loads(a["body"]) if a["body"][:1] in ("{", "[") else a["body"])
+            for a in answers
         ]
 
     def assert_rejected(self, document, message):
@@ -106,7 +120,9 @@ class Case(unittest.TestCase):
 class Retention(Case):
     def removed(self, version):
         faults = [{"at": "5s", "fault": "exporter.unconfigure", "exporter": "r"}, *restarts(10)]
-        document = scenario(version, until="200s", cluster={"logSegmentSize": "128KiB"}, faults=faults)
+        document = scenario(
+            version, until="200s", cluster={"logSegmentSize": "128KiB"}, faults=faults
+        )
         document["exporters"].append({"id": "stays", "type": "recorder"})
         return self.run_one(document)
 
@@ -121,26 +137,42 @@ class Retention(Case):
     def test_it_does_not_before_8_8(self):
         run = self.removed("8.7")
         self.assertEqual([entry["check"] for entry in run["not_checked"]], ["export-at-least-once"])
-        self.assertFalse(any("removed_from_configuration" in replica["peak"] for replica in run["retention"]))
+        self.assertFalse(
+            any("removed_from_configuration" in replica["peak"] for replica in run["retention"])
+        )
 
     def test_it_holds_the_log_again_after_a_deletion_and_a_return(self):
         away = {"fault": "exporter.unconfigure", "exporter": "r", "for": "40s"}
-        faults = [{"at": "5s", **away}, {"at": "90s", **away}, *restarts(10), *restarts(50), *restarts(95)]
+        faults = [
+            {"at": "5s", **away},
+            {"at": "90s", **away},
+            *restarts(10),
+            *restarts(50),
+            *restarts(95),
+        ]
         steps = [
             *requests("DELETE /exporters/r", start=2),
-            *requests("DELETE /exporters/r?dryRun=true", "GET /exporters", "DELETE /exporters/r", start=35),
+            *requests(
+                "DELETE /exporters/r?dryRun=true", "GET /exporters", "DELETE /exporters/r", start=35
+            ),
             *requests("GET /exporters", "GET /cluster", "DELETE /exporters/r", start=42),
             *requests("GET /exporters", start=80),
             *requests("GET /exporters", start=125),
         ]
         got = self.responses(scenario("8.9", steps, until="130s", rate="1/s", faults=faults))
-        self.assertEqual([status for status, _ in got], [400, 202, 200, 202, 200, 200, 400, 200, 200])
+        self.assertEqual(
+            [status for status, _ in got], [400, 202, 200, 202, 200, 200, 400, 200, 200]
+        )
         states = [[entry["status"] for entry in got[i][1]] for i in (2, 4, 7, 8)]
         self.assertEqual(states, [["CONFIG_NOT_FOUND"], [], ["ENABLED"], ["CONFIG_NOT_FOUND"]])
         self.assertEqual(got[5][1]["lastChange"]["id"], got[3][1]["changeId"])
 
     def test_continuous_backups_without_a_backup_fill_the_disk(self):
-        cluster = {"backup": {**STORE, "continuous": True}, "logSegmentSize": "128KiB", "disk": {"size": "3MiB"}}
+        cluster = {
+            "backup": {**STORE, "continuous": True},
+            "logSegmentSize": "128KiB",
+            "disk": {"size": "3MiB"},
+        }
         run = self.run_one(scenario("8.9", until="3m", cluster=cluster), "failed")
         self.assertEqual({violation["blame"] for violation in run["violations"]}, {"configuration"})
         self.assertIn("continuous backups hold the log", run["violations"][0]["message"])
@@ -148,16 +180,24 @@ class Retention(Case):
 
     def test_older_versions_are_rejected(self):
         continuous = {"backup": {**STORE, "continuous": True}}
-        self.assert_rejected(scenario("8.8", cluster=continuous), "version 8.8 has no continuous backups")
-        self.assert_rejected(scenario(None, cluster=continuous), "version 8.6 has no continuous backups")
-        self.assert_rejected(scenario("8.9", cluster={"backup": {"continuous": True}}), "needs `store`")
+        self.assert_rejected(
+            scenario("8.8", cluster=continuous), "version 8.8 has no continuous backups"
+        )
+        self.assert_rejected(
+            scenario(None, cluster=continuous), "version 8.6 has no continuous backups"
+        )
+        self.assert_rejected(
+            scenario("8.9", cluster={"backup": {"continuous": True}}), "needs `store`"
+        )
         delete = {"at": "1s", "do": "deleteExporter", "exporter": "r"}
         self.assert_rejected(scenario("8.7", [delete]), "version 8.7 has no `deleteExporter`")
 
 
 class Api(Case):
     def ask(self, version, *calls, backup=STORE, **keys):
-        return self.responses(scenario(version, requests(*calls), cluster={"backup": backup}, **keys))
+        return self.responses(
+            scenario(version, requests(*calls), cluster={"backup": backup}, **keys)
+        )
 
     def test_routes_of_each_version(self):
         calls = [
@@ -180,14 +220,23 @@ class Api(Case):
 
     def test_the_backup_guide(self):
         for version, path in ("8.6", "/backups"), ("8.8", "/backupRuntime"):
-            calls = "POST /exporting/pause?soft=true", f'POST {path} {{"backupId":7}}', f"GET {path}/7"
+            calls = (
+                "POST /exporting/pause?soft=true",
+                f'POST {path} {{"backupId":7}}',
+                f"GET {path}/7",
+            )
             paused, begun, (_, backup) = self.ask(version, *calls)
-            self.assertEqual((paused[1]["status"], begun[0], backup["state"]), (204, 202, "COMPLETED"))
+            self.assertEqual(
+                (paused[1]["status"], begun[0], backup["state"]), (204, 202, "COMPLETED")
+            )
             self.assertEqual(backup["details"][0]["brokerVersion"], version + ".0")
 
     def test_prefixes(self):
         takes = [f'POST /backupRuntime {{"backupId":{n}}}' for n in (1, 10, 21, 105)]
-        lists = [f"GET /backupRuntime/{pattern}" for pattern in ("10*", "1*", "*", "3*", "01*", "1*5*", "x*")]
+        lists = [
+            f"GET /backupRuntime/{pattern}"
+            for pattern in ("10*", "1*", "*", "3*", "01*", "1*5*", "x*")
+        ]
         got = self.ask("8.10", *takes, *lists)
         self.assertEqual([body["backupId"] for _, body in got[:4]], [1, 10, 21, 105])
         listed = [[backup["backupId"] for backup in body] for _, body in got[4:9]]
@@ -195,7 +244,11 @@ class Api(Case):
         self.assertEqual([status for status, _ in got[9:]], [400, 400])
 
     def test_state_of_continuous_backups(self):
-        take, snapshot, state = "POST /backupRuntime", "POST /partitions/takeSnapshot", "GET /backupRuntime/state"
+        take, snapshot, state = (
+            "POST /backupRuntime",
+            "POST /partitions/takeSnapshot",
+            "GET /backupRuntime/state",
+        )
         got = self.ask(
             "8.10",
             *(take + ' {"backupId":9}', take, snapshot, take + " {}", snapshot, take, state),
@@ -206,9 +259,13 @@ class Api(Case):
         self.assertEqual([got[0][0], *(got[i][1]["backupId"] for i in (1, 3, 5))], [400, 1, 2, 3])
 
         def ranges(i):
-            return [(r["start"]["checkpointId"], r["end"]["checkpointId"]) for r in got[i][1]["ranges"]]
+            return [
+                (r["start"]["checkpointId"], r["end"]["checkpointId"]) for r in got[i][1]["ranges"]
+            ]
 
-        self.assertEqual([ranges(i) for i in (6, 8, 10, 11)], [[(1, 3)], [(1, 1), (3, 3)], [], [(1, 1), (3, 3)]])
+        self.assertEqual(
+            [ranges(i) for i in (6, 8, 10, 11)], [[(1, 3)], [(1, 1), (3, 3)], [], [(1, 1), (3, 3)]]
+        )
         latest = got[6][1]["backupStates"][0]
         self.assertEqual(latest["checkpointId"], 3)
         self.assertTrue(1 < latest["firstLogPosition"] < latest["checkpointPosition"])
@@ -216,7 +273,9 @@ class Api(Case):
     def test_flow_control(self):
         post = "POST /flowControl "
         steps = requests(
-            post + '{"write":{"enabled":true,"limit":300,"rampUp":"PT2S","throttling":{"resolution":0.5}}}',
+            post
+            + '{"write":{"enabled":true,"limit":300,"rampUp":"PT2S",'
+            + '"throttling":{"resolution":0.5}}}',
             post + '{"write":{"limit":"high"}}',
             post + '{"write":{"throttling":{"enabled":true,"minimumLimit":301}}}',
             post + '{"request":{"enabled":false}}',
@@ -226,7 +285,10 @@ class Api(Case):
         got = self.responses(scenario("8.8", steps, until="45s", rate="1/s", faults=restarts(10)))
         self.assertEqual([status for status, _ in got], [200, 400, 500, 501, 400, 200, 200])
         changed, restarted = (got[i][1]["1"]["writeRateLimit"] for i in (5, 6))
-        self.assertEqual((changed["limit"], changed["rampUp"], changed["throttling"]["resolution"]), (300, 2, 0.5))
+        self.assertEqual(
+            (changed["limit"], changed["rampUp"], changed["throttling"]["resolution"]),
+            (300, 2, 0.5),
+        )
         self.assertEqual((changed["enabled"], restarted["enabled"]), (True, False))
 
     def test_health_and_cluster_while_broker_0_is_down(self):
@@ -254,12 +316,16 @@ class Upgrade(Case):
         """Each build is the list of COUNTER's arguments, or the keys of `build`."""
         (self.folder / "counter.py").write_text(COUNTER, encoding="utf-8")
         first, *later = (
-            {"command": [sys.executable, "-S", "counter.py", *build]} if isinstance(build, list) else build
+            {"command": [sys.executable, "-S", "counter.py", *build]}
+            if isinstance(build, list)
+            else build
             for build in builds
         )
         steps = [{"at": "15s", "do": "upgrade", "exporter": "c", "build": build} for build in later]
         exporters = [{"id": "c", "type": "stdio", **first}]
-        document = scenario("8.8", steps, until="70s", rate="10/m", exporters=exporters, verify="brief")
+        document = scenario(
+            "8.8", steps, until="70s", rate="10/m", exporters=exporters, verify="brief"
+        )
         return document if verdict is None else self.run_one(document, verdict)
 
     def test_brokers_restart_from_the_highest_id_down(self):
@@ -269,14 +335,21 @@ class Upgrade(Case):
         self.assertEqual([status for status, _ in self.responses(document)], [200, 404, 200])
         trace = self.waggle("replay", "s.yaml", "--seed", "1", "--trace").stdout
         lines = [line.split("]")[1].split() for line in trace.splitlines() if " BROKER_" in line]
-        events = [f"{words[1]} {next(word for word in words if word.startswith('BROKER_'))}" for words in lines]
-        self.assertEqual(events[3:9], [f"n{n} BROKER_{what}" for n in (2, 1, 0) for what in ("END", "START")])
+        events = [
+            f"{words[1]} {next(word for word in words if word.startswith('BROKER_'))}"
+            for words in lines
+        ]
+        self.assertEqual(
+            events[3:9], [f"n{n} BROKER_{what}" for n in (2, 1, 0) for what in ("END", "START")]
+        )
 
     def test_a_build_that_reads_old_metadata_passes_and_replays(self):
         run = self.counter(["one"], ["two", "one"], {"args": {"x": 1}})
         self.assertNotIn("exporter-upgrade", json.dumps(run.get("not_checked", [])))
         self.assertEqual([answer["status"] for answer in run["answers"]], [200, 200])
-        self.assertEqual(self.run_file("out/scenarios/operations.yaml", out="again")["hash"], run["hash"])
+        self.assertEqual(
+            self.run_file("out/scenarios/operations.yaml", out="again")["hash"], run["hash"]
+        )
 
     def test_a_build_that_cannot_read_old_metadata_fails(self):
         first = self.counter(["one"], ["two"], verdict="failed")["violations"][0]

@@ -166,6 +166,22 @@ void judge_enabled_role(struct sim_judges *b, wg_node_id node, const struct wg_c
     }
 }
 
+/* Each replica copies the source's position as it knows it. A new leader may know a lower one than
+ * a follower, who then compacts what the source had already acknowledged. */
+static wg_position highest_copy(const struct sim_judges *b, wg_node_id leader, wg_partition_id p,
+                                uint32_t exporter) {
+    const struct judge_slot *slots = judge_ledger(b, p, exporter)->slots;
+    uint64_t version = setting_of(b, leader, p, exporter)->version;
+    wg_position highest = slots[leader].start;
+    for (wg_node_id node = 0; node < b->setup->brokers; node++) {
+        if (slots[node].has_start && slots[node].start > highest &&
+            setting_of(b, node, p, exporter)->version == version) {
+            highest = slots[node].start;
+        }
+    }
+    return highest;
+}
+
 static void __attribute__((noinline)) note_open(struct sim_judges *b, const struct sim_fact *fact,
                                                 struct judge_setting *setting) {
     uint32_t exporter = (uint32_t)fact->b;
@@ -177,7 +193,7 @@ static void __attribute__((noinline)) note_open(struct sim_judges *b, const stru
     if (stream->unsettled) {
         bool exact = stream->copies && stream->opens == 1 && slot->has_start;
         judge_ledger_excuse(b, fact->partition, exporter,
-                            exact ? slot->start
+                            exact ? highest_copy(b, fact->node, fact->partition, exporter)
                                   : judge_canon(b, fact->partition)->last_position);
     } else if (stream->settled_at != WG_POSITION_NONE) {
         /* A follower knew less. */

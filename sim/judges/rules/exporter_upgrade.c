@@ -69,7 +69,7 @@ static void note_open(struct sim_judges *b, const struct sim_fact *fact) {
     const unsigned char *bytes = fact->ptr;
     uint32_t len = fact->len < SHOWN_BYTES ? fact->len : SHOWN_BYTES;
     for (uint32_t i = 0; i < len; i++) {
-        own->shown[i] = bytes[i] >= ' ' && bytes[i] <= '~' ? (char)bytes[i] : '?';
+        own->shown[i] = (char)(bytes[i] >= ' ' && bytes[i] <= '~' ? bytes[i] : '?');
     }
     strcpy(own->shown + len, len < fact->len ? "..." : "");
 }
@@ -130,9 +130,10 @@ static void report(struct sim_judges *b, wg_partition_id p, uint32_t e) {
                   own->failures == 1 ? "" : "s", own->node);
 }
 
-void sim_judges_report_failed_upgrades(struct sim_judges *b) {
-    for (uint32_t i = 0; i < b->setup->partition_count * b->setup->exporter_count; i++) {
-        report(b, i / b->setup->exporter_count + 1, i % b->setup->exporter_count);
+void sim_judges_report_failed_upgrades(struct sim_judges *judges) {
+    uint32_t exporters = judges->setup->exporter_count;
+    for (uint32_t i = 0; i < judges->setup->partition_count * exporters; i++) {
+        report(judges, i / exporters + 1, i % exporters);
     }
 }
 

@@ -104,6 +104,23 @@ static void judge_export_at_least_once_fires_when_a_copy_misses_what_was_in_flig
     }
 }
 
+/* The follower knows that the source has acknowledged 4; the leader copies its older position. */
+static void judge_export_at_least_once_lets_a_follower_copy_a_later_position(void **state) {
+    (void)state;
+    for (int missing = 0; missing < 2; missing++) {
+        struct world *w = disabled();
+        world_commands(w, 1, 3);
+        deliver(w, OTHER, 101, 4, 6);
+        carried_out(w, 1, true, 1);
+        world_claim(w, 1, WG_CLAIM_EXPORTER_START, E, 4, 200, 1);
+        enable(w, 3, OTHER + 1);
+        deliver(w, E, 200, 5 + missing, 6);
+        sim_judges_finish(w->judges, 1000);
+        assert_int_equal(world_count(w, "export-at-least-once"), missing);
+        world_free(w);
+    }
+}
+
 static void judge_export_at_least_once_waits_until_all_brokers_have_enabled(void **state) {
     (void)state;
     struct world *w = disabled();
@@ -621,6 +638,7 @@ int main(void) {
         cmocka_unit_test(judge_export_at_least_once_asks_nothing_of_a_disabled_exporter),
         cmocka_unit_test(judge_export_at_least_once_counts_from_the_last_enabling_on),
         cmocka_unit_test(judge_export_at_least_once_fires_when_a_copy_misses_what_was_in_flight),
+        cmocka_unit_test(judge_export_at_least_once_lets_a_follower_copy_a_later_position),
         cmocka_unit_test(judge_export_at_least_once_waits_until_all_brokers_have_enabled),
         cmocka_unit_test(judge_export_position_lets_an_enabled_exporter_begin_anew),
         cmocka_unit_test(judge_export_position_knows_that_a_killed_snapshot_may_lack_an_absent_exporter),

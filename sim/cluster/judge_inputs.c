@@ -82,6 +82,7 @@ static void add_upgrades(const struct sim_scenario *scenario, struct sim_judge_i
     for (uint32_t i = 0; i < count; i++) {
         inputs->upgraded[i] = scenario->steps[sim_upgrade_step(scenario, i + 1)].exporter;
     }
+    inputs->setup.versions = wg_zeebe_traits;
     inputs->setup.upgrade_count = count;
     inputs->setup.upgraded = inputs->upgraded;
 }

@@ -318,7 +318,8 @@ static void take_answer(struct sim_judges *b, const struct sim_fact *fact) {
 }
 
 static void take_process(struct sim_judges *b, const struct sim_fact *fact) {
-    bool holds = wg_zeebe_traits[fact->c].removed_exporter_holds_log;
+    bool holds =
+        b->setup->versions != NULL && b->setup->versions[fact->c].removed_exporter_holds_log;
     for (wg_partition_id p = 1; fact->node < b->setup->brokers && p <= b->setup->partition_count;
          p++) {
         b->enabled.mail[judge_replica_number(b, fact->node, p)] = 0;

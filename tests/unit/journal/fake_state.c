@@ -9,7 +9,7 @@ struct wg_state_checkpoint {
 
 struct wg_state *wg_state_new(struct wg_env *env) {
     struct wg_state *state = wg_alloc(env, sizeof *state);
-    *state = (struct wg_state){env, 0, 4, WG_POSITION_MAX, 0};
+    *state = (struct wg_state){env, 0, 4, WG_POSITION_MAX, 0, 0};
     return state;
 }
 
@@ -62,4 +62,12 @@ wg_status wg_state_decode(struct wg_env *env, struct wg_bytes bytes, struct wg_s
     (*ret_state)->number = number;
     (*ret_state)->bytes = bytes.len;
     return WG_OK;
+}
+
+/* The only other row that the director reads is that of the newest confirmed backup. */
+bool wg_state_get(const struct wg_state *state, uint8_t cf, struct wg_bytes key,
+                  struct wg_bytes *ret_value) {
+    (void)cf, (void)key;
+    *ret_value = (struct wg_bytes){(const uint8_t *)&state->backed_up, sizeof state->backed_up};
+    return state->backed_up > 0;
 }

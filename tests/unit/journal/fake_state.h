@@ -10,6 +10,7 @@ struct wg_state {
     uint32_t bytes; /* encoded, at least 4 */
     wg_position lowest_exported;
     int64_t row_version; /* of every exporter's row; 0 = there is none */
+    wg_position backed_up; /* 0 = no row */
 };
 
 #endif

@@ -255,6 +255,20 @@ static void director_keeps_index_when_an_enabled_exporter_has_no_row_of_its_vers
     expect_snapshot(f, 4, 2, 92, 50);
 }
 
+static void director_keeps_what_no_continuous_backup_contains(void **state) {
+    struct fixture *f = *state;
+    f->options.backup.continuous = true;
+    f->state->lowest_exported = 90;
+    tick(f);
+    expect_snapshot(f, 0, 0, 90, 90);
+    f->state->backed_up = 50;
+    tick(f);
+    expect_snapshot(f, 4, 2, 90, 90);
+    f->state->backed_up = 100;
+    tick(f);
+    expect_snapshot(f, 8, 2, 90, 90);
+}
+
 static void director_keeps_index_when_entry_is_compacted(void **state) {
     struct fixture *f = *state;
     f->state->lowest_exported = 90;
@@ -394,6 +408,7 @@ int main(void) {
         TEST(director_takes_nothing_when_nothing_is_processed_or_no_entry_is_before),
         TEST(director_keeps_index_when_exporter_is_at_minus_one),
         TEST(director_keeps_index_when_an_enabled_exporter_has_no_row_of_its_version),
+        TEST(director_keeps_what_no_continuous_backup_contains),
         TEST(director_keeps_index_when_entry_is_compacted),
         TEST(director_takes_nothing_when_id_is_the_same),
         TEST(director_flushes_charges_and_tells_raft_when_persisting),

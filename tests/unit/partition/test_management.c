@@ -230,7 +230,8 @@ static void a_refused_change_says_why(void **state) {
     rig_start(rig);
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         char text[512] = "";
-        struct wg_exporter_change change = {WG_ADMIN_ENABLE_EXPORTER, "x", false, rows[i].status};
+        struct wg_exporter_change change = {
+            .kind = WG_ADMIN_ENABLE_EXPORTER, .exporter = "x", .status = rows[i].status};
         assert_int_equal(answer_change(rig->node, change, text, sizeof text), rows[i].http);
         assert_ptr_equal(strstr(text, "{\"message\":\""), text);
         assert_int_equal(answer_change(NULL, change, text, sizeof text), 502);

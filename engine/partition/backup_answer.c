@@ -199,6 +199,23 @@ static bool has_prefix(int64_t id, int64_t prefix) {
     return id == prefix;
 }
 
+uint32_t wg_management_backup_list(int64_t prefix, const struct wg_backup_part *parts,
+                                   uint32_t count, struct wg_json_out *out) {
+    uint32_t complaint = complain(parts, count, out);
+    if (complaint != 0) {
+        return complaint;
+    }
+    wg_json_put(out, "[");
+    for (int64_t one = next_id(parts, count, 0); one > 0; one = next_id(parts, count, one)) {
+        if (prefix == 0 || has_prefix(one, prefix)) {
+            wg_json_put(out, out->len > 1 ? "," : "");
+            put_backup(out, one, parts, count);
+        }
+    }
+    wg_json_put(out, "]");
+    return 200;
+}
+
 uint32_t wg_management_backup_answer(enum wg_admin_kind kind, int64_t id,
                                      const struct wg_backup_part *parts, uint32_t count,
                                      struct wg_json_out *out) {
@@ -219,15 +236,7 @@ uint32_t wg_management_backup_answer(enum wg_admin_kind kind, int64_t id,
         put_backup(out, id, parts, count);
         return 200;
     }
-    wg_json_put(out, "[");
-    for (int64_t one = next_id(parts, count, 0); one > 0; one = next_id(parts, count, one)) {
-        if (id <= 0 || has_prefix(one, id)) {
-            wg_json_put(out, out->len > 1 ? "," : "");
-            put_backup(out, one, parts, count);
-        }
-    }
-    wg_json_put(out, "]");
-    return 200;
+    return wg_management_backup_list(0, parts, count, out);
 }
 
 /* --- as documented ---------------------------------------------------------------------------- */

@@ -41,7 +41,6 @@ static const struct row rows[] = {
      CALL(WG_MANAGEMENT_EXPORTERS, WG_SCOPE_COORDINATOR, 0, 0, WG_ANSWER_EXPORTERS)},
     {"POST", "/exporters/*/enable", CHANGE(WG_ADMIN_ENABLE_EXPORTER)},
     {"POST", "/exporters/*/disable", CHANGE(WG_ADMIN_DISABLE_EXPORTER)},
-    {"DELETE", "/exporters/*", CHANGE(WG_ADMIN_DELETE_EXPORTER)},
     {"POST", "/rebalance",
      CALL(WG_MANAGEMENT_ADMIN, WG_SCOPE_LEADERS, WG_ADMIN_REBALANCE, 1, WG_ANSWER_EMPTY)},
     {"GET", "/partitions", CALL(WG_MANAGEMENT_STATUS, WG_SCOPE_BROKER, 0, 0, WG_ANSWER_STATUS)},
@@ -155,6 +154,16 @@ void wg_management_parse(const char *method, const char *path,
             return;
         }
         ret_call->answer = WG_ANSWER_BAD_METHOD;
+    }
+}
+
+void wg_management_parse_deletion(const char *method, const char *path,
+                                  struct wg_management_call *call) {
+    static const struct row row = {"DELETE", "/exporters/*", CHANGE(WG_ADMIN_DELETE_EXPORTER)};
+    if (strcmp(row.method, method) == 0 && is_path(row.path, path)) {
+        *call = row.call;
+        take_id(row.path, path, call);
+        take_booleans(path, call);
     }
 }
 

@@ -409,6 +409,7 @@ static int status_of_loader(enum wg_loader_code code) {
 static enum wg_loader_code try_start(struct sim_cluster *c, uint32_t upgrades, char *message,
                                      size_t size) {
     sim_plugins_use_builds(c, upgrades);
+    sim_plugin_port_set_version(c->port, sim_version_after(c->scenario, upgrades));
     enum wg_loader_code code =
         sim_plugin_port_start_broker(c->port, 0, 1, sim_cluster_wall_ms(c), message, size);
     sim_plugin_port_end_broker(c->port, 0);

@@ -182,6 +182,10 @@ static struct call *new_call(struct sim_cluster *c, uint32_t step, wg_node_id br
     *call = (struct call){.step = step, .broker = broker, .asked = c->now, .exporter = -1};
     snprintf(call->text, sizeof call->text, "%s %s", method, path);
     wg_management_parse(method, path, &call->what);
+    if (sim_gateway_traits(c)->exporter_deletion ||
+        c->scenario->steps[step].action == WG_ADMIN_DELETE_EXPORTER) {
+        wg_management_parse_deletion(method, path, &call->what);
+    }
     return call;
 }
 
@@ -414,13 +418,6 @@ static void request_change(struct sim_cluster *c, struct call *call) {
     }
 }
 
-/* /exporters/{id}, which exists only for DELETE. */
-static bool is_exporter_path(const struct sim_step_options *step) {
-    struct wg_management_call call;
-    wg_management_parse("DELETE", strchr(step->request, '/'), &call);
-    return call.action == WG_MANAGEMENT_CHANGE || call.answer == WG_ANSWER_BAD_BOOLEAN;
-}
-
 void sim_api_request(struct sim_cluster *c, uint32_t step) {
     const struct sim_step_options *options = &c->scenario->steps[step];
     if (sim_routes_take(c, step)) {
@@ -435,9 +432,6 @@ void sim_api_request(struct sim_cluster *c, uint32_t step) {
     bool documented = sim_cluster_documents_backups(c);
     if (what->documented_only && !documented) {
         *what = (struct wg_management_call){.answer = WG_ANSWER_BAD_METHOD};
-    }
-    if (!sim_gateway_traits(c)->exporter_deletion && is_exporter_path(options)) {
-        *what = (struct wg_management_call){.answer = WG_ANSWER_NOT_FOUND};
     }
     /* Long after everybody has given up; then there must be an answer. */
     sim_cluster_push(c, c->now + SIM_GATEWAY_WAITS, SIM_ITEM_STEP, step, 1, NULL);

@@ -68,6 +68,9 @@ static uint32_t write_answer(const struct sim_cluster *c, const struct backup_ca
         return wg_management_documented_backup_answer(call->kind, call->id, call->parts,
                                                       c->partition_count, out);
     }
+    if (call->form == SIM_BACKUP_RUNTIME && call->kind == WG_ADMIN_LIST_BACKUPS) {
+        return wg_management_backup_list(call->id, call->parts, c->partition_count, out);
+    }
     return wg_management_backup_answer(call->kind, call->id, call->parts, c->partition_count, out);
 }
 

@@ -212,8 +212,8 @@ class Api(Case):
         for version, statuses in {
             None: [204, 200, 404, 404, 404, 404, 200],
             "8.7": [200, 200, 404, 404, 404, 404, 200],
-            "8.8": [200, 404, 200, 400, 400, 405, 200],
-            "8.10": [200, 404, 200, 200, 400, 405, 200],
+            "8.8": [200, 404, 200, 400, 400, 404, 200],
+            "8.10": [200, 404, 200, 200, 400, 404, 200],
         }.items():
             with self.subTest(version):
                 self.assertEqual([status for status, _ in self.ask(version, *calls)], statuses)

@@ -110,6 +110,9 @@ struct wg_management_call {
  * not known becomes a call that is answered with an error. */
 void wg_management_parse(const char *method, const char *path,
                          struct wg_management_call *ret_call);
+/* For versions that can delete exporters: replaces the call if it is DELETE /exporters/{id}. */
+void wg_management_parse_deletion(const char *method, const char *path,
+                                  struct wg_management_call *call);
 /* Second step, also if the body is empty. POST /backups needs {"backupId":7},
  * /exporters/{id}/enable may have {"initializeFrom":"other"}; anything else in it is ignored. */
 void wg_management_read_body(struct wg_management_call *call, const char *body);
@@ -181,11 +184,13 @@ struct wg_backup_part {
 
 /* Writes the body that all partitions together amount to, and returns the HTTP status: POST
  * /backups (TAKE_BACKUP) 202 or 409, GET /backups/{id} 200 or 404, GET /backups 200, DELETE
- * /backups/{id} 204; 400, 500, 503, 504 if a partition has refused, failed or said nothing. With
- * an `id` above 0, the list has only the backups whose ID begins with its digits. */
+ * /backups/{id} 204; 400, 500, 503, 504 if a partition has refused, failed or said nothing. */
 uint32_t wg_management_backup_answer(enum wg_admin_kind kind, int64_t id,
                                      const struct wg_backup_part *parts, uint32_t count,
                                      struct wg_json_out *out);
+/* Its list, of the backups whose ID begins with the digits of `prefix`; 0 = all. */
+uint32_t wg_management_backup_list(int64_t prefix, const struct wg_backup_part *parts,
+                                   uint32_t count, struct wg_json_out *out);
 /* The same as Zeebe's page "Backup and restore" has it, which knows two calls and two statuses: 200
  * with {"id":7} for POST /backups/{id} and with "status" and "partitions" for GET /backups/{id},
  * also if there is no such backup; 500 for whatever went wrong. */

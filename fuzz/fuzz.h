@@ -49,6 +49,9 @@ static inline bool fuzz_same_record(const struct wg_record *a, const struct wg_r
            memcmp(a->broker_version, b->broker_version, sizeof a->broker_version) == 0 &&
            wg_bytes_equal(a->rejection_reason, b->rejection_reason) &&
            (a->authorization.len == 0 || wg_bytes_equal(a->authorization, b->authorization)) &&
+           a->request_channel_type == b->request_channel_type &&
+           wg_bytes_equal(a->agent, b->agent) &&
+           wg_bytes_equal(a->request_tool_name, b->request_tool_name) &&
            wg_bytes_equal(a->value, b->value);
 }
 

@@ -6,7 +6,11 @@ const char *const wg_zeebe_version_names[WG_ZEEBE_VERSION_COUNT] = {"8.6", "8.7"
 
 /* One trait per line, in the list of the version that introduced it. */
 /* clang-format off */
-#define SINCE_8_8 \
+#define SINCE_8_7 \
+    .later_records = true, \
+    .deployment_omits_resources = true
+
+#define SINCE_8_8 SINCE_8_7, \
     .identity_setup = true, \
     .accept_intent = true, \
     .purge = true, \
@@ -29,10 +33,26 @@ const char *const wg_zeebe_version_names[WG_ZEEBE_VERSION_COUNT] = {"8.6", "8.7"
     .context_identity = true
 /* clang-format on */
 
+#define RECORDS(minor, protocol_, metadata)                                                        \
+    .broker_version = {8, minor, 0}, .protocol = (protocol_), .metadata_version = (metadata)
+
 const struct wg_zeebe_traits wg_zeebe_traits[WG_ZEEBE_VERSION_COUNT] = {
-    [WG_ZEEBE_8_6] = {.broker_version = {8, 6, 0}, .protocol = WG_ZEEBE_8_6},
-    [WG_ZEEBE_8_7] = {.broker_version = {8, 7, 0}, .protocol = WG_ZEEBE_8_6},
-    [WG_ZEEBE_8_8] = {.broker_version = {8, 8, 0}, .protocol = WG_ZEEBE_8_8, SINCE_8_8},
-    [WG_ZEEBE_8_9] = {.broker_version = {8, 9, 0}, .protocol = WG_ZEEBE_8_8, SINCE_8_9},
-    [WG_ZEEBE_8_10] = {.broker_version = {8, 10, 0}, .protocol = WG_ZEEBE_8_10, SINCE_8_10},
+    [WG_ZEEBE_8_6] = {RECORDS(6, WG_ZEEBE_8_6, 5)},
+    [WG_ZEEBE_8_7] = {RECORDS(7, WG_ZEEBE_8_7, 5), SINCE_8_7},
+    [WG_ZEEBE_8_8] = {RECORDS(8, WG_ZEEBE_8_8, 6), SINCE_8_8},
+    [WG_ZEEBE_8_9] = {RECORDS(9, WG_ZEEBE_8_8, 6), SINCE_8_9},
+    [WG_ZEEBE_8_10] = {RECORDS(10, WG_ZEEBE_8_10, 10), SINCE_8_10},
 };
+
+static bool is_at_least(const int32_t version[3], const int32_t least[3]) {
+    return version[0] != least[0] ? version[0] > least[0] : version[1] >= least[1];
+}
+
+const struct wg_zeebe_traits *wg_traits_of_writer(const int32_t broker_version[3]) {
+    const struct wg_zeebe_traits *found = wg_zeebe_traits;
+    while (found < &wg_zeebe_traits[WG_ZEEBE_NEWEST] &&
+           is_at_least(broker_version, found[1].broker_version)) {
+        found++;
+    }
+    return found;
+}

@@ -6,51 +6,75 @@
  *   16 intent   then 17 broker version 3 x i32   29 record version   31 rejection type
  *   32 operation reference u64          (blocks of 40 and more bytes)
  *   40 batch operation reference u64    (blocks of 48 and more bytes)
+ *   48 request channel type             (blocks of 49 and more bytes)
  *   or 17 rejection type   18 broker version      (up to 8.2: blocks of 18 and 30 bytes)
- *   then var fields (u32 length, bytes): rejection reason, and authorization from version 4 on.
+ *   then var fields (u32 length, bytes): rejection reason, authorization from version 4 on, agent
+ *   from version 7 on, request tool name from version 10 on.
  *
  * Invariants: the layout follows from the block length, never from a version; a field that does not
  * fit into the block is not there and reads as its null value; what a newer writer put behind the
  * known fields is stepped over. */
 #include "waggle/codec/metadata.h"
 
-enum {
-    SBE_HEADER = 8,
-    METADATA_TEMPLATE = 200,
-    VERSION_WITH_AUTHORIZATION = 4,
-    VERSION_TODAY = 5,
-    VERSION_WITH_BATCH_OPERATION = 6
-};
+enum { SBE_HEADER = 8, METADATA_TEMPLATE = 200 };
 
-/* {"format": "UNKNOWN", "authData": ""} */
-static const uint8_t unset_authorization[] = "\x82\xa6" "format" "\xa7" "UNKNOWN" "\xa8" "authData"
-                                             "\xa0";
-#define UNSET_AUTHORIZATION_BYTES ((uint32_t)sizeof unset_authorization - 1)
+#define UNSET_FIELDS "\xa6" "format" "\xa7" "UNKNOWN" "\xa8" "authData" "\xa0"
+#define LITERAL(text) {(const uint8_t *)(text), sizeof(text) - 1}
+/* {"format": "UNKNOWN", "authData": ""}; since 8.8 also "claims", an empty document. */
+static const struct wg_bytes unset_authorization = LITERAL("\x82" UNSET_FIELDS);
+static const struct wg_bytes unset_with_claims =
+    LITERAL("\x83" UNSET_FIELDS "\xa6" "claims" "\xc4\x01\x80");
 
-static struct wg_bytes authorization_of(const struct wg_record *record) {
-    return record->authorization.len > 0
-               ? record->authorization
-               : wg_bytes_of(unset_authorization, UNSET_AUTHORIZATION_BYTES);
+static inline struct wg_bytes authorization_in(uint32_t version, const struct wg_record *record) {
+    if (record->authorization.len > 0) {
+        return record->authorization;
+    }
+    return version >= WG_METADATA_WITH_BATCH_OPERATION ? unset_with_claims : unset_authorization;
 }
 
 bool wg_authorization_is_unset(struct wg_bytes authorization) {
-    return authorization.len == 0 ||
-           wg_bytes_equal(authorization,
-                          wg_bytes_of(unset_authorization, UNSET_AUTHORIZATION_BYTES));
+    return authorization.len == 0 || wg_bytes_equal(authorization, unset_authorization) ||
+           wg_bytes_equal(authorization, unset_with_claims);
 }
 
-/* 8.8 writes its block whether or not there is a batch operation. */
-static enum wg_metadata_block block_of(const struct wg_record *record) {
-    bool later = record->protocol_version >= VERSION_WITH_BATCH_OPERATION ||
-                 record->batch_operation_reference != -1;
-    return later ? WG_METADATA_BLOCK_8_8 : WG_METADATA_BLOCK_8_6;
+static inline bool fits_8_6(const struct wg_record *record) {
+    return record->protocol_version < WG_METADATA_WITH_BATCH_OPERATION &&
+           record->batch_operation_reference == -1;
+}
+
+/* The header's version for a record that does not fit the layout of 8.6. */
+static uint32_t later_version(const struct wg_record *record) {
+    uint32_t version = record->protocol_version;
+    if (version < WG_METADATA_WITH_BATCH_OPERATION) {
+        return WG_METADATA_WITH_BATCH_OPERATION;
+    }
+    return version < WG_METADATA_WITH_CHANNEL ? version : WG_METADATA_WITH_CHANNEL;
+}
+
+static uint32_t later_block(uint32_t version) {
+    return version >= WG_METADATA_WITH_CHANNEL ? WG_METADATA_BLOCK_8_10 : WG_METADATA_BLOCK_8_8;
+}
+
+struct wg_bytes wg_metadata_authorization(const struct wg_record *record) {
+    return authorization_in(fits_8_6(record) ? WG_METADATA_WITH_OPERATION : later_version(record),
+                            record);
 }
 
 /* --- encode ---------------------------------------------------------------------------------- */
 
+static inline uint32_t bytes_in(uint32_t version, uint32_t block, const struct wg_record *record) {
+    uint32_t bytes = SBE_HEADER + block + 4 + record->rejection_reason.len;
+    bytes += version >= WG_METADATA_WITH_AUTHORIZATION ? 4 + authorization_in(version, record).len : 0;
+    bytes += version >= WG_METADATA_WITH_AGENT ? 4 + record->agent.len : 0;
+    return bytes + (version >= WG_METADATA_WITH_CHANNEL ? 4 + record->request_tool_name.len : 0);
+}
+
 uint32_t wg_metadata_bytes(const struct wg_record *record) {
-    return SBE_HEADER + (uint32_t)block_of(record) + 4 + record->rejection_reason.len + 4 +
-           authorization_of(record).len;
+    if (fits_8_6(record)) {
+        return bytes_in(WG_METADATA_WITH_OPERATION, WG_METADATA_BLOCK_8_6, record);
+    }
+    uint32_t version = later_version(record);
+    return bytes_in(version, later_block(version), record);
 }
 
 static uint8_t *put_var(uint8_t *at, struct wg_bytes bytes) {
@@ -84,7 +108,8 @@ static void put_common(uint8_t *block, const struct wg_record *record) {
     block[16] = record->intent;
 }
 
-static void put_modern_tail(uint8_t *block, uint32_t block_len, const struct wg_record *record) {
+static inline void put_modern_tail(uint8_t *block, uint32_t block_len,
+                                   const struct wg_record *record) {
     put_broker_version(block + 17, record->broker_version);
     wg_store_le(block + 29, record->record_version, 2);
     block[31] = record->rejection_type;
@@ -94,17 +119,41 @@ static void put_modern_tail(uint8_t *block, uint32_t block_len, const struct wg_
     if (block_len >= WG_METADATA_BLOCK_8_8) {
         wg_store_le(block + 40, (uint64_t)record->batch_operation_reference, 8);
     }
+    if (block_len >= WG_METADATA_BLOCK_8_10) {
+        block[48] = record->request_channel_type;
+    }
+}
+
+/* Always inlined, so that the frequent layout gets code without tests of the version. */
+static inline __attribute__((always_inline)) uint8_t *
+put_in(uint8_t *at, uint32_t version, uint32_t block, const struct wg_record *record) {
+    put_header(at, block, version);
+    at += SBE_HEADER;
+    put_common(at, record);
+    if (block >= WG_METADATA_BLOCK_8_3) {
+        put_modern_tail(at, block, record);
+    } else {
+        at[17] = record->rejection_type;
+        if (block == WG_METADATA_BLOCK_8_0) {
+            put_broker_version(at + 18, record->broker_version);
+        }
+    }
+    at = put_var(at + block, record->rejection_reason);
+    if (version >= WG_METADATA_WITH_AUTHORIZATION) {
+        at = put_var(at, authorization_in(version, record));
+    }
+    if (version >= WG_METADATA_WITH_AGENT) {
+        at = put_var(at, record->agent);
+    }
+    return version >= WG_METADATA_WITH_CHANNEL ? put_var(at, record->request_tool_name) : at;
 }
 
 uint8_t *wg_metadata_put(uint8_t *at, const struct wg_record *record) {
-    uint32_t block = (uint32_t)block_of(record);
-    put_header(at, block,
-               block == WG_METADATA_BLOCK_8_6 ? VERSION_TODAY : VERSION_WITH_BATCH_OPERATION);
-    at += SBE_HEADER;
-    put_common(at, record);
-    put_modern_tail(at, block, record);
-    at = put_var(at + block, record->rejection_reason);
-    return put_var(at, authorization_of(record));
+    if (fits_8_6(record)) {
+        return put_in(at, WG_METADATA_WITH_OPERATION, WG_METADATA_BLOCK_8_6, record);
+    }
+    uint32_t version = later_version(record);
+    return put_in(at, version, later_block(version), record);
 }
 
 /* The header's version that went with a block length; 0 if there is no such layout. */
@@ -115,11 +164,13 @@ static uint32_t version_of_block(enum wg_metadata_block block) {
     case WG_METADATA_BLOCK_8_0:
         return 3;
     case WG_METADATA_BLOCK_8_3:
-        return VERSION_WITH_AUTHORIZATION;
+        return WG_METADATA_WITH_AUTHORIZATION;
     case WG_METADATA_BLOCK_8_6:
-        return VERSION_TODAY;
+        return WG_METADATA_WITH_OPERATION;
     case WG_METADATA_BLOCK_8_8:
-        return VERSION_WITH_BATCH_OPERATION;
+        return WG_METADATA_WITH_BATCH_OPERATION;
+    case WG_METADATA_BLOCK_8_10:
+        return WG_METADATA_WITH_CHANNEL;
     default:
         return 0;
     }
@@ -131,28 +182,11 @@ wg_status wg_metadata_encode_as(const struct wg_record *record, enum wg_metadata
     if (version == 0) {
         return WG_INVALID;
     }
-    bool authorized = version >= VERSION_WITH_AUTHORIZATION;
-    struct wg_bytes authorization = authorization_of(record);
-    uint8_t *at = wg_write_room(out, SBE_HEADER + (size_t)block + 4 + record->rejection_reason.len +
-                                         (authorized ? 4 + (size_t)authorization.len : 0));
+    uint8_t *at = wg_write_room(out, bytes_in(version, (uint32_t)block, record));
     if (at == NULL) {
         return WG_FULL;
     }
-    put_header(at, (uint32_t)block, version);
-    at += SBE_HEADER;
-    put_common(at, record);
-    if (block >= WG_METADATA_BLOCK_8_3) {
-        put_modern_tail(at, (uint32_t)block, record);
-    } else {
-        at[17] = record->rejection_type;
-        if (block == WG_METADATA_BLOCK_8_0) {
-            put_broker_version(at + 18, record->broker_version);
-        }
-    }
-    at = put_var(at + block, record->rejection_reason);
-    if (authorized) {
-        (void)put_var(at, authorization);
-    }
+    (void)put_in(at, version, (uint32_t)block, record);
     return WG_OK;
 }
 
@@ -183,6 +217,8 @@ static void read_modern_tail(const uint8_t *block, uint32_t block_len, struct wg
     }
     if (block_len >= WG_METADATA_BLOCK_8_8) {
         record->batch_operation_reference = (int64_t)wg_load_le(block + 40, 8);
+        record->request_channel_type =
+            block_len >= WG_METADATA_BLOCK_8_10 ? block[48] : (uint8_t)WG_CHANNEL_NULL;
     }
 }
 
@@ -225,8 +261,14 @@ wg_status wg_metadata_read(struct wg_bytes bytes, struct wg_record *record) {
     }
     read_block(block, block_len, record);
     record->rejection_reason = read_var(&r);
-    if (version >= VERSION_WITH_AUTHORIZATION && wg_reader_left(&r) > 0) {
+    if (version >= WG_METADATA_WITH_AUTHORIZATION && wg_reader_left(&r) > 0) {
         record->authorization = read_var(&r);
+    }
+    if (version >= WG_METADATA_WITH_AGENT && wg_reader_left(&r) > 0) {
+        record->agent = read_var(&r);
+        if (version >= WG_METADATA_WITH_CHANNEL && wg_reader_left(&r) > 0) {
+            record->request_tool_name = read_var(&r);
+        }
     }
     return r.failed ? WG_TRUNCATED : WG_OK;
 }

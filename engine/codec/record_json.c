@@ -2,13 +2,15 @@
  *
  * The value's map is converted property by property in wire order, whatever its value type; names
  * decide where the exported form differs from the wire:
- *   bin `variables`                     nested object
+ *   bin `variables`, `counterValues`,
+ *       `setValues`                     nested object
  *   bin `value`, `decisionOutput`,
  *       `inputValue`, `outputValue`     a string that holds JSON text
  *   any other bin                       base64
- *   `isDuplicate`                       `duplicate`
+ *   `isDuplicate` and the like          `duplicate`
  *   CHECKPOINT `id`, `position`         `checkpointId`, `checkpointPosition`
- *   COMMAND_DISTRIBUTION `intent`       a name; `commandValue` with its own type's mapping
+ *   COMMAND_DISTRIBUTION, ASYNC_REQUEST,
+ *       BUFFERED_COMMAND `intent`       a name; `commandValue` with its own type's mapping
  *   `fetchVariables`, `subscriptionPartitionId`, `activatedElementInstanceKeys`,
  *   JOB_BATCH `variables`               left out
  * and some types get `duplicate`, `tenantId` or `ancestorScopeKeys`, which the wire
@@ -17,6 +19,7 @@
 #include "waggle/codec/record_json.h"
 
 #include "waggle/codec/json.h"
+#include "waggle/codec/metadata.h"
 #include "waggle/codec/msgpack.h"
 
 /* Stands for a value type whose name is not known: a retired number, which has no names at all. */
@@ -55,17 +58,27 @@ static bool left_out(const struct map_state *map, struct wg_bytes name) {
     }
 }
 
-static struct wg_bytes exported_name(const struct map_state *map, struct wg_bytes name) {
+static inline struct wg_bytes exported_name(uint8_t value_type, struct wg_bytes name) {
     if (IS(name, "isDuplicate")) {
         return wg_bytes_str("duplicate");
     }
-    if (map->value_type == WG_VT_CHECKPOINT && IS(name, "id")) {
+    if (IS(name, "isCancelRemainingInstances")) {
+        return wg_bytes_str("cancelRemainingInstances");
+    }
+    if (IS(name, "isCompletionConditionFulfilled")) {
+        return wg_bytes_str("completionConditionFulfilled");
+    }
+    if (value_type == WG_VT_CHECKPOINT && IS(name, "id")) {
         return wg_bytes_str("checkpointId");
     }
-    if (map->value_type == WG_VT_CHECKPOINT && IS(name, "position")) {
+    if (value_type == WG_VT_CHECKPOINT && IS(name, "position")) {
         return wg_bytes_str("checkpointPosition");
     }
     return name;
+}
+
+const char *wg_exported_name(uint8_t value_type, const char *wire) {
+    return (const char *)exported_name(value_type, wg_bytes_str(wire)).ptr;
 }
 
 static bool holds_json_text(struct wg_bytes name) {
@@ -100,7 +113,7 @@ static bool put_json_text(struct wg_text *text, struct wg_bytes payload, uint32_
 
 static bool put_binary(struct wg_text *text, struct wg_bytes name, struct wg_bytes payload,
                        uint32_t depth) {
-    if (IS(name, "variables")) {
+    if (IS(name, "variables") || IS(name, "counterValues") || IS(name, "setValues")) {
         return put_document(text, payload, depth);
     }
     if (holds_json_text(name)) {
@@ -144,6 +157,9 @@ static bool put_property_value(struct wg_text *text, struct wg_reader *r,
     if (token.kind == WG_MP_ARRAY) {
         *r = ahead;
         return put_typed_array(text, r, token.number, map->version, map->depth + 1);
+    }
+    if (token.kind == WG_MP_MAP && (IS(name, "result") || IS(name, "modificationPlan"))) {
+        return put_typed_map(text, r, WG_VT_NULL, map->version, map->depth + 1);
     }
     return wg_json_any(text, r, map->depth + 1);
 }
@@ -241,7 +257,7 @@ static bool put_property(struct wg_text *text, struct wg_reader *r, struct map_s
         wg_text_literal(text, ",");
     }
     map->first = false;
-    wg_text_string(text, exported_name(map, name.bytes));
+    wg_text_string(text, exported_name(map->value_type, name.bytes));
     wg_text_literal(text, ":");
     if (map->value_type == WG_VT_PROCESS_INSTANCE_MODIFICATION &&
         IS(name.bytes, "activateInstructions")) {
@@ -250,7 +266,7 @@ static bool put_property(struct wg_text *text, struct wg_reader *r, struct map_s
             return false;
         }
     }
-    if (map->value_type == WG_VT_COMMAND_DISTRIBUTION) {
+    if (wg_value_names_command(map->value_type)) {
         bool done;
         if (!put_distributed(text, r, map, name.bytes, &done)) {
             return false;
@@ -299,7 +315,7 @@ static bool put_typed_map(struct wg_text *text, struct wg_reader *r, uint8_t val
     if (depth > WG_MP_MAX_DEPTH || !wg_mp_read(r, &token) || token.kind != WG_MP_MAP) {
         return false;
     }
-    if (value_type == WG_VT_COMMAND_DISTRIBUTION) {
+    if (wg_value_names_command(value_type)) {
         map.distributed = distributed_type(*r, token.number);
     }
     wg_text_literal(text, "{");
@@ -337,6 +353,31 @@ static void put_version(struct wg_text *text, const int32_t version[3]) {
     wg_text_literal(text, "\"");
 }
 
+/* One that is no map counts as none. */
+static void put_agent(struct wg_text *text, struct wg_bytes agent) {
+    wg_text_literal(text, ",\"agent\":");
+    size_t start = text->len;
+    if (agent.len == 0 || !put_document(text, agent, 0)) {
+        text->len = start;
+        wg_text_literal(text, "null");
+    }
+}
+
+static void put_later_metadata(struct wg_text *text, const struct wg_record *record) {
+    uint32_t version = wg_traits_of_writer(record->broker_version)->metadata_version;
+    if (version >= WG_METADATA_WITH_BATCH_OPERATION) {
+        NUMBER(text, ",\"batchOperationReference\":", record->batch_operation_reference);
+    }
+    if (version >= WG_METADATA_WITH_CHANNEL) {
+        put_agent(text, record->agent);
+        wg_text_literal(text, ",\"requestChannelType\":");
+        put_name(text, wg_channel_type_name(record->request_channel_type),
+                 record->request_channel_type);
+        wg_text_literal(text, ",\"requestToolName\":");
+        wg_text_string(text, record->request_tool_name);
+    }
+}
+
 static void put_tail(struct wg_text *text, const struct wg_record *record) {
     NUMBER(text, ",\"key\":", record->key);
     NUMBER(text, ",\"timestamp\":", record->timestamp_ms);
@@ -354,6 +395,7 @@ static void put_tail(struct wg_text *text, const struct wg_record *record) {
     wg_json_authorizations(text, record->authorization);
     NUMBER(text, ",\"recordVersion\":", record->record_version);
     NUMBER(text, ",\"operationReference\":", record->operation_reference);
+    put_later_metadata(text, record);
     NUMBER(text, ",\"position\":", record->position);
     wg_text_literal(text, "}");
 }

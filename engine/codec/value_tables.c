@@ -1,5 +1,6 @@
 /* The tables of all value types, in wire order (reference: protocol 3.2), and of the maps that
  * stand in their arrays. A row says name, struct member, kind and default; NEED rows have none.
+ * What later versions added is in later_tables.c, except for the N_LATER rows.
  * The rows of nested tables (N_) have no member: such maps are checked, never stored. */
 #include "waggle/codec/value_tables.h"
 
@@ -40,6 +41,9 @@
      .element_kind = element_kind_, .element = element_}
 #define N_ARRAY(wire, kind) N_LIST(wire, kind, NULL)
 #define N_MAPS(wire, schema) N_LIST(wire, WG_P_MAP, schema)
+#define N_LATER(since_, wire, kind_, number_)                                                      \
+    {.name = wire, .text = "", .number = number_, .name_len = sizeof wire - 1, .kind = kind_,      \
+     .since = WG_ZEEBE_##since_}
 #define N_TENANT N_TEXT("tenantId", WG_P_STR, WG_DEFAULT_TENANT)
 
 #define COUNT(type) (sizeof type##_properties / sizeof *type##_properties)
@@ -90,6 +94,7 @@ static const struct wg_property drg_metadata_properties[] = {
     N_TEXT("checksum", WG_P_BIN, ""),
     N_NUMBER("isDuplicate", WG_P_BOOL, 0),
     N_TENANT,
+    N_LATER(8_10, "deploymentKey", WG_P_INT64, -1),
 };
 static const struct wg_schema drg_metadata_schema = NESTED(drg_metadata);
 
@@ -127,6 +132,7 @@ static const struct wg_schema start_instruction_schema = NESTED(start_instructio
 
 static const struct wg_property terminate_instruction_properties[] = {
     N_NEED("elementInstanceKey", WG_P_INT64),
+    N_LATER(8_10, "elementId", WG_P_STR, 0),
 };
 static const struct wg_schema terminate_instruction_schema = NESTED(terminate_instruction);
 
@@ -181,6 +187,7 @@ static const struct wg_property evaluated_decision_properties[] = {
     N_MAPS("evaluatedInputs", &evaluated_input_schema),
     N_MAPS("matchedRules", &matched_rule_schema),
     N_TENANT,
+    N_LATER(8_8, "decisionEvaluationInstanceKey", WG_P_STR, 0),
 };
 static const struct wg_schema evaluated_decision_schema = NESTED(evaluated_decision);
 
@@ -589,8 +596,8 @@ static const struct wg_property checkpoint_properties[] = {
     KEY(checkpoint, position, "position"),
 };
 
-/* AUTHORIZATION has no table: its properties were others in each version, and all of them are
- * numbers, texts and lists, which need none to be converted. */
+/* AUTHORIZATION has a table only since 8.8: before, its properties changed with each version, and
+ * all of them are numbers, texts and lists, which need none to be converted. */
 
 const struct wg_schema wg_value_schemas[256] = {
     [WG_VT_JOB] = FREQUENT(job),

@@ -150,7 +150,7 @@ static void take_record(struct wg_director *director, const struct wg_record *re
         return;
     }
     /* Zeebe has no class for it: it counts as exported, and no position moves. */
-    if (record->value_type == WG_VT_NULL || !wg_value_type_is_of_8_6(record->value_type)) {
+    if (!wg_value_type_exists(wg_traits_of(director->options)->protocol, record->value_type)) {
         return;
     }
     director->record = *record;

@@ -5,10 +5,12 @@
 #include "processing/command_distribution.h"
 #include "processing/deletion.h"
 #include "processing/element.h"
+#include "processing/identity.h"
 #include "processing/listener.h"
 #include "processing/message.h"
 #include "processing/start_event.h"
 #include "processing/timer.h"
+#include "processing/versions.h"
 #include "waggle/codec/msgpack.h"
 
 #include <string.h>
@@ -62,7 +64,8 @@ static wg_status variable_set(struct wg_env *env, struct wg_state *state, wg_key
     return WG_OK;
 }
 
-/* One that partition 1 handed on has no resources: it is remembered, as it may come again. */
+/* One that partition 1 handed on has no resources: it is remembered, as it may come again. Since
+ * 8.7 no event has them, so that all are remembered. */
 static wg_status deployment_created(struct wg_state *state, wg_key key,
                                     const struct wg_value_deployment *value) {
     struct wg_mp_token array;
@@ -79,6 +82,24 @@ static wg_status error_created(struct wg_state *state, const struct wg_value_err
         wg_row_put(state, WG_CF_BANNED, value->process_instance_key, NULL, 0);
         wg_timers_stop(state, value->process_instance_key);
     }
+    return WG_OK;
+}
+
+static wg_status message_subscription(struct wg_env *env, struct wg_state *state, uint8_t intent,
+                                      wg_key key,
+                                      const struct wg_value_message_subscription *value) {
+    WG_TRY(wg_apply_message_subscription(env, state, intent, key, value));
+    wg_subscription_keep_later(state, WG_VT_MESSAGE_SUBSCRIPTION, value->element_instance_key,
+                               value->message_name, value->unknown);
+    return WG_OK;
+}
+
+static wg_status process_subscription(struct wg_env *env, struct wg_state *state, uint8_t intent,
+                                      wg_key key,
+                                      const struct wg_value_process_message_subscription *value) {
+    WG_TRY(wg_apply_process_subscription(env, state, intent, key, value));
+    wg_subscription_keep_later(state, WG_VT_PROCESS_MESSAGE_SUBSCRIPTION,
+                               value->element_instance_key, value->message_name, value->unknown);
     return WG_OK;
 }
 
@@ -120,10 +141,10 @@ wg_status wg_apply(struct wg_env *env, struct wg_state *state, uint8_t value_typ
         return wg_apply_message(env, state, intent, key, value);
     }
     if (value_type == WG_VT_MESSAGE_SUBSCRIPTION) {
-        return wg_apply_message_subscription(env, state, intent, key, value);
+        return message_subscription(env, state, intent, key, value);
     }
     if (value_type == WG_VT_PROCESS_MESSAGE_SUBSCRIPTION) {
-        return wg_apply_process_subscription(env, state, intent, key, value);
+        return process_subscription(env, state, intent, key, value);
     }
     if (value_type == WG_VT_COMMAND_DISTRIBUTION) {
         return wg_apply_distribution(env, state, intent, key, value);
@@ -174,7 +195,7 @@ wg_status wg_processing_apply(struct wg_env *env, struct wg_state *state, wg_par
     union wg_any_value value;
     wg_status status = wg_value_decode(event->value_type, event->value, &value);
     if (status != WG_OK) {
-        return status;
+        return wg_is_identity_event(event) ? WG_OK : status;
     }
     return wg_apply(env, state, event->value_type, event->intent, event->key, &value);
 }

@@ -5,7 +5,7 @@
  * keys and versions as they are, in whatever order deployments come. */
 #include "processing/command_distribution.h"
 #include "processing/start_event.h"
-#include "processing/step.h"
+#include "processing/versions.h"
 #include "waggle/base/hash.h"
 #include "waggle/codec/msgpack.h"
 
@@ -220,13 +220,20 @@ static wg_status create(struct wg_step *step, struct wg_value_deployment *value,
     }
     value->deployment_key = deployment_key;
     value->processes_metadata = metadata(step, resource, &process, deployment_key, duplicate);
-    status = wg_step_answer(step, deployment_key, WG_VT_DEPLOYMENT, WG_DEPLOYMENT_CREATED, value);
+    struct wg_value_deployment event = *value;
+    if (wg_writes_later_records(step->results) &&
+        step->results->cluster.later->deployment_omits_resources) {
+        event.resources = wg_bytes_of("\x90", 1);
+    }
+    status = wg_step_answer(step, deployment_key, WG_VT_DEPLOYMENT, WG_DEPLOYMENT_CREATED, &event);
     if (status != WG_OK || !step->results->cluster.distribute_deployments ||
         step->partition != DEPLOYMENT_PARTITION) {
         return status;
     }
-    struct wg_bytes event = step->results->records[step->results->count - 1].value;
-    return wg_distribute(step, deployment_key, WG_VT_DEPLOYMENT, WG_DEPLOYMENT_CREATE, event);
+    struct wg_bytes whole;
+    WG_TRY(wg_results_value(step->results, WG_VT_DEPLOYMENT, value, &whole));
+    return wg_distribute(step, deployment_key, WG_VT_DEPLOYMENT, WG_DEPLOYMENT_CREATE,
+                         wg_version_value(step, WG_VT_DEPLOYMENT, whole));
 }
 
 wg_status wg_handle_deployment_create(struct wg_step *step) {

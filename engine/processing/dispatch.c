@@ -4,6 +4,7 @@
 #include "processing/deletion.h"
 #include "processing/message.h"
 #include "processing/errors.h"
+#include "processing/identity.h"
 #include "processing/timer.h"
 #include "processing/listener.h"
 
@@ -56,6 +57,12 @@ static const struct entry entries[] = {
     {WG_VT_CHECKPOINT, WG_CHECKPOINT_CONFIRM_BACKUP, false, wg_handle_checkpoint_confirm},
     {WG_VT_SIGNAL, WG_SIGNAL_BROADCAST, true, wg_handle_signal_broadcast},
     {WG_VT_VARIABLE_DOCUMENT, WG_VARIABLE_DOCUMENT_UPDATE, true, wg_handle_variables_update},
+    {WG_VT_IDENTITY_SETUP, WG_IDENTITY_INITIALIZE, false, wg_handle_identity_setup},
+    {WG_VT_ROLE, WG_IDENTITY_CREATE, false, wg_handle_identity_entity},
+    {WG_VT_TENANT, WG_IDENTITY_CREATE, false, wg_handle_identity_entity},
+    {WG_VT_TENANT, WG_IDENTITY_ADD_ENTITY, false, wg_handle_identity_entity},
+    {WG_VT_AUTHORIZATION, WG_IDENTITY_CREATE, false, wg_handle_identity_entity},
+    {WG_VT_USAGE_METRIC, WG_USAGE_EXPORT, false, wg_handle_usage_export},
 };
 
 static const struct entry *find(uint8_t value_type, uint8_t intent) {

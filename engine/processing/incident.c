@@ -3,7 +3,7 @@
  * from where it stopped, in the same batch. A rejection tells the client NOT_FOUND even when the log
  * says INVALID_STATE, as Zeebe does. */
 #include "processing/element.h"
-#include "waggle/codec/msgpack.h"
+#include "processing/paths.h"
 
 #include <string.h>
 
@@ -20,73 +20,12 @@ static uint32_t type_number(struct wg_bytes type) {
     return i;
 }
 
-/* The instance that is `up` scopes above an element's; none beyond the process instance. */
-static wg_key scope_above(const struct wg_state *state, wg_key key, uint32_t up) {
-    struct wg_element_row row;
-    while (up > 0 && key >= 0) {
-        key = wg_element_get(state, key, &row) ? row.flow_scope_key : WG_KEY_NONE;
-        up--;
-    }
-    return key;
-}
-
-struct paths {
-    struct wg_writer elements, processes, calls;
-};
-
-/* The place of a call activity among those of its process, by their ids. */
-static int64_t call_index(const struct wg_state *state, const struct wg_element_row *call) {
-    struct wg_model model;
-    int64_t index = 0;
-    if (wg_model_get(state, call->process_key, true, &model) != WG_OK) {
-        return 0;
-    }
-    struct wg_bytes own = wg_model_id(&model, call->element);
-    for (uint32_t i = 0; i < model.count; i++) {
-        struct wg_bytes id = wg_model_id(&model, i);
-        int order = memcmp(id.ptr, own.ptr, id.len < own.len ? id.len : own.len);
-        index += wg_model_at(&model, i).kind == WG_MODEL_CALL &&
-                 (order < 0 || (order == 0 && id.len < own.len));
-    }
-    return index;
-}
-
-/* The callers first, then the element's scopes from its process instance inwards. `levels`: this
- * instance and those that it has called. */
-static void write_level(struct wg_step *step, wg_key key, uint32_t levels, struct paths *paths) {
-    enum { ITEM_BYTES = 9 };
-    struct wg_element_row row = {0};
-    if (wg_element_get(step->state, key, &row) && row.parent_element_key > 0) {
-        write_level(step, row.parent_element_key, levels + 1, paths);
-    } else {
-        paths->elements = wg_step_writer(step, levels * (WG_MODEL_DEPTH_MAX + 2) * ITEM_BYTES);
-        paths->processes = wg_step_writer(step, (levels + 1) * ITEM_BYTES);
-        paths->calls = wg_step_writer(step, levels * ITEM_BYTES);
-        wg_mp_write_array(&paths->elements, levels);
-        wg_mp_write_array(&paths->processes, levels);
-        wg_mp_write_array(&paths->calls, levels - 1);
-    }
-    uint32_t depth = 1;
-    while (scope_above(step->state, key, depth) >= 0) {
-        depth++;
-    }
-    wg_mp_write_array(&paths->elements, depth);
-    for (uint32_t up = depth; up > 0; up--) {
-        wg_mp_write_int(&paths->elements, scope_above(step->state, key, up - 1));
-    }
-    wg_mp_write_int(&paths->processes, row.process_key);
-    if (levels > 1) {
-        wg_mp_write_int(&paths->calls, call_index(step->state, &row));
-    }
-}
-
 static void set_paths(struct wg_step *step, wg_key element_key,
                       struct wg_value_incident *incident) {
-    struct paths paths;
-    write_level(step, element_key, 1, &paths);
-    incident->element_instance_path = wg_writer_bytes(&paths.elements);
-    incident->process_definition_path = wg_writer_bytes(&paths.processes);
-    incident->calling_element_path = wg_writer_bytes(&paths.calls);
+    struct wg_paths paths = wg_element_paths(step, element_key);
+    incident->element_instance_path = paths.elements;
+    incident->process_definition_path = paths.processes;
+    incident->calling_element_path = paths.calls;
 }
 
 wg_status wg_incident_raise(struct wg_step *step, const char *type, struct wg_bytes message,

@@ -1,6 +1,6 @@
 /* JOB_BATCH ACTIVATE (step 6): { E JOB_BATCH ACTIVATED } with the jobs, lowest keys first, and the
  * variables they see. A batch that would not fit into one log batch is cut and says `truncated`. */
-#include "processing/step.h"
+#include "processing/versions.h"
 #include "waggle/codec/msgpack.h"
 
 #define JOBS_MAX 256u
@@ -45,8 +45,10 @@ static wg_status activated_job(struct wg_step *step, wg_key key,
     job->worker = asked->worker;
     struct wg_scope scope = {job->element_instance_key, job->process_instance_key,
                              job->process_definition_key, job->bpmn_process_id};
-    status = wg_variables_collect(step, &scope, asked->variables, &job->variables);
-    return status == WG_OK ? wg_results_value(step->results, WG_VT_JOB, job, ret_bytes) : status;
+    WG_TRY(wg_variables_collect(step, &scope, asked->variables, &job->variables));
+    WG_TRY(wg_results_value(step->results, WG_VT_JOB, job, ret_bytes));
+    *ret_bytes = wg_version_value(step, WG_VT_JOB, *ret_bytes);
+    return WG_OK;
 }
 
 static wg_status collect(struct wg_step *step, struct wg_value_job_batch *asked,

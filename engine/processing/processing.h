@@ -20,6 +20,7 @@ struct wg_cluster_view {
     uint32_t partitions; /* all of the cluster, at least 1 */
     bool distribute_deployments;
     uint64_t quirks; /* bits of wg_quirk_bit */
+    const struct wg_zeebe_traits *later; /* of this broker; NULL if it writes the records of 8.6 */
 };
 
 /* Follow-up records of one command in order, and the reply to its request. Grown by processing,
@@ -57,6 +58,14 @@ WG_MUST_USE wg_status wg_processing_command(struct wg_env *env, struct wg_state 
 void wg_processing_error(struct wg_env *env, struct wg_state *state, wg_partition_id partition,
                          const struct wg_record *command, enum wg_rejection_type type,
                          const char *reason, struct wg_results *results);
+/* Gives a command from outside the metadata and the properties of this broker's version, which is
+ * a later one. The new value lives as long as the results. */
+void wg_processing_version_command(struct wg_results *results, struct wg_record *command);
+/* Writes the commands with which a fresh partition begins into `results`. They and what follows
+ * from them are at most WG_SETUP_RECORDS records. */
+#define WG_SETUP_RECORDS 90
+void wg_processing_setup(struct wg_env *env, struct wg_state *state, wg_partition_id partition,
+                         struct wg_results *results);
 /* Whether clients may send this command. */
 bool wg_processing_accepts(uint8_t value_type, uint8_t intent);
 /* Raises the partition's key counter to `key`'s if that is one of its keys and higher: replay calls

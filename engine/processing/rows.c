@@ -3,6 +3,8 @@
 #include "processing/rows.h"
 
 #include "processing/results.h"
+#include "waggle/codec/value_tables.h"
+#include "waggle/codec/values.h"
 #include "waggle/base/bytes.h"
 
 #include <string.h>
@@ -181,8 +183,12 @@ wg_status wg_row_put_value(struct wg_env *env, struct wg_state *state, uint8_t c
                            struct wg_bytes key, uint8_t value_type, const void *value) {
     struct wg_results memory;
     struct wg_bytes bytes;
+    const struct wg_schema *schema = &wg_value_schemas[value_type];
+    union wg_any_typed_value known;
+    memcpy(&known, value, schema->struct_bytes);
+    memset((uint8_t *)&known + schema->unknown_offset, 0, sizeof(struct wg_bytes));
     wg_results_init(&memory, env, UINT32_MAX);
-    wg_status status = wg_results_value(&memory, value_type, value, &bytes);
+    wg_status status = wg_results_value(&memory, value_type, &known, &bytes);
     if (status == WG_OK) {
         wg_state_put(state, cf, key, bytes);
     }

@@ -114,7 +114,8 @@ uint8_t wg_row_text(uint8_t *out, struct wg_bytes text);
 /* `bytes` behind an 8-byte number, the form of several rows. */
 void wg_row_put_tagged(struct wg_env *env, struct wg_state *state, uint8_t cf,
                        struct wg_bytes key, int64_t number, struct wg_bytes bytes);
-/* A typed value in its MessagePack form. */
+/* A typed value in its MessagePack form, without the properties of later versions: replay sees
+ * those, but the handler that wrote the event did not. */
 WG_MUST_USE wg_status wg_row_put_value(struct wg_env *env, struct wg_state *state, uint8_t cf,
                                        struct wg_bytes key, uint8_t value_type, const void *value);
 /* Splits such a row; false if it is none. */

@@ -3,6 +3,7 @@
  * nowhere else but in the key counter, which replay raises from the keys it sees. */
 #include "processing/step.h"
 
+#include "processing/versions.h"
 #include "waggle/base/assert.h"
 #include "waggle/codec/batch.h"
 
@@ -40,7 +41,7 @@ void wg_processing_saw_key(struct wg_state *state, wg_partition_id partition, wg
     }
 }
 
-/* Zeebe numbers the ways in which an event is applied: these two are at their second. */
+/* Zeebe numbers the ways in which an event is applied: in 8.6 these two are at their second. */
 static uint16_t version_of(enum wg_record_type type, uint8_t value_type, uint8_t intent) {
     bool second = type == WG_EVENT &&
                   ((value_type == WG_VT_DEPLOYMENT && intent == WG_DEPLOYMENT_CREATED) ||
@@ -58,6 +59,9 @@ static struct wg_record *append(struct wg_step *step, enum wg_record_type type, 
     record->value = value;
     record->record_version = version_of(type, value_type, intent);
     record->operation_reference = step->command->operation_reference;
+    if (wg_writes_later_records(step->results)) {
+        wg_version_record(step, record);
+    }
     return record;
 }
 
@@ -89,12 +93,38 @@ static void set_reply(struct wg_step *step, const struct wg_record *record,
     step->results->reply_value = record->value;
 }
 
+/* An activating element's paths are read from its row, so the event is applied first. Message
+ * subscriptions keep later properties, so their events are applied as replay will read them. */
+static wg_status __attribute__((noinline))
+append_later_event(struct wg_step *step, struct wg_record event, const void *value, bool answers) {
+    uint8_t type = event.value_type;
+    bool activates = type == WG_VT_PROCESS_INSTANCE && event.intent == WG_PI_ELEMENT_ACTIVATING;
+    if (activates) {
+        WG_TRY(wg_apply(step->env, step->state, type, event.intent, event.key, value));
+    }
+    struct wg_record *record = append(step, WG_EVENT, event.key, type, event.intent, event.value);
+    count_bytes(step, record);
+    if (answers) {
+        set_reply(step, record, WG_REJECT_NULL);
+    }
+    if (type == WG_VT_MESSAGE_SUBSCRIPTION || type == WG_VT_PROCESS_MESSAGE_SUBSCRIPTION) {
+        return wg_processing_apply(step->env, step->state, step->partition, record);
+    }
+    return activates ? WG_OK
+                     : wg_apply(step->env, step->state, type, event.intent, event.key, value);
+}
+
 static wg_status append_event(struct wg_step *step, wg_key key, uint8_t value_type, uint8_t intent,
                               const void *value, bool answers) {
     struct wg_bytes bytes;
     wg_status status = wg_results_value(step->results, value_type, value, &bytes);
     if (status != WG_OK) {
         return status;
+    }
+    if (wg_writes_later_records(step->results)) {
+        struct wg_record event = {
+            .key = key, .value_type = value_type, .intent = intent, .value = bytes};
+        return append_later_event(step, event, value, answers);
     }
     struct wg_record *record = append(step, WG_EVENT, key, value_type, intent, bytes);
     count_bytes(step, record);
@@ -139,6 +169,11 @@ wg_status wg_step_command(struct wg_step *step, wg_key key, uint8_t value_type, 
     return status;
 }
 
+void wg_step_encoded(struct wg_step *step, enum wg_record_type type, wg_key key, uint8_t value_type,
+                     uint8_t intent, struct wg_bytes value) {
+    count_bytes(step, append(step, type, key, value_type, intent, value));
+}
+
 static uint32_t write_number(char *out, int64_t number) {
     char digits[20];
     uint32_t count = 0;
@@ -170,6 +205,7 @@ wg_status wg_step_send(struct wg_step *step, wg_partition_id partition, uint8_t 
     struct wg_bytes bytes;
     wg_status status = wg_results_value(step->results, value_type, value, &bytes);
     if (status == WG_OK) {
+        bytes = wg_version_value(step, value_type, bytes);
         *wg_results_add_outgoing(step->results) =
             (struct wg_outgoing){partition, value_type, intent, key, 0, bytes};
     }

@@ -59,6 +59,9 @@ WG_MUST_USE wg_status wg_step_tell(struct wg_step *step, wg_key key, uint8_t val
 /* Appends a follow-up command. */
 WG_MUST_USE wg_status wg_step_command(struct wg_step *step, wg_key key, uint8_t value_type,
                                       uint8_t intent, const void *value);
+/* Appends a record whose value is encoded already. An event is not applied. */
+void wg_step_encoded(struct wg_step *step, enum wg_record_type type, wg_key key, uint8_t value_type,
+                     uint8_t intent, struct wg_bytes value);
 /* A command for `partition`. Another partition gets it as a message after the state's transaction,
  * at least never before; this one gets it as a follow-up command, unless `direct` says that it is
  * sent by the clock and not by a command. */

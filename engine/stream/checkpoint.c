@@ -46,6 +46,7 @@ static wg_status write_command(struct wg_processor *p, uint8_t intent, struct wg
         record.request_id = request;
         record.request_stream_id = WG_STREAM_OPERATOR;
     }
+    wg_stream_version_command(p, &record);
     wg_charge(p->env, p->options->costs.process_record);
     return wg_stream_write(p, &record, 1, &position);
 }

@@ -40,6 +40,7 @@ struct wg_processor {
     wg_status failed; /* WG_OK = alive */
     uint32_t paused; /* bits of enum wg_pause_reason */
     bool waits_for_retry; /* a write was refused; nothing is processed until a commit or the timer */
+    bool is_setting_up;   /* see setup.c */
     struct wg_log_reader reader;
     struct wg_log_writer *writer; /* NULL until replay is over on a leader */
     struct wg_write_limiter *write_limiter; /* the same, and NULL without a write limit */
@@ -66,6 +67,19 @@ struct wg_processor {
 WG_MUST_USE wg_status wg_replay_batch(struct wg_processor *p, bool *ret_more);
 /* Leaders: replay is over, commands are processed from here on. */
 WG_MUST_USE wg_status wg_replay_finish(struct wg_processor *p);
+
+/* A leader begins to process; `last` is the highest position in its log, 0 = none. */
+void wg_setup_start(struct wg_processor *p, wg_position last);
+/* It has processed all commands up to `committed`. */
+void wg_setup_idle(struct wg_processor *p, wg_position committed);
+
+/* Gives a command that this leader writes the form of its version. Empties the results. */
+static inline void wg_stream_version_command(struct wg_processor *p, struct wg_record *command) {
+    if (p->results.cluster.later != NULL) {
+        wg_results_reset(&p->results);
+        wg_processing_version_command(&p->results, command);
+    }
+}
 
 /* What the write limiter needs to know of this leader. */
 struct wg_write_progress wg_stream_progress(const struct wg_processor *p);

@@ -74,7 +74,7 @@ wg_status wg_peers_receive(struct wg_processor *p, const struct wg_message *head
     const struct wg_command_message *message = (const struct wg_command_message *)head;
     struct wg_record record;
     wg_position position;
-    if (head->kind != WG_MSG_COMMAND || !wg_processor_is_processing(p) ||
+    if (head->kind != WG_MSG_COMMAND || !wg_processor_is_processing(p) || p->is_setting_up ||
         (p->paused & WG_PAUSED_BY_DISK) != 0) {
         return WG_OK;
     }
@@ -91,6 +91,7 @@ wg_status wg_peers_receive(struct wg_processor *p, const struct wg_message *head
         status = wg_checkpoint_create(p, message->checkpoint, WG_NO_REQUEST);
     }
     if (status == WG_OK) {
+        wg_stream_version_command(p, &record);
         status = wg_stream_write(p, &record, 1, &position);
     }
     return status == WG_FULL || status == WG_INVALID ? WG_OK : status;

@@ -67,7 +67,9 @@ static void handle_error(struct wg_processor *p, const struct wg_record *command
 /* Leaves an open transaction and the records of the outcome. Not OK: the processor cannot go on. A
  * checkpoint that fails must not be passed over, as the cut would be lost. */
 static wg_status produce(struct wg_processor *p, const struct wg_record *command) {
-    uint32_t limit = p->options->max_commands_in_batch;
+    /* As in Zeebe, the commands that follow from the identity setup get batches of their own. */
+    uint32_t limit =
+        command->value_type == WG_VT_IDENTITY_SETUP ? 1 : p->options->max_commands_in_batch;
     for (;;) {
         struct attempt now = handle_all(p, command, limit > 0 ? limit : 1);
         if (now.status == WG_OK && now.fits) {

@@ -46,6 +46,8 @@ wg_status wg_processor_new(struct wg_env *env, const struct wg_node_options *opt
     }
     p->results.cluster.distribute_deployments = options->distribute_deployments;
     p->results.cluster.quirks = wg_quirks_of(options);
+    const struct wg_zeebe_traits *traits = wg_traits_of(options);
+    p->results.cluster.later = traits->later_records ? traits : NULL;
     wg_log_reader_init(&p->reader, env, log, commit);
     wg_status status = wg_log_reader_seek_after(&p->reader, p->snapshot_position);
     if (status != WG_OK) {
@@ -145,6 +147,18 @@ static wg_status replay_some(struct wg_processor *p) {
     return WG_OK;
 }
 
+/* Highest position in the log up to `commit`, or 0. */
+static wg_position committed_position(const struct wg_log *log, wg_index commit) {
+    wg_index last = wg_log_last_index(log);
+    for (wg_index i = commit < last ? commit : last; i >= wg_log_first_index(log) && i > 0; i--) {
+        const struct wg_log_entry *entry = wg_log_entry(log, i);
+        if (entry != NULL && entry->kind == WG_ENTRY_APPLICATION) {
+            return entry->highest;
+        }
+    }
+    return 0;
+}
+
 static wg_status process_some(struct wg_processor *p) {
     uint32_t commands = 0;
     uint32_t skipped = 0;
@@ -152,6 +166,9 @@ static wg_status process_some(struct wg_processor *p) {
         enum wg_process_result result;
         wg_status status = wg_process_next(p, &result);
         if (status != WG_OK || result == WG_PROCESS_IDLE) {
+            if (p->is_setting_up) {
+                wg_setup_idle(p, committed_position(p->log, p->reader.commit));
+            }
             return status;
         }
         commands += result == WG_PROCESS_DONE;
@@ -166,18 +183,6 @@ static wg_status work(struct wg_processor *p) {
         return WG_OK;
     }
     return p->phase == WG_PHASE_REPLAY ? replay_some(p) : process_some(p);
-}
-
-/* Highest position in the log up to `commit`, or 0. */
-static wg_position committed_position(const struct wg_log *log, wg_index commit) {
-    wg_index last = wg_log_last_index(log);
-    for (wg_index i = commit < last ? commit : last; i >= wg_log_first_index(log) && i > 0; i--) {
-        const struct wg_log_entry *entry = wg_log_entry(log, i);
-        if (entry != NULL && entry->kind == WG_ENTRY_APPLICATION) {
-            return entry->highest;
-        }
-    }
-    return 0;
 }
 
 wg_status wg_replay_finish(struct wg_processor *p) {
@@ -196,6 +201,7 @@ wg_status wg_replay_finish(struct wg_processor *p) {
         wg_met(p->env, WG_MET_REPLAY_BY_LEADER);
     }
     p->phase = WG_PHASE_PROCESSING;
+    wg_setup_start(p, last);
     wg_checkpoint_start(p);
     wg_checks_start(p);
     wg_claim(p->env, WG_CLAIM_REPLAY_DONE, p->partition, (uint64_t)processed, 0, 0, 0);

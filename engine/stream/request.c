@@ -78,6 +78,8 @@ static wg_status write_command(struct wg_processor *p, const struct wg_request *
     record.request_id = request->request_id;
     record.request_stream_id = request->stream_id;
     record.value = request->value;
+    record.request_channel_type = WG_CHANNEL_GRPC; /* stored since 8.10 */
+    wg_stream_version_command(p, &record);
     uint64_t bytes = wg_metadata_bytes(&record) + (uint64_t)record.value.len;
     if (!wg_log_writer_can_write(p->writer, 1, bytes + REJECTION_BYTES)) {
         return WG_FULL;
@@ -99,7 +101,7 @@ void wg_request_handle(struct wg_processor *p, const struct wg_request *request)
         refuse(p, request, WG_ERR_RESOURCE_EXHAUSTED, WG_EXHAUSTED_DISK);
         return;
     }
-    if (!wg_processor_is_processing(p)) {
+    if (!wg_processor_is_processing(p) || p->is_setting_up) {
         wg_met(p->env, WG_MET_REQUEST_NO_LEADER);
         refuse(p, request, WG_ERR_PARTITION_LEADER_MISMATCH, WG_EXHAUSTED_NOTHING);
         return;

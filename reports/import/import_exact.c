@@ -62,7 +62,14 @@ static void put_differences(struct wire *wire, const struct wg_record *record,
                shown->batch_operation_reference);
     put_number(wire, "skipProcessing", record->skip_processing, shown->skip_processing);
     put_bytes(wire, "rejectionReason", record->rejection_reason, shown->rejection_reason);
-    put_bytes(wire, "authorization", record->authorization, shown->authorization);
+    put_number(wire, "requestChannelType", record->request_channel_type,
+               shown->request_channel_type);
+    struct wg_record restored = *record; /* what an empty authorization means depends on the rest */
+    restored.authorization = shown->authorization;
+    put_bytes(wire, "authorization", wg_metadata_authorization(record),
+              wg_metadata_authorization(&restored));
+    put_bytes(wire, "agent", record->agent, shown->agent);
+    put_bytes(wire, "requestToolName", record->request_tool_name, shown->request_tool_name);
     put_bytes(wire, "value", record->value, shown->value);
 }
 
@@ -74,9 +81,6 @@ wg_status wg_record_json_exact(const struct wg_record *record, wg_partition_id p
         return status;
     }
     struct wg_imported shown = through_import(text, start);
-    if (wg_authorization_is_unset(record->authorization) && shown.record.authorization.len == 0) {
-        shown.record.authorization = record->authorization;
-    }
     struct wire wire = {.text = text};
     text->len--; /* the closing brace comes behind */
     put_differences(&wire, record, &shown.record);

@@ -92,6 +92,7 @@ static bool take_version(const json_t *object, struct wg_record *record, char *w
         record->broker_version[i] = (int32_t)number;
         at = end + 1;
     }
+    record->protocol_version = wg_traits_of_writer(record->broker_version)->metadata_version;
     return true;
 }
 
@@ -107,6 +108,7 @@ static bool take_numbers(const json_t *object, struct wg_imported *imported, cha
         !take_integer(object, "position", &record->position, why) ||
         !take_integer(object, "sourceRecordPosition", &record->source_position, why) ||
         !take_integer(object, "operationReference", &record->operation_reference, why) ||
+        !take_integer(object, "batchOperationReference", &record->batch_operation_reference, why) ||
         !take_integer(object, "partitionId", &partition, why) ||
         !take_integer(object, "recordVersion", &record_version, why) ||
         !take_integer(object, "protocolVersion", &protocol_version, why) ||
@@ -148,6 +150,7 @@ static bool take_wire(const json_t *object, struct wg_record *record, char *why)
     int64_t protocol_version = record->protocol_version;
     int64_t batch = record->batch_operation_reference;
     int64_t skip = record->skip_processing;
+    int64_t channel = record->request_channel_type;
     if (wire == NULL) {
         return true;
     }
@@ -162,6 +165,7 @@ static bool take_wire(const json_t *object, struct wg_record *record, char *why)
         !take_hidden(wire, "requestStreamId", INT32_MIN, INT32_MAX, &stream_id, why) ||
         !take_hidden(wire, "protocolVersion", 0, UINT16_MAX, &protocol_version, why) ||
         !take_hidden(wire, "batchOperationReference", INT64_MIN, INT64_MAX, &batch, why) ||
+        !take_hidden(wire, "requestChannelType", 0, UINT8_MAX, &channel, why) ||
         !take_hidden(wire, "skipProcessing", 0, 1, &skip, why)) {
         return false;
     }
@@ -174,6 +178,7 @@ static bool take_wire(const json_t *object, struct wg_record *record, char *why)
     record->protocol_version = (uint16_t)protocol_version;
     record->batch_operation_reference = batch;
     record->skip_processing = skip != 0;
+    record->request_channel_type = (uint8_t)channel;
     return true;
 }
 
@@ -183,6 +188,8 @@ static bool take_fields(const json_t *object, struct wg_imported *imported, char
            take_enum(object, "recordType", wg_record_type_name, &record->record_type, why) &&
            take_enum(object, "rejectionType", wg_rejection_type_name, &record->rejection_type,
                      why) &&
+           take_enum(object, "requestChannelType", wg_channel_type_name,
+                     &record->request_channel_type, why) &&
            take_intent(object, record, why) && take_version(object, record, why) &&
            take_numbers(object, imported, why) && take_wire(object, record, why);
 }
@@ -208,21 +215,34 @@ static enum hidden take_hidden_bytes(const json_t *object, const char *name, str
     return TAKEN;
 }
 
-static bool take_reason(const json_t *object, struct wg_record *record, struct wg_writer *out,
-                        char *why) {
-    const json_t *reason = json_object_get(object, "rejectionReason");
-    enum hidden hidden =
-        take_hidden_bytes(object, "rejectionReason", out, &record->rejection_reason, why);
-    if (hidden != ABSENT || reason == NULL) {
+static bool take_text(const json_t *object, const char *name, struct wg_writer *out,
+                      struct wg_bytes *bytes, char *why) {
+    const json_t *text = json_object_get(object, name);
+    enum hidden hidden = take_hidden_bytes(object, name, out, bytes, why);
+    if (hidden != ABSENT || text == NULL || json_is_null(text)) {
         return hidden != BAD;
     }
-    if (!json_is_string(reason)) {
-        return fail(why, "rejectionReason", "must be a string");
+    if (!json_is_string(text)) {
+        return fail(why, name, "must be a string");
     }
     uint8_t *start = out->at;
-    wg_write_bytes(out, json_string_value(reason), json_string_length(reason));
-    record->rejection_reason = wg_bytes_of(start, (size_t)(out->at - start));
+    wg_write_bytes(out, json_string_value(text), json_string_length(text));
+    *bytes = wg_bytes_of(start, (size_t)(out->at - start));
     return true;
+}
+
+static bool take_agent(const json_t *object, struct wg_record *record, struct wg_writer *out,
+                       char *why) {
+    const json_t *agent = json_object_get(object, "agent");
+    enum hidden hidden = take_hidden_bytes(object, "agent", out, &record->agent, why);
+    if (hidden != ABSENT || agent == NULL || json_is_null(agent)) {
+        return hidden != BAD;
+    }
+    struct wg_import_value import = {.out = out};
+    uint8_t *start = out->at;
+    bool good = wg_import_value(&import, WG_VT_NULL, agent);
+    record->agent = wg_bytes_of(start, (size_t)(out->at - start));
+    return good || fail(why, "agent", import.why);
 }
 
 /* The default tenant alone, which is what a record without authorization shows. */
@@ -286,7 +306,10 @@ static bool take_authorization(const json_t *object, struct wg_record *record,
 static bool take_value(const json_t *object, struct wg_record *record, struct wg_writer *out,
                        char *why) {
     const json_t *wire = json_object_get(object, "recordValue");
-    struct wg_import_value import = {.out = out, .raw = wire != NULL};
+    struct wg_import_value import = {
+        .out = out,
+        .raw = wire != NULL,
+        .protocol = wg_traits_of_writer(record->broker_version)->protocol};
     enum hidden hidden = take_hidden_bytes(object, "value", out, &record->value, why);
     if (hidden != ABSENT) {
         return hidden != BAD;
@@ -303,7 +326,9 @@ static bool fill(const json_t *object, struct wg_imported *imported, size_t size
                  char *why) {
     struct wg_record *record = &imported->record;
     struct wg_writer out = wg_writer_on(imported->memory, size);
-    bool good = take_reason(object, record, &out, why) &&
+    bool good = take_text(object, "rejectionReason", &out, &record->rejection_reason, why) &&
+                take_text(object, "requestToolName", &out, &record->request_tool_name, why) &&
+                take_agent(object, record, &out, why) &&
                 take_authorization(object, record, &out, why) &&
                 take_value(object, record, &out, why);
     *ret_full = out.failed;

@@ -8,12 +8,20 @@
 
 #include "waggle/codec/base64.h"
 #include "waggle/codec/msgpack.h"
-#include "waggle/codec/value_tables.h"
+#include "waggle/codec/record_json.h"
+#include "waggle/codec/value_layout.h"
 
 #include <stdio.h>
 
-static bool put_map(struct wg_import_value *import, const struct wg_schema *schema,
+static bool put_map(struct wg_import_value *import, const struct wg_layout *layout,
                     uint8_t value_type, const json_t *object);
+
+static bool put_element(struct wg_import_value *import, const struct wg_property *p,
+                        const json_t *object) {
+    struct wg_layout layout;
+    wg_layout_of_element(import->protocol, p, &layout);
+    return put_map(import, &layout, WG_VT_NULL, object);
+}
 
 static bool fail(struct wg_import_value *import, const char *name, const char *why) {
     if (import->why == NULL) {
@@ -140,10 +148,15 @@ bool wg_import_holds_json(const char *name) {
            strcmp(name, "inputValue") == 0 || strcmp(name, "outputValue") == 0;
 }
 
+static bool is_later(const struct wg_property *p) {
+    return p->since != WG_ZEEBE_8_6;
+}
+
 static bool put_binary(struct wg_import_value *import, const struct wg_property *p,
                        const json_t *value) {
     uint8_t *start = import->out->at;
-    bool document = p->kind == WG_P_DOC && !import->raw;
+    /* Earlier releases of Waggle printed the documents of later versions as base64. */
+    bool document = p->kind == WG_P_DOC && !import->raw && !(is_later(p) && json_is_string(value));
     if (document ? !json_is_object(value) : !json_is_string(value)) {
         return fail(import, p->name, document ? "must be an object" : "must be a string");
     }
@@ -165,19 +178,9 @@ static bool put_binary(struct wg_import_value *import, const struct wg_property 
 
 /* --- properties ------------------------------------------------------------------------------- */
 
-const char *wg_import_exported_name(uint8_t value_type, const char *wire) {
-    if (strcmp(wire, "isDuplicate") == 0) {
-        return "duplicate";
-    }
-    if (value_type == WG_VT_CHECKPOINT) {
-        return strcmp(wire, "id") == 0 ? "checkpointId" : "checkpointPosition";
-    }
-    return wire;
-}
-
 static const char *exported_name(const struct wg_import_value *import, uint8_t value_type,
                                  const char *wire) {
-    return import->raw ? wire : wg_import_exported_name(value_type, wire);
+    return import->raw ? wire : wg_exported_name(value_type, wire);
 }
 
 static bool are_integers(const json_t *array) {
@@ -193,6 +196,7 @@ static bool are_integers(const json_t *array) {
 static bool put_array(struct wg_import_value *import, const struct wg_property *p,
                       const json_t *array) {
     bool good = json_is_array(array) || fail(import, p->name, "must be an array");
+    bool of_texts = p->element_kind == WG_P_STR || p->element_kind == WG_P_ENUM;
     size_t i;
     json_t *inner;
     if (!good) {
@@ -201,8 +205,8 @@ static bool put_array(struct wg_import_value *import, const struct wg_property *
     wg_mp_write_array(import->out, (uint32_t)json_array_size(array));
     json_array_foreach(array, i, inner) {
         if (p->element_kind == WG_P_MAP) {
-            good = good && put_map(import, p->element, WG_VT_NULL, inner);
-        } else if (p->element_kind == WG_P_STR     ? json_is_string(inner)
+            good = good && put_element(import, p, inner);
+        } else if (of_texts                        ? json_is_string(inner)
                    : p->element_kind == WG_P_ARRAY ? are_integers(inner)
                                                    : json_is_integer(inner)) {
             good = good && put_any(import, inner, 1);
@@ -230,7 +234,7 @@ static bool put_distributed(struct wg_import_value *import, const struct wg_prop
         return true;
     }
     if (strcmp(p->name, "commandValue") == 0) {
-        return put_map(import, &wg_value_schemas[value_type], value_type, value);
+        return wg_import_value(import, value_type, value);
     }
     *ret_done = false;
     return true;
@@ -270,6 +274,9 @@ static bool put_property(struct wg_import_value *import, const struct wg_propert
         if (!json_is_object(value)) {
             return fail(import, p->name, "must be an object");
         }
+        if (p->element != NULL) {
+            return put_element(import, p, value);
+        }
         break;
     case WG_P_ARRAY:
         return put_array(import, p, value);
@@ -303,48 +310,45 @@ static bool is_addition(const struct wg_import_value *import, uint8_t value_type
     }
 }
 
-static bool is_declared(const struct wg_import_value *import, const struct wg_schema *schema,
+static bool is_declared(const struct wg_import_value *import, const struct wg_layout *layout,
                         uint8_t value_type, const char *key) {
-    for (uint32_t i = 0; i < schema->count; i++) {
-        if (strcmp(exported_name(import, value_type, schema->properties[i].name), key) == 0) {
+    for (uint32_t i = 0; i < layout->count; i++) {
+        if (strcmp(exported_name(import, value_type, layout->properties[i]->name), key) == 0) {
             return true;
         }
     }
     return false;
 }
 
-/* Those of later versions that hold bytes, which no table here says. */
-static bool is_binary_of_later(uint8_t value_type, const char *key) {
-    return value_type == WG_VT_USAGE_METRIC &&
-           (strcmp(key, "counterValues") == 0 || strcmp(key, "setValues") == 0);
-}
-
-static bool put_unknown(struct wg_import_value *import, uint8_t value_type, const char *key,
-                        const json_t *value) {
-    static const struct wg_property binary = {.kind = WG_P_BIN};
-    return is_binary_of_later(value_type, key) ? put_binary(import, &binary, value)
-                                               : put_any(import, value, 1);
-}
-
 /* Properties that no row declares: counts them, or writes them when `write`. */
-static uint32_t unknown_properties(struct wg_import_value *import, const struct wg_schema *schema,
+static uint32_t unknown_properties(struct wg_import_value *import, const struct wg_layout *layout,
                                    uint8_t value_type, const json_t *object, bool write) {
     const char *key;
     size_t key_len;
     json_t *value;
     uint32_t count = 0;
     json_object_keylen_foreach((json_t *)(uintptr_t)object, key, key_len, value) {
-        if (is_declared(import, schema, value_type, key) ||
+        if (is_declared(import, layout, value_type, key) ||
             is_addition(import, value_type, key, value)) {
             continue;
         }
         count++;
         if (write) {
             wg_mp_write_str(import->out, wg_bytes_of(key, key_len));
-            (void)put_unknown(import, value_type, key, value); /* its failure sticks */
+            (void)put_any(import, value, 1); /* its failure sticks */
         }
     }
     return count;
+}
+
+/* The tables of later versions describe getters. Those may return null, and how their values are
+ * stored is certain only for bytes. */
+static bool is_known_form(const struct wg_import_value *import, const struct wg_property *p,
+                          const json_t *value) {
+    if (import->raw) {
+        return (p->kind == WG_P_BIN || p->kind == WG_P_DOC) && json_is_string(value);
+    }
+    return !json_is_null(value);
 }
 
 /* A property that the table declares. */
@@ -352,15 +356,17 @@ static bool put_declared(struct wg_import_value *import, const struct wg_propert
                          uint8_t value_type, const json_t *object, const json_t *value) {
     bool done = false;
     wg_mp_write_str(import->out, wg_bytes_of(p->name, p->name_len));
-    if (value_type == WG_VT_COMMAND_DISTRIBUTION &&
-        !put_distributed(import, p, object, value, &done)) {
+    if (is_later(p) && !is_known_form(import, p, value)) {
+        return put_any(import, value, 1);
+    }
+    if (wg_value_names_command(value_type) && !put_distributed(import, p, object, value, &done)) {
         return false;
     }
     return done || put_property(import, p, value);
 }
 
 /* Names as on the wire stand in the order of the wire as well, whichever version wrote them. */
-static bool put_as_it_stands(struct wg_import_value *import, const struct wg_schema *schema,
+static bool put_as_it_stands(struct wg_import_value *import, const struct wg_layout *layout,
                              uint8_t value_type, const json_t *object) {
     const char *key;
     size_t key_len;
@@ -369,45 +375,45 @@ static bool put_as_it_stands(struct wg_import_value *import, const struct wg_sch
     wg_mp_write_map(import->out, (uint32_t)json_object_size(object));
     json_object_keylen_foreach((json_t *)(uintptr_t)object, key, key_len, value) {
         struct wg_bytes name = wg_bytes_of(key, key_len);
-        uint32_t row = wg_schema_find(schema, name);
-        if (row < schema->count) {
-            const struct wg_property *p = &schema->properties[row];
+        uint32_t row = wg_layout_find(layout, name);
+        if (row < layout->count) {
+            const struct wg_property *p = layout->properties[row];
             good = good && put_declared(import, p, value_type, object, value);
         } else {
             wg_mp_write_str(import->out, name);
-            good = good && put_unknown(import, value_type, key, value);
+            good = good && put_any(import, value, 1);
         }
     }
     return good;
 }
 
 /* In the order of the table, what it does not know behind. */
-static bool put_by_table(struct wg_import_value *import, const struct wg_schema *schema,
+static bool put_by_table(struct wg_import_value *import, const struct wg_layout *layout,
                          uint8_t value_type, const json_t *object) {
     uint32_t present = 0;
-    const json_t *values[32];
-    for (uint32_t i = 0; i < schema->count; i++) {
-        const char *wire = schema->properties[i].name;
+    const json_t *values[WG_LAYOUT_MAX];
+    for (uint32_t i = 0; i < layout->count; i++) {
+        const char *wire = layout->properties[i]->name;
         values[i] = json_object_get(object, exported_name(import, value_type, wire));
         present += values[i] != NULL;
     }
     bool all = present == json_object_size(object);
     uint32_t unknown =
-        all ? 0 : unknown_properties(import, schema, value_type, object, false);
+        all ? 0 : unknown_properties(import, layout, value_type, object, false);
     wg_mp_write_map(import->out, present + unknown);
-    for (uint32_t i = 0; i < schema->count; i++) {
+    for (uint32_t i = 0; i < layout->count; i++) {
         if (values[i] != NULL &&
-            !put_declared(import, &schema->properties[i], value_type, object, values[i])) {
+            !put_declared(import, layout->properties[i], value_type, object, values[i])) {
             return false;
         }
     }
     if (unknown > 0) {
-        (void)unknown_properties(import, schema, value_type, object, true);
+        (void)unknown_properties(import, layout, value_type, object, true);
     }
     return true;
 }
 
-static bool put_map(struct wg_import_value *import, const struct wg_schema *schema,
+static bool put_map(struct wg_import_value *import, const struct wg_layout *layout,
                     uint8_t value_type, const json_t *object) {
     if (!json_is_object(object)) {
         return fail(import, "", "must be an object");
@@ -416,14 +422,22 @@ static bool put_map(struct wg_import_value *import, const struct wg_schema *sche
     if (++import->depth > WG_MP_MAX_DEPTH / 4) {
         return fail(import, "", "nested too deeply");
     }
-    bool good = import->raw ? put_as_it_stands(import, schema, value_type, object)
-                            : put_by_table(import, schema, value_type, object);
+    bool good = import->raw ? put_as_it_stands(import, layout, value_type, object)
+                            : put_by_table(import, layout, value_type, object);
     import->depth--;
     return good && import->why == NULL;
 }
 
 bool wg_import_value(struct wg_import_value *import, uint8_t value_type, const json_t *object) {
-    return put_map(import, &wg_value_schemas[value_type], value_type, object);
+    struct wg_layout layout;
+    uint32_t protocol = import->protocol;
+    if (!wg_value_type_exists(protocol, value_type)) {
+        import->protocol = WG_ZEEBE_NEWEST; /* the record names no broker version, or a wrong one */
+    }
+    wg_layout_of_value(import->protocol, value_type, &layout);
+    bool good = put_map(import, &layout, value_type, object);
+    import->protocol = protocol;
+    return good;
 }
 
 const char *wg_import_no_integer(const json_t *value) {

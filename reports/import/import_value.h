@@ -10,6 +10,7 @@
 struct wg_import_value {
     struct wg_writer *out; /* `failed` = too small: try again with more */
     bool raw;              /* as on the wire: no renaming, binary and documents as base64 */
+    uint32_t protocol;     /* of the traits of the version that wrote it */
     uint32_t depth;        /* 0 to begin with */
     const char *why;       /* what is wrong, constant text; NULL = nothing so far */
     char name[64];         /* of the property that is wrong */
@@ -21,8 +22,6 @@ const char *wg_import_no_integer(const json_t *value);
 /* Numbers by the names that Zeebe prints; 255 for "NULL_VAL", -1 if there is no such name. */
 int wg_import_value_type(const char *name);
 int wg_import_intent(uint8_t value_type, const char *name);
-/* What exporters call the property that has this name on the wire. */
-const char *wg_import_exported_name(uint8_t value_type, const char *wire);
 /* Whether exporters show that binary property as JSON text, and not as base64. */
 bool wg_import_holds_json(const char *name);
 /* Decoded bytes of base64 (standard, padded) appended to `out`. */

@@ -11,6 +11,7 @@
 #include "waggle/codec/batch.h"
 #include "waggle/codec/frame.h"
 #include "waggle/codec/record_json.h"
+#include "waggle/codec/value_layout.h"
 #include "waggle/codec/values.h"
 
 #include <stdlib.h>
@@ -252,28 +253,47 @@ static struct wg_bytes copy_bytes(struct wg_writer *out, struct wg_bytes bytes) 
     return wg_bytes_of(start, bytes.len);
 }
 
+/* Adds the properties that the record's version has beyond those of 8.6. */
+static struct wg_bytes with_later_properties(const struct wg_record *record,
+                                             struct wg_writer *out) {
+    struct wg_draft draft;
+    uint32_t protocol = wg_traits_of_writer(record->broker_version)->protocol;
+    wg_draft_init(&draft, protocol, record->value_type);
+    if (draft.layout.count == wg_value_schemas[record->value_type].count ||
+        !wg_draft_take(&draft, record->value)) {
+        return copy_bytes(out, record->value);
+    }
+    uint8_t *start = out->at;
+    wg_draft_write(&draft, out);
+    return wg_bytes_of(start, (size_t)(out->at - start));
+}
+
 /* Rewrites the value with all declared properties. */
 static bool complete(struct wg_imported *imported, char *why) {
     union wg_any_typed_value value;
     struct wg_record *record = &imported->record;
     wg_status status = wg_value_decode(record->value_type, record->value, &value);
-    size_t size = (size_t)record->value.len + record->rejection_reason.len +
-                  record->authorization.len + 4096;
-    uint8_t *memory = status == WG_OK ? malloc(size) : NULL;
+    size_t size = 2 * ((size_t)record->value.len + 4096) + wg_metadata_bytes(record) +
+                  record->agent.len + record->request_tool_name.len;
+    uint8_t *memory = status == WG_OK || status == WG_UNSUPPORTED ? malloc(size) : NULL;
     if (memory == NULL) {
         snprintf(why, WG_IMPORT_WHY_BYTES, "value cannot be completed: %s",
                  wg_status_text(status));
-        return status == WG_UNSUPPORTED;
+        return false;
     }
     struct wg_writer out = wg_writer_on(memory, size);
     record->rejection_reason = copy_bytes(&out, record->rejection_reason);
     record->authorization = copy_bytes(&out, record->authorization);
+    record->agent = copy_bytes(&out, record->agent);
+    record->request_tool_name = copy_bytes(&out, record->request_tool_name);
     uint8_t *start = out.at;
-    status = wg_value_encode(record->value_type, &value, &out);
-    record->value = wg_bytes_of(start, (size_t)(out.at - start));
+    if (status == WG_OK && wg_value_encode(record->value_type, &value, &out) == WG_OK) {
+        record->value = wg_bytes_of(start, (size_t)(out.at - start));
+    }
+    record->value = with_later_properties(record, &out);
     free(imported->memory);
     imported->memory = memory;
-    return status == WG_OK;
+    return !out.failed;
 }
 
 static void print_buf(const struct arguments *arguments, struct wg_buf *buf) {

@@ -28,7 +28,7 @@ struct kit_case {
     const char *workload; /* its keys; NULL = a light one for 20 s */
     const char *yaml;     /* faults and steps, or NULL; as in a plan, and `neighbour` too */
     const char *neighbour;
-    json_t *(*records)(const struct wg_record_filter *filter);
+    json_t *(*records)(const struct kit_target *target);
     struct kit_proof proof;
     enum kit_claim claim;
     /* The case exists only for exporters whose simulated service this fault fits. */

@@ -5,7 +5,8 @@
 #include "reports/import/import_value.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/stand_ins.h"
-#include "waggle/codec/value_tables.h"
+#include "waggle/codec/record_json.h"
+#include "waggle/codec/value_layout.h"
 
 #include <stdlib.h>
 
@@ -48,8 +49,24 @@ static const int64_t timestamps[] = {0, 1709251199999, 2147483648000, 2534023007
 
 struct maker {
     struct kit_input *input;
+    uint32_t protocol;
     size_t long_bytes;
 };
+
+static uint32_t protocol_of(const struct kit_target *target) {
+    return wg_zeebe_traits[target->source->cluster.version].protocol;
+}
+
+static struct wg_layout layout_of(const struct kit_target *target, uint8_t value_type) {
+    struct wg_layout layout;
+    wg_layout_of_value(protocol_of(target), value_type, &layout);
+    return layout;
+}
+
+/* An intent's number must fit the value type beside it, and constants must exist. */
+static bool keeps_default(const struct wg_property *property) {
+    return strcmp(property->name, "intent") == 0 || property->element_kind == WG_P_ENUM;
+}
 
 static json_t *text_of(struct wg_bytes text) {
     return json_stringn((const char *)text.ptr, text.len);
@@ -153,13 +170,19 @@ static json_t *as_json_text(json_t *value) {
     return string;
 }
 
-static json_t *make_value(struct maker *maker, const struct wg_schema *schema, uint8_t value_type);
+static json_t *make_value(struct maker *maker, const struct wg_layout *layout, uint8_t value_type);
+
+static json_t *make_element(struct maker *maker, const struct wg_property *property) {
+    struct wg_layout layout;
+    wg_layout_of_element(maker->protocol, property, &layout);
+    return make_value(maker, &layout, WG_VT_NULL);
+}
 
 static json_t *make_array(struct maker *maker, const struct wg_property *property) {
     json_t *array = json_array();
     for (uint32_t count = 1 + kit_choose(maker->input, 3); count > 0; count--) {
         uint8_t kind = property->element_kind;
-        json_t *element = kind == WG_P_MAP   ? make_value(maker, property->element, WG_VT_NULL)
+        json_t *element = kind == WG_P_MAP   ? make_element(maker, property)
                           : kind == WG_P_STR ? make_text(maker)
                                              : integer_for(kind, make_number(maker->input));
         json_array_append_new(array, kind == WG_P_ARRAY ? json_pack("[o]", element) : element);
@@ -170,6 +193,12 @@ static json_t *make_array(struct maker *maker, const struct wg_property *propert
 /* NULL: it keeps its default, as names of constants do. */
 static json_t *make_property(struct maker *maker, const struct wg_property *property) {
     static const char *const binaries[] = {"AA==", "//7/", "PD94bWw="};
+    if (keeps_default(property)) {
+        return NULL;
+    }
+    if (property->element != NULL && property->kind != WG_P_ARRAY) {
+        return make_element(maker, property);
+    }
     switch (property->kind) {
     case WG_P_INT64:
     case WG_P_INT32:
@@ -192,14 +221,14 @@ static json_t *make_property(struct maker *maker, const struct wg_property *prop
     }
 }
 
-static json_t *make_value(struct maker *maker, const struct wg_schema *schema, uint8_t value_type) {
+static json_t *make_value(struct maker *maker, const struct wg_layout *layout, uint8_t value_type) {
     json_t *value = json_object();
     for (uint32_t count = kit_choose(maker->input, 6); count > 0; count--) {
         const struct wg_property *property =
-            &schema->properties[kit_choose(maker->input, schema->count)];
+            layout->properties[kit_choose(maker->input, layout->count)];
         json_t *made = make_property(maker, property);
         if (made != NULL) {
-            json_object_set_new(value, wg_import_exported_name(value_type, property->name), made);
+            json_object_set_new(value, wg_exported_name(value_type, property->name), made);
         }
     }
     return value;
@@ -213,23 +242,23 @@ struct choices {
 };
 
 /* An event, or a command and its rejection, as far as the filter takes them. */
-static struct choices record_types_of(const struct wg_record_filter *filter, uint8_t value_type,
+static struct choices record_types_of(const struct kit_target *target, uint8_t value_type,
                                       uint8_t intent) {
     struct choices types = {0};
     for (uint32_t type = WG_EVENT; type <= WG_REJECTION; type++) {
         if ((type == WG_EVENT) == wg_intent_is_event(value_type, intent) &&
-            sim_filter_takes(filter, (uint8_t)type, value_type)) {
+            sim_filter_takes(&target->traits.filter, (uint8_t)type, value_type)) {
             types.numbers[types.count++] = (uint8_t)type;
         }
     }
     return types;
 }
 
-static struct choices intents_of(const struct wg_record_filter *filter, uint8_t value_type) {
+static struct choices intents_of(const struct kit_target *target, uint8_t value_type) {
     struct choices intents = {0};
     for (uint8_t intent = 0; intent < UNKNOWN_INTENT; intent++) {
-        if (wg_intent_name(value_type, intent) != NULL &&
-            record_types_of(filter, value_type, intent).count > 0) {
+        if (wg_intent_name_in(protocol_of(target), value_type, intent) != NULL &&
+            record_types_of(target, value_type, intent).count > 0) {
             intents.numbers[intents.count++] = intent;
         }
     }
@@ -237,11 +266,11 @@ static struct choices intents_of(const struct wg_record_filter *filter, uint8_t 
 }
 
 /* Not distributed commands: their values hold another one, and must agree with it. */
-static struct choices value_types_of(const struct wg_record_filter *filter) {
+static struct choices value_types_of(const struct kit_target *target) {
     struct choices types = {0};
     for (uint32_t type = 0; type < WG_VT_NULL; type++) {
-        if (wg_value_schemas[type].count > 0 && type != WG_VT_COMMAND_DISTRIBUTION &&
-            intents_of(filter, (uint8_t)type).count > 0) {
+        if (layout_of(target, (uint8_t)type).count > 0 && type != WG_VT_COMMAND_DISTRIBUTION &&
+            intents_of(target, (uint8_t)type).count > 0) {
             types.numbers[types.count++] = (uint8_t)type;
         }
     }
@@ -257,12 +286,13 @@ static json_t *name_or_number(const char *name, uint8_t number) {
 }
 
 /* Adds a record to the list, which takes `value` over and keeps the record. */
-static json_t *add_record(json_t *list, uint8_t record_type, uint8_t value_type, uint8_t intent,
-                          json_t *value) {
+static json_t *add_record(json_t *list, const struct kit_target *target, uint8_t record_type,
+                          uint8_t value_type, uint8_t intent, json_t *value) {
+    const char *intent_name = wg_intent_name_in(protocol_of(target), value_type, intent);
     json_t *record =
         json_pack("{sssososo}", "recordType", wg_record_type_name(record_type), "valueType",
                   name_or_number(wg_value_type_name(value_type), value_type), "intent",
-                  name_or_number(wg_intent_name(value_type, intent), intent), "value", value);
+                  name_or_number(intent_name, intent), "value", value);
     if (record_type == WG_REJECTION) {
         json_object_set_new(record, "rejectionType", json_string("INVALID_ARGUMENT"));
     }
@@ -271,16 +301,16 @@ static json_t *add_record(json_t *list, uint8_t record_type, uint8_t value_type,
 }
 
 /* With the first intent that the filter takes, of an event if there is one: those are stored. */
-static void add_typical(json_t *list, const struct wg_record_filter *filter, uint8_t value_type,
+static void add_typical(json_t *list, const struct kit_target *target, uint8_t value_type,
                         json_t *value) {
-    struct choices intents = intents_of(filter, value_type);
+    struct choices intents = intents_of(target, value_type);
     uint32_t i = 0;
     while (i + 1 < intents.count && !wg_intent_is_event(value_type, intents.numbers[i])) {
         i++;
     }
     uint8_t intent = intents.numbers[i];
-    add_record(list, record_types_of(filter, value_type, intent).numbers[0], value_type, intent,
-               value);
+    add_record(list, target, record_types_of(target, value_type, intent).numbers[0], value_type,
+               intent, value);
 }
 
 /* --- lists ------------------------------------------------------------------------------------ */
@@ -300,47 +330,52 @@ static void vary_head(struct maker *maker, json_t *record, uint8_t record_type) 
     }
 }
 
-json_t *kit_records_of_input(const struct wg_record_filter *filter, struct kit_input *input) {
-    struct maker maker = {.input = input};
-    struct choices types = value_types_of(filter);
+json_t *kit_records_of_input(const struct kit_target *target, struct kit_input *input) {
+    struct maker maker = {.input = input, .protocol = protocol_of(target)};
+    struct choices types = value_types_of(target);
     json_t *list = json_array();
     while (types.count > 0 && input->left > 0 && json_array_size(list) < KIT_RECORDS_MAX) {
         uint8_t type = choose_of(input, types);
-        uint8_t intent = choose_of(input, intents_of(filter, type));
-        uint8_t record_type = choose_of(input, record_types_of(filter, type, intent));
-        json_t *value = make_value(&maker, &wg_value_schemas[type], type);
-        vary_head(&maker, add_record(list, record_type, type, intent, value), record_type);
+        uint8_t intent = choose_of(input, intents_of(target, type));
+        uint8_t record_type = choose_of(input, record_types_of(target, type, intent));
+        struct wg_layout layout = layout_of(target, type);
+        json_t *value = make_value(&maker, &layout, type);
+        vary_head(&maker, add_record(list, target, record_type, type, intent, value), record_type);
     }
     return list;
 }
 
-json_t *kit_records_of_all_types(const struct wg_record_filter *filter) {
-    struct choices types = value_types_of(filter);
+json_t *kit_records_of_all_types(const struct kit_target *target) {
+    struct choices types = value_types_of(target);
     json_t *list = json_array();
     for (uint32_t i = 0; i < types.count; i++) {
-        struct choices intents = intents_of(filter, types.numbers[i]);
+        struct choices intents = intents_of(target, types.numbers[i]);
         for (uint32_t k = 0; k < intents.count; k++) {
             uint8_t type = types.numbers[i], intent = intents.numbers[k];
-            add_record(list, record_types_of(filter, type, intent).numbers[0], type, intent,
-                       json_object());
+            add_record(list, target, record_types_of(target, type, intent).numbers[0], type,
+                       intent, json_object());
         }
     }
     return list;
 }
 
-json_t *kit_records_unknown(const struct wg_record_filter *filter) {
-    uint8_t record_type = (filter->record_types >> WG_EVENT & 1) != 0 ? WG_EVENT : WG_COMMAND;
-    uint8_t known = value_types_of(filter).numbers[0];
+json_t *kit_records_unknown(const struct kit_target *target) {
+    bool takes_events = (target->traits.filter.record_types >> WG_EVENT & 1) != 0;
+    uint8_t record_type = takes_events ? WG_EVENT : WG_COMMAND;
+    uint8_t known = value_types_of(target).numbers[0];
     json_t *list = json_array(), *value = json_pack("{s[is]}", "ofALaterVersion", 1, "two");
-    add_typical(list, filter, known, json_incref(value));
-    add_record(list, record_type, known, UNKNOWN_INTENT, json_object());
-    add_record(list, record_type, UNKNOWN_VALUE_TYPE, 0, value);
+    add_typical(list, target, known, json_incref(value));
+    add_record(list, target, record_type, known, UNKNOWN_INTENT, json_object());
+    add_record(list, target, record_type, UNKNOWN_VALUE_TYPE, 0, value);
     return list;
 }
 
 /* `odd`, a text or an integer, as a value of that property; NULL if it cannot be one. */
 static json_t *fitted(const struct wg_property *property, json_t *odd) {
     bool is_number = property->kind == WG_P_INT64 || property->kind == WG_P_INT32;
+    if (keeps_default(property) || property->element != NULL) {
+        return NULL;
+    }
     if (property->kind == WG_P_DOC) {
         return json_pack("{sO}", "odd", odd);
     }
@@ -354,48 +389,55 @@ static json_t *fitted(const struct wg_property *property, json_t *odd) {
 }
 
 /* One record of each type, with `odd` wherever it fits. Takes `odd` over. */
-static void add_each_type(json_t *list, const struct wg_record_filter *filter, json_t *odd) {
-    struct choices types = value_types_of(filter);
+static void add_each_type(json_t *list, const struct kit_target *target, json_t *odd) {
+    struct choices types = value_types_of(target);
     for (uint32_t i = 0; i < types.count; i++) {
         uint8_t type = types.numbers[i];
         json_t *value = json_object();
-        for (uint32_t k = 0; k < wg_value_schemas[type].count; k++) {
-            const struct wg_property *property = &wg_value_schemas[type].properties[k];
+        struct wg_layout layout = layout_of(target, type);
+        for (uint32_t k = 0; k < layout.count; k++) {
+            const struct wg_property *property = layout.properties[k];
             json_t *made = fitted(property, odd);
             if (made != NULL) {
-                json_object_set_new(value, wg_import_exported_name(type, property->name), made);
+                json_object_set_new(value, wg_exported_name(type, property->name), made);
             }
         }
-        add_typical(list, filter, type, value);
+        add_typical(list, target, type, value);
     }
     json_decref(odd);
 }
 
-json_t *kit_records_with_odd_texts(const struct wg_record_filter *filter) {
+json_t *kit_records_with_odd_texts(const struct kit_target *target) {
     json_t *list = json_array();
     for (uint32_t i = 0; i < KIT_COUNT(texts); i++) {
-        add_each_type(list, filter, text_of(texts[i]));
+        add_each_type(list, target, text_of(texts[i]));
     }
     return list;
 }
 
+/* A map with any names and values. */
+static bool is_free_document(const struct wg_property *property) {
+    return property->kind == WG_P_DOC && property->element == NULL;
+}
+
 /* Where users put what they like: variables, and messages of errors. */
 static bool may_be_huge(const struct wg_property *property) {
-    return property->kind == WG_P_DOC || strcmp(property->name, "value") == 0 ||
+    return is_free_document(property) || strcmp(property->name, "value") == 0 ||
            strcmp(property->name, "errorMessage") == 0;
 }
 
 /* One record for each such property, up to `most`. Takes `text` over. */
-static void add_each_huge(json_t *list, const struct wg_record_filter *filter, json_t *text,
+static void add_each_huge(json_t *list, const struct kit_target *target, json_t *text,
                           size_t most) {
-    struct choices types = value_types_of(filter);
+    struct choices types = value_types_of(target);
     for (uint32_t i = 0; i < types.count; i++) {
         uint8_t type = types.numbers[i];
-        for (uint32_t k = 0; k < wg_value_schemas[type].count && most > 0; k++) {
-            const struct wg_property *property = &wg_value_schemas[type].properties[k];
+        struct wg_layout layout = layout_of(target, type);
+        for (uint32_t k = 0; k < layout.count && most > 0; k++) {
+            const struct wg_property *property = layout.properties[k];
             json_t *made = may_be_huge(property) ? fitted(property, text) : NULL;
             if (made != NULL) {
-                add_typical(list, filter, type, json_pack("{so}", property->name, made));
+                add_typical(list, target, type, json_pack("{so}", property->name, made));
                 most--;
             }
         }
@@ -403,31 +445,32 @@ static void add_each_huge(json_t *list, const struct wg_record_filter *filter, j
     json_decref(text);
 }
 
-json_t *kit_records_with_long_texts(const struct wg_record_filter *filter) {
+json_t *kit_records_with_long_texts(const struct kit_target *target) {
     json_t *list = json_array();
-    add_each_type(list, filter, long_text("x", 300));
-    add_each_type(list, filter, long_text("x", 5000));
-    add_each_huge(list, filter, long_text("x", LARGE_BYTES), LARGE_RECORDS_MAX);
+    add_each_type(list, target, long_text("x", 300));
+    add_each_type(list, target, long_text("x", 5000));
+    add_each_huge(list, target, long_text("x", LARGE_BYTES), LARGE_RECORDS_MAX);
     return list;
 }
 
 /* In a sink that derives columns or fields from keys, these conflict with each other. */
-json_t *kit_records_with_odd_keys(const struct wg_record_filter *filter) {
+json_t *kit_records_with_odd_keys(const struct kit_target *target) {
     static const char *const maps[] = {
         "{\"a\":\"1\",\"a.b\":\"2\"}", "{\"A\":\"1\",\"a\":\"2\",\"$id\":\"3\",\"a b\":\"4\"}",
         "{\"v\":1}", "{\"v\":\"text\"}", "{\"v\":{\"w\":true}}"};
     const uint32_t header_maps = 2; /* the values of headers are always strings */
-    struct choices types = value_types_of(filter);
+    struct choices types = value_types_of(target);
     json_t *list = json_array();
     for (uint32_t i = 0; i < types.count; i++) {
         uint8_t type = types.numbers[i];
-        for (uint32_t k = 0; k < wg_value_schemas[type].count; k++) {
-            const struct wg_property *property = &wg_value_schemas[type].properties[k];
-            uint32_t count = property->kind == WG_P_DOC                     ? KIT_COUNT(maps)
+        struct wg_layout layout = layout_of(target, type);
+        for (uint32_t k = 0; k < layout.count; k++) {
+            const struct wg_property *property = layout.properties[k];
+            uint32_t count = is_free_document(property)                     ? KIT_COUNT(maps)
                              : strcmp(property->name, "customHeaders") == 0 ? header_maps
                                                                             : 0;
             for (uint32_t m = 0; m < count; m++) {
-                add_typical(list, filter, type,
+                add_typical(list, target, type,
                             json_pack("{so}", property->name, json_loads(maps[m], 0, NULL)));
             }
         }
@@ -435,10 +478,10 @@ json_t *kit_records_with_odd_keys(const struct wg_record_filter *filter) {
     return list;
 }
 
-json_t *kit_records_with_odd_numbers(const struct wg_record_filter *filter) {
+json_t *kit_records_with_odd_numbers(const struct kit_target *target) {
     json_t *list = json_array();
     for (uint32_t i = 0; i < KIT_COUNT(numbers); i++) {
-        add_each_type(list, filter, json_integer(numbers[i]));
+        add_each_type(list, target, json_integer(numbers[i]));
     }
     for (size_t i = 0; i < json_array_size(list) && i < KIT_COUNT(timestamps); i++) {
         json_object_set_new(json_array_get(list, i), "timestamp", json_integer(timestamps[i]));
@@ -446,19 +489,19 @@ json_t *kit_records_with_odd_numbers(const struct wg_record_filter *filter) {
     return list;
 }
 
-json_t *kit_records_with_delicate_values(const struct wg_record_filter *filter) {
+json_t *kit_records_with_delicate_values(const struct kit_target *target) {
     json_int_t key = (INT64_C(1) << 53) + 1; /* keys of partition 4 and above are like this */
     json_t *list = json_array();
-    add_each_type(list, filter, json_string("Z\xc3\xbcrich \xe6\x97\xa5\xf0\x9f\x90\x9d"));
-    add_each_type(list, filter, json_integer(key));
+    add_each_type(list, target, json_string("Z\xc3\xbcrich \xe6\x97\xa5\xf0\x9f\x90\x9d"));
+    add_each_type(list, target, json_integer(key));
     for (size_t i = 0; i < json_array_size(list); i++) {
         json_object_set_new(json_array_get(list, i), "key", json_integer(key + 2 * (json_int_t)i));
     }
     return list;
 }
 
-json_t *kit_records_huge(const struct wg_record_filter *filter) {
+json_t *kit_records_huge(const struct kit_target *target) {
     json_t *list = json_array();
-    add_each_huge(list, filter, long_text("x", HUGE_BYTES), 1);
+    add_each_huge(list, target, long_text("x", HUGE_BYTES), 1);
     return list;
 }

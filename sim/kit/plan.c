@@ -134,7 +134,7 @@ struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_in
     plan.neighbour = kit_choose(&head, 8) == 7 ? "mode: fails, chance: 3, mendAfter: 20s" : NULL;
     plan.records_from = kit_choose(&head, small ? 16 : 256);
     plan.yaml = make_setting(&head, small, target);
-    plan.records = target->log_only ? NULL : kit_records_of_input(&target->traits.filter, &rest);
+    plan.records = target->log_only ? NULL : kit_records_of_input(target, &rest);
     return plan;
 }
 

@@ -22,6 +22,7 @@ struct screen {
     } timers[TIMERS_MAX];
     uint32_t timer_count;
     uint64_t put, settled; /* bit per position - 1: given to the sink; durable or skipped */
+    const struct sim_cluster_options *cluster;
     wg_position acknowledged;
     bool is_suspect;
 };
@@ -100,7 +101,7 @@ static void fire_first_timer(struct screen *screen) {
 static void export_one(struct screen *screen, json_t *json, wg_position position) {
     struct sim_stand_in made = {0};
     char why[WG_IMPORT_WHY_BYTES];
-    if (!sim_stand_in_import(json, &made, why)) {
+    if (!sim_stand_in_import(json, screen->cluster, &made, why)) {
         screen->is_suspect = true;
         return;
     }
@@ -135,7 +136,7 @@ bool kit_passes_screening(const struct kit_target *target, const struct kit_plan
     const struct sim_exporter_options *options = target->exporter;
     struct sim_plugin_exporter exporter = {
         .id = options->id, .path = options->path, .args_json = options->args_json};
-    struct screen screen = {.acknowledged = WG_POSITION_NONE};
+    struct screen screen = {.cluster = &target->source->cluster, .acknowledged = WG_POSITION_NONE};
     struct sim_plugin_port_options port;
     char message[512];
     sim_plugin_port_options_init(&port);

@@ -4,7 +4,8 @@
 
 #include "reports/import/import_value.h"
 #include "sim/scenario/loader.h"
-#include "waggle/codec/value_tables.h"
+#include "waggle/codec/record_json.h"
+#include "waggle/codec/value_layout.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -32,42 +33,79 @@ static json_t *default_of(const struct wg_property *property) {
     }
 }
 
-static void add_defaults(json_t *value, const struct wg_schema *schema, uint8_t value_type) {
-    for (uint32_t i = 0; i < schema->count; i++) {
-        const struct wg_property *property = &schema->properties[i];
-        const char *name = wg_import_exported_name(value_type, property->name);
-        json_t *given = json_object_get(value, name);
-        if (given == NULL) {
+static void add_defaults(json_t *value, uint32_t protocol, const struct wg_layout *layout,
+                         uint8_t value_type) {
+    for (uint32_t i = 0; i < layout->count; i++) {
+        const struct wg_property *property = layout->properties[i];
+        const char *name = wg_exported_name(value_type, property->name);
+        if (json_object_get(value, name) == NULL) {
             json_object_set_new(value, name, default_of(property));
         }
-        for (size_t k = 0; property->element != NULL && k < json_array_size(given); k++) {
-            add_defaults(json_array_get(given, k), property->element, WG_VT_NULL);
+        if (property->element == NULL || property->kind == WG_P_DOC) {
+            continue;
+        }
+        struct wg_layout inner;
+        json_t *given = json_object_get(value, name);
+        wg_layout_of_element(protocol, property, &inner);
+        if (json_is_object(given)) {
+            add_defaults(given, protocol, &inner, WG_VT_NULL);
+        }
+        for (size_t k = 0; k < json_array_size(given); k++) {
+            add_defaults(json_array_get(given, k), protocol, &inner, WG_VT_NULL);
         }
     }
 }
 
+/* A scenario that names its version may name only that version's types; numbers stand for any. */
+static bool fits_version(const json_t *object, const struct wg_record *record, uint32_t version,
+                         char *why) {
+    uint32_t protocol = wg_zeebe_traits[version].protocol;
+    const char *type = json_string_value(json_object_get(object, "valueType"));
+    const char *intent = json_string_value(json_object_get(object, "intent"));
+    const char *known = wg_intent_name_in(protocol, record->value_type, record->intent);
+    if (type == NULL || intent == NULL || record->intent == WG_INTENT_NULL ||
+        (known != NULL && strcmp(known, intent) == 0)) {
+        return true;
+    }
+    snprintf(why, WG_IMPORT_WHY_BYTES, "%s %s does not exist in version %s", type, intent,
+             wg_zeebe_version_names[version]);
+    return false;
+}
+
 /* The first reading checks it and tells its type. */
-static bool import_whole(json_t *object, struct wg_imported *ret_imported, char *why) {
-    json_object_update_missing_new(object, json_pack("{sss{}}", "recordType", "EVENT", "value"));
+static bool import_whole(json_t *object, const struct sim_cluster_options *cluster,
+                         struct wg_imported *ret_imported, char *why) {
+    const int32_t *version = wg_zeebe_traits[cluster->version].broker_version;
+    bool names_writer = json_object_get(object, "brokerVersion") != NULL;
+    json_object_update_missing_new(
+        object, json_pack("{sss{}so}", "recordType", "EVENT", "value", "brokerVersion",
+                          json_sprintf("%d.%d.%d", version[0], version[1], version[2])));
     if (!wg_import_record(object, ret_imported, why)) {
         return false;
     }
-    uint8_t type = ret_imported->record.value_type;
+    struct wg_record head = ret_imported->record;
     wg_imported_free(ret_imported);
     if (json_object_get(object, "valueType") == NULL || json_object_get(object, "intent") == NULL) {
         snprintf(why, WG_IMPORT_WHY_BYTES, "valueType and intent are required");
         return false;
     }
-    add_defaults(json_object_get(object, "value"), &wg_value_schemas[type], type);
+    if (cluster->has_version && !names_writer &&
+        !fits_version(object, &head, cluster->version, why)) {
+        return false;
+    }
+    struct wg_layout layout;
+    uint32_t protocol = wg_traits_of_writer(head.broker_version)->protocol;
+    wg_layout_of_value(protocol, head.value_type, &layout);
+    add_defaults(json_object_get(object, "value"), protocol, &layout, head.value_type);
     return wg_import_record(object, ret_imported, why);
 }
 
-bool sim_stand_in_import(json_t *object, struct sim_stand_in *stand_in,
-                         char why[static WG_IMPORT_WHY_BYTES]) {
+bool sim_stand_in_import(json_t *object, const struct sim_cluster_options *cluster,
+                         struct sim_stand_in *stand_in, char why[static WG_IMPORT_WHY_BYTES]) {
     struct wg_imported imported;
     stand_in->has_key = json_object_get(object, "key") != NULL;
     stand_in->has_timestamp = json_object_get(object, "timestamp") != NULL;
-    if (!import_whole(object, &imported, why)) {
+    if (!import_whole(object, cluster, &imported, why)) {
         return false;
     }
     stand_in->record = imported.record;
@@ -90,7 +128,7 @@ static SIM_READER(read_json) {
     }
     char why[WG_IMPORT_WHY_BYTES] = "";
     stand_in->json = json_dumps(object, JSON_ENSURE_ASCII);
-    if (!sim_stand_in_import(object, stand_in, why)) {
+    if (!sim_stand_in_import(object, &loader->scenario->cluster, stand_in, why)) {
         sim_load_error(loader, node, SIM_WG_JSON, "not a record: %s", why);
     }
     json_decref(object);

@@ -3,10 +3,12 @@
 #define SIM_SCENARIO_LOAD_RECORDS_H
 
 #include "reports/import/import_record.h"
+#include "sim/spec/scenario.h"
 #include "sim/spec/stand_in.h"
 
-/* Adds the defaults to `object`, and fills all of `stand_in` but `json` and `from`. */
-bool sim_stand_in_import(json_t *object, struct sim_stand_in *stand_in,
-                         char why[static WG_IMPORT_WHY_BYTES]);
+/* Adds the defaults of the cluster's version to `object`, and fills all of `stand_in` but `json`
+ * and `from`. */
+bool sim_stand_in_import(json_t *object, const struct sim_cluster_options *cluster,
+                         struct sim_stand_in *stand_in, char why[static WG_IMPORT_WHY_BYTES]);
 
 #endif

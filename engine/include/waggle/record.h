@@ -4,6 +4,7 @@
 #define WAGGLE_RECORD_H
 
 #include "waggle/ids.h"
+#include "waggle/zeebe_version.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -28,6 +29,9 @@ enum wg_rejection_type {
     WG_REJECT_FORBIDDEN = 7, /* since 8.8 */
     WG_REJECT_NULL = 255
 };
+
+/* How a client's command reached the gateway; since 8.10. */
+enum wg_channel_type { WG_CHANNEL_GRPC = 0, WG_CHANNEL_NULL = 255 };
 
 enum wg_value_type {
     WG_VT_JOB = 0,
@@ -67,7 +71,7 @@ enum wg_value_type {
     WG_VT_USER = 41,
     WG_VT_CLOCK = 42,
     WG_VT_AUTHORIZATION = 43,
-    /* of 8.7 and 8.8: they have names, nothing here writes them */
+    /* since 8.8 */
     WG_VT_RESOURCE = 44,
     WG_VT_TENANT = 45,
     WG_VT_GROUP = 46,
@@ -86,6 +90,26 @@ enum wg_value_type {
     WG_VT_RUNTIME_INSTRUCTION = 59,
     WG_VT_BATCH_OPERATION_INITIALIZATION = 60,
     WG_VT_SCALE = 253,
+    /* since 8.10 */
+    WG_VT_CLUSTER_VARIABLE = 61,
+    WG_VT_HISTORY_DELETION = 62,
+    WG_VT_CONDITIONAL_SUBSCRIPTION = 63,
+    WG_VT_CONDITIONAL_EVALUATION = 64,
+    WG_VT_GLOBAL_LISTENER_BATCH = 65,
+    WG_VT_EXPRESSION = 66,
+    WG_VT_JOB_METRICS_BATCH = 67,
+    WG_VT_GLOBAL_LISTENER = 68,
+    WG_VT_RESOURCE_REEXPORT = 69,
+    WG_VT_AGENT_INSTANCE = 70,
+    WG_VT_MESSAGE_START_PROCESS_INSTANCE_REQUEST = 71,
+    WG_VT_AGENT_HISTORY = 72,
+    WG_VT_MESSAGE_START_CORRELATION_KEY_LOCK_RELEASE = 73,
+    WG_VT_PROCESS_INSTANCE_BUSINESS_ID = 74,
+    WG_VT_SECRET_REFERENCE = 75,
+    WG_VT_BUFFERED_COMMAND = 76,
+    WG_VT_AGENT_DEFINITION = 77,
+    WG_VT_AGENT_HISTORY_BATCH = 78,
+    /* in every version */
     WG_VT_CHECKPOINT = 254,
     WG_VT_NULL = 255
 };
@@ -197,7 +221,7 @@ struct wg_record {
     wg_key key;                  /* WG_KEY_NONE = none */
     int64_t timestamp_ms;        /* epoch milliseconds of the writing broker's clock */
     int64_t operation_reference; /* -1 = none */
-    int64_t batch_operation_reference; /* -1 = none; written by 8.8, shown in no JSON of 8.6 */
+    int64_t batch_operation_reference; /* -1 = none; since 8.8 */
     uint64_t request_id;         /* UINT64_MAX = none */
     int32_t request_stream_id;   /* INT32_MIN = none */
     uint8_t record_type;         /* enum wg_record_type */
@@ -205,28 +229,35 @@ struct wg_record {
     uint8_t intent;
     uint8_t rejection_type;      /* enum wg_rejection_type */
     uint8_t skip_processing;     /* log entry flags: 1 = follow-up command already processed */
+    uint8_t request_channel_type; /* enum wg_channel_type */
     uint16_t record_version;     /* >= 1 */
     uint16_t protocol_version;
     int32_t broker_version[3];   /* major, minor, patch */
     struct wg_bytes rejection_reason; /* UTF-8 */
     struct wg_bytes authorization;    /* MessagePack map; empty on encode = the unset value */
     struct wg_bytes value;            /* MessagePack map */
+    struct wg_bytes agent;             /* since 8.10: MessagePack map; empty = none */
+    struct wg_bytes request_tool_name; /* since 8.10: UTF-8 */
 };
 
 /* Sets every field of `record` to its null or default value. */
 void wg_record_init(struct wg_record *record);
+/* Gives it the broker version and the metadata layout of such a broker. */
+void wg_record_set_writer(struct wg_record *record, const struct wg_zeebe_traits *writer);
 
-/* Names as Zeebe exports them ("JOB", "COMPLETE_ELEMENT", "EVENT"), up to those of 8.8; NULL for an
- * unknown number. */
+/* Names as Zeebe exports them ("JOB", "COMPLETE_ELEMENT", "EVENT"), up to those of 8.10; NULL for
+ * an unknown number. */
 const char *wg_record_type_name(uint8_t record_type);
 const char *wg_value_type_name(uint8_t value_type);
 const char *wg_intent_name(uint8_t value_type, uint8_t intent);
 const char *wg_rejection_type_name(uint8_t rejection_type);
+const char *wg_channel_type_name(uint8_t channel_type);
 /* The same of a record by the version of its broker: 8.8 gave the intents of AUTHORIZATION new
  * names. */
 const char *wg_intent_name_of(const int32_t broker_version[3], uint8_t value_type, uint8_t intent);
-/* Whether 8.6 has this value type. */
-bool wg_value_type_is_of_8_6(uint8_t value_type);
+/* `protocol` is that of a version's traits. NULL if that version has no such intent. */
+const char *wg_intent_name_in(uint32_t protocol, uint8_t value_type, uint8_t intent);
+bool wg_value_type_exists(uint32_t protocol, uint8_t value_type);
 /* Whether the intent is an event's (reference: protocol 1.5, the starred ones). */
 bool wg_intent_is_event(uint8_t value_type, uint8_t intent);
 

@@ -21,6 +21,9 @@ struct wg_zeebe_traits {
     /* Records */
     int32_t broker_version[3];
     uint32_t protocol; /* enum wg_zeebe_version: whose value types, intents and properties it has */
+    uint16_t metadata_version;       /* selects the layout of a record's metadata */
+    bool later_records;              /* they differ from those of 8.6, which handlers write */
+    bool deployment_omits_resources; /* DEPLOYMENT CREATED leaves them to PROCESS CREATED */
     bool identity_setup; /* a fresh cluster writes identity records before any client does */
 
     /* Exporter contract */
@@ -49,5 +52,8 @@ struct wg_zeebe_traits {
 extern const char *const wg_zeebe_version_names[WG_ZEEBE_VERSION_COUNT];
 /* Indexed by enum wg_zeebe_version. */
 extern const struct wg_zeebe_traits wg_zeebe_traits[WG_ZEEBE_VERSION_COUNT];
+
+/* Of a record's writer: the newest simulated version that is not newer, or else the oldest. */
+const struct wg_zeebe_traits *wg_traits_of_writer(const int32_t broker_version[3]);
 
 #endif

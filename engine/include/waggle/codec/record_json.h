@@ -1,7 +1,7 @@
 /* The one record-to-JSON writer, in the shape of Zeebe's exporters (reference: protocol 4).
  * Key order is fixed: partitionId, value, key, timestamp, valueType, brokerVersion, recordType,
  * sourceRecordPosition, intent, rejectionType, rejectionReason, authorizations, recordVersion,
- * operationReference, position. */
+ * operationReference, what later versions added, position. */
 #ifndef WG_CODEC_RECORD_JSON_H
 #define WG_CODEC_RECORD_JSON_H
 
@@ -21,5 +21,13 @@ void wg_text_free(struct wg_text *text);
  * before the call). */
 WG_MUST_USE wg_status wg_record_json(const struct wg_record *record, wg_partition_id partition,
                                      struct wg_text *text);
+
+/* What exporters call the property that has this name on the wire. */
+const char *wg_exported_name(uint8_t value_type, const char *wire);
+/* Whether the value has a `valueType` and an `intent` of that type. */
+static inline bool wg_value_names_command(uint8_t value_type) {
+    return value_type == WG_VT_COMMAND_DISTRIBUTION || value_type == WG_VT_ASYNC_REQUEST ||
+           value_type == WG_VT_BUFFERED_COMMAND;
+}
 
 #endif

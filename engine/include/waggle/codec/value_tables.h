@@ -23,16 +23,18 @@ enum { WG_PROPERTY_NAME_ROOM = 32 };
 struct wg_schema;
 
 struct wg_property {
-    char name[WG_PROPERTY_NAME_ROOM]; /* zeros behind it: copied and compared in whole words */
+    char name[WG_PROPERTY_NAME_ROOM + 8]; /* zero-padded: copied and compared in whole words */
     const char *text;     /* default of texts and BIN, else empty */
     int64_t number;       /* default of numbers and BOOL */
     uint16_t offset;      /* in the struct; 0 in the table of a nested map */
-    uint8_t name_len;     /* below 32, so that its MessagePack head is one byte */
+    uint8_t name_len;     /* in typed values below 32, so that its MessagePack head is one byte */
     uint8_t text_len;
     uint8_t kind;         /* enum wg_property_kind */
     bool required;        /* has no default: one that is missing is an error */
     uint8_t element_kind; /* ARRAY: of its elements; MAP has `element`, ARRAY integers */
-    const struct wg_schema *element;
+    uint8_t since;        /* enum wg_zeebe_version */
+    bool before_tenant;   /* a later property that is not appended, but precedes tenantId */
+    const struct wg_schema *element; /* of an array's maps; in later tables also of a MAP or DOC */
 };
 
 struct wg_schema {
@@ -52,7 +54,9 @@ const uint8_t *wg_property_read(const struct wg_property *p, const uint8_t *at, 
 uint8_t *wg_property_write(const struct wg_property *p, const void *value, uint8_t *at,
                            uint8_t *end);
 
+/* As in 8.6, and what was added since; value_layout.h combines them. */
 extern const struct wg_schema wg_value_schemas[256];
+extern const struct wg_schema wg_later_schemas[256];
 
 /* The table's row for a name, count if there is none. */
 static inline uint32_t wg_schema_find(const struct wg_schema *schema, struct wg_bytes name) {

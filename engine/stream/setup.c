@@ -1,0 +1,27 @@
+/* Since 8.8 a fresh partition begins with the identity records.
+ *
+ * Always: the first commands are one batch at position 1, which a leader writes only into a log
+ * without records, so a partition gets them exactly once. Until everything that follows from them
+ * is written, the leader takes no commands from clients or other partitions: the other partitions
+ * rely on the keys that partition 1 assigns. */
+#include "stream/internal.h"
+
+void wg_setup_start(struct wg_processor *p, wg_position last) {
+    /* A short log may hold an unfinished setup of an earlier leader. */
+    p->is_setting_up = wg_traits_of(p->options)->identity_setup && last < WG_SETUP_RECORDS;
+    if (!p->is_setting_up || last > 0) {
+        return;
+    }
+    wg_position highest;
+    wg_results_reset(&p->results);
+    wg_processing_setup(p->env, p->state, p->partition, &p->results);
+    /* Not subject to the write limit, which may start at 0. A new writer has room for it. */
+    p->is_setting_up =
+        wg_log_writer_write(p->writer, p->results.records, p->results.count, &highest) == WG_OK;
+}
+
+void wg_setup_idle(struct wg_processor *p, wg_position committed) {
+    if (!p->waits_for_retry && committed + 1 >= wg_log_writer_next_position(p->writer)) {
+        p->is_setting_up = false;
+    }
+}

@@ -33,15 +33,16 @@ const char *const wg_zeebe_version_names[WG_ZEEBE_VERSION_COUNT] = {"8.6", "8.7"
     .context_identity = true
 /* clang-format on */
 
-#define RECORDS(minor, protocol_, metadata)                                                        \
-    .broker_version = {8, minor, 0}, .protocol = (protocol_), .metadata_version = (metadata)
+#define RECORDS(minor, protocol_, metadata, raft)                                                  \
+    .broker_version = {8, minor, 0}, .protocol = (protocol_), .metadata_version = (metadata),      \
+    .raft_schema_version = (raft)
 
 const struct wg_zeebe_traits wg_zeebe_traits[WG_ZEEBE_VERSION_COUNT] = {
-    [WG_ZEEBE_8_6] = {RECORDS(6, WG_ZEEBE_8_6, 5)},
-    [WG_ZEEBE_8_7] = {RECORDS(7, WG_ZEEBE_8_7, 5), SINCE_8_7},
-    [WG_ZEEBE_8_8] = {RECORDS(8, WG_ZEEBE_8_8, 6), SINCE_8_8},
-    [WG_ZEEBE_8_9] = {RECORDS(9, WG_ZEEBE_8_8, 6), SINCE_8_9},
-    [WG_ZEEBE_8_10] = {RECORDS(10, WG_ZEEBE_8_10, 10), SINCE_8_10},
+    [WG_ZEEBE_8_6] = {RECORDS(6, WG_ZEEBE_8_6, 5, 3)},
+    [WG_ZEEBE_8_7] = {RECORDS(7, WG_ZEEBE_8_7, 5, 3), SINCE_8_7},
+    [WG_ZEEBE_8_8] = {RECORDS(8, WG_ZEEBE_8_8, 6, 4), SINCE_8_8},
+    [WG_ZEEBE_8_9] = {RECORDS(9, WG_ZEEBE_8_8, 6, 4), SINCE_8_9},
+    [WG_ZEEBE_8_10] = {RECORDS(10, WG_ZEEBE_8_10, 10, 4), SINCE_8_10},
 };
 
 static bool is_at_least(const int32_t version[3], const int32_t least[3]) {

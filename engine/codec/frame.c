@@ -31,7 +31,6 @@ enum {
     JOURNAL_SCHEMA = 7,
     JOURNAL_VERSION = 2,
     RAFT_SCHEMA = 8,
-    RAFT_VERSION = 3,
     METADATA_TEMPLATE = 1,
     METADATA_BLOCK = 12,
     RECORD_TEMPLATE = 2,
@@ -80,16 +79,18 @@ static wg_status take_header(struct wg_reader *r, uint16_t template_id, uint16_t
     return WG_OK;
 }
 
-static void put_application(uint8_t *at, wg_position lowest, wg_position highest,
+static void put_application(uint8_t *at, uint16_t version, wg_position lowest, wg_position highest,
                             struct wg_bytes data) {
-    put_header(at, APPLICATION_BLOCK, APPLICATION_TEMPLATE, RAFT_SCHEMA, RAFT_VERSION);
+    put_header(at, APPLICATION_BLOCK, APPLICATION_TEMPLATE, RAFT_SCHEMA, version);
     wg_store_le(at + 8, (uint64_t)lowest, 8);
     wg_store_le(at + 16, (uint64_t)highest, 8);
     wg_store_le(at + 24, data.len, 4);
 }
 
-struct wg_buf *wg_frame_encode(struct wg_env *env, wg_index index, wg_term term, uint32_t kind,
-                               wg_position lowest, wg_position highest, struct wg_bytes data) {
+struct wg_buf *wg_frame_encode_as(struct wg_env *env, const struct wg_zeebe_traits *writer,
+                                  wg_index index, wg_term term, uint32_t kind, wg_position lowest,
+                                  wg_position highest, struct wg_bytes data) {
+    uint16_t version = writer->raft_schema_version;
     bool application = kind == KIND_APPLICATION;
     uint32_t before = WG_RAFT_HEADER_BYTES + (application ? WG_APPLICATION_HEADER_BYTES : 0u);
     uint32_t entry = before + data.len;
@@ -101,11 +102,11 @@ struct wg_buf *wg_frame_encode(struct wg_env *env, wg_index index, wg_term term,
     wg_store_le(at + 29, index, 8);
     wg_store_le(at + 37, (uint64_t)(application ? lowest : WG_POSITION_NONE), 8);
     wg_store_le(at + 45, entry, 4);
-    put_header(at + 49, ENTRY_BLOCK, ENTRY_TEMPLATE, RAFT_SCHEMA, RAFT_VERSION);
+    put_header(at + 49, ENTRY_BLOCK, ENTRY_TEMPLATE, RAFT_SCHEMA, version);
     wg_store_le(at + 57, term, 8);
     at[65] = (uint8_t)kind;
     if (application) {
-        put_application(at + 66, lowest, highest, data);
+        put_application(at + 66, version, lowest, highest, data);
     }
     if (data.len > 0) {
         memcpy(at + WG_FRAME_HEADER_BYTES + before, data.ptr, data.len);
@@ -187,11 +188,12 @@ static bool has_usual_headers(const uint8_t *at) {
     uint64_t metadata = header_of(METADATA_BLOCK, METADATA_TEMPLATE, JOURNAL_SCHEMA,
                                   JOURNAL_VERSION);
     uint64_t record = header_of(RECORD_BLOCK, RECORD_TEMPLATE, JOURNAL_SCHEMA, JOURNAL_VERSION);
-    uint64_t entry = header_of(ENTRY_BLOCK, ENTRY_TEMPLATE, RAFT_SCHEMA, RAFT_VERSION);
-    uint64_t application = header_of(APPLICATION_BLOCK, APPLICATION_TEMPLATE, RAFT_SCHEMA,
-                                     RAFT_VERSION);
+    uint64_t entry = header_of(ENTRY_BLOCK, ENTRY_TEMPLATE, RAFT_SCHEMA, 0);
+    uint64_t application = header_of(APPLICATION_BLOCK, APPLICATION_TEMPLATE, RAFT_SCHEMA, 0);
+    /* The version of raft's schema differs between brokers; the layout does not. */
     return wg_load_le(at + 1, 8) == metadata && wg_load_le(at + 21, 8) == record &&
-           wg_load_le(at + 49, 8) == entry && wg_load_le(at + 66, 8) == application;
+           wg_load_le(at + 49, 8) << 16 == entry << 16 &&
+           wg_load_le(at + 66, 8) << 16 == application << 16;
 }
 
 /* A sound application frame laid out as wg_frame_encode does it, which is what nearly all are: its

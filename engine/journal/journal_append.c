@@ -122,7 +122,8 @@ wg_status wg_log_append(struct wg_log *log, wg_term term, enum wg_entry_kind kin
         return WG_INVALID;
     }
     struct wg_buf *frame =
-        wg_frame_encode(env, log->last + 1, term, (uint32_t)kind, lowest, highest, data);
+        wg_frame_encode_as(env, &wg_zeebe_traits[log->options.zeebe_version], log->last + 1, term,
+                           (uint32_t)kind, lowest, highest, data);
     struct wg_log_entry entry = {.index = log->last + 1,
                                  .term = term,
                                  .lowest = lowest,

@@ -152,12 +152,30 @@ void wg_subscription_keep_later(struct wg_state *state, uint8_t value_type, wg_k
     }
 }
 
+/* The response to a command may be sent when the subscription is gone. */
+static void take_from_command(const struct wg_record *command, wg_key element,
+                              struct wg_draft *draft) {
+    struct wg_value_message_subscription of_message;
+    struct wg_value_process_message_subscription of_process;
+    uint8_t type = command->value_type;
+    if (type == WG_VT_MESSAGE_SUBSCRIPTION &&
+        wg_value_decode(type, command->value, &of_message) == WG_OK &&
+        of_message.element_instance_key == element) {
+        wg_draft_take_pairs(draft, of_message.unknown);
+    } else if (type == WG_VT_PROCESS_MESSAGE_SUBSCRIPTION &&
+               wg_value_decode(type, command->value, &of_process) == WG_OK &&
+               of_process.element_instance_key == element) {
+        wg_draft_take_pairs(draft, of_process.unknown);
+    }
+}
+
 static void derive_subscription(const struct wg_step *step, struct wg_draft *draft) {
     static const uint8_t sides[] = {WG_VT_MESSAGE_SUBSCRIPTION, WG_VT_PROCESS_MESSAGE_SUBSCRIPTION};
     wg_key element = wg_draft_number(draft, "elementInstanceKey", WG_KEY_NONE);
     struct wg_bytes name = wg_draft_text(draft, "messageName");
     struct wg_process_subscription_row subscription;
     struct wg_element_row row;
+    take_from_command(step->command, element, draft);
     for (uint32_t i = 0; i < sizeof sides; i++) {
         uint8_t bytes[LATER_KEY_BYTES];
         struct wg_bytes kept;

@@ -107,6 +107,7 @@ static wg_status open_storage(struct wg_raft *raft) {
     }
     struct wg_log_options options = {.dir = raft->dir,
                                      .partition = raft->partition.id,
+                                     .zeebe_version = raft->options.zeebe_version,
                                      .segment_bytes = raft->options.segment_bytes,
                                      .min_free_bytes = raft->options.min_free_replication,
                                      .append_entry_cost = raft->options.costs.append_entry,

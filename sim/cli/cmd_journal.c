@@ -206,6 +206,7 @@ static struct wg_buf *batch_of(struct wg_env *env, const struct wg_zdb_entry *en
 
 /* NULL, or why not. */
 static const char *add_entry(struct wg_env *env, struct cli_journal_writer *writer,
+                             const struct wg_zeebe_traits *broker,
                              const struct wg_zdb_entry *entry) {
     bool empty = entry->record_count == 0;
     struct wg_buf *batch = empty ? NULL : batch_of(env, entry);
@@ -216,9 +217,9 @@ static const char *add_entry(struct wg_env *env, struct cli_journal_writer *writ
     wg_position highest =
         empty ? WG_POSITION_NONE : entry->records[entry->record_count - 1].record.position;
     struct wg_buf *frame =
-        wg_frame_encode(env, entry->index, entry->term,
-                        empty ? WG_ENTRY_INITIAL : WG_ENTRY_APPLICATION, lowest, highest,
-                        empty ? wg_bytes_of(NULL, 0) : wg_bytes_of(batch->bytes, batch->len));
+        wg_frame_encode_as(env, broker, entry->index, entry->term,
+                           empty ? WG_ENTRY_INITIAL : WG_ENTRY_APPLICATION, lowest, highest,
+                           empty ? wg_bytes_of(NULL, 0) : wg_bytes_of(batch->bytes, batch->len));
     const char *why = cli_journal_add(writer, entry->index, lowest, frame);
     wg_buf_unref(frame);
     if (batch != NULL) {
@@ -227,26 +228,63 @@ static const char *add_entry(struct wg_env *env, struct cli_journal_writer *writ
     return why;
 }
 
+/* An entry without records does not name the version of its leader, but the next entry does. So
+ * each entry is held until the next one has been read. */
+struct importing {
+    struct wg_env *env;
+    struct cli_journal_writer *writer;
+    const char *path;
+    const struct wg_zeebe_traits *broker;
+    struct wg_zdb_entry held;
+    uint64_t held_line, held_number; /* number 0 = nothing is held */
+};
+
+static int reject_entry(const char *path, uint64_t line, uint64_t number, const char *why) {
+    return cli_usage_error("%s:%" PRIu64 ": entry %" PRIu64 ": %s", path, line, number, why);
+}
+
+/* `next` may be NULL. */
+static int add_held(struct importing *state, const struct wg_zdb_entry *next) {
+    if (state->held_number == 0) {
+        return CLI_OK;
+    }
+    const struct wg_zdb_entry *witness = state->held.record_count > 0 ? &state->held : next;
+    if (witness != NULL && witness->record_count > 0) {
+        state->broker = wg_traits_of_writer(witness->records[0].record.broker_version);
+    }
+    const char *why = add_entry(state->env, state->writer, state->broker, &state->held);
+    wg_zdb_entry_free(&state->held);
+    return why == NULL ? CLI_OK
+                       : reject_entry(state->path, state->held_line, state->held_number, why);
+}
+
 static int import_entries(struct wg_env *env, struct cli_journal_writer *writer, const char *path,
                           struct cli_json_stream *stream) {
+    struct importing state = {
+        .env = env, .writer = writer, .path = path, .broker = &wg_zeebe_traits[WG_ZEEBE_8_6]};
     json_t *value;
     uint64_t count = 0;
     enum cli_json_result result = cli_json_next(stream, &value);
     for (; result == CLI_JSON_VALUE; result = cli_json_next(stream, &value)) {
-        char reason[WG_IMPORT_WHY_BYTES];
-        const char *why = reason;
+        char why[WG_IMPORT_WHY_BYTES];
         struct wg_zdb_entry entry;
-        bool taken = wg_zdb_entry_import(value, &entry, reason);
+        bool taken = wg_zdb_entry_import(value, &entry, why);
         json_decref(value);
-        if (taken) {
-            why = add_entry(env, writer, &entry);
+        int status = add_held(&state, taken ? &entry : NULL);
+        if (!taken) {
+            return status != CLI_OK ? status
+                                    : reject_entry(path, cli_json_line(stream), count + 1, why);
+        }
+        if (status != CLI_OK) {
             wg_zdb_entry_free(&entry);
+            return status;
         }
-        if (why != NULL) {
-            return cli_usage_error("%s:%" PRIu64 ": entry %" PRIu64 ": %s", path,
-                                   cli_json_line(stream), count + 1, why);
-        }
-        count++;
+        state.held = entry;
+        state.held_line = cli_json_line(stream);
+        state.held_number = ++count;
+    }
+    if (add_held(&state, NULL) != CLI_OK) {
+        return CLI_USAGE;
     }
     if (result == CLI_JSON_END && count == 0) {
         return cli_usage_error("%s: contains no list of entries", path);

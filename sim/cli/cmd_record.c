@@ -383,9 +383,10 @@ static void print_frame(const struct arguments *arguments, struct wg_env *env,
     }
     struct wg_buf *batch = wg_batch_encode(env, all, (uint32_t)records->count);
     print_buf(arguments,
-              wg_frame_encode(env, arguments->index, arguments->term, 0, all[0].position,
-                              all[records->count - 1].position,
-                              wg_bytes_of(batch->bytes, batch->len)));
+              wg_frame_encode_as(env, wg_traits_of_writer(all[0].broker_version), arguments->index,
+                                 arguments->term, 0, all[0].position,
+                                 all[records->count - 1].position,
+                                 wg_bytes_of(batch->bytes, batch->len)));
     wg_buf_unref(batch);
     free(all);
 }

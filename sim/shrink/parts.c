@@ -73,11 +73,12 @@ void shrink_named(struct shrink_search *search, const char *list, const char *ke
 }
 
 /* Without one of these there would be more, not less: more brokers, more that is hit, for longer,
- * beyond the budget, or at another address. */
+ * beyond the budget, or at another address. With another version the same invariant could fail for
+ * another reason. */
 static bool must_stay(const char *key) {
     static const char *const keys[] = {"brokers",  "replicationFactor", "target", "between",
                                        "exporter", "service",           "for",    "budget",
-                                       "url"};
+                                       "url",      "version"};
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         if (strcmp(key, keys[i]) == 0) {
             return true;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Journals that brokers of 8.1 to 8.8 wrote, and the names and properties of the protocol of 8.6.
+"""Journals that brokers of 8.1 to 8.8 wrote, and the names and properties of 8.6, 8.8 and 8.10.
 
 usage: journals_suite.py WAGGLE
 
@@ -13,10 +13,13 @@ from __future__ import annotations
 import gzip
 import json
 import os
+import re
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 from unittest import SkipTest
 
+from record_versions_suite import NDJSON, exported, of_kind, write
 from wire_suite import DATA, RECORD, Bench, cases, run_cases
 
 Properties = dict[str, list[tuple[str, str, str]]]
@@ -118,8 +121,8 @@ def each_journal_is_read_whole(bench: Bench) -> None:
         assert len(list(frames(data, DESCRIPTOR.get(version, 57)))) == len(dump)
 
 
-def frames_of_8_6_and_8_7_are_written_alike(bench: Bench) -> None:
-    """Byte for byte, from the JSON of `dump --exact`; in 8.8 but for headers of raft's entries."""
+def frames_of_8_6_to_8_8_are_written_alike(bench: Bench) -> None:
+    """Byte for byte, from the JSON of `dump --exact`."""
     for version in ("v8.6", "v8.7", "v8.8"):
         folder, data = journal(bench, version)
         texts = by_index(bench.run("journal", "dump", "--exact", folder)[0])
@@ -140,45 +143,53 @@ def frames_of_8_6_and_8_7_are_written_alike(bench: Bench) -> None:
                 )[0]
             else:
                 made = bench.path(f"initial-{version}")
-                first = json.dumps({"records": [{"index": index, "term": term}]}).encode()
-                bench.run(
-                    "journal",
-                    "import",
-                    bench.write("first.json", first),
-                    made,
-                    "--segment-bytes",
-                    "4096",
-                )
+                dump = bench.write("dump.json", unpacked(f"{version}/{ZDB}.gz"))
+                bench.run("journal", "import", dump, made, "--segment-bytes", "4194304")
                 with open(made + "/raft-1.log", "rb") as file:
                     again = file.read()[57 : 57 + len(frame)]
-            skipped = 94 if version == "v8.8" and kind == 0 else 0
-            assert (version == "v8.8" and kind) or again[skipped:] == frame[skipped:], (
-                version,
-                index,
-            )
+            assert again == frame, (version, index)
             written += 1
         assert written == len(texts) + 1 > 14
 
 
-def names_of_8_6(bench: Bench) -> None:
+def table(version: str) -> list[list[str]]:
+    return [line.split("\t") for line in unpacked(f"protocol-{version}.tsv").decode().splitlines()]
+
+
+def record_of(version: str) -> dict[str, Any]:
+    """RECORD as a broker of that version exports it."""
+    record = RECORD | {"brokerVersion": version}
+    if version != "8.6.0":
+        record |= {"batchOperationReference": -1}
+    if version == "8.10.0":
+        record |= {"agent": None, "requestChannelType": "NULL_VAL", "requestToolName": ""}
+    return record
+
+
+def names_of_each_version(bench: Bench) -> None:
+    for version, types, names in (("8.6.0", 38, 181), ("8.8.0", 56, 356), ("8.10.0", 74, 458)):
+        check_names(bench, version, types, names)
+
+
+def check_names(bench: Bench, version: str, type_count: int, name_count: int) -> None:
     """All value types, intents and other enums, there and back, and as numbers on the wire."""
-    rows = [line.split("\t") for line in unpacked("protocol-8.6.0.tsv").decode().splitlines()]
+    rows, base = table(version), record_of(version)
     types = {row[2]: int(row[1]) for row in rows if row[0] == "V"}
     records, numbers = [], []
     for row in rows:
         if row[0] == "I":
-            records.append(dict(RECORD, valueType=row[1], intent=row[3], value=fixed(row[1], {})))
+            records.append(dict(base, valueType=row[1], intent=row[3], value=fixed(row[1], {})))
             numbers.append((0, types[row[1]], int(row[2]), 255))
         elif row[0] in "RT" and row[2] != "SBE_UNKNOWN":
             records.append(
                 dict(
-                    RECORD, value={}, **{"rejectionType" if row[0] == "R" else "recordType": row[2]}
+                    base, value={}, **{"rejectionType" if row[0] == "R" else "recordType": row[2]}
                 )
             )
             numbers.append(
                 (0, 254, 1, int(row[1])) if row[0] == "R" else (int(row[1]), 254, 1, 255)
             )
-    assert len(types) == 38 and len(records) == 181
+    assert len(types) == type_count and len(records) == name_count
     text = b"".join(json.dumps(record).encode() + b"\n" for record in records)
     encoded = bench.run("record", "encode", stdin=text)[0]
     assert bench.records("record", "decode", stdin=encoded) == records
@@ -192,6 +203,18 @@ def names_of_8_6(bench: Bench) -> None:
             intent,
             rejection,
         ), line
+    entries = [
+        {"index": at, "term": 1, "entries": [record | {"position": at, "sourceRecordPosition": -1}]}
+        for at, record in enumerate(records, 1)
+    ]
+    dump = bench.write("dump.json", json.dumps({"records": entries}).encode())
+    bench.run("journal", "import", dump, bench.path(version))
+    printed = bench.records("journal", "dump", bench.path(version))
+    assert [(r["valueType"], r["intent"]) for r in printed] == [
+        (r["valueType"], r["intent"]) for r in records
+    ]
+    audit = bench.run("audit", "--format", "json", bench.path(version))[0].decode()
+    assert all(f'"{name}"' in audit for name in types), audit
 
 
 SAMPLES = {
@@ -207,8 +230,23 @@ SAMPLES = {
     "Set<String>": ["x"],
     "List<Long>": [1, 2251799813685249],
     "Set<Long>": [3, 2251799813685249],
+    "Integer": 7,
+    "Object": {"any": [1]},
+    "Map<Long>": {"<default>": 3},
+    "Map<Set<Long>>": {"<default>": [1, 2]},
+    "Collection<Integer>": [1, 2],
+    "Set<PermissionType>": ["READ"],
+    "Intent": "COMPLETE",
+    "ValueType": "JOB",
     "List<Integer>": [1, 2],
     "List<List<Long>>": [[1, 2], [3]],
+}
+IDENTITY_ENUMS = {  # the tables have no constants of these
+    "AuthorizationOwnerType",
+    "AuthorizationResourceMatcher",
+    "AuthorizationResourceType",
+    "EntityType",
+    "PermissionType",
 }
 JSON_TEXTS = {"value", "decisionOutput", "inputValue", "outputValue"}
 
@@ -223,17 +261,29 @@ def sample(properties: Properties, path: str, row: tuple[str, str, str]) -> Any:
         return SAMPLES[kind]
     if constant:
         return constant
+    if kind in IDENTITY_ENUMS:
+        return "UNSPECIFIED"
     value = {row[0]: sample(properties, f"{path}.{name}", row) for row in inner}
-    return [value] if kind.startswith("List<") else value
+    return [value] if kind.startswith(("List<", "Collection<", "Set<")) else value
 
 
-def properties_of_8_6(bench: Bench) -> None:
-    """Each property of the exported JSON comes back from the bytes, whatever stands in it."""
+def properties_in(version: str) -> Properties:
     properties: Properties = {}
-    for line in unpacked("protocol-8.6.0.tsv").decode().splitlines():
-        if line.startswith("P\t"):
-            _, path, name, kind, constant = (line + "\t").split("\t")[:5]
+    for row in table(version):
+        if row[0] == "P":
+            path, name, kind, constant = [*row, ""][1:5]
             properties.setdefault(path, []).append((name, kind, constant))
+    return properties
+
+
+def properties_of_each_version(bench: Bench) -> None:
+    for version, counts in (("8.6.0", (38, 373)), ("8.8.0", (56, 568)), ("8.10.0", (74, 1061))):
+        check_properties(bench, version, counts)
+
+
+def check_properties(bench: Bench, version: str, counts: tuple[int, int]) -> None:
+    """Each property of the exported JSON comes back from the bytes, whatever stands in it."""
+    properties, base = properties_in(version), record_of(version)
     records = []
     for value_type, rows in properties.items():
         if "." in value_type:
@@ -250,10 +300,9 @@ def properties_of_8_6(bench: Bench) -> None:
         else:
             value = {row[0]: sample(properties, value_type, row) for row in rows}
         records.append(
-            dict(RECORD, valueType=value_type, intent="UNKNOWN", value=fixed(value_type, value))
+            dict(base, valueType=value_type, intent="UNKNOWN", value=fixed(value_type, value))
         )
-    assert len(records) == 38
-    assert sum(len(rows) for rows in properties.values()) == 373
+    assert (len(records), sum(len(rows) for rows in properties.values())) == counts
     text = b"".join(json.dumps(record).encode() + b"\n" for record in records)
     for options in ((), ("--complete",)):
         if options:  # has a property that exporters do not show and that has no default
@@ -286,11 +335,101 @@ def fixed(value_type: str, value: dict[str, Any]) -> dict[str, Any]:
     return value
 
 
+def check_shape(properties: Properties, path: str, value: dict[str, Any]) -> None:
+    """The value has exactly the properties of the table, and so have the maps in it."""
+    assert set(value) == {row[0] for row in properties[path]}, (path, value)
+    for name, inner in value.items():
+        if f"{path}.{name}" in properties:
+            for element in inner if isinstance(inner, list) else [inner]:
+                check_shape(properties, f"{path}.{name}", element)
+
+
+def generated_records_have_the_types_and_properties_of_their_version(bench: Bench) -> None:
+    """What the report card's `every-type` delivers, with the records of the engine after it."""
+    for version in ("8.6", "8.8", "8.10"):
+        rows, properties = table(f"{version}.0"), properties_in(f"{version}.0")
+        out = bench.path(f"card-{version}")
+        options = ("--only", "every-type", "--zeebe-version", version, "--out", out)
+        bench.run("plugin", "test", "ndjson", *options)
+        (scenario,) = Path(out).rglob("every-type.yaml")
+        records = exported(bench, str(scenario))[1]
+        # A distributed command must agree with its content, so that none is generated.
+        assert {(r["valueType"], r["intent"]) for r in records} == {
+            (row[1], row[3])
+            for row in rows
+            if row[0] == "I" and row[1] != "COMMAND_DISTRIBUTION"
+            if (version, row[1]) != ("8.6", "AUTHORIZATION")
+        }
+        for record in records:
+            check_shape(properties, record["valueType"], record["value"])
+
+
+def comparable(records: list[dict[str, Any]], process: str) -> list[str]:
+    """The setup, and the first instance of the process with keys counted from its own."""
+    created = next(
+        r
+        for r in records
+        if (r["valueType"], r["intent"]) == ("PROCESS_INSTANCE_CREATION", "CREATED")
+        and r["value"]["bpmnProcessId"] == process
+    )
+    definition = created["value"]["processDefinitionKey"]
+    instance = created["value"]["processInstanceKey"]
+
+    def text(record: dict[str, Any], *without: str) -> str:
+        left_out = ("timestamp", "index", "term", *without)
+        kept = {name: field for name, field in record.items() if name not in left_out}
+        return re.sub(r'"resetTime": \d+', '"resetTime": now', json.dumps(kept))
+
+    def relative(key: re.Match[str]) -> str:
+        return "definition" if int(key[0]) == definition else f"+{int(key[0]) - instance}"
+
+    deployed = next(at for at, r in enumerate(records) if r["valueType"] == "DEPLOYMENT")
+    return [text(record) for record in records[:deployed]] + [
+        re.sub(r"\d{16}", relative, text(record, "position", "sourceRecordPosition"))
+        for record in records
+        if record["sourceRecordPosition"] == created["sourceRecordPosition"]
+    ]
+
+
+def shape(value: Any) -> Any:
+    """The names, their order and the types of everything in it."""
+    if isinstance(value, dict):
+        return [(name, shape(inner)) for name, inner in value.items() if name != "variables"]
+    return [shape(inner) for inner in value[:1]] if isinstance(value, list) else type(value)
+
+
+def runs_equal_the_real_journals(bench: Bench) -> None:
+    """simple.bpmn record by record; deployments, variables and jobs by their shape."""
+    for version, count in (("8.7", 20), ("8.8", 110)):
+        real = bench.records("journal", "dump", journal(bench, f"v{version}")[0])
+        bpmn = bench.write("simple.bpmn", unpacked("bpmn/simple.bpmn"))
+        ours = exported(bench, "--bpmn", bpmn, "--zeebe-version", version)[1]
+        assert len(comparable(real, "simple")) == count
+        for theirs, own in zip(comparable(real, "simple"), comparable(ours, "simple"), strict=True):
+            assert theirs == own, (theirs, own)
+        load = "workload: [{ process: one-task, rate: 1/s, until: 2s, variables: 8B }]\n"
+        ours += exported(bench, write(bench, version, load + NDJSON))[1]
+        for kind in (
+            ("DEPLOYMENT", "CREATE"),
+            ("DEPLOYMENT", "CREATED"),
+            ("PROCESS", "CREATED"),
+            ("PROCESS_INSTANCE_CREATION", "CREATE"),
+            ("VARIABLE", "CREATED"),
+            ("JOB", "CREATED"),
+        ):
+            theirs, own = (of_kind(records, *kind)[0] for records in (real, ours))
+            assert shape(theirs["value"]) == shape(own["value"]), (theirs, own)
+            assert theirs["recordVersion"] == own["recordVersion"], kind
+        assert theirs["value"].get("result") == own["value"].get("result")
+
+
 CASES = [
     each_journal_is_read_whole,
-    frames_of_8_6_and_8_7_are_written_alike,
-    names_of_8_6,
-    properties_of_8_6,
+    frames_of_8_6_to_8_8_are_written_alike,
+    names_of_each_version,
+    properties_of_each_version,
+    generated_records_have_the_types_and_properties_of_their_version,
+    runs_equal_the_real_journals,
 ]
 
 if __name__ == "__main__":

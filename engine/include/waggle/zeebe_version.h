@@ -22,6 +22,7 @@ struct wg_zeebe_traits {
     int32_t broker_version[3];
     uint32_t protocol; /* enum wg_zeebe_version: whose value types, intents and properties it has */
     uint16_t metadata_version;       /* selects the layout of a record's metadata */
+    uint16_t raft_schema_version;    /* in the headers of a journal's entries */
     bool later_records;              /* they differ from those of 8.6, which handlers write */
     bool deployment_omits_resources; /* DEPLOYMENT CREATED leaves them to PROCESS CREATED */
     bool identity_setup; /* a fresh cluster writes identity records before any client does */

@@ -31,6 +31,9 @@ add_test(NAME wire COMMAND ${PROJECT_SOURCE_DIR}/tests/suites/wire_suite.py $<TA
 add_test(NAME journals COMMAND ${PROJECT_SOURCE_DIR}/tests/suites/journals_suite.py $<TARGET_FILE:waggle>)
 add_test(NAME backups COMMAND ${PROJECT_SOURCE_DIR}/tests/suites/backup_suite.py $<TARGET_FILE:waggle>)
 add_test(NAME restores COMMAND ${PROJECT_SOURCE_DIR}/tests/suites/restore_suite.py $<TARGET_FILE:waggle>)
+add_test(NAME record_versions COMMAND Python3::Interpreter
+         ${PROJECT_SOURCE_DIR}/tests/suites/record_versions_suite.py $<TARGET_FILE:waggle>)
+set_tests_properties(record_versions PROPERTIES TIMEOUT 300 LABELS suite)
 set_tests_properties(wire journals backups restores PROPERTIES TIMEOUT 180 LABELS suite)
 if(NOT WG_SANITIZE)
   foreach(suite restore_config backup_layouts)

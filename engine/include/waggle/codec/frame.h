@@ -25,8 +25,16 @@ struct wg_frame {
 };
 
 /* A complete frame in a new buffer, marked WG_BUF_CHECKSUM_OK. `data` as in wg_log_append. */
-struct wg_buf *wg_frame_encode(struct wg_env *env, wg_index index, wg_term term, uint32_t kind,
-                               wg_position lowest, wg_position highest, struct wg_bytes data);
+struct wg_buf *wg_frame_encode_as(struct wg_env *env, const struct wg_zeebe_traits *writer,
+                                  wg_index index, wg_term term, uint32_t kind, wg_position lowest,
+                                  wg_position highest, struct wg_bytes data);
+/* As 8.6 writes it. */
+static inline struct wg_buf *wg_frame_encode(struct wg_env *env, wg_index index, wg_term term,
+                                             uint32_t kind, wg_position lowest, wg_position highest,
+                                             struct wg_bytes data) {
+    return wg_frame_encode_as(env, &wg_zeebe_traits[WG_ZEEBE_8_6], index, term, kind, lowest,
+                              highest, data);
+}
 /* Reads one frame at the start of `bytes` (which may be longer). With `verify` the checksum is
  * computed. NOT_FOUND: version byte 0 (end of the segment); TRUNCATED; CORRUPT. */
 WG_MUST_USE wg_status wg_frame_decode(struct wg_bytes bytes, bool verify, struct wg_frame *ret_frame);

@@ -24,6 +24,7 @@ struct wg_log; /* one partition's journal */
 struct wg_log_options {
     const char *dir;          /* e.g. "partitions/1" (no slash at the end) */
     wg_partition_id partition; /* for claims */
+    uint32_t zeebe_version;    /* enum wg_zeebe_version: the layout of new frames */
     uint32_t segment_bytes;
     uint64_t min_free_bytes;  /* a new segment needs max(segment_bytes, this) free */
     wg_time append_entry_cost, append_per_kib_cost;

@@ -2,7 +2,6 @@
 
 import functools
 import json
-import os
 import shutil
 import subprocess
 import sys
@@ -12,7 +11,7 @@ from bench import DATA, ROOT, SCRATCH, Bench, cases
 # isort: split
 sys.path.append(str(ROOT / "tests/programs"))
 import sink_servers  # type: ignore
-from java_tools import host, jdk  # type: ignore
+from java_tools import fetch, host, jdk  # type: ignore
 
 COUNTS = 'sqlite3 "${run.folder}/sink.db" "SELECT * FROM counts"'
 DEFECTS = {
@@ -57,9 +56,10 @@ class Python(Examples):
 def jar():
     host()
     project = shutil.copytree(DATA / "java", SCRATCH / "java")
-    environment = {**os.environ, "JAVA_HOME": str(jdk())}
-    build = ["mvn", "--batch-mode", "--quiet", "-DskipTests", "package"]
-    subprocess.run(build, cwd=project, env=environment, check=True, capture_output=True)
+    # Only the compiler comes from that JDK: Maven's usual Java has the machine's certificates.
+    compiler = ["-Dmaven.compiler.fork", f"-Dmaven.compiler.executable={jdk()}/bin/javac"]
+    build = ["mvn", "--batch-mode", "--quiet", "-Dmaven.test.skip", *compiler, "package"]
+    subprocess.run(build, cwd=project, check=True, capture_output=True)
     return project / "target/exporters.jar"
 
 
@@ -116,6 +116,24 @@ class Java(Examples):
         counter = ["--state", 'cat "${run.folder}/completed"']
         mark = self.mark(1, "re-delivery", *files("COUNTS_TWICE"), *counter)
         self.assertEqual(mark["invariant"], "sink-state")
+
+    def test_files_under_the_versions(self):
+        for habit in ("INTENT_FILTER", "NEW_GETTER", "NEW_VALUE_TYPE"):
+            with self.subTest(habit):
+                mark = self.mark(0, "steady", *files(habit), "--zeebe-version", "8.8")
+                self.assertEqual(mark["verdict"], "passed")
+        happened = self.mark(1, "steady", *files("NEW_GETTER"))["happened"]
+        self.assertIn("(blame: configuration)", happened)
+        self.assertIn("exporter API 8.6 has no ProcessInstanceRecordValue.getElement", happened)
+        refused = self.waggle(2, "plugin", "test", *files("NEW_VALUE_TYPE"))
+        self.assertIn("exporter API 8.6 has no ValueType.RESOURCE", refused.stderr)
+
+    def test_a_provided_library_is_named_in_the_class_path(self):
+        refused = self.waggle(2, "plugin", "test", *files("PROVIDED_LIBRARY"))
+        self.assertRegex(refused.stderr, "JavaTimeModule .* to classPath")
+        library = ["--class-path", f"{fetch('java-time')}/*"]
+        mark = self.mark(0, "steady", *files("PROVIDED_LIBRARY"), *library)
+        self.assertEqual(mark["verdict"], "passed")
 
     def test_http(self):
         rows = [

@@ -82,6 +82,18 @@ class Scripts(unittest.TestCase):
             self.assertIn(name, packages)
         self.assertNotRegex(" ".join(packages), r"-\d\d\b")
 
+    def test_a_jdk_comes_from_apt_or_else_from_micromamba_or_else_is_asked_for(self):
+        (self.root / "exporters/java-host").mkdir(parents=True)
+        self.fake("exporters/java-host/build", "[ -e jdk ]")
+        self.assertIn("maven", self.installed_by())
+        self.assertIn("WAGGLE_JAVA_HOME", self.script(0, "bootstrap"))
+        self.fake("bin/micromamba", 'echo "$@" >jdk')
+        self.assertNotIn("WAGGLE_JAVA_HOME", self.script(0, "bootstrap", HOME="/home/a"))
+        self.assertRegex((self.root / "jdk").read_text(), "/home/a/.cache/waggle/jdk .*openjdk=21")
+        (self.root / "jdk").unlink()
+        self.fake("bin/apt-cache", "echo Version: 21")
+        self.assertEqual(self.installed_by(), ["openjdk-21-jdk-headless"])
+
     def test_a_warning_fails_only_the_build_of_the_tests(self):
         self.fake(
             "bin/cmake",

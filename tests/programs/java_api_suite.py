@@ -115,6 +115,21 @@ def a_linkage_error_blames_the_configuration_wherever_it_happens():
 
 
 @case
+def an_exporter_may_try_out_a_newer_api():
+    logs = Run(under("8.8", modern("tries"))).passes().result["logs"]
+    assert "API 8.8 has no Context.getClusterId()" in logs[0]["text"], logs
+
+
+@case
+def an_upgrade_brings_the_next_api():
+    upgrade = {"at": "5s", "do": "upgrade", "version": "8.10"}
+    path = scenario(modern("tries"), cluster={"version": "8.9"}, steps=[upgrade])
+    run = Run(path).passes()
+    assert "used for Zeebe 8.9" in str(run.result["logs"]), run
+    assert any(not note.startswith(("open", "close")) for note in run.stored("notes"))
+
+
+@case
 def a_class_for_a_newer_java_is_named():
     folder = shutil.copytree(classes()[0], new_folder() / "classes")
     code = bytearray((folder / "api/Modern.class").read_bytes())

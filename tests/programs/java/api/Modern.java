@@ -93,12 +93,19 @@ public final class Modern implements Exporter {
       case "timer" -> controller.scheduleCancellableTask(Duration.ofSeconds(1), this::clusterId);
       case "executor" ->
           Executors.newScheduledThreadPool(1).schedule(this::clusterId, 1, TimeUnit.SECONDS);
+      case "tries" -> {
+        try {
+          clusterId();
+        } catch (NoSuchMethodError old) {
+          context.getLogger().warn("going on without a cluster ID", old);
+        }
+      }
       case "replay" -> {
         if (opens == 2) {
           note("replay " + controller.requestReplay(-1));
         }
       }
-      default -> { }
+      default -> context.getLogger().debug("opened");
     }
   }
 

@@ -4,6 +4,7 @@ package library;
 public final class Greeting {
   private Greeting() {}
 
+  /** Shows that the library was found. */
   public static String text() {
     return "hello from the library";
   }

@@ -69,7 +69,7 @@ final class Arguments implements Configuration {
       return MAPPER.convertValue(arguments, type);
     }
     var keys = new UnknownKeys();
-    T result = MAPPER.copy().addHandler(keys).convertValue(arguments, type);
+    final T result = MAPPER.copy().addHandler(keys).convertValue(arguments, type);
     if (isConfigured && !keys.paths.isEmpty() && capabilities.use("strictConfiguration")) {
       throw new IllegalArgumentException("unknown arguments: " + String.join(", ", keys.paths));
     }

@@ -98,8 +98,8 @@ public final class Host {
     return answer;
   }
 
-  /** These fail the call even if they happened in another thread, or were caught. */
-  private static void addMistakes(ObjectNode answer) throws IOException {
+  /** These fail the call even if they happened in another thread. */
+  private static void addMistakes(ObjectNode answer) {
     String misuse = Lifetime.takeMisuse();
     String linkage = Linkage.take();
     if (linkage != null) {

@@ -1,6 +1,7 @@
 package waggle.host;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,18 +27,23 @@ final class Linkage {
     FIRST.compareAndSet(null, errorIn(failure));
   }
 
-  /** For a failure that was caught and logged: libraries try out optional classes that way. */
-  static void noteIfOfApi(Throwable failure) {
+  /**
+   * Null unless a linkage error is among the causes. One that the exporter catches and logs is only
+   * described, not noted, because exporters try out newer APIs that way.
+   */
+  static String describe(Throwable failure) {
     Throwable error = errorIn(failure);
-    if (error != null && isOfApi(String.valueOf(error.getMessage()).replace('/', '.'))) {
-      note(error);
+    try {
+      return error == null ? null : explain(error);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
     }
   }
 
   /** The explanation of the first error since the last call, or null. */
-  static String take() throws IOException {
+  static String take() {
     Throwable error = FIRST.getAndSet(null);
-    return error == null ? null : "configuration error: " + explain(error);
+    return error == null ? null : "configuration error: " + describe(error);
   }
 
   private static boolean isOfApi(String text) {

@@ -37,8 +37,9 @@ public final class Logs implements SLF4JServiceProvider {
 
   /** The cause goes first, because reports cut long lines. */
   static void add(String level, String message, Throwable failure) {
-    Linkage.noteIfOfApi(failure);
-    String text = cut(failure == null ? message : describe(failure) + "; " + message);
+    String cause = Linkage.describe(failure);
+    cause = cause == null && failure != null ? describe(failure) : cause;
+    String text = cut(cause == null ? message : cause + "; " + message);
     synchronized (LINES) {
       if (LINES.size() < LINES_MAX) {
         Json.action(LINES, "log").put("level", level).put("text", text);

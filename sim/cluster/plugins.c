@@ -2,7 +2,6 @@
  * call in progress should the process die in it. */
 #include "sim/cluster/plugins.h"
 
-#include "exporters/loader/launch.h"
 #include "sim/base/references.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/proxy_hooks.h"
@@ -285,19 +284,6 @@ static bool has_files(const struct sim_exporter_options *e) {
                                 names_folder(args_of(e)) || names_folder(e->program_json));
 }
 
-/* Replaces the text. A Java exporter gets the API of that version. */
-static char *with_version(char *program_json, uint32_t version) {
-    json_t *program = json_loads(program_json, 0, NULL);
-    if (wg_launch_is_java(program)) {
-        json_object_set_new(program, WG_LAUNCH_ZEEBE_VERSION,
-                            json_string(wg_zeebe_version_names[version]));
-        free(program_json);
-        program_json = sim_must(json_dumps(program, JSON_COMPACT));
-    }
-    json_decref(program);
-    return program_json;
-}
-
 static void set_contract(const struct sim_scenario *scenario,
                          struct sim_plugin_port_options *options) {
     options->zeebe_version = scenario->cluster.version;
@@ -313,7 +299,6 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     for (uint32_t i = 0; i < count; i++) {
         const struct sim_exporter_options *e = &c->scenario->exporters[i];
         char *program = e->program_json != NULL ? args_for_run(c, e, e->program_json) : NULL;
-        program = program != NULL ? with_version(program, c->scenario->cluster.version) : NULL;
         c->plugins.exporters[i] =
             (struct sim_plugin_exporter){.id = e->id,
                                          .type = e->type,

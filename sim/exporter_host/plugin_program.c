@@ -496,6 +496,10 @@ enum wg_loader_code sim_programs_find(struct sim_programs *programs, uint32_t ex
                  options->id);
         return WG_LOADER_MISSING;
     }
+    if (wg_launch_is_java(programs->described[exporter])) {
+        json_object_set_new(programs->described[exporter], WG_LAUNCH_ZEEBE_VERSION,
+                            json_string(wg_zeebe_version_names[programs->port->zeebe_version]));
+    }
     *ret_plugin = &plugin;
     return process_for(programs, exporter, message, size) != NULL ? WG_LOADER_OK
                                                                   : WG_LOADER_MISSING;

@@ -240,6 +240,15 @@ def purge_must_empty_the_sink():
 
 
 @case
+def the_card_checks_each_part_of_the_contract():
+    target = [jar(), "--class", "api.Modern", "--contents", LISTING, "--zeebe-version", "8.10"]
+    names = {"intent": "accept-intent", "record": "accept-record", "strict": "strict-configuration"}
+    for use, name in {**names, "replay": "replay", "reopen": "reopen"}.items():
+        mark = card(0, *target, "--only", name, "--args", f"{{ use: {use} }}")[name]
+        assert mark["verdict"] == "passed", mark
+
+
+@case
 def every_value_type_can_be_serialised_by_jackson():
     target = [jar(), "--class", "api.Modern", "--args", "{ use: jackson }"]
     for version in ("8.8", "8.10"):

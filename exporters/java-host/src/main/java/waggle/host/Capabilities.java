@@ -10,10 +10,8 @@ final class Capabilities {
   private final Set<String> offered = new HashSet<>();
   private final Set<String> used = new HashSet<>();
   private final ArrayNode actions = Json.MAPPER.createArrayNode();
-  private final boolean isNegotiated;
 
   Capabilities(JsonNode configure) {
-    isNegotiated = configure.has("capabilities");
     for (JsonNode name : configure.path("capabilities")) {
       offered.add(name.asText());
     }
@@ -37,7 +35,7 @@ final class Capabilities {
 
   /** Tells Waggle, once, that the exporter relies on it; returns whether the version has it. */
   synchronized boolean use(String capability) {
-    if (used.add(capability) && isNegotiated) {
+    if (used.add(capability)) {
       Json.action(actions, "uses").put("capability", capability);
     }
     return has(capability);

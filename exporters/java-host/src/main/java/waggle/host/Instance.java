@@ -37,7 +37,7 @@ final class Instance {
   }
 
   void describeFeatures(ArrayNode features) {
-    if (capabilities.has("purge") && Capabilities.overrides(exporter, "purge")) {
+    if (Capabilities.overrides(exporter, "purge")) {
       features.add("purge");
     }
     if (context.filter().asksRecord()) {

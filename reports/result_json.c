@@ -112,7 +112,7 @@ static json_t *not_checked(const struct wg_run_result *result) {
 json_t *wg_causes_to_json(const uint64_t *causes) {
     json_t *object = sim_must(json_object());
     for (uint32_t i = 0; i < WG_CAUSE_COUNT; i++) {
-        if (wg_cause_name(i) != NULL) {
+        if (causes[i] > 0 || i < WG_CAUSES_ALWAYS_WRITTEN) {
             set(object, wg_cause_name(i), number(causes[i]));
         }
     }

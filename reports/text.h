@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #define WG_CAUSE_COUNT 9
+#define WG_CAUSES_ALWAYS_WRITTEN 8 /* later ones appear in results only if they occurred */
 
 const char *wg_verdict_name(enum wg_verdict verdict);
 /* -1 if unknown */

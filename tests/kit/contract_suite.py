@@ -2,7 +2,7 @@
 
 import sys
 
-from bench import ROOT, Bench, built, cases
+from bench import BUGGY, ROOT, Bench, built, cases
 
 LOAN = ROOT / "scenarios/processes/loan.bpmn"
 SOURCE = ROOT / "tests/kit/contract.c"
@@ -44,6 +44,20 @@ class Contract(Bench):
         self.assertEqual(self.verdicts(built(SOURCE)), {"passed"})
         isolated = self.scenario(f'path: "{built(SOURCE)}", isolate: process')
         self.assertEqual(self.verdicts(isolated), {"passed"})
+
+    def test_a_plugin_of_abi_0_4_runs_with_8_10_in_process_and_isolated(self):
+        old = built(BUGGY, "-include", ROOT / "tests/abi/0.4/include/waggle/exporter.h")
+        for more in "", ", isolate: process":
+            target = self.scenario(f'path: "{old}", args: {{ bug: none }}{more}')
+            marks = self.marks(0, "8.10", "restart,purge", target)
+            self.assertEqual(marks["restart"]["verdict"], "passed")
+            self.assertEqual(marks["purge"]["happened"], "the exporter does not use purge")
+
+    def test_the_templates_purge(self):
+        template = ROOT / "exporters/template"
+        python = ("--", sys.executable, template / "python/exporter.py")
+        for target in (built(template / "exporter.c"),), python:
+            self.assertEqual(self.marks(0, "8.8", "purge", *target)["purge"]["verdict"], "passed")
 
     def test_each_planted_bug_fails_its_case(self):
         for bug, (name, invariant) in BUGS.items():
@@ -93,7 +107,7 @@ class Contract(Bench):
         self.assertNotIn("exporter.replaysRefused", run["counters"])
         restart, snapshot = restart.replace("5s", "30s"), snapshot.replace("4s", "20s")
         run = self.run_once(0, "8.10", "mode: from-start", restart + snapshot)
-        self.assertEqual(run["duplicates"][0]["causes"]["replay"], 0)
+        self.assertNotIn("replay", run["duplicates"][0]["causes"])
         self.assertEqual(run["counters"]["exporter.replaysRefused"], 1)
 
 

@@ -70,6 +70,10 @@ static void every_case_is_a_scenario_for_some_sink(void **state) {
         uint32_t fitting = 0;
         for (const struct sink *sink = sinks; sink < sinks + KIT_COUNT(sinks); sink++) {
             struct kit_target target = target_of(sink);
+            if (test->capability != 0) {
+                target.source->cluster.version = WG_ZEEBE_NEWEST;
+                target.source->cluster.has_version = true;
+            }
             bool is_repeat = test->records != NULL && fitting > 0; /* some records are huge */
             if (kit_case_fits(test, &target) && !is_repeat) {
                 free(valid_text(kit_case_plan(test, &target), &target));

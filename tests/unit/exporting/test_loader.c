@@ -37,7 +37,7 @@ static void refuses_what_cannot_be_loaded(void **state) {
         {LIBRARY("wrong_abi"), WG_LOADER_ABI_MISMATCH,
          CANNOT(LIBRARY("wrong_abi")) "built for exporter ABI 99, this host has 0"},
         {LIBRARY("refuses"), WG_LOADER_ABI_MISMATCH,
-         CANNOT(LIBRARY("refuses")) "it is not compatible with this host (ABI 0.4)"},
+         CANNOT(LIBRARY("refuses")) "it is not compatible with this host (ABI 0.5)"},
         {LIBRARY("no_export"), WG_LOADER_ABI_MISMATCH,
          CANNOT(LIBRARY("no_export")) "it has no function \"export_record\""},
         {LIBRARY("create_fails"), WG_LOADER_CREATE_FAILED,
@@ -66,7 +66,7 @@ static void refuses_a_table_that_is_too_small(void **state) {
     snprintf(
         expected, sizeof expected,
         CANNOT(LIBRARY("small_table")) "its function table has 40 bytes; at least %zu are required",
-        sizeof(struct wg_exporter_plugin));
+        offsetof(struct wg_exporter_plugin, accept_record));
     assert_string_equal(p.message, expected);
     port_harness_done(&p);
 }

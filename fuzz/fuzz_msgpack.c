@@ -3,6 +3,7 @@
 #include "fuzz/fuzz.h"
 
 #include "waggle/codec/msgpack.h"
+#include "waggle/codec/value_layout.h"
 #include "waggle/codec/values.h"
 
 enum { ROOM_BESIDES = 4096 }; /* for all defaults of the largest type */
@@ -50,6 +51,32 @@ static void check_value(uint8_t type, struct wg_bytes bytes) {
     free(second);
 }
 
+/* In memory of its own, which the caller frees. */
+static struct wg_writer write_draft(const struct wg_draft *draft) {
+    uint32_t room = wg_draft_room(draft);
+    struct wg_writer w = wg_writer_on(malloc(room), room);
+    FUZZ_CHECK(w.start != NULL);
+    wg_draft_write(draft, &w);
+    FUZZ_CHECK(!w.failed);
+    return w;
+}
+
+/* Completing a value for a version fits into the room that it asks for, and is a fixpoint. */
+static void check_draft(uint32_t protocol, uint8_t type, struct wg_bytes bytes) {
+    struct wg_draft draft;
+    wg_draft_init(&draft, protocol, type);
+    if (!wg_draft_take(&draft, bytes)) {
+        return;
+    }
+    struct wg_writer first = write_draft(&draft);
+    wg_draft_init(&draft, protocol, type);
+    FUZZ_CHECK(wg_draft_take(&draft, wg_writer_bytes(&first)));
+    struct wg_writer second = write_draft(&draft);
+    FUZZ_CHECK(wg_bytes_equal(wg_writer_bytes(&first), wg_writer_bytes(&second)));
+    free(first.start);
+    free(second.start);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct wg_bytes input = wg_bytes_of(data, size > UINT16_MAX ? UINT16_MAX : size);
     uint8_t type = fuzz_byte(&input);
@@ -60,5 +87,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     FUZZ_CHECK(skipped == walk(&walking, 0));
     FUZZ_CHECK(!skipped || skipping.at == walking.at);
     check_value(type, input);
+    check_draft(WG_ZEEBE_8_8, type, input);
+    check_draft(WG_ZEEBE_8_10, type, input);
     return 0;
 }

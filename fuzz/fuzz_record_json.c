@@ -56,6 +56,17 @@ static void check_fixpoint(struct wg_env *env, const struct wg_text *text) {
     wg_text_free(&second);
 }
 
+static void check_record(struct wg_env *env, const struct wg_record *record) {
+    struct wg_text text = {.env = env};
+    if (wg_record_json(record, 1, &text) == WG_OK) {
+        check_fixpoint(env, &text);
+        check_exact(env, record);
+    } else {
+        FUZZ_CHECK(text.len == 0);
+    }
+    wg_text_free(&text);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct wg_bytes input = wg_bytes_of(data, size > UINT16_MAX ? UINT16_MAX : size);
     struct wg_record record;
@@ -67,14 +78,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     record.authorization = fuzz_take(&input, fuzz_byte(&input));
     record.value = input;
     struct wg_env *env = test_env_new();
-    struct wg_text text = {.env = env};
-    if (wg_record_json(&record, 1, &text) == WG_OK) {
-        check_fixpoint(env, &text);
-        check_exact(env, &record);
-    } else {
-        FUZZ_CHECK(text.len == 0);
-    }
-    wg_text_free(&text);
+    check_record(env, &record);
+    wg_record_set_writer(&record, &wg_zeebe_traits[WG_ZEEBE_8_8]);
+    check_record(env, &record);
+    /* The fields of 8.10 reuse bytes of the input, so that one corpus serves all versions. */
+    wg_record_set_writer(&record, &wg_zeebe_traits[WG_ZEEBE_8_10]);
+    record.request_channel_type = record.rejection_type;
+    record.agent = record.request_tool_name = record.authorization;
+    check_record(env, &record);
     test_env_free(env);
     return 0;
 }

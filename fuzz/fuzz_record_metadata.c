@@ -5,7 +5,8 @@
 
 static void check_as(const struct wg_record *record, enum wg_metadata_block block) {
     struct wg_record once, twice;
-    size_t room = record->rejection_reason.len + record->authorization.len + 128u;
+    size_t room = record->rejection_reason.len + record->authorization.len + record->agent.len +
+                  record->request_tool_name.len + 128u;
     uint8_t *memory = malloc(2 * room);
     FUZZ_CHECK(memory != NULL);
     struct wg_writer first = wg_writer_on(memory, room);
@@ -16,8 +17,12 @@ static void check_as(const struct wg_record *record, enum wg_metadata_block bloc
     FUZZ_CHECK(once.rejection_type == record->rejection_type);
     FUZZ_CHECK(once.request_id == record->request_id);
     FUZZ_CHECK(wg_bytes_equal(once.rejection_reason, record->rejection_reason));
-    bool all = block == WG_METADATA_BLOCK_8_8;
+    bool all = block >= WG_METADATA_BLOCK_8_8;
     FUZZ_CHECK(!all || once.batch_operation_reference == record->batch_operation_reference);
+    FUZZ_CHECK(block < WG_METADATA_BLOCK_8_10 ||
+               (once.request_channel_type == record->request_channel_type &&
+                wg_bytes_equal(once.agent, record->agent) &&
+                wg_bytes_equal(once.request_tool_name, record->request_tool_name)));
     FUZZ_CHECK(block < WG_METADATA_BLOCK_8_6 ||
                once.operation_reference == record->operation_reference);
     FUZZ_CHECK(wg_metadata_encode_as(&once, block, &second) == WG_OK);
@@ -31,7 +36,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     static const uint8_t empty_map = 0x80;
     static const enum wg_metadata_block blocks[] = {
         WG_METADATA_BLOCK_FIRST, WG_METADATA_BLOCK_8_0, WG_METADATA_BLOCK_8_3,
-        WG_METADATA_BLOCK_8_6, WG_METADATA_BLOCK_8_8};
+        WG_METADATA_BLOCK_8_6, WG_METADATA_BLOCK_8_8, WG_METADATA_BLOCK_8_10};
     struct wg_record record, again;
     uint32_t used;
     if (size > UINT16_MAX || wg_metadata_decode(wg_bytes_of(data, size), &record) != WG_OK) {
@@ -43,6 +48,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     record.value = wg_bytes_of(&empty_map, 1);
     for (uint32_t i = 0; i < sizeof blocks / sizeof *blocks; i++) {
         check_as(&record, blocks[i]);
+    }
+    /* The protocol version selects the layout, so it must have room for what was read. */
+    if (record.protocol_version < WG_METADATA_WITH_CHANNEL &&
+        (record.request_channel_type != WG_CHANNEL_NULL || record.agent.len > 0 ||
+         record.request_tool_name.len > 0)) {
+        record.protocol_version = WG_METADATA_WITH_CHANNEL;
     }
     struct wg_buf *first = wg_batch_encode(env, &record, 1);
     FUZZ_CHECK(wg_log_entry_decode_record(wg_bytes_of(first->bytes, first->len), &again, &used) ==

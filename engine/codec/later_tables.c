@@ -221,6 +221,12 @@ static const struct wg_property message_start_lock_release_holder_rows[] = {
 static const struct wg_schema message_start_lock_release_holder =
     TABLE(message_start_lock_release_holder);
 
+static const struct wg_property nested_record_rows[] = {
+    ENUM(8_10, "intent", "COMPLETE"), OTHER(8_10, "recordValue", WG_P_MAP, ""),
+    ENUM(8_10, "valueType", "JOB"),
+};
+static const struct wg_schema nested_record = TABLE(nested_record);
+
 /* --- value types --- */
 
 static const struct wg_property job_rows[] = {
@@ -392,7 +398,8 @@ static const struct wg_property batch_operation_creation_rows[] = {
     LONG(8_8, "batchOperationKey"), ENUM(8_8, "batchOperationType", "CANCEL_PROCESS_INSTANCE"),
     TEXT(8_8, "entityFilter"), NESTED(8_8, "migrationPlan", WG_P_MAP, &batch_migration_plan),
     NESTED(8_8, "modificationPlan", WG_P_MAP, &batch_modification_plan),
-    LIST(8_8, "partitionIds", WG_P_INT32), OTHER(8_10, "followUpCommand", WG_P_MAP, ""),
+    LIST(8_8, "partitionIds", WG_P_INT32),
+    NESTED(8_10, "followUpCommand", WG_P_MAP, &nested_record),
     NESTED(8_10, "jobUpdatePlan", WG_P_MAP, &batch_job_update_plan), INT(8_10, "storageOrdinal", 0),
 };
 

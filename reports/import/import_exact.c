@@ -58,8 +58,7 @@ static void put_differences(struct wire *wire, const struct wg_record *record,
     put_number(wire, "requestId", (int64_t)record->request_id, (int64_t)shown->request_id);
     put_number(wire, "requestStreamId", record->request_stream_id, shown->request_stream_id);
     put_number(wire, "protocolVersion", record->protocol_version, shown->protocol_version);
-    put_number(wire, "batchOperationReference", record->batch_operation_reference,
-               shown->batch_operation_reference);
+    put_number(wire, "batchOperationReference", record->batch_operation_reference, -1);
     put_number(wire, "skipProcessing", record->skip_processing, shown->skip_processing);
     put_bytes(wire, "rejectionReason", record->rejection_reason, shown->rejection_reason);
     put_number(wire, "requestChannelType", record->request_channel_type,

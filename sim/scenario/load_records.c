@@ -138,7 +138,8 @@ static const struct sim_field rows[] = {
     {"json", read_json, 0, 0, 0, true, NULL,
      "The record in exporter JSON, with at least `valueType` and `intent`. It takes the positions "
      "of the record that it replaces, and also that record's `key` and `timestamp` unless they are "
-     "given.",
+     "given. Missing properties get the defaults of `cluster.version`; if the scenario names that, "
+     "the value type and the intent must exist in it.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"from", sim_read_count64, offsetof(struct sim_stand_in, from), 1, 1000000000, false, NULL,
      "This entry and the following ones wait until exporting has reached this position.", "1", NULL,

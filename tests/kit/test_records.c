@@ -12,6 +12,7 @@
 #include "sim/kit/hostile.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/spec/stand_in.h"
+#include "waggle/codec/value_tables.h"
 #include "waggle/codec/values.h"
 
 #include <stdlib.h>
@@ -23,6 +24,8 @@ static struct kit_target recorder(void) {
     memset(&target.traits.filter, 0xff, sizeof target.traits.filter);
     return target;
 }
+
+static uint32_t later_records; /* checked ones of a value type that 8.6 does not have */
 
 /* The number of its records. Ends the plan. */
 static uint32_t check(struct kit_plan plan, const struct kit_target *target) {
@@ -37,8 +40,12 @@ static uint32_t check(struct kit_plan plan, const struct kit_target *target) {
     for (uint32_t i = 0; i < count; i++) {
         const struct wg_record *record = &scenario->stand_ins[i].record;
         union wg_any_typed_value value;
-        assert_int_equal(wg_value_decode(record->value_type, record->value, &value), WG_OK);
-        assert_non_null(wg_intent_name(record->value_type, record->intent));
+        uint32_t protocol = wg_zeebe_traits[scenario->cluster.version].protocol;
+        bool is_typed = wg_value_schemas[record->value_type].count > 0;
+        assert_int_equal(wg_value_decode(record->value_type, record->value, &value),
+                         is_typed ? WG_OK : WG_UNSUPPORTED);
+        assert_non_null(wg_intent_name_in(protocol, record->value_type, record->intent));
+        later_records += !is_typed;
         assert_int_equal(wg_intent_is_event(record->value_type, record->intent),
                          record->record_type == WG_EVENT);
         assert_true(
@@ -87,11 +94,34 @@ static void so_do_the_situations(void **state) {
     kit_target_done(&target);
 }
 
+static void later_versions_get_their_own_types(void **state) {
+    static const uint32_t versions[] = {WG_ZEEBE_8_7, WG_ZEEBE_8_8, WG_ZEEBE_8_10};
+    struct kit_target target = recorder();
+    (void)state;
+    target.source->cluster.has_version = true;
+    for (size_t v = 0; v < sizeof versions / sizeof *versions; v++) {
+        target.source->cluster.version = versions[v];
+        later_records = 0;
+        for (uint64_t seed = 0; seed < 20; seed++) {
+            check(kit_plan_of_seed(&target, seed), &target);
+        }
+        assert_int_equal(later_records > 0, versions[v] != WG_ZEEBE_8_7);
+    }
+    for (uint32_t i = 0; i < kit_case_count(); i++) {
+        const struct kit_case *test = kit_case_at(i);
+        if (test->records != NULL && test->records != kit_records_unknown) {
+            assert_true(check(kit_case_plan(test, &target), &target) > 0);
+        }
+    }
+    kit_target_done(&target);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(seeds_give_valid_records_that_the_filter_takes),
         cmocka_unit_test(so_do_inputs_of_one_byte_and_any_length),
         cmocka_unit_test(so_do_the_situations),
+        cmocka_unit_test(later_versions_get_their_own_types),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -31,8 +31,12 @@ static void write_value(struct wg_writer *out, const struct wg_property *propert
 }
 
 static void write_map(struct wg_writer *out, const struct wg_schema *schema) {
-    wg_mp_write_map(out, schema->count);
-    for (uint32_t i = 0; i < schema->count; i++) {
+    uint32_t count = 0; /* of the properties of 8.6, which come first */
+    while (count < schema->count && schema->properties[count].since == WG_ZEEBE_8_6) {
+        count++;
+    }
+    wg_mp_write_map(out, count);
+    for (uint32_t i = 0; i < count; i++) {
         const struct wg_property *property = &schema->properties[i];
         wg_mp_write_str(out, wg_bytes_str(property->name));
         if (property->kind == WG_P_ARRAY) {

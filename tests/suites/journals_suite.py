@@ -214,8 +214,13 @@ def check_names(bench: Bench, version: str, type_count: int, name_count: int) ->
     assert [(r["valueType"], r["intent"]) for r in printed] == [
         (r["valueType"], r["intent"]) for r in records
     ]
-    audit = bench.run("audit", "--format", "json", bench.path(version))[0].decode()
-    assert all(f'"{name}"' in audit for name in types), audit
+    # The audit names the first record that an export lacks.
+    newest = max((n for n in range(len(records)) if numbers[n][1] < 200), key=numbers.__getitem__)
+    lines = [json.dumps(r | {"position": n + 1}) + "\n" for n, r in enumerate(records)]
+    del lines[newest]
+    export = bench.write("export.ndjson", "".join(lines).encode())
+    report = bench.run("audit", "--unfiltered", bench.path(version), export, expect=1)[0].decode()
+    assert f"{records[newest]['valueType']} {records[newest]['intent']}" in report, report
 
 
 SAMPLES = {
@@ -340,7 +345,7 @@ def check_shape(properties: Properties, path: str, value: dict[str, Any]) -> Non
     """The value has exactly the properties of the table, and so have the maps in it."""
     assert set(value) == {row[0] for row in properties[path]}, (path, value)
     for name, inner in value.items():
-        if f"{path}.{name}" in properties:
+        if f"{path}.{name}" in properties and name != "intent":  # it is exported as a name
             for element in inner if isinstance(inner, list) else [inner]:
                 check_shape(properties, f"{path}.{name}", element)
 

@@ -137,7 +137,7 @@ def the_identity_setup_happens_once_despite_failovers(bench):
     steps = (
         "faults:\n"
         "  - { at: 0s, fault: broker.kill, target: { leaderOf: 1 }, for: 1s }\n"
-        "  - { after: { event: role.leader, nth: 2 }, fault: cluster.powerLoss, for: 1s }\n"
+        "  - { at: 8s, fault: cluster.powerLoss, for: 1s }\n"
     )
     cluster = (
         "partitions: 2, flowControl: { append: { fixed: { limit: 1 } } }, "

@@ -19,35 +19,44 @@ static void names(void **state) {
     assert_null(wg_value_type_name(1));
     assert_string_equal(wg_value_type_name(43), "AUTHORIZATION");
     assert_string_equal(wg_value_type_name(60), "BATCH_OPERATION_INITIALIZATION");
-    assert_null(wg_value_type_name(61));
+    assert_string_equal(wg_value_type_name(78), "AGENT_HISTORY_BATCH");
+    assert_null(wg_value_type_name(79));
     assert_string_equal(wg_intent_name(WG_VT_PROCESS_INSTANCE, 9), "COMPLETE_ELEMENT");
     assert_string_equal(wg_intent_name(WG_VT_JOB, 19), "MIGRATED");
     assert_string_equal(wg_intent_name(WG_VT_USER_TASK, 14), "MIGRATED");
     assert_string_equal(wg_intent_name(WG_VT_JOB, 21), "UPDATED");
-    assert_null(wg_intent_name(WG_VT_JOB, 22));
+    assert_null(wg_intent_name(WG_VT_JOB, 25));
     assert_null(wg_intent_name(WG_VT_MESSAGE_CORRELATION, 0));
     assert_string_equal(wg_intent_name(WG_VT_MESSAGE_CORRELATION, 4), "NOT_CORRELATED");
-    assert_true(wg_value_type_is_of_8_6(WG_VT_AUTHORIZATION));
-    assert_true(wg_value_type_is_of_8_6(WG_VT_CHECKPOINT));
-    assert_false(wg_value_type_is_of_8_6(WG_VT_RESOURCE));
-    assert_false(wg_value_type_is_of_8_6(1));
+    assert_true(wg_value_type_exists(WG_ZEEBE_8_6, WG_VT_AUTHORIZATION));
+    assert_true(wg_value_type_exists(WG_ZEEBE_8_6, WG_VT_CHECKPOINT));
+    assert_false(wg_value_type_exists(WG_ZEEBE_8_6, WG_VT_RESOURCE));
+    assert_false(wg_value_type_exists(WG_ZEEBE_8_6, 1));
     assert_null(wg_intent_name(1, 0));
     assert_null(wg_intent_name(255, 255));
 }
 
-/* All 339 intents up to 8.8; 205 of them are events, counted in the published enums. */
+/* Counted in the published enums. */
 static void how_many(void **state) {
+    static const struct {
+        uint32_t protocol, value_types, intents;
+    } versions[] = {{WG_ZEEBE_8_6, 38, 169}, {WG_ZEEBE_8_8, 56, 343}, {WG_ZEEBE_8_10, 74, 445}};
     (void)state;
-    uint32_t intents = 0;
     uint32_t events = 0;
-    for (uint32_t type = 0; type < 256; type++) {
-        for (uint32_t intent = 0; intent < 256; intent++) {
-            intents += wg_intent_name((uint8_t)type, (uint8_t)intent) != NULL;
-            events += wg_intent_is_event((uint8_t)type, (uint8_t)intent);
+    for (size_t i = 0; i < sizeof versions / sizeof *versions; i++) {
+        uint32_t protocol = versions[i].protocol, value_types = 0, intents = 0;
+        events = 0;
+        for (uint32_t type = 0; type < 256; type++) {
+            value_types += wg_value_type_exists(protocol, (uint8_t)type);
+            for (uint32_t intent = 0; intent < 256; intent++) {
+                intents += wg_intent_name_in(protocol, (uint8_t)type, (uint8_t)intent) != NULL;
+                events += wg_intent_is_event((uint8_t)type, (uint8_t)intent);
+            }
         }
+        assert_int_equal(value_types, versions[i].value_types);
+        assert_int_equal(intents, versions[i].intents);
     }
-    assert_int_equal(intents, 339);
-    assert_int_equal(events, 205);
+    assert_int_equal(events, 266);
 }
 
 static void events(void **state) {

@@ -64,7 +64,8 @@ struct wg_bytes wg_metadata_authorization(const struct wg_record *record) {
 
 static inline uint32_t bytes_in(uint32_t version, uint32_t block, const struct wg_record *record) {
     uint32_t bytes = SBE_HEADER + block + 4 + record->rejection_reason.len;
-    bytes += version >= WG_METADATA_WITH_AUTHORIZATION ? 4 + authorization_in(version, record).len : 0;
+    bytes +=
+        version >= WG_METADATA_WITH_AUTHORIZATION ? 4 + authorization_in(version, record).len : 0;
     bytes += version >= WG_METADATA_WITH_AGENT ? 4 + record->agent.len : 0;
     return bytes + (version >= WG_METADATA_WITH_CHANNEL ? 4 + record->request_tool_name.len : 0);
 }

@@ -213,7 +213,8 @@ const char *wg_intent_name_in(uint32_t protocol, uint8_t value_type, uint8_t int
 
 const char *wg_intent_name_of(const int32_t broker_version[3], uint8_t value_type, uint8_t intent) {
     return value_type == WG_VT_AUTHORIZATION
-               ? wg_intent_name_in(wg_traits_of_writer(broker_version)->protocol, value_type, intent)
+               ? wg_intent_name_in(wg_traits_of_writer(broker_version)->protocol, value_type,
+                                   intent)
                : wg_intent_name(value_type, intent);
 }
 

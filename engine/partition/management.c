@@ -4,8 +4,8 @@
  * fails (500), partitions says nothing (204). */
 #include "waggle/management.h"
 
-#include "partition/query_boolean.h"
 #include "waggle/codec/json_reader.h"
+#include "waggle/query_boolean.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* See query_boolean.h. Case and surrounding whitespace do not matter. */
-#include "partition/query_boolean.h"
+#include "waggle/query_boolean.h"
 
 #include <string.h>
 

@@ -77,6 +77,7 @@ static void answer(struct wg_processor *p, uint64_t request, wg_status status, b
 void wg_checkpoint_asked(struct wg_processor *p, int64_t id, uint64_t request) {
     wg_status status = WG_NOT_LEADER;
     if (wg_processor_is_processing(p)) {
+        wg_setup_write(p);
         bool is_full = (p->paused & WG_PAUSED_BY_DISK) != 0;
         status = is_full ? WG_NO_SPACE : wg_checkpoint_create(p, id, request);
     }

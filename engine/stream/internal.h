@@ -41,6 +41,7 @@ struct wg_processor {
     uint32_t paused; /* bits of enum wg_pause_reason */
     bool waits_for_retry; /* a write was refused; nothing is processed until a commit or the timer */
     bool is_setting_up;   /* see setup.c */
+    bool setup_is_due;    /* its first commands wait for disk space */
     struct wg_log_reader reader;
     struct wg_log_writer *writer; /* NULL until replay is over on a leader */
     struct wg_write_limiter *write_limiter; /* the same, and NULL without a write limit */
@@ -70,6 +71,8 @@ WG_MUST_USE wg_status wg_replay_finish(struct wg_processor *p);
 
 /* A leader begins to process; `last` is the highest position in its log, 0 = none. */
 void wg_setup_start(struct wg_processor *p, wg_position last);
+/* Writes the first commands if they are due and the disk has space, before any other write. */
+void wg_setup_write(struct wg_processor *p);
 /* It has processed all commands up to `committed`. */
 void wg_setup_idle(struct wg_processor *p, wg_position committed);
 

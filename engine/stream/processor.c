@@ -162,6 +162,9 @@ static wg_position committed_position(const struct wg_log *log, wg_index commit)
 static wg_status process_some(struct wg_processor *p) {
     uint32_t commands = 0;
     uint32_t skipped = 0;
+    if (p->setup_is_due) {
+        wg_setup_write(p);
+    }
     while (commands < COMMANDS_PER_STEP && skipped < SKIPPED_PER_STEP) {
         enum wg_process_result result;
         wg_status status = wg_process_next(p, &result);

@@ -9,10 +9,16 @@
 void wg_setup_start(struct wg_processor *p, wg_position last) {
     /* A short log may hold an unfinished setup of an earlier leader. */
     p->is_setting_up = wg_traits_of(p->options)->identity_setup && last < WG_SETUP_RECORDS;
-    if (!p->is_setting_up || last > 0) {
+    p->setup_is_due = p->is_setting_up && last <= 0;
+    wg_setup_write(p);
+}
+
+void wg_setup_write(struct wg_processor *p) {
+    if (!p->setup_is_due || (p->paused & WG_PAUSED_BY_DISK) != 0) {
         return;
     }
     wg_position highest;
+    p->setup_is_due = false;
     wg_results_reset(&p->results);
     wg_processing_setup(p->env, p->state, p->partition, &p->results);
     /* Not subject to the write limit, which may start at 0. A new writer has room for it. */

@@ -66,7 +66,8 @@
     X(OBJECT)         /* node, partition; a=enum wg_store_call_kind b=enum wg_store_result c=bytes \
                          d=digest of them; ptr=name: the store of backups has done that */         \
     X(RESTORED)    /* a=id of the backup: all disks were exchanged, and the new ones hold what it  \
-                      held. What was committed behind its checkpoint never happened */             \
+                      held. What was committed behind its checkpoint never happened. 0: a purge    \
+                      has emptied the partitions, and kept the exporters' settings */              \
     X(PLUGIN_SKIP) /* node, partition; a=instance b=exporter c=position: the exporter does not     \
                       store the record that it was given */                                        \
     X(STORAGE)     /* node whose process has died, partition; a=exporter b=entries c=hash of them; \

@@ -316,6 +316,19 @@ static void note_configuration(struct sim_broker *broker) {
     sim_plugin_port_set_absent(c->port, broker->unconfigured);
 }
 
+bool sim_broker_load_exporters(struct sim_broker *broker) {
+    struct sim_cluster *c = broker->cluster;
+    note_configuration(broker);
+    sim_plugin_port_set_version(c->port, broker->options.zeebe_version);
+    if (sim_plugin_port_start_broker(c->port, broker->process, (uint32_t)broker->incarnation,
+                                     sim_broker_wall_ms(broker), c->error,
+                                     sizeof c->error) != WG_LOADER_OK) {
+        c->failed_start = true;
+        return false;
+    }
+    return true;
+}
+
 bool sim_broker_start(struct sim_broker *broker) {
     struct sim_cluster *c = broker->cluster;
     SIM_ASSERT_ON(broker->id, broker->running == NULL);
@@ -323,12 +336,7 @@ bool sim_broker_start(struct sim_broker *broker) {
         return true;
     }
     broker->incarnation++;
-    note_configuration(broker);
-    sim_plugin_port_set_version(c->port, broker->options.zeebe_version);
-    if (sim_plugin_port_start_broker(c->port, broker->process, (uint32_t)broker->incarnation,
-                                     sim_broker_wall_ms(broker), c->error,
-                                     sizeof c->error) != WG_LOADER_OK) {
-        c->failed_start = true;
+    if (!sim_broker_load_exporters(broker)) {
         return false;
     }
     sim_plugins_note(c, broker->process);

@@ -80,6 +80,8 @@ void sim_broker_share_machine(const struct sim_broker *from, struct sim_broker *
 /* false: it does not run: startup validation failed (the cluster's failed_start, with its error text),
  * or another process holds the data directory. */
 bool sim_broker_start(struct sim_broker *broker);
+/* The first part of a start: loads and validates the exporters of the present configuration. */
+bool sim_broker_load_exporters(struct sim_broker *broker);
 /* Ends the process; a power loss (how, enum sim_end) ends all that run on the machine. */
 void sim_broker_kill(struct sim_broker *broker, uint32_t how);
 /* Ends the one that runs on beside it, if any. */

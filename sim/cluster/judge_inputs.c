@@ -33,10 +33,14 @@ static bool only_one_task(const struct sim_scenario *scenario) {
     return only;
 }
 
-static bool restores(const struct sim_scenario *scenario) {
-    bool any = false;
+/* To the checkers, a purge is a restore of an empty log. A live client may ask for one. */
+static bool restores(const struct sim_scenario *scenario, bool visited) {
+    uint32_t version = sim_version_after(scenario, sim_upgrade_count(scenario));
+    bool any = visited && wg_zeebe_traits[version].purge;
     for (uint32_t i = 0; i < scenario->step_count; i++) {
-        any = any || scenario->steps[i].action == SIM_STEP_RESTORE_BACKUP;
+        const struct sim_step_options *step = &scenario->steps[i];
+        any = any || step->action == SIM_STEP_RESTORE_BACKUP || step->action == SIM_STEP_PURGE ||
+              (step->request != NULL && strstr(step->request, "/cluster/purge") != NULL);
     }
     return any;
 }
@@ -130,7 +134,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .intent_name = wg_intent_name,
         .distributes = c->scenario->cluster.distribute_deployments,
         .continuous_backups = c->scenario->cluster.store.continuous != 0,
-        .restores = restores(c->scenario),
+        .restores = restores(c->scenario, c->run->session != NULL),
         .keeps_backups = keeps_backups(c->scenario, c->run->session != NULL),
         .store = {c, c->scenario->cluster.store.on != 0 ? store_look : NULL, store_read},
         .budget_exceeded = c->scenario->budget_exceed};

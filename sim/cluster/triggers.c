@@ -92,7 +92,9 @@ void sim_triggers_fact(struct sim_cluster *c, const struct sim_fact *fact) {
         sim_cluster_trigger(c, SIM_TRIGGER_BROKER_REFUSED, -1, fact->node, 0);
         break;
     case SIM_FACT_RESTORED:
-        sim_cluster_trigger(c, SIM_TRIGGER_BACKUP_RESTORED, -1, fact->node, 0);
+        if (fact->a != 0) {
+            sim_cluster_trigger(c, SIM_TRIGGER_BACKUP_RESTORED, -1, fact->node, 0);
+        }
         break;
     case SIM_FACT_FAULT_BEGIN:
         sim_cluster_trigger(c, SIM_TRIGGER_FAULT_BEGIN, -1, fact->node, 0);

@@ -310,7 +310,6 @@ void judge_models_go_back(struct sim_judges *b) {
         judge_ledger_goes_back(&b->ledgers[i]);
     }
     judge_calm_restored(b);
-    judge_enabled_restored(b);
 }
 
 void sim_judges_free(struct sim_judges *judges) {

@@ -64,7 +64,7 @@ static void forget_behind(struct sim_judges *b, int64_t backup) {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < b->heard.count; i++) {
         struct judge_heard heard = *(struct judge_heard *)judge_deque_at(&b->heard, i);
-        if (behind[heard.partition - 1]) {
+        if (backup == 0 || behind[heard.partition - 1]) {
             drop(&heard);
             continue;
         }
@@ -140,6 +140,11 @@ void judge_restored(struct sim_judges *b, const struct sim_fact *fact) {
     b->goes_back = true;
     void **old = renew_states(b);
     judge_models_go_back(b);
+    if (fact->a == 0) {
+        judge_enabled_purged(b);
+    } else {
+        judge_enabled_restored(b);
+    }
     hear_again(b);
     read_disks(b);
     hand_over(b, old);

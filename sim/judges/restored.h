@@ -4,6 +4,7 @@
  * The log is kept as judges have heard it, in runs whose scenario restores one. At the fact
  * RESTORED models and judges are as at the start of a run; then they hear the log again up to the
  * checkpoint, each entry at its time. What is found now was judged then: nobody speaks meanwhile.
+ * A purge is the same with an empty log.
  * Facts about the world (clocks, faults, sinks) stay as they are.
  *
  * Memory: about 150 bytes per committed record, for ever. */

@@ -396,6 +396,11 @@ static void request_change(struct sim_cluster *c, struct call *call) {
     const struct sim_broker *broker = c->brokers[0];
     struct wg_exporter_setting setting = {.enabled = false};
     int32_t source = find_exporter(c, what->source, what->source_len);
+    if (sim_is_purging(c)) {
+        keep(c, call, c->now, 409, "{\"message\":\"Another change is in progress\"}");
+        remove_call(c->operator->api, call);
+        return;
+    }
     if (broker->node == NULL || broker->stopping) {
         answer(c, call, c->now, WG_OUTCOME_INCOMPLETE, WG_CLOSED);
         remove_call(c->operator->api, call);

@@ -18,6 +18,9 @@ void sim_cluster_change_ends(struct sim_cluster *c) {
 }
 
 json_t *sim_topology_json(const struct sim_cluster *c) {
+    if (c->brokers[0]->node == NULL) {
+        return json_incref(c->operator->purge.topology);
+    }
     struct wg_management_cluster cluster = {c->broker_count, c->partitions, c->partition_count};
     struct wg_json_out out = {NULL, 0, 0};
     wg_node_topology_json(c->brokers[0]->node, &cluster, &out);
@@ -41,7 +44,7 @@ static json_t *change_json(const struct sim_change *change) {
 
 void sim_route_cluster(struct sim_cluster *c, uint32_t step) {
     const struct sim_cluster_changes *changes = &c->operator->change;
-    if (c->brokers[0]->node == NULL) {
+    if (c->brokers[0]->node == NULL && !sim_is_purging(c)) {
         sim_respond_message(c, step, 502, "The coordinator cannot take requests at present");
         return;
     }
@@ -63,7 +66,7 @@ bool sim_broker_is_ready(const struct sim_broker *broker) {
 }
 
 static void respond_health(struct sim_cluster *c, uint32_t step, bool is_up) {
-    if (c->brokers[0]->node == NULL) {
+    if (c->brokers[0]->node == NULL && !sim_is_purging(c)) {
         sim_respond(c, step, 0, NULL); /* the connection is closed */
     } else {
         sim_respond(c, step, is_up ? 200 : 503, json_pack("{ss}", "status", is_up ? "UP" : "DOWN"));

@@ -87,10 +87,13 @@ static uint64_t ask(struct sim_cluster *c, const struct change *change) {
     return request;
 }
 
-/* Broker 0, as it runs now, has a request that it has not answered. */
+/* Broker 0, as it runs now, has a request that it has not answered; or a purge is in progress. */
 static bool is_busy(const struct sim_cluster *c) {
     const struct sim_exporter_changes *o = c->operator->changes;
     const struct sim_broker *broker = c->brokers[0];
+    if (sim_is_purging(c)) {
+        return true;
+    }
     return broker->node != NULL &&
            ((o->request != 0 && o->incarnation == broker->incarnation) ||
             (o->direct_request != 0 && o->direct_incarnation == broker->incarnation));
@@ -273,8 +276,16 @@ void sim_operator_look_at_change(struct sim_cluster *c) {
     }
 }
 
+bool sim_exporter_change_is_pending(const struct sim_cluster *c) {
+    return c->operator->changes->count > 0 || is_busy(c);
+}
+
 bool sim_operator_waits(const struct sim_cluster *c, char *text, size_t size) {
     const struct sim_exporter_changes *o = c->operator->changes;
+    if (sim_is_purging(c)) {
+        snprintf(text, size, "the purge has not finished");
+        return true;
+    }
     if (sim_upgrade_waits(c, text, size)) {
         return true;
     }

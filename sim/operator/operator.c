@@ -23,6 +23,7 @@ struct sim_operator *sim_operator_new(struct sim_cluster *c) {
 
 void sim_operator_free(const struct sim_cluster *c) {
     struct sim_operator *o = c->operator;
+    json_decref(o->purge.topology);
     sim_outside_free(o->outside);
     sim_restores_free(c, o->restores);
     sim_backup_calls_free(c, o->backups);
@@ -104,6 +105,10 @@ void sim_operator_step(struct sim_cluster *c, uint32_t index) {
     }
     if (step->action == SIM_STEP_UPGRADE) {
         sim_upgrade_call(c);
+        return;
+    }
+    if (!c->operator->healing && step->action == SIM_STEP_PURGE) {
+        sim_route_purge(c, index);
         return;
     }
     if (!c->operator->healing && step->action == SIM_STEP_DUMP_SINKS) {

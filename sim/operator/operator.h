@@ -44,8 +44,9 @@ void sim_operator_replied(struct sim_cluster *c, struct sim_broker *broker,
 /* SIM_ITEM_BACKUP: the call with that number may have to ask again. */
 void sim_operator_look_at_backup(struct sim_cluster *c, uint32_t number);
 
-/* SIM_ITEM_UPGRADE */
+/* SIM_ITEM_UPGRADE and SIM_ITEM_PURGE */
 void sim_operator_look_at_upgrade(struct sim_cluster *c);
+void sim_operator_look_at_purge(struct sim_cluster *c);
 
 /* SIM_ITEM_SCHEDULE: something about backups at intervals is due. */
 void sim_operator_keeps_schedule(struct sim_cluster *c, const struct sim_item *item);

@@ -25,7 +25,16 @@ struct sim_rollout {
     wg_time began, stop_began;
 };
 
+enum sim_purge_phase { SIM_NO_PURGE, SIM_PURGE_WAITS, SIM_PURGE_STOPS, SIM_PURGE_STARTS };
+struct sim_purge {
+    enum sim_purge_phase phase;
+    wg_time stop_began;
+    json_t *topology;    /* for GET /cluster while the brokers are away */
+    int64_t last_backup; /* the highest ID that was used before the last purge */
+};
+
 struct sim_operator {
+    struct sim_purge purge;
     struct sim_rollout rollout;
     struct sim_cluster_changes change;
     struct sim_requests *requests;
@@ -64,6 +73,8 @@ void sim_exporter_changes_replied(struct sim_cluster *c, uint64_t request, uint3
  * answered the last one yet. */
 bool sim_exporter_changes_request(struct sim_cluster *c, uint32_t kind, int32_t exporter,
                                   int32_t source, uint32_t step);
+/* Whether a change is waiting or in progress. */
+bool sim_exporter_change_is_pending(const struct sim_cluster *c);
 /* Whether the broker that runs was started with another configuration than the present one. */
 bool sim_exporter_changes_miss(const struct sim_cluster *c, const struct sim_broker *broker);
 
@@ -102,7 +113,7 @@ json_t *sim_json_instant(int64_t epoch_ms);
 /* --- cluster_routes.c: /cluster and /health --------------------------------------------------- */
 void sim_cluster_change_begins(struct sim_cluster *c, uint64_t id);
 void sim_cluster_change_ends(struct sim_cluster *c);
-/* The brokers and their partitions; broker 0 runs. */
+/* The brokers and their partitions; broker 0 runs, or a purge is in progress. */
 json_t *sim_topology_json(const struct sim_cluster *c);
 void sim_route_cluster(struct sim_cluster *c, uint32_t step);
 void sim_route_liveness(struct sim_cluster *c, uint32_t step);
@@ -129,6 +140,13 @@ void sim_upgrade_call(struct sim_cluster *c);
 bool sim_upgrade_waits(const struct sim_cluster *c, char *text, size_t size);
 /* How long a broker may take to stop before it is killed; Kubernetes' default. */
 #define SIM_STOP_GRACE (30 * WG_SECOND)
+
+/* --- purge.c: deleting all data --------------------------------------------------------------- */
+/* POST /cluster/purge, or the step `purge`. */
+void sim_route_purge(struct sim_cluster *c, uint32_t step);
+static inline bool sim_is_purging(const struct sim_cluster *c) {
+    return c->operator->purge.phase != SIM_NO_PURGE;
+}
 
 /* --- outside.c: requests that come from outside, one after the other -------------------------- */
 struct sim_outside *sim_outside_new(const struct sim_cluster *c);
@@ -220,6 +238,8 @@ void sim_dump_restored(struct sim_cluster *c, bool from_dump);
 struct sim_restores *sim_restores_new(const struct sim_cluster *c);
 void sim_restores_free(const struct sim_cluster *c, struct sim_restores *restores);
 void sim_restore_call(struct sim_cluster *c, uint32_t step);
+/* The disks now hold that backup, or nothing (0): tells clients and checkers. No broker runs. */
+void sim_cluster_goes_back(struct sim_cluster *c, int64_t backup);
 /* Whether a fault keeps that broker from starting. */
 bool sim_broker_is_held_down(const struct sim_cluster *c, wg_node_id node);
 

@@ -163,12 +163,13 @@ static void forget(struct sim_broker *broker) {
     memset(broker->promised, 0, replicas * sizeof *broker->promised);
 }
 
-static void begin_anew(struct sim_cluster *c, int64_t backup) {
+void sim_cluster_goes_back(struct sim_cluster *c, int64_t backup) {
     for (wg_node_id node = 0; node < c->broker_count; node++) {
-        sim_disk_exchange_for_good(c->brokers[node]->disk);
         forget(c->brokers[node]);
     }
-    sim_past_goes_back(c, backup);
+    if (c->store != NULL) {
+        sim_past_goes_back(c, backup);
+    }
     sim_workload_restored(c->workload, c->now);
     sim_client_view_restored(c->client_view, c->partition_count);
     struct sim_fact fact = {
@@ -180,6 +181,13 @@ static void begin_anew(struct sim_cluster *c, int64_t backup) {
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         c->committed[p - 1] = sim_judges_last_index(c->judges, p);
     }
+}
+
+static void begin_anew(struct sim_cluster *c, int64_t backup) {
+    for (wg_node_id node = 0; node < c->broker_count; node++) {
+        sim_disk_exchange_for_good(c->brokers[node]->disk);
+    }
+    sim_cluster_goes_back(c, backup);
     sim_dump_restored(c, c->scenario->steps[c->operator->restores->step].from_dump != 0);
 }
 
@@ -288,6 +296,10 @@ static int64_t choose(const struct sim_cluster *c, const struct sim_step_options
     if (step->backup == 0) {
         return find_newest(c, step->from_dump != 0, reason, size);
     }
+    if (step->backup <= c->operator->purge.last_backup) {
+        snprintf(reason, size, "restoring a backup from before a purge is not simulated");
+        return 0;
+    }
     bool fits = step->from_dump == 0 || sim_dump_fits(c, step->backup, reason, size);
     return fits ? step->backup : 0;
 }
@@ -298,6 +310,10 @@ void sim_restore_call(struct sim_cluster *c, uint32_t step) {
     char reason[REASON_BYTES];
     if (c->restoring) {
         answer(c, step, options->backup, c->now, "another restore is under way");
+        return;
+    }
+    if (sim_is_purging(c)) {
+        answer(c, step, options->backup, c->now, "a purge is in progress");
         return;
     }
     int64_t backup = choose(c, options, reason, sizeof reason);

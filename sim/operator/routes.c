@@ -60,6 +60,7 @@ static const struct route {
     {"GET", "/health/startup", sim_route_liveness},
     {"GET", "/cluster", sim_route_cluster},
     {"PATCH", "/cluster", reject_scaling},
+    {"POST", "/cluster/purge", sim_route_purge},
     {"GET", "/flowControl", sim_route_get_flow_control},
     {"POST", "/flowControl", sim_route_set_flow_control},
 };
@@ -120,6 +121,8 @@ bool sim_routes_take(struct sim_cluster *c, uint32_t step) {
         sim_respond_message(c, step, 404,
                             "From version 8.8, the endpoint is /actuator/backupRuntime; only a "
                             "standalone broker still has /actuator/backups");
+    } else if (below(path, "/cluster/purge") != NULL && !sim_gateway_traits(c)->purge) {
+        return false;
     } else if (below(path, "/cluster/brokers") != NULL || below(path, "/cluster/changes") != NULL ||
                below(path, "/cluster/routing-state") != NULL) {
         reject_scaling(c, step);

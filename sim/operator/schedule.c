@@ -58,7 +58,7 @@ static void ask(struct sim_cluster *c) {
 static void is_due(struct sim_cluster *c) {
     struct sim_schedule *schedule = c->operator->schedule;
     push(c, c->scenario->cluster.store.every, BACKUP_DUE);
-    if (schedule->id == 0 && !c->restoring) {
+    if (schedule->id == 0 && !c->restoring && !sim_is_purging(c)) {
         schedule->id = sim_past_next(c);
         ask(c);
     }

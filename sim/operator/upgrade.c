@@ -102,7 +102,8 @@ static bool advance(struct sim_cluster *c, struct sim_broker *broker) {
 
 void sim_operator_look_at_upgrade(struct sim_cluster *c) {
     struct sim_rollout *rollout = &c->operator->rollout;
-    if (!c->restoring && advance(c, c->brokers[whose_turn(c)]) &&
+    bool may_restart = !c->restoring && c->operator->purge.phase != SIM_PURGE_STOPS;
+    if (may_restart && advance(c, c->brokers[whose_turn(c)]) &&
         ++rollout->brokers_done == c->broker_count) {
         rollout->brokers_done = 0;
         rollout->done++;

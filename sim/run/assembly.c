@@ -91,6 +91,11 @@ static void upgrade_is_looked_at(struct sim_cluster *c, const struct sim_item *i
     sim_operator_look_at_upgrade(c);
 }
 
+static void purge_is_looked_at(struct sim_cluster *c, const struct sim_item *item) {
+    (void)item;
+    sim_operator_look_at_purge(c);
+}
+
 static void change_exporter(struct sim_cluster *c, uint32_t kind, int32_t exporter) {
     sim_operator_change_exporter(c, kind, exporter, -1, SIM_NO_STEP);
 }
@@ -107,6 +112,7 @@ static const struct sim_cluster_hooks hooks = {
               [SIM_ITEM_REQUESTS] = requests_are_repeated,
               [SIM_ITEM_EXPORTER_CHANGE] = exporter_change_is_looked_at,
               [SIM_ITEM_UPGRADE] = upgrade_is_looked_at,
+              [SIM_ITEM_PURGE] = purge_is_looked_at,
               [SIM_ITEM_BACKUP] = backup_is_looked_at,
               [SIM_ITEM_RESTORE] = sim_operator_restore_goes_on,
               [SIM_ITEM_SCHEDULE] = sim_operator_keeps_schedule},

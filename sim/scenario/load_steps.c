@@ -175,7 +175,8 @@ static void check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
     if (step->action >= WG_ADMIN_KIND_COUNT && sim_find_key(node, "partition") != NULL) {
         sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` applies to whole brokers", name);
     }
-    if (step->action == SIM_STEP_EXPORTER_STATUS && sim_find_key(node, "target") != NULL) {
+    if ((step->action == SIM_STEP_EXPORTER_STATUS || step->action == SIM_STEP_PURGE) &&
+        sim_find_key(node, "target") != NULL) {
         sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` applies to the whole cluster", name);
     }
     if (source != NULL && step->action != WG_ADMIN_ENABLE_EXPORTER) {

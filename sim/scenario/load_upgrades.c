@@ -164,7 +164,8 @@ static void load_upgrade(struct sim_loader *loader, const struct sim_yaml_node *
 static void check_available(struct sim_loader *loader, const struct sim_yaml_node *node,
                             const struct sim_step_options *step) {
     const struct sim_scenario *scenario = loader->scenario;
-    if (step->action != WG_ADMIN_DELETE_EXPORTER) {
+    bool purges = step->action == SIM_STEP_PURGE;
+    if (step->action != WG_ADMIN_DELETE_EXPORTER && !purges) {
         return;
     }
     uint32_t upgrades = sim_upgrade_count(scenario);
@@ -172,11 +173,17 @@ static void check_available(struct sim_loader *loader, const struct sim_yaml_nod
         upgrades--;
     }
     uint32_t version = sim_version_after(scenario, upgrades);
-    if (!wg_zeebe_traits[version].exporter_deletion) {
+    const struct wg_zeebe_traits *traits = &wg_zeebe_traits[version];
+    if (!(purges ? traits->purge : traits->exporter_deletion)) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_CONFLICT, "version %s has no `%s`",
                            wg_zeebe_version_names[version], sim_step_name(step->action));
         sim_diagnostic_help(entry, "set `version: \"8.8\"` or later under `cluster`");
+    } else if (purges && sim_step_unpurgeable_exporter(scenario) != NULL) {
+        sim_load_error(loader, node, SIM_WG_CONFLICT,
+                       "`purge` is not simulated with `sink.service` or `sink.url`, which exporter "
+                       "`%s` has",
+                       sim_step_unpurgeable_exporter(scenario));
     }
 }
 

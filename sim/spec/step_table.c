@@ -13,7 +13,7 @@ static const char *const names[] = {"pauseExporting",  "softPauseExporting", "re
                                     "deleteExporter",
                                     "prepareUpgrade",  "partitionStatus",    "exporterStatus",
                                     "restoreBackup",   "dumpSinks",          "request",
-                                    "upgrade"};
+                                    "upgrade",         "purge"};
 _Static_assert(SIM_COUNT_OF(names) == SIM_STEP_ACTION_COUNT, "a name for each action");
 const struct sim_words sim_step_words = {names, SIM_COUNT_OF(names)};
 
@@ -30,4 +30,13 @@ bool sim_step_is_request(const char *text) {
 bool sim_step_has_answer(const struct sim_step_options *step) {
     return step->partition == 0 &&
            (step->action != WG_ADMIN_REBALANCE || step->target_kind == SIM_TARGET_ALL);
+}
+
+const char *sim_step_unpurgeable_exporter(const struct sim_scenario *scenario) {
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        if (scenario->exporters[i].service != 0 || scenario->exporters[i].url != NULL) {
+            return scenario->exporters[i].id;
+        }
+    }
+    return NULL;
 }

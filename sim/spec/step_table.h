@@ -14,6 +14,7 @@ enum sim_step_action {
     SIM_STEP_DUMP_SINKS,
     SIM_STEP_REQUEST, /* as it came over HTTP */
     SIM_STEP_UPGRADE,
+    SIM_STEP_PURGE,
     SIM_STEP_ACTION_COUNT
 };
 
@@ -33,5 +34,8 @@ bool sim_step_is_request(const char *text);
 /* Whether the management API has a call for that: it knows none for one partition, nor for one broker's
  * leaders. */
 bool sim_step_has_answer(const struct sim_step_options *step);
+/* The first exporter whose sink a purge would have to empty through the host's HTTP client, which
+ * is not simulated; NULL = none. */
+const char *sim_step_unpurgeable_exporter(const struct sim_scenario *scenario);
 
 #endif

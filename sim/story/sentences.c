@@ -53,7 +53,9 @@ struct sim_moment sim_fact_sentence(const struct sim_cluster *c, const struct si
                                         sim_step_name((uint32_t)fact->b)));
     case SIM_FACT_RESTORED:
         return of(WG_NODE_NONE,
-                  wg_phrase("The cluster was restored from backup %" PRIu64, fact->a));
+                  fact->a == 0
+                      ? wg_phrase("The cluster was purged")
+                      : wg_phrase("The cluster was restored from backup %" PRIu64, fact->a));
     case SIM_FACT_DISK_ERROR:
         return of(WG_NODE_NONE, wg_phrase("A disk operation failed on broker %u", fact->node));
     case SIM_FACT_DISK_SPACE:

@@ -36,6 +36,26 @@ for line in sys.stdin:
     print(json.dumps(reply), flush=True)
 """
 
+# Appends positions to the file that its first argument names; the second says how it purges.
+FILES = """
+import json, sys
+path, mode = sys.argv[1:]
+for line in sys.stdin:
+    call = json.loads(line)
+    reply = {"call": call["call"], "actions": [], "result": "ok"}
+    if call["do"] == "configure":
+        reply["features"] = [] if mode == "absent" else ["purge"]
+        reply["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
+    elif call["do"] == "purge" and mode == "all":
+        open(path, "w").close()
+    elif call["do"] == "export":
+        record = call["record"]
+        with open(path, "a") as rows:
+            print(record["partitionId"], record["position"], file=rows)
+        reply["actions"] = [{"do": "ack", "position": record["position"]}]
+    print(json.dumps(reply), flush=True)
+"""
+
 
 def scenario(version, steps=(), until="10s", rate="2/s", cluster=None, **keys):
     return {
@@ -379,6 +399,80 @@ class Upgrade(Case):
         ):
             with self.subTest(keys):
                 self.assert_rejected(upgrades(*keys), message)
+
+
+class Purge(Case):
+    def test_partitions_start_empty_and_settings_stay(self):
+        steps = requests(
+            "POST /exporters/off/disable",
+            *["GET /partitions"] * 2,
+            "POST /cluster/purge?dryRun=true",
+            start=20,
+        )
+        for call in (
+            "POST /cluster/purge",
+            "POST /cluster/purge",
+            "GET /cluster",
+            "POST /exporters/r/disable",
+        ):
+            steps += requests(call, start=25)
+        steps += requests("GET /cluster", "GET /partitions", "GET /exporters", start=35)
+        steps += requests("POST /exporters/off/enable", start=40)
+        document = scenario("8.8", steps, until="20s", rate="5/s")
+        document["exporters"].append({"id": "off", "type": "recorder"})
+        got = self.responses(document)
+        statuses = [202, 200, 200, 202, 202, 409, 200, 409, 200, 200, 200, 202]
+        self.assertEqual([status for status, _ in got], statuses)
+        disabled, purged, enabled = (got[i][1]["changeId"] for i in (0, 4, 11))
+        self.assertTrue(disabled < purged < enabled)
+        self.assertEqual(got[6][1]["pendingChange"]["id"], purged)
+        self.assertEqual(got[8][1]["lastChange"]["id"], purged)
+        before, after = (got[i][1]["1"]["processedPosition"] for i in (2, 9))
+        self.assertLess(after, before / 4)
+        self.assertEqual([entry["status"] for entry in got[10][1]], ["ENABLED", "DISABLED"])
+
+    def purge_files(self, mode, verdict="passed"):
+        (self.folder / "files.py").write_text(FILES, encoding="utf-8")
+        exporter = {
+            "id": "f",
+            "type": "stdio",
+            "command": [sys.executable, "-S", "files.py", "${run.folder}/rows", mode],
+            "sink": {"contents": "cat ${run.folder}/rows || true", "fileTracing": "off"},
+        }
+        steps = [{"at": "10s", "do": "purge"}]
+        document = scenario("8.8", steps, until="20s", exporters=[exporter], verify="brief")
+        return self.run_one(document, verdict)
+
+    def test_an_exporter_that_purges_its_storage_passes(self):
+        unchecked = [entry["check"] for entry in self.purge_files("all").get("not_checked", [])]
+        self.assertNotIn("exporter-purge", unchecked)
+        self.assertNotIn("ack-soundness", unchecked)
+
+    def test_an_exporter_that_leaves_records_fails(self):
+        violations = self.purge_files("nothing", "failed")["violations"]
+        self.assertEqual([violation["invariant"] for violation in violations], ["exporter-purge"])
+
+    def test_an_exporter_without_purge_is_not_checked(self):
+        unchecked = [entry["check"] for entry in self.purge_files("absent")["not_checked"]]
+        self.assertIn("exporter-purge", unchecked)
+
+    def test_what_is_not_simulated_is_rejected(self):
+        purge = [{"at": "5s", "do": "purge"}]
+        self.assert_rejected(scenario("8.7", purge), "version 8.7 has no `purge`")
+        self.assertEqual(
+            self.responses(scenario("8.7", requests("POST /cluster/purge")))[0][0], 404
+        )
+        service = {
+            "services": [{"id": "t", "type": "table"}],
+            "exporters": [{"id": "r", "type": "recorder", "sink": {"service": "t"}}],
+        }
+        self.assert_rejected(scenario("8.8", purge, **service), "`purge` is not simulated")
+        got = self.responses(scenario("8.8", requests("POST /cluster/purge"), **service))
+        self.assertEqual(got[0][0], 501)
+        backup = [{"at": "2s", "do": "takeBackup", "backup": 1}, *purge]
+        backup.append({"at": "20s", "do": "restoreBackup", "backup": 1})
+        got = self.responses(scenario("8.8", backup, cluster={"backup": STORE}))
+        self.assertEqual(got[2], (500, "restoring a backup from before a purge is not simulated"))
 
 
 if __name__ == "__main__":

@@ -87,6 +87,7 @@ void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t ex
     judge_tally_log_restored(&ledger->tally, last);
     ledger->repeats.restored = true;
     cap(&ledger->repeats.delivered, last);
+    ledger->went_back = true;
     ledger->restored = last;
     cap(&ledger->excused, last);
     cap(&ledger->reached, last);
@@ -114,6 +115,9 @@ void judge_ledger_sink_restored(struct sim_judges *b, const struct sim_fact *fac
     judge_bits_roll_back(&ledger->passed_over, next);
     judge_bits_roll_back(&ledger->vouched, next);
     judge_tally_sink_restored(&ledger->tally, next);
+    if (stored < 0) {
+        judge_deque_pop_back(&ledger->stale_rows.positions, ledger->stale_rows.positions.count);
+    }
     cap(&ledger->sink_highest, stored);
     cap(&ledger->put_highest, stored);
     ledger->prefix = ledger->excused;
@@ -825,7 +829,7 @@ void judge_ledger_put(struct sim_judges *b, const struct sim_fact *fact) {
 
 /* Given to the sink before the restore, and stored after it. */
 static bool is_of_another_log(const struct judge_ledger *ledger, wg_position position) {
-    return ledger->restored != 0 && position > ledger->restored && position > ledger->put_highest;
+    return ledger->went_back && position > ledger->restored && position > ledger->put_highest;
 }
 
 void judge_ledger_durable(struct sim_judges *b, const struct sim_fact *fact) {

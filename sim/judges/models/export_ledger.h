@@ -91,7 +91,7 @@ struct judge_ledger {
     struct judge_deque digests; /* uint32_t, from position `first_digest`; 0 = nothing stored */
     wg_position first_digest;
     wg_position prefix;       /* see above */
-    wg_position restored;     /* behind it the sink may hold records of another log; 0 = never */
+    wg_position restored; /* behind it the sink may hold records of another log, if `went_back` */
     wg_position excused;      /* up to there nothing is owed since it was enabled last; 0 = not excused */
     wg_position reached;      /* highest position delivered since then, 0 = none */
     wg_position sink_highest; /* -1 = none */
@@ -110,6 +110,7 @@ struct judge_ledger {
     uint32_t instances;       /* opened so far */
     wg_node_id last_node;     /* where the last instance opened */
     uint64_t last_incarnation;
+    bool went_back; /* the cluster was restored or purged */
     bool in_burst;
     uint64_t burst;
     struct sim_export_stats stats; /* accepted: up to `prefix` */

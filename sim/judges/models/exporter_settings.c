@@ -46,6 +46,13 @@ void judge_enabled_restored(struct sim_judges *b) {
     free(old.mail);
 }
 
+void judge_enabled_purged(struct sim_judges *b) {
+    for (size_t i = 0; i < (size_t)b->setup->partition_count * b->setup->exporter_count; i++) {
+        b->enabled.streams[i].settled_at = WG_POSITION_NONE;
+        b->enabled.streams[i].copies = false;
+    }
+}
+
 static struct judge_setting *setting_of(const struct sim_judges *b, wg_node_id node,
                                         wg_partition_id p, uint32_t exporter) {
     uint32_t replica = judge_replica_number(b, node, p);

@@ -72,6 +72,8 @@ void judge_enabled_free(struct sim_judges *b);
 /* The cluster was restored: all exporters run as they are configured. What was changed before the
  * backup was taken may show in its snapshot. */
 void judge_enabled_restored(struct sim_judges *b);
+/* The cluster was purged: the settings stay, and the logs begin again. */
+void judge_enabled_purged(struct sim_judges *b);
 
 /* Whether the exporter gets every record of the partition at present. */
 bool judge_enabled_owes(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);

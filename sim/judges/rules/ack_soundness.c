@@ -116,7 +116,7 @@ static void on_storage(struct sim_judges *b, const struct sim_fact *fact) {
         report_loss(b, fact->partition, exporter, first, lost);
     }
     wg_position highest = fact->b == 0 ? 0 : entries[fact->b - 1].position;
-    if (highest > last && ledger->restored == 0) {
+    if (highest > last && !ledger->went_back) {
         judge_violate(b, RULE_ACK_SOUNDNESS, sim_reason_position("storage-not-empty", highest),
                       SIM_BLAME_CONFIGURATION, fact->partition, (int32_t)exporter,
                       "the storage of exporter %s contains record %lld, but the log ends at "

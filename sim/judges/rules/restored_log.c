@@ -69,7 +69,7 @@ static void on_restored(struct sim_judges *b, int64_t backup) {
         struct restored *state = judge_state(b, RULE_RESTORED_LOG, p - 1);
         const struct judge_canon_entry *last = judge_canon_at(canon, judge_canon_last(canon));
         state->term = last == NULL ? 0 : last->term;
-        if (!ends_with_checkpoint(canon)) {
+        if (backup != 0 && !ends_with_checkpoint(canon)) {
             judge_violate(b, RULE_RESTORED_LOG, sim_reason("backup-not-requested"),
                           SIM_BLAME_ENGINE, p, -1,
                           "backup %lld was restored, but no committed command requested that "
@@ -100,7 +100,8 @@ const struct judge_rule judge_restored_log_rule = {
     .id = "restored-log",
     .demand =
         "After a restore, every replica has the committed log from its snapshot up to the backup's "
-        "checkpoint, and nothing after it. New entries have a later term.",
+        "checkpoint, and nothing after it. New entries have a later term. After a purge, "
+        "every log is empty.",
     .scope = "All replicas, when a restore has finished and the brokers start.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct restored),

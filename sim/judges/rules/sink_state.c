@@ -9,7 +9,7 @@
 
 bool sim_judges_was_restored(const struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
-        if (b->setup->exporter_count > 0 && judge_ledger(b, p, 0)->repeats.restored) {
+        if (b->setup->exporter_count > 0 && judge_ledger(b, p, 0)->went_back) {
             return true;
         }
     }

@@ -65,8 +65,9 @@ static void on_entry(void *ctx, const struct wg_verify_entry *entry) {
                                .partition = segment->partition,
                                .shape = WG_SHAPE_JOURNAL};
         copy.value_type = number_of(segment->audit, wg_value_type_name(record.value_type));
-        copy.intent = number_of(segment->audit, wg_intent_name_of(record.broker_version,
-                                                                  record.value_type, record.intent));
+        copy.intent =
+            number_of(segment->audit,
+                      wg_intent_name_of(record.broker_version, record.value_type, record.intent));
         copy.record_type = record.record_type == WG_EVENT     ? WG_COPY_EVENT
                            : record.record_type == WG_COMMAND ? WG_COPY_COMMAND
                                                               : WG_COPY_REJECTION;

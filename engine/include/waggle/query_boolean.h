@@ -1,6 +1,6 @@
 /* Boolean query parameters of the management API, converted as Spring converts them. */
-#ifndef WG_PARTITION_QUERY_BOOLEAN_H
-#define WG_PARTITION_QUERY_BOOLEAN_H
+#ifndef WAGGLE_QUERY_BOOLEAN_H
+#define WAGGLE_QUERY_BOOLEAN_H
 
 #include <stdbool.h>
 

@@ -366,16 +366,6 @@ char *stdio_call_write(const struct stdio_call *call, size_t *ret_len, struct st
 
 /* --- filters ----------------------------------------------------------------------------------- */
 
-static int find_value_type(const char *name) {
-    for (int type = 0; type < VALUE_TYPES; type++) {
-        const char *known = wg_value_type_name((uint8_t)type);
-        if (known != NULL && strcmp(known, name) == 0) {
-            return type;
-        }
-    }
-    return -1;
-}
-
 /* By name or by number; -1 = neither. */
 static int find_intent(int value_type, const json_t *value) {
     for (int intent = 0; intent < INTENTS; intent++) {
@@ -399,7 +389,7 @@ static bool take_intents(const json_t *intents, uint64_t masks[VALUE_TYPES],
     json_object_foreach((json_t *)(uintptr_t)intents, key, list) {
         size_t digits = strspn(key, "0123456789");
         bool is_number = digits > 0 && digits <= 3 && key[digits] == '\0';
-        int type = is_number ? (int)strtol(key, NULL, 10) : find_value_type(key);
+        int type = is_number ? (int)strtol(key, NULL, 10) : exporter_value_type(key);
         if (type < 0 || type >= VALUE_TYPES) {
             return fail(error, STDIO_ERROR_KIND, "`%.60s` in `intents` is not a value type", key);
         }
@@ -442,7 +432,7 @@ static bool take_mask(const json_t *object, const char *key, size_t bound, uint6
         json_int_t number = json_is_integer(each) ? json_integer_value(each) : -1;
         if (json_is_string(each)) {
             const char *name = json_string_value(each);
-            number = bound == RECORD_TYPES ? exporter_record_type(name) : find_value_type(name);
+            number = bound == RECORD_TYPES ? exporter_record_type(name) : exporter_value_type(name);
             if (number < 0) {
                 return fail(error, STDIO_ERROR_KIND, "`%.60s` is not one of the `%s`", name, key);
             }

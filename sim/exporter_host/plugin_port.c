@@ -530,7 +530,11 @@ static int32_t call_export(struct wg_exporter_ctx *ctx) {
         .value = {(const char *)from->value.ptr, from->value.len},
         .host_record = from,
         .batch_operation_reference = from->batch_operation_reference,
-        .request_channel_type = -1};
+        .request_channel_type =
+            from->request_channel_type == WG_CHANNEL_NULL ? -1 : from->request_channel_type,
+        .agent = {(const char *)from->agent.ptr, from->agent.len},
+        .request_tool_name = {(const char *)from->request_tool_name.ptr,
+                              from->request_tool_name.len}};
     enter(ctx, SIM_IN_EXPORT);
     if ((ctx->contract.offered & ctx->contract.available & WG_EXPORTER_CAN_ACCEPT_RECORD) != 0) {
         int32_t answer = ctx->plugin->accept_record(ctx->self, &record);

@@ -85,6 +85,11 @@ static int32_t export_record(void *instance, const struct wg_exporter_record *re
     if (!is_wanted(record) && !has(self, "tolerant")) {
         return WG_EXPORTER_RETRY; /* it relies on its filters */
     }
+    if (record->batch_operation_reference == 7 && record->request_channel_type == 1 &&
+        record->agent.len > 0 && record->request_tool_name.len == 6 &&
+        memcmp(record->request_tool_name.ptr, "search", 6) == 0) {
+        host->metric(self->ctx, text_of("annotated"), 1);
+    }
     if (has(self, "replays-late")) {
         host->request_replay(self->ctx, -1);
     }

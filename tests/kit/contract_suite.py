@@ -1,5 +1,6 @@
 """The exporter contract of each version of Zeebe, and --zeebe-version."""
 
+import json
 import sys
 
 from bench import BUGGY, ROOT, Bench, built, cases
@@ -35,9 +36,9 @@ class Contract(Bench):
     def verdicts(self, *words):
         return {one["verdict"] for one in self.marks(0, "8.10", CASES, *words).values()}
 
-    def run_once(self, code, version, args, more=""):
+    def run_once(self, code, version, args, more="", keys=""):
         cluster = f'version: "{version}", brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB'
-        path = self.scenario(f'path: "{built(SOURCE)}", args: {{ {args} }}', more, cluster)
+        path = self.scenario(f'path: "{built(SOURCE)}", args: {{ {args} }}{keys}', more, cluster)
         return self.json(code, "run", path, "--seed", 1)["runs"][0]
 
     def test_a_correct_plugin_passes_in_process_and_isolated(self):
@@ -52,6 +53,14 @@ class Contract(Bench):
             marks = self.marks(0, "8.10", "restart,purge", target)
             self.assertEqual(marks["restart"]["verdict"], "passed")
             self.assertEqual(marks["purge"]["happened"], "the exporter does not use purge")
+
+    def test_the_newer_metadata_of_a_record_reaches_the_plugin(self):
+        record = {"valueType": "JOB", "intent": "CREATED", "value": {}, "brokerVersion": "8.10.0"}
+        record |= {"batchOperationReference": 7, "agent": {"elementId": "assistant"}}
+        record |= {"requestChannelType": "MCP", "requestToolName": "search"}
+        for keys in "", ", isolate: process":
+            run = self.run_once(0, "8.10", "", f"records: [{{ json: '{json.dumps(record)}' }}]", keys)
+            self.assertEqual(run["counters"]["metric.mine.annotated"], 1)
 
     def test_the_templates_purge(self):
         template = ROOT / "exporters/template"

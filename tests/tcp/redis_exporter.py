@@ -8,7 +8,7 @@ usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
   pause       real seconds after a failure in which it does not reconnect
   password    sent with ECHO first, so that tests can look for it in reports
   opens_directly  a port to which it opens a second connection, as to an advertised address
-  bug         no-timeout, acks-without-response, loses-next-on-timeout"""
+  bug         no-timeout, acks-without-response, loses-next-on-timeout, purges-nothing"""
 
 import collections
 import contextlib
@@ -101,6 +101,10 @@ class Exporter:
         elif call["do"] == "timer":
             with contextlib.suppress(OSError):
                 self.flush()
+        elif call["do"] == "purge":
+            self.connect()
+            self.send("PING" if self.bug == "purges-nothing" else "DEL", self.args["key"])
+            self.receive()
         elif call["do"] in ("close", "destroy"):
             self.is_open = False
 
@@ -123,7 +127,7 @@ def main():
         answer = {"call": call["call"]}
         if call["do"] == "configure":
             exporters[call["instance"]] = Exporter(call["args"], call["partition"])
-            answer["features"] = ["instances"]
+            answer["features"] = ["instances", "purge"]
         print(json.dumps(answer | exporters[call["instance"]].answer(call)), flush=True)
 
 

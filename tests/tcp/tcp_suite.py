@@ -177,6 +177,15 @@ def redis_gets_what_each_fault_lets_through():
 
 
 @case
+def redis_is_purged_through_the_proxy():
+    keys = {"contract": "purge", "cluster": {"version": "8.8", "brokers": 1, "replicationFactor": 1}}
+    exporter = redis()
+    Run(exporter, **keys).passes()
+    assert positions(exporter) == []
+    Run(redis(bug="purges-nothing"), **keys).finds("exporter-purge", "still holds").replays()
+
+
+@case
 def redis_gets_a_late_request_after_newer_ones():
     exporter = redis()
     Run(exporter, once("tcp.lateRequest", 2)).survives("tcp.lateRequest", 1)

@@ -94,7 +94,7 @@ struct wg_exporter_record {
     const void *host_record;      /* opaque; for host->record_json */
     /* Since 0.5. Records of older versions of Zeebe have none of these. */
     int64_t batch_operation_reference; /* -1 = none */
-    int32_t request_channel_type;      /* -1 = none */
+    int32_t request_channel_type;      /* 0 gRPC, 1 MCP, 2 REST, 3 internal; -1 = none */
     uint32_t reserved;
     struct wg_exporter_str agent; /* MessagePack map; empty = none */
     struct wg_exporter_str request_tool_name;

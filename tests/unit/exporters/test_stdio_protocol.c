@@ -48,6 +48,13 @@ static void answers_there_and_back(void **state) {
         "{\"call\":1,\"result\":\"ok\",\"features\":[\"instances\",\"idle\"]}\n",
         "{\"call\":1,\"actions\":[{\"do\":\"skip\",\"position\":1},{\"do\":\"choose\",\"site\":"
         "\"a\",\"bound\":2},{\"do\":\"ack\",\"position\":1,\"metadataBase64\":\"/w==\"}]}\n",
+        "{\"call\":1,\"result\":\"ok\",\"features\":[\"purge\",\"acceptRecord\"],"
+        "\"actions\":[{\"do\":\"filter\",\"recordTypes\":null,\"valueTypes\":null,"
+        "\"intents\":{\"JOB\":[\"CREATED\"],\"5\":[2]}},{\"do\":\"strict\","
+        "\"unknown\":[\"a\"]},{\"do\":\"uses\",\"capability\":\"context\"}]}\n",
+        "{\"call\":1,\"result\":\"reopen\",\"actions\":[{\"do\":\"replay\",\"position\":-1},"
+        "{\"do\":\"clear\"}]}\n",
+        "{\"call\":1,\"result\":\"filtered\"}\n",
         "{\"call\":2,\"result\":\"retry\",\"reason\":\"sink away\"}\n",
         "{\"call\":3,\"result\":\"fatal\",\"actions\":[{\"do\":\"log\",\"level\":\"error\",\"text\":"
         "\"no\"}]}\n",
@@ -145,6 +152,24 @@ static void every_answer_refusal(void **state) {
          STDIO_ERROR_FIELD},
         {"\"actions\":[{\"do\":\"choose\",\"site\":\"\",\"bound\":0}]}", STDIO_ERROR_RANGE},
         {"\"actions\":[{\"do\":\"filter\",\"recordTypes\":[\"JOB\"],\"valueTypes\":null}]}",
+         STDIO_ERROR_KIND},
+        {"\"actions\":[{\"do\":\"filter\",\"recordTypes\":null,\"valueTypes\":null,"
+         "\"intents\":[]}]}",
+         STDIO_ERROR_FIELD},
+        {"\"actions\":[{\"do\":\"filter\",\"recordTypes\":null,\"valueTypes\":null,"
+         "\"intents\":{\"256\":[]}}]}",
+         STDIO_ERROR_KIND},
+        {"\"actions\":[{\"do\":\"filter\",\"recordTypes\":null,\"valueTypes\":null,"
+         "\"intents\":{\"JOB\":[64]}}]}",
+         STDIO_ERROR_KIND},
+        {"\"actions\":[{\"do\":\"filter\",\"recordTypes\":null,\"valueTypes\":null,"
+         "\"intents\":{\"JOB\":[\"ELEMENT_COMPLETED\"]}}]}",
+         STDIO_ERROR_KIND},
+        {"\"actions\":[{\"do\":\"replay\",\"position\":-2}]}",
+         STDIO_ERROR_RANGE},
+        {"\"actions\":[{\"do\":\"strict\",\"unknown\":[1]}]}",
+         STDIO_ERROR_FIELD},
+        {"\"actions\":[{\"do\":\"uses\",\"capability\":\"all\"}]}",
          STDIO_ERROR_KIND},
         {"\"result\":0}", STDIO_ERROR_KIND},
         {"\"result\":\"ok\",\"reason\":1}", STDIO_ERROR_FIELD},

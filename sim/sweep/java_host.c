@@ -26,6 +26,19 @@ static bool has_java_exporter(const struct cli_selection *selection) {
     return false;
 }
 
+/* The usual option writes to the protocol's pipe, and makes all brokers ask for the same port. */
+static void warn_about_debug_agent(const struct sim_scenario *scenario) {
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        const struct sim_exporter_options *exporter = &scenario->exporters[i];
+        if (exporter->bound_args_json != NULL && strstr(exporter->program_json, "jdwp") != NULL) {
+            fprintf(stderr,
+                    "waggle: warning: %s: exporter %s: remove the JDWP option from `environment` "
+                    "and use --debug instead\n",
+                    scenario->path, exporter->id);
+        }
+    }
+}
+
 /* In our own process group, unlike sim_child_start, so that Ctrl-C ends it too. */
 static bool run_builder(char *script) {
     posix_spawn_file_actions_t actions;
@@ -47,6 +60,9 @@ static bool run_builder(char *script) {
 
 bool cli_prepare_java_host(const struct cli_selection *selection) {
     char path[PATH_MAX], message[256];
+    for (uint32_t i = 0; i < selection->count; i++) {
+        warn_about_debug_agent(selection->scenarios[i]);
+    }
     /* If Java or the host is missing, the start of the exporter says so. */
     return !has_java_exporter(selection) || !wg_java_find(path, message, sizeof message) ||
            !wg_java_find_builder(path) || run_builder(path);

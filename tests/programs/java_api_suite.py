@@ -248,14 +248,6 @@ def the_card_checks_each_part_of_the_contract():
         assert mark["verdict"] == "passed", mark
 
 
-@case
-def every_value_type_can_be_serialised_by_jackson():
-    target = [jar(), "--class", "api.Modern", "--args", "{ use: jackson }"]
-    for version in ("8.8", "8.10"):
-        marks = card(0, *target, "--zeebe-version", version, "--only", "every-type")
-        assert marks["every-type"]["verdict"] == "passed"
-
-
 def debug_until_export(port):
     """With jdb: stops at the first record, waits beyond the time limit, and lets the JVM go on."""
     for _ in range(100):  # until the JVM listens
@@ -275,8 +267,9 @@ def debug_until_export(port):
 def debugged(*words):
     """The number of JVMs that waited for the debugger."""
     command = [WAGGLE, *map(str, words), "--debug", "--run-timeout", "2s"]
+    pipes = {"stdout": subprocess.DEVNULL, "stderr": subprocess.PIPE}
     waits = 0
-    with subprocess.Popen(command, cwd=new_folder(), text=True, stderr=subprocess.PIPE) as waggle:
+    with subprocess.Popen(command, cwd=new_folder(), text=True, **pipes) as waggle:
         try:
             for line in waggle.stderr:
                 if found := re.search(r"waits for a Java debugger at 127\.0\.0\.1:(\d+)", line):
@@ -294,6 +287,13 @@ def only_the_jvms_that_export_wait_for_the_debugger():
     target = [jar(), "--class", "api.Modern", "--contents", LISTING]
     assert debugged("plugin", "test", *target, "--only", "steady") == 1
     Run(scenario({"id": "other", "type": "recorder"}), "--debug").refuses(2, "a Java exporter")
+
+
+@case
+def a_debug_agent_in_the_environment_gets_a_hint():
+    agent = "-agentlib:jdwp=transport=dt_socket,address=127.0.0.1:0,server=y,suspend=n"
+    exporter = modern(environment={"JAVA_TOOL_OPTIONS": agent})
+    Run(under("8.6", exporter)).refuses(5, "use --debug instead")
 
 
 @case

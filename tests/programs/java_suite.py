@@ -102,16 +102,18 @@ def differences(given, seen, path):
     return set().union(*(differences(*pair) for pair in pairs))
 
 
-def check_getters(lines):
+def check_getters(lines, api="8.6"):
+    """Returns the value types."""
     wrong, kinds = set(), set()
     for text, seen in map(json.loads, lines):
         given = json.loads(text)
         kinds.add(given["valueType"])
-        if given["brokerVersion"] == "8.6.0":  # no getter has to make its answer up
+        if given["brokerVersion"] == f"{api}.0":  # no getter has to make its answer up
             lacking = seen["value"].keys() - given["value"].keys()
             wrong |= {f"{given['valueType']} lacks {key}" for key in lacking}
         wrong |= differences(given, seen, given["valueType"])
     assert not wrong and len(kinds) >= 7, (sorted(wrong)[:30], kinds)
+    return kinds
 
 
 @case
@@ -161,17 +163,32 @@ def converse(args, records, suffix=""):
     return folder
 
 
-@case
-def records_of_real_brokers_are_read():
+def real_records(versions):
     records = []
-    for path in sorted(cases.DATA.glob("zeebe-real/v8.[1-7]/*.log.gz")):
+    for path in sorted(cases.DATA.glob(f"zeebe-real/v{versions}/*.log.gz")):
         journal = new_folder()
         (journal / path.stem).write_bytes(gzip.decompress(path.read_bytes()))
         records += map(json.loads, must(WAGGLE, "journal", "dump", journal).splitlines())
     if not records:
         raise SkipTest(cases.missing_data("zeebe-real"))
-    folder = converse({}, records)
-    check_getters((folder / "records").read_text().splitlines())
+    return records
+
+
+@case
+def records_of_real_brokers_are_read():
+    for versions, suffix in (("8.[1-7]", ""), ("8.8", "-8.8"), ("8.[1-8]", "-8.10")):
+        folder = converse({}, real_records(versions), suffix)
+        check_getters((folder / "records").read_text().splitlines(), suffix[1:] or "8.6")
+
+
+@case
+def every_value_type_of_the_new_versions_has_typed_values():
+    for version, types in (("8.8", 55), ("8.10", 73)):
+        out = new_folder() / "out"
+        options = ["--zeebe-version", version, "--only", "every-type", "--out", out]
+        must(WAGGLE, "plugin", "test", probe_jar(), "--class", "probe.Looking", *options)
+        lines = Run(out / "every-type.yaml").passes().stored("records")
+        assert len(check_getters(lines, version)) == types
 
 
 @case

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Records implements InvocationHandler {
   private record Property(String name, JavaType type) {}
 
+  private static final Set<String> NESTED_VALUES = Set.of("commandValue", "recordValue");
   private static final Map<Method, Property> PROPERTIES = new ConcurrentHashMap<>();
 
   private final JsonNode tree;
@@ -75,7 +76,7 @@ final class Records implements InvocationHandler {
           mapping() == null ? null : constant(mapping().getIntentClass(), value.asText());
       return intent != null ? intent : Intent.UNKNOWN;
     }
-    if (property.name().equals("commandValue") && value.isObject() && mapping() != null) {
+    if (NESTED_VALUES.contains(property.name()) && value.isObject() && mapping() != null) {
       return part(mapping().getValueClass(), value);
     }
     if (value.isMissingNode() && property.name().equals("tenantId")) {
@@ -87,7 +88,7 @@ final class Records implements InvocationHandler {
     return convert(value, property.type());
   }
 
-  /** Of a record, or of the command that a distribution carries; null if it carries none. */
+  /** Of a record, or of the command that a value carries; null if it carries none. */
   private ValueTypeMapping.Mapping<?, ?> mapping() {
     var type = (ValueType) constant(ValueType.class, tree.path("valueType").asText());
     return type != null && ValueTypeMapping.getAcceptedValueTypes().contains(type)

@@ -57,6 +57,11 @@ static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call 
     }
     memcpy(box->exporter, callee->name, sizeof box->exporter);
     box->call_kind = call->kind;
+    if (call->kind == WG_PLUGIN_OPEN) {
+        box->old_metadata =
+            call->metadata.len > 0 &&
+            sim_judges_metadata_is_old(c->judges, node, call->partition, call->exporter);
+    }
     box->trial = call->partition == 0;
     box->position = call->record == NULL ? -1 : call->record->position;
     box->in_call = 1;

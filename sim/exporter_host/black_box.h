@@ -30,6 +30,7 @@ struct sim_black_box {
     uint32_t in_call;   /* 1 while foreign or exporter code runs; written last on entry */
     uint32_t call_kind; /* enum wg_plugin_call_kind */
     uint32_t trial;     /* 1: on an instance that a starting broker made to try the configuration */
+    uint32_t old_metadata; /* of an open call: 1 = an earlier build stored its metadata */
     int64_t position;   /* of the record being exported, -1 = none */
     char exporter[SIM_BLACK_BOX_EXPORTER]; /* its id, NUL-terminated, cut if longer */
     uint64_t memory_bytes; /* not 0: the process was ended because plugins had taken so much */

@@ -231,6 +231,9 @@ void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_
 /* Entry `i`, in order of first occurrence; NULL after the last. */
 const struct sim_not_checked *sim_judges_not_checked_at(const struct sim_judges *judges,
                                                         uint32_t i);
+/* Whether metadata that the exporter gets on that broker now was stored by an earlier build. */
+bool sim_judges_metadata_is_old(const struct sim_judges *judges, wg_node_id node,
+                                wg_partition_id partition, uint32_t exporter);
 /* The run driver is about to give up: reports new builds that fail on old metadata first. */
 void sim_judges_report_failed_upgrades(struct sim_judges *judges);
 /* Violations found by others (liveness by the run driver, plugin crash by the worker). */

@@ -235,6 +235,11 @@ static void blame_plugin(struct wg_run_result *result, const struct sim_black_bo
         snprintf(message + n, sizeof message - (size_t)n,
                  ", at the start of a broker, of an instance that was never opened");
     }
+    if (box->call_kind == WG_PLUGIN_OPEN && box->old_metadata != 0) {
+        size_t len = strlen(message);
+        snprintf(message + len, sizeof message - len,
+                 ", when the new build was given the metadata that its predecessor stored");
+    }
     if (box->last_words[0] != '\0') {
         size_t len = strlen(message);
         snprintf(message + len, sizeof message - len, ": %.*s", (int)sizeof box->last_words,

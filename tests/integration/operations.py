@@ -28,7 +28,9 @@ for line in sys.stdin:
         reply["features"] = ["instances"]
         reply["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
     elif call["do"] == "open":
-        if writes == "broken" or call["metadata"] not in [None, *reads]:
+        if writes == "crashes" and call["metadata"] is not None:
+            sys.exit("unknown format")
+        if call["metadata"] not in [None, *reads]:
             reply.update(result="retry", reason="cannot open")
     elif call["do"] == "export":
         position = call["record"]["position"]
@@ -375,6 +377,11 @@ class Upgrade(Case):
         first = self.counter(["one"], ["two"], verdict="failed")["violations"][0]
         self.assertEqual((first["invariant"], first["blame"]), ("exporter-upgrade", "plugin"))
         self.assertIn("the metadata that its predecessor stored (`one`)", first["message"])
+
+    def test_a_crash_on_old_metadata_says_so(self):
+        first = self.counter(["one"], ["crashes"], verdict="failed")["violations"][0]
+        self.assertEqual(first["invariant"], "plugin-crash")
+        self.assertIn("the metadata that its predecessor stored", first["message"])
 
     def test_invalid_arguments_of_a_build_stop_the_run_before_it_starts(self):
         document = self.counter(["one"], {"args": {"invalid": True}}, verdict=None)

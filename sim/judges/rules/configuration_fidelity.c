@@ -76,13 +76,6 @@ static void check_wanted(struct sim_judges *b, wg_node_id node, wg_partition_id 
     }
 }
 
-/* No exporter call shows that a director has written such a row; a quiet cluster must do. */
-static bool has_held_long(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                          uint32_t e) {
-    return b->now >= judge_enabled_on(b, node, p, e)->since + WANTED_WITHIN &&
-           judge_calm_since(b, p) <= b->now - WANTED_WITHIN;
-}
-
 static void check_row(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                       const struct judge_snapshot_state *state, uint32_t e) {
     bool row = has_row(b, state, e);
@@ -91,12 +84,6 @@ static void check_row(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                       SIM_BLAME_ENGINE, p, (int32_t)e,
                       "broker %u took a snapshot without a position for exporter %s, which is "
                       "configured",
-                      node, judge_exporter_id(b, e));
-    } else if (!row && judge_enabled_holds(b, node, p, e) && has_held_long(b, node, p, e)) {
-        judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("removed-exporter-forgotten"),
-                      SIM_BLAME_ENGINE, p, (int32_t)e,
-                      "broker %u took a snapshot without a position for exporter %s, which was "
-                      "removed from the configuration but neither disabled nor deleted",
                       node, judge_exporter_id(b, e));
     } else if (row && is_gone(b, node, p, state, e)) {
         judge_violate(b, RULE_CONFIGURATION_FIDELITY,
@@ -128,6 +115,19 @@ static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                           "is not configured",
                           node, (int)(id.len < 64 ? id.len : 64), (const char *)id.ptr);
         }
+    }
+}
+
+/* Of an exporter that was ever disabled or deleted, a director may still act on that. */
+static void on_removed(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    uint32_t e = (uint32_t)claim->a;
+    if (claim->a < b->setup->exporter_count && judge_enabled_holds(b, node, claim->partition, e) &&
+        !judge_enabled_changed(b, claim->partition, e)) {
+        judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("removed-exporter-forgotten"),
+                      SIM_BLAME_ENGINE, claim->partition, (int32_t)e,
+                      "broker %u deleted the position of exporter %s, which was removed from the "
+                      "configuration but neither disabled nor deleted",
+                      node, judge_exporter_id(b, e));
     }
 }
 
@@ -224,6 +224,7 @@ const struct judge_rule judge_configuration_fidelity_rule = {
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct fidelity),
     .on = {.fact[SIM_FACT_PLUGIN_CALL] = on_call,
+           .claim[WG_CLAIM_EXPORTER_REMOVED] = on_removed,
            .snapshot_rows = on_rows,
            .progress = on_entry},
 };

@@ -41,6 +41,12 @@ static uint32_t build_of(const struct sim_judges *b, const struct sim_fact *fact
     return build_after(b, b->brokers[fact->node].upgrades, fact->b);
 }
 
+bool sim_judges_metadata_is_old(const struct sim_judges *judges, wg_node_id node,
+                                wg_partition_id partition, uint32_t exporter) {
+    return handover_of(judges, partition, exporter)->writer <
+           build_after(judges, judges->brokers[node].upgrades, exporter);
+}
+
 static uint32_t member_bit(const struct sim_judges *b, const struct sim_fact *fact) {
     return 1u << (judge_member(b, fact->partition, fact->node) % 32);
 }
@@ -62,7 +68,8 @@ __attribute__((cold, noinline))
 static void note_open(struct sim_judges *b, const struct sim_fact *fact) {
     struct handover *own = handover_of(b, fact->partition, fact->b);
     own->opening &= ~member_bit(b, fact);
-    if (fact->len == 0 || own->writer >= build_of(b, fact)) {
+    if (fact->len == 0 ||
+        !sim_judges_metadata_is_old(b, fact->node, fact->partition, (uint32_t)fact->b)) {
         return;
     }
     own->opening |= member_bit(b, fact);

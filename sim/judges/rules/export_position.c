@@ -5,7 +5,8 @@
  * justifies.
  *
  * An exporter that was enabled anew begins anew: at -1, or as a copy of the one that the operator
- * named.
+ * named. One that was deleted keeps its version: when it returns, it starts at -1, or at its
+ * position in a snapshot whose state was copied before the deletion.
  *
  * Scope: per exporter and replica; a new director may start over, and then the start is judged: it
  * is the live position, or -1 without a snapshot that has one, or lies between the exported
@@ -22,6 +23,7 @@ enum cause { BY_ACK = 1, BY_SKIP = 2, BY_DISTRIBUTION = 3, BY_INIT = 4 };
 
 struct row {
     bool live;
+    bool deleted; /* by this process, for an exporter that it lacks; no start has followed */
     uint64_t version;   /* of the metadata that it was started under last */
     wg_time version_since;
     uint64_t snapshot_version;
@@ -82,7 +84,7 @@ static bool justified(const struct sim_judges *b, wg_node_id node, const struct 
         return true;
     }
     if (start == WG_POSITION_NONE) {
-        return none_stored || row->in_doubt;
+        return none_stored || row->in_doubt || row->deleted;
     }
     return snapshot->valid && row->in_snapshot && start <= row->snapshot_highest &&
            (snapshot->exported == WG_POSITION_MAX || start >= snapshot->exported);
@@ -108,6 +110,7 @@ static void begin(struct sim_judges *b, wg_node_id node, const struct wg_claim *
         ledger->stored_highest = copy ? (wg_position)claim->b : ledger->stored_highest;
         row->version_since = claim->d != row->version ? b->now : row->version_since;
         row->version = claim->d;
+        row->deleted = false;
     }
     row->live = true;
     row->position = (wg_position)claim->b;
@@ -144,6 +147,8 @@ static void on_claim(struct sim_judges *b, wg_node_id node,
     struct row *row = row_of(b, node, claim->partition, (uint32_t)claim->a);
     if (claim->kind == WG_CLAIM_EXPORTER_REMOVED) {
         row->live = false;
+        row->deleted = judge_enabled_on(b, node, claim->partition, (uint32_t)claim->a)->absent &&
+                       judge_enabled_changed(b, claim->partition, (uint32_t)claim->a);
     } else if (claim->kind == WG_CLAIM_EXPORTER_START || claim->c == BY_INIT) {
         begin(b, node, claim, row);
     } else {
@@ -176,10 +181,10 @@ static void on_snapshot(struct sim_judges *b, wg_node_id node,
         bool received = claim->kind == WG_CLAIM_SNAPSHOT_RECEIVED;
         row->in_previous = row->in_snapshot;
         row->previous_highest = row->snapshot_highest;
-        row->in_snapshot = received || row->live;
+        row->in_snapshot = received || row->live || row->deleted; /* perhaps only since the copy */
         row->snapshot_highest = received ? highest_anywhere(b, claim->partition, e)
                                          : highest_in(row, claim);
-        row->in_doubt = received && judge_enabled_changed(b, claim->partition, e);
+        row->in_doubt = (received && judge_enabled_changed(b, claim->partition, e)) || row->deleted;
         /* Its rows may have been read before the exporter was enabled anew. */
         bool later = b->now < row->version_since + b->setup->snapshot_period;
         row->snapshot_version = received || later || !row->live ? 0 : row->version;
@@ -204,6 +209,7 @@ static void on_started(struct sim_judges *b, const struct sim_fact *fact) {
         for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
             struct row *row = row_of(b, fact->node, p, e);
             row->live = row->live && !judge_enabled_on(b, fact->node, p, e)->dropped;
+            row->deleted = false;
         }
     }
 }

@@ -206,6 +206,26 @@ static void judge_export_position_lets_a_copy_that_returns_begin_anew(void **sta
     }
 }
 
+/* The snapshot's state may have been copied before the exporter's row was deleted, or after it. */
+static void judge_export_position_lets_a_deleted_exporter_return(void **state) {
+    (void)state;
+    static const wg_position starts[] = {-1, 2, 3};
+    for (size_t i = 0; i < 3; i++) {
+        struct world *w = world_new();
+        world_commands(w, 1, 3);
+        world_deliver_all(w, 0, 1, 3);
+        world_claim(w, 0, WG_CLAIM_EXPORTER_POSITION, E, 2, 2, 0);
+        world_end(w, 0, SIM_END_KILL);
+        world_fact(w, SIM_FACT_BROKER_START, 0, 2, 1u << E, 0, 0);
+        world_claim(w, 0, WG_CLAIM_EXPORTER_REMOVED, E, 0, 0, 0);
+        world_snapshot(w, 0, 1, 2, 2);
+        uint32_t before = world_count(w, "export-position");
+        world_claim(w, 0, WG_CLAIM_EXPORTER_START, E, (uint64_t)starts[i], 300, 0);
+        assert_int_equal(world_count(w, "export-position") - before, starts[i] == 3);
+        world_free(w);
+    }
+}
+
 /* The settings' file rots while the broker is down: it cannot know that E is disabled. */
 static void judge_configuration_fidelity_knows_that_harmed_settings_are_forgotten(void **state) {
     (void)state;
@@ -639,6 +659,7 @@ int main(void) {
         cmocka_unit_test(judge_export_at_least_once_counts_from_the_last_enabling_on),
         cmocka_unit_test(judge_export_at_least_once_fires_when_a_copy_misses_what_was_in_flight),
         cmocka_unit_test(judge_export_at_least_once_lets_a_follower_copy_a_later_position),
+        cmocka_unit_test(judge_export_position_lets_a_deleted_exporter_return),
         cmocka_unit_test(judge_export_at_least_once_waits_until_all_brokers_have_enabled),
         cmocka_unit_test(judge_export_position_lets_an_enabled_exporter_begin_anew),
         cmocka_unit_test(judge_export_position_knows_that_a_killed_snapshot_may_lack_an_absent_exporter),

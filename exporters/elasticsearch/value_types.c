@@ -18,7 +18,8 @@ const struct es_value_type es_value_types[ES_VALUE_TYPES] = {
      "decisionId decisionName version:integer decisionKey:long decisionRequirementsId "
      "decisionRequirementsKey:long duplicate:boolean tenantId deploymentKey:long versionTag } "
      "formMetadata:{ formId version:integer formKey:long resourceName checksum duplicate:boolean "
-     "tenantId deploymentKey:long versionTag } resourceMetadata:stored tenantId deploymentKey:long"},
+     "tenantId deploymentKey:long versionTag } resourceMetadata:stored "
+     "tenantId deploymentKey:long"},
     {5, true, 3, "PROCESS_INSTANCE", "processInstance",
      "bpmnElementType elementId bpmnProcessId version:integer processDefinitionKey:long "
      "processInstanceKey:long flowScopeKey:long bpmnEventType parentProcessInstanceKey:long "

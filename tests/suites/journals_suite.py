@@ -426,10 +426,10 @@ def runs_equal_the_real_journals(bench: Bench) -> None:
             ("VARIABLE", "CREATED"),
             ("JOB", "CREATED"),
         ):
-            theirs, own = (of_kind(records, *kind)[0] for records in (real, ours))
-            assert shape(theirs["value"]) == shape(own["value"]), (theirs, own)
-            assert theirs["recordVersion"] == own["recordVersion"], kind
-        assert theirs["value"].get("result") == own["value"].get("result")
+            expected, found = (of_kind(records, *kind)[0] for records in (real, ours))
+            assert shape(expected["value"]) == shape(found["value"]), (expected, found)
+            assert expected["recordVersion"] == found["recordVersion"], kind
+            assert expected["value"].get("result") == found["value"].get("result")
 
 
 CASES = [

@@ -11,22 +11,23 @@ import subprocess
 import sys
 import tempfile
 from collections import Counter
+from collections.abc import Callable
 from itertools import pairwise
 from pathlib import Path
 
-import jsonschema
+import jsonschema  # type: ignore
 import yaml
 from wire_suite import RECORD, cases, run_cases
 
 sys.path.insert(0, str(cases.ROOT / "tests" / "bpmn"))
-import drawing as d
+import drawing as d  # type: ignore
 
 ONCE = ("-j", "1", "--shrink", "off", "--repeat", "0")
 HEAD = "apiVersion: waggle/v1alpha1\nname: s\n"
 LOAD = "workload: [{ process: one-task, rate: 1/s, until: 3s }]\nverify: brief\n"
 NDJSON = "exporters: [{ id: out, type: ndjson }]\n"
 SETUP_TYPES = {"IDENTITY_SETUP", "USAGE_METRIC", "ROLE", "TENANT", "AUTHORIZATION"}
-CASES = []
+CASES: list[Callable[..., None]] = []
 
 
 def case(function):
@@ -89,7 +90,7 @@ def each_version_writes_its_own_metadata(bench):
 
 @case
 def wrong_versions_are_rejected(bench):
-    for version in ("8.1", "8.100", "8.11", '"8.8.0"', "[8.8]"):
+    for version in ("8.1", "8.100", "8.11", '"8.8.0"', "{}"):
         assert "s.yaml:3:" in errors(bench, write(bench, version))
     bench.run("check", write(bench, "8.6", cluster="behaviour: zeebe-8.6"))
     for version in ("8.7", "8.10"):
@@ -149,6 +150,18 @@ def the_identity_setup_happens_once_despite_failovers(bench):
         check_setup(partitions)
         times = [r["timestamp"] for r in partitions[1][:90]]
         assert any(b - a > 1000 for a, b in pairwise(times)), "no failover during the setup"
+
+
+@case
+def a_restore_does_not_repeat_the_identity_setup(bench):
+    steps = (
+        "steps:\n"
+        "  - { at: 0s, do: takeBackup, backup: 7 }\n"
+        "  - { at: 20s, do: restoreBackup, backup: 7 }\n"
+        "expect: [{ that: answer, step: 2, status: 200 }]\n"
+    )
+    cluster = "partitions: 2, backup: { store: simulated }"
+    check_setup(exported(bench, write(bench, "8.10", LOAD + NDJSON + steps, cluster)))
 
 
 def nested_calls(bench):
@@ -213,7 +226,8 @@ def records_of_called_instances_name_their_root_and_paths(bench):
         ("SIGNAL_SUBSCRIPTION", "signalled", "BOUNDARY_EVENT"),
     ):
         assert value_type in deepest
-        for value in (r["value"] for r in of_kind(records, value_type) if r["recordType"] == "EVENT"):
+        events = [r for r in of_kind(records, value_type) if r["recordType"] == "EVENT"]
+        for value in (event["value"] for event in events):
             process = elements[value["processInstanceKey"]]["processDefinitionKey"]
             kind = value.get("elementType") or value["bpmnElementType"]
             found = (value["elementId"], kind, value["processDefinitionKey"])

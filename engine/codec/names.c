@@ -219,6 +219,10 @@ const char *wg_intent_name_of(const int32_t broker_version[3], uint8_t value_typ
 }
 
 bool wg_value_type_exists(uint32_t protocol, uint8_t value_type) {
+    const struct intent *first = value_types[value_type].intents;
+    if (first != NULL && first->since <= protocol) {
+        return true; /* the director asks for every record */
+    }
     /* A new value type has its first intent, number 0 or 1, from the beginning. */
     return wg_intent_name_in(protocol, value_type, 0) != NULL ||
            wg_intent_name_in(protocol, value_type, 1) != NULL;

@@ -85,18 +85,18 @@ static wg_status error_created(struct wg_state *state, const struct wg_value_err
     return WG_OK;
 }
 
-static wg_status message_subscription(struct wg_env *env, struct wg_state *state, uint8_t intent,
-                                      wg_key key,
-                                      const struct wg_value_message_subscription *value) {
+static wg_status __attribute__((noinline))
+message_subscription(struct wg_env *env, struct wg_state *state, uint8_t intent, wg_key key,
+                     const struct wg_value_message_subscription *value) {
     WG_TRY(wg_apply_message_subscription(env, state, intent, key, value));
     wg_subscription_keep_later(state, WG_VT_MESSAGE_SUBSCRIPTION, value->element_instance_key,
                                value->message_name, value->unknown);
     return WG_OK;
 }
 
-static wg_status process_subscription(struct wg_env *env, struct wg_state *state, uint8_t intent,
-                                      wg_key key,
-                                      const struct wg_value_process_message_subscription *value) {
+static wg_status __attribute__((noinline))
+process_subscription(struct wg_env *env, struct wg_state *state, uint8_t intent, wg_key key,
+                     const struct wg_value_process_message_subscription *value) {
     WG_TRY(wg_apply_process_subscription(env, state, intent, key, value));
     wg_subscription_keep_later(state, WG_VT_PROCESS_MESSAGE_SUBSCRIPTION,
                                value->element_instance_key, value->message_name, value->unknown);

@@ -49,8 +49,9 @@ static uint16_t version_of(enum wg_record_type type, uint8_t value_type, uint8_t
     return second ? 2 : 1;
 }
 
-static struct wg_record *append(struct wg_step *step, enum wg_record_type type, wg_key key,
-                                uint8_t value_type, uint8_t intent, struct wg_bytes value) {
+static inline __attribute__((always_inline)) struct wg_record *
+append(struct wg_step *step, enum wg_record_type type, wg_key key, uint8_t value_type,
+       uint8_t intent, struct wg_bytes value) {
     struct wg_record *record = wg_results_add(step->results);
     record->record_type = (uint8_t)type;
     record->key = key;

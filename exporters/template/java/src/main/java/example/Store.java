@@ -37,8 +37,9 @@ final class Store {
     sync(folder);
   }
 
+  /** Deletes the records of all partitions. */
   void deleteAll() throws IOException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, partition + "-*")) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.{ndjson,tmp}")) {
       for (final Path file : files) {
         Files.deleteIfExists(file);
       }

@@ -21,8 +21,11 @@ WAGGLE, ROOT = os.path.abspath(sys.argv[1]), os.path.abspath(sys.argv[2])
 
 # Folders are run whole, so that new scenarios of a feature count by themselves.
 SCENARIOS = ["scenarios/processes", "scenarios/clients-and-workers.yaml",
-             "scenarios/back-pressure.yaml", "scenarios/backup-over-a-failover.yaml", "scenarios/quickstart.yaml"]
+             "scenarios/back-pressure.yaml", "scenarios/backup-over-a-failover.yaml", "scenarios/quickstart.yaml",
+             "scenarios/versions/continuous-backups-hold-the-log.yaml"]
 SEEDS = "1..2"
+IDENTITY_EVENTS = {"CREATE": "CREATED", "ADD_ENTITY": "ENTITY_ADDED"}
+INTENT = r"\b(?:([EC])(?:8|10)?\((\w+)\)|GAP\b)"
 
 # name, or a pattern of names: why no scenario of ours reaches it.
 EXCEPTIONS = {
@@ -34,6 +37,8 @@ EXCEPTIONS = {
     r"REJECTED\.INVALID_ARGUMENT": "no client sends such a command; unit tests do",
     r"REJECTED\.EXCEEDED_BATCH_RECORD_SIZE": "needs results of half a segment; unit tests make them",
     r"REJECTED\.PROCESSING_ERROR|EVENT\.ERROR\.CREATED": "only for a command that fails unexpectedly; unit tests make one fail",
+    r"REJECTION\.(CHECKPOINT\.CONFIRM_BACKUP|(IDENTITY_SETUP|ROLE|TENANT|AUTHORIZATION|USAGE_METRIC)\.\w+)":
+        "only the engine writes it, and never rejects it",
     r"REJECTION\.CHECKPOINT\.CREATE": "one that is not new is ignored, never rejected",
     r"ELEMENT\.(INCLUSIVE_GATEWAY|INTERMEDIATE_THROW_EVENT|(MANUAL_|SCRIPT_|BUSINESS_RULE_)?TASK)\.ELEMENT_TERMINAT(ING|ED)":
         "waits for nothing either",
@@ -68,10 +73,12 @@ def intents():
     names = {}
     text = re.sub(r"\\\n", " ", source("engine", "codec", "names.c"))
     for value_type, body in re.findall(r"#define (\w+)_INTENTS ([^\n]+)", text):
-        names[value_type] = [(name, kind == "E") for kind, name in re.findall(r"\b([EC])\((\w+)\)", body)]
+        names[value_type] = [(name, kind == "E") for kind, name in re.findall(INTENT, body)]
     found = {}
     headers = "".join(source("engine", "include", "waggle", name) for name in ("record.h", "intents.h"))
     for tag, body in re.findall(r"enum wg_intent_(\w+) \{(.*?)\}", headers, re.S):
+        if tag == "identity":  # shared by several value types; writable() takes them from the handlers
+            continue
         value_type = {"creation": "PROCESS_INSTANCE_CREATION"}.get(tag, tag.upper())
         for place, (enumerator, number) in enumerate(re.findall(r"(WG_\w+)(?: = (\d+))?", body)):
             name, event = names[value_type][int(number or place)]
@@ -84,11 +91,14 @@ def writable():
     known, expected = intents(), set()
     processing = engine_sources("processing")
     dispatch = source("engine", "processing", "dispatch.c")
-    handled = re.findall(r"\{WG_VT_\w+,\s*(WG_\w+),", dispatch)
+    handled = re.findall(r"\{WG_VT_(\w+),\s*(WG_\w+),", dispatch)
     if len(handled) < 10:
         sys.exit("coverage_suite: the table of handlers has another form now")
-    for enumerator in handled:
-        value_type, name, _ = known[enumerator]
+    for handler_type, enumerator in handled:
+        shared = handler_type, enumerator.removeprefix("WG_IDENTITY_"), False
+        value_type, name, _ = known.get(enumerator, shared)
+        if enumerator not in known:
+            expected.add(f"EVENT.{value_type}.{IDENTITY_EVENTS[name]}")
         expected |= {f"COMMAND.{value_type}.{name}", f"REJECTION.{value_type}.{name}"}
     for enumerator, (value_type, name, event) in known.items():
         if event and re.search(rf"\b{enumerator}\b", processing):

@@ -12,12 +12,17 @@
 
 #include <stdlib.h>
 
+bool sim_cluster_has_version(const struct sim_cluster *c) {
+    const struct sim_cluster_options *o = &c->scenario->cluster;
+    return o->has_version || c->brokers[0]->options.zeebe_version != o->version;
+}
+
 bool sim_cluster_documents_backups(const struct sim_cluster *c) {
     const struct sim_cluster_options *o = &c->scenario->cluster;
     if (o->store.answers != UINT32_MAX) {
         return o->store.answers == WG_BEHAVIOUR_DOCUMENTED;
     }
-    return !o->has_version && o->behaviour == WG_BEHAVIOUR_DOCUMENTED;
+    return !sim_cluster_has_version(c) && o->behaviour == WG_BEHAVIOUR_DOCUMENTED;
 }
 
 uint64_t sim_cluster_quirks(const struct sim_cluster *c) {

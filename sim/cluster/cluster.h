@@ -102,6 +102,8 @@ void sim_cluster_free(struct sim_cluster *c);
 int64_t sim_cluster_wall_ms(const struct sim_cluster *c);
 /* Bits of wg_quirk_bit that are on, by name or by behaviour. */
 uint64_t sim_cluster_quirks(const struct sim_cluster *c);
+/* Whether the scenario has named the version of the gateway, in `cluster` or in an upgrade. */
+bool sim_cluster_has_version(const struct sim_cluster *c);
 /* Whether requests about backups are answered as Zeebe's page on them shows. */
 bool sim_cluster_documents_backups(const struct sim_cluster *c);
 /* The broker that leads `partition` by its own word with the highest term; WG_NODE_NONE =

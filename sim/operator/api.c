@@ -123,7 +123,7 @@ void sim_api_keep(struct sim_cluster *c, uint32_t step, const char *request, wg_
 }
 
 static bool is_as_8_6(const struct sim_cluster *c) {
-    return c->scenario->cluster.has_version ||
+    return sim_cluster_has_version(c) ||
            (sim_cluster_quirks(c) & wg_quirk_bit(WG_QUIRK_EXPORTING_ANSWERS_OK)) != 0;
 }
 

@@ -365,6 +365,12 @@ class Upgrade(Case):
             events[3:9], [f"n{n} BROKER_{what}" for n in (2, 1, 0) for what in ("END", "START")]
         )
 
+    def test_a_cluster_without_a_version_responds_as_the_one_it_is_upgraded_to(self):
+        steps = [{"at": "3s", "do": "upgrade", "version": "8.7"}]
+        steps += requests("POST /exporting/resume") + requests("POST /exporting/resume", start=40)
+        got = self.responses(scenario(None, steps))
+        self.assertEqual([status for status, _ in got], [200, 204, 200])
+
     def test_a_build_that_reads_old_metadata_passes_and_replays(self):
         run = self.counter(["one"], ["two", "one"], {"args": {"x": 1}})
         self.assertNotIn("exporter-upgrade", json.dumps(run.get("not_checked", [])))

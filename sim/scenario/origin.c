@@ -48,24 +48,33 @@ static void visit_path(struct sim_yaml_node *node,
     }
 }
 
+/* `exporter` is an entry of `exporters`, the `build` of an upgrade, or NULL. */
+static void visit_exporter(const struct sim_yaml_node *exporter,
+                           void (*visit)(void *ctx, struct sim_yaml_node *node), void *ctx) {
+    struct sim_yaml_node *class_path = value_of(exporter, "classPath");
+    struct sim_yaml_node *nodes[] = {value_of(exporter, "path"), value_of(exporter, "jarPath"),
+                                     value_of(exporter, "directory"),
+                                     value_of(value_of(exporter, "sink"), "directory")};
+    for (size_t i = 0; i < SIM_COUNT_OF(nodes); i++) {
+        visit_path(nodes[i], visit, ctx);
+    }
+    for (uint32_t i = 0; class_path != NULL && i < class_path->item_count; i++) {
+        visit_path(class_path->items[i], visit, ctx);
+    }
+}
+
 void sim_each_path(const struct sim_yaml_node *root,
                    void (*visit)(void *ctx, struct sim_yaml_node *node), void *ctx) {
     const struct sim_yaml_node *exporters = value_of(root, "exporters");
+    const struct sim_yaml_node *steps = value_of(root, "steps");
     if (is_text(value_of(root, "exportersFrom"))) {
         visit(ctx, value_of(root, "exportersFrom"));
     }
     for (uint32_t i = 0; exporters != NULL && i < exporters->item_count; i++) {
-        const struct sim_yaml_node *exporter = exporters->items[i];
-        struct sim_yaml_node *class_path = value_of(exporter, "classPath");
-        struct sim_yaml_node *nodes[] = {value_of(exporter, "path"), value_of(exporter, "jarPath"),
-                                         value_of(exporter, "directory"),
-                                         value_of(value_of(exporter, "sink"), "directory")};
-        for (size_t k = 0; k < SIM_COUNT_OF(nodes); k++) {
-            visit_path(nodes[k], visit, ctx);
-        }
-        for (uint32_t k = 0; class_path != NULL && k < class_path->item_count; k++) {
-            visit_path(class_path->items[k], visit, ctx);
-        }
+        visit_exporter(exporters->items[i], visit, ctx);
+    }
+    for (uint32_t i = 0; steps != NULL && i < steps->item_count; i++) {
+        visit_exporter(value_of(steps->items[i], "build"), visit, ctx);
     }
 }
 

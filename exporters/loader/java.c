@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #define JAVA_LEAST 21
+#define JAVA_OF_OLD_HOSTS 24
 #define HOST "waggle-java-host"
 
 static const char *variable(const char *name) {
@@ -114,8 +115,8 @@ bool wg_java_find(char ret_path[static PATH_MAX], char *message, size_t size) {
 
 bool wg_java_find_builder(char ret_path[static PATH_MAX]) {
     return variable("WAGGLE_JAVA_HOST") == NULL &&
-           (resolve_beside_program("../../exporters/java-host/build", ret_path) ||
-            resolve_beside_program("../share/waggle/java-host/build", ret_path));
+           (resolve_beside_program("../share/waggle/java-host/build", ret_path) ||
+            resolve_beside_program("../../exporters/java-host/build", ret_path));
 }
 
 static bool find_default_host(char ret_path[static PATH_MAX], char *message, size_t size) {
@@ -147,4 +148,18 @@ bool wg_java_find_host(const char *zeebe_version, char ret_path[static PATH_MAX]
     snprintf(message, size, "the Java host %s has no API for Zeebe %s: build it again", host,
              zeebe_version);
     return resolve_beside(host, name, ret_path);
+}
+
+bool wg_java_check_host(const char *java, const char *host, bool has_class_path, char *message,
+                        size_t size) {
+    char classes[PATH_MAX];
+    if (resolve_beside(host, "host.jar", classes) ||
+        (!has_class_path && wg_java_version(java) >= JAVA_OF_OLD_HOSTS)) {
+        return true;
+    }
+    snprintf(message, size,
+             "the Java host %s is from an earlier Waggle, or was copied without its folder: build "
+             "it again, or unset WAGGLE_JAVA_HOST",
+             host);
+    return false;
 }

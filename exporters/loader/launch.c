@@ -65,9 +65,11 @@ static bool add_java(char ***argv, const json_t *program, char *message, size_t 
     const char *jar = json_string_value(json_object_get(program, "jarPath"));
     const char *version = json_string_value(json_object_get(program, WG_LAUNCH_ZEEBE_VERSION));
     json_int_t debug_port = json_integer_value(json_object_get(program, WG_LAUNCH_DEBUG_PORT));
+    const json_t *class_path = json_object_get(program, "classPath");
     char java[PATH_MAX], host[PATH_MAX], archive[PATH_MAX + 8];
     if ((jar != NULL && !is_readable(jar, message, size)) || !wg_java_find(java, message, size) ||
-        !wg_java_find_host(version, host, message, size)) {
+        !wg_java_find_host(version, host, message, size) ||
+        !wg_java_check_host(java, host, class_path != NULL, message, size)) {
         return false;
     }
     add(argv, "%s", java);
@@ -85,7 +87,7 @@ static bool add_java(char ***argv, const json_t *program, char *message, size_t 
     }
     add(argv, "-jar");
     add(argv, "%s", host);
-    return add_class_path(argv, json_object_get(program, "classPath"), message, size);
+    return add_class_path(argv, class_path, message, size);
 }
 
 /* Java exporters read variables of their own over their args. One that happens to be set here could

@@ -187,6 +187,17 @@ def the_scenario_of_a_run_directory_finds_a_relative_class_path():
 
 
 @case
+def a_moved_run_directory_finds_the_build_of_an_upgrade():
+    folder = new_folder()
+    shutil.copy(jar(), folder / "next.jar")
+    step = {"at": "2s", "do": "upgrade", "exporter": "mine", "build": {"jarPath": "next.jar"}}
+    path = under("8.6", modern(), steps=[step], folder=folder)
+    must(WAGGLE, "run", path.name, "--seed", 1, "--out", "out", cwd=folder)
+    moved = shutil.move(folder / "out", folder / "archive/today/out")
+    must(WAGGLE, "run", next(moved.rglob("*.yaml")), "--seed", 1, cwd=folder)
+
+
+@case
 def intents_are_filtered_from_the_version_that_asks():
     kinds = {(r["valueType"], r["intent"]) for r in stored(Run(under("8.8", modern("intent"))))}
     assert kinds == {("JOB", "CREATED")}, kinds
@@ -317,6 +328,30 @@ def an_installed_host_builds_itself_once_and_again_when_it_is_stale():
     with (source / "src/main/java/waggle/host/Host.java").open("a") as file:
         file.write("// changed\n")
     assert (builds(), builds()) == (1, 0)
+
+
+@case
+def the_build_of_the_host_names_what_is_wrong_with_its_folder():
+    build = shutil.copytree(SOURCE, new_folder() / "share/waggle/java-host") / "build"
+    folder, variables = new_folder(), {"WAGGLE_JAVA_HOME": str(jdk())}
+    (folder / "lib").mkdir()
+    (folder / "lib/mine.jar").touch()
+    for words, more, said in (
+        ([folder], {}, "lib already exists"),
+        (["--help"], {}, "usage: build [FOLDER]"),
+        ([], {"HOME": "", "XDG_CACHE_HOME": ""}, "HOME is not set"),
+    ):
+        done = execute(build, *words, cwd=folder, variables=variables | more)
+        assert done.returncode != 0 and said in done.stderr, done
+    assert [one.name for one in folder.rglob("*")] == ["lib", "mine.jar"]
+
+
+@case
+def a_host_of_an_earlier_release_is_named():
+    path, old = under("8.6", modern(classPath=[jar()])), new_folder() / "waggle-java-host.jar"
+    old.touch()
+    done = execute(WAGGLE, "run", path, cwd=new_folder(), variables={"WAGGLE_JAVA_HOST": str(old)})
+    assert done.returncode == 5 and "is from an earlier Waggle" in done.stderr, done
 
 
 main()

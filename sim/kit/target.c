@@ -177,13 +177,12 @@ static bool load_source(const struct kit_target_words *given, struct sim_scenari
     }
     struct sim_diagnostics diagnostics = {0};
     if (is_scenario) {
-        sim_scenario_load(only, ret, &diagnostics);
+        const uint32_t *version = given->has_version ? &given->version : NULL;
+        sim_scenario_load_for_version(only, version, ret, &diagnostics);
     } else {
         parse_words(given, ret, &diagnostics);
     }
-    if (*ret == NULL) {
-        sim_diagnostics_print(&diagnostics, stderr);
-    }
+    sim_diagnostics_print(&diagnostics, stderr); /* warnings, too */
     sim_diagnostics_done(&diagnostics);
     return *ret != NULL;
 }

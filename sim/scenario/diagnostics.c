@@ -11,6 +11,7 @@
 #include <string.h>
 
 #define SHOWN_LINE_MAX 160
+#define WARNINGS_SHOWN (SIM_DIAGNOSTICS_SHOWN - 4) /* so that warnings never hide all errors */
 
 void sim_diagnostics_done(struct sim_diagnostics *diagnostics) {
     free(diagnostics->file);
@@ -40,8 +41,14 @@ struct sim_diagnostic *sim_diagnostics_add(struct sim_diagnostics *diagnostics, 
 }
 
 void sim_diagnostics_only_warn(struct sim_diagnostics *diagnostics, struct sim_diagnostic *last) {
+    bool is_kept = last == &diagnostics->entries[diagnostics->count - 1];
     last->warning = true;
     diagnostics->errors--;
+    if (!is_kept || diagnostics->count > WARNINGS_SHOWN) {
+        diagnostics->count -= is_kept;
+        diagnostics->dropped -= !is_kept;
+        diagnostics->dropped_warnings++;
+    }
 }
 
 void sim_diagnostic_help(struct sim_diagnostic *diagnostic, const char *format, ...) {
@@ -171,6 +178,10 @@ void sim_diagnostics_print(struct sim_diagnostics *diagnostics, FILE *out) {
     if (diagnostics->dropped > 0) {
         fprintf(out, "%s: %u more errors are not shown\n", diagnostics->file,
                 diagnostics->dropped);
+    }
+    if (diagnostics->dropped_warnings > 0) {
+        fprintf(out, "%s: %u more warnings are not shown\n", diagnostics->file,
+                diagnostics->dropped_warnings);
     }
 }
 

@@ -26,7 +26,8 @@ struct sim_diagnostics {
     size_t source_len;
     struct sim_diagnostic entries[SIM_DIAGNOSTICS_SHOWN];
     uint32_t count;   /* entries kept, warnings among them */
-    uint32_t dropped; /* found beyond those */
+    uint32_t dropped; /* errors found beyond those */
+    uint32_t dropped_warnings;
     uint32_t errors;  /* entries that are no warnings, kept or not */
 };
 

@@ -17,6 +17,7 @@ struct sim_loader {
     struct sim_scenario *scenario;
     const struct sim_yaml_node *root;
     char path[SIM_PATH_MAX]; /* where we are: "faults[0].for" */
+    const uint32_t *args_version; /* see sim_scenario_load_for_version; NULL = cluster.version */
 };
 
 struct sim_field;

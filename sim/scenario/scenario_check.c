@@ -283,26 +283,12 @@ static void check_continuous(struct sim_loader *loader, const struct sim_yaml_no
     sim_path_pop(loader, length);
 }
 
-/* Not while the exporters are read: `cluster` may follow them. */
-static void adapt_args(struct sim_loader *loader, const struct sim_yaml_node *root) {
-    const struct sim_yaml_node *list = sim_find_key(root, "exporters");
-    for (uint32_t i = 0; list != NULL && i < list->item_count; i++) {
-        struct sim_exporter_options *exporter = &loader->scenario->exporters[i];
-        size_t length = sim_path_push_key(loader, "exporters");
-        sim_path_push_index(loader, i);
-        sim_path_push_key(loader, "args");
-        sim_adapt_search_args(loader, sim_find_key(list->items[i], "args"), exporter->type,
-                              &exporter->args_json);
-        sim_path_pop(loader, length);
-    }
-}
-
 void sim_check_scenario(struct sim_loader *loader, const struct sim_yaml_node *root) {
     check_replication(loader, root);
     check_disk(loader, root);
     check_watermarks(loader, root);
     check_exporter_ids(loader, root);
-    adapt_args(loader, root);
+    sim_adapt_search_args(loader, root);
     check_something_happens(loader, root);
     check_times(loader, root);
     warn_large(loader, root);

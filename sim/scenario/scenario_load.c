@@ -99,7 +99,7 @@ static const struct sim_field top_fields[] = {
      "none", NULL, 0},
     {"close", sim_read_word, SCENARIO(checks_close), 0, 0, false, &leak_words,
      "`check`: closing an instance that was never opened must succeed, and threads and descriptors "
-     "must not grow with each of six instances that one broker process closes.",
+     "must not keep growing with the instances that one broker process closes.",
      "ignore", NULL, 0},
     {"maxBacklog", sim_read_count64, SCENARIO(max_backlog), 1, 1000000000, false, NULL,
      "The maximum number of records that an exporter instance may accept without acknowledging "
@@ -214,11 +214,12 @@ static struct sim_scenario *new_scenario(const char *path) {
     return scenario;
 }
 
-static int parse_source(const char *path, struct sim_scenario **ret,
+static int parse_source(const char *path, const uint32_t *args_version, struct sim_scenario **ret,
                         struct sim_diagnostics *diagnostics) {
     struct sim_yaml_tree tree;
     struct sim_scenario *scenario = new_scenario(path);
-    struct sim_loader loader = {.diagnostics = diagnostics, .scenario = scenario};
+    struct sim_loader loader = {
+        .diagnostics = diagnostics, .scenario = scenario, .args_version = args_version};
     if (sim_yaml_parse(diagnostics, &tree)) {
         loader.root = tree.root;
         sim_load_origin(&loader);
@@ -245,7 +246,7 @@ int sim_scenario_parse(const char *path, const char *text, size_t len, struct si
     memcpy(diagnostics->source, text, len);
     diagnostics->source[len] = '\0';
     diagnostics->source_len = len;
-    return parse_source(path, ret, diagnostics);
+    return parse_source(path, NULL, ret, diagnostics);
 }
 
 int sim_scenario_read(const char *path, struct sim_diagnostics *diagnostics) {
@@ -261,8 +262,8 @@ int sim_scenario_read(const char *path, struct sim_diagnostics *diagnostics) {
     return 0;
 }
 
-int sim_scenario_load(const char *path, struct sim_scenario **ret,
-                      struct sim_diagnostics *diagnostics) {
+int sim_scenario_load_for_version(const char *path, const uint32_t *version,
+                                  struct sim_scenario **ret, struct sim_diagnostics *diagnostics) {
     if (sim_scenario_read(path, diagnostics) != 0) {
         return -1;
     }
@@ -275,7 +276,12 @@ int sim_scenario_load(const char *path, struct sim_scenario **ret,
         diagnostics->source = around;
         diagnostics->source_len = strlen(around);
     }
-    return parse_source(path, ret, diagnostics);
+    return parse_source(path, version, ret, diagnostics);
+}
+
+int sim_scenario_load(const char *path, struct sim_scenario **ret,
+                      struct sim_diagnostics *diagnostics) {
+    return sim_scenario_load_for_version(path, NULL, ret, diagnostics);
 }
 
 /* SplitMix64's finaliser: every bit of the input moves about half of the output. */

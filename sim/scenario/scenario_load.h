@@ -14,6 +14,10 @@ int sim_scenario_load(const char *path, struct sim_scenario **ret,
 /* The same from memory; relative paths inside are relative to the folder of `path`. */
 int sim_scenario_parse(const char *path, const char *text, size_t len, struct sim_scenario **ret,
                        struct sim_diagnostics *diagnostics);
+/* As sim_scenario_load, for a caller that runs the exporters under another version of Zeebe: their
+ * args get the keys and defaults of `*version` (enum wg_zeebe_version), unless it is NULL. */
+int sim_scenario_load_for_version(const char *path, const uint32_t *version,
+                                  struct sim_scenario **ret, struct sim_diagnostics *diagnostics);
 void sim_scenario_free(struct sim_scenario *scenario);
 
 /* Seed i of the scenario called `name`; below 2^53, so that every JSON reader keeps it exactly. */

@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/scenario/exporter_table.h"
+#include "sim/spec/upgrades.h"
 #include "sim/spring/spring_names.h"
 
 #include <jansson.h>
@@ -37,6 +38,18 @@ static const struct sim_field *field_like(const struct sim_table *table, const c
     return NULL;
 }
 
+/* Such as `bulk.size`. To call that "not simulated" would be wrong. */
+static bool is_path_to_argument(const struct sim_table *table, const char *key) {
+    char *copy = sim_must_copy(key), *rest;
+    const struct sim_field *field = NULL;
+    for (char *part = strtok_r(copy, ".", &rest); part != NULL; part = strtok_r(NULL, ".", &rest)) {
+        field = table == NULL ? NULL : field_like(table, part);
+        table = field == NULL ? NULL : field->table;
+    }
+    free(copy);
+    return field != NULL;
+}
+
 static bool is_misspelt(const struct sim_table *table, const char *key) {
     const char *names[KEYS_MAX];
     size_t count = 0;
@@ -54,7 +67,9 @@ static bool is_unsimulated(const struct walk *walk, const struct sim_table *tabl
             return true;
         }
     }
-    return walk->loader->scenario->cluster.has_version && !is_misspelt(table, key);
+    const struct sim_loader *loader = walk->loader;
+    bool has_version = loader->scenario->cluster.has_version || loader->args_version != NULL;
+    return has_version && !is_misspelt(table, key);
 }
 
 static bool is_in_version(const struct wg_zeebe_traits *traits, const char *key) {
@@ -74,7 +89,11 @@ static void adapt_key(struct walk *walk, const struct sim_yaml_node *key,
                       const struct sim_yaml_node *value, const struct sim_table *table,
                       json_t *args) {
     const struct sim_field *field = field_like(table, key->text);
-    if (field == NULL && is_unsimulated(walk, table, key->text)) {
+    if (field == NULL && is_path_to_argument(table, key->text)) {
+        sim_diagnostic_help(sim_load_error(walk->loader, key, SIM_WG_UNKNOWN_KEY,
+                                           "keys with dots are not supported here"),
+                            "use nested mappings, as in `bulk: { size: 100 }`");
+    } else if (field == NULL && is_unsimulated(walk, table, key->text)) {
         warn(walk, key, "this argument is not simulated, and has no effect");
         json_object_del(args, key->text);
     } else if (field != NULL && !is_in_version(walk->traits, field->key)) {
@@ -122,26 +141,78 @@ static void add_defaults(const struct wg_zeebe_traits *traits, json_t *args) {
     }
 }
 
-void sim_adapt_search_args(struct sim_loader *loader, const struct sim_yaml_node *node,
-                           const char *type, char **args_json) {
-    bool writes_records = type != NULL && strcmp(type, "elasticsearch") == 0;
-    if (!writes_records && (type == NULL || strcmp(type, "camunda") != 0)) {
-        return;
-    }
-    struct walk walk = {loader, &wg_zeebe_traits[loader->scenario->cluster.version]};
-    json_t *args = json_loads(*args_json, JSON_ALLOW_NUL, NULL);
+static bool has_type(const struct sim_exporter_options *exporter, const char *type) {
+    return exporter->type != NULL && strcmp(exporter->type, type) == 0;
+}
+
+static bool is_search_exporter(const struct sim_exporter_options *exporter) {
+    return has_type(exporter, "elasticsearch") || has_type(exporter, "camunda");
+}
+
+static uint32_t first_version(const struct sim_loader *loader) {
+    return loader->args_version != NULL ? *loader->args_version : loader->scenario->cluster.version;
+}
+
+/* `node`: the mapping that the args were read from, or NULL. `version` decides which keys exist. */
+static void adapt(struct sim_loader *loader, const struct sim_yaml_node *node,
+                  struct sim_exporter_options *exporter, uint32_t version) {
+    struct walk walk = {loader, &wg_zeebe_traits[version]};
+    json_t *args = json_loads(exporter->args_json, JSON_ALLOW_NUL, NULL);
     if (args == NULL) {
         return;
     }
     json_t *before = json_deep_copy(args);
-    adapt_section(&walk, node, sim_exporter_type(type)->args, args);
-    if (writes_records) {
-        add_defaults(walk.traits, args);
+    size_t length = sim_path_push_key(loader, "args");
+    adapt_section(&walk, node, sim_exporter_type(exporter->type)->args, args);
+    sim_path_pop(loader, length);
+    if (has_type(exporter, "elasticsearch")) {
+        add_defaults(&wg_zeebe_traits[first_version(loader)], args);
     }
     if (!json_equal(before, args)) {
-        free(*args_json);
-        *args_json = sim_must(json_dumps(args, JSON_COMPACT));
+        free(exporter->args_json);
+        exporter->args_json = sim_must(json_dumps(args, JSON_COMPACT));
     }
     json_decref(before);
     json_decref(args);
+}
+
+/* `upgrade` counts from 1. A build without args of its own keeps those of its predecessor. */
+static void adapt_build(struct sim_loader *loader, const struct sim_yaml_node *steps,
+                        uint32_t upgrade) {
+    const struct sim_scenario *scenario = loader->scenario;
+    uint32_t index = sim_upgrade_step(scenario, upgrade);
+    const struct sim_step_options *step = &scenario->steps[index];
+    if (step->build == NULL || !is_search_exporter(step->build)) {
+        return;
+    }
+    const struct sim_yaml_node *node =
+        sim_find_key(sim_find_key(steps->items[index], "build"), "args");
+    if (node == NULL) {
+        free(step->build->args_json);
+        step->build->args_json = sim_must_copy(
+            sim_build_after(scenario, upgrade - 1, (uint32_t)step->exporter)->args_json);
+        return;
+    }
+    size_t length = sim_path_push_key(loader, "steps");
+    sim_path_push_index(loader, index);
+    sim_path_push_key(loader, "build");
+    adapt(loader, node, step->build, sim_version_after(scenario, upgrade));
+    sim_path_pop(loader, length);
+}
+
+void sim_adapt_search_args(struct sim_loader *loader, const struct sim_yaml_node *root) {
+    struct sim_scenario *scenario = loader->scenario;
+    const struct sim_yaml_node *list = sim_find_key(root, "exporters");
+    for (uint32_t i = 0; list != NULL && i < list->item_count; i++) {
+        if (is_search_exporter(&scenario->exporters[i])) {
+            size_t length = sim_path_push_key(loader, "exporters");
+            sim_path_push_index(loader, i);
+            adapt(loader, sim_find_key(list->items[i], "args"), &scenario->exporters[i],
+                  first_version(loader));
+            sim_path_pop(loader, length);
+        }
+    }
+    for (uint32_t upgrade = 1; upgrade <= sim_upgrade_count(scenario); upgrade++) {
+        adapt_build(loader, sim_find_key(root, "steps"), upgrade);
+    }
 }

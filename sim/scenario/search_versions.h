@@ -6,9 +6,8 @@
 #include "sim/scenario/loader.h"
 
 /* Accepts each spelling of a key that Spring accepts, drops with a warning what is not simulated or
- * not in the scenario's version, and adds that version's defaults. `node` is the mapping that
- * `*args_json` was read from, or NULL. The args of other exporter types stay as they are. */
-void sim_adapt_search_args(struct sim_loader *loader, const struct sim_yaml_node *node,
-                           const char *type, char **args_json);
+ * not in the scenario's version, and adds that version's defaults. Applies to `exporters` and to
+ * the builds of upgrades, after all else has been read. */
+void sim_adapt_search_args(struct sim_loader *loader, const struct sim_yaml_node *root);
 
 #endif

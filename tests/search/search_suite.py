@@ -62,11 +62,11 @@ class Search(unittest.TestCase):
         self.finds(text, pattern)
         return self.clean(re.sub(r'(quirks"?: )\[.*?\]', r"\1[]", text))
 
-    def exported_types(self, version, args):
+    def exported_types(self, version, args, *options):
         text = scenario("elasticsearch", args, cluster={"version": version})
         with tempfile.TemporaryDirectory() as folder:
             Path(folder, "case.yaml").write_text(text)
-            line = [WAGGLE, "plugin", "info", "case.yaml", "--format", "json"]
+            line = [WAGGLE, "plugin", "info", "case.yaml", "--format", "json", *options]
             done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=True)
         return set(json.loads(done.stdout)["value_types"])
 
@@ -86,6 +86,40 @@ class Search(unittest.TestCase):
         ):
             self.assertEqual(self.exported_types(version, args), types, (version, args))
 
+    def test_zeebe_version_replaces_the_defaults_of_a_scenario(self):
+        enabled = {"includeEnabledRecords": True}
+        for own, other, args in (("8.10", "8.8", {}), ("8.6", "8.8", enabled), ("8.6", "8.10", {})):
+            types = self.exported_types(own, args, "--zeebe-version", other)
+            self.assertEqual(types, self.exported_types(other, args), (own, other))
+
+    def test_plugin_warns_about_arguments(self):
+        with tempfile.TemporaryDirectory() as folder:
+            Path(folder, "case.yaml").write_text(scenario("elasticsearch", {"aws": {}}))
+            line = [WAGGLE, "plugin", "info", "case.yaml"]
+            done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=True)
+        self.assertEqual(done.stderr.count("WG0141"), 1, done.stderr)
+
+    def test_warnings_do_not_hide_an_error(self):
+        args = {f"unheardOf{i}": i for i in range(30)} | {"bulk.size": 1}
+        with tempfile.TemporaryDirectory() as folder:
+            text = scenario("elasticsearch", args, cluster={"version": "8.8"})
+            Path(folder, "case.yaml").write_text(text)
+            line = [WAGGLE, "check", "case.yaml"]
+            done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=False)
+        self.assertRegex(done.stderr, r"(?s)error\[WG0107\].*14 more warnings are not shown")
+        self.assertNotIn("more errors", done.stderr)
+
+    def test_the_args_of_an_upgrade_are_adapted_too(self):
+        args = {"bulk": {"memory-limit": 100000}, "aws": {"enabled": False}}
+        for build in ({"args": args}, {"type": "elasticsearch"}):
+            step = {"at": "5s", "do": "upgrade", "exporter": "mine", "build": build}
+            text = scenario("elasticsearch", args, cluster={"version": "8.10"}, steps=[step])
+            with tempfile.TemporaryDirectory() as folder:
+                self.assertIn("passed", waggle("run", text, "--out", f"{folder}/out"))
+                copy = next(Path(folder).rglob("*.yaml")).read_text()
+            for key in ("memoryLimit", "optimizeModeEnabled"):
+                self.assertEqual(copy.count(key), 2, copy)
+
     def test_both_exporters_store_the_records_of_later_versions(self):
         for version in ("8.8", "8.10"):
             for kind in ("elasticsearch", "camunda"):
@@ -100,6 +134,7 @@ class Search(unittest.TestCase):
             ("elasticsearch", {"bulk": {"sise": 1}}, newest, 2, "did you mean `bulk.size`"),
             ("elasticsearch", {"includeEnabledRecords": True}, {}, 0, "later `cluster.version`"),
             ("camunda", {"createSchema": True, "create-schema": True}, {}, 2, "another spelling"),
+            ("elasticsearch", {"bulk.size": 1}, newest, 2, "use nested mappings"),
             ("rdbms", {}, newest, 2, "RDBMS exporter is not simulated"),
         ):
             with tempfile.TemporaryDirectory() as folder:

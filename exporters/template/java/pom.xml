@@ -9,6 +9,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- The API to compile against. `cluster.version` in scenario.yaml selects the one to run with. -->
     <zeebe.version>8.10.0</zeebe.version>
   </properties>
 

@@ -137,6 +137,13 @@ static uint32_t write_limit_of(const struct sim_judges *b, wg_node_id node,
     return is_later ? broker->write_limit.rate : 0;
 }
 
+/* From 8.8 a fresh partition begins with a batch of commands that the limit does not cover. */
+static bool is_initial_batch(const struct judge_entry *entry) {
+    const struct judge_record *first = &entry->records[0];
+    return first->position == 1 &&
+           (first->value_type == WG_VT_IDENTITY_SETUP || first->value_type == WG_VT_USAGE_METRIC);
+}
+
 /* A leaky bucket on the records' own timestamps: a slow disk may receive batches in bunches. */
 static void check_write_rate(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                              struct flow *flow, const struct judge_entry *entry) {
@@ -169,7 +176,7 @@ static void __attribute__((noinline)) check_batch(struct sim_judges *b, wg_node_
     struct flow *flow = flow_in(b, node, p, entry);
     judge_weigh(b, RULE_FLOW_CONTROL);
     check_appends(b, node, p, flow, entry);
-    if (write_limit_of(b, node, entry) != 0) {
+    if (write_limit_of(b, node, entry) != 0 && !is_initial_batch(entry)) {
         check_write_rate(b, node, p, flow, entry);
     }
     if (entry->records[0].record_type == WG_COMMAND && entry->records[0].request_id != UINT64_MAX &&

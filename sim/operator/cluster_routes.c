@@ -3,9 +3,10 @@
 
 #include <stdlib.h>
 
-void sim_cluster_change_begins(struct sim_cluster *c, uint64_t id) {
+void sim_cluster_change_begins(struct sim_cluster *c, struct sim_change change) {
     sim_cluster_change_ends(c); /* changes are carried out one after another */
-    c->operator->change.pending = (struct sim_change){id, sim_cluster_wall_ms(c), 0};
+    change.started_ms = sim_cluster_wall_ms(c);
+    c->operator->change.pending = change;
 }
 
 void sim_cluster_change_ends(struct sim_cluster *c) {
@@ -31,15 +32,43 @@ json_t *sim_topology_json(const struct sim_cluster *c) {
     return brokers;
 }
 
-static json_t *change_json(const struct sim_change *change) {
+static json_t *last_json(const struct sim_change *change) {
     if (change->id == 0) {
         return NULL;
     }
-    bool is_over = change->completed_ms != 0;
-    return json_pack("{sIsssoso*}", "id", (json_int_t)change->id, "status",
-                     is_over ? "COMPLETED" : "IN_PROGRESS", "startedAt",
+    return json_pack("{sIsssoso}", "id", (json_int_t)change->id, "status", "COMPLETED", "startedAt",
                      sim_json_instant(change->started_ms), "completedAt",
-                     is_over ? sim_json_instant(change->completed_ms) : NULL);
+                     sim_json_instant(change->completed_ms));
+}
+
+/* The `plannedChanges` of the response to that change of exporters. */
+static json_t *exporter_operations_json(const struct sim_cluster *c,
+                                        const struct sim_change *pending) {
+    struct wg_management_cluster cluster = {c->broker_count, c->partitions, c->partition_count};
+    struct wg_exporter_change change = {.kind = (enum wg_admin_kind)pending->kind,
+                                        .exporter = c->exporters[pending->exporter].id,
+                                        .status = WG_OK};
+    struct wg_json_out out = {NULL, 0, 0};
+    wg_management_change_answer(c->brokers[0]->node, &cluster, &change, &out);
+    out = (struct wg_json_out){sim_must_zeros(out.len + 1), out.len + 1, 0};
+    wg_management_change_answer(c->brokers[0]->node, &cluster, &change, &out);
+    json_t *plan = sim_must(json_loads(out.text, 0, NULL));
+    json_t *operations = json_incref(json_object_get(plan, "plannedChanges"));
+    json_decref(plan);
+    free(out.text);
+    return operations;
+}
+
+/* All operations count as pending until the whole change is over. */
+static json_t *pending_json(const struct sim_cluster *c) {
+    const struct sim_change *change = &c->operator->change.pending;
+    if (change->id == 0) {
+        return NULL;
+    }
+    json_t *operations =
+        sim_is_purging(c) ? sim_purge_operations_json(c) : exporter_operations_json(c, change);
+    return json_pack("{sIsss[]so}", "id", (json_int_t)change->id, "status", "IN_PROGRESS",
+                     "completed", "pending", operations);
 }
 
 void sim_route_cluster(struct sim_cluster *c, uint32_t step) {
@@ -51,8 +80,8 @@ void sim_route_cluster(struct sim_cluster *c, uint32_t step) {
     uint64_t newest = changes->pending.id != 0 ? changes->pending.id : changes->last.id;
     sim_respond(c, step, 200,
                 json_pack("{sIsoso*so*}", "version", (json_int_t)newest + 1, "brokers",
-                          sim_topology_json(c), "lastChange", change_json(&changes->last),
-                          "pendingChange", change_json(&changes->pending)));
+                          sim_topology_json(c), "lastChange", last_json(&changes->last),
+                          "pendingChange", pending_json(c)));
 }
 
 bool sim_broker_is_ready(const struct sim_broker *broker) {

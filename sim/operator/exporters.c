@@ -164,8 +164,10 @@ bool sim_exporter_changes_request(struct sim_cluster *c, uint32_t kind, int32_t 
     return true;
 }
 
-static uint64_t accepted_id(const struct sim_cluster *c) {
-    return wg_node_last_change(c->brokers[0]->node) + c->operator->change.id_offset;
+static void note_accepted(struct sim_cluster *c, const struct change *change) {
+    uint64_t id = wg_node_last_change(c->brokers[0]->node) + c->operator->change.id_offset;
+    sim_cluster_change_begins(
+        c, (struct sim_change){.id = id, .kind = change->kind, .exporter = change->exporter});
 }
 
 /* Broker 0 carries out one change at a time. So one that it had accepted before is done; this one
@@ -186,7 +188,7 @@ static void direct_replied(struct sim_cluster *c, uint64_t request, uint32_t sta
         o->changes[0].step = SIM_NO_STEP; /* who asked has his answer, also if it gets lost again */
         o->accepted = true;
         o->request = 0;
-        sim_cluster_change_begins(c, accepted_id(c));
+        note_accepted(c, &change);
         look_later(c);
     }
     sim_api_changed(c, change.step, status);
@@ -209,7 +211,7 @@ void sim_exporter_changes_replied(struct sim_cluster *c, uint64_t request, uint3
     }
     if (status == WG_OK) {
         o->accepted = true;
-        sim_cluster_change_begins(c, accepted_id(c));
+        note_accepted(c, change);
         c->felt.admin[change->kind]++;
     } else if (status == WG_INVALID || status == WG_NOT_FOUND || status == WG_EXISTS) {
         next(c); /* nobody can do that: asking again would not help */

@@ -100,8 +100,13 @@ static wg_time duration_of(const json_t *value) {
         if (text == NULL || strncmp(text, "PT", 2) != 0) {
             return -1;
         }
+        size_t digits = strspn(text + 2, "0123456789.");
         number = strtod(text + 2, &unit);
-        number *= strcmp(unit, "S") == 0 ? 1 : strcmp(unit, "M") == 0 ? 60 : -1;
+        bool is_minutes = strcmp(unit, "M") == 0;
+        if (digits == 0 || unit != text + 2 + digits || (!is_minutes && strcmp(unit, "S") != 0)) {
+            return -1;
+        }
+        number *= is_minutes ? 60 : 1;
     }
     return number >= 0 && number <= 30 * 60 ? (wg_time)(number * 1000 + 0.5) * WG_MS : -1;
 }

@@ -11,6 +11,8 @@
 /* The last change of the cluster's configuration, as GET /cluster shows it. */
 struct sim_change {
     uint64_t id; /* 0 = none */
+    uint32_t kind; /* of a change of exporters: enum wg_admin_kind */
+    int32_t exporter;
     int64_t started_ms, completed_ms;
 };
 struct sim_cluster_changes {
@@ -111,7 +113,7 @@ void sim_respond_message(struct sim_cluster *c, uint32_t step, uint32_t status, 
 json_t *sim_json_instant(int64_t epoch_ms);
 
 /* --- cluster_routes.c: /cluster and /health --------------------------------------------------- */
-void sim_cluster_change_begins(struct sim_cluster *c, uint64_t id);
+void sim_cluster_change_begins(struct sim_cluster *c, struct sim_change change);
 void sim_cluster_change_ends(struct sim_cluster *c);
 /* The brokers and their partitions; broker 0 runs, or a purge is in progress. */
 json_t *sim_topology_json(const struct sim_cluster *c);
@@ -144,6 +146,7 @@ bool sim_upgrade_waits(const struct sim_cluster *c, char *text, size_t size);
 /* --- purge.c: deleting all data --------------------------------------------------------------- */
 /* POST /cluster/purge, or the step `purge`. */
 void sim_route_purge(struct sim_cluster *c, uint32_t step);
+json_t *sim_purge_operations_json(const struct sim_cluster *c);
 static inline bool sim_is_purging(const struct sim_cluster *c) {
     return c->operator->purge.phase != SIM_NO_PURGE;
 }

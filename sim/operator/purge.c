@@ -134,28 +134,42 @@ void sim_operator_look_at_purge(struct sim_cluster *c) {
 
 /* --- the request ------------------------------------------------------------------------------ */
 
-static void plan_for_replicas(const struct sim_cluster *c, const char *operation, json_t *plan) {
+static void plan_for_replicas(const struct sim_cluster *c, bool leaving, json_t *plan) {
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         const struct wg_partition_options *partition = &c->partitions[p - 1];
         for (uint32_t m = 0; m < partition->member_count; m++) {
-            const char *name = operation != NULL ? operation
-                               : m == 0          ? "PARTITION_BOOTSTRAP"
-                                                 : "PARTITION_JOIN";
-            json_array_append_new(plan,
-                                  json_pack("{sssisi}", "operation", name, "brokerId",
-                                            (int)partition->members[m], "partitionId", (int)p));
+            const char *name = leaving  ? "PARTITION_LEAVE"
+                               : m == 0 ? "PARTITION_BOOTSTRAP"
+                                        : "PARTITION_JOIN";
+            json_t *priority = leaving ? NULL : json_integer(partition->priorities[m]);
+            json_array_append_new(plan, json_pack("{sssisiso*s[]}", "operation", name, "brokerId",
+                                                  (int)partition->members[m], "partitionId",
+                                                  (int)p, "priority", priority, "brokers"));
         }
     }
 }
 
-static json_t *plan_json(const struct sim_cluster *c, uint64_t id) {
+json_t *sim_purge_operations_json(const struct sim_cluster *c) {
     json_t *plan = json_array();
-    plan_for_replicas(c, "PARTITION_LEAVE", plan);
-    json_array_append_new(plan, json_pack("{sssi}", "operation", "DELETE_HISTORY", "brokerId", 0));
-    plan_for_replicas(c, NULL, plan);
+    plan_for_replicas(c, true, plan);
+    json_array_append_new(plan, json_pack("{sss[]}", "operation", "DELETE_HISTORY", "brokers"));
+    plan_for_replicas(c, false, plan);
+    return plan;
+}
+
+static json_t *plan_json(const struct sim_cluster *c, uint64_t id) {
     return json_pack("{sIsososo}", "changeId", (json_int_t)id, "currentTopology",
-                     sim_topology_json(c), "plannedChanges", plan, "expectedTopology",
-                     sim_topology_json(c));
+                     sim_topology_json(c), "plannedChanges", sim_purge_operations_json(c),
+                     "expectedTopology", sim_topology_json(c));
+}
+
+/* Camunda's page on purging spells the parameter with a hyphen, unlike its other pages. */
+static bool read_dry_run(const char *request, bool *ret_dry_run) {
+    bool usual = false, hyphenated = false;
+    bool valid = wg_query_boolean(request, "dryRun", &usual) &&
+                 wg_query_boolean(request, "dry-run", &hyphenated);
+    *ret_dry_run = usual || hyphenated;
+    return valid;
 }
 
 static void begin(struct sim_cluster *c, uint64_t id) {
@@ -164,7 +178,7 @@ static void begin(struct sim_cluster *c, uint64_t id) {
     purge->topology = sim_topology_json(c);
     purge->phase = SIM_PURGE_WAITS;
     c->operator->change.id_offset = id;
-    sim_cluster_change_begins(c, id);
+    sim_cluster_change_begins(c, (struct sim_change){.id = id});
     sim_cluster_push(c, c->now, SIM_ITEM_PURGE, 0, 0, NULL);
 }
 
@@ -173,7 +187,7 @@ void sim_route_purge(struct sim_cluster *c, uint32_t step) {
     const char *unpurgeable = sim_step_unpurgeable_exporter(c->scenario);
     uint64_t id = c->operator->change.last.id + 1;
     bool dry_run = false;
-    if (request != NULL && !wg_query_boolean(request, "dryRun", &dry_run)) {
+    if (request != NULL && !read_dry_run(request, &dry_run)) {
         sim_respond_message(c, step, 400, "`dryRun` must be true or false");
     } else if (!sim_gateway_traits(c)->purge) {
         sim_respond(c, step, 404, NULL); /* the upgrade has not reached broker 0 yet */

@@ -18,6 +18,15 @@ target_include_directories(fixture_context PRIVATE ${PROJECT_SOURCE_DIR}/engine/
 set_target_properties(fixture_context PROPERTIES
                       LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/fixtures
                       INTERPROCEDURAL_OPTIMIZATION OFF)
+# Two builds of one exporter, for the upgrades of tests/integration/operations.py.
+foreach(format one two)
+  add_library(fixture_format_${format} MODULE fixtures/format.c)
+  target_include_directories(fixture_format_${format} PRIVATE ${PROJECT_SOURCE_DIR}/engine/include)
+  target_compile_definitions(fixture_format_${format} PRIVATE FORMAT="${format}")
+  set_target_properties(fixture_format_${format} PROPERTIES
+                        LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/fixtures
+                        INTERPROCEDURAL_OPTIMIZATION OFF)
+endforeach()
 set(exporters ${PROJECT_SOURCE_DIR}/exporters)
 add_library(fixture_recorder MODULE fixtures/recorder_entry.c ${exporters}/recorder/recorder.c
             ${exporters}/common/args.c ${exporters}/common/names.c ${exporters}/common/bulk.c

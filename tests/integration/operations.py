@@ -13,6 +13,7 @@ from pathlib import Path
 from one_run import cases
 
 WAGGLE = str(Path(sys.argv[1]).resolve())
+FIXTURES = Path(WAGGLE).parent / "tests/conformance/fixtures"
 STORE = {"store": "simulated"}
 
 # Stores its metadata in the format that its first argument names, and reads those that follow.
@@ -313,6 +314,33 @@ class Api(Case):
         )
         self.assertEqual((changed["enabled"], restarted["enabled"]), (True, False))
 
+    def test_a_low_write_limit_does_not_count_the_first_commands_of_a_partition(self):
+        cluster = {"partitions": 2, "flowControl": {"write": {"enabled": True, "limit": 20}}}
+        run = self.run_one(scenario("8.8", until="3s", cluster=cluster))
+        self.assertEqual(run["violations"], [])
+
+    def test_malformed_durations_are_rejected(self):
+        texts = ("PT", "PTS", "PT0X", "PT-5X", "PT0x10S", "PT1.2.3S", "PT31M", "PT1.5M")
+        calls = [f'POST /flowControl {{"write":{{"rampUp":"{text}"}}}}' for text in texts]
+        *bad, good = self.ask("8.8", *calls)
+        self.assertEqual({status for status, _ in bad}, {400})
+        self.assertEqual(good[1]["1"]["writeRateLimit"]["rampUp"], 90)
+
+    def test_a_pending_change_lists_its_operations(self):
+        steps = requests("POST /exporters/r/disable")
+        steps.append({"at": "2200ms", "do": "request", "request": "GET /cluster"})
+        (_, plan), (_, cluster) = self.responses(scenario("8.8", steps))
+        self.assertEqual(len(plan["plannedChanges"]), 3)
+        self.assertEqual(
+            cluster["pendingChange"],
+            {
+                "id": plan["changeId"],
+                "status": "IN_PROGRESS",
+                "completed": [],
+                "pending": plan["plannedChanges"],
+            },
+        )
+
     def test_health_and_cluster_while_broker_0_is_down(self):
         kill = {"at": "3500ms", "fault": "broker.kill", "target": {"broker": 0}, "for": "5s"}
         got = self.ask("8.8", *["GET /health", "GET /cluster"] * 2, faults=[kill])
@@ -384,6 +412,25 @@ class Upgrade(Case):
         self.assertEqual((first["invariant"], first["blame"]), ("exporter-upgrade", "plugin"))
         self.assertIn("the metadata that its predecessor stored (`one`)", first["message"])
 
+    def shared_object(self, args, verdict="passed"):
+        old, new = (str(FIXTURES / f"libfixture_format_{name}.so") for name in ("one", "two"))
+        build = {"path": new, "args": args}
+        steps = [{"at": "15s", "do": "upgrade", "exporter": "c", "build": build}]
+        exporters = [{"id": "c", "path": old}]
+        return self.run_one(
+            scenario("8.8", steps, until="70s", rate="10/m", exporters=exporters), verdict
+        )
+
+    def test_a_shared_object_that_reads_old_metadata_passes(self):
+        run = self.shared_object({"readsAnyFormat": True})
+        self.assertEqual(run.get("not_checked", []), [])
+        self.assertIn("read old metadata", json.dumps(run["logs"]))
+
+    def test_a_shared_object_that_cannot_read_old_metadata_fails(self):
+        first = self.shared_object({}, "failed")["violations"][0]
+        self.assertEqual((first["invariant"], first["blame"]), ("exporter-upgrade", "plugin"))
+        self.assertIn("the metadata that its predecessor stored (`one`)", first["message"])
+
     def test_a_crash_on_old_metadata_says_so(self):
         first = self.counter(["one"], ["crashes"], verdict="failed")["violations"][0]
         self.assertEqual(first["invariant"], "plugin-crash")
@@ -439,10 +486,26 @@ class Purge(Case):
         disabled, purged, enabled = (got[i][1]["changeId"] for i in (0, 4, 11))
         self.assertTrue(disabled < purged < enabled)
         self.assertEqual(got[6][1]["pendingChange"]["id"], purged)
+        self.assertEqual(got[6][1]["pendingChange"]["pending"], got[4][1]["plannedChanges"])
         self.assertEqual(got[8][1]["lastChange"]["id"], purged)
         before, after = (got[i][1]["1"]["processedPosition"] for i in (2, 9))
         self.assertLess(after, before / 4)
         self.assertEqual([entry["status"] for entry in got[10][1]], ["ENABLED", "DISABLED"])
+
+    def test_the_dry_run_of_the_documentation_only_shows_the_plan(self):
+        steps = requests("POST /cluster/purge?dry-run=true") + requests("GET /cluster", start=9)
+        one = {"brokers": 1, "replicationFactor": 1}
+        (status, plan), (_, cluster) = self.responses(scenario("8.8", steps, cluster=one))
+        self.assertEqual((status, list(cluster)), (202, ["version", "brokers"]))
+        replica = {"brokerId": 0, "partitionId": 1, "brokers": []}
+        self.assertEqual(
+            plan["plannedChanges"],
+            [
+                {"operation": "PARTITION_LEAVE", **replica},
+                {"operation": "DELETE_HISTORY", "brokers": []},
+                {"operation": "PARTITION_BOOTSTRAP", "priority": 1, **replica},
+            ],
+        )
 
     def purge_files(self, mode, verdict="passed"):
         (self.folder / "files.py").write_text(FILES, encoding="utf-8")

@@ -129,6 +129,33 @@ def an_upgrade_brings_the_next_api():
     assert any(not note.startswith(("open", "close")) for note in run.stored("notes"))
 
 
+def jar_with_format(name):
+    """A build of Format.java that stores this metadata."""
+    source, folder = new_folder() / "Format.java", new_folder() / "classes"
+    text = (HERE / "java/api/Format.java").read_text(encoding="utf-8")
+    source.write_text(text.replace('FORMAT = "one"', f'FORMAT = "{name}"'), encoding="utf-8")
+    javac(host("8.10"), folder, source)
+    return pack(folder)
+
+
+@case
+def a_new_jar_must_read_the_metadata_of_its_predecessor():
+    exporter = {"id": "mine", "className": "api.Format", "jarPath": jar_with_format("one")}
+    new = jar_with_format("two")
+
+    def upgraded(**args):
+        build = {"jarPath": new, "args": args}
+        steps = [{"at": "15s", "do": "upgrade", "exporter": "mine", "build": build}]
+        workload = [{"process": "one-task", "rate": "10/m", "until": "70s"}]
+        keys = {"cluster": {"version": "8.8"}, "workload": workload, "verify": "brief"}
+        return Run(scenario(exporter, steps=steps, **keys), "--shrink", "off")
+
+    run = upgraded(readsAnyFormat=True).passes()
+    assert "exporter-upgrade" not in str(run.result.get("not_checked")), run
+    assert "read old metadata" in str(run.result["logs"]), run
+    upgraded().finds("exporter-upgrade", "the metadata that its predecessor stored (`one`)")
+
+
 @case
 def a_class_for_a_newer_java_is_named():
     folder = shutil.copytree(classes()[0], new_folder() / "classes")

@@ -126,6 +126,32 @@ static int32_t close_exporter(void *instance) {
     return WG_EXPORTER_OK;
 }
 
+/* A deleted document keeps its version for a minute, and would reject the lower positions of the
+ * new log. So the index is made anew; its archives, whose names begin alike, are only emptied. */
+static bool purge_family(struct camunda *self, enum camunda_family family) {
+    struct search_client *client = &self->client;
+    const char *name = self->indices.names[family];
+    client_begin(client, "DELETE", "/%s", name);
+    bool good = client_send(client) || client->status == 404;
+    if (good) {
+        camunda_begin_index(&self->indices, &self->options, client, family, TEXT_NONE);
+        good = schema_send(client);
+    }
+    if (!good) {
+        client_log(client, CLIENT_ERROR, "the index was not replaced");
+    }
+    return good && client_delete_documents(client, name);
+}
+
+static int32_t purge(void *instance) {
+    for (enum camunda_family family = 0; family < CAMUNDA_FAMILIES; family++) {
+        if (!purge_family(instance, family)) {
+            return WG_EXPORTER_RETRY;
+        }
+    }
+    return WG_EXPORTER_OK;
+}
+
 const struct wg_exporter_plugin *wg_camunda_exporter(uint32_t host_abi_major,
                                                      uint32_t host_abi_minor) {
     static const struct wg_exporter_plugin plugin = {.struct_size = sizeof plugin,
@@ -139,6 +165,7 @@ const struct wg_exporter_plugin *wg_camunda_exporter(uint32_t host_abi_major,
                                                      .open = open_exporter,
                                                      .export_record = export_record,
                                                      .on_timer = on_timer,
-                                                     .close = close_exporter};
+                                                     .close = close_exporter,
+                                                     .purge = purge};
     return host_abi_major == WG_EXPORTER_ABI_MAJOR && host_abi_minor >= 4 ? &plugin : NULL;
 }

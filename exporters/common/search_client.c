@@ -149,3 +149,17 @@ bool client_answer_is_complete(struct search_client *client) {
     }
     return true;
 }
+
+bool client_delete_documents(struct search_client *client, const char *start) {
+    client_begin(client, "POST", "/%s*/_refresh", start); /* or the query misses recent writes */
+    bool good = client_send(client) && client_answer_is_complete(client);
+    if (good) {
+        text_add(client_begin(client, "POST", "/%s*/_delete_by_query?refresh=true", start),
+                 "{\"query\":{\"match_all\":{}}}");
+        good = client_send(client) && client_answer_is_complete(client);
+    }
+    if (!good) {
+        client_log(client, CLIENT_ERROR, "the documents were not deleted");
+    }
+    return good;
+}

@@ -38,6 +38,9 @@ bool client_take(struct search_client *client, uint32_t timer);
 /* Sends without waiting; the timer comes when client_take has the answer. */
 bool client_start(struct search_client *client, uint32_t timer);
 
+/* The work of a purge: deletes all documents of the indices whose names begin with `start`. */
+bool client_delete_documents(struct search_client *client, const char *start);
+
 /* Whether the last answer was that error. */
 bool client_was_refused(const struct search_client *client, const char *type);
 /* Whether all shards and documents took part in the last answer, whose status does not tell. */

@@ -216,6 +216,13 @@ static int32_t on_timer(void *instance, uint32_t timer) {
     return WG_EXPORTER_OK;
 }
 
+static int32_t purge(void *instance) {
+    struct elasticsearch *self = instance;
+    char start[SCHEMA_NAME_BYTES + 1];
+    snprintf(start, sizeof start, "%s_", self->options.prefix);
+    return client_delete_documents(&self->client, start) ? WG_EXPORTER_OK : WG_EXPORTER_RETRY;
+}
+
 const struct wg_exporter_plugin *wg_elasticsearch_exporter(uint32_t host_abi_major,
                                                            uint32_t host_abi_minor) {
     static const struct wg_exporter_plugin plugin = {.struct_size = sizeof plugin,
@@ -229,6 +236,7 @@ const struct wg_exporter_plugin *wg_elasticsearch_exporter(uint32_t host_abi_maj
                                                      .open = open_exporter,
                                                      .export_record = export_record,
                                                      .on_timer = on_timer,
-                                                     .close = flush_what_waits};
+                                                     .close = flush_what_waits,
+                                                     .purge = purge};
     return host_abi_major == WG_EXPORTER_ABI_MAJOR && host_abi_minor >= 4 ? &plugin : NULL;
 }

@@ -85,6 +85,11 @@ static int32_t configure(void *instance) {
     return result == WG_EXPORTER_OK ? make_name(ndjson) : result;
 }
 
+static int32_t purge(void *instance) {
+    struct ndjson *ndjson = instance;
+    return ndjson->bulk.host->sink_clear(ndjson->bulk.ctx);
+}
+
 const struct wg_exporter_plugin *wg_ndjson_exporter(uint32_t host_abi_major,
                                                     uint32_t host_abi_minor) {
     static const struct wg_exporter_plugin plugin = {.struct_size = sizeof plugin,
@@ -98,7 +103,8 @@ const struct wg_exporter_plugin *wg_ndjson_exporter(uint32_t host_abi_major,
                                                      .open = bulk_exporter_open,
                                                      .export_record = bulk_exporter_export,
                                                      .on_timer = bulk_exporter_timer,
-                                                     .close = bulk_exporter_close};
+                                                     .close = bulk_exporter_close,
+                                                     .purge = purge};
     (void)host_abi_minor;
     return host_abi_major == WG_EXPORTER_ABI_MAJOR ? &plugin : NULL;
 }

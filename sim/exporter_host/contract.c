@@ -6,6 +6,7 @@
 #include "sim/base/capabilities.h"
 #include "sim/base/text.h"
 #include "sim/exporter_host/plugin_internal.h"
+#include "sim/services/services.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -194,7 +195,14 @@ int32_t sim_contract_request_replay(struct wg_exporter_ctx *ctx, int64_t positio
 }
 
 int32_t sim_contract_sink_clear(struct wg_exporter_ctx *ctx) {
-    bool is_cleared = sim_plugin_allowed(ctx, SIM_IN_PURGE, "sink_clear") &&
-                      sim_sink_delete_all(ctx->session.sink);
-    return is_cleared ? WG_EXPORTER_OK : WG_EXPORTER_RETRY;
+    const struct sim_plugin_port_options *options = &ctx->port->options;
+    if (!sim_plugin_allowed(ctx, SIM_IN_PURGE, "sink_clear") ||
+        !sim_sink_delete_all(ctx->session.sink)) {
+        return WG_EXPORTER_RETRY;
+    }
+    if (options->exporters[ctx->exporter].sink != SIM_SINK_OWN) {
+        sim_services_clear(options->services, ctx->exporter);
+    }
+    sim_plugin_files_delete(sim_sink_files(ctx->session.sink), options->output_dir);
+    return WG_EXPORTER_OK;
 }

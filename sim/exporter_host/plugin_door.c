@@ -118,7 +118,7 @@ static void serve_live(struct wg_exporter_ctx *ctx, struct http_door *server) {
     const struct http_request *came;
     sim_silence_watch(ctx);
     while (!ctx->wait.is_cut_off && (came = http_door_next(server, 0)) != NULL) {
-        if ((ctx->phase & SIM_IN_RUNNING) != 0) {
+        if ((ctx->phase & (SIM_IN_RUNNING | SIM_IN_PURGE)) != 0) {
             pass_on(ctx, server, came);
         } else {
             http_door_answer(server, 503,

@@ -86,6 +86,8 @@ static int open_below(const char *dir, const char *name) {
 static bool write_out(struct sim_plugin_file *file, const char *dir) {
     if (file->fd < 0) {
         file->fd = open_below(dir, file->name);
+        text_put(sim_sink_files(file->session.sink),
+                 (text_view){file->name, strlen(file->name) + 1});
     }
     size_t done = 0;
     while (file->fd >= 0 && done < file->unsynced.len) {
@@ -128,4 +130,15 @@ void sim_plugin_files_free(struct sim_plugin_file **list) {
         free(file->name);
         free(file);
     }
+}
+
+void sim_plugin_files_delete(struct text *names, const char *dir) {
+    for (size_t at = 0; at < names->len; at += strlen(names->ptr + at) + 1) {
+        char *path = cli_text("%s/%s", dir, names->ptr + at);
+        if (unlink(path) != 0 && errno != ENOENT) {
+            fprintf(stderr, "cannot delete %s: %s\n", path, strerror(errno));
+        }
+        free(path);
+    }
+    names->len = 0;
 }

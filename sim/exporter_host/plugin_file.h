@@ -25,5 +25,7 @@ bool sim_plugin_file_append(struct sim_plugin_file *file, const char *dir, wg_ti
 bool sim_plugin_file_sync(struct sim_plugin_file *file, const char *dir, wg_time now,
                           wg_time *spent);
 void sim_plugin_files_free(struct sim_plugin_file **list);
+/* Deletes the files of sim_sink_files. No instance may have one of them open. */
+void sim_plugin_files_delete(struct text *names, const char *dir);
 
 #endif

@@ -166,7 +166,15 @@ static void send_off(struct errand *errand, struct sim_http_request request) {
 
 /* false: the broker has died meanwhile. */
 static bool send_and_wait(struct wg_exporter_ctx *ctx, struct sim_http_request request) {
-    send_off(&state_of(ctx)->blocking, request);
+    struct errand *errand = &state_of(ctx)->blocking;
+    if (ctx->phase == SIM_IN_PURGE) {
+        strip_door(request.url, sim_door_of(ctx)->url);
+        sim_http_response_done(&errand->response);
+        errand->response =
+            sim_exchange_for_purge(ctx->port->options.services, ctx->exporter, request);
+        return true;
+    }
+    send_off(errand, request);
     sim_wait_until(ctx, ctx->now + ctx->spent + request.timeout);
     return !ctx->wait.is_cut_off;
 }
@@ -193,7 +201,7 @@ static bool prepare(struct wg_exporter_http_response *response) {
 static int32_t admit(struct wg_exporter_ctx *ctx, struct wg_exporter_http_response *response,
                      const char *function) {
     bool has_room = prepare(response);
-    if (!sim_plugin_allowed(ctx, SIM_IN_RUNNING, function)) {
+    if (!sim_plugin_allowed(ctx, SIM_IN_RUNNING | SIM_IN_PURGE, function)) {
         sim_wait_ask_in_vain(ctx);
         return WG_EXPORTER_RETRY;
     }
@@ -349,7 +357,7 @@ static struct sim_http_request request_of_puts(const struct sim_plugin_http *htt
 }
 
 int32_t sim_plugin_http_flush(struct wg_exporter_ctx *ctx) {
-    if (!sim_plugin_allowed(ctx, SIM_IN_RUNNING, "sink_flush")) {
+    if (!sim_plugin_allowed(ctx, SIM_IN_RUNNING | SIM_IN_PURGE, "sink_flush")) {
         sim_wait_ask_in_vain(ctx);
         return WG_EXPORTER_RETRY;
     }

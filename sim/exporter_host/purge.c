@@ -2,6 +2,7 @@
 #include "sim/exporter_host/purge.h"
 
 #include "sim/exporter_host/plugin_internal.h"
+#include "sim/services/services.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -27,10 +28,20 @@ static void tell(const struct purge *purge, enum sim_contract_event event, uint6
     purge->port->options.fact(purge->port->options.ctx, &fact);
 }
 
+static bool is_simulated(const struct purge *purge) {
+    const struct sim_plugin_port_options *options = &purge->port->options;
+    return options->exporters[purge->exporter].sink == SIM_SINK_OWN ||
+           sim_services_can_purge(options->services, purge->exporter);
+}
+
 /* A lower bound: of the simulated sink, only the last record of each partition is known. */
 static uint64_t count_records(const struct purge *purge) {
+    const struct sim_plugin_port_options *options = &purge->port->options;
     uint64_t count = sim_plugin_count_contents(purge->port, purge->exporter);
-    for (wg_partition_id p = 1; p <= purge->port->options.partition_count; p++) {
+    if (options->exporters[purge->exporter].sink != SIM_SINK_OWN) {
+        return count + sim_services_count(options->services, purge->exporter);
+    }
+    for (wg_partition_id p = 1; p <= options->partition_count; p++) {
         count += sim_plugin_port_stored(purge->port, purge->exporter, p) != WG_POSITION_NONE;
     }
     return count;
@@ -44,7 +55,7 @@ static enum sim_purge_outcome purge_once(struct purge *purge) {
     bool is_configured = sim_plugin_trial_configure(ctx) == WG_EXPORTER_OK;
     if (is_configured && (ctx->contract.offered & WG_EXPORTER_CAN_PURGE) == 0) {
         outcome = SIM_PURGE_NOT_OFFERED;
-    } else if (is_configured && ctx->port->options.exporters[ctx->exporter].sink != SIM_SINK_OWN) {
+    } else if (is_configured && !is_simulated(purge)) {
         outcome = SIM_PURGE_NOT_SIMULATED;
     } else if (is_configured) {
         ctx->phase = SIM_IN_PURGE;
@@ -69,7 +80,7 @@ enum sim_purge_outcome sim_plugin_purge(struct sim_plugin_port *port, wg_node_id
     if (broker->plugins[exporter] == NULL) {
         return SIM_PURGE_NOT_OFFERED;
     }
-    uint64_t before = count_records(&purge);
+    uint64_t before = is_simulated(&purge) ? count_records(&purge) : 0;
     for (uint64_t round = 0; round < 2; round++) {
         enum sim_purge_outcome outcome = purge_once(&purge);
         if (outcome == SIM_PURGE_FAILED) {
@@ -101,7 +112,7 @@ const char *sim_purge_excuse(enum sim_purge_outcome outcome) {
     case SIM_PURGE_NOT_OFFERED:
         return "the exporter does not implement purge";
     case SIM_PURGE_NOT_SIMULATED:
-        return "purge is not simulated for exporters with sink.service or sink.url";
+        return "purge is not simulated with sink.url, a ring or a receiver";
     default:
         return NULL;
     }

@@ -13,7 +13,7 @@ enum sim_purge_outcome {
     /* purge was not called: */
     SIM_PURGE_NOT_IN_VERSION,
     SIM_PURGE_NOT_OFFERED,  /* by the exporter, or this process does not have the exporter */
-    SIM_PURGE_NOT_SIMULATED /* its sink is reached through the host's HTTP client */
+    SIM_PURGE_NOT_SIMULATED /* its sink is a real URL, a ring or a receiver */
 };
 
 /* Runs in the broker process `process`, which is up, and takes no virtual time. The purge is made

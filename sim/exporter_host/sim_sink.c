@@ -8,6 +8,7 @@
 #include "sim/exporter_host/sim_sink.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "waggle/base/hash.h"
 
 #include <stdlib.h>
@@ -22,6 +23,7 @@ struct sim_sink {
     struct sim_sink_counters counters;
     wg_position *stored; /* by partition - 1 */
     uint32_t partitions; /* that it has heard of */
+    struct text files;
 };
 
 struct sim_sink *sim_sink_new(const struct sim_sink_options *options) {
@@ -33,6 +35,7 @@ struct sim_sink *sim_sink_new(const struct sim_sink_options *options) {
 
 void sim_sink_free(struct sim_sink *sink) {
     free(sink->stored);
+    text_free(&sink->files);
     free(sink);
 }
 
@@ -50,6 +53,8 @@ void sim_sink_note_stored(struct sim_sink *sink, wg_partition_id partition, wg_p
     }
     sink->stored[partition - 1] = position;
 }
+
+struct text *sim_sink_files(struct sim_sink *sink) { return &sink->files; }
 
 bool sim_sink_delete_all(struct sim_sink *sink) {
     sink->counters.refusals += sink->down;

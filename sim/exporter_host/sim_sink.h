@@ -29,6 +29,8 @@ bool sim_sink_admits(struct sim_sink *sink, wg_time *ret_delay);
 wg_position sim_sink_stored(const struct sim_sink *sink, wg_partition_id partition);
 void sim_sink_note_stored(struct sim_sink *sink, wg_partition_id partition, wg_position position);
 
+/* The names of the output files that hold its documents, each followed by a NUL. */
+struct text *sim_sink_files(struct sim_sink *sink);
 /* Deletes all documents. false: the sink is away. */
 bool sim_sink_delete_all(struct sim_sink *sink);
 

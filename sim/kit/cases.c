@@ -46,9 +46,13 @@ char *kit_case_unused(const struct kit_case *test, const struct kit_target *targ
         return cli_text("Zeebe %s has no %s; --zeebe-version %s tests it",
                         kit_target_version(target), name, sim_contract_since(test->capability));
     }
-    return (test->capability & DECLARED & ~target->traits.capabilities) != 0
-               ? cli_text("the exporter does not use %s", name)
-               : NULL;
+    if ((test->capability & DECLARED & ~target->traits.capabilities) == 0) {
+        return NULL;
+    }
+    return cli_text("the exporter does not use %s%s", name,
+                    test->capability == WG_EXPORTER_CAN_PURGE
+                        ? ": what it has stored outlives a cluster purge, and positions then recur"
+                        : "");
 }
 
 bool kit_case_fits(const struct kit_case *test, const struct kit_target *target) {

@@ -7,6 +7,7 @@
 
 #include "sim/exporter_host/purge.h"
 #include "sim/faults/active.h"
+#include "sim/services/services.h"
 #include "sim/spec/step_table.h"
 #include "waggle/query_boolean.h"
 
@@ -41,7 +42,8 @@ static bool stop_brokers(struct sim_cluster *c) {
         sim_broker_stop(broker);
         all_down = all_down && broker->node == NULL;
     }
-    return all_down;
+    /* A request that is still on its way would store old records after the purge. */
+    return all_down && (c->services == NULL || !sim_services_are_busy(c->services));
 }
 
 static void start_brokers(struct sim_cluster *c) {
@@ -84,6 +86,9 @@ static void tell_emptied(struct sim_cluster *c, uint32_t exporter) {
 
 static void delete_data(struct sim_cluster *c) {
     uint32_t emptied = purge_sinks(c);
+    if (c->services != NULL) {
+        sim_services_purged(c->services);
+    }
     sim_schedule_breaks_off(c);
     sim_listeners_hear_all(c);
     c->restoring = true; /* the checkers learn of the empty disks all at once */
@@ -193,8 +198,8 @@ void sim_route_purge(struct sim_cluster *c, uint32_t step) {
         sim_respond(c, step, 404, NULL); /* the upgrade has not reached broker 0 yet */
     } else if (unpurgeable != NULL) {
         sim_respond_message(c, step, 501,
-                            "Waggle does not simulate a purge with sink.service or sink.url, which "
-                            "exporter %s has",
+                            "Waggle does not simulate a purge with sink.url, a ring or a receiver, "
+                            "which exporter %s has",
                             unpurgeable);
     } else if (sim_exporter_change_is_pending(c)) {
         sim_respond_message(c, step, 409, "Another change is in progress");

@@ -50,12 +50,12 @@ void sim_phases_run(struct sim_cluster *c) {
         sim_plugins_check_sinks(c);
     }
     if (!c->failed_start) {
+        enter(c, SIM_PHASE_END); /* the services check their contents, before any purge */
         sim_contract_checks_finish(c);
     }
     if (c->failed_start) {
         return;
     }
-    enter(c, SIM_PHASE_END);
     sim_judges_finish(c->judges, c->now);
     if (c->scenario->checks_leaks != 0) {
         sim_sanitizer_judge(c);

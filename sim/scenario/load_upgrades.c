@@ -181,8 +181,8 @@ static void check_available(struct sim_loader *loader, const struct sim_yaml_nod
         sim_diagnostic_help(entry, "set `version: \"8.8\"` or later under `cluster`");
     } else if (purges && sim_step_unpurgeable_exporter(scenario) != NULL) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
-                       "`purge` is not simulated with `sink.service` or `sink.url`, which exporter "
-                       "`%s` has",
+                       "`purge` is not simulated with `sink.url`, a ring or a receiver, which "
+                       "exporter `%s` has",
                        sim_step_unpurgeable_exporter(scenario));
     }
 }

@@ -271,7 +271,8 @@ static void ask_service(struct sim_exchange *x, struct sim_service_answer *answe
                                           .positions = x->request.positions,
                                           .position_count = x->request.position_count,
                                           .document_bytes = x->request.document_bytes,
-                                          .records_path = x->service->options->records_path};
+                                          .records_path = x->service->options->records_path,
+                                          .is_purge = x->service->all->is_purging};
     struct text decoded = {0};
     if (sim_content_decode(&request, x->service->options->max_request_bytes, &decoded, answer)) {
         x->service->type->serve(x->service->self, &request, answer);
@@ -449,16 +450,32 @@ struct sim_exchange *sim_exchange_begin(struct sim_services *services,
 
 void sim_exchange_leave(struct sim_exchange *exchange) { exchange->caller.ended = NULL; }
 
+static void free_request(struct sim_http_request *request) {
+    free(request->method);
+    free(request->url);
+    free(request->headers);
+    free(request->user);
+    free(request->password);
+    free(request->body);
+    free(request->positions);
+    free(request->document_bytes);
+}
+
+struct sim_http_response sim_exchange_for_purge(struct sim_services *services, uint32_t exporter,
+                                                struct sim_http_request request) {
+    struct sim_exchange x = {.service = sim_service_of(services, exporter),
+                             .caller = {.partition = 1, .exporter = exporter},
+                             .request = request};
+    services->is_purging = true;
+    carry_out(&x);
+    services->is_purging = false;
+    free_request(&x.request);
+    return x.response;
+}
+
 static void release(struct sim_services *services, struct sim_exchange *x) {
     *slot_of(services, x->number) = NULL;
-    free(x->request.method);
-    free(x->request.url);
-    free(x->request.headers);
-    free(x->request.user);
-    free(x->request.password);
-    free(x->request.body);
-    free(x->request.positions);
-    free(x->request.document_bytes);
+    free_request(&x->request);
     sim_http_response_done(&x->response);
     free(x);
     while (services->exchanges.count > 0 && *slot_of(services, services->first_exchange) == NULL) {

@@ -49,6 +49,7 @@ struct sim_services {
     struct sim_writer *writers;
     const struct sim_exchange_caller *serving; /* NULL = nobody is being served */
     bool is_healed;
+    bool is_purging; /* what is deleted now is no loss, so the checkers are not told */
     uint64_t felt[SIM_TROUBLE_COUNT];
     struct judge_deque exchanges; /* pointers by number, NULL = over */
     uint64_t first_exchange;

@@ -172,3 +172,35 @@ bool sim_list_forget(struct sim_record_list *list, uint32_t kept) {
     judge_deque_pop_back(&list->entries, count - kept);
     return kept < count;
 }
+
+uint64_t sim_list_count(void *self, uint32_t exporter) {
+    const struct sim_record_list *list = self;
+    uint64_t count = 0;
+    for (uint32_t i = 0; i < list->entries.count; i++) {
+        count += sim_list_entry(list, i)->record.exporter == exporter;
+    }
+    return count;
+}
+
+void sim_list_clear(struct sim_record_list *list, uint32_t exporter) {
+    uint32_t kept = 0, copied = 0;
+    for (uint32_t i = 0; i < list->entries.count; i++) {
+        if (sim_list_entry(list, i)->record.exporter != exporter) {
+            copied += i < list->copied;
+            *sim_list_entry(list, kept++) = *sim_list_entry(list, i);
+        }
+    }
+    list->copied = copied;
+    judge_deque_pop_back(&list->entries, list->entries.count - kept);
+}
+
+bool sim_list_is_told_to_clear(struct sim_record_list *list,
+                               const struct sim_service_request *request,
+                               struct sim_service_answer *answer) {
+    if (!request->is_purge || strcmp(request->method, "DELETE") != 0) {
+        return false;
+    }
+    sim_answer_printf(answer, "{\"deleted\":%llu}",
+                      (unsigned long long)sim_list_count(list, request->exporter));
+    return true;
+}

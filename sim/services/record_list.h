@@ -39,6 +39,15 @@ uint32_t sim_list_survivors(struct sim_record_list *list, enum sim_blow blow);
 /* Forgets all behind the first `kept`; whether there were any. */
 bool sim_list_forget(struct sim_record_list *list, uint32_t kept);
 
+/* The service type's `count`, for a `self` that begins with its list. */
+uint64_t sim_list_count(void *self, uint32_t exporter);
+/* Deletes the entries of an exporter. */
+void sim_list_clear(struct sim_record_list *list, uint32_t exporter);
+/* Whether the request is a DELETE in a purge, which asks for that. If so, it is answered. */
+bool sim_list_is_told_to_clear(struct sim_record_list *list,
+                               const struct sim_service_request *request,
+                               struct sim_service_answer *answer);
+
 /* Tells records apart, also those of different exporters. */
 uint64_t sim_record_identity(const struct sim_held_record *record);
 /* Whether one of the query's parameters is exactly `pair`, as in "overflow=fail". */

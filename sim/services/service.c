@@ -164,6 +164,37 @@ const char *sim_services_settling(const struct sim_services *services) {
     return NULL;
 }
 
+/* --- purges ----------------------------------------------------------------------------------- */
+
+bool sim_services_can_purge(const struct sim_services *services, uint32_t exporter) {
+    const struct sim_service_type *type = sim_service_of(services, exporter)->type;
+    return type != NULL && type->clear != NULL;
+}
+
+uint64_t sim_services_count(const struct sim_services *services, uint32_t exporter) {
+    const struct sim_service *service = sim_service_of(services, exporter);
+    return service->type->count(service->self, exporter);
+}
+
+void sim_services_clear(struct sim_services *services, uint32_t exporter) {
+    const struct sim_service *service = sim_service_of(services, exporter);
+    services->is_purging = true;
+    service->type->clear(service->self, exporter);
+    services->is_purging = false;
+}
+
+bool sim_services_are_busy(const struct sim_services *services) {
+    return services->exchanges.count > 0;
+}
+
+void sim_services_purged(struct sim_services *services) {
+    for (struct sim_service *service = services->list; service->type != NULL; service++) {
+        if (service->type->purged != NULL) {
+            service->type->purged(service->self);
+        }
+    }
+}
+
 /* --- time and chance -------------------------------------------------------------------------- */
 
 wg_time sim_service_now(const struct sim_service *service) { return *service->all->ports.now; }
@@ -214,7 +245,7 @@ uint64_t sim_services_felt(const struct sim_services *services, enum sim_trouble
 
 bool sim_service_suffers(struct sim_service *service, enum sim_trouble trouble) {
     uint32_t chance = service->troubles.chance[trouble];
-    if (chance == 0 || !sim_exchange_is_exposed(service, trouble) ||
+    if (chance == 0 || service->all->is_purging || !sim_exchange_is_exposed(service, trouble) ||
         (chance < CERTAIN && !sim_chance(&service->stream, SITE_TROUBLE + trouble, chance))) {
         return false;
     }
@@ -245,7 +276,7 @@ void sim_service_holds(struct sim_service *service, const struct sim_held_record
     const struct sim_services_ports *ports = &service->all->ports;
     const struct sim_exchange_caller *caller = service->all->serving;
     if (record->partition < 1 || record->partition > ports->scenario->cluster.partitions ||
-        record->position < 1) {
+        record->position < 1 || service->all->is_purging) {
         return;
     }
     struct sim_fact fact = {.node = caller == NULL ? WG_NODE_NONE : caller->node,
@@ -269,7 +300,7 @@ void sim_service_holds(struct sim_service *service, const struct sim_held_record
 void sim_service_show_document(struct sim_service *service, const struct sim_held_record *record,
                                struct wg_exporter_str text, struct wg_exporter_str replaced) {
     const struct sim_services_ports *ports = &service->all->ports;
-    if (ports->document != NULL) {
+    if (ports->document != NULL && !service->all->is_purging) {
         ports->document(ports->ctx, record, text, replaced);
     }
 }

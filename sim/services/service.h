@@ -32,6 +32,7 @@ struct sim_service_request {
     const size_t *document_bytes;
     uint32_t period; /* of the instance that sent it, for sim_service_origin */
     const char *records_path; /* where the records are in the body; NULL = not configured */
+    bool is_purge;            /* it comes from an exporter's purge */
 };
 
 /* The value of that header, without the space around it; `ptr` is NULL if there is none. */
@@ -115,6 +116,11 @@ struct sim_service_type {
     bool (*is_settling)(void *self);
     /* The cluster was restored: the log of that partition continues after `last`. */
     void (*restored)(void *self, wg_partition_id partition, wg_position last);
+    /* For purges, which are not simulated without the first two: how many documents it holds of an
+     * exporter; deleting them; and the news that the cluster begins again with empty logs. */
+    uint64_t (*count)(void *self, uint32_t exporter);
+    void (*clear)(void *self, uint32_t exporter);
+    void (*purged)(void *self);
 };
 
 extern const struct sim_service_type sim_search_service, sim_table_service, sim_topic_service,

@@ -96,6 +96,21 @@ struct sim_exchange *sim_exchange_begin(struct sim_services *services,
 /* The caller is gone. A request that has left goes on without it. */
 void sim_exchange_leave(struct sim_exchange *exchange);
 
+/* --- purges: they take no time and meet no faults --------------------------------------------- */
+
+/* Whether the next three functions may be called for that exporter. */
+bool sim_services_can_purge(const struct sim_services *services, uint32_t exporter);
+/* Takes over the request, and returns the response. */
+struct sim_http_response sim_exchange_for_purge(struct sim_services *services, uint32_t exporter,
+                                                struct sim_http_request request);
+/* How many documents its service holds of that exporter. */
+uint64_t sim_services_count(const struct sim_services *services, uint32_t exporter);
+void sim_services_clear(struct sim_services *services, uint32_t exporter);
+/* Whether a request may still arrive. */
+bool sim_services_are_busy(const struct sim_services *services);
+/* All exporters have been purged, and the cluster begins again with empty logs. */
+void sim_services_purged(struct sim_services *services);
+
 /* --- faults; `service` is an index, and the one behind the last stands for real addresses ----- */
 
 struct sim_troubles {

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 struct table {
-    struct sim_record_list list;
+    struct sim_record_list list;  /* first: sim_list_count */
     struct judge_map rows;        /* unique key -> offset */
     struct judge_map record_keys; /* identity of a record -> its key */
     uint64_t conflicts;
@@ -64,12 +64,27 @@ static bool accepts(struct table *table, bool ignores, struct sim_service_answer
     return answer->status == 200;
 }
 
+static void clear(void *self, uint32_t exporter) {
+    struct table *table = self;
+    for (uint32_t i = 0; i < table->list.entries.count; i++) {
+        const struct sim_held_record *record = &sim_list_entry(&table->list, i)->record;
+        if (record->exporter == exporter) {
+            judge_map_remove(&table->rows, unique_key(table, record));
+        }
+    }
+    sim_list_clear(&table->list, exporter);
+}
+
 static void serve(void *self, const struct sim_service_request *request,
                   struct sim_service_answer *answer) {
     struct table *table = self;
     struct sim_record_list *list = &table->list;
     bool ignores =
         list->options->ignores_conflicts || sim_query_has(request->query, "onConflict=ignore");
+    if (sim_list_is_told_to_clear(list, request, answer)) {
+        clear(self, request->exporter);
+        return;
+    }
     if (!sim_list_receive(list, request, answer) || !accepts(table, ignores, answer)) {
         return;
     }
@@ -107,4 +122,6 @@ const struct sim_service_type sim_table_service = {.create = create,
                                                    .serve = serve,
                                                    .strike = strike,
                                                    .witness = witness,
-                                                   .finish = finish};
+                                                   .finish = finish,
+                                                   .count = sim_list_count,
+                                                   .clear = clear};

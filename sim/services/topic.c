@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 struct topic {
-    struct sim_record_list list;
+    struct sim_record_list list; /* first: sim_list_count */
     struct judge_map seen;    /* identities of records, also of those that a fault has taken */
     struct judge_map highest; /* exporter and partition -> position */
     uint64_t reordered;
@@ -43,10 +43,26 @@ static void check_order(struct topic *topic, const struct sim_held_record *recor
     }
 }
 
+static void clear(void *self, uint32_t exporter) {
+    sim_list_clear(&((struct topic *)self)->list, exporter);
+}
+
+/* Positions recur, so the consumer starts again. */
+static void purged(void *self) {
+    struct topic *topic = self;
+    judge_map_free(&topic->seen);
+    judge_map_free(&topic->highest);
+    topic->seen = topic->highest = (struct judge_map){0};
+}
+
 static void serve(void *self, const struct sim_service_request *request,
                   struct sim_service_answer *answer) {
     struct topic *topic = self;
     struct sim_record_list *list = &topic->list;
+    if (sim_list_is_told_to_clear(list, request, answer)) {
+        clear(self, request->exporter);
+        return;
+    }
     if (!sim_list_receive(list, request, answer)) {
         return;
     }
@@ -77,5 +93,11 @@ static void finish(void *self) {
     sim_service_figure(topic->list.service, "reordered", topic->reordered);
 }
 
-const struct sim_service_type sim_topic_service = {
-    .create = create, .destroy = destroy, .serve = serve, .strike = strike, .finish = finish};
+const struct sim_service_type sim_topic_service = {.create = create,
+                                                   .destroy = destroy,
+                                                   .serve = serve,
+                                                   .strike = strike,
+                                                   .finish = finish,
+                                                   .count = sim_list_count,
+                                                   .clear = clear,
+                                                   .purged = purged};

@@ -34,7 +34,10 @@ bool sim_step_has_answer(const struct sim_step_options *step) {
 
 const char *sim_step_unpurgeable_exporter(const struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        if (scenario->exporters[i].service != 0 || scenario->exporters[i].url != NULL) {
+        uint32_t service = scenario->exporters[i].service;
+        uint32_t kind = service == 0 ? SIM_SERVICE_TABLE : scenario->services[service - 1].kind;
+        if (scenario->exporters[i].url != NULL || kind == SIM_SERVICE_RING ||
+            kind == SIM_SERVICE_RECEIVER) {
             return scenario->exporters[i].id;
         }
     }

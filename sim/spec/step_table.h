@@ -34,8 +34,8 @@ bool sim_step_is_request(const char *text);
 /* Whether the management API has a call for that: it knows none for one partition, nor for one broker's
  * leaders. */
 bool sim_step_has_answer(const struct sim_step_options *step);
-/* The first exporter whose sink a purge would have to empty through the host's HTTP client, which
- * is not simulated; NULL = none. */
+/* The first exporter whose sink is a real URL, a ring or a receiver, for which a purge is not
+ * simulated; NULL = none. */
 const char *sim_step_unpurgeable_exporter(const struct sim_scenario *scenario);
 
 #endif

@@ -539,7 +539,7 @@ class Purge(Case):
             self.responses(scenario("8.7", requests("POST /cluster/purge")))[0][0], 404
         )
         service = {
-            "services": [{"id": "t", "type": "table"}],
+            "services": [{"id": "t", "type": "ring"}],
             "exporters": [{"id": "r", "type": "recorder", "sink": {"service": "t"}}],
         }
         self.assert_rejected(scenario("8.8", purge, **service), "`purge` is not simulated")

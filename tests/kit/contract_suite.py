@@ -52,14 +52,15 @@ class Contract(Bench):
             target = self.scenario(f'path: "{old}", args: {{ bug: none }}{more}')
             marks = self.marks(0, "8.10", "restart,purge", target)
             self.assertEqual(marks["restart"]["verdict"], "passed")
-            self.assertEqual(marks["purge"]["happened"], "the exporter does not use purge")
+            self.assertRegex(marks["purge"]["happened"], "does not use purge: .* outlives")
 
     def test_the_newer_metadata_of_a_record_reaches_the_plugin(self):
         record = {"valueType": "JOB", "intent": "CREATED", "value": {}, "brokerVersion": "8.10.0"}
         record |= {"batchOperationReference": 7, "agent": {"elementId": "assistant"}}
         record |= {"requestChannelType": "MCP", "requestToolName": "search"}
         for keys in "", ", isolate: process":
-            run = self.run_once(0, "8.10", "", f"records: [{{ json: '{json.dumps(record)}' }}]", keys)
+            records = f"records: [{{ json: '{json.dumps(record)}' }}]"
+            run = self.run_once(0, "8.10", "", records, keys)
             self.assertEqual(run["counters"]["metric.mine.annotated"], 1)
 
     def test_the_templates_purge(self):
@@ -108,6 +109,19 @@ class Contract(Bench):
         self.assertIn("strictConfiguration", self.waggle(0, *words, "8.9").stdout)
         self.assertIn('unknown argument "typo"', self.waggle(2, *words, "8.10").stderr)
 
+    def test_filtering_a_position_that_recurs_after_a_purge_is_no_violation(self):
+        steps = "steps: [{ at: 20s, do: takeSnapshot }, { at: 25s, do: purge }]"
+        path = self.folder / "recur.yaml"
+        path.write_text(
+            "apiVersion: waggle/v1alpha1\nname: recur\n"
+            'cluster: { version: "8.10", brokers: 1, replicationFactor: 1,'
+            " logSegmentSize: 64KiB }\n"
+            "workload: [{ process: one-task, rate: 2/s, until: 30s, variables: 16B }]\n"
+            f'exporters: [{{ id: mine, path: "{built(SOURCE)}" }}]\n{steps}\n'
+        )
+        run = self.json(0, "run", path, "--seed", 1)["runs"][0]
+        self.assertEqual(run["duplicates"][0]["count"], 0)
+
     def test_a_replay_has_its_own_cause_and_is_refused_after_compaction(self):
         restart = "faults: [{ at: 5s, fault: broker.stop, target: all, for: 1s }]\n"
         snapshot = "steps: [{ at: 4s, do: takeSnapshot }]"
@@ -118,6 +132,80 @@ class Contract(Bench):
         run = self.run_once(0, "8.10", "mode: from-start", restart + snapshot)
         self.assertNotIn("replay", run["duplicates"][0]["causes"])
         self.assertEqual(run["counters"]["exporter.replaysRefused"], 1)
+
+
+# Stores jobs in the search service with its own client. Its argument is its purge's query.
+SEARCH_PROGRAM = """
+import json, sys, urllib.request
+def post(path, body):
+    headers = {"Content-Type": "application/json"}
+    urllib.request.urlopen(urllib.request.Request(sys.argv[1] + path, body.encode(), headers))
+for call in map(json.loads, sys.stdin):
+    reply = {"call": call["call"], "result": "ok"}
+    if call["do"] == "configure":
+        reply["features"] = ["purge", "instances"]
+        reply["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
+    elif call["do"] == "export":
+        record = call["record"]
+        path = "/jobs/_doc/{partitionId}-{position}?refresh=true".format(**record)
+        post(path, json.dumps(record))
+        reply["actions"] = [{"do": "ack", "position": record["position"]}]
+    elif call["do"] == "purge":
+        post("/jobs/_delete_by_query?refresh=true", '{"query": %s}' % sys.argv[2])
+    print(json.dumps(reply), flush=True)
+"""
+
+
+class PurgeOfSinks(Bench):
+    def run_once(self, code, service, exporters, **keys):
+        scenario = {
+            "apiVersion": "waggle/v1alpha1",
+            "name": "purge",
+            "cluster": {"version": "8.8", "brokers": 1, "replicationFactor": 1, "partitions": 2},
+            "workload": [{"process": "one-task", "rate": "2/s", "until": "12s", "trickle": "2s"}],
+            "services": [{"id": "db", "type": service}] if service else [],
+            "exporters": [
+                {"id": f"e{number}", **({"sink": {"service": "db"}} if service else {}), **each}
+                for number, each in enumerate(exporters)
+            ],
+            "verify": "brief",
+            **keys,
+        }
+        (self.folder / "purge.yaml").write_text(json.dumps(scenario))
+        words = ("purge.yaml", "--seed", 1, "--out", service or "out")
+        return self.json(code, "run", *words)["runs"][0]
+
+    def test_exporters_empty_their_service_during_a_run_and_after_it(self):
+        recorder = {"type": "recorder"}
+        template = {"path": str(built(ROOT / "exporters/template/exporter.c"))}
+        for service, exporters in {
+            "search": [template, {"type": "elasticsearch"}, {"type": "camunda"}],
+            "table": [recorder, recorder],
+            "topic": [recorder],
+        }.items():
+            with self.subTest(service):
+                steps = [{"at": "6s", "do": "purge"}]
+                run = self.run_once(0, service, exporters, steps=steps, contract="purge")
+                self.assertEqual(run["counters"]["exporter.purgesChecked"], 2 * len(exporters))
+                self.assertGreater(run["counters"]["service.db.records"], 0)
+                self.assertEqual(run["counters"]["service.db.lost"], 0)
+
+    def test_a_purge_over_http_must_delete_the_records_of_all_partitions(self):
+        (self.folder / "search.py").write_text(SEARCH_PROGRAM)
+        for code, query in (0, {"match_all": {}}), (1, {"term": {"partitionId": 1}}):
+            command = [sys.executable, "search.py", "${sink.url}", json.dumps(query)]
+            exporter = {"type": "stdio", "command": command}
+            run = self.run_once(code, "search", [exporter], contract="purge")
+            self.assertEqual(run["counters"].get("exporter.purgesChecked", 0), 1 - code)
+            found = [each["invariant"] for each in run.get("violations", [])]
+            self.assertEqual(found, ["exporter-purge"] * code)
+
+    def test_ndjson_deletes_its_files(self):
+        run = self.run_once(0, None, [{"type": "ndjson"}], steps=[{"at": "6s", "do": "purge"}])
+        self.assertEqual(run["counters"]["exporter.purgesChecked"], 1)
+        (written,) = self.folder.glob("out/**/partition-1.ndjson")
+        positions = [json.loads(line)["position"] for line in written.read_text().splitlines()]
+        self.assertEqual(positions.count(1), 1)
 
 
 class VersionOption(Bench):
@@ -137,7 +225,8 @@ class VersionOption(Bench):
         run = self.json(0, "run", *words)["runs"][0]
         self.assertIn('version: "8.10"', (self.folder / "out/scenarios/bpmn-loan.yaml").read_text())
         self.assertTrue(run["replay"].endswith(" --zeebe-version 8.10"))
-        self.assertIn(run["hash"], self.waggle(0, *run["replay"].split()[1:], "--format", "json").stdout)
+        replayed = self.waggle(0, *run["replay"].split()[1:], "--format", "json")
+        self.assertIn(run["hash"], replayed.stdout)
 
     def test_unknown_versions_and_scenarios_of_another_version_are_rejected(self):
         done = self.waggle(2, "plugin", "info", "recorder", "--zeebe-version", "8.1")

@@ -250,7 +250,7 @@ struct wg_exporter_host {
      * even acknowledged ones, provided that open succeeds. RETRY = refused, because some of them
      * have been compacted; nothing changes. The stored position stays where it is. */
     int32_t (*request_replay)(struct wg_exporter_ctx *, int64_t position);
-    /* Since 0.5. Only in purge. Deletes all documents of this exporter id from the host's sink. */
+    /* Since 0.5. Only in purge. Deletes this exporter id's files, and its documents in the sink. */
     int32_t (*sink_clear)(struct wg_exporter_ctx *);
 };
 
@@ -291,7 +291,7 @@ struct wg_exporter_plugin {
     /* Since 0.5. May be NULL. Deletes all that this exporter has stored, in all partitions, but
      * keeps schemas; it may be repeated. The instance gets configure, purge and close, but no open.
      * Of the functions for running instances, purge and that close may use now_ms, spend,
-     * sink_flush and sink_clear. */
+     * http, sink_flush and sink_clear. */
     int32_t (*purge)(void *instance);
 };
 

@@ -72,10 +72,11 @@ static void cap(wg_position *position, wg_position most) {
 void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
     struct judge_ledger *ledger = judge_ledger(b, p, exporter);
     wg_position last = judge_canon(b, p)->last_position;
-    judge_bits_cut(&ledger->delivered, (uint64_t)last + 1);
-    judge_bits_cut(&ledger->durable, (uint64_t)last + 1);
-    judge_bits_cut(&ledger->vouched, (uint64_t)last + 1);
-    judge_bits_cut(&ledger->passed_over, (uint64_t)last + 1);
+    /* Forgotten positions count as set, so they must be cleared too: a purge reuses them. */
+    judge_bits_roll_back(&ledger->delivered, (uint64_t)last + 1);
+    judge_bits_roll_back(&ledger->durable, (uint64_t)last + 1);
+    judge_bits_roll_back(&ledger->vouched, (uint64_t)last + 1);
+    judge_bits_roll_back(&ledger->passed_over, (uint64_t)last + 1);
     if (last + 1 < ledger->first_digest + (wg_position)ledger->digests.count) {
         wg_position kept = last + 1 > ledger->first_digest ? last + 1 - ledger->first_digest : 0;
         judge_deque_pop_back(&ledger->digests, ledger->digests.count - (uint32_t)kept);

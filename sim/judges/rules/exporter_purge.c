@@ -27,8 +27,8 @@ const struct judge_rule judge_exporter_purge_rule = {
     .id = "exporter-purge",
     .demand = "An instance that was configured but not opened deletes all stored records in "
               "`purge`, and a second purge succeeds too.",
-    .scope = "Exporters that implement `purge` (since Zeebe 8.8), with the default sink or "
-             "`sink.contents`.",
+    .scope = "Exporters that implement `purge` (since Zeebe 8.8), with the default sink, "
+             "`sink.contents`, or a search, table or topic service.",
     .blame = "plugin",
     .on = {.fact[SIM_FACT_PLUGIN_CONTRACT] = on_contract},
 };

@@ -127,6 +127,9 @@ void search_show_document(struct search_engine *engine, const struct search_vers
 /* The request has succeeded as a whole. */
 void search_tell_positions(const struct search_call *call);
 void search_forget_positions(struct search_engine *engine, wg_time after);
+/* For purges: the documents of an exporter that are records, or that records were worked into. */
+uint64_t search_count_exported(struct search_engine *engine, uint32_t exporter);
+void search_delete_exported(struct search_engine *engine, uint32_t exporter);
 
 /* --- write.c --- */
 enum search_action { SEARCH_INDEX, SEARCH_CREATE, SEARCH_UPDATE, SEARCH_DELETE };

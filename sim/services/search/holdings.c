@@ -35,6 +35,10 @@ void search_identify(const struct search_call *call, const text_view *marks,
     int64_t position = scan_int_or(marks[SEARCH_MARK_POSITION], 0);
     bool is_entity = type.len == 0 && (call->request->position_count > 0 ||
                                        (stream != NULL && stream->names_positions));
+    if (is_entity) { /* it is no record, but a purge must delete it */
+        version->record =
+            (struct sim_held_record){call->request->exporter, call->request->partition, 0, 0};
+    }
     if (is_entity || partition < 1 || partition > call->engine->partitions || position < 1) {
         return;
     }
@@ -112,6 +116,43 @@ void search_forget_positions(struct search_engine *engine, wg_time after) {
             if (*at != WG_TIME_NEVER && *at > after) {
                 *at = WG_TIME_NEVER;
                 sim_service_holds(engine->service, &record, SIM_HOLD_FORGOTTEN);
+            }
+        }
+    }
+}
+
+/* --- purges ----------------------------------------------------------------------------------- */
+
+static bool belongs_to(const struct search_document *document, uint32_t exporter) {
+    const struct search_version *version = search_alive(document->newest);
+    return version != NULL && version->record.partition != 0 &&
+           version->record.exporter == exporter;
+}
+
+uint64_t search_count_exported(struct search_engine *engine, uint32_t exporter) {
+    uint64_t count = 0;
+    search_engine_advance(engine);
+    for (const struct search_index *index = engine->indices; index != NULL; index = index->next) {
+        for (size_t i = 0; i < index->count; i++) {
+            count += belongs_to(&index->documents[i], exporter);
+        }
+    }
+    return count;
+}
+
+void search_delete_exported(struct search_engine *engine, uint32_t exporter) {
+    struct sim_service_request request = {.exporter = exporter, .partition = 1};
+    struct sim_service_answer answer = {.status = 200};
+    struct search_call call = {.engine = engine, .request = &request, .answer = &answer};
+    search_engine_advance(engine);
+    for (const struct search_index *index = engine->indices; index != NULL; index = index->next) {
+        for (size_t i = 0; i < index->count; i++) {
+            struct search_write write = {.action = SEARCH_DELETE,
+                                         .index = text_all(&index->name),
+                                         .id = index->documents[i].id,
+                                         .routing = index->documents[i].routing};
+            if (belongs_to(&index->documents[i], exporter)) {
+                search_write(&call, &write);
             }
         }
     }

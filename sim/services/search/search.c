@@ -7,6 +7,7 @@
 struct search {
     struct search_engine engine;
     struct operator_view *view; /* NULL = nobody writes for web applications */
+    uint32_t viewed;            /* the exporter that does */
 };
 
 static void *create(struct sim_service *service, const struct sim_service_options *options) {
@@ -18,6 +19,7 @@ static void *create(struct sim_service *service, const struct sim_service_option
         if (exporter->service != 0 && &scenario->services[exporter->service - 1] == options &&
             exporter->type != NULL && strcmp(exporter->type, "camunda") == 0) {
             search->view = operator_view_new(&search->engine, i);
+            search->viewed = i;
         }
     }
     return search;
@@ -53,6 +55,32 @@ static void restored(void *self, wg_partition_id partition, wg_position last) {
     struct search *search = self;
     if (search->view != NULL) {
         operator_view_restored(search->view, partition, last);
+    }
+}
+
+static uint64_t count(void *self, uint32_t exporter) {
+    return search_count_exported(&((struct search *)self)->engine, exporter);
+}
+
+static void clear(void *self, uint32_t exporter) {
+    search_delete_exported(&((struct search *)self)->engine, exporter);
+}
+
+/* No later fault undoes the purge: the checkers know nothing of the old logs any more. */
+static void purged(void *self) {
+    struct search *search = self;
+    struct search_engine *engine = &search->engine;
+    search_engine_advance(engine);
+    engine->flushed_at = engine->now;
+    if (engine->copied_at != WG_TIME_NEVER) {
+        search_engine_strike(engine, SIM_BLOW_COPY);
+    }
+    for (uint32_t i = 0; i < engine->exporters * engine->partitions; i++) {
+        engine->streams[i].count = 0;
+    }
+    if (search->view != NULL) {
+        operator_view_free(search->view);
+        search->view = operator_view_new(engine, search->viewed);
     }
 }
 
@@ -94,4 +122,7 @@ const struct sim_service_type sim_search_service = {.create = create,
                                                     .witness = witness,
                                                     .restored = restored,
                                                     .is_settling = is_settling,
-                                                    .finish = finish};
+                                                    .finish = finish,
+                                                    .count = count,
+                                                    .clear = clear,
+                                                    .purged = purged};

@@ -228,6 +228,10 @@ bool wg_value_type_exists(uint32_t protocol, uint8_t value_type) {
            wg_intent_name_in(protocol, value_type, 1) != NULL;
 }
 
+bool wg_value_type_is_of_8_6(uint8_t value_type) {
+    return wg_value_type_exists(WG_ZEEBE_8_6, value_type);
+}
+
 bool wg_intent_is_event(uint8_t value_type, uint8_t intent) {
     const struct intent *found = find_intent(value_type, intent);
     return found != NULL && found->event;

@@ -185,6 +185,10 @@ static void write_default(uint32_t protocol, const struct wg_property *p, struct
 
 void wg_draft_write(const struct wg_draft *draft, struct wg_writer *out) {
     wg_mp_write_map(out, draft->layout.count);
+    wg_draft_write_pairs(draft, out);
+}
+
+void wg_draft_write_pairs(const struct wg_draft *draft, struct wg_writer *out) {
     for (uint32_t i = 0; i < draft->layout.count; i++) {
         const struct wg_property *p = draft->layout.properties[i];
         const struct wg_draft_entry *entry = &draft->entries[i];

@@ -105,7 +105,14 @@ static void on_entry(void *ctx, const struct wg_verify_entry *entry) {
     cli_journal_print_entry(&reading->print, entry);
 }
 
-/* The partition that the first key of the journal belongs to. */
+/* Whether such records have the keys of partition 1 on every partition. */
+static bool is_distributed(uint8_t value_type) {
+    return value_type == WG_VT_ROLE || value_type == WG_VT_TENANT ||
+           value_type == WG_VT_AUTHORIZATION || value_type == WG_VT_DEPLOYMENT ||
+           value_type == WG_VT_PROCESS;
+}
+
+/* The partition that the first of the journal's own keys belongs to. */
 static void find_partition(void *ctx, const struct wg_verify_entry *entry) {
     struct reading *reading = ctx;
     uint32_t at = 0;
@@ -117,7 +124,7 @@ static void find_partition(void *ctx, const struct wg_verify_entry *entry) {
         if (wg_log_entry_decode_record(rest, &record, &used) != WG_OK) {
             return;
         }
-        if (record.key > 0) {
+        if (record.key > 0 && !is_distributed(record.value_type)) {
             reading->print.partition = (wg_partition_id)((uint64_t)record.key >> KEY_BITS);
         }
         at += used;

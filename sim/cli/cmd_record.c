@@ -10,6 +10,7 @@
 #include "sim/tools/formats/record_raft.h"
 #include "waggle/codec/batch.h"
 #include "waggle/codec/frame.h"
+#include "waggle/codec/msgpack.h"
 #include "waggle/codec/record_json.h"
 #include "waggle/codec/value_layout.h"
 #include "waggle/codec/values.h"
@@ -253,7 +254,29 @@ static struct wg_bytes copy_bytes(struct wg_writer *out, struct wg_bytes bytes) 
     return wg_bytes_of(start, bytes.len);
 }
 
-/* Adds the properties that the record's version has beyond those of 8.6. */
+/* Counts the properties of a well-formed map that the layout lacks, and copies them to `out` unless
+ * that is NULL. */
+static uint32_t unknown_properties(const struct wg_layout *layout, struct wg_bytes map,
+                                   struct wg_writer *out) {
+    struct wg_reader in = wg_reader_on(map);
+    struct wg_mp_token head, name;
+    struct wg_bytes encoded;
+    uint32_t count = 0;
+    bool is_read = wg_mp_read(&in, &head);
+    while (is_read && wg_mp_read(&in, &name) && wg_mp_skip_inner(&in, &encoded)) {
+        if (wg_layout_find(layout, name.bytes) < layout->count) {
+            continue;
+        }
+        count++;
+        if (out != NULL) {
+            wg_mp_write_str(out, name.bytes);
+            wg_write_bytes(out, encoded.ptr, encoded.len);
+        }
+    }
+    return count;
+}
+
+/* Adds the properties that the record's version has beyond those of 8.6. Unknown ones follow. */
 static struct wg_bytes with_later_properties(const struct wg_record *record,
                                              struct wg_writer *out) {
     struct wg_draft draft;
@@ -264,7 +287,10 @@ static struct wg_bytes with_later_properties(const struct wg_record *record,
         return copy_bytes(out, record->value);
     }
     uint8_t *start = out->at;
-    wg_draft_write(&draft, out);
+    wg_mp_write_map(out,
+                    draft.layout.count + unknown_properties(&draft.layout, record->value, NULL));
+    wg_draft_write_pairs(&draft, out);
+    unknown_properties(&draft.layout, record->value, out);
     return wg_bytes_of(start, (size_t)(out->at - start));
 }
 

@@ -401,7 +401,7 @@ def comparable(records: list[dict[str, Any]], process: str) -> list[str]:
 def shape(value: Any) -> Any:
     """The names, their order and the types of everything in it."""
     if isinstance(value, dict):
-        return [(name, shape(inner)) for name, inner in value.items() if name != "variables"]
+        return [(name, name == "variables" or shape(inner)) for name, inner in value.items()]
     return [shape(inner) for inner in value[:1]] if isinstance(value, list) else type(value)
 
 

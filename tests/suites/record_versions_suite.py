@@ -164,6 +164,18 @@ def a_restore_does_not_repeat_the_identity_setup(bench):
     check_setup(exported(bench, write(bench, "8.10", LOAD + NDJSON + steps, cluster)))
 
 
+@case
+def identity_keys_do_not_decide_the_partition_of_a_journal(bench):
+    """The first keys in the journal of partition 2 are those of partition 1."""
+    cluster = "brokers: 1, replicationFactor: 1, partitions: 2"
+    for number, records in exported(bench, write(bench, "8.8", cluster=cluster)).items():
+        entries = [{"index": r["position"], "term": 1, "entries": [r]} for r in records]
+        dump = bench.write("dump.json", json.dumps({"records": entries}).encode())
+        folder = bench.path(f"journal-{number}")
+        bench.run("journal", "import", dump, folder)
+        assert {r["partitionId"] for r in bench.records("journal", "dump", folder)} == {number}
+
+
 def nested_calls(bench):
     """p calls q, which calls r inside a sub-process; r has something of each kind."""
     inner = d.process(
@@ -285,6 +297,27 @@ def the_metadata_of_8_10_is_encoded_and_decoded(bench):
     printed_earlier = record | {"value": {"counterValues": "gaFhAg=="}}
     entry = bench.run("record", "encode", stdin=json.dumps(printed_earlier).encode())[0]
     assert bench.records("record", "decode", stdin=entry)[0]["value"] == {"counterValues": {"a": 2}}
+
+
+@case
+def completing_a_record_keeps_unknown_properties(bench):
+    """A real broker of 8.9 writes properties that the tables of 8.8 do not have."""
+    for value_type, default in (("JOB", "tags"), ("ROLE", "roleId")):
+        value = {"businessId": "order-7", "ofALaterVersion": [1, "two"]}
+        record = RECORD | {"brokerVersion": "8.9.1", "valueType": value_type, "value": value}
+        entry = bench.run("record", "encode", "--complete", stdin=json.dumps(record).encode())[0]
+        completed = bench.records("record", "decode", stdin=entry)[0]["value"]
+        assert default in completed and value.items() <= completed.items(), completed
+
+
+@case
+def a_scenario_without_a_version_may_name_later_intents(bench):
+    """Such scenarios were stored before `cluster.version` existed."""
+    kinds = [("USER_TASK", "CLAIMING"), ("PROCESS_INSTANCE", "SEQUENCE_FLOW_DELETED")]
+    entries = [{"json": json.dumps({"valueType": kind, "intent": name})} for kind, name in kinds]
+    text = f"{HEAD}{LOAD}{NDJSON}records: {json.dumps(entries)}\n"
+    records = exported(bench, bench.write("s.yaml", text.encode()))[1]
+    assert [(r["valueType"], r["intent"]) for r in records[:2]] == kinds
 
 
 @case

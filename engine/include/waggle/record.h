@@ -258,6 +258,7 @@ const char *wg_intent_name_of(const int32_t broker_version[3], uint8_t value_typ
 /* `protocol` is that of a version's traits. NULL if that version has no such intent. */
 const char *wg_intent_name_in(uint32_t protocol, uint8_t value_type, uint8_t intent);
 bool wg_value_type_exists(uint32_t protocol, uint8_t value_type);
+bool wg_value_type_is_of_8_6(uint8_t value_type);
 /* Whether the intent is an event's (reference: protocol 1.5, the starred ones). */
 bool wg_intent_is_event(uint8_t value_type, uint8_t intent);
 

@@ -1,5 +1,7 @@
 /* The versions of Zeebe that can be simulated, and the one table of their differences. Code asks
- * for a trait and never compares versions, so that a new version is a new row. */
+ * for a trait and never compares versions, so that a new version is a new row. Intents,
+ * properties and record versions are too many for traits: the rows of their own tables (names.c,
+ * later_tables.c, processing/versions.c) name the first `protocol` that has them. */
 #ifndef WAGGLE_ZEEBE_VERSION_H
 #define WAGGLE_ZEEBE_VERSION_H
 

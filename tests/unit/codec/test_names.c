@@ -32,6 +32,8 @@ static void names(void **state) {
     assert_true(wg_value_type_exists(WG_ZEEBE_8_6, WG_VT_CHECKPOINT));
     assert_false(wg_value_type_exists(WG_ZEEBE_8_6, WG_VT_RESOURCE));
     assert_false(wg_value_type_exists(WG_ZEEBE_8_6, 1));
+    assert_true(wg_value_type_is_of_8_6(WG_VT_AUTHORIZATION));
+    assert_false(wg_value_type_is_of_8_6(WG_VT_RESOURCE));
     assert_null(wg_intent_name(1, 0));
     assert_null(wg_intent_name(255, 255));
 }

@@ -47,5 +47,7 @@ struct wg_bytes wg_draft_text(const struct wg_draft *draft, const char *name);
 uint32_t wg_draft_room(const struct wg_draft *draft);
 /* Writes the map with all properties of the layout; missing ones get their defaults. */
 void wg_draft_write(const struct wg_draft *draft, struct wg_writer *out);
+/* The same without the head of the map. */
+void wg_draft_write_pairs(const struct wg_draft *draft, struct wg_writer *out);
 
 #endif

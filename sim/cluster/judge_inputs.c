@@ -87,6 +87,7 @@ static void add_upgrades(const struct sim_scenario *scenario, struct sim_judge_i
         inputs->upgraded[i] = scenario->steps[sim_upgrade_step(scenario, i + 1)].exporter;
     }
     inputs->setup.versions = wg_zeebe_traits;
+    inputs->setup.identity_setup = wg_zeebe_traits[scenario->cluster.version].identity_setup;
     inputs->setup.upgrade_count = count;
     inputs->setup.upgraded = inputs->upgraded;
 }

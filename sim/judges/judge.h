@@ -75,6 +75,7 @@ struct sim_judge_setup {
     const char *(*intent_name)(uint8_t value_type, uint8_t intent);
     bool restores;               /* the cluster may be restored from a backup */
     const struct wg_zeebe_traits *versions; /* by enum wg_zeebe_version; NULL = only 8.6 */
+    bool identity_setup; /* every broker is of a version that begins a partition with one */
     uint32_t upgrade_count;
     const int32_t *upgraded; /* by upgrade: the exporter that gets a new build, or -1 */
     bool continuous_backups;     /* the log is kept until a completed backup contains it */

@@ -175,6 +175,41 @@ static void judge_once_stays_silent_when_commands_follow_in_order(void **state) 
     world_free(w);
 }
 
+static struct world *after_identity_events(bool is_required, int64_t count) {
+    struct world *w = world_new();
+    w->setup.identity_setup = is_required;
+    for (int64_t i = 1; i <= count; i++) {
+        commit_one(w, event(i <= 4 ? WG_VT_ROLE : WG_VT_AUTHORIZATION, 1, key(i), 0));
+    }
+    wg_position source = commit_one(w, command(WG_VT_JOB, WG_JOB_FAIL));
+    commit_one(w, event(WG_VT_JOB, WG_JOB_FAILED, key(100), source));
+    return w;
+}
+
+static void judge_once_requires_exactly_one_identity_setup(void **state) {
+    static const struct {
+        bool is_required;
+        int64_t events;
+        const char *reason;
+    } histories[] = {{true, 43, NULL},
+                     {false, 4, NULL}, /* brokers of two versions led in turn */
+                     {true, 0, "identity-setup-incomplete"},
+                     {true, 42, "identity-setup-incomplete"},
+                     {true, 44, "identity-setup-repeated"},
+                     {false, 44, "identity-setup-repeated"}};
+    (void)state;
+    for (size_t i = 0; i < sizeof histories / sizeof *histories; i++) {
+        struct world *w = after_identity_events(histories[i].is_required, histories[i].events);
+        if (histories[i].reason == NULL) {
+            world_expect_silence(w);
+        } else {
+            world_expect_only(w, "once");
+            assert_string_equal(sim_judges_violation(w->judges, 0)->reason.id, histories[i].reason);
+        }
+        world_free(w);
+    }
+}
+
 /* --- replay equals processing ---------------------------------------------------------------- */
 
 static void judge_replay_equal_fires_when_a_follower_has_another_state(void **state) {
@@ -718,6 +753,7 @@ int main(void) {
         cmocka_unit_test(judge_once_fires_when_a_command_is_followed_up_twice),
         cmocka_unit_test(judge_once_fires_when_a_batch_names_two_commands),
         cmocka_unit_test(judge_once_stays_silent_when_commands_follow_in_order),
+        cmocka_unit_test(judge_once_requires_exactly_one_identity_setup),
         cmocka_unit_test(judge_replay_equal_fires_when_a_follower_has_another_state),
         cmocka_unit_test(judge_replay_equal_stays_silent_on_an_execution_that_was_lost),
         cmocka_unit_test(judge_replay_equal_fires_on_two_followers_without_a_leaders_claim),

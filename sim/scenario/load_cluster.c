@@ -125,7 +125,7 @@ static const struct sim_field backup_rows[] = {
      "Data that each broker can upload or download per second.", "100MiB", NULL, 0},
     {"answers", sim_read_word, CLUSTER(store.answers), 0, 0, false, &behaviours,
      "Which responses the backup API gives: those in Zeebe's documentation, or those of Zeebe 8.6.",
-     "as `version`, or else as `behaviour`", NULL, 0},
+     "as version, or else as behaviour", NULL, 0},
     {"every", sim_read_duration, CLUSTER(store.every), NS(WG_SECOND), NS(DAY), false, NULL,
      "Interval at which the operator takes a backup with the next free ID, retrying while a "
      "partition has no leader. If unset, only `steps` take backups.",

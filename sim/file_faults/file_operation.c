@@ -18,6 +18,7 @@ struct decoding {
     const struct sim_syscall *call;
     const struct sim_syscall_row *row;
     const char *folder;
+    struct sim_fdinfo *fdinfo;
     struct sim_file_operation *operation;
 };
 
@@ -54,12 +55,12 @@ static bool find_by_name(const struct decoding *d, bool follows) {
 
 static bool find_by_descriptor(const struct decoding *d) {
     struct sim_file_operation *operation = d->operation;
-    struct stat inode;
+    struct stat *inode = &operation->inode;
     snprintf(operation->handle, PATH_MAX, "/proc/%d/fd/%d", d->tid, (int)argument(d, d->row->fd));
     ssize_t len = readlink(operation->handle, operation->path, PATH_MAX - 1);
     operation->path[len > 0 ? len : 0] = '\0';
-    return is_inside(d->folder, operation->path) && stat(operation->handle, &inode) == 0 &&
-           inode.st_nlink > 0 && (S_ISREG(inode.st_mode) || S_ISDIR(inode.st_mode));
+    return is_inside(d->folder, operation->path) && stat(operation->handle, inode) == 0 &&
+           inode->st_nlink > 0 && (S_ISREG(inode->st_mode) || S_ISDIR(inode->st_mode));
 }
 
 static enum sim_file_kind decode_open(const struct decoding *d) {
@@ -110,9 +111,9 @@ static void shorten(const struct decoding *d, struct iovec first, bool has_offse
 static enum sim_file_kind decode_write(const struct decoding *d) {
     struct sim_file_operation *operation = d->operation;
     uint64_t offset = argument(d, d->row->offset), options = argument(d, d->row->flags);
-    int flags;
+    int fd = (int)argument(d, d->row->fd), flags;
     if (!find_by_descriptor(d) ||
-        !sim_tracee_position(d->tid, (int)argument(d, d->row->fd), &operation->offset, &flags) ||
+        !sim_tracee_position(d->fdinfo, d->tid, fd, &operation->offset, &flags) ||
         (flags & O_ACCMODE) == O_RDONLY) {
         return SIM_FILE_NONE;
     }
@@ -230,9 +231,9 @@ static enum sim_file_kind decode(const struct decoding *d) {
 }
 
 void sim_file_decode(pid_t tid, const struct sim_syscall *call, const char *folder,
-                     struct sim_file_operation *ret_operation) {
+                     struct sim_fdinfo *fdinfo, struct sim_file_operation *ret_operation) {
     struct sim_file_operation *operation = ret_operation;
-    const struct decoding d = {tid, call, sim_syscall_row(call->number), folder, operation};
+    const struct decoding d = {tid, call, sim_syscall_row(call->number), folder, fdinfo, operation};
     /* Member by member: the paths are too large to be cleared at every write to a socket. */
     operation->path[0] = operation->from[0] = operation->handle[0] = '\0';
     operation->offset = operation->bytes = 0;

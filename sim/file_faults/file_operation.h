@@ -4,6 +4,8 @@
 
 #include "sim/file_faults/tracee.h"
 
+#include <sys/stat.h>
+
 enum sim_file_kind {
     SIM_FILE_CREATE,
     SIM_FILE_WRITE,
@@ -27,6 +29,7 @@ struct sim_file_operation {
     char path[PATH_MAX];   /* of a rename: the new name; empty for a sync of everything */
     char from[PATH_MAX];   /* the old name of a rename; empty if it is outside the folder */
     char handle[PATH_MAX]; /* a path that leads to the file even if it has been renamed */
+    struct stat inode;     /* of a write or an allocation: its file */
     int64_t offset;        /* of a write; -1 appends */
     int64_t bytes;         /* of a write; the new length of a truncation */
     bool is_synchronous;   /* a write that syncs its file */
@@ -40,7 +43,7 @@ struct sim_file_operation {
 /* `folder` is absolute and has no symbolic links. A call that is going to change nothing, such as
  * the unlink of a missing file, is SIM_FILE_NONE. */
 void sim_file_decode(pid_t tid, const struct sim_syscall *call, const char *folder,
-                     struct sim_file_operation *ret_operation);
+                     struct sim_fdinfo *fdinfo, struct sim_file_operation *ret_operation);
 /* "write of 4096 bytes to sink.db-journal", in ASCII. */
 void sim_file_describe(const struct sim_file_operation *operation, const char *folder, char *text,
                        size_t size);

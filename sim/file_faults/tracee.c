@@ -163,15 +163,34 @@ bool sim_tracee_has_open(pid_t tid, const char *folder) {
     return is_found;
 }
 
-bool sim_tracee_position(pid_t tid, int fd, int64_t *ret_position, int *ret_flags) {
-    char path[64], text[128] = "";
-    snprintf(path, sizeof path, "/proc/%d/fdinfo/%d", tid, fd);
-    int info = open(path, O_RDONLY | O_CLOEXEC);
-    if (info < 0) {
-        return false;
+void sim_fdinfo_close(struct sim_fdinfo *last) {
+    if (last->tid != 0) {
+        close(last->entry);
     }
-    ssize_t got = read(info, text, sizeof text - 1);
-    close(info);
+    last->tid = 0;
+}
+
+/* The open entry fails if its thread has ended and another one has been given the number. */
+static ssize_t read_fdinfo(struct sim_fdinfo *last, pid_t tid, int fd, char *text, size_t size) {
+    char path[64];
+    ssize_t got = last->tid == tid && last->number == fd ? pread(last->entry, text, size, 0) : -1;
+    if (got > 0) {
+        return got;
+    }
+    sim_fdinfo_close(last);
+    snprintf(path, sizeof path, "/proc/%d/fdinfo/%d", tid, fd);
+    int entry = open(path, O_RDONLY | O_CLOEXEC);
+    if (entry < 0) {
+        return -1;
+    }
+    *last = (struct sim_fdinfo){tid, fd, entry};
+    return read(entry, text, size);
+}
+
+bool sim_tracee_position(struct sim_fdinfo *last, pid_t tid, int fd, int64_t *ret_position,
+                         int *ret_flags) {
+    char text[128] = "";
+    ssize_t got = read_fdinfo(last, tid, fd, text, sizeof text - 1);
     const char *position = strstr(text, "pos:"), *flags = strstr(text, "flags:");
     if (got <= 0 || position == NULL || flags == NULL) {
         return false;

@@ -14,6 +14,14 @@ struct sim_syscall {
     uint64_t args[6];
 };
 
+/* The entry of /proc/TID/fdinfo that was read last. Most writes follow one to the same descriptor,
+ * and each read of the entry describes the file that has this number then. All zero is empty. */
+struct sim_fdinfo {
+    pid_t tid;
+    int number;
+    int entry; /* open unless `tid` is 0 */
+};
+
 /* ptrace() with integers for both of its pointer arguments. */
 long sim_ptrace(int request, pid_t tid, uintptr_t address, uintptr_t data);
 
@@ -32,7 +40,9 @@ bool sim_tracee_path(pid_t tid, int dir, uint64_t address, bool follows,
 /* The path of the file that is mapped at `address`. */
 bool sim_tracee_mapping(pid_t tid, uint64_t address, char ret_path[static PATH_MAX]);
 /* The position and the open flags of a descriptor. */
-bool sim_tracee_position(pid_t tid, int fd, int64_t *ret_position, int *ret_flags);
+bool sim_tracee_position(struct sim_fdinfo *last, pid_t tid, int fd, int64_t *ret_position,
+                         int *ret_flags);
+void sim_fdinfo_close(struct sim_fdinfo *last);
 /* Whether it has a descriptor of a file below `folder`. */
 bool sim_tracee_has_open(pid_t tid, const char *folder);
 

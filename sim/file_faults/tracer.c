@@ -117,6 +117,7 @@ void sim_tracer_done(struct sim_tracer *tracer) {
         }
     }
     sim_crash_model_free(&tracer->model);
+    sim_fdinfo_close(&tracer->fdinfo);
     free(tracer->folder);
     close(tracer->fd);
     sigemptyset(&child);
@@ -264,7 +265,10 @@ static bool note_operation(struct sim_crash_model *model,
     switch (operation->kind) {
     case SIM_FILE_WRITE:
     case SIM_FILE_ALLOCATE:
-        sim_unsynced_write(&model->data, operation->handle, operation->offset, operation->bytes);
+        if (!sim_unsynced_covers(&model->data, &operation->inode, operation->offset)) {
+            sim_unsynced_write(&model->data, operation->handle, operation->offset,
+                               operation->bytes);
+        }
         return operation->is_synchronous;
     case SIM_FILE_TRUNCATE:
         sim_unsynced_truncate(&model->data, operation->handle, operation->bytes);
@@ -324,7 +328,7 @@ static void note_writer(const struct sim_task *task) {
 
 /* Returns whether the thread waits at an operation. */
 static bool on_entry(struct sim_tracer *tracer, struct sim_task *task, struct sim_file_stop *stop) {
-    sim_file_decode(task->tid, &task->call, tracer->folder, &stop->operation);
+    sim_file_decode(task->tid, &task->call, tracer->folder, &tracer->fdinfo, &stop->operation);
     switch (stop->operation.kind) {
     case SIM_FILE_MAP:
         note_writer(task);
@@ -414,6 +418,13 @@ static bool on_stop(struct sim_tracer *tracer, pid_t tid, int status, struct sim
     return false;
 }
 
+/* Whether a child has stopped or ended. Any that does so later makes the descriptor readable. */
+static bool has_reports(void) {
+    siginfo_t info = {.si_pid = 0};
+    return waitid(P_ALL, 0, &info, WSTOPPED | WEXITED | WNOHANG | WNOWAIT | __WALL) != 0 ||
+           info.si_pid != 0;
+}
+
 bool sim_tracer_next(struct sim_tracer *tracer, struct sim_file_stop *ret_stop) {
     struct signalfd_siginfo signals[4];
     siginfo_t info;
@@ -427,6 +438,7 @@ bool sim_tracer_next(struct sim_tracer *tracer, struct sim_file_stop *ret_stop) 
             break;
         }
         if (info.si_code == CLD_TRAPPED && on_stop(tracer, info.si_pid, info.si_status, ret_stop)) {
+            tracer->has_more = has_reports();
             return true;
         }
     }

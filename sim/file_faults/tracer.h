@@ -21,6 +21,7 @@ struct sim_tracer {
     char *folder; /* without symbolic links */
     int fd;       /* readable when sim_tracer_next has work */
     struct sim_crash_model model;
+    struct sim_fdinfo fdinfo;
     uint64_t stops;      /* operations so far */
     uint32_t processes;  /* started and not yet ended */
     bool is_refused;     /* the system does not allow tracing */

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #define SECTOR SIM_SECTOR_BYTES
+#define SECTORS_PER_READ 16
 #define MAPPED_BYTES_MAX (64 << 20) /* stores beyond this offset of a mapped file always survive */
 
 struct sim_unsynced_file {
@@ -118,13 +119,23 @@ static void save(struct sim_unsynced_file *file, const char *path, int64_t from,
     if (file->saved == NULL) {
         file->saved = sim_must_zeros((size_t)sectors_in(file->durable) * sizeof *file->saved);
     }
-    for (int64_t i = from / SECTOR; i < sectors_in(to); i++) {
-        uint8_t sector[SECTOR] = {0};
-        if (file->saved[i] == NULL && pread(fd, sector, SECTOR, i * SECTOR) > 0) {
-            file->saved[i] = memcpy(sim_must_alloc(SECTOR), sector, SECTOR);
+    for (int64_t first = from / SECTOR; first < sectors_in(to); first += SECTORS_PER_READ) {
+        uint8_t block[SECTORS_PER_READ * SECTOR] = {0};
+        int64_t count = min(SECTORS_PER_READ, sectors_in(to) - first);
+        ssize_t got = pread(fd, block, (size_t)(count * SECTOR), first * SECTOR);
+        for (int64_t i = 0; i * SECTOR < got; i++) {
+            if (file->saved[first + i] == NULL) {
+                file->saved[first + i] = memcpy(sim_must_alloc(SECTOR), block + i * SECTOR, SECTOR);
+            }
         }
     }
     close(fd);
+}
+
+bool sim_unsynced_covers(const struct sim_unsynced_data *data, const struct stat *inode,
+                         int64_t offset) {
+    const struct sim_unsynced_file *file = find(data, inode);
+    return file != NULL && (offset < 0 || offset >= file->durable);
 }
 
 void sim_unsynced_write(struct sim_unsynced_data *data, const char *path, int64_t offset,

@@ -25,6 +25,9 @@ struct sim_crash {
 /* How much survives: a number from 0 to `most`, and always 0 unless the crash tears. */
 uint64_t sim_crash_choose(struct sim_crash *crash, uint64_t most);
 
+/* Whether a write need not be announced: it is behind the durable end of a listed file. */
+bool sim_unsynced_covers(const struct sim_unsynced_data *data, const struct stat *inode,
+                         int64_t offset);
 /* These three are called before the change. A negative offset appends. */
 void sim_unsynced_write(struct sim_unsynced_data *data, const char *path, int64_t offset,
                         int64_t bytes);

@@ -2,6 +2,7 @@
 #include "sim/base/memory.h"
 #include "sim/file_faults/crash_model.h"
 #include "sim/file_faults/folder_image.h"
+#include "sim/file_faults/tracee.h"
 #include "sim/os/files.h"
 #include "waggle/base/hash.h"
 
@@ -47,7 +48,11 @@ static void put_bytes(const char *name, int64_t offset, const void *bytes, size_
     if (is_new) {
         sim_crash_model_created(&model, name);
     }
-    sim_unsynced_write(&model.data, name, offset, (int64_t)len);
+    struct stat inode;
+    assert_int_equal(fstat(fd, &inode), 0);
+    if (!sim_unsynced_covers(&model.data, &inode, offset)) {
+        sim_unsynced_write(&model.data, name, offset, (int64_t)len);
+    }
     assert_int_equal(pwrite(fd, bytes, len, offset == APPEND ? 0 : offset), len);
     close(fd);
 }
@@ -242,10 +247,11 @@ static void any_changes_are_dropped_back_to_the_last_sync(void **state) {
     for (uint64_t seed = 0; seed < SEEDS; seed++, start_again()) {
         size_t len, synced_len = 0;
         char *synced = NULL;
+        uint64_t longest = seed % 2 == 0 ? 1500 : 20000; /* also more than is saved at a time */
         put("a", APPEND, "x");
         for (uint64_t step = 0; step < 20; step++) {
             uint64_t drawn = wg_hash_mix(wg_hash_mix(seed, step), 1);
-            int64_t offset = (int64_t)((drawn >> 8) % 3000);
+            int64_t offset = (int64_t)((drawn >> 8) % (2 * longest));
             if (step == 0 || drawn % 8 == 0) {
                 sim_crash_model_sync(&model, "a");
                 free(synced);
@@ -254,7 +260,7 @@ static void any_changes_are_dropped_back_to_the_last_sync(void **state) {
                 cut("a", offset);
             } else {
                 fill("a", drawn % 8 == 3 ? APPEND : offset, (char)('a' + step),
-                     1 + (drawn >> 32) % 1500);
+                     1 + (drawn >> 32) % longest);
             }
         }
         drop();
@@ -284,6 +290,27 @@ static void a_copy_can_leave_out_unfinished_appends(void **state) {
     free(trimmed);
 }
 
+static void the_position_is_that_of_the_file_that_has_the_number_now(void **state) {
+    (void)state;
+    struct sim_fdinfo last = {0};
+    int64_t position;
+    int flags, fd = open("a", O_WRONLY | O_CREAT, 0644);
+    int other = open("b", O_WRONLY | O_CREAT | O_APPEND, 0644);
+    for (int64_t written = 1; written <= 2; written++) {
+        assert_int_equal(write(fd, "x", 1), 1);
+        assert_true(sim_tracee_position(&last, getpid(), fd, &position, &flags));
+        assert_true(position == written && (flags & O_APPEND) == 0);
+    }
+    assert_int_equal(dup2(other, fd), fd);
+    assert_true(sim_tracee_position(&last, getpid(), fd, &position, &flags));
+    assert_true(position == 0 && (flags & O_APPEND) != 0);
+    close(fd);
+    assert_false(sim_tracee_position(&last, getpid(), fd, &position, &flags));
+    assert_true(sim_tracee_position(&last, getpid(), other, &position, &flags));
+    sim_fdinfo_close(&last);
+    close(other);
+}
+
 #define IN_FOLDER(test) cmocka_unit_test_setup_teardown(test, enter, leave)
 
 int main(void) {
@@ -302,6 +329,7 @@ int main(void) {
         IN_FOLDER(a_small_overwrite_is_atomic),
         IN_FOLDER(any_changes_are_dropped_back_to_the_last_sync),
         IN_FOLDER(a_copy_can_leave_out_unfinished_appends),
+        IN_FOLDER(the_position_is_that_of_the_file_that_has_the_number_now),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -6,8 +6,8 @@
 
 #include <linux/futex.h>
 #include <stddef.h>
-#include <sys/eventfd.h>
 #include <sys/mman.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <time.h>
@@ -52,7 +52,7 @@ void wg_channel_give(struct wg_channel *channel, enum wg_channel_turn to, int do
     /* Who sleeps takes the mark away itself: we may come to look long after he had his turn. */
     uint32_t asleep = __atomic_load_n(&channel->asleep[to], __ATOMIC_SEQ_CST);
     if (asleep == IN_POLL) {
-        eventfd_write(doorbell, 1);
+        send(doorbell, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
     } else if (asleep != 0) {
         syscall(SYS_futex, &channel->turn, FUTEX_WAKE, 1, NULL, NULL, 0);
     }

@@ -26,7 +26,8 @@ struct wg_channel *wg_channel_new(int *ret_fd);
 struct wg_channel *wg_channel_map(int fd);
 void wg_channel_unmap(struct wg_channel *channel);
 
-/* `doorbell`: an eventfd that wakes a host in wg_channel_poll; -1 on the side of the host. */
+/* `doorbell`: a socket that wakes a host in wg_channel_poll; -1 on the side of the host. An eventfd
+ * would be slower: a traced process is stopped at each write(), but not at send(). */
 void wg_channel_give(struct wg_channel *channel, enum wg_channel_turn to, int doorbell);
 /* Waits for the turn; false: `gone`, asked now and then, says that the other process has ended. */
 bool wg_channel_wait(struct wg_channel *channel, enum wg_channel_turn mine, bool (*gone)(void *),

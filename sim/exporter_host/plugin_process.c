@@ -21,7 +21,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #define POLL_MS 5 /* between checks whether the process is still alive */
@@ -33,7 +33,7 @@ struct sim_plugin_process {
     bool over;
     bool is_astray; /* the tape is of another run */
     struct wg_channel *channel;
-    int doorbell;                       /* see wg_channel_poll; valid with `channel` */
+    int doorbell[2]; /* our end and theirs (wg_channel_give); valid with `channel` */
     struct wg_parcel out;               /* to the exporters */
     struct wg_exporter_plugin *plugins; /* by exporter */
     uint32_t instances;                 /* made so far */
@@ -67,10 +67,10 @@ static bool is_gone(void *ctx) {
 
 static bool is_gone_after_poll(void *ctx) {
     const struct sim_plugin_process *process = ctx;
-    eventfd_t rings;
-    if (sim_watchers_wait(process->port->watchers, process->caller, process->doorbell, POLLIN,
+    char rings[64];
+    if (sim_watchers_wait(process->port->watchers, process->caller, process->doorbell[0], POLLIN,
                           POLL_MS)) {
-        eventfd_read(process->doorbell, &rings);
+        recv(process->doorbell[0], rings, sizeof rings, MSG_DONTWAIT);
         return false;
     }
     return is_cut_off(process) || is_gone(ctx);
@@ -387,20 +387,29 @@ static int32_t accept_record(void *self, const struct wg_exporter_record *record
 
 /* --- the process ------------------------------------------------------------------------------ */
 
+static void close_doorbell(const struct sim_plugin_process *process) {
+    close(process->doorbell[0]);
+    close(process->doorbell[1]);
+}
+
 static bool start(struct sim_plugin_process *process) {
     static const char *const argv[] = {"waggle", "__exporters", NULL};
     int fd;
+    /* Both ends stay open here, or ours would always be readable once the process has died. */
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, process->doorbell) != 0) {
+        return false;
+    }
     process->channel = wg_channel_new(&fd);
     if (process->channel == NULL) {
+        close_doorbell(process);
         return false;
     }
     process->channel->waits_at_acknowledge = process->port->holds_calls;
-    process->doorbell = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     int printed = sim_masked_pipe_input(process->port->masked, process->port->printed);
     struct sim_child_options options = {.program = "/proc/self/exe",
                                         .argv = argv,
                                         .extra = fd,
-                                        .in = process->doorbell,
+                                        .in = process->doorbell[1],
                                         .out = printed,
                                         .err = printed,
                                         .folder = process->port->folder};
@@ -438,7 +447,7 @@ void sim_plugin_process_free(struct sim_plugin_process *process) {
         sim_plugin_process_kill(process);
         sim_programs_free(process->programs);
         if (process->channel != NULL) {
-            close(process->doorbell);
+            close_doorbell(process);
         }
         wg_channel_unmap(process->channel);
         free(process->response);

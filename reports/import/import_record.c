@@ -335,13 +335,18 @@ static bool fill(const json_t *object, struct wg_imported *imported, size_t size
     return good;
 }
 
-bool wg_import_record(const json_t *object, struct wg_imported *ret_imported, char *why) {
-    struct wg_imported imported = {.partition = 1};
-    wg_record_init(&imported.record);
+bool wg_import_head(const json_t *object, struct wg_imported *ret_imported, char *why) {
+    *ret_imported = (struct wg_imported){.partition = 1};
+    wg_record_init(&ret_imported->record);
     if (!json_is_object(object)) {
         return fail(why, "a record", "must be an object");
     }
-    if (!take_fields(object, &imported, why)) {
+    return take_fields(object, ret_imported, why);
+}
+
+bool wg_import_record(const json_t *object, struct wg_imported *ret_imported, char *why) {
+    struct wg_imported imported;
+    if (!wg_import_head(object, &imported, why)) {
         return false;
     }
     for (size_t size = FIRST_BYTES; size <= MOST_BYTES; size *= 4) {

@@ -23,6 +23,8 @@ struct wg_imported {
  * wire order, those unknown behind (`recordValue`: in the order of the JSON, which is the wire's).
  * False: *why (WG_IMPORT_WHY_BYTES) says what is wrong. */
 bool wg_import_record(const json_t *object, struct wg_imported *ret_imported, char *why);
+/* Only the numbers and types, without value and texts: there is nothing to free. */
+bool wg_import_head(const json_t *object, struct wg_imported *ret_imported, char *why);
 void wg_imported_free(struct wg_imported *imported);
 
 #endif

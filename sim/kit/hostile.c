@@ -75,10 +75,11 @@ static json_t *text_of(struct wg_bytes text) {
 static json_t *long_text(const char *unit, size_t len) {
     size_t width = strlen(unit);
     char *bytes = sim_must_alloc(len);
-    for (size_t i = 0; i < len; i++) {
-        bytes[i] = unit[i % width];
+    memcpy(bytes, unit, width);
+    for (size_t done = width; done < len; done *= 2) {
+        memcpy(bytes + done, bytes, done < len - done ? done : len - done);
     }
-    json_t *text = json_stringn(bytes, len - len % width);
+    json_t *text = json_stringn_nocheck(bytes, len - len % width);
     free(bytes);
     return text;
 }
@@ -254,13 +255,21 @@ static struct choices record_types_of(const struct kit_target *target, uint8_t v
     return types;
 }
 
+/* The first one from `intent` on that exists and that the filter takes, or UNKNOWN_INTENT. */
+static uint8_t next_intent(const struct kit_target *target, uint8_t value_type, uint8_t intent) {
+    while (intent < UNKNOWN_INTENT &&
+           (wg_intent_name_in(protocol_of(target), value_type, intent) == NULL ||
+            record_types_of(target, value_type, intent).count == 0)) {
+        intent++;
+    }
+    return intent;
+}
+
 static struct choices intents_of(const struct kit_target *target, uint8_t value_type) {
     struct choices intents = {0};
-    for (uint8_t intent = 0; intent < UNKNOWN_INTENT; intent++) {
-        if (wg_intent_name_in(protocol_of(target), value_type, intent) != NULL &&
-            record_types_of(target, value_type, intent).count > 0) {
-            intents.numbers[intents.count++] = intent;
-        }
+    for (uint8_t intent = next_intent(target, value_type, 0); intent < UNKNOWN_INTENT;
+         intent = next_intent(target, value_type, (uint8_t)(intent + 1))) {
+        intents.numbers[intents.count++] = intent;
     }
     return intents;
 }
@@ -270,7 +279,7 @@ static struct choices value_types_of(const struct kit_target *target) {
     struct choices types = {0};
     for (uint32_t type = 0; type < WG_VT_NULL; type++) {
         if (layout_of(target, (uint8_t)type).count > 0 && type != WG_VT_COMMAND_DISTRIBUTION &&
-            intents_of(target, (uint8_t)type).count > 0) {
+            next_intent(target, (uint8_t)type, 0) < UNKNOWN_INTENT) {
             types.numbers[types.count++] = (uint8_t)type;
         }
     }

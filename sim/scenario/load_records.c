@@ -72,7 +72,7 @@ static bool fits_version(const json_t *object, const struct wg_record *record, u
     return false;
 }
 
-/* The first reading checks it and tells its type. */
+/* The head tells its type, and so which defaults it needs. */
 static bool import_whole(json_t *object, const struct sim_cluster_options *cluster,
                          struct wg_imported *ret_imported, char *why) {
     const int32_t *version = wg_zeebe_traits[cluster->version].broker_version;
@@ -80,11 +80,10 @@ static bool import_whole(json_t *object, const struct sim_cluster_options *clust
     json_object_update_missing_new(
         object, json_pack("{sss{}so}", "recordType", "EVENT", "value", "brokerVersion",
                           json_sprintf("%d.%d.%d", version[0], version[1], version[2])));
-    if (!wg_import_record(object, ret_imported, why)) {
+    if (!wg_import_head(object, ret_imported, why)) {
         return false;
     }
     struct wg_record head = ret_imported->record;
-    wg_imported_free(ret_imported);
     if (json_object_get(object, "valueType") == NULL || json_object_get(object, "intent") == NULL) {
         snprintf(why, WG_IMPORT_WHY_BYTES, "valueType and intent are required");
         return false;

@@ -6,7 +6,7 @@
 #include "waggle/base/bytes.h"
 #include "waggle/codec/process_model.h"
 
-#define FIRST_SLOTS 4096u /* of each table, which doubles when they are all used */
+#define FIRST_SLOTS 256u /* of each table, which doubles when they are all used */
 #define REQUEST_SLOT_BITS 16u
 #define REQUEST_TIMEOUT (10 * WG_SECOND)
 #define QUIET_FOR(w) ((w)->longest_timeout + 5 * WG_SECOND) /* longer than a job's timeout */

@@ -304,7 +304,8 @@ enum sim_comparison sim_document_compare(text_view record, text_view document,
         return SIM_NOT_COMPARED;
     }
     /* The usual case needs no parsing: the record as it came, perhaps with more properties. */
-    if (memmem(document.ptr, document.len, record.ptr + 1, record.len - 2) != NULL) {
+    if ((document.len == record.len && memcmp(document.ptr, record.ptr, record.len) == 0) ||
+        memmem(document.ptr, document.len, record.ptr + 1, record.len - 2) != NULL) {
         return SIM_DOCUMENT_AGREES;
     }
     struct walk walk = {.ignore = ignore, .secrets = secrets, .report = ret_text};

@@ -359,6 +359,8 @@ class Api(Case):
         self.assertEqual([status for status, _ in got], [501, 501, 501, 200])
         self.assertIn("does not simulate scaling", got[1][1]["message"])
         self.assertIn("physical tenants", got[2][1]["message"])
+        step = [{"at": "2s", "do": "scaleBrokers"}]
+        self.assert_rejected(scenario("8.10", step), "scaling is not simulated")
 
 
 class Upgrade(Case):

@@ -30,7 +30,7 @@ static struct broker broker_new(uint64_t quirks) {
     make_file(&b.world, "partitions/1/raft-2.log", 0); /* prepared for later */
     make_file(&b.world, "partitions/1/raft-meta-a", 10);
     b.options.quirks = quirks;
-    b.options.backup = (struct wg_backup_options){WG_BACKUPS_AS_FILES, 3, NULL};
+    b.options.backup = (struct wg_backup_options){.store = WG_BACKUPS_AS_FILES, .partitions = 3};
     return b;
 }
 

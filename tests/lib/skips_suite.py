@@ -84,7 +84,7 @@ class Recording(Case):
         rows = self.recorded()
         self.assertIn(f"Ran {len(rows)} tests", done.stderr)
         self.assertEqual({kind for kind, _, _ in rows}, {"data"})
-        self.assertIn(("data", "shared/data/zeebe-real is missing", "names_of_8_6"), rows)
+        self.assertIn(("data", "shared/data/zeebe-real is missing", "names_of_each_version"), rows)
         self.summary(1, "--strict")
 
     def test_skips_of_test_case_classes(self):
@@ -115,7 +115,7 @@ class ExitCodes(Case):
 
     def test_cases_are_selected_by_name(self):
         journals = [TESTS / "suites/journals_suite.py", WAGGLE]
-        self.assertIn("Ran 1 test ", self.python(0, *journals, "names_of_8_6").stderr)
+        self.assertIn("Ran 1 test ", self.python(0, *journals, "names_of_each_version").stderr)
         self.assertIn("no test case", self.python(2, *journals, "misspelt").stderr)
 
     def test_a_suite_that_runs_no_case_is_an_error(self):

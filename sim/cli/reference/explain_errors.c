@@ -49,6 +49,10 @@ static const struct cli_error_example examples[] = {
      "cluster: { logSegmentSize: 4MiB }\nworkload: [{ .., variables: 512KiB }]"},
     {SIM_WG_PARTLY_READ, "spring.config.import: configserver:   # in the file of exportersFrom",
      "spring.config.import: exporters.yaml"},
+    {SIM_WG_IGNORED, "exporters: [{ id: a, type: camunda, args: { connect: { security: .. } } }]",
+     "exporters: [{ id: a, type: camunda }]"},
+    {SIM_WG_NOT_SIMULATED, "exporters: [{ id: a, type: rdbms }]",
+     "exporters: [{ id: a, type: recorder }]"},
     {SIM_WG_LATE,
      "workload: [{ process: one-task, rate: 20/s, until: 1m }]\n"
      "faults: [{ at: 500h, fault: broker.kill, target: random }]",

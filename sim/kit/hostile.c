@@ -75,7 +75,9 @@ static json_t *text_of(struct wg_bytes text) {
 static json_t *long_text(const char *unit, size_t len) {
     size_t width = strlen(unit);
     char *bytes = sim_must_alloc(len);
-    memcpy(bytes, unit, width);
+    for (size_t i = 0; i < width; i++) {
+        bytes[i] = unit[i];
+    }
     for (size_t done = width; done < len; done *= 2) {
         memcpy(bytes + done, bytes, done < len - done ? done : len - done);
     }

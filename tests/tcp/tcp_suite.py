@@ -178,7 +178,8 @@ def redis_gets_what_each_fault_lets_through():
 
 @case
 def redis_is_purged_through_the_proxy():
-    keys = {"contract": "purge", "cluster": {"version": "8.8", "brokers": 1, "replicationFactor": 1}}
+    cluster = {"version": "8.8", "brokers": 1, "replicationFactor": 1}
+    keys = {"contract": "purge", "cluster": cluster}
     exporter = redis()
     Run(exporter, **keys).passes()
     assert positions(exporter) == []

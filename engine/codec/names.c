@@ -4,7 +4,7 @@
  * One list per value type: intent numbers count from 0, E() is an event, C() a command, GAP a
  * number that nothing has. E8() and C8() exist since 8.8, E10() and C10() since 8.10. A rejection
  * keeps its command's intent. Later versions only added to the lists, but for AUTHORIZATION, whose
- * intents 8.8 numbered anew. Retired numbers have no name. */
+ * intents 8.8 renumbered. Retired numbers have no name. */
 #include "waggle/record.h"
 
 /* clang-format off */

@@ -127,7 +127,7 @@ static int32_t close_exporter(void *instance) {
 }
 
 /* A deleted document keeps its version for a minute, and would reject the lower positions of the
- * new log. So the index is made anew; its archives, whose names begin alike, are only emptied. */
+ * new log. So the index is recreated; its archives, whose names begin alike, are only emptied. */
 static bool purge_family(struct camunda *self, enum camunda_family family) {
     struct search_client *client = &self->client;
     const char *name = self->indices.names[family];

@@ -13,7 +13,7 @@
 #define FIRST_RETRY_TAKES (100 * WG_MS)
 #define LONGEST_DELAY (60 * WG_MINUTE) /* a recording with more is damaged */
 
-enum { DOUBLINGS_MAX = 7 };
+enum { DOUBLINGS_MAX = 7, EXPIRIES_MAX = 100 };
 
 /* --- notes ------------------------------------------------------------------------------------ */
 
@@ -141,18 +141,29 @@ static void handle(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
 }
 
 /* A silent connection alone proves nothing: the client may have dropped it without closing it. The
- * exporter must also be blocked in a call, or make no progress. */
-static void check_expiry(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx) {
+ * exporter must also be blocked in a call, or make no progress. Until the run shows which it is,
+ * the connection stays silent, because a reset would release a thread that has no timeout.
+ * `ctx`: the exporter's running call, if any. `is_ending`: it is in another kind of call. */
+static void check_expiry(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
+                         bool is_ending) {
     wg_time limit = proxy->port->options.exporters[proxy->exporter].stall_limit;
     struct sim_tcp_expiry expiry;
-    if (!sim_tcp_proxy_take_expiry(proxy->tcp, &expiry) || proxy->has_no_timeout) {
+    if (!sim_tcp_proxy_take_expiry(proxy->tcp, &expiry)) {
         return;
     }
-    if (ctx != NULL && (expiry.owner == ctx->broker || expiry.owner == SIM_TCP_SHARED) &&
-        cli_monotonic_ns() - ctx->proxy_call.began_at >= limit / 2) {
+    bool is_undecided = !proxy->has_no_timeout && !expiry.was_replaced;
+    bool is_blocked = !proxy->has_no_timeout && ctx != NULL &&
+                      (expiry.owner == ctx->broker || expiry.owner == SIM_TCP_SHARED) &&
+                      cli_monotonic_ns() - ctx->proxy_call.began_at >= limit / 2;
+    if (is_undecided && !is_blocked && !proxy->is_stuck && !is_ending &&
+        expiry.count < EXPIRIES_MAX) {
+        return;
+    }
+    sim_tcp_proxy_reset(proxy->tcp, expiry.connection);
+    if (is_blocked) {
         proxy->has_no_timeout = true;
         record_and_apply(ctx, (struct sim_proxy_note){.flags = SIM_PROXY_NO_TIMEOUT});
-    } else if (proxy->is_stuck && !expiry.was_replaced) {
+    } else if (is_undecided && proxy->is_stuck) {
         proxy->has_no_timeout = proxy->ignored_silence = true;
     }
 }
@@ -196,7 +207,7 @@ void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller) {
             return;
         }
     }
-    check_expiry(proxy, is_running ? caller : NULL);
+    check_expiry(proxy, is_running ? caller : NULL, is_own && !is_running);
     check_silence(proxy);
     check_server(proxy);
 }

@@ -43,6 +43,7 @@ struct sim_tcp_connection {
     bool is_pending;                    /* nothing moves until it is decided */
     bool in_request, awaits_response;
     bool was_replaced; /* see struct sim_tcp_expiry */
+    uint32_t expiries;
     size_t request_bytes;
     int64_t since;      /* when the operation became pending or was decided */
     int64_t heard_at;   /* when the client last sent something */

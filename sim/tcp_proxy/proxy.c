@@ -154,6 +154,7 @@ static void decide(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *conne
                               connection->since - each->since >= SIM_TCP_GIVES_UP_AFTER;
     }
     connection->was_replaced = false;
+    connection->expiries = 0;
     sim_tcp_connection_decide(connection, action);
 }
 
@@ -164,7 +165,7 @@ static int64_t deadline_of(const struct sim_tcp_proxy *proxy,
         return connection->since + WAIT_FOR_OWNER;
     }
     if (is_silent(connection)) {
-        return connection->since + proxy->silence_limit;
+        return connection->since + (connection->expiries + 1) * proxy->silence_limit;
     }
     bool waits = connection->mode == SIM_TCP_MODE_FORWARDING && connection->awaits_response &&
                  connection->request_bytes > 0;
@@ -174,13 +175,12 @@ static int64_t deadline_of(const struct sim_tcp_proxy *proxy,
 static void act_on_deadline(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *connection) {
     if (connection->is_pending) {
         decide(proxy, connection, SIM_TCP_PASS);
-    } else if (is_silent(connection)) {
-        proxy->has_expiry = true;
-        proxy->expiry = (struct sim_tcp_expiry){
-            connection->owner, connection->operation.connection, connection->was_replaced};
-        sim_tcp_connection_reset(connection);
-    } else {
+    } else if (!is_silent(connection)) {
         sim_tcp_proxy_deliver_delayed(proxy);
+    } else if (!proxy->has_expiry) {
+        proxy->has_expiry = true;
+        proxy->expiry = (struct sim_tcp_expiry){connection->owner, connection->operation.connection,
+                                                ++connection->expiries, connection->was_replaced};
     }
 }
 
@@ -341,6 +341,15 @@ bool sim_tcp_proxy_take_expiry(struct sim_tcp_proxy *proxy, struct sim_tcp_expir
     *ret_expiry = proxy->expiry;
     proxy->has_expiry = false;
     return has_expiry;
+}
+
+void sim_tcp_proxy_reset(struct sim_tcp_proxy *proxy, uint32_t connection) {
+    EACH_CONNECTION(each, proxy) {
+        if (each->operation.connection == connection) {
+            sim_tcp_connection_reset(each);
+        }
+    }
+    remove_closed(proxy);
 }
 
 uint32_t sim_tcp_proxy_accepted(const struct sim_tcp_proxy *proxy) { return proxy->accepted; }

@@ -35,9 +35,11 @@ enum sim_tcp_action {
     SIM_TCP_DELAY         /* a request: the client is reset, the server gets it later */
 };
 
-/* A stalled or half-open connection that the proxy has reset, as the client did not give up. */
+/* A connection that has been stalled or half-open for the silence limit. It stays silent, and
+ * expires again after each further limit, until sim_tcp_proxy_reset is called. */
 struct sim_tcp_expiry {
     uint32_t owner, connection;
+    uint32_t count;    /* how often it has expired */
     bool was_replaced; /* the owner has sent requests on other connections meanwhile */
 };
 
@@ -75,8 +77,10 @@ void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy);
 
 /* Whether a connection is stalled or half-open. */
 bool sim_tcp_proxy_is_silent(const struct sim_tcp_proxy *proxy);
-/* Takes the latest expiry; false = there was none since the last call. */
+/* Takes one expiry; false = there was none since the last call. */
 bool sim_tcp_proxy_take_expiry(struct sim_tcp_proxy *proxy, struct sim_tcp_expiry *ret_expiry);
+/* Resets the connection with that number. */
+void sim_tcp_proxy_reset(struct sim_tcp_proxy *proxy, uint32_t connection);
 /* The number of connections that were accepted so far, and of those that are still open. */
 uint32_t sim_tcp_proxy_accepted(const struct sim_tcp_proxy *proxy);
 uint32_t sim_tcp_proxy_open(const struct sim_tcp_proxy *proxy);

@@ -237,8 +237,9 @@ def redis_bug_loses_a_record_on_timeout_with_a_backlog():
 
 @case
 def redis_bug_no_timeout_in_a_thread():
-    exporter = redis({"stallLimit": "2s"}, design="threaded", bug="no-timeout")
-    Run(exporter, STALL, **LONG_LOG).finds("liveness", "no timeout seen").replays()
+    for limit in ("2s", "300ms"):  # the short one expires before the run counts as stuck
+        exporter = redis({"stallLimit": limit}, design="threaded", bug="no-timeout")
+        Run(exporter, STALL, **LONG_LOG).finds("liveness", "no timeout seen").replays()
 
 
 @case

@@ -194,9 +194,17 @@ static void a_half_open_connection_expires(void **state) {
     put(f.client, "lost");
     act(&f, SIM_TCP_REQUEST, SIM_TCP_HALF_OPEN);
     expect(&f, f.server, NULL);
+    for (uint32_t count = 1; count <= 2; count++) {
+        struct sim_tcp_operation none;
+        while (!sim_tcp_proxy_take_expiry(f.proxy, &expiry)) {
+            poll(&(struct pollfd){.fd = sim_tcp_proxy_fd(f.proxy), .events = POLLIN}, 1, 10);
+            assert_false(sim_tcp_proxy_next(f.proxy, OWNER, &none));
+        }
+        assert_true(expiry.owner == OWNER && !expiry.was_replaced && expiry.count == count);
+        assert_true(sim_tcp_proxy_is_silent(f.proxy));
+    }
+    sim_tcp_proxy_reset(f.proxy, expiry.connection);
     expect(&f, f.client, NULL);
-    assert_true(sim_tcp_proxy_take_expiry(f.proxy, &expiry));
-    assert_true(expiry.owner == OWNER && !expiry.was_replaced);
     assert_false(sim_tcp_proxy_take_expiry(f.proxy, &expiry));
     close_all(&f);
 }

@@ -1,2 +1,3 @@
-wg_folder_library(sim_base)
+wg_folder_library(sim_base DEPS ${CMAKE_DL_LIBS})
+target_include_directories(sim_base SYSTEM PRIVATE ${ZSTD_INCLUDE_DIRS})
 target_compile_definitions(sim_base PUBLIC WG_VERSION="${PROJECT_VERSION}" PRIVATE _GNU_SOURCE=)

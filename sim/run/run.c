@@ -1,6 +1,7 @@
 /* One run from scenario and seed to result. */
 #include "sim/run/run.h"
 
+#include "sim/base/scratch.h"
 #include "sim/cluster/plugins.h"
 #include "sim/cluster/run_folder.h"
 #include "sim/run/assembly.h"
@@ -8,6 +9,7 @@
 #include "sim/run/result.h"
 #include "sim/story/story.h"
 #include "sim/story/timeline.h"
+#include "sim/world/shortcuts.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -114,6 +116,13 @@ static int run_in_folder(const struct sim_run_options *options, struct wg_run_re
     return status;
 }
 
+static enum sim_spill_mode spill_mode(uint32_t flags) {
+    if ((flags & SIM_NO_SPILL) != 0) {
+        return SIM_SPILL_OFF;
+    }
+    return (flags & SIM_ALWAYS_SPILL) != 0 ? SIM_SPILL_FORCED : SIM_SPILL_AUTO;
+}
+
 int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_result) {
     struct sim_run_folder folder;
     struct sim_run_options own = *options;
@@ -121,6 +130,7 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
     memset(ret_result, 0, sizeof *ret_result);
     options->black_box->seed = options->seed;
     own.folder = &folder;
+    sim_scratch_reset(spill_mode(options->env_flags));
     int status = SIM_RUN_BAD_INPUT;
     if (sim_run_folder_open(&folder, options, message, sizeof message)) {
         status = run_in_folder(&own, ret_result);
@@ -129,5 +139,6 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
         ret_result->error = strdup(message);
     }
     sim_run_folder_close(&folder);
+    sim_scratch_reset(SIM_SPILL_AUTO);
     return status;
 }

@@ -11,10 +11,10 @@ static const struct {
     {"no-known-frames", SIM_NO_KNOWN_FRAMES},    {"no-lazy-appends", SIM_NO_LAZY_APPENDS},
     {"no-direct-facts", SIM_NO_DIRECT_FACTS},    {"no-near-queue", SIM_NO_NEAR_QUEUE},
     {"no-gathered-writes", SIM_NO_GATHERED_WRITES},
-    {"no-heap-watch", SIM_NO_HEAP_WATCH}};
+    {"no-heap-watch", SIM_NO_HEAP_WATCH},        {"no-spill", SIM_NO_SPILL}};
 
 bool sim_shortcuts_parse(const char *word, uint32_t *ret_flags) {
-    *ret_flags = 0;
+    *ret_flags = strcmp(word, "always-spill") == 0 ? SIM_ALWAYS_SPILL : 0;
     for (size_t i = 0; i < sizeof shortcuts / sizeof *shortcuts; i++) {
         if (strcmp(word, "off") == 0 || strcmp(word, shortcuts[i].word) == 0) {
             *ret_flags |= shortcuts[i].flag;

@@ -1,0 +1,15 @@
+/* Ends a run that has reached a limit of the simulator or of its machine, such as a full scratch
+ * disk. That is neither a finding nor a crash, and nobody is blamed for it. */
+#ifndef SIM_BASE_LIMIT_H
+#define SIM_BASE_LIMIT_H
+
+#define SIM_LIMIT_MESSAGE_BYTES 600
+
+/* The message names the limit and says how to raise it. It goes to the buffer given to
+ * sim_limit_report_to, or else to stderr. The process then exits with CLI_INTERNAL. */
+__attribute__((cold, noreturn, format(printf, 1, 2))) void sim_limit_reached(const char *format,
+                                                                             ...);
+/* A worker passes memory that it shares with its parent. */
+void sim_limit_report_to(char message[static SIM_LIMIT_MESSAGE_BYTES]);
+
+#endif

@@ -1,0 +1,72 @@
+/* Scratch storage returns what was put, reuses freed space and leaves no file behind. */
+#include "sim/base/scratch.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+enum { SLOTS = 50, ROUNDS = 3000, LARGEST = 20000 };
+
+static uint32_t random_below(uint64_t *seed, uint32_t bound) {
+    *seed = *seed * 6364136223846793005u + 1442695040888963407u;
+    return (uint32_t)(*seed >> 33) % bound;
+}
+
+/* Odd seeds give bytes that do not compress. */
+static void fill(uint8_t *bytes, size_t size, uint64_t seed) {
+    uint32_t bound = seed % 2 == 1 ? 256 : 2;
+    for (size_t i = 0; i < size; i++) {
+        bytes[i] = (uint8_t)random_below(&seed, bound);
+    }
+}
+
+static void test_blocks_come_back_and_their_space_is_reused(void **state) {
+    (void)state;
+    static uint8_t expected[LARGEST], actual[LARGEST];
+    struct sim_scratch_block blocks[SLOTS] = {{0}};
+    uint64_t contents[SLOTS] = {0}, seed = 1, stored = 0;
+    sim_scratch_reset(SIM_SPILL_AUTO);
+    for (uint64_t round = 0; round < ROUNDS; round++) {
+        uint32_t i = random_below(&seed, SLOTS), size = 1 + random_below(&seed, LARGEST);
+        if (blocks[i].size > 0) {
+            fill(expected, blocks[i].size, contents[i]);
+            sim_scratch_get(blocks[i], actual);
+            assert_memory_equal(expected, actual, blocks[i].size);
+        }
+        sim_scratch_free(&blocks[i]);
+        fill(expected, size, contents[i] = round);
+        blocks[i] = sim_scratch_put(expected, size);
+        stored += blocks[i].stored;
+    }
+    assert_true(sim_scratch_usage().peak_bytes < stored / 10);
+    for (uint32_t i = 0; i < SLOTS; i++) {
+        sim_scratch_free(&blocks[i]);
+    }
+    assert_int_equal(sim_scratch_usage().bytes, 0);
+    sim_scratch_reset(SIM_SPILL_AUTO);
+    assert_int_equal(sim_scratch_usage().peak_bytes, 0);
+}
+
+static void test_the_file_has_no_name_and_is_compressed(void **state) {
+    (void)state;
+    static const uint8_t zeros[LARGEST];
+    char folder[] = "/tmp/waggle-test-XXXXXX";
+    assert_non_null(mkdtemp(folder));
+    setenv("WAGGLE_SCRATCH", folder, 1);
+    assert_true(sim_scratch_put(zeros, sizeof zeros).stored < 100);
+    assert_int_equal(rmdir(folder), 0);
+    unsetenv("WAGGLE_SCRATCH");
+    sim_scratch_reset(SIM_SPILL_AUTO);
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_blocks_come_back_and_their_space_is_reused),
+        cmocka_unit_test(test_the_file_has_no_name_and_is_compressed),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -141,6 +141,8 @@ struct wg_result_hit { /* a fault that hit an operation on an exporter's sink */
     int64_t at_ns;
 };
 
+struct wg_usage; /* usage.h */
+
 struct wg_run_result {
     char *scenario, *scenario_path;
     uint64_t seed;
@@ -162,6 +164,7 @@ struct wg_run_result {
     uint32_t latency_count;
     struct wg_result_retention *retention;
     uint32_t retention_count;
+    struct wg_usage *usage; /* disks, rejections, backlogs and state; NULL in older results */
     struct wg_result_counter *counters;
     uint32_t counter_count;
     struct wg_result_counter *coverage; /* what was reached, if it was asked for */

@@ -19,7 +19,9 @@ static wg_status replay_record(struct wg_processor *p, const struct wg_record *r
         return WG_CORRUPT; /* inconsistent log */
     }
     p->last_read = record->position;
-    wg_charge(p->env, p->options->costs.replay_record);
+    const struct wg_costs *costs = &p->options->costs;
+    wg_charge(p->env,
+              costs->replay_record + costs->replay_per_kib * (wg_time)record->value.len / 1024);
     if (brings_key(record)) {
         wg_processing_saw_key(p->state, p->partition, record->key);
     }

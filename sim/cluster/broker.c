@@ -2,6 +2,7 @@
  * disk holds), graceful stop, kill, power loss. A new process is a new incarnation: whatever was on
  * its way to or inside the old one means nothing any more. */
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/costs.h"
 
 #include "sim/cluster/second_process.h"
 #include "sim/spec/upgrades.h"
@@ -127,6 +128,7 @@ static void init_options(struct sim_broker *broker) {
     const struct sim_cluster_options *from = &c->scenario->cluster;
     struct wg_node_options *o = &broker->options;
     wg_node_options_init(o);
+    sim_costs_apply(from, &o->costs);
     o->zeebe_version = from->version;
     o->behaviour = from->behaviour;
     o->quirks = from->quirks;

@@ -83,6 +83,7 @@ struct sim_cluster {
     struct sim_situations *situations;
     struct sim_delays *delays;
     struct sim_log_sizes *log_sizes;
+    struct sim_usage *usage;
 
     /* what the run driver and the result ask for */
     struct sim_until until;

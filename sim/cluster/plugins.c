@@ -362,6 +362,9 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     if (c->zero_costs) {
         options.export_cost = options.call_cost = 0;
     }
+    if (c->scenario->cluster.export_per_hour > 0) {
+        options.export_cost = 0; /* the measured rate includes the exporters' work */
+    }
     return sim_plugin_port_new(&options);
 }
 

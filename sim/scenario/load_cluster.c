@@ -68,7 +68,7 @@ static const struct sim_words behaviours = {behaviour_names, SIM_COUNT_OF(behavi
 static const struct sim_words versions = {wg_zeebe_version_names, WG_ZEEBE_VERSION_COUNT};
 static const char *const deployment_names[] = {"eachPartition", "distributed"};
 static const struct sim_words deployments = {deployment_names, SIM_COUNT_OF(deployment_names)};
-static const char *const cost_names[] = {"default", "none"};
+static const char *const cost_names[] = {"default", "none", "production"};
 static const struct sim_words costs = {cost_names, SIM_COUNT_OF(cost_names)};
 
 #define CLUSTER(member) offsetof(struct sim_cluster_options, member)
@@ -146,6 +146,7 @@ static void read_costs(struct sim_loader *loader, const struct sim_yaml_node *no
     struct sim_field word = {.key = field->key, .words = field->words};
     sim_read_word(loader, node, &word, &choice);
     ((struct sim_cluster_options *)target)->zero_costs = choice == 1;
+    ((struct sim_cluster_options *)target)->production_costs = choice == 2;
 }
 
 static void read_deployments(struct sim_loader *loader, const struct sim_yaml_node *node,
@@ -378,7 +379,14 @@ static const struct sim_field cluster_rows[] = {
      "Positions that no exporter receives, in any partition (Zeebe: exporting.skipRecords).", "[]",
      NULL, SIM_SHAPE_NUMBERS},
     {"costs", read_costs, 0, 0, 0, false, &costs,
-     "Virtual time that the broker's work takes: measured costs, or none.", "default", NULL, 0},
+     "Virtual time that the broker's work takes. `production` is calibrated against published "
+     "measurements of Zeebe; `default` exports and replays much faster.",
+     "default", NULL, 0},
+    {"exportRate", sim_read_rate, CLUSTER(export_per_hour), 3600, 3600 * UINT64_C(1000000), false,
+     NULL,
+     "Records that each partition exports while it catches up, as measured on your cluster, such "
+     "as `4000/s`. It replaces the export costs of `costs`; waiting for a sink adds to it.",
+     NULL, NULL, 0},
     {"deployments", read_deployments, 0, 0, 0, false, &deployments,
      "Whether clients deploy to each partition, or to partition 1, which distributes the "
      "deployment.",
@@ -413,6 +421,10 @@ void sim_read_cluster(struct sim_loader *loader, const struct sim_yaml_node *nod
     cluster->min_free_processing = cluster->min_free_replication = UINT64_MAX;
     sim_load_fields(loader, node, cluster_rows, SIM_COUNT_OF(cluster_rows), cluster);
     check_version(loader, node, cluster);
+    if (cluster->zero_costs && cluster->export_per_hour > 0) {
+        sim_load_error(loader, sim_find_key(node, "exportRate"), SIM_WG_CONFLICT,
+                       "`exportRate` cannot be combined with `costs: none`");
+    }
     uint64_t processing = cluster->min_free_processing;
     uint64_t replication = cluster->min_free_replication;
     scale_watermarks(cluster); /* to the size that was read, unless they were given */

@@ -181,7 +181,11 @@ static void put_cluster(const struct sim_cluster_options *cluster, FILE *out) {
     put_time(cluster->disk_sync, out);
     fputs("\n    writePerKiB: ", out);
     put_time(cluster->disk_write_per_kib, out);
-    fprintf(out, "\n  costs: %s\n", cluster->zero_costs ? "none" : "default");
+    const char *costs = cluster->production_costs ? "production" : "default";
+    fprintf(out, "\n  costs: %s\n", cluster->zero_costs ? "none" : costs);
+    if (cluster->export_per_hour > 0) {
+        fprintf(out, "  exportRate: %" PRIu64 "/h\n", cluster->export_per_hour);
+    }
     fputs("  clockSkew: ", out);
     put_time(cluster->clock_skew, out);
     fputc('\n', out);

@@ -48,6 +48,8 @@ struct sim_cluster_options {
     uint32_t network_loss, network_duplicate, network_reorder; /* per million, all the time */
     wg_time disk_sync, disk_write_per_kib;
     bool zero_costs; /* cluster.costs: none */
+    bool production_costs;    /* cluster.costs: production */
+    uint64_t export_per_hour; /* records of one partition; 0 = as the costs have it */
     bool distribute_deployments; /* clients deploy to partition 1 only */
     bool peers;                  /* partitions send commands to each other: messages, distribution */
     wg_position *skip_records; /* ascending: exported to nobody */

@@ -449,6 +449,7 @@ struct wg_costs {
     wg_time transition_step;   /* each step of a role transition */
     wg_time snapshot_base;
     wg_time snapshot_per_kib;
+    wg_time replay_per_kib;    /* of the values of replayed records */
 };
 
 /* A limit of what is in flight. */

@@ -48,6 +48,7 @@ void workload_guide_done(struct sim_workload *w) {
     for (uint32_t i = 0; i <= ERROR_CODES_MAX; i++) {
         free(w->guide->errors[i].error);
     }
+    judge_map_free(&w->guide->by_key);
     free(w->guide->partitions);
     free(w->guide->feel_memory);
     free(w->guide->document);

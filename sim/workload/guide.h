@@ -3,12 +3,12 @@
 #ifndef SIM_WORKLOAD_GUIDE_H
 #define SIM_WORKLOAD_GUIDE_H
 
+#include "sim/judges/lookup.h"
 #include "sim/workload/workload_internal.h"
 #include "waggle/intents.h"
 
 #include <sys/queue.h>
 
-#define GUIDE_BUCKETS 4093u
 #define GUIDE_FIXED_MAX 256u
 #define GUIDE_FEEL_MEMORY (16u << 20)
 
@@ -36,7 +36,6 @@ struct thing {
     bool ready;                /* a job that can be activated */
     bool ending;               /* a client has asked for that */
     bool banned;
-    LIST_ENTRY(thing) in_bucket;
     TAILQ_ENTRY(thing) in_order, in_ready;
 };
 TAILQ_HEAD(things, thing);
@@ -48,7 +47,7 @@ struct guide_partition {
 };
 
 struct guide {
-    LIST_HEAD(, thing) buckets[GUIDE_BUCKETS];
+    struct judge_map by_key;            /* the addresses of the things */
     struct things all;                  /* by age */
     struct guide_partition *partitions; /* [partitions + 1] */
     struct wg_model

@@ -10,11 +10,9 @@
 #define FLOWS_MOST 1000u
 
 struct thing *guide_find(const struct guide *g, wg_key key) {
-    struct thing *thing = LIST_FIRST(&g->buckets[(uint64_t)key % GUIDE_BUCKETS]);
-    while (thing != NULL && thing->key != key) {
-        thing = LIST_NEXT(thing, in_bucket);
-    }
-    return thing;
+    uint64_t address;
+    return judge_map_get(&g->by_key, (uint64_t)key, &address) ? (struct thing *)(uintptr_t)address
+                                                              : NULL;
 }
 
 static struct thing *add(struct guide *g, wg_key key, uint8_t value_type) {
@@ -23,7 +21,7 @@ static struct thing *add(struct guide *g, wg_key key, uint8_t value_type) {
         thing = sim_must_zeros(sizeof *thing);
         thing->key = key;
         thing->value_type = value_type;
-        LIST_INSERT_HEAD(&g->buckets[(uint64_t)key % GUIDE_BUCKETS], thing, in_bucket);
+        judge_map_put(&g->by_key, (uint64_t)key, (uintptr_t)thing);
         TAILQ_INSERT_TAIL(&g->all, thing, in_order);
     }
     return thing;
@@ -48,7 +46,7 @@ static void drop(struct guide *g, wg_key key) {
         return;
     }
     set_ready(g, thing, false);
-    LIST_REMOVE(thing, in_bucket);
+    judge_map_remove(&g->by_key, (uint64_t)key);
     TAILQ_REMOVE(&g->all, thing, in_order);
     for (struct variable *next; thing->variables != NULL; thing->variables = next) {
         next = thing->variables->next;

@@ -58,11 +58,14 @@ bool judge_bits_set_outside(struct judge_bits *bits, uint64_t number) {
     if (number / 64 < bits->floor_word) {
         return true;
     }
-    while (judge_bits_word(bits, number) == NULL) {
-        judge_deque_push(&bits->words);
+    uint64_t at = number / 64 - bits->floor_word, bit = UINT64_C(1) << (number % 64);
+    while (bits->words.count <= at) {
+        sim_paged_push(&bits->words);
     }
-    *judge_bits_word(bits, number) = UINT64_C(1) << (number % 64);
-    return false;
+    uint64_t *word = sim_paged_edit(&bits->words, at);
+    bool before = (*word & bit) != 0;
+    *word |= bit;
+    return before;
 }
 
 void judge_bits_forget(struct judge_bits *bits, uint64_t number) {
@@ -71,7 +74,7 @@ void judge_bits_forget(struct judge_bits *bits, uint64_t number) {
         return;
     }
     uint64_t drop = word - bits->floor_word;
-    judge_deque_pop_front(&bits->words, drop < UINT32_MAX ? (uint32_t)drop : UINT32_MAX);
+    sim_paged_pop_front(&bits->words, drop < UINT32_MAX ? (uint32_t)drop : UINT32_MAX);
     bits->floor_word = word;
 }
 
@@ -79,10 +82,10 @@ void judge_bits_cut(struct judge_bits *bits, uint64_t number) {
     uint64_t word = number / 64;
     uint64_t kept = word < bits->floor_word ? 0 : word - bits->floor_word + 1;
     if (kept < bits->words.count) {
-        judge_deque_pop_back(&bits->words, bits->words.count - (uint32_t)kept);
+        sim_paged_pop_back(&bits->words, bits->words.count - (uint32_t)kept);
     }
     if (kept > 0 && kept == bits->words.count) {
-        uint64_t *last = judge_deque_at(&bits->words, (uint32_t)kept - 1);
+        uint64_t *last = sim_paged_edit(&bits->words, kept - 1);
         *last &= (UINT64_C(1) << (number % 64)) - 1;
     }
 }
@@ -99,8 +102,8 @@ void judge_bits_roll_back(struct judge_bits *bits, uint64_t number) {
 }
 
 void judge_bits_restart(struct judge_bits *bits, uint64_t floor) {
-    judge_deque_pop_front(&bits->words, bits->words.count);
+    sim_paged_pop_front(&bits->words, bits->words.count);
     bits->floor_word = floor / 64;
 }
 
-void judge_bits_free(struct judge_bits *bits) { judge_deque_free(&bits->words); }
+void judge_bits_free(struct judge_bits *bits) { sim_paged_free(&bits->words); }

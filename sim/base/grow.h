@@ -4,6 +4,8 @@
 #ifndef SIM_JUDGES_GROW_H
 #define SIM_JUDGES_GROW_H
 
+#include "sim/base/paged_deque.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -33,25 +35,26 @@ static inline void *judge_deque_push_blank(struct judge_deque *deque) {
 
 /* A bit per number from 0; numbers below the floor are forgotten and read as set. */
 struct judge_bits {
-    struct judge_deque words;
+    struct sim_paged_deque words;
     uint64_t floor_word;
 };
 void judge_bits_init(struct judge_bits *bits);
 /* NULL = forgotten, or behind all that was ever set. */
-static inline uint64_t *judge_bits_word(const struct judge_bits *bits, uint64_t number) {
-    uint64_t *words = (void *)bits->words.data;
+static inline const uint64_t *judge_bits_word(const struct judge_bits *bits, uint64_t number) {
     uint64_t at = number / 64 - bits->floor_word; /* huge below the floor */
-    return at < bits->words.count ? words + bits->words.head + at : NULL;
+    return at < bits->words.count ? sim_paged_at_sized(&bits->words, at, sizeof(uint64_t)) : NULL;
 }
-/* judge_bits_set of a number that has no word. */
+/* judge_bits_set of a number whose word is paged or does not exist. */
 __attribute__((cold, noinline)) bool judge_bits_set_outside(struct judge_bits *bits,
                                                             uint64_t number);
 /* Whether the bit was set before. Ignores (true) numbers below the floor. */
 static inline bool judge_bits_set(struct judge_bits *bits, uint64_t number) {
-    uint64_t *word = judge_bits_word(bits, number);
-    if (word == NULL) {
+    uint64_t at = number / 64 - bits->floor_word;
+    int64_t slot = bits->words.head + (int64_t)at;
+    if (at >= bits->words.count || slot < 0) {
         return judge_bits_set_outside(bits, number);
     }
+    uint64_t *word = (uint64_t *)(void *)bits->words.data + slot;
     bool before = (*word >> (number % 64) & 1) != 0;
     *word |= UINT64_C(1) << (number % 64);
     return before;

@@ -51,7 +51,7 @@ static uint64_t word_of(const struct judge_bits *bits, uint64_t word) {
         return UINT64_MAX;
     }
     word -= bits->floor_word;
-    return word < bits->words.count ? *(uint64_t *)judge_deque_at(&bits->words, (uint32_t)word) : 0;
+    return word < bits->words.count ? *(const uint64_t *)sim_paged_at(&bits->words, word) : 0;
 }
 
 uint64_t sim_gauge_unstored(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
@@ -95,17 +95,26 @@ struct sim_loss_gauge sim_gauge_loss(const struct sim_judges *b, wg_partition_id
 
 /* --- logs ------------------------------------------------------------------------------------- */
 
+static uint32_t bytes_between(const struct judge_mirror *mirror, wg_index from, wg_index to) {
+    const struct judge_mirror_frame *first = judge_mirror_at(mirror, from);
+    const struct judge_mirror_frame *last = judge_mirror_at(mirror, to);
+    return first == NULL || last == NULL ? 0 : last->offset + last->len - first->offset;
+}
+
 static uint64_t bytes_from(const struct judge_mirror *mirror, wg_index from) {
     uint64_t bytes = 0;
     from = from > mirror->first ? from : mirror->first;
     for (uint32_t i = 0; i < mirror->segments.count; i++) {
-        const struct judge_mirror_segment *segment = judge_deque_at(&mirror->segments, i);
-        const struct judge_mirror_frame *first =
-            judge_mirror_at(mirror, segment->first > from ? segment->first : from);
-        const struct judge_mirror_frame *last = judge_mirror_at(mirror, segment->last);
-        if (first != NULL && last != NULL && first <= last) {
-            bytes += last->offset + last->len - first->offset;
+        struct judge_mirror_segment *segment = judge_deque_at(&mirror->segments, i);
+        if (segment->first < from) {
+            bytes += from > segment->last ? 0 : bytes_between(mirror, from, segment->last);
+            continue;
         }
+        if (segment->measured != segment->last) {
+            segment->measured = segment->last;
+            segment->measured_bytes = bytes_between(mirror, segment->first, segment->last);
+        }
+        bytes += segment->measured_bytes;
     }
     return bytes;
 }

@@ -13,48 +13,70 @@ static void *copy_of(const void *from, size_t bytes) {
     return bytes == 0 ? NULL : memcpy(sim_must_zeros(bytes), from, bytes);
 }
 
+static bool asks_for_checkpoint(const struct judge_entry *entry) {
+    const struct judge_record *first = entry->records;
+    return entry->count > 0 && first->value_type == WG_VT_CHECKPOINT &&
+           first->record_type == WG_COMMAND && first->intent == WG_CHECKPOINT_CREATE;
+}
+
+static size_t value_bytes(const struct judge_entry *entry) {
+    return entry->values != NULL && entry->count > 0 ? entry->bytes : 0;
+}
+
 void judge_heard_keep(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     if (!b->setup->restores || b->goes_back) {
         return;
     }
-    struct judge_entry *kept = copy_of(entry, sizeof *entry);
-    kept->next = NULL;
-    kept->cap = entry->count;
-    kept->job_cap = entry->job_count;
-    kept->detail_cap = entry->detail_count;
-    kept->records = copy_of(entry->records, entry->count * sizeof *entry->records);
-    kept->jobs = copy_of(entry->jobs, entry->job_count * sizeof *entry->jobs);
-    kept->details = copy_of(entry->details, entry->detail_count * sizeof *entry->details);
-    bool has_values = entry->values != NULL && entry->count > 0;
-    kept->values = copy_of(entry->values, has_values ? entry->bytes : 0);
-    for (uint32_t i = 0; has_values && i < kept->count; i++) {
-        kept->records[i].value.ptr = kept->values + (entry->records[i].value.ptr - entry->values);
-    }
+    struct sim_paged_bytes *bytes = &b->heard_bytes;
+    bool asks = asks_for_checkpoint(entry);
     b->heard.elem = sizeof(struct judge_heard);
-    *(struct judge_heard *)judge_deque_push(&b->heard) = (struct judge_heard){
-        b->now, p, judge_canon_committed_in(judge_canon(b, p), entry->index), kept};
+    *(struct judge_heard *)sim_paged_push(&b->heard) = (struct judge_heard){
+        .at = b->now,
+        .partition = p,
+        .committed_in = judge_canon_committed_in(judge_canon(b, p), entry->index),
+        .asks_for_checkpoint = asks,
+        .checkpoint = asks ? entry->records[0].checkpoint : 0,
+        .offset = bytes->size};
+    sim_paged_append(bytes, entry, sizeof *entry);
+    sim_paged_append(bytes, entry->records, entry->count * sizeof *entry->records);
+    sim_paged_append(bytes, entry->jobs, entry->job_count * sizeof *entry->jobs);
+    sim_paged_append(bytes, entry->details, entry->detail_count * sizeof *entry->details);
+    sim_paged_append(bytes, entry->values, value_bytes(entry));
 }
 
-static void drop(struct judge_heard *heard) {
-    free(heard->entry->records);
-    free(heard->entry->jobs);
-    free(heard->entry->details);
-    free(heard->entry->values);
-    free(heard->entry);
+static void *load_part(const struct sim_judges *b, uint64_t *offset, size_t size) {
+    void *part = size == 0 ? NULL : sim_must_alloc(size);
+    sim_paged_copy(&b->heard_bytes, *offset, size, part);
+    *offset += size;
+    return part;
+}
+
+static struct judge_entry *load_entry(const struct sim_judges *b, uint64_t offset) {
+    struct judge_entry *entry = load_part(b, &offset, sizeof *entry);
+    uintptr_t old_values = (uintptr_t)entry->values;
+    entry->next = NULL;
+    entry->records = load_part(b, &offset, entry->count * sizeof *entry->records);
+    entry->jobs = load_part(b, &offset, entry->job_count * sizeof *entry->jobs);
+    entry->details = load_part(b, &offset, entry->detail_count * sizeof *entry->details);
+    entry->values = load_part(b, &offset, value_bytes(entry));
+    for (uint32_t i = 0; entry->values != NULL && i < entry->count; i++) {
+        struct wg_bytes *value = &entry->records[i].value;
+        value->ptr = entry->values + ((uintptr_t)value->ptr - old_values);
+    }
+    return entry;
+}
+
+static void free_entry(struct judge_entry *entry) {
+    free(entry->records);
+    free(entry->jobs);
+    free(entry->details);
+    free(entry->values);
+    free(entry);
 }
 
 void judge_heard_free(struct sim_judges *b) {
-    for (uint32_t i = 0; i < b->heard.count; i++) {
-        drop(judge_deque_at(&b->heard, i));
-    }
-    judge_deque_free(&b->heard);
-}
-
-static bool makes_checkpoint(const struct judge_entry *entry, int64_t backup) {
-    const struct judge_record *first = entry->records;
-    return entry->count > 0 && first->value_type == WG_VT_CHECKPOINT &&
-           first->record_type == WG_COMMAND && first->intent == WG_CHECKPOINT_CREATE &&
-           first->checkpoint == backup;
+    sim_paged_free(&b->heard);
+    sim_paged_bytes_free(&b->heard_bytes);
 }
 
 /* Forgets what came behind the first command of each partition that asked for the checkpoint. A
@@ -63,15 +85,14 @@ static void forget_behind(struct sim_judges *b, int64_t backup) {
     bool *behind = sim_must_zeros(b->setup->partition_count * sizeof *behind);
     uint32_t kept = 0;
     for (uint32_t i = 0; i < b->heard.count; i++) {
-        struct judge_heard heard = *(struct judge_heard *)judge_deque_at(&b->heard, i);
+        struct judge_heard heard = *(const struct judge_heard *)sim_paged_at(&b->heard, i);
         if (backup == 0 || behind[heard.partition - 1]) {
-            drop(&heard);
             continue;
         }
-        behind[heard.partition - 1] = makes_checkpoint(heard.entry, backup);
-        *(struct judge_heard *)judge_deque_at(&b->heard, kept++) = heard;
+        behind[heard.partition - 1] = heard.asks_for_checkpoint && heard.checkpoint == backup;
+        *(struct judge_heard *)sim_paged_edit(&b->heard, kept++) = heard;
     }
-    judge_deque_pop_back(&b->heard, b->heard.count - kept);
+    sim_paged_pop_back(&b->heard, b->heard.count - kept);
     free(behind);
 }
 
@@ -89,9 +110,11 @@ static void **renew_states(struct sim_judges *b) {
 static void hear_again(struct sim_judges *b) {
     wg_time now = b->now;
     for (uint32_t i = 0; i < b->heard.count; i++) {
-        const struct judge_heard *heard = judge_deque_at(&b->heard, i);
-        b->now = heard->at;
-        judge_canon_again(b, heard->partition, heard->entry, heard->committed_in);
+        struct judge_heard heard = *(const struct judge_heard *)sim_paged_at(&b->heard, i);
+        struct judge_entry *entry = load_entry(b, heard.offset);
+        b->now = heard.at;
+        judge_canon_again(b, heard.partition, entry, heard.committed_in);
+        free_entry(entry);
     }
     b->now = now;
 }

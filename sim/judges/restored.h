@@ -7,7 +7,7 @@
  * A purge is the same with an empty log.
  * Facts about the world (clocks, faults, sinks) stay as they are.
  *
- * Memory: about 150 bytes per committed record, for ever. */
+ * Memory, paged: about 150 bytes per committed record, for ever. */
 #ifndef SIM_JUDGES_RESTORED_H
 #define SIM_JUDGES_RESTORED_H
 
@@ -18,7 +18,9 @@ struct judge_heard {
     wg_time at;
     wg_partition_id partition;
     wg_term committed_in; /* judge_canon_committed_in */
-    struct judge_entry *entry;
+    bool asks_for_checkpoint;
+    int64_t checkpoint;
+    uint64_t offset; /* of the entry, followed by its records, jobs, details and values */
 };
 
 void judge_heard_keep(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry);

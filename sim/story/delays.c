@@ -16,12 +16,13 @@ struct commit { /* of the records behind `after`, up to `last` */
 };
 
 struct partition {
-    struct judge_deque commits;
+    struct sim_paged_deque commits;
     wg_position last;
 };
 
 struct stream {
     struct commit recent; /* looked up last: records come in order */
+    uint32_t recent_at;   /* its place among the commits at that time */
     wg_position acknowledged;
     wg_time busy;
     wg_time call_ends_at; /* of its last call, whose whole duration is known when it starts */
@@ -64,7 +65,7 @@ struct sim_delays *sim_delays_new(const struct sim_cluster *c) {
 
 void sim_delays_free(struct sim_delays *delays) {
     for (uint32_t i = 0; i < delays->c->partition_count; i++) {
-        judge_deque_free(&delays->partitions[i].commits);
+        sim_paged_free(&delays->partitions[i].commits);
     }
     judge_deque_free(&delays->arrivals);
     free(delays->partitions);
@@ -80,11 +81,11 @@ static struct stream *stream_of(const struct sim_delays *delays, wg_partition_id
 /* --- commits ---------------------------------------------------------------------------------- */
 
 /* How many of the commits end before that position. */
-static uint32_t commits_before(const struct judge_deque *commits, wg_position position) {
+static uint32_t commits_before(const struct sim_paged_deque *commits, wg_position position) {
     uint32_t low = 0, high = commits->count;
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
-        if (((const struct commit *)judge_deque_at(commits, middle))->last < position) {
+        if (((const struct commit *)sim_paged_at(commits, middle))->last < position) {
             low = middle + 1;
         } else {
             high = middle;
@@ -95,8 +96,8 @@ static uint32_t commits_before(const struct judge_deque *commits, wg_position po
 
 /* After a restore the positions behind `last` are given out anew. */
 static void go_back(struct sim_delays *delays, wg_partition_id p, wg_position last) {
-    struct judge_deque *commits = &delays->partitions[p - 1].commits;
-    judge_deque_pop_back(commits, commits->count - commits_before(commits, last + 1));
+    struct sim_paged_deque *commits = &delays->partitions[p - 1].commits;
+    sim_paged_pop_back(commits, commits->count - commits_before(commits, last + 1));
     for (uint32_t e = 0; e < delays->exporter_count; e++) {
         struct stream *stream = stream_of(delays, p, e);
         stream->recent = (struct commit){0};
@@ -108,7 +109,7 @@ void sim_delays_commit(struct sim_delays *delays, wg_partition_id p) {
     struct partition *partition = &delays->partitions[p - 1];
     wg_position last = sim_judges_last_position(delays->c->judges, p);
     if (last > partition->last) {
-        *(struct commit *)judge_deque_push_blank(&partition->commits) =
+        *(struct commit *)sim_paged_push_blank(&partition->commits) =
             (struct commit){partition->last, last, delays->c->now};
     } else if (last < partition->last) {
         go_back(delays, p, last);
@@ -122,12 +123,17 @@ static inline bool find_commit(struct sim_delays *delays, wg_partition_id p, str
     if (position > stream->recent.after && position <= stream->recent.last) {
         return true;
     }
-    const struct judge_deque *commits = &delays->partitions[p - 1].commits;
-    uint32_t i = commits_before(commits, position);
+    const struct sim_paged_deque *commits = &delays->partitions[p - 1].commits;
+    uint32_t i = stream->recent_at + 1;
+    const struct commit *next = i < commits->count ? sim_paged_at(commits, i) : NULL;
+    if (next == NULL || position <= next->after || position > next->last) {
+        i = commits_before(commits, position);
+    }
+    stream->recent_at = i;
     if (i == commits->count) {
         return false;
     }
-    stream->recent = *(const struct commit *)judge_deque_at(commits, i);
+    stream->recent = *(const struct commit *)sim_paged_at(commits, i);
     return position > stream->recent.after;
 }
 
@@ -221,7 +227,7 @@ void sim_delays_tick(struct sim_delays *delays) {
                            stream->call_ends_at > delays->c->now + WG_SECOND;
             stream->busy += (in_call ? WG_SECOND : 0) - stream->busy / 4;
         }
-        judge_deque_pop_front(&partition->commits, commits_before(&partition->commits, done + 1));
+        sim_paged_pop_front(&partition->commits, commits_before(&partition->commits, done + 1));
     }
 }
 

@@ -62,8 +62,8 @@ void judge_canon_free(struct judge_canon *canon) {
     canon->spare = NULL;
     judge_deque_free(&canon->candidates);
     judge_deque_free(&canon->reigns);
-    judge_deque_free(&canon->entries);
-    judge_deque_free(&canon->records);
+    sim_paged_free(&canon->entries);
+    sim_paged_free(&canon->records);
 }
 
 static void keep_job(void *ctx, int64_t key) {
@@ -217,10 +217,10 @@ static void keep_meta(struct judge_canon *canon, const struct judge_record *reco
         return; /* judge positions says so */
     }
     if (record->position != canon->last_position + 1) {
-        judge_deque_pop_front(&canon->records, canon->records.count);
+        sim_paged_pop_front(&canon->records, canon->records.count);
         canon->first_position = record->position;
     }
-    struct judge_canon_record *kept = judge_deque_push_blank(&canon->records);
+    struct judge_canon_record *kept = sim_paged_push_blank(&canon->records);
     bool sourced = record->source >= 0 && record->source < record->position;
     *kept = (struct judge_canon_record){
         .key = record->key,
@@ -272,7 +272,7 @@ static void tell_judges(struct sim_judges *b, wg_partition_id p, const struct ju
 /* The next one in the canonical log, whose digest is `chain` with it. */
 static inline void add(struct sim_judges *b, wg_partition_id p, struct judge_canon *canon,
                        uint64_t chain, const struct judge_entry *entry) {
-    struct judge_canon_entry *kept = judge_deque_push_blank(&canon->entries);
+    struct judge_canon_entry *kept = sim_paged_push_blank(&canon->entries);
     kept->chain = chain;
     kept->term = entry->term;
     kept->checksum = entry->checksum;
@@ -440,7 +440,7 @@ void judge_canon_forget(struct judge_canon *canon, wg_index index, wg_position p
         wg_index last = judge_canon_last(canon);
         index = index <= last ? index : last;
         canon->chain_before = judge_canon_chain(canon, index - 1);
-        judge_deque_pop_front(&canon->entries, (uint32_t)(index - canon->first));
+        sim_paged_pop_front(&canon->entries, (uint32_t)(index - canon->first));
         canon->first = index;
         while (canon->reigns.count > 1 && reign_at(canon, 1)->first <= index) {
             judge_deque_pop_front(&canon->reigns, 1);
@@ -450,7 +450,7 @@ void judge_canon_forget(struct judge_canon *canon, wg_index index, wg_position p
         wg_position drop = position - canon->first_position;
         uint32_t most = canon->records.count - 1;
         uint32_t count = drop < most ? (uint32_t)drop : most;
-        judge_deque_pop_front(&canon->records, count);
+        sim_paged_pop_front(&canon->records, count);
         canon->first_position += count;
     }
 }

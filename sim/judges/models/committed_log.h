@@ -9,9 +9,9 @@
  * nothing but the claimer's own sync is waited for, and the claim is void if the claimer dies
  * first.
  *
- * Memory: 32 bytes per entry and 24 per record above the rollback horizon (the lowest index that
- * any disk still holds, and the lowest position not yet durable in every sink), and about 64 bytes
- * per record that is written but not committed. */
+ * Memory, paged: 32 bytes per entry and 24 per record above the rollback horizon (the lowest index
+ * that any disk still holds, and the lowest position not yet durable in every sink). Not paged:
+ * about 64 bytes per record that is written but not committed. */
 #ifndef SIM_JUDGES_MODELS_COMMITTED_LOG_H
 #define SIM_JUDGES_MODELS_COMMITTED_LOG_H
 
@@ -75,8 +75,8 @@ static inline const struct judge_detail *judge_entry_detail(const struct judge_e
 }
 
 struct judge_canon {
-    struct judge_deque entries;    /* struct judge_canon_entry, from index `first` */
-    struct judge_deque records;    /* struct judge_canon_record, from position `first_position` */
+    struct sim_paged_deque entries; /* struct judge_canon_entry, from index `first` */
+    struct sim_paged_deque records; /* struct judge_canon_record, from position `first_position` */
     struct judge_deque reigns;     /* struct judge_canon_reign, by index */
     struct judge_deque candidates; /* struct judge_entry *, from index last + 1 */
     struct judge_entry *spare;     /* list of entries to use again, with room for records */
@@ -107,15 +107,17 @@ static inline wg_index judge_canon_last(const struct judge_canon *canon) {
 /* NULL if not committed yet or forgotten. */
 static inline const struct judge_canon_entry *judge_canon_at(const struct judge_canon *canon,
                                                              wg_index index) {
-    const struct judge_canon_entry *entries = (const void *)canon->entries.data;
     wg_index at = index - canon->first; /* an index below the first one gives a huge number */
-    return at < canon->entries.count ? entries + canon->entries.head + at : NULL;
+    return at < canon->entries.count
+               ? sim_paged_at_sized(&canon->entries, at, sizeof(struct judge_canon_entry))
+               : NULL;
 }
 static inline const struct judge_canon_record *judge_canon_record(const struct judge_canon *canon,
                                                                   wg_position position) {
-    const struct judge_canon_record *records = (const void *)canon->records.data;
     uint64_t at = (uint64_t)position - (uint64_t)canon->first_position;
-    return at < canon->records.count ? records + canon->records.head + at : NULL;
+    return at < canon->records.count
+               ? sim_paged_at_sized(&canon->records, at, sizeof(struct judge_canon_record))
+               : NULL;
 }
 /* Digest of entries 1..index; 0 = unknown. */
 uint64_t judge_canon_chain(const struct judge_canon *canon, wg_index index);

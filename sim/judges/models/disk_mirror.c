@@ -16,7 +16,7 @@ void judge_mirror_init(struct judge_mirror *mirror) {
 }
 
 void judge_mirror_free(struct judge_mirror *mirror) {
-    judge_deque_free(&mirror->frames);
+    sim_paged_free(&mirror->frames);
     judge_deque_free(&mirror->segments);
 }
 
@@ -123,9 +123,10 @@ static void __attribute__((cold, noinline)) drop_from(struct sim_judges *b, stru
     drop->last = judge_mirror_last(mirror);
     wg_index cover = judge_cover(b, drop->node, drop->partition);
     judge_tell_drop(b, drop);
-    judge_deque_pop_back(&mirror->frames, (uint32_t)(drop->last - drop->from + 1));
+    sim_paged_pop_back(&mirror->frames, (uint32_t)(drop->last - drop->from + 1));
     for (uint32_t i = 0; i < mirror->segments.count; i++) {
         struct judge_mirror_segment *segment = segment_at(mirror, i);
+        segment->measured = segment->measured < drop->from ? segment->measured : 0;
         if (segment->first >= drop->from) {
             segment->first = segment->last = segment->synced = 0;
         } else if (segment->last >= drop->from) {
@@ -179,7 +180,7 @@ static void __attribute__((noinline)) drop_bytes(struct sim_judges *b, wg_node_i
 /* Chain of the last frame, which there is. */
 static inline uint64_t last_chain(const struct judge_mirror *mirror) {
     const struct judge_mirror_frame *frames = (const void *)mirror->frames.data;
-    return frames[mirror->frames.head + mirror->frames.count - 1].chain;
+    return frames[sim_paged_end(&mirror->frames) - 1].chain;
 }
 
 static inline uint64_t chain_before(struct sim_judges *b, const struct judge_mirror *mirror,
@@ -196,11 +197,11 @@ struct place {
 };
 
 /* At the end; the caller fills it. */
-static inline struct judge_mirror_frame *new_frame(struct judge_deque *frames) {
-    if (frames->head + frames->count == frames->cap) {
-        judge_deque_make_room(frames);
+static inline struct judge_mirror_frame *new_frame(struct sim_paged_deque *frames) {
+    if (sim_paged_end(frames) == frames->cap) {
+        sim_paged_make_room(frames);
     }
-    return (struct judge_mirror_frame *)(void *)frames->data + frames->head + frames->count++;
+    return (struct judge_mirror_frame *)(void *)frames->data + (frames->head + frames->count++);
 }
 
 /* `segment` is the one of `place`, NULL = not known yet. Returns it; valid until the next one. */
@@ -354,8 +355,7 @@ written_again(struct judge_mirror *mirror, struct judge_mirror_segment *segment,
     if (index < segment->first || index > segment->last) {
         return false;
     }
-    struct judge_mirror_frame *kept =
-        judge_deque_at(&mirror->frames, (uint32_t)(index - mirror->first));
+    struct judge_mirror_frame *kept = sim_paged_edit(&mirror->frames, index - mirror->first);
     if (kept->offset != offset || kept->len != frame->total || kept->term != frame->term ||
         kept->checksum != frame->checksum) {
         return false;
@@ -595,7 +595,7 @@ void judge_mirror_synced(struct sim_judges *b, const struct sim_fact *fact) {
 /* A file went from the start of the log: compaction. */
 static void cut_front(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_index last) {
     struct judge_mirror *mirror = judge_mirror(b, node, p);
-    judge_deque_pop_front(&mirror->frames, (uint32_t)(last - mirror->first + 1));
+    sim_paged_pop_front(&mirror->frames, (uint32_t)(last - mirror->first + 1));
     mirror->first = last + 1;
     if (mirror->damaged != 0) {
         damage_begins_behind(mirror, last);

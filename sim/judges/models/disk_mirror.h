@@ -2,7 +2,7 @@
  * with our own frame reader, never from what the engine says. Two views of one log: the cache (what
  * the next process would read after a kill) and what is durable (what survives a power loss).
  *
- * Memory: 32 bytes per frame that the disk holds; frames that compaction removed are forgotten. */
+ * Memory, paged: 32 bytes per frame that the disk holds; compacted frames are forgotten. */
 #ifndef SIM_JUDGES_MODELS_DISK_MIRROR_H
 #define SIM_JUDGES_MODELS_DISK_MIRROR_H
 
@@ -25,10 +25,13 @@ struct judge_mirror_segment {
     uint32_t number;      /* raft-<number>.log */
     wg_index first, last; /* frames in the cache, 0 = none */
     wg_index synced;      /* those up to here are durable */
+    /* The size of the frames from `first` to `measured`, which may be paged out; 0 = not known. */
+    wg_index measured;
+    uint32_t measured_bytes;
 };
 
 struct judge_mirror {
-    struct judge_deque frames;   /* struct judge_mirror_frame, index first.. */
+    struct sim_paged_deque frames; /* struct judge_mirror_frame, index first.. */
     struct judge_deque segments; /* struct judge_mirror_segment in order of number */
     uint32_t hot;                /* which segment was looked up last; a guess, may lie behind the end */
     wg_index first;   /* index of frames[0] */
@@ -54,9 +57,10 @@ static inline wg_index judge_mirror_last(const struct judge_mirror *mirror) {
 /* NULL if the log does not hold it. */
 static inline const struct judge_mirror_frame *judge_mirror_at(const struct judge_mirror *mirror,
                                                                wg_index index) {
-    const struct judge_mirror_frame *frames = (const void *)mirror->frames.data;
     wg_index at = index - mirror->first; /* an index below the first one gives a huge number */
-    return at < mirror->frames.count ? frames + mirror->frames.head + at : NULL;
+    return at < mirror->frames.count
+               ? sim_paged_at_sized(&mirror->frames, at, sizeof(struct judge_mirror_frame))
+               : NULL;
 }
 
 /* The partition whose segment, snapshot or raft.meta that file is, by the names it was opened by; 0 =

@@ -43,12 +43,12 @@ void judge_ledger_free(struct judge_ledger *ledger) {
     judge_bits_free(&ledger->filtered);
     free(ledger->rejected_intents);
     judge_tally_free(&ledger->tally);
-    judge_deque_free(&ledger->stale_rows.positions);
+    sim_paged_free(&ledger->stale_rows.positions);
     for (uint32_t i = 0; i < ledger->brokers; i++) {
         judge_bits_free(&ledger->slots[i].offered);
     }
-    judge_deque_free(&ledger->digests);
-    judge_deque_free(&ledger->holdings.records);
+    sim_paged_free(&ledger->digests);
+    sim_paged_free(&ledger->holdings.records);
     free(ledger->slots);
 }
 
@@ -79,7 +79,7 @@ void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t ex
     judge_bits_roll_back(&ledger->passed_over, (uint64_t)last + 1);
     if (last + 1 < ledger->first_digest + (wg_position)ledger->digests.count) {
         wg_position kept = last + 1 > ledger->first_digest ? last + 1 - ledger->first_digest : 0;
-        judge_deque_pop_back(&ledger->digests, ledger->digests.count - (uint32_t)kept);
+        sim_paged_pop_back(&ledger->digests, ledger->digests.count - (uint32_t)kept);
     }
     judge_bits_cut(&ledger->owed, (uint64_t)last + 1);
     judge_bits_cut(&ledger->filtered, (uint64_t)last + 1);
@@ -117,7 +117,7 @@ void judge_ledger_sink_restored(struct sim_judges *b, const struct sim_fact *fac
     judge_bits_roll_back(&ledger->vouched, next);
     judge_tally_sink_restored(&ledger->tally, next);
     if (stored < 0) {
-        judge_deque_pop_back(&ledger->stale_rows.positions, ledger->stale_rows.positions.count);
+        sim_paged_pop_back(&ledger->stale_rows.positions, ledger->stale_rows.positions.count);
     }
     cap(&ledger->sink_highest, stored);
     cap(&ledger->put_highest, stored);
@@ -247,7 +247,7 @@ void judge_ledger_forget(struct judge_ledger *ledger, wg_position below) {
     }
     if (below > ledger->first_digest) {
         wg_position drop = below - ledger->first_digest;
-        judge_deque_pop_front(&ledger->digests, (uint32_t)drop);
+        sim_paged_pop_front(&ledger->digests, (uint32_t)drop);
         ledger->first_digest = below;
     }
 }

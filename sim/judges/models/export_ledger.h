@@ -88,7 +88,7 @@ struct judge_ledger {
     struct judge_bits vouched; /* acknowledged by who vouched for it, and not durable then */
     wg_position ahead_from, ahead_to; /* the same of records that were not committed then; 0 = none */
     wg_position unsound; /* the first such record of the last acknowledgement, 0 = none */
-    struct judge_deque digests; /* uint32_t, from position `first_digest`; 0 = nothing stored */
+    struct sim_paged_deque digests; /* uint32_t, from position `first_digest`; 0 = none stored */
     wg_position first_digest;
     wg_position prefix;       /* see above */
     wg_position restored; /* behind it the sink may hold records of another log, if `went_back` */

@@ -32,9 +32,9 @@ void judge_holdings_note(struct sim_judges *b, const struct sim_fact *fact) {
     holdings->forbids_duplicates = fact->more != 0;
     holdings->records.elem = sizeof(struct judge_holding);
     while (holdings->records.count < fact->b) {
-        judge_deque_push(&holdings->records);
+        sim_paged_push(&holdings->records);
     }
-    struct judge_holding *holding = judge_deque_at(&holdings->records, (uint32_t)fact->b - 1);
+    struct judge_holding *holding = sim_paged_edit(&holdings->records, (uint32_t)fact->b - 1);
     if (fact->d == SIM_HOLD_ADDED || fact->d == SIM_HOLD_REPLACED) {
         note_write(holdings, holding, fact);
     } else if (fact->d != SIM_HOLD_DROPPED) {
@@ -48,7 +48,7 @@ void judge_holdings_note(struct sim_judges *b, const struct sim_fact *fact) {
 
 void judge_holdings_cut(struct judge_holdings *holdings, wg_position last) {
     if (holdings->records.count > last) {
-        judge_deque_pop_back(&holdings->records, holdings->records.count - (uint32_t)last);
+        sim_paged_pop_back(&holdings->records, holdings->records.count - (uint32_t)last);
     }
 }
 
@@ -88,7 +88,7 @@ void sim_judges_add_holdings(const struct sim_judges *b, uint32_t exporter,
         counts->equal += holdings->equal;
         counts->other += holdings->other;
         for (uint32_t i = 0; i < holdings->records.count; i++) {
-            const struct judge_holding *holding = judge_deque_at(&holdings->records, i);
+            const struct judge_holding *holding = sim_paged_at(&holdings->records, i);
             counts->held += holding->copies > 0;
             counts->twice += holding->copies > 1;
             counts->lost += judge_holding_is_lost(holding);

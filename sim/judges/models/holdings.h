@@ -1,6 +1,6 @@
 /* What a simulated service holds of one exporter and partition, record by record (SINK_HOLDS).
  *
- * Memory: 8 bytes per record, never forgotten: a service may lose a record at any later time. */
+ * Memory, paged: 8 bytes per record, never forgotten: a service may lose a record at any time. */
 #ifndef SIM_JUDGES_MODELS_HOLDINGS_H
 #define SIM_JUDGES_MODELS_HOLDINGS_H
 
@@ -15,7 +15,7 @@ struct judge_holding {
 
 /* All-zero is empty. */
 struct judge_holdings {
-    struct judge_deque records; /* struct judge_holding, from position 1 */
+    struct sim_paged_deque records; /* struct judge_holding, from position 1 */
     uint64_t equal, other;      /* times that one was overwritten with such content */
     bool has_changed;           /* by the last fact: a record has other content than before */
     bool forbids_duplicates;

@@ -52,7 +52,7 @@ static inline bool is_known(const struct judge_entry *known, const struct sim_fa
 /* The log's last frame, if the write begins right behind it and there is room for one more. */
 static inline struct judge_mirror_frame *continued(const struct judge_mirror *mirror,
                                                    uint32_t number, uint64_t offset) {
-    uint32_t end = mirror->frames.head + mirror->frames.count;
+    uint32_t end = sim_paged_end(&mirror->frames);
     if (mirror->frames.count == 0 || end == mirror->frames.cap ||
         mirror->hot >= mirror->segments.count) {
         return NULL;
@@ -104,7 +104,7 @@ __attribute__((noinline)) void judge_mirror_append_known(struct sim_judges *b,
     }
     uint64_t waiting =
         judge_canon_last(canon) + canon->candidates.count - judge_mirror_last(mirror);
-    uint64_t room = mirror->frames.cap - mirror->frames.head - mirror->frames.count;
+    uint64_t room = mirror->frames.cap - sim_paged_end(&mirror->frames);
     uint64_t most = least((uint64_t)(writes->end - writes->next), least(waiting, room));
     struct sim_writes rest = *writes;
     uint64_t count = 0;

@@ -2,6 +2,7 @@
 #ifndef SIM_JUDGES_MODELS_MODELS_H
 #define SIM_JUDGES_MODELS_MODELS_H
 
+#include "sim/base/paged_bytes.h"
 #include "sim/judges/events.h"
 #include "sim/judges/judge.h"
 #include "sim/judges/lookup.h"
@@ -68,7 +69,8 @@ struct sim_judges {
     uint8_t *backlog_excused; /* by partition - 1: who else is to blame, + 1; 0 = nobody */
     struct judge_missing *missing; /* by exporter; NULL = no capability was missing */
     bool finished;
-    struct judge_deque heard; /* struct judge_heard (restored.h) */
+    struct sim_paged_deque heard;       /* struct judge_heard (restored.h) */
+    struct sim_paged_bytes heard_bytes; /* their entries */
     bool goes_back;           /* to a checkpoint: whatever judges hear now was judged before */
     uint64_t judged[JUDGE_MOST_RULES]; /* by number of the rule: judge_weigh */
     struct judge_last_path last_path;

@@ -87,9 +87,9 @@ static bool has(const struct judge_bits *bits, wg_position position) {
 
 /* What a simulated service did with the record; NULL if the sink is none, or never got it. */
 static const struct judge_holding *holding_of(const struct judge_ledger *ledger, wg_position at) {
-    const struct judge_deque *records = &ledger->holdings.records;
+    const struct sim_paged_deque *records = &ledger->holdings.records;
     return ledger->tally.listed || at > records->count ? NULL
-                                                       : judge_deque_at(records, (uint32_t)at - 1);
+                                                       : sim_paged_at(records, (uint32_t)at - 1);
 }
 
 static bool is_stored_twice(const struct judge_ledger *ledger, wg_position at) {
@@ -152,13 +152,13 @@ static bool is_plain_word(const struct judge_ledger *ledger, wg_position at) {
 }
 
 static uint64_t copies_after_the_second(const struct judge_ledger *ledger) {
-    const struct judge_deque *records = &ledger->holdings.records;
+    const struct sim_paged_deque *records = &ledger->holdings.records;
     if (ledger->tally.listed || records->count == 0) {
         return ledger->tally.more_copies.count;
     }
     uint64_t count = 0;
     for (uint32_t i = 0; i < records->count; i++) {
-        const struct judge_holding *holding = judge_deque_at(records, i);
+        const struct judge_holding *holding = sim_paged_at(records, i);
         count += holding->copies > 2 ? holding->copies - 2u : 0;
     }
     return count;

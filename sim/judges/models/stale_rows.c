@@ -7,19 +7,19 @@ struct position {
     uint32_t logs;  /* discarded logs that have rows here */
 };
 
-static struct position *position_at(const struct judge_stale_rows *rows, uint32_t index) {
-    return judge_deque_at(&rows->positions, index);
+static const struct position *position_at(const struct judge_stale_rows *rows, uint32_t index) {
+    return sim_paged_at(&rows->positions, index);
 }
 
 void judge_stale_rows_listed(struct judge_stale_rows *rows, const struct sim_stored *entries,
                              uint64_t count, wg_position last) {
     rows->positions.elem = sizeof(struct position);
     while (rows->positions.count < last) {
-        judge_deque_push(&rows->positions);
+        sim_paged_push(&rows->positions);
     }
     uint64_t at = 0;
     for (uint32_t i = 0; i < rows->positions.count; i++) {
-        struct position *position = position_at(rows, i);
+        struct position *position = sim_paged_edit(&rows->positions, i);
         position->rows = 0;
         for (; at < count && entries[at].position <= (wg_position)i + 1; at++) {
             position->rows += entries[at].position == (wg_position)i + 1;
@@ -31,7 +31,7 @@ void judge_stale_rows_listed(struct judge_stale_rows *rows, const struct sim_sto
 
 void judge_stale_rows_restored(struct judge_stale_rows *rows, wg_position last) {
     for (wg_position i = last; i < rows->positions.count; i++) {
-        struct position *position = position_at(rows, (uint32_t)i);
+        struct position *position = sim_paged_edit(&rows->positions, (uint32_t)i);
         position->logs += position->rows > position->stale;
         position->stale = position->rows;
     }

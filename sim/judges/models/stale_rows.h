@@ -11,7 +11,7 @@
 
 /* Of one exporter and partition. All-zero is empty. */
 struct judge_stale_rows {
-    struct judge_deque positions; /* from position 1 */
+    struct sim_paged_deque positions; /* from position 1 */
 };
 
 /* The storage was listed; `entries` are sorted. Rows after position `last` are not followed unless

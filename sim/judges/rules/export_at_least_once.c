@@ -101,16 +101,17 @@ static struct fate fate_of(const struct sim_judges *b, wg_partition_id p,
 static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                                   wg_index first) {
     const struct judge_canon_entry *last = judge_canon_at(judge_canon(b, p), first - 1);
+    wg_position highest = last == NULL ? 0 : last->highest;
     for (uint32_t e = 0; last != NULL && e < b->setup->exporter_count; e++) {
         const struct judge_ledger *ledger = judge_ledger(b, p, e);
         wg_position missing = ledger->prefix + 1;
-        if (missing <= last->highest && !b->setup->budget_exceeded && judge_enabled_owes(b, p, e)) {
+        if (missing <= highest && !b->setup->budget_exceeded && judge_enabled_owes(b, p, e)) {
             judge_violate(b, RULE_EXPORT_AT_LEAST_ONCE,
                           sim_reason_position("compacted-before-durable", missing),
                           blame_for(b, ledger, e, missing), p, (int32_t)e,
                           "broker %u compacted its log up to record %lld while record %lld was not "
                           "durable in the sink of exporter %s (%s)",
-                          node, (long long)last->highest, (long long)missing,
+                          node, (long long)highest, (long long)missing,
                           judge_exporter_id(b, e), fate_of(b, p, ledger, missing).text);
         }
     }

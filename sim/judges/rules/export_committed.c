@@ -56,9 +56,9 @@ static uint32_t first_digest(struct judge_ledger *ledger, wg_position position, 
         return 0;
     }
     while (position - ledger->first_digest >= ledger->digests.count) {
-        *(uint32_t *)judge_deque_push_blank(&ledger->digests) = 0;
+        *(uint32_t *)sim_paged_push_blank(&ledger->digests) = 0;
     }
-    uint32_t *first = judge_deque_at(&ledger->digests, (uint32_t)(position - ledger->first_digest));
+    uint32_t *first = sim_paged_edit(&ledger->digests, (uint32_t)(position - ledger->first_digest));
     *first = *first == 0 ? digest : *first;
     return *first;
 }

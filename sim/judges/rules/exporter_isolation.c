@@ -11,23 +11,23 @@
 
 #define KEPT_TEXTS 64u
 
-struct text {
+struct metadata {
     uint64_t digest;
     wg_position position;
 };
 
 struct texts {
-    struct judge_deque acknowledged; /* struct text, in the order in which they came */
+    struct sim_paged_deque acknowledged; /* struct metadata, in the order in which they came */
 };
 
 static void release(void *state) {
-    judge_deque_free(&((struct texts *)state)->acknowledged);
+    sim_paged_free(&((struct texts *)state)->acknowledged);
 }
 
 static struct texts *texts_of(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
     struct texts *texts = judge_state(b, RULE_EXPORTER_ISOLATION,
                                       judge_stream_number(b, p, exporter));
-    texts->acknowledged.elem = sizeof(struct text);
+    texts->acknowledged.elem = sizeof(struct metadata);
     return texts;
 }
 
@@ -37,7 +37,7 @@ static uint64_t digest_of(const void *ptr, uint32_t len) {
 
 static bool knows(const struct texts *texts, uint64_t digest) {
     for (uint32_t i = texts->acknowledged.count; i > 0; i--) {
-        const struct text *text = judge_deque_at(&texts->acknowledged, i - 1);
+        const struct metadata *text = sim_paged_at(&texts->acknowledged, i - 1);
         if (text->digest == digest) {
             return true;
         }
@@ -87,13 +87,13 @@ static void on_ack(struct sim_judges *b, const struct sim_fact *fact) {
     }
     struct texts *texts = texts_of(b, fact->partition, (uint32_t)fact->b);
     uint64_t digest = digest_of(fact->ptr, fact->len);
-    struct judge_deque *all = &texts->acknowledged;
-    struct text *last = all->count == 0 ? NULL : judge_deque_at(all, all->count - 1);
+    struct sim_paged_deque *all = &texts->acknowledged;
+    struct metadata *last = all->count == 0 ? NULL : sim_paged_edit(all, all->count - 1);
     if (last != NULL && last->digest == digest) {
         last->position = (wg_position)fact->c;
         return;
     }
-    *(struct text *)judge_deque_push(all) = (struct text){digest, (wg_position)fact->c};
+    *(struct metadata *)sim_paged_push(all) = (struct metadata){digest, (wg_position)fact->c};
 }
 
 static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
@@ -126,10 +126,10 @@ static void inherit(void *state, void *old) {
 
 static void on_forget(struct sim_judges *b, wg_partition_id p, wg_position below) {
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
-        struct judge_deque *all = &texts_of(b, p, e)->acknowledged;
+        struct sim_paged_deque *all = &texts_of(b, p, e)->acknowledged;
         while (all->count > KEPT_TEXTS &&
-               ((const struct text *)judge_deque_at(all, 1))->position < below) {
-            judge_deque_pop_front(all, 1);
+               ((const struct metadata *)sim_paged_at(all, 1))->position < below) {
+            sim_paged_pop_front(all, 1);
         }
     }
 }

@@ -34,13 +34,13 @@ struct ahead { /* what a leader computed and nobody has committed yet */
 };
 
 struct replays {
-    struct judge_deque known; /* struct known, in order of source */
+    struct sim_paged_deque known; /* struct known, in order of source */
     struct judge_deque ahead; /* struct ahead */
 };
 
 static void release(void *state) {
     struct replays *replays = state;
-    judge_deque_free(&replays->known);
+    sim_paged_free(&replays->known);
     judge_deque_free(&replays->ahead);
 }
 
@@ -51,15 +51,15 @@ static struct replays *replays_of(const struct sim_judges *b, wg_partition_id p)
     return replays;
 }
 
-static struct known *find_known(const struct replays *replays, wg_position source) {
+static struct known *find_known(struct replays *replays, wg_position source) {
     uint32_t high = replays->known.count;
     uint32_t low = high > RECENT ? high - RECENT : 0;
-    if (low > 0 && ((const struct known *)judge_deque_at(&replays->known, low))->source > source) {
+    if (low > 0 && ((const struct known *)sim_paged_at(&replays->known, low))->source > source) {
         low = 0;
     }
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
-        const struct known *known = judge_deque_at(&replays->known, middle);
+        const struct known *known = sim_paged_at(&replays->known, middle);
         if (known->source < source) {
             low = middle + 1;
         } else {
@@ -69,7 +69,7 @@ static struct known *find_known(const struct replays *replays, wg_position sourc
     if (low == replays->known.count) {
         return NULL;
     }
-    struct known *known = judge_deque_at(&replays->known, low);
+    struct known *known = sim_paged_edit(&replays->known, low);
     return known->source == source ? known : NULL;
 }
 
@@ -115,11 +115,11 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
         return;
     }
     uint32_t count = replays->known.count;
-    const struct known *last = count == 0 ? NULL : judge_deque_at(&replays->known, count - 1);
+    const struct known *last = count == 0 ? NULL : sim_paged_at(&replays->known, count - 1);
     if (last != NULL && last->source >= source) {
         return; /* once has complained */
     }
-    struct known *known = judge_deque_push(&replays->known);
+    struct known *known = sim_paged_push(&replays->known);
     known->source = source;
     known->node = WG_NODE_NONE;
     settle_ahead(b, p, replays, known, entry->term);
@@ -145,11 +145,13 @@ static void on_processed(struct sim_judges *b, wg_node_id node,
 
 /* Up to the checkpoint the restored replicas must come to the states that there were. */
 static void inherit(void *state, void *old) {
-    const struct replays *replays = state;
+    struct replays *replays = state;
     for (uint32_t i = 0; i < replays->known.count; i++) {
-        struct known *known = judge_deque_at(&replays->known, i);
+        const struct known *known = sim_paged_at(&replays->known, i);
         const struct known *before = find_known(old, known->source);
-        *known = before == NULL ? *known : *before;
+        if (before != NULL) {
+            *(struct known *)sim_paged_edit(&replays->known, i) = *before;
+        }
     }
 }
 
@@ -157,10 +159,10 @@ static void on_forget(struct sim_judges *b, wg_partition_id p, wg_position below
     struct replays *replays = replays_of(b, p);
     uint32_t drop = 0;
     while (drop < replays->known.count &&
-           ((const struct known *)judge_deque_at(&replays->known, drop))->source < below) {
+           ((const struct known *)sim_paged_at(&replays->known, drop))->source < below) {
         drop++;
     }
-    judge_deque_pop_front(&replays->known, drop);
+    sim_paged_pop_front(&replays->known, drop);
 }
 
 const struct judge_rule judge_replay_equal_rule = {

@@ -12,7 +12,7 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter) 
     }
     judge_weigh(b, RULE_SINK_DUPLICATES);
     for (uint32_t i = 0; i < holdings->records.count; i++) {
-        const struct judge_holding *holding = judge_deque_at(&holdings->records, i);
+        const struct judge_holding *holding = sim_paged_at(&holdings->records, i);
         if (holding->copies > 1) {
             judge_position_list_add(&twice, (wg_position)i + 1);
         }

@@ -20,13 +20,13 @@ static const struct cause {
 
 static void look_for(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
                      const struct cause *cause) {
-    const struct judge_deque *records = &judge_ledger(b, p, exporter)->holdings.records;
+    const struct sim_paged_deque *records = &judge_ledger(b, p, exporter)->holdings.records;
     struct judge_position_list lost = {0};
     if (records->count > 0) {
         judge_weigh(b, RULE_SINK_LOSS);
     }
     for (uint32_t i = 0; i < records->count; i++) {
-        const struct judge_holding *holding = judge_deque_at(records, i);
+        const struct judge_holding *holding = sim_paged_at(records, i);
         if (judge_holding_is_lost(holding) && holding->fate == cause->fate) {
             judge_position_list_add(&lost, (wg_position)i + 1);
         }

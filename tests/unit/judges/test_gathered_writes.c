@@ -58,8 +58,9 @@ static void write_row(struct history *h, wg_node_id node) {
 
 static void look_at_mirror(struct history *h, wg_node_id node) {
     const struct judge_mirror *mirror = judge_mirror(h->w->judges, node, 1);
-    h->seen = wg_hash_bytes(judge_deque_at(&mirror->frames, 0),
-                            mirror->frames.count * sizeof(struct judge_mirror_frame), h->seen);
+    for (uint32_t i = 0; i < mirror->frames.count; i++) {
+        h->seen = wg_hash_bytes(sim_paged_at(&mirror->frames, i), mirror->frames.elem, h->seen);
+    }
     h->seen = wg_hash_mix(wg_hash_mix(h->seen, mirror->first), mirror->durable);
 }
 

@@ -167,7 +167,7 @@ bool wg_result_figures_agree(const struct wg_run_result *before,
                              const struct wg_run_result *after) {
     for (uint32_t i = 0; i < before->counter_count; i++) {
         const uint64_t *value = find_counter(after, before->counters[i].name);
-        if (strcmp(before->counters[i].name, "memory.peakBytes") != 0 &&
+        if (strncmp(before->counters[i].name, "memory.", strlen("memory.")) != 0 &&
             (value == NULL || *value != before->counters[i].value)) {
             return false;
         }

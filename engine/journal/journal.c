@@ -24,7 +24,7 @@ __attribute__((noinline)) void log_grow(struct wg_log *log) {
     struct wg_log_entry *ring = wg_alloc(log->env, capacity * sizeof *ring);
     const struct wg_log_entry *old = log->ring;
     uint64_t old_mask = log->ring_capacity - 1;
-    for (wg_index i = log->first, last = log->last; i <= last; i++) {
+    for (wg_index i = log->hot, last = log->last; i <= last; i++) {
         ring[i & (capacity - 1)] = old[i & old_mask];
     }
     wg_free(log->env, log->ring, log->ring_capacity * sizeof *ring);
@@ -34,15 +34,18 @@ __attribute__((noinline)) void log_grow(struct wg_log *log) {
 
 void log_pop_after(struct wg_log *log, wg_index index) {
     WG_ASSERT(log->env, index + 1 >= log->first);
-    while (log->last > index) {
+    while (log->last > index && log->last >= log->hot) {
         wg_buf_unref(log_slot(log, log->last)->frame);
         log->last--;
+    }
+    if (log->last > index) {
+        log_cold_drop_after(log, index);
     }
     /* The next leader's positions may start below those just dropped. */
     log->last_lowest = log->compacted_lowest;
     for (wg_index i = log->last; i >= log->first; i--) {
-        if (log_slot(log, i)->kind == WG_ENTRY_APPLICATION) {
-            log->last_lowest = log_slot(log, i)->lowest;
+        if (log_at(log, i)->kind == WG_ENTRY_APPLICATION) {
+            log->last_lowest = log_at(log, i)->lowest;
             break;
         }
     }
@@ -51,7 +54,7 @@ void log_pop_after(struct wg_log *log, wg_index index) {
 /* The last application entry at or below `index`, or 0. Entries of other kinds are rare. */
 static wg_index application_at_or_below(const struct wg_log *log, wg_index index) {
     for (; index >= log->first; index--) {
-        if (log_slot(log, index)->kind == WG_ENTRY_APPLICATION) {
+        if (log_at(log, index)->kind == WG_ENTRY_APPLICATION) {
             return index;
         }
     }
@@ -63,14 +66,17 @@ static void shift_until(struct wg_log *log, wg_index first) {
     WG_ASSERT(log->env, first <= log->last + 1);
     wg_index application = application_at_or_below(log, first - 1);
     if (application != 0) {
-        log->compacted_lowest = log_slot(log, application)->lowest;
+        log->compacted_lowest = log_at(log, application)->lowest;
+    }
+    if (log->first < log->hot) {
+        log_cold_drop_below(log, first);
     }
     while (log->first < first) {
         struct wg_log_span span = wg_log_span(log, log->first, first - log->first);
         for (const struct wg_log_entry *entry = span.first; entry < span.end; entry++) {
             wg_buf_unref(entry->frame);
         }
-        log->first += (uint64_t)(span.end - span.first);
+        log->first = log->hot += (uint64_t)(span.end - span.first);
     }
 }
 
@@ -86,6 +92,8 @@ wg_status wg_log_open(struct wg_env *env, const struct wg_log_options *options,
                            .dir = wg_alloc(env, dir_bytes),
                            .ring_capacity = RING_START,
                            .first = 1,
+                           .hot = 1,
+                           .seal_due = env->cold == NULL ? UINT64_MAX : env->cold->period,
                            .last_lowest = WG_POSITION_NONE,
                            .compacted_lowest = WG_POSITION_NONE,
                            .segment_capacity = SEGMENTS_START,
@@ -116,6 +124,7 @@ void wg_log_close(struct wg_log *log) {
         env->disk_ops->close(env->disk, log->next.file);
     }
     log_pop_after(log, log->first - 1);
+    log_cold_free(log);
     wg_free(env, log->ring, log->ring_capacity * sizeof *log->ring);
     wg_free(env, log->segments, log->segment_capacity * sizeof *log->segments);
     wg_free(env, log->dir, strlen(log->dir) + 1);
@@ -128,10 +137,16 @@ bool wg_log_is_empty(const struct wg_log *log) { return log->last < log->first; 
 wg_index wg_log_last_flushed(const struct wg_log *log) { return log->last_flushed; }
 
 const struct wg_log_entry *wg_log_entry(const struct wg_log *log, wg_index index) {
-    return index < log->first || index > log->last ? NULL : log_slot(log, index);
+    if (__builtin_expect(index < log->hot, 0)) {
+        return index < log->first ? NULL : log_cold_span(log, index, 1).first;
+    }
+    return index > log->last ? NULL : log_slot(log, index);
 }
 
 struct wg_log_span wg_log_span(const struct wg_log *log, wg_index first, uint64_t count) {
+    if (__builtin_expect(first < log->hot, 0)) {
+        return log_cold_span(log, first, count);
+    }
     uint64_t at = first & (log->ring_capacity - 1);
     uint64_t end = at + count < log->ring_capacity ? at + count : log->ring_capacity;
     return (struct wg_log_span){log->ring + at, log->ring + end};
@@ -147,8 +162,12 @@ uint64_t wg_log_bytes(const struct wg_log *log) {
 
 /* Whether an application entry at or below `index` begins above `position`. */
 static bool begins_above(const struct wg_log *log, wg_index index, wg_position position) {
+    bool above;
+    if (index < log->hot && log_cold_begins_above(log, index, position, &above)) {
+        return above;
+    }
     wg_index application = application_at_or_below(log, index);
-    return application != 0 && log_slot(log, application)->lowest > position;
+    return application != 0 && log_at(log, application)->lowest > position;
 }
 
 wg_index wg_log_index_of_position(const struct wg_log *log, wg_position position) {
@@ -218,6 +237,7 @@ wg_status wg_log_flush(struct wg_log *log) {
     status = status == WG_OK ? stored : status;
     if (status == WG_OK && log->segment_count > 0) {
         log->settled = log->segment_count - 1;
+        log_seal_if_due(log, log_tail(log));
     }
     return status;
 }
@@ -265,7 +285,7 @@ wg_status wg_log_truncate_after(struct wg_log *log, wg_index index) {
     }
     struct wg_segment *tail = log_tail(log);
     for (wg_index i = log->last; i > index; i--) {
-        tail->used -= log_slot(log, i)->frame->len;
+        tail->used -= log_at(log, i)->frame->len;
     }
     bool shorter = log->last > index;
     log_pop_after(log, index);
@@ -292,8 +312,7 @@ wg_status wg_log_reset(struct wg_log *log, wg_index next_index) {
         return status;
     }
     log->next_id = 1;
-    log->first = next_index;
-    log->last = next_index - 1;
+    log_begin_at(log, next_index);
     log->last_lowest = log->compacted_lowest = WG_POSITION_NONE;
     status = segment_start(log);
     if (status == WG_OK) {

@@ -226,7 +226,7 @@ uint32_t wg_log_append_frames(struct wg_log *log, const struct wg_log_entry *ent
     struct gathered all =
         gather(log, entries, count < GATHERED_MOST ? count : GATHERED_MOST, frames);
     if (all.count == 0 || !has_room(log, all.bytes) ||
-        log->last + 1 - log->first + all.count > log->ring_capacity) {
+        log->last + 1 - log->hot + all.count > log->ring_capacity) {
         return 0;
     }
     struct wg_segment *tail = log_tail(log);

@@ -21,7 +21,7 @@ static void compare(struct wg_log *log, uint32_t at) {
     segment->damage = WG_OK;
     segment->checked_epoch = env->disk_epoch;
     for (wg_index i = segment->first_index; i <= last; i++) {
-        const struct wg_buf *frame = log_slot(log, i)->frame;
+        const struct wg_buf *frame = log_at(log, i)->frame;
         struct wg_disk_view view;
         wg_status status =
             env->disk_ops->view(env->disk, segment->file, offset, frame->len, &view);

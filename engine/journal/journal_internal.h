@@ -25,9 +25,10 @@ struct wg_segment {
 
 struct wg_log {
     struct wg_env *env;
-    struct wg_log_entry *ring; /* entry i at ring[i & (ring_capacity - 1)] */
+    struct wg_log_entry *ring; /* from `hot` on: entry i at ring[i & (ring_capacity - 1)] */
     uint64_t ring_capacity;    /* power of two */
     wg_index first, last;      /* empty: first == last + 1 */
+    wg_index hot;              /* first <= hot <= last + 1; entries below it are in `cold` */
     wg_index last_flushed;     /* as stored; 0 = nothing */
     wg_position last_lowest;   /* lowest position of the last application entry ever kept */
     wg_position compacted_lowest; /* the same of those compacted */
@@ -42,6 +43,10 @@ struct wg_log {
     uint64_t deletions;    /* distinguishes names of deleted files */
     bool names_pending;    /* a deletion is not durable: before anything else is promised */
     uint32_t opened_epoch; /* env->disk_epoch when recovery had read everything */
+
+    struct log_cold *cold; /* NULL until something is sealed */
+    uint64_t seal_due;     /* log_seal is due when the last segment has used so many bytes */
+    wg_index seal_below;   /* what it will seal */
 
     struct wg_log_options options; /* options.dir points to `dir` */
     char *dir;
@@ -58,6 +63,42 @@ static inline wg_index segment_last_index(const struct wg_log *log, uint32_t at)
     return at + 1 < log->segment_count ? log->segments[at + 1].first_index - 1 : log->last;
 }
 
+/* journal_cold.c: the entries below log->hot */
+/* Seals the entries that the log had at the previous call. */
+__attribute__((cold)) void log_seal(struct wg_log *log);
+struct wg_log_span log_cold_span(const struct wg_log *log, wg_index first, uint64_t count);
+/* Whether the last application entry up to `index` begins above `position`. Returns false if that
+ * is not known without loading entries. */
+bool log_cold_begins_above(const struct wg_log *log, wg_index index, wg_position position,
+                           bool *ret_above);
+/* The ring is empty. */
+void log_cold_drop_after(struct wg_log *log, wg_index index);
+/* Raises log->first, at most to log->hot. */
+void log_cold_drop_below(struct wg_log *log, wg_index index);
+/* The log is empty. */
+void log_cold_free(struct wg_log *log);
+
+/* Any entry that the log has. */
+static inline const struct wg_log_entry *log_at(const struct wg_log *log, wg_index index) {
+    return __builtin_expect(index >= log->hot, 1) ? log_slot(log, index)
+                                                  : log_cold_span(log, index, 1).first;
+}
+static inline void log_seal_if_due(struct wg_log *log, const struct wg_segment *last) {
+    if (__builtin_expect(last->used >= log->seal_due, 0)) {
+        log_seal(log);
+        log->seal_due = last->used + log->env->cold->period;
+    }
+}
+/* Another segment follows it: seal_due now counts from the start of that one. */
+static inline void log_close_segment(struct wg_log *log, const struct wg_segment *segment) {
+    log->seal_due -= segment->used < log->seal_due ? segment->used : log->seal_due;
+}
+/* Of a log that holds no entry. */
+static inline void log_begin_at(struct wg_log *log, wg_index first) {
+    log->first = log->hot = first;
+    log->last = first - 1;
+}
+
 /* journal.c: the index in memory */
 void log_grow(struct wg_log *log);
 void log_pop_after(struct wg_log *log, wg_index index);
@@ -65,7 +106,7 @@ void log_pop_after(struct wg_log *log, wg_index index);
 /* Takes over the reference. */
 static inline void log_push(struct wg_log *log, const struct wg_log_entry *entry) {
     WG_ASSERT(log->env, entry->index == log->last + 1);
-    if (log->last + 1 - log->first == log->ring_capacity) {
+    if (log->last + 1 - log->hot == log->ring_capacity) {
         log_grow(log);
     }
     log->last++;

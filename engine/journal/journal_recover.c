@@ -142,6 +142,7 @@ static wg_status read_frames(struct wg_log *log, struct wg_segment *segment) {
         }
         log_push(log, &entry);
         segment->used += bytes;
+        log_seal_if_due(log, segment);
     }
 }
 
@@ -153,8 +154,10 @@ static wg_status read_segment(struct wg_log *log, uint32_t at) {
         return status;
     }
     if (at == 0) {
-        log->first = segment->first_index;
-        log->last = segment->first_index - 1;
+        log_begin_at(log, segment->first_index);
+    }
+    if (at > 0) {
+        log_close_segment(log, segment - 1);
     }
     segment->checked_epoch = log->env->disk_epoch;
     if (segment->first_index != log->last + 1) {
@@ -208,8 +211,7 @@ static wg_status read_segments(struct wg_log *log) {
         return status;
     }
     if (good == 0) {
-        log->first = 1;
-        log->last = 0;
+        log_begin_at(log, 1);
     }
     if (log->last_flushed > log->last) {
         wg_met(log->env, WG_MET_RECOVERY_CORRUPT);

@@ -121,6 +121,9 @@ wg_status segment_start(struct wg_log *log) {
     if (status != WG_OK) {
         return status;
     }
+    if (log->segment_count > 0) {
+        log_close_segment(log, log_tail(log));
+    }
     segment_push(log, &log->next);
     log->has_next = false;
     return WG_OK;
@@ -162,7 +165,7 @@ wg_status segment_write_again(struct wg_log *log, uint32_t at, wg_index from) {
     uint32_t offset = WG_SEGMENT_DESCRIPTOR_BYTES;
     wg_index last = segment_last_index(log, at);
     for (wg_index i = segment->first_index; status == WG_OK && i <= last; i++) {
-        struct wg_buf *frame = log_slot(log, i)->frame;
+        struct wg_buf *frame = log_at(log, i)->frame;
         if (i >= from) {
             status = log->env->disk_ops->write(log->env->disk, segment->file, offset, frame, 0,
                                                frame->len);

@@ -113,13 +113,13 @@ static wg_status load_next(struct wg_log_reader *reader, bool *ret_moved) {
     if (index > reader->commit || index > wg_log_last_index(reader->log)) {
         return WG_OK;
     }
+    status = index < wg_log_first_index(reader->log) ? WG_GAP : wg_log_check(reader->log, index);
+    if (status != WG_OK) {
+        return status;
+    }
     const struct wg_log_entry *entry = wg_log_entry(reader->log, index);
     if (entry == NULL) {
         return WG_GAP;
-    }
-    status = wg_log_check(reader->log, index);
-    if (status != WG_OK) {
-        return status;
     }
     drop_batch(reader);
     reader->index = index;

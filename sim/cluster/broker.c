@@ -165,6 +165,7 @@ static void init_process(struct sim_broker *broker, uint64_t second) {
                                   .disk_ops = &sim_disk_ops,
                                   .disk = broker->disk,
                                   .write_all = sim_disk_write_all,
+                                  .cold = c->cold,
                                   .node = broker->id,
                                   .flags = c->run->env_flags,
                                   .spare = sim_pool_spare(c->pool),
@@ -195,6 +196,7 @@ void sim_broker_init(struct sim_broker *broker, struct sim_cluster *c, wg_node_i
         sim_disk_gather_writes(broker->disk, sim_cluster_writes);
     }
     init_process(broker, 0);
+    sim_disk_use_cold(broker->disk, c->cold, broker->partition_count);
     sim_broker_init_clock(broker);
     sim_disk_set_watermarks(broker->disk, broker->options.min_free_processing,
                             broker->options.min_free_replication);

@@ -7,6 +7,7 @@
 #include "sim/cluster/service_line.h"
 #include "sim/cluster/store_line.h"
 #include "sim/cluster/transport.h"
+#include "sim/world/cold_store.h"
 #include "sim/world/shortcuts.h"
 #include "sim/world/sim_store.h"
 
@@ -137,6 +138,7 @@ static void make_kernel(struct sim_cluster *c) {
     sim_assert_in_run(&c->asserted);
     c->pool = sim_pool_new();
     sim_pool_set_pattern(c->pool, c->run->perturb_memory ? 0xA5 : -1);
+    c->cold = sim_cold_new(c->pool, c->partition_count, c->run->env_flags);
     c->queue = sim_queue_new();
     if ((c->run->env_flags & SIM_NO_NEAR_QUEUE) != 0) {
         sim_queue_use_wheel_only(c->queue);
@@ -225,6 +227,7 @@ void sim_cluster_free(struct sim_cluster *c) {
     free(c->partitions);
     sim_choices_free(c->choices);
     sim_queue_free(c->queue);
+    sim_cold_free(c->cold);
     sim_pool_free(c->pool);
     sim_assert_in_run(NULL);
     free(c);

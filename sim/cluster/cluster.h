@@ -46,6 +46,7 @@ struct sim_cluster {
     uint32_t phase;  /* enum sim_phase */
     struct sim_queue *queue;
     struct sim_pool *pool;
+    struct wg_cold *cold; /* NULL = spilling is off */
     struct sim_choices *choices;
 
     /* the world and who lives in it */

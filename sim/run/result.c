@@ -2,6 +2,7 @@
  * scenario's expectations. */
 #include "sim/run/result.h"
 
+#include "sim/base/scratch.h"
 #include "sim/exporter_host/plugin_metrics.h"
 #include "sim/exporter_host/refusals.h"
 #include "sim/faults/active.h"
@@ -350,6 +351,9 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
         add_counter(r, "engine.", "assertionsReported", c->assertions);
     }
     add_counter(r, "memory.", "peakBytes", sim_pool_stats(c->pool).peak_bytes);
+    if (sim_scratch_usage().peak_bytes > 0) {
+        add_counter(r, "memory.", "scratchBytes", sim_scratch_usage().peak_bytes);
+    }
 }
 
 /* --- metrics, under the names that Zeebe's director publishes ------------------------ */

@@ -202,9 +202,10 @@ static void crash_file(struct wg_disk *disk, struct disk_inode *inode) {
     uint32_t policy = file_policy(disk);
     uint32_t prefix = policy == FILE_PREFIX ? draw(disk, SITE_PREFIX, count) : 0;
     for (uint32_t i = 0; i < count; i++) {
-        const struct disk_change *change = &inode->pending[i];
+        struct disk_change *change = &inode->pending[i];
         uint32_t fate = fate_of(disk, change, policy, i, prefix);
         if (change->buf != NULL) {
+            disk_change_thaw(change);
             end_write(disk, inode, change, fate);
         } else if (fate == WRITE_KEPT) {
             disk_inode_settle(disk, inode, change);

@@ -32,6 +32,7 @@ static void corrupt_pending(struct wg_disk *disk, struct disk_inode *inode, uint
             offset - change->offset >= change->len) {
             continue;
         }
+        disk_change_thaw(change);
         struct wg_buf *harmed =
             wg_buf_copy(&disk->own, change->buf->bytes + change->from, change->len);
         harmed->bytes[offset - change->offset] ^= xor_with;
@@ -131,10 +132,14 @@ static struct disk_inode *draw_file(struct wg_disk *disk, enum sim_disk_files fi
 
 /* --- bit rot ------------------------------------------------------------------------------------ */
 
+static struct disk_extent draw_extent(struct wg_disk *disk, const struct disk_inode *inode) {
+    uint32_t count = disk_extents_count(&inode->durable);
+    return disk_extents_nth(&inode->durable, sim_choose(&disk->harm, SITE_EXTENT, count));
+}
+
 static uint64_t draw_durable_byte(struct wg_disk *disk, const struct disk_inode *inode) {
-    const struct disk_extent *extent =
-        &inode->durable.items[sim_choose(&disk->harm, SITE_EXTENT, inode->durable.count)];
-    return extent->offset + sim_choose(&disk->harm, SITE_BYTE, extent->len);
+    struct disk_extent extent = draw_extent(disk, inode);
+    return extent.offset + sim_choose(&disk->harm, SITE_BYTE, extent.len);
 }
 
 static uint64_t draw_pending_byte(struct wg_disk *disk, const struct disk_inode *inode) {
@@ -234,8 +239,7 @@ uint32_t sim_disk_misdirect(struct wg_disk *disk, enum sim_disk_files files, uin
         if (inode == NULL) {
             break;
         }
-        uint32_t at = sim_choose(&disk->harm, SITE_EXTENT, inode->durable.count);
-        struct disk_extent write = inode->durable.items[at];
+        struct disk_extent write = draw_extent(disk, inode);
         bool elsewhere = sim_choose(&disk->harm, SITE_TARGET, 2) == 1;
         struct disk_inode *target = elsewhere ? draw_file(disk, files, true) : inode;
         wg_buf_ref(write.buf);

@@ -21,12 +21,7 @@ static void copy_items(struct disk_extent *to, const struct disk_extent *from, u
     }
 }
 
-__attribute__((noinline))
-void disk_extents_grow(struct disk_extents *list, struct sim_pool *pool) {
-    if (list->count < list->capacity) {
-        return;
-    }
-    uint32_t capacity = list->capacity == 0 ? 4 : list->capacity * 2;
+void disk_extents_reserve(struct disk_extents *list, struct sim_pool *pool, uint32_t capacity) {
     struct disk_extent *items = sim_pool_alloc(pool, capacity * sizeof *items);
     if (list->count > 0) {
         copy_items(items, list->items, list->count);
@@ -34,6 +29,13 @@ void disk_extents_grow(struct disk_extents *list, struct sim_pool *pool) {
     sim_pool_release(pool, list->items, list->capacity * sizeof *items);
     list->items = items;
     list->capacity = capacity;
+}
+
+__attribute__((noinline))
+void disk_extents_grow(struct disk_extents *list, struct sim_pool *pool) {
+    if (list->count == list->capacity) {
+        disk_extents_reserve(list, pool, list->capacity == 0 ? 4 : list->capacity * 2);
+    }
 }
 
 static void insert_at(struct disk_extents *list, struct sim_pool *pool, uint32_t index,
@@ -45,8 +47,7 @@ static void insert_at(struct disk_extents *list, struct sim_pool *pool, uint32_t
     list->count++;
 }
 
-/* Index of the first extent that ends behind `offset`; count = none. */
-static uint32_t search(const struct disk_extents *list, uint64_t offset) {
+uint32_t disk_extents_search(const struct disk_extents *list, uint64_t offset) {
     uint32_t low = 0;
     uint32_t high = list->count;
     while (low < high) {
@@ -76,13 +77,30 @@ static void drop_front(struct disk_extent *extent, uint64_t new_start) {
     extent->len -= cut;
 }
 
+/* So that the list can be cut at `offset`. */
+static void thaw_around(struct disk_extents *list, struct sim_pool *pool, uint64_t offset) {
+    uint32_t at = disk_extents_search(list, offset);
+    if (at < list->count && list->items[at].offset < offset &&
+        sim_cold_is_block(list->items[at].buf)) {
+        disk_extents_thaw(list, pool, at);
+    }
+}
+
+/* What is written from `offset` on is new. */
+static void unseal_from(struct disk_extents *list, uint64_t offset) {
+    list->sealed_end = offset < list->sealed_end ? offset : list->sealed_end;
+}
+
 __attribute__((noinline))
 void disk_extents_punch(struct disk_extents *list, struct sim_pool *pool, uint64_t start,
                         uint64_t end) {
     if (list->count == 0 || start >= end || end_of(&list->items[list->count - 1]) <= start) {
         return;
     }
-    uint32_t first = search(list, start);
+    thaw_around(list, pool, start);
+    thaw_around(list, pool, end);
+    unseal_from(list, start);
+    uint32_t first = disk_extents_search(list, start);
     struct disk_extent *extent = &list->items[first];
     if (extent->offset < start) {
         if (end_of(extent) > end) { /* the hole lies inside one extent */
@@ -122,14 +140,15 @@ void disk_extents_overwrite(struct disk_extents *list, struct sim_pool *pool,
         return;
     }
     list->end = end_of(&extent) > list->end ? end_of(&extent) : list->end;
-    struct disk_extent *there = &list->items[search(list, offset)];
+    struct disk_extent *there = &list->items[disk_extents_search(list, offset)];
     if (there->offset == offset && there->len == extent.len) {
         wg_buf_unref(there->buf);
         *there = extent;
+        unseal_from(list, offset);
         return;
     }
     disk_extents_punch(list, pool, offset, offset + extent.len);
-    insert_at(list, pool, search(list, offset), extent);
+    insert_at(list, pool, disk_extents_search(list, offset), extent);
 }
 
 const struct disk_extent *disk_extents_find(struct disk_extents *list, uint64_t offset) {
@@ -140,14 +159,14 @@ const struct disk_extent *disk_extents_find(struct disk_extents *list, uint64_t 
             return extent;
         }
     }
-    list->hint = search(list, offset);
+    list->hint = disk_extents_search(list, offset);
     return list->hint < list->count ? &list->items[list->hint] : NULL;
 }
 
 void disk_extents_read(struct disk_extents *list, uint64_t offset, void *out, uint64_t len) {
     uint8_t *at = out;
     uint64_t end = offset + len;
-    for (uint32_t i = search(list, offset); offset < end; i++) {
+    for (uint32_t i = disk_extents_search(list, offset); offset < end; i++) {
         if (i == list->count || list->items[i].offset >= end) {
             memset(at, 0, end - offset);
             return;
@@ -159,8 +178,12 @@ void disk_extents_read(struct disk_extents *list, uint64_t offset, void *out, ui
             offset = extent->offset;
         }
         uint64_t stop = end_of(extent) < end ? end_of(extent) : end;
-        const uint8_t *bytes = extent->buf->bytes + extent->from + (offset - extent->offset);
-        memcpy(at, bytes, stop - offset);
+        if (sim_cold_is_block(extent->buf)) {
+            disk_extent_read_sealed(extent, offset, at, stop - offset);
+        } else {
+            memcpy(at, extent->buf->bytes + extent->from + (offset - extent->offset),
+                   stop - offset);
+        }
         at += stop - offset;
         offset = stop;
     }
@@ -187,6 +210,7 @@ void disk_extents_copy(struct disk_extents *list, struct sim_pool *pool,
     list->count = source->count;
     list->capacity = source->count;
     list->end = source->end;
+    list->old_end = source->old_end;
     for (uint32_t i = 0; i < list->count; i++) {
         wg_buf_ref(list->items[i].buf);
     }

@@ -121,8 +121,9 @@ static uint32_t keep_some(struct wg_disk *disk, struct disk_inode *inode) {
 }
 
 /* Whether the change would have written what is durable there anyway. */
-static bool is_durable_already(struct disk_inode *inode, const struct disk_change *change) {
+static bool is_durable_already(struct disk_inode *inode, struct disk_change *change) {
     uint8_t durable[512];
+    disk_change_thaw(change);
     const uint8_t *bytes = change->buf->bytes + change->from;
     for (uint32_t at = 0; at < change->len; at += sizeof durable) {
         uint32_t left = change->len - at;
@@ -137,7 +138,7 @@ static bool is_durable_already(struct disk_inode *inode, const struct disk_chang
 
 static void tell_lost(struct wg_disk *disk, struct disk_inode *inode) {
     for (uint32_t i = 0; i < inode->pending_count; i++) {
-        const struct disk_change *change = &inode->pending[i];
+        struct disk_change *change = &inode->pending[i];
         if (change->buf != NULL && !is_durable_already(inode, change)) {
             disk->counters.lost_by_sync++;
             struct sim_fact fact = {

@@ -1,7 +1,8 @@
 /* Inside of the simulated disk, shared by its own files only: sim_disk.c (operations),
  * disk_inode.c (one file's bytes), disk_names.c (paths), disk_crash.c (loss of power),
  * disk_faults.c (ordered faults), disk_damage.c (harm to stored bytes), disk_exchange.c (another
- * disk in its place), disk_readers.c (judges), disk_calm.c (writes that cannot fail). */
+ * disk in its place), disk_readers.c (judges), disk_calm.c (writes that cannot fail),
+ * disk_cold.c (old content outside memory). */
 #ifndef SIM_WORLD_DISK_MODEL_H
 #define SIM_WORLD_DISK_MODEL_H
 
@@ -126,6 +127,8 @@ struct wg_disk {
     struct disk_aside aside; /* empty unless `exchanged`; keeps its memory */
     struct wg_buf *zeros; /* what holes read as */
     struct sim_disk_counters counters;
+    struct wg_cold *cold;
+    uint64_t seal_period, seal_due; /* in written bytes; UINT64_MAX = never */
 };
 
 /* Makes room for one more item of `size` in a growing array. */
@@ -216,6 +219,17 @@ wg_status disk_write_whole(struct wg_disk *disk, struct disk_inode *inode, uint6
 /* sim_disk_write_all on such a disk. */
 bool disk_append_all(struct wg_disk *disk, struct disk_inode *inode, uint64_t offset,
                      struct wg_buf *const *bufs, uint32_t count, uint64_t bytes);
+
+/* --- disk_cold.c --- */
+/* Seals what the files held at the previous call. */
+__attribute__((cold)) void disk_seal(struct wg_disk *disk);
+static inline void disk_seal_if_due(struct wg_disk *disk) {
+    if (__builtin_expect(disk->counters.written_bytes >= disk->seal_due, 0)) {
+        disk_seal(disk);
+    }
+}
+/* A pending write may be sealed, like an extent. Call this before reading or splitting it. */
+void disk_change_thaw(struct disk_change *change);
 
 /* --- disk_faults.c --- */
 /* Whether the call fails, when disk->disturbed. Charges what makes it slow. `file` = inode or 0. */

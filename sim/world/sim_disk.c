@@ -76,6 +76,7 @@ struct wg_disk *sim_disk_new(struct sim_pool *pool, wg_node_id node,
     disk->node = node;
     disk->options = *options;
     disk->slow_percent = 100;
+    disk->seal_due = UINT64_MAX;
     disk->fact = fact;
     disk->fact_ctx = fact_ctx;
     sim_stream_init(&disk->noise, choices, SIM_CONCERN_DISK, node);
@@ -317,6 +318,7 @@ write_any(struct wg_disk *disk, wg_file file, uint64_t offset, struct wg_buf *bu
     disk_doubt_others(disk);
     struct sim_fact fact = disk_count_write(disk, inode, offset, buf->bytes + from, len);
     emit(disk, &fact);
+    disk_seal_if_due(disk); /* a restore writes much and syncs rarely */
     return WG_OK;
 }
 
@@ -363,12 +365,14 @@ static wg_status disk_view(struct wg_disk *disk, wg_file file, uint64_t offset, 
         return WG_IO;
     }
     disk->counters.views++;
-    const struct disk_extent *extent = disk_extents_find(&inode->cache, offset);
-    if (extent == NULL || offset + len <= extent->offset) {
+    const struct disk_extent *next = disk_extents_find(&inode->cache, offset);
+    struct disk_extent extent =
+        next == NULL ? (struct disk_extent){0} : disk_extent_at(next, offset);
+    if (next == NULL || offset + len <= extent.offset) {
         *ret_view = len <= ZEROS_BYTES ? view_shared(disk->zeros, 0, len)
                                        : view_copy(disk, inode, offset, len);
-    } else if (extent->offset <= offset && offset + len <= extent->offset + extent->len) {
-        *ret_view = view_shared(extent->buf, extent->from + (offset - extent->offset), len);
+    } else if (extent.offset <= offset && offset + len <= extent.offset + extent.len) {
+        *ret_view = view_shared(extent.buf, extent.from + (offset - extent.offset), len);
     } else {
         *ret_view = view_copy(disk, inode, offset, len);
     }
@@ -554,6 +558,7 @@ void sim_disk_job_end(struct wg_disk *disk, uint64_t job, wg_time now) {
         disk->syncs[first++] = disk->syncs[behind++];
     }
     disk->sync_count = first;
+    disk_seal_if_due(disk);
 }
 
 /* --- ends --- */

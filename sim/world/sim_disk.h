@@ -34,6 +34,9 @@ bool sim_disk_write_all(struct wg_disk *disk, wg_file file, uint64_t offset,
                         struct wg_buf *const *bufs, uint32_t count, uint64_t bytes);
 typedef void (*sim_disk_writes_fn)(void *ctx, const struct sim_writes *writes);
 void sim_disk_gather_writes(struct wg_disk *disk, sim_disk_writes_fn writes);
+/* From now on, old content moves to `cold`, unless that is NULL. The disk holds `logs` logs. */
+struct wg_cold;
+void sim_disk_use_cold(struct wg_disk *disk, struct wg_cold *cold, uint32_t logs);
 /* Lets go of all that is stored. Disks whose brokers talk to each other must all be empty before the
  * first one is freed: bytes that one of them has made (read from harmed files) may have been sent, and
  * stand on others. */

@@ -8,6 +8,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/kernel/assert.h"
+#include "sim/world/cold_store.h"
 #include "sim/world/fact_hash.h"
 
 #include <stdio.h>
@@ -19,11 +20,16 @@
 #define PAGE 1000u
 #define SMALL_BYTES 16384u /* manifests and the like do not wait behind segments */
 
+struct part {
+    struct wg_buf *buf; /* or the block in which it is sealed; NULL = not sent yet */
+    uint32_t slot, len;
+};
+
 /* An object, or an upload that will be one. */
 struct object {
     char *name;
     uint64_t number; /* of its last write, or of the upload */
-    struct wg_buf **parts;
+    struct part *parts;
     uint32_t part_count;
     uint64_t damaged; /* 1 + where a byte is wrong; 0 = nowhere */
 };
@@ -44,6 +50,9 @@ struct sim_store {
     wg_time *busy_until; /* by broker: its line */
     void (*fact)(void *ctx, const struct sim_fact *fact);
     void *ctx;
+    struct wg_env *env; /* of a writer; allocates what is read */
+    struct wg_cold *cold;
+    uint64_t received_bytes;
 };
 
 struct sim_store *sim_store_new(const struct sim_store_options *options, uint32_t brokers,
@@ -59,11 +68,29 @@ struct sim_store *sim_store_new(const struct sim_store_options *options, uint32_
     return store;
 }
 
+void sim_store_use_cold(struct sim_store *store, struct wg_cold *cold) { store->cold = cold; }
+
+/* Once the store has received much, large contents go to cold storage at once. */
+static struct part keep(struct sim_store *store, struct wg_buf *content) {
+    store->env = content->env;
+    store->received_bytes += content->len;
+    if (store->cold == NULL || store->received_bytes < store->cold->period ||
+        content->len < sim_cold_block_bytes(store->cold) / 16) {
+        return (struct part){wg_buf_ref(content), 0, content->len};
+    }
+    struct wg_cold_run run = store->cold->seal(store->cold, &content, 1);
+    return (struct part){run.block, run.first, content->len};
+}
+
+static const uint8_t *bytes_of(const struct part *part) {
+    return (sim_cold_is_block(part->buf) ? sim_cold_load(part->buf)[part->slot] : part->buf)->bytes;
+}
+
 /* --- tables ----------------------------------------------------------------------------------- */
 
 static void drop_parts(struct object *object) {
     for (uint32_t i = 0; i < object->part_count; i++) {
-        wg_buf_unref(object->parts[i]);
+        wg_buf_unref(object->parts[i].buf);
     }
     free(object->parts);
     object->parts = NULL;
@@ -136,7 +163,7 @@ static struct object *find_upload(const struct sim_store *store, uint64_t number
 }
 
 /* Takes over the parts. */
-static void write_object(struct sim_store *store, const char *name, struct wg_buf **parts,
+static void write_object(struct sim_store *store, const char *name, struct part *parts,
                          uint32_t count) {
     struct object *object = find(&store->objects, name);
     if (object == NULL) {
@@ -163,8 +190,8 @@ static enum wg_store_result put(struct sim_store *store, struct sim_errand *erra
     if (call->if_version != NULL && strtoull(call->if_version, NULL, 10) != object->number) {
         return WG_STORE_EXISTS;
     }
-    struct wg_buf **parts = sim_must_alloc(sizeof(struct wg_buf *));
-    parts[0] = wg_buf_ref(call->content);
+    struct part *parts = sim_must_alloc(sizeof *parts);
+    parts[0] = keep(store, call->content);
     write_object(store, call->key, parts, 1);
     return WG_STORE_OK;
 }
@@ -175,13 +202,13 @@ static enum wg_store_result add_part(struct sim_store *store, const struct wg_st
         return WG_STORE_NOT_FOUND;
     }
     if (call->part > upload->part_count) {
-        upload->parts = sim_must_realloc(upload->parts, call->part * sizeof(struct wg_buf *));
+        upload->parts = sim_must_realloc(upload->parts, call->part * sizeof *upload->parts);
         memset(upload->parts + upload->part_count, 0,
-               (call->part - upload->part_count) * sizeof(struct wg_buf *));
+               (call->part - upload->part_count) * sizeof *upload->parts);
         upload->part_count = call->part;
     }
-    wg_buf_unref(upload->parts[call->part - 1]);
-    upload->parts[call->part - 1] = wg_buf_ref(call->content);
+    wg_buf_unref(upload->parts[call->part - 1].buf);
+    upload->parts[call->part - 1] = keep(store, call->content);
     return WG_STORE_OK;
 }
 
@@ -189,7 +216,7 @@ static enum wg_store_result finish(struct sim_store *store, const struct wg_stor
     struct object *upload = find_upload(store, call->upload);
     bool whole = upload != NULL && upload->part_count == call->part;
     for (uint32_t i = 0; whole && i < upload->part_count; i++) {
-        whole = upload->parts[i] != NULL;
+        whole = upload->parts[i].buf != NULL;
     }
     if (!whole) {
         return WG_STORE_NOT_FOUND;
@@ -204,7 +231,7 @@ static enum wg_store_result finish(struct sim_store *store, const struct wg_stor
 static uint64_t size_of_object(const struct object *object) {
     uint64_t size = 0;
     for (uint32_t i = 0; i < object->part_count; i++) {
-        size += object->parts[i]->len;
+        size += object->parts[i].len;
     }
     return size;
 }
@@ -213,11 +240,11 @@ static uint64_t size_of_object(const struct object *object) {
 static void copy_bytes(const struct object *object, uint64_t from, uint64_t end, uint8_t *out) {
     uint64_t at = 0;
     for (uint32_t i = 0; i < object->part_count; i++) {
-        const struct wg_buf *part = object->parts[i];
+        const struct part *part = &object->parts[i];
         uint64_t first = from > at ? from : at;
         uint64_t last = end < at + part->len ? end : at + part->len;
         if (first < last) {
-            memcpy(out + (first - from), part->bytes + (first - at), last - first);
+            memcpy(out + (first - from), bytes_of(part) + (first - at), last - first);
         }
         at += part->len;
     }
@@ -235,7 +262,7 @@ static enum wg_store_result get(const struct sim_store *store, struct sim_errand
     uint64_t size = size_of_object(object);
     uint64_t end = call->offset + call->length < size ? call->offset + call->length : size;
     uint64_t from = call->offset < end ? call->offset : end;
-    struct wg_buf *content = wg_buf_new(object->parts[0]->env, (uint32_t)(end - from));
+    struct wg_buf *content = wg_buf_new(store->env, (uint32_t)(end - from));
     copy_bytes(object, from, end, content->bytes);
     if (object->damaged > from && object->damaged <= end) {
         damage(content, object->damaged - 1 - from);

@@ -14,6 +14,9 @@ struct sim_store;
 struct sim_store *sim_store_new(const struct sim_store_options *options, uint32_t brokers,
                                 struct sim_choices *choices,
                                 void (*fact)(void *ctx, const struct sim_fact *fact), void *ctx);
+/* From now on, large contents may move to `cold`, unless that is NULL. */
+struct wg_cold;
+void sim_store_use_cold(struct sim_store *store, struct wg_cold *cold);
 void sim_store_free(struct sim_store *store);
 
 void sim_store_set_faults(struct sim_store *store, const struct sim_store_faults *faults);

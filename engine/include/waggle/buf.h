@@ -17,7 +17,9 @@ struct wg_buf;
  * on a fresh copy without marks. env->flags can switch marks off, which must not change a run. */
 enum wg_buf_mark {
     WG_BUF_CHECKSUM_OK = 1u << 0,
-    WG_BUF_DIGEST = 1u << 1 /* `digest` and `identity` are set; the engine looks at neither */
+    WG_BUF_DIGEST = 1u << 1, /* `digest` and `identity` are set; the engine looks at neither */
+    WG_BUF_SEALED = 1u << 2, /* `cold_place` is set; see waggle/cold.h */
+    WG_BUF_COLD_BLOCK = 1u << 3 /* it stands for sealed buffers */
 };
 
 struct wg_buf {
@@ -29,6 +31,7 @@ struct wg_buf {
     struct wg_record *records; /* decoded batch or NULL; owned, see codec/batch.h */
     uint64_t digest;           /* of all the bytes, if marked */
     uint64_t identity;         /* if marked: 0, or a number that no other buffer of the run has */
+    uint64_t cold_place;       /* if marked: where the host has stored the bytes */
     uint8_t bytes[];
 };
 

@@ -3,6 +3,7 @@
 #ifndef WAGGLE_ENV_H
 #define WAGGLE_ENV_H
 
+#include "waggle/cold.h"
 #include "waggle/disk.h"
 #include "waggle/ids.h"
 #include "waggle/situations.h"
@@ -72,6 +73,7 @@ struct wg_env {
     struct wg_outbox *outbox; /* NULL = all goes through ops->emit and ops->claim */
     struct wg_spare_blocks *spare; /* NULL = all goes through ops->alloc and ops->free */
     wg_disk_write_all_fn write_all; /* NULL = all goes through disk_ops->write */
+    struct wg_cold *cold;           /* NULL = logs stay in memory */
 };
 
 /* The running job is in that situation. Nothing that it does may depend on it. */

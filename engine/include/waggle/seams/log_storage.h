@@ -45,7 +45,8 @@ void wg_log_close(struct wg_log *log);
 wg_index wg_log_first_index(const struct wg_log *log); /* last + 1 when empty */
 wg_index wg_log_last_index(const struct wg_log *log);  /* first - 1 when empty */
 bool wg_log_is_empty(const struct wg_log *log);
-/* NULL if `index` is not in the log. Valid until the next call that changes the log. */
+/* NULL if `index` is not in the log. Valid until the next call that changes, flushes or checks
+ * the log, and for three more lookups: old entries are loaded from cold storage. */
 const struct wg_log_entry *wg_log_entry(const struct wg_log *log, wg_index index);
 
 /* Whether entry `index`, which is in the log, can still be read from the disk. To be asked before

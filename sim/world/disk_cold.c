@@ -1,0 +1,197 @@
+/* Moves the old content of a disk's files to cold storage, and back where something changes it.
+ *
+ * Adjacent extents of whole buffers become one sealed extent, from which the same extents can be
+ * made again. Faults that draw an extent thus draw the same one, whatever is sealed. */
+#include "sim/world/disk_model.h"
+
+#include <string.h>
+
+/* Larger buffers stay in memory, because reading any part of one would load all of it. */
+#define LARGEST_BUFFER (16U << 20)
+
+/* `from` of a sealed extent holds the first slot and the count of its run. */
+static struct disk_extent sealed_extent(uint64_t offset, struct wg_cold_run run, uint32_t len) {
+    return (struct disk_extent){offset, run.block, (uint32_t)run.first << 16 | run.count, len};
+}
+
+static uint32_t count_of(const struct disk_extent *extent) {
+    return sim_cold_is_block(extent->buf) ? extent->from & UINT16_MAX : 1;
+}
+
+static struct wg_buf *const *buffers_of(const struct disk_extent *sealed) {
+    return sim_cold_load(sealed->buf) + (sealed->from >> 16);
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+struct disk_extent disk_extent_at(const struct disk_extent *extent, uint64_t offset) {
+    if (!sim_cold_is_block(extent->buf)) {
+        return *extent;
+    }
+    struct wg_buf *const *buf = buffers_of(extent);
+    uint64_t start = extent->offset;
+    for (; start + (*buf)->len <= offset; buf++) {
+        start += (*buf)->len;
+    }
+    return (struct disk_extent){start, *buf, 0, (*buf)->len};
+}
+
+void disk_extent_read_sealed(const struct disk_extent *sealed, uint64_t offset, uint8_t *out,
+                             uint64_t len) {
+    struct wg_buf *const *buf = buffers_of(sealed);
+    for (uint64_t skip = offset - sealed->offset; len > 0; buf++) {
+        uint64_t from = skip < (*buf)->len ? skip : (*buf)->len;
+        uint64_t some = (*buf)->len - from < len ? (*buf)->len - from : len;
+        memcpy(out, (*buf)->bytes + from, some);
+        skip -= from;
+        out += some;
+        len -= some;
+    }
+}
+
+uint32_t disk_extents_count(const struct disk_extents *list) {
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < list->count; i++) {
+        count += count_of(&list->items[i]);
+    }
+    return count;
+}
+
+struct disk_extent disk_extents_nth(const struct disk_extents *list, uint32_t number) {
+    const struct disk_extent *extent = list->items;
+    for (; number >= count_of(extent); extent++) {
+        number -= count_of(extent);
+    }
+    struct disk_extent found = disk_extent_at(extent, extent->offset);
+    for (; number > 0; number--) {
+        found = disk_extent_at(extent, found.offset + found.len);
+    }
+    return found;
+}
+
+/* --- thawing ---------------------------------------------------------------------------------- */
+
+void disk_extents_thaw(struct disk_extents *list, struct sim_pool *pool, uint32_t index) {
+    struct disk_extent sealed = list->items[index];
+    uint32_t count = count_of(&sealed);
+    if (list->count + count - 1 > list->capacity) {
+        disk_extents_reserve(list, pool, 2 * list->count + count);
+    }
+    struct disk_extent *at = list->items + index;
+    memmove(at + count, at + 1, (list->count - index - 1) * sizeof *at);
+    list->count += count - 1;
+    struct wg_buf *const *bufs = buffers_of(&sealed);
+    uint64_t offset = sealed.offset;
+    for (uint32_t i = 0; i < count; i++) {
+        at[i] = (struct disk_extent){offset, wg_buf_ref(bufs[i]), 0, bufs[i]->len};
+        offset += bufs[i]->len;
+    }
+    wg_buf_unref(sealed.buf);
+}
+
+void disk_change_thaw(struct disk_change *change) {
+    struct disk_extent sealed = {change->offset, change->buf, change->from, change->len};
+    if (sim_cold_is_block(sealed.buf)) {
+        change->buf = wg_buf_ref(buffers_of(&sealed)[0]);
+        change->from = 0;
+        wg_buf_unref(sealed.buf);
+    }
+}
+
+/* --- sealing ---------------------------------------------------------------------------------- */
+
+static bool can_be_sealed(const struct wg_buf *buf, uint32_t len) {
+    return !sim_cold_is_block(buf) && len == buf->len && len <= LARGEST_BUFFER;
+}
+
+/* Makes one extent of those at the beginning of `extents`; returns how many it replaces. */
+static uint32_t seal_run(struct wg_cold *cold, const struct disk_extent *extents, uint32_t most,
+                         struct disk_extent *ret_extent) {
+    struct wg_buf *bufs[WG_COLD_RUN_MAX];
+    uint32_t count = 0, len = 0, enough = sim_cold_block_bytes(cold);
+    while (count < most && count < WG_COLD_RUN_MAX && len < enough &&
+           extents[count].offset == extents[0].offset + len &&
+           can_be_sealed(extents[count].buf, extents[count].len)) {
+        bufs[count] = extents[count].buf;
+        len += extents[count++].len;
+    }
+    if (count == 0) {
+        *ret_extent = extents[0];
+        return 1;
+    }
+    struct wg_cold_run run = cold->seal(cold, bufs, count);
+    len = 0;
+    for (uint32_t i = 0; i < run.count; i++) {
+        len += extents[i].len;
+        wg_buf_unref(bufs[i]);
+    }
+    *ret_extent = sealed_extent(extents[0].offset, run, len);
+    return run.count;
+}
+
+/* Of extents `first` to `behind`, those that the list had when the disk last looked at it. Returns
+ * by how many the list has become shorter. */
+static uint32_t seal_range(struct wg_cold *cold, struct disk_extents *list, uint32_t first,
+                           uint32_t behind) {
+    uint32_t from = disk_extents_search(list, list->sealed_end);
+    uint32_t end = disk_extents_search(list, list->old_end);
+    from = from > first ? from : first;
+    end = end < behind ? end : behind;
+    if (from >= end) {
+        return 0;
+    }
+    uint32_t to = from;
+    while (from < end) {
+        from += seal_run(cold, list->items + from, end - from, &list->items[to++]);
+    }
+    memmove(list->items + to, list->items + end, (list->count - end) * sizeof *list->items);
+    list->count -= end - to;
+    list->sealed_end = list->items[to - 1].offset + list->items[to - 1].len;
+    return end - to;
+}
+
+static void age(struct wg_disk *disk, struct disk_extents *list) {
+    if (list->sealed_end > 0 && list->count < list->capacity / 4) {
+        disk_extents_reserve(list, disk->pool, list->count + 1);
+    }
+    list->old_end = list->count == 0 ? 0 : list->end;
+}
+
+/* A restore writes a whole segment before it syncs. */
+static void seal_pending(struct wg_cold *cold, struct disk_inode *inode) {
+    for (uint32_t i = 0; i < inode->pending_count; i++) {
+        struct disk_change *change = &inode->pending[i];
+        struct disk_extent extent = {change->offset, change->buf, change->from, change->len};
+        if (change->buf != NULL && change->len >= sim_cold_block_bytes(cold)) {
+            seal_run(cold, &extent, 1, &extent);
+            change->buf = extent.buf;
+            change->from = extent.from;
+        }
+    }
+}
+
+/* A run never mixes extents that are entered as durable with those that are only appended. */
+static void seal_file(struct wg_disk *disk, struct disk_inode *inode) {
+    struct disk_extents *cache = &inode->cache;
+    seal_range(disk->cold, cache, 0, cache->count - inode->appended);
+    inode->appended -= seal_range(disk->cold, cache, cache->count - inode->appended,
+                                  cache->count - inode->unsynced);
+    seal_range(disk->cold, &inode->durable, 0, inode->durable.count);
+    seal_pending(disk->cold, inode);
+    age(disk, cache);
+    age(disk, &inode->durable);
+}
+
+void disk_seal(struct wg_disk *disk) {
+    for (uint32_t i = 0; i < disk->cached.count; i++) {
+        seal_file(disk, disk->cached.items[i].inode);
+    }
+    disk->seal_due = disk->counters.written_bytes + disk->seal_period;
+}
+
+void sim_disk_use_cold(struct wg_disk *disk, struct wg_cold *cold, uint32_t logs) {
+    if (cold != NULL && logs > 0) {
+        disk->cold = cold;
+        disk->seal_due = disk->seal_period = cold->period * logs;
+    }
+}

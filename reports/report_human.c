@@ -157,10 +157,13 @@ static void print_indented(const char *line, FILE *out) {
 
 /* Of many scenarios only what nobody would guess from the table: it must stay in sight. */
 static void print_exceptions(const struct wg_summary *summary, bool *any, FILE *out) {
-    struct wg_phrase lines[WG_FIGURE_KINDS + 1];
+    struct wg_phrase lines[WG_FIGURE_KINDS + 2];
     uint32_t count = 0;
     if (summary->refusal != NULL) {
         lines[count++] = wg_refusal_phrase(summary);
+    }
+    if (summary->usage.full_runs > 0) {
+        lines[count++] = wg_usage_full_line(&summary->usage);
     }
     for (uint32_t kind = 0; kind < WG_FIGURE_KINDS; kind++) {
         if (wg_summary_stands_out(summary, kind)) {
@@ -314,6 +317,7 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
     }
     struct wg_summary summary = wg_summary_of(run, 1);
     wg_summary_lines(&summary, print_indented, out);
+    wg_usage_detail_lines(&summary.usage, print_indented, out);
     wg_summary_done(&summary);
     wg_not_checked_lines(run, 1, print_indented, out);
     print_exports(run, out);

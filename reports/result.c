@@ -1,6 +1,8 @@
 /* Frees results. */
 #include "reports/result.h"
 
+#include "reports/usage.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -76,6 +78,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     free(result->export_figures);
     free(result->latencies);
     free(result->retention);
+    wg_usage_free(result->usage);
     for (uint32_t i = 0; i < result->coverage_count; i++) {
         free(result->coverage[i].name);
     }

@@ -3,6 +3,7 @@
 #include "reports/result_json.h"
 #include "reports/figures.h"
 #include "reports/text.h"
+#include "reports/usage.h"
 #include "sim/base/memory.h"
 
 #include <inttypes.h>
@@ -354,6 +355,9 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     }
     set(object, "duplicates", duplicates(result));
     set(object, "retention", retention(result));
+    if (result->usage != NULL) {
+        set(object, "usage", wg_usage_to_json(result->usage));
+    }
     if (result->latency_count > 0) {
         set(object, "latency", latencies(result));
     }

@@ -3,6 +3,7 @@
 #include "reports/figures.h"
 #include "reports/stored_violation.h"
 #include "reports/text.h"
+#include "reports/usage.h"
 #include "sim/base/memory.h"
 
 #include <jansson.h>
@@ -311,6 +312,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
     parse_figures(json_object_get(object, "duplicates"), ret_result);
     parse_latencies(json_object_get(object, "latency"), ret_result);
     parse_retention(json_object_get(object, "retention"), ret_result);
+    ret_result->usage = wg_usage_from_json(json_object_get(object, "usage"));
     ret_result->counters = parse_counters(json_object_get(object, "counters"), &ret_result->counter_count);
     ret_result->coverage =
         parse_counters(json_object_get(object, "coverage"), &ret_result->coverage_count);

@@ -78,6 +78,7 @@ static void add_run(struct wg_summary *summary, const struct wg_run_result *run)
             summary->largest_seed = run->seed;
         }
     }
+    wg_usage_summary_add(&summary->usage, run);
     const struct wg_result_answer *refusal = refused_restore(run);
     summary->refused_runs += refusal != NULL;
     summary->refusal = summary->refusal == NULL ? refusal : summary->refusal;
@@ -280,6 +281,7 @@ void wg_summary_lines(const struct wg_summary *summary, void (*put)(const char *
             put(latency_line(&summary->exporters[i]).text, out);
         }
     }
+    wg_usage_lines(&summary->usage, put, out);
 }
 
 /* --- JSON ------------------------------------------------------------------------------------- */
@@ -316,5 +318,8 @@ json_t *wg_summary_json(const struct wg_summary *summary) {
                   (json_int_t)summary->runs, "exporters", exporters, "largest_log", log,
                   "runs_with_refused_restore", (json_int_t)summary->refused_runs);
     wg_figures_to_json(&summary->figures, object);
+    if (summary->usage.largest != NULL) {
+        json_object_set_new(object, "usage", wg_usage_summary_json(&summary->usage));
+    }
     return object;
 }

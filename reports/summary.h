@@ -7,6 +7,7 @@
 #include "reports/latency.h"
 #include "reports/phrase.h"
 #include "reports/text.h"
+#include "reports/usage_summary.h"
 
 struct json_t;
 
@@ -33,6 +34,7 @@ struct wg_summary {
     uint64_t largest_seed;
     const struct wg_result_answer *refusal; /* of a restore: the first, or NULL */
     uint32_t refused_runs;
+    struct wg_usage_summary usage;
 };
 
 struct wg_summary wg_summary_of(const struct wg_run_result *runs, uint32_t count);

@@ -324,6 +324,7 @@ void wg_partition_glance(const struct wg_partition *p, struct wg_partition_view 
     ret_view->last_index = wg_log_last_index(log);
     ret_view->commit_index = wg_raft_commit_index(p->raft);
     ret_view->log_bytes = wg_log_bytes(log);
+    ret_view->state_bytes = p->state == NULL ? 0 : wg_state_bytes(p->state);
     const struct wg_snapshot_id *latest = wg_snapshots_latest(p->snapshots);
     ret_view->snapshot_index = latest == NULL ? 0 : latest->index;
 }

@@ -7,6 +7,7 @@
 #include "reports/headline.h"
 #include "reports/html/kinds.h"
 #include "reports/html/tables.h"
+#include "reports/html/usage.h"
 #include "reports/replay_line.h"
 #include "reports/report.h"
 #include "reports/wording.h"
@@ -135,6 +136,7 @@ static void put_charts(const struct wg_run_view *view) {
     wg_html(view->out, "<div class=\"chart\" data-seconds=\"%f\">\n", (double)view->shown / 1e9);
     wg_view_axis(view);
     wg_run_faults(view);
+    wg_run_disks(view);
     put_partitions(view);
     fputs("</div>\n", view->out);
 }
@@ -171,6 +173,7 @@ void wg_run_page(const struct wg_page *page, FILE *out) {
     put_body(&view);
     wg_put_repeats(&view.summary, json_object_get(view.files.story, "bursts"), out);
     wg_put_latencies(&view.summary, out);
+    wg_put_usage_tables(&view.summary.usage, out);
     wg_put_replicas(run, out);
     wg_put_services(run, 1, out);
     wg_html(out, "<p class=\"apart\"><small>Run hash %s</small></p>\n",

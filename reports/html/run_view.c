@@ -81,6 +81,8 @@ static int64_t read_timeline(struct wg_run_view *view) {
             fault->end = number >= fault->number && number <= fault->last_number ? at : fault->end;
         }
         if (wg_field_is(event, "phase", "heal") || wg_field_is(event, "role", "leader") ||
+            wg_field_is(event, "kind", "disk.available") ||
+            wg_field_is(event, "kind", "exporter.caughtUp") ||
             json_object_get(event, "fault") != NULL) {
             last = at;
         }

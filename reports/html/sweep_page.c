@@ -7,6 +7,7 @@
 #include "reports/html/kinds.h"
 #include "reports/html/run_page.h"
 #include "reports/html/tables.h"
+#include "reports/html/usage.h"
 #include "reports/wording.h"
 
 #include <inttypes.h>
@@ -188,6 +189,12 @@ static void put_scenario(const struct wg_html_table *table, struct wg_runs runs)
         wg_phrase_add(&note, "Log: %s used, %s. ", wg_size(log->peak.used_bytes).text,
                       wg_holder_phrase(&log->peak).text);
     }
+    if (summary.usage.full_runs > 0) {
+        wg_phrase_add(&note, "%s. ", wg_sentence(wg_usage_full_line(&summary.usage).text).text);
+    }
+    if (wg_usage_backlog_stands_out(&summary.usage)) {
+        wg_phrase_add(&note, "Exporter %s. ", wg_backlog_phrase(summary.usage.backlog).text);
+    }
     if (summary.refusal != NULL) {
         wg_phrase_add(&note, "%s", wg_sentence(wg_refusal_phrase(&summary).text).text);
     }
@@ -239,6 +246,7 @@ void wg_sweep_page(const struct wg_page *page, FILE *out) {
     wg_sweep_spread(page->runs, out);
     wg_put_repeats(&summary, NULL, out);
     wg_put_latencies(&summary, out);
+    wg_put_usage_tables(&summary.usage, out);
     if (sweep.scenarios > 1) {
         put_scenarios(&sweep);
     } else {

@@ -6,6 +6,7 @@
 #include "reports/finding.h"
 #include "reports/html/html.h"
 #include "reports/html/kinds.h"
+#include "reports/html/usage.h"
 #include "reports/not_checked.h"
 #include "reports/wording.h"
 #include "sim/base/memory.h"
@@ -81,6 +82,7 @@ void wg_put_figures(const struct wg_summary *summary, int64_t disk_bytes, FILE *
         wg_html(out, "<p class=\"lead\">%s</p>\n",
                 wg_sentence(wg_refusal_phrase(summary).text).text);
     }
+    wg_put_usage_leads(&summary->usage, out);
     if (log == NULL && summary->uncounted_runs == 0) {
         return;
     }
@@ -98,6 +100,7 @@ void wg_put_figures(const struct wg_summary *summary, int64_t disk_bytes, FILE *
         wg_html_figure(out, slowest->unseen ? "Until acknowledged" : "Commit to sink",
                        wg_span(wg_latency_quantile(&slowest->latency, 99)).text, detail.text);
     }
+    wg_put_usage_figures(&summary->usage, out);
     fputs("</dl>\n", out);
 }
 

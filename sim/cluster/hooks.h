@@ -14,6 +14,7 @@ struct sim_delays;
 struct sim_fault_plan;
 struct sim_log_sizes;
 struct sim_operation;
+struct sim_usage;
 
 typedef void sim_item_handler(struct sim_cluster *c, const struct sim_item *item);
 
@@ -21,6 +22,10 @@ typedef void sim_item_handler(struct sim_cluster *c, const struct sim_item *item
 #define SIM_DELAYS_FACTS (1ULL << SIM_FACT_PLUGIN_ACK | 1ULL << SIM_FACT_SINK_DURABLE)
 /* Those that `log_sizes_fact` gets. */
 #define SIM_LOG_SIZES_FACTS (1ULL << SIM_FACT_DISK_RENAMED | 1ULL << SIM_FACT_BROKER_END)
+/* Those that `usage_fact` gets. */
+#define SIM_USAGE_FACTS                                                                            \
+    (1ULL << SIM_FACT_DISK_SPACE | 1ULL << SIM_FACT_DISK_RENAMED | 1ULL << SIM_FACT_FAULT_END |    \
+     1ULL << SIM_FACT_ADMIN)
 /* Those that `box_fact` and `box_claim` get. */
 #define SIM_BOXED_FACTS                                                                            \
     (1ULL << SIM_FACT_PHASE | 1ULL << SIM_FACT_BROKER_START | 1ULL << SIM_FACT_BROKER_END |        \
@@ -59,7 +64,7 @@ struct sim_cluster_hooks {
                     uint32_t kind);
     void (*change_exporter)(struct sim_cluster *c, uint32_t kind, int32_t exporter);
 
-    /* Listeners: latencies, log sizes and the black box in every run; the timeline on request. */
+    /* Listeners: the timeline on request, and all others in every run. */
     void (*delays_fact)(struct sim_delays *delays, const struct sim_fact *fact);
     void (*delays_commit)(struct sim_delays *delays, wg_partition_id partition);
     void (*delays_call)(struct sim_delays *delays, wg_partition_id partition, uint32_t exporter,
@@ -67,6 +72,8 @@ struct sim_cluster_hooks {
     void (*log_sizes_fact)(struct sim_log_sizes *sizes, const struct sim_fact *fact);
     void (*log_sizes_snapshot)(struct sim_log_sizes *sizes, wg_node_id node,
                                const struct wg_claim *claim);
+    void (*usage_fact)(struct sim_usage *usage, const struct sim_fact *fact);
+    void (*usage_snapshot)(struct sim_usage *usage, wg_node_id node);
     void (*box_fact)(const struct sim_cluster *c, const struct sim_fact *fact);
     void (*box_claim)(const struct sim_cluster *c, wg_node_id node, const struct wg_claim *claim);
     void (*timeline_fact)(struct sim_cluster *c, const struct sim_fact *fact);

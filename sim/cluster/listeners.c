@@ -61,6 +61,9 @@ static void __attribute__((noinline)) tell_all(struct sim_cluster *c, const stru
         if ((SIM_LOG_SIZES_FACTS >> fact->kind & 1) != 0) {
             c->hooks->log_sizes_fact(c->log_sizes, fact);
         }
+        if ((SIM_USAGE_FACTS >> fact->kind & 1) != 0) {
+            c->hooks->usage_fact(c->usage, fact);
+        }
         sim_judges_fact(c->judges, fact);
     }
     if (is_told(c, EVERYDAY_FACTS, fact->kind)) {
@@ -173,6 +176,7 @@ tell_all_of_claim(struct sim_cluster *c, const struct sim_broker *from,
         sim_situations_claim(c->situations, c->now, node, claim);
         if (claim->kind == WG_CLAIM_SNAPSHOT || claim->kind == WG_CLAIM_SNAPSHOT_RECEIVED) {
             c->hooks->log_sizes_snapshot(c->log_sizes, node, claim);
+            c->hooks->usage_snapshot(c->usage, node);
         }
     } else {
         sim_judges_old_claim(c->judges, c->now, node, claim);

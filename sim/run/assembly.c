@@ -8,6 +8,7 @@
 #include "sim/story/sentences.h"
 #include "sim/story/story.h"
 #include "sim/story/timeline.h"
+#include "sim/story/usage.h"
 
 #include <stdlib.h>
 
@@ -15,6 +16,7 @@ static void open_parts(struct sim_cluster *c) {
     c->timeline = c->run->timeline ? sim_timeline_new() : NULL;
     c->delays = sim_delays_new(c);
     c->log_sizes = sim_log_sizes_new(c);
+    c->usage = sim_usage_new(c);
     c->story = c->timeline != NULL ? sim_story_new(c) : NULL;
     c->fault_ports = sim_must_alloc(sizeof *c->fault_ports);
     *c->fault_ports = sim_cluster_fault_ports(c);
@@ -33,6 +35,7 @@ static void close_parts(struct sim_cluster *c) {
     sim_story_free(c->story);
     sim_delays_free(c->delays);
     sim_log_sizes_free(c->log_sizes);
+    sim_usage_free(c->usage);
 }
 
 static void timeline_fact(struct sim_cluster *c, const struct sim_fact *fact) {
@@ -131,6 +134,8 @@ static const struct sim_cluster_hooks hooks = {
     .delays_call = sim_delays_call,
     .log_sizes_fact = sim_log_sizes_fact,
     .log_sizes_snapshot = sim_log_sizes_snapshot,
+    .usage_fact = sim_usage_fact,
+    .usage_snapshot = sim_usage_snapshot,
     .box_fact = sim_box_fact,
     .box_claim = sim_box_claim,
     .timeline_fact = timeline_fact,

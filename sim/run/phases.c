@@ -17,6 +17,7 @@
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
 #include "sim/story/story.h"
+#include "sim/story/usage.h"
 
 #define CHECK_EVERY WG_SECOND
 #define WARMUP_CHECK_EVERY (100 * WG_MS)
@@ -78,6 +79,7 @@ static bool run_to_check(struct sim_cluster *c, wg_time interval) {
     }
     sim_delays_tick(c->delays);
     sim_log_sizes_tick(c->log_sizes);
+    sim_usage_tick(c->usage);
     if (c->story != NULL) {
         sim_story_tick(c->story);
     }

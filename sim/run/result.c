@@ -15,6 +15,7 @@
 #include "sim/storage_checks/storage_checks.h"
 #include "sim/story/delays.h"
 #include "sim/story/log_sizes.h"
+#include "sim/story/usage.h"
 #include "waggle/codec/values.h"
 
 #include <stdarg.h>
@@ -436,6 +437,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     fill_exports(c, r);
     sim_delays_fill(c->delays, r);
     fill_retention(c, r);
+    r->usage = sim_usage_finish(c->usage);
     fill_counters(c, r);
     fill_figures(c, r);
     fill_plugin_metrics(c, r);

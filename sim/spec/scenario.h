@@ -68,6 +68,13 @@ static inline uint32_t sim_max_message_bytes(const struct sim_cluster_options *c
     return half < 4u << 20 ? half : 4u << 20;
 }
 
+/* A disk with less free space is full: it is below a watermark, or has no room for a segment. */
+static inline uint64_t sim_disk_reserve(const struct sim_cluster_options *cluster) {
+    uint64_t processing = cluster->min_free_processing, replication = cluster->min_free_replication;
+    uint64_t watermark = processing > replication ? processing : replication;
+    return watermark > cluster->segment_bytes ? watermark : cluster->segment_bytes;
+}
+
 #define SIM_PROCESS_ONE_TASK 0u
 
 /* Job workers. They do not know whose instance a job belongs to: of several workloads, the first one

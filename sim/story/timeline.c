@@ -14,14 +14,16 @@
 #define LINE_MAX_BYTES 1000u
 #define VIOLATIONS_MAX 40u
 
-enum source { FROM_FACT, FROM_CLAIM };
+enum source { FROM_FACT, FROM_CLAIM, FROM_USAGE };
+enum usage_kind { DISK_FULL, DISK_AVAILABLE, REJECTIONS, CAUGHT_UP };
 
 struct entry {
     wg_time at;
-    uint32_t source, kind; /* enum sim_fact_kind or wg_claim_kind */
+    uint32_t source, kind; /* enum sim_fact_kind, wg_claim_kind or usage_kind */
     wg_node_id node;
     wg_partition_id partition;
-    uint64_t a, b, c, more;
+    uint64_t a, b, c, more; /* `more`: its exporter + 1 */
+    wg_time from, until;    /* of usage */
 };
 
 struct sim_timeline {
@@ -59,7 +61,8 @@ void sim_timeline_fact(struct sim_timeline *timeline, const struct sim_fact *fac
     case SIM_FACT_ADMIN:
     case SIM_FACT_RESTORED:
         keep(timeline, &(struct entry){fact->at, FROM_FACT, fact->kind, fact->node,
-                                       fact->partition, fact->a, fact->b, fact->c, fact->more});
+                                       fact->partition, fact->a, fact->b, fact->c, fact->more,
+                                       0, 0});
         break;
     default:
         break;
@@ -75,11 +78,37 @@ void sim_timeline_claim(struct sim_timeline *timeline, wg_time at, wg_node_id no
     case WG_CLAIM_COMPACT:
     case WG_CLAIM_PARTITION_FAILED:
         keep(timeline, &(struct entry){at, FROM_CLAIM, claim->kind, node, claim->partition,
-                                       claim->a, claim->b, claim->c, 0});
+                                       claim->a, claim->b, claim->c, 0, 0, 0});
         break;
     default:
         break;
     }
+}
+
+static void keep_usage(struct sim_timeline *timeline, struct entry entry) {
+    entry.source = FROM_USAGE;
+    if (timeline != NULL) {
+        keep(timeline, &entry);
+    }
+}
+
+void sim_timeline_disk(struct sim_timeline *timeline, wg_time at, wg_node_id node, bool is_full,
+                       uint64_t free_bytes) {
+    uint32_t kind = is_full ? DISK_FULL : DISK_AVAILABLE;
+    keep_usage(timeline, (struct entry){.at = at, .kind = kind, .node = node, .a = free_bytes});
+}
+
+void sim_timeline_rejections(struct sim_timeline *timeline, wg_time at, enum wg_rejection reason,
+                             uint64_t count, wg_time from, wg_time until) {
+    keep_usage(timeline, (struct entry){.at = at, .kind = REJECTIONS, .node = WG_NODE_NONE,
+                                        .a = count, .b = reason, .from = from, .until = until});
+}
+
+void sim_timeline_caught_up(struct sim_timeline *timeline, uint32_t exporter,
+                            const struct wg_backlog *backlog) {
+    keep_usage(timeline, (struct entry){.at = backlog->until_ns, .kind = CAUGHT_UP,
+                                        .node = WG_NODE_NONE, .a = backlog->records,
+                                        .more = exporter + 1, .from = backlog->recovery_ns});
 }
 
 /* --- text -------------------------------------------------------------------------------------- */
@@ -153,6 +182,26 @@ static void describe_claim(const struct entry *e, char *text, size_t size) {
     }
 }
 
+static void describe_usage(const struct entry *e, wg_time t0, char *text, size_t size) {
+    switch (e->kind) {
+    case REJECTIONS:
+        snprintf(text, size,
+                 "\"kind\":\"requests.rejected\",\"reason\":\"%s\",\"count\":%" PRIu64
+                 ",\"from_ns\":%" PRId64 ",\"until_ns\":%" PRId64,
+                 wg_rejection_name((enum wg_rejection)e->b), e->a, e->from - t0, e->until - t0);
+        break;
+    case CAUGHT_UP:
+        snprintf(text, size,
+                 "\"kind\":\"exporter.caughtUp\",\"records\":%" PRIu64 ",\"catch_up_ns\":%" PRId64,
+                 e->a, e->at - e->from);
+        break;
+    default:
+        snprintf(text, size, "\"kind\":\"disk.%s\",\"free_bytes\":%" PRIu64,
+                 e->kind == DISK_FULL ? "full" : "available", e->a);
+        break;
+    }
+}
+
 struct writer {
     FILE *out;
     const struct wg_run_result *result;
@@ -188,6 +237,8 @@ static void put_entry(struct writer *writer, const struct entry *entry, wg_time 
     char line[LINE_MAX_BYTES], what[200], broker[40] = "", partition[40] = "", exporter[200] = "";
     if (entry->source == FROM_FACT) {
         describe_fact(entry, what, sizeof what);
+    } else if (entry->source == FROM_USAGE) {
+        describe_usage(entry, t0, what, sizeof what);
     } else {
         describe_claim(entry, what, sizeof what);
     }

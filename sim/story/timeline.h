@@ -8,6 +8,7 @@
 #include "waggle/trace.h"
 
 #include "reports/result.h"
+#include "reports/usage.h"
 
 #include <stdio.h>
 
@@ -20,6 +21,13 @@ void sim_timeline_free(struct sim_timeline *timeline); /* NULL is allowed */
 void sim_timeline_fact(struct sim_timeline *timeline, const struct sim_fact *fact);
 void sim_timeline_claim(struct sim_timeline *timeline, wg_time at, wg_node_id node,
                         const struct wg_claim *claim);
+/* What usage.h has found. For these three, `timeline` may be NULL. */
+void sim_timeline_disk(struct sim_timeline *timeline, wg_time at, wg_node_id node, bool is_full,
+                       uint64_t free_bytes);
+void sim_timeline_rejections(struct sim_timeline *timeline, wg_time at, enum wg_rejection reason,
+                             uint64_t count, wg_time from, wg_time until);
+void sim_timeline_caught_up(struct sim_timeline *timeline, uint32_t exporter,
+                            const struct wg_backlog *backlog);
 /* Writes at most SIM_TIMELINE_MAX_BYTES. Times count from `t0`, as in results. A pure function of
  * what was told. */
 void sim_timeline_write(const struct sim_timeline *timeline, wg_time t0,

@@ -321,7 +321,12 @@ void sim_workload_on_reply(struct sim_workload *w, const struct wg_reply *reply,
                                               (uint64_t)reply->value_type << 8 | reply->intent,
                             .d = (uint64_t)reply->key};
     fact.c |= failed && reply->exhausted == WG_EXHAUSTED_REQUESTS ? SIM_REPLY_OVER_LIMIT : 0;
-    w->counters.over_limit += failed && reply->exhausted == WG_EXHAUSTED_REQUESTS;
+    if (failed) {
+        w->counters.over_limit += reply->exhausted == WG_EXHAUSTED_REQUESTS;
+        w->counters.errors[reply->exhausted]++;
+        w->counters.not_leader += reply->error == WG_ERR_PARTITION_LEADER_MISMATCH;
+        w->counters.rejected_creations += r.purpose == PURPOSE_CREATE;
+    }
     fact.more = failed || reply->record_type != WG_REJECTION ? 0 : reply->rejection_type;
     if (reply->value != NULL && !failed) {
         fact.ptr = reply->value->bytes;

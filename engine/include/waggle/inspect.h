@@ -17,6 +17,7 @@ struct wg_partition_view {
     wg_position lowest_exported; /* WG_POSITION_MAX = no exporter row */
     wg_position last_position;  /* highest position in the log, 0 = none */
     uint64_t log_bytes;         /* bytes of live segments incl. the preallocated part */
+    uint64_t state_bytes;       /* keys and values of its live state */
 };
 
 /* WG_NOT_FOUND if the broker has no replica of it. */

@@ -1,0 +1,17 @@
+/* Disk use, rejected requests and backlogs on a page. Each part leaves itself out if it has nothing
+ * to say. */
+#ifndef WG_REPORTS_HTML_USAGE_H
+#define WG_REPORTS_HTML_USAGE_H
+
+#include "reports/html/run_view.h"
+
+/* Sentences for below the verdict. */
+void wg_put_usage_leads(const struct wg_usage_summary *summary, FILE *out);
+/* Items of <dl class="figures">. */
+void wg_put_usage_figures(const struct wg_usage_summary *summary, FILE *out);
+/* The brokers of the run that used most disk space, all requests, and the slowest backlogs. */
+void wg_put_usage_tables(const struct wg_usage_summary *summary, FILE *out);
+/* Rows of the time axis: disks and rejected requests. */
+void wg_run_disks(const struct wg_run_view *view);
+
+#endif

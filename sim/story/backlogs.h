@@ -1,0 +1,25 @@
+/* How long exporters are behind, and how fast they catch up; sampled once a second.
+ *
+ * An exporter has a backlog from when it has been late in a partition for 10 s until it is no
+ * longer late in any such partition. It is late if it has neither stored nor acknowledged a record
+ * that was committed 3 s ago. */
+#ifndef SIM_STORY_BACKLOGS_H
+#define SIM_STORY_BACKLOGS_H
+
+#include "reports/usage.h"
+#include "sim/base/facts.h"
+
+struct sim_cluster;
+struct sim_backlogs;
+
+#define SIM_LATE_SECONDS 3u
+
+struct sim_backlogs *sim_backlogs_new(const struct sim_cluster *c);
+void sim_backlogs_free(struct sim_backlogs *backlogs);
+/* FAULT_END and ADMIN, which may end an outage. */
+void sim_backlogs_fact(struct sim_backlogs *backlogs, const struct sim_fact *fact);
+void sim_backlogs_tick(struct sim_backlogs *backlogs);
+/* Of each exporter the backlog that it still has, or else its longest. */
+void sim_backlogs_fill(const struct sim_backlogs *backlogs, struct wg_usage *usage);
+
+#endif

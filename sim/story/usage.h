@@ -1,0 +1,26 @@
+/* Measures a run's usage (reports/usage.h) in constant memory: once a second, and whenever a disk
+ * crosses a watermark or a log is about to shrink. It only listens. */
+#ifndef SIM_STORY_USAGE_H
+#define SIM_STORY_USAGE_H
+
+#include "reports/usage.h"
+#include "sim/base/facts.h"
+
+struct sim_cluster;
+struct sim_usage;
+
+struct sim_usage *sim_usage_new(const struct sim_cluster *c);
+void sim_usage_free(struct sim_usage *usage);
+/* The kinds in SIM_USAGE_FACTS (hooks.h). */
+void sim_usage_fact(struct sim_usage *usage, const struct sim_fact *fact);
+/* That broker has taken or received a snapshot. */
+void sim_usage_snapshot(struct sim_usage *usage, wg_node_id node);
+void sim_usage_tick(struct sim_usage *usage);
+/* `final` is the size at the last measurement. */
+const struct wg_broker_usage *sim_usage_of_broker(const struct sim_usage *usage, wg_node_id node);
+/* Requests that were rejected for lack of capacity between the last two ticks. */
+uint64_t sim_usage_just_rejected(const struct sim_usage *usage);
+/* At the end of the run, once. The caller owns the result. */
+struct wg_usage *sim_usage_finish(struct sim_usage *usage);
+
+#endif

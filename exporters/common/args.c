@@ -51,9 +51,20 @@ static json_t *take(struct exporter_args *args, json_t *object, const char *key)
     return value;
 }
 
+/* Like take, but digits in quotes become a number, as in Spring. */
+static json_t *take_number(struct exporter_args *args, json_t *object, const char *key) {
+    json_t *value = take(args, object, key);
+    uint64_t number;
+    if (!json_is_string(value) || !cli_parse_u64(json_string_value(value), INT64_MAX, &number)) {
+        return value;
+    }
+    json_decref(value);
+    return json_integer((json_int_t)number);
+}
+
 void exporter_args_int(struct exporter_args *args, json_t *object, const char *key,
                        const char *path, int64_t least, int64_t *value) {
-    json_t *found = take(args, object, key);
+    json_t *found = take_number(args, object, key);
     if (found == NULL) {
         return;
     }
@@ -68,7 +79,7 @@ void exporter_args_int(struct exporter_args *args, json_t *object, const char *k
 
 void exporter_args_duration(struct exporter_args *args, json_t *object, const char *key,
                             const char *path, int64_t *value) {
-    json_t *found = take(args, object, key);
+    json_t *found = take_number(args, object, key);
     if (found == NULL) {
         return;
     }

@@ -18,9 +18,13 @@ struct sim_quantity {
         const char *name; /* NULL ends the list */
         uint64_t factor;  /* ascending */
     } units[8];
+    /* Further units that are read but never written; may be NULL. */
+    const struct sim_quantity_unit *other_units;
 };
 
-/* Their values are in nanoseconds, bytes, events per hour and parts per million. */
+/* Their values are in nanoseconds, bytes, events per hour and parts per million. Durations are also
+ * read in ISO 8601 (PT5M), sizes in the units of Kubernetes (32Gi) and Spring (128MB), and rates
+ * per day, which are rounded to whole events per hour. */
 extern const struct sim_quantity sim_durations, sim_sizes, sim_rates, sim_percentages;
 
 struct sim_parsed_quantity {

@@ -62,13 +62,22 @@ void sim_read_name(struct sim_loader *loader, const struct sim_yaml_node *node,
 
 /* --- quantities ------------------------------------------------------------------------------- */
 
-static void help_units(struct sim_diagnostic *entry, const struct sim_quantity *quantity) {
-    char list[80] = "";
-    for (size_t i = 0; quantity->units[i].name != NULL; i++) {
-        size_t used = strlen(list);
-        snprintf(list + used, sizeof list - used, " %s", quantity->units[i].name);
+static void list_units(const struct sim_quantity *quantity, const char *separator, char *out,
+                       size_t size) {
+    const struct sim_quantity_unit *lists[] = {quantity->units, quantity->other_units};
+    out[0] = '\0';
+    for (size_t i = 0; i < SIM_COUNT_OF(lists) && lists[i] != NULL; i++) {
+        for (const struct sim_quantity_unit *unit = lists[i]; unit->name != NULL; unit++) {
+            size_t used = strlen(out);
+            snprintf(out + used, size - used, "%s%s", used == 0 ? "" : separator, unit->name);
+        }
     }
-    sim_diagnostic_help(entry, "%s is written as in `%s`; units:%s", quantity->what,
+}
+
+static void help_units(struct sim_diagnostic *entry, const struct sim_quantity *quantity) {
+    char list[80];
+    list_units(quantity, " ", list, sizeof list);
+    sim_diagnostic_help(entry, "%s is written as in `%s`; units: %s", quantity->what,
                         quantity->example, list);
 }
 
@@ -91,11 +100,7 @@ bool sim_quantity_describe(const struct sim_field *field, struct sim_quantity_te
         return false;
     }
     *ret_text = (struct sim_quantity_text){.what = quantity->what, .example = quantity->example};
-    for (size_t i = 0; quantity->units[i].name != NULL; i++) {
-        size_t used = strlen(ret_text->units);
-        snprintf(ret_text->units + used, sizeof ret_text->units - used, "%s%s", i == 0 ? "" : "|",
-                 quantity->units[i].name);
-    }
+    list_units(quantity, "|", ret_text->units, sizeof ret_text->units);
     sim_quantity_format(quantity, field->min, ret_text->low);
     sim_quantity_format(quantity, field->max, ret_text->high);
     return true;

@@ -10,6 +10,7 @@ import copy
 import glob
 import json
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -136,10 +137,9 @@ def examples(schema):
     yield from schema.get("enum", [])
     if schema.get("type") == "integer":
         yield schema.get("minimum", -7)
-    elif "KiB" in schema.get("pattern", ""):
-        yield "64KiB"
     elif "pattern" in schema:
-        yield "1500ms"
+        texts = ("64KiB", "2MB", "1500ms", "PT2S", "7")
+        yield from [text for text in texts if re.search(schema["pattern"], text)] or ["1500ms"]
     elif schema.get("type") == "array":
         yield [next(examples(schema["items"]), "JOB")]
     elif schema.get("type") == "object":

@@ -12,8 +12,11 @@
 #include <string.h>
 
 #define NAME_PATTERN "^[A-Za-z0-9_][A-Za-z0-9_.-]{0,79}$"
-#define DURATION_PATTERN "([0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h|d))+$"
-#define ARG_SIZE_PATTERN "^[0-9]+((\\.[0-9]+)?(B|KiB|MiB|GiB))?$"
+#define NUMBER "[0-9]+(\\.[0-9]+)?"
+#define ISO_DURATION                                                                               \
+    "[Pp](" NUMBER "[Dd])?([Tt](" NUMBER "[Hh])?(" NUMBER "[Mm])?(" NUMBER "[Ss])?)?"
+#define DURATION_PATTERN "((" NUMBER "(ns|us|ms|s|m|h|d))+|" ISO_DURATION ")$"
+#define ARG_SIZE_PATTERN "^[0-9]+((\\.[0-9]+)?(B|[KMGT](iB|i|B)|[kMGT]))?$"
 
 static void set(json_t *object, const char *key, json_t *value) {
     if (json_object_set_new(object, key, sim_must(value)) != 0) {
@@ -75,10 +78,9 @@ static json_t *words(const struct sim_words *list) {
 
 static json_t *quantity(const struct sim_quantity_text *text) {
     char pattern[160];
-    bool in_parts = strcmp(text->what, "a duration") == 0; /* 1m30s */
-    snprintf(pattern, sizeof pattern, "^([0-9]+(\\.[0-9]+)?(%s))%s$", text->units,
-             in_parts ? "+" : "");
-    json_t *schema = text_like(pattern);
+    snprintf(pattern, sizeof pattern, "^(" NUMBER "(%s))$", text->units);
+    json_t *schema =
+        text_like(strcmp(text->what, "a duration") == 0 ? "^" DURATION_PATTERN : pattern);
     set(schema, "examples", json_pack("[s]", text->example));
     return schema;
 }
@@ -369,13 +371,14 @@ static json_t *value_by_shape(const struct sim_field *field) {
     case SIM_SHAPE_NAMES:
         return list_of(field->words == NULL ? of_type("string") : words(field->words));
     case SIM_SHAPE_ARG_DURATION:
-        return sim_must(json_pack("{s:[o, o]}", "anyOf", text_like("^" DURATION_PATTERN),
-                                  whole_number(0, 86400)));
+        return sim_must(json_pack("{s:[o, o, o]}", "anyOf", text_like("^" DURATION_PATTERN),
+                                  whole_number(0, 86400), text_like("^[0-9]+$")));
     case SIM_SHAPE_ARG_SIZE:
         return sim_must(json_pack("{s:[o, o]}", "anyOf", text_like(ARG_SIZE_PATTERN),
                                   whole_number(field->min, INT64_MAX)));
     case SIM_SHAPE_ARG_COUNT:
-        return whole_number(field->min, field->max);
+        return sim_must(json_pack("{s:[o, o]}", "anyOf", whole_number(field->min, field->max),
+                                  text_like("^[0-9]+$")));
     case SIM_SHAPE_ARG_NUMBER:
         return of_type("integer");
     case SIM_SHAPE_NUMBERS:

@@ -80,11 +80,12 @@ static void random_sizes_have_one_value_everywhere(void **state) {
 
 static void random_text_is_rejected_or_survives_formatting(void **state) {
     static const char *const pieces[] = {"0", "1",   "25", "999999999", ".", "s", "ms", "d",
-                                         "B", "GiB", "/m", "%",         "-", " ", "e"};
+                                         "B", "GiB", "/m", "%",         "-", " ", "e",
+                                         "P", "PT",  "M",  "Gi",        "/d"};
     const struct sim_quantity *kinds[] = {&sim_durations, &sim_sizes, &sim_rates, &sim_percentages};
     uint32_t accepted = 0;
     (void)state;
-    for (uint64_t round = 0, seed = 3; round < 10 * ROUNDS; round++) {
+    for (uint64_t round = 0, seed = 3; round < 20 * ROUNDS; round++) {
         char text[TEXT_BYTES] = "", again[SIM_QUANTITY_BYTES];
         for (uint64_t count = random_below(&seed, 7); count > 0; count--) {
             size_t used = strlen(text);
@@ -116,9 +117,47 @@ static void spellings_of_earlier_releases_are_accepted(void **state) {
     assert_int_equal(sim_quantity_value(&sim_durations, "30.123456789s"), 30123456789);
 }
 
+static void units_of_kubernetes_and_spring_are_accepted(void **state) {
+    (void)state;
+    assert_int_equal(sim_quantity_value(&sim_sizes, "32Gi"), INT64_C(32) << 30);
+    assert_int_equal(sim_quantity_value(&sim_sizes, "0.5Ti"), INT64_C(512) << 30);
+    assert_int_equal(sim_quantity_value(&sim_sizes, "32G"), INT64_C(32000000000));
+    assert_int_equal(as_argument(&sim_sizes, "128MB"), 128 << 20);
+    assert_int_equal(as_argument(&sim_durations, "PT0.5S"), SECOND / 2);
+    assert_int_equal(as_argument(&sim_durations, "5"), 5 * SECOND);
+    assert_int_equal(as_flag("pt5m"), 300 * SECOND);
+    assert_int_equal(as_flag("P2D"), SECOND * 2 * 86400);
+    assert_int_equal(sim_quantity_value(&sim_rates, "24000/d"), 1000);
+    assert_int_equal(sim_quantity_value(&sim_rates, "100000/d"), 4167);
+}
+
+static void random_iso_durations_equal_the_short_form(void **state) {
+    (void)state;
+    for (uint64_t round = 0, seed = 4; round < ROUNDS; round++) {
+        char iso[TEXT_BYTES], plain[TEXT_BYTES];
+        unsigned n[5];
+        for (size_t i = 0; i < COUNT(n); i++) {
+            n[i] = (unsigned)random_below(&seed, 1000);
+        }
+        snprintf(iso, sizeof iso, "P%uDT%uH%uM%u.%03uS", n[0], n[1], n[2], n[3], n[4]);
+        snprintf(plain, sizeof plain, "%ud%uh%um%us%ums", n[0], n[1], n[2], n[3], n[4]);
+        assert_true(sim_quantity_value(&sim_durations, iso) >= 0);
+        assert_int_equal(sim_quantity_value(&sim_durations, iso),
+                         sim_quantity_value(&sim_durations, plain));
+    }
+}
+
 static void invalid_text_is_rejected_everywhere(void **state) {
     static const char *const durations[] = {"",
-                                            "5",
+                                            "P",
+                                            "PT",
+                                            "P1DT",
+                                            "PT5",
+                                            "P1M",
+                                            "PT1D",
+                                            "PT1S1M",
+                                            "PT1HT1M",
+                                            "P106752D",
                                             "s",
                                             "1m30",
                                             "1 s",
@@ -134,7 +173,7 @@ static void invalid_text_is_rejected_everywhere(void **state) {
                                             "1s ",
                                             "1s.5s",
                                             "18446744073709551617ns"};
-    static const char *const sizes[] = {"", "1KiB1B", "1KB", "0.5B", "1.5", "8589934592GiB"};
+    static const char *const sizes[] = {"", "1KiB1B", "1kb", "0.5B", "1.5", "8589934592GiB"};
     (void)state;
     for (size_t i = 0; i < COUNT(durations); i++) {
         assert_int_equal(sim_quantity_value(&sim_durations, durations[i]), -1);
@@ -146,6 +185,7 @@ static void invalid_text_is_rejected_everywhere(void **state) {
         assert_int_equal(as_argument(&sim_sizes, sizes[i]), -1);
     }
     assert_int_equal(as_flag("0s"), -1);
+    assert_int_equal(sim_quantity_value(&sim_durations, "5"), -1);
 }
 
 int main(void) {
@@ -154,6 +194,8 @@ int main(void) {
         cmocka_unit_test(random_sizes_have_one_value_everywhere),
         cmocka_unit_test(random_text_is_rejected_or_survives_formatting),
         cmocka_unit_test(spellings_of_earlier_releases_are_accepted),
+        cmocka_unit_test(units_of_kubernetes_and_spring_are_accepted),
+        cmocka_unit_test(random_iso_durations_equal_the_short_form),
         cmocka_unit_test(invalid_text_is_rejected_everywhere),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

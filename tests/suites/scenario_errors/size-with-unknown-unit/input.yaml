@@ -1,4 +1,4 @@
 apiVersion: waggle/v1alpha1
 name: x
 workload: [{ process: one-task, rate: 20/s, until: 1m }]
-cluster: { logSegmentSize: 4MB }
+cluster: { logSegmentSize: 4mb }

@@ -1,4 +1,4 @@
-wg_folder_library(sim_cli EXCEPT main.c DEPS sim_cli_reference sim_kit sim_live sim_tools_backup sim_tools_formats)
+wg_folder_library(sim_cli EXCEPT main.c DEPS sim_capacity sim_cli_reference sim_kit sim_live sim_tools_backup sim_tools_formats)
 
 # The projects of `waggle init --language`, as LANGUAGE:NAME:SOURCE.
 set(projects c:include/waggle/exporter.h:engine/include/waggle/exporter.h

@@ -22,7 +22,7 @@ void cli_utc_now(bool compact, char *out, size_t size) {
 }
 
 /* Beside the scenario, whose place the path of its BPMN files was relative to. */
-static bool write_bpmn(const char *folder, const struct sim_scenario *scenario) {
+bool cli_write_bpmn(const char *folder, const struct sim_scenario *scenario) {
     bool good = true;
     for (uint32_t i = 0; i < scenario->process_count && good; i++) {
         if (scenario->processes[i].file == NULL) {
@@ -50,7 +50,7 @@ static bool write_scenario(const char *folder, const struct sim_scenario *scenar
     sim_scenario_dump_into(scenario, folder, out);
     bool good = !ferror(out);
     good = fclose(out) == 0 && good;
-    return good && write_bpmn(folder, scenario);
+    return good && cli_write_bpmn(folder, scenario);
 }
 
 void cli_run_dir_scenario(const char *run_dir, const char *name, char *out, size_t size) {

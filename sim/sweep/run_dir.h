@@ -16,6 +16,8 @@ bool cli_is_run_dir(const char *folder);
 char *cli_run_dir_new(const char *wanted);
 /* Writes them as they were understood. False after a message. */
 bool cli_run_dir_keep_scenarios(const char *run_dir, const struct cli_selection *selection);
+/* The BPMN files that a dump of the scenario in that folder names. False with errno set. */
+bool cli_write_bpmn(const char *folder, const struct sim_scenario *scenario);
 /* Says what errno says, and returns false. */
 bool cli_run_dir_complain(const char *run_dir);
 /* The folder of that run; to be freed. */

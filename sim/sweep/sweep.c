@@ -32,7 +32,6 @@
 
 #define WORKERS_MAX 256
 #define POLL_MS 50
-#define BUDGET_GRACE_NS INT64_C(8000000000)
 
 struct slot {
     struct cli_worker_process process;
@@ -544,7 +543,7 @@ static void give_up(struct state *state) {
 static bool must_stop(const struct state *state) {
     int64_t budget = state->sweep->time_budget_ns;
     return caught_signal != 0 || state->sweep->broken ||
-           (budget != 0 && cli_monotonic_ns() - state->started_ns > budget + BUDGET_GRACE_NS);
+           (budget != 0 && cli_monotonic_ns() - state->started_ns > budget + CLI_BUDGET_GRACE_NS);
 }
 
 /* --- the sweep -------------------------------------------------------------------------------- */

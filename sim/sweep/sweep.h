@@ -7,6 +7,9 @@
 #include "sim/spec/scenario.h"
 #include "sim/sweep/worker_process.h"
 
+/* How long runs may go on after a time budget is used up. */
+#define CLI_BUDGET_GRACE_NS INT64_C(8000000000)
+
 struct cli_job {
     const struct sim_scenario *scenario;
     uint64_t seed;

@@ -70,6 +70,7 @@ LAYERS = {
     "sim/live": None,
     "sim/sweep": None,
     "sim/shrink": None,
+    "sim/capacity": None,
     "sim/kit": None,
     "sim/tools/formats": None,
     "sim/tools/backup": None,

@@ -1,0 +1,1 @@
+wg_folder_library(sim_capacity DEPS sim_sweep)

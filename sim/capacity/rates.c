@@ -1,0 +1,335 @@
+/* Measures rates in two short runs on unlimited disks.
+ *
+ * The first is undisturbed, and gives the exporters' lag and the size of the state. The second is
+ * longer and has exporting paused; it gives the growth of the log and, once exporting resumes, the
+ * export rate. Their lengths follow from counts, not from wall time, so answers are reproducible. */
+#include "sim/capacity/rates.h"
+
+#include "reports/failure.h"
+#include "reports/usage.h"
+#include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
+#include "sim/capacity/numbers.h"
+#include "sim/capacity/variant.h"
+#include "sim/cluster/costs.h"
+#include "sim/os/files.h"
+#include "sim/scenario/scenario_load.h"
+#include "sim/sweep/progress.h"
+#include "sim/sweep/sweep.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define WALL_LIMIT (26 * WG_SECOND)
+#define FIRST_INSTANCES 500.0
+#define FIRST_BYTES 40e6
+#define SECOND_RECORDS 1e6
+#define SECOND_BYTES 800e6
+#define SHORTEST_LOAD 3.0
+#define REPLICA_SECONDS 10800.0 /* of load in a run; idle replicas take time to simulate too */
+#define DRAIN_SECONDS 5.0       /* the export rate is sampled in whole seconds */
+#define LATE_SECONDS 15         /* a shorter pause would not count as a backlog */
+#define QUIET_SECONDS 45.0      /* for which a run goes on after its last instance has ended */
+#define ENOUGH_INSTANCES 100.0  /* to scale a run to the average rate of arrivals */
+#define ENOUGH_SEGMENTS 15.0    /* to tell how much of a segment stays unused */
+#define LEFT_PER_INSTANCE 20.0  /* bytes of state; less is noise */
+
+struct measuring {
+    const struct sim_scenario *scenario;
+    char *folder;
+    int64_t deadline;
+    int status;
+    struct capacity_rates *rates;
+};
+
+struct probe {
+    double load_time, rate; /* as asked for; the rate is 0 if clients set it */
+    struct wg_run_result result;
+};
+
+/* --- running ---------------------------------------------------------------------------------- */
+
+/* A run that finds a violation has still measured something. */
+static bool accept_result(struct measuring *measuring, const struct cli_job *job) {
+    struct capacity_rates *rates = measuring->rates;
+    const struct wg_result_violation *cause = job->done ? wg_failure_cause(&job->result) : NULL;
+    if (!job->done) {
+        rates->problem = wg_phrase("a short run did not finish in time");
+    } else if (job->result.usage == NULL) {
+        rates->problem = wg_phrase("a short run ended in an error: %s",
+                                   job->result.error != NULL ? job->result.error : "no result");
+    } else if (cause != NULL) {
+        rates->problem = wg_phrase("a short run violated %s: %s", cause->invariant, cause->message);
+    }
+    return job->done && job->result.usage != NULL;
+}
+
+static bool run_loaded(struct measuring *measuring, const struct sim_scenario *scenario,
+                       struct wg_run_result *ret_result) {
+    struct cli_job job = {.scenario = scenario, .seed = 1, .foreign = cli_is_foreign(scenario)};
+    struct cli_sweep sweep = {
+        .jobs = &job,
+        .job_count = 1,
+        .workers = 1,
+        .time_budget_ns = measuring->deadline - CLI_BUDGET_GRACE_NS - cli_monotonic_ns(),
+        .run_timeout_ns = WALL_LIMIT,
+        .quiet = true,
+        .worker = {.silent = true}};
+    if (sweep.time_budget_ns > 0) {
+        cli_sweep_run(&sweep);
+    }
+    if (sweep.interrupted != 0 || sweep.broken) {
+        measuring->status = sweep.broken                  ? CLI_INTERNAL
+                          : sweep.interrupted == SIGINT ? CLI_INTERRUPTED
+                                                        : CLI_TERMINATED;
+    }
+    if (measuring->status != CLI_OK || !accept_result(measuring, &job)) {
+        cli_jobs_done(&job, 1);
+        return false;
+    }
+    *ret_result = job.result;
+    return true;
+}
+
+/* Snapshots are as good as off, so that the log keeps all that was written. */
+static bool run_variant(struct measuring *measuring, struct capacity_variant *variant,
+                        struct probe *probe) {
+    struct sim_diagnostics diagnostics = {0};
+    struct sim_scenario *loaded = NULL;
+    char *path = cli_text("%s/%s.yaml", measuring->folder, variant->scenario.name);
+    bool ran = false;
+    variant->scenario.cluster.disk_bytes = UINT64_C(1024) << 30;
+    variant->scenario.cluster.min_free_processing = 0;
+    variant->scenario.cluster.min_free_replication = 0;
+    variant->scenario.cluster.snapshot_period = 24 * (60 * WG_MINUTE);
+    probe->rate = capacity_variant_rate(variant);
+    if (!capacity_variant_write(variant, "", path)) {
+        measuring->rates->problem = wg_phrase("cannot write %s: %s", path, strerror(errno));
+    } else if (sim_scenario_load(path, &loaded, &diagnostics) != 0) {
+        measuring->rates->problem = wg_phrase("the scenario is invalid under a constant load");
+    } else {
+        ran = run_loaded(measuring, loaded, &probe->result);
+    }
+    measuring->rates->runs += ran;
+    measuring->rates->load_time += ran ? probe->load_time : 0;
+    sim_scenario_free(loaded);
+    sim_diagnostics_done(&diagnostics);
+    free(path);
+    return ran;
+}
+
+static double longest_load(const struct sim_cluster_options *cluster) {
+    double replicas = most(9, (double)cluster->partitions * cluster->replication_factor);
+    return round_up(most(SHORTEST_LOAD, REPLICA_SECONDS / replicas));
+}
+
+static bool run_first(struct measuring *measuring, struct probe *probe) {
+    struct capacity_variant variant;
+    capacity_variant_init(&variant, measuring->scenario, "steady");
+    double rate = capacity_variant_rate(&variant), payload = 1;
+    for (uint32_t i = 0; i < variant.scenario.workload_count; i++) {
+        payload = most(payload, variant.scenario.workloads[i].variable_bytes);
+    }
+    double instances = least(FIRST_INSTANCES, FIRST_BYTES / (4 * payload));
+    double seconds = rate > 0 ? most(SHORTEST_LOAD, instances / rate) : SHORTEST_LOAD;
+    probe->load_time = round_up(least(seconds, longest_load(&variant.scenario.cluster)));
+    wg_time until = (wg_time)probe->load_time * WG_SECOND;
+    capacity_variant_load(&variant, until, 1);
+    capacity_variant_step(&variant, until, WG_ADMIN_TAKE_SNAPSHOT);
+    bool ran = run_variant(measuring, &variant, probe);
+    capacity_variant_done(&variant);
+    return ran;
+}
+
+/* A low load would take too long to leave a backlog, and is raised: *ret_factor is then above 1. */
+static bool run_second(struct measuring *measuring, const struct probe *first, struct probe *probe,
+                       double *ret_factor) {
+    const struct capacity_rates *rates = measuring->rates;
+    struct capacity_variant variant;
+    capacity_variant_init(&variant, measuring->scenario, "backlog");
+    const struct sim_cluster_options *cluster = &variant.scenario.cluster;
+    double wanted = DRAIN_SECONDS * (double)sim_costs_export_limit(cluster) / rates->records;
+    double affordable =
+        least(SECOND_RECORDS / rates->records, SECOND_BYTES / rates->log_bytes) /
+        cluster->partitions;
+    wanted = variant.scenario.exporter_count > 0 ? wanted : 0;
+    double seconds = most(2 * first->load_time, least(most(wanted, 4 * first->load_time), affordable));
+    probe->load_time = round_up(least(seconds, 2 * longest_load(cluster)));
+    *ret_factor = most(1, seconds / probe->load_time);
+    if (*ret_factor > 1) { /* a short burst is cheaper, and it measures the same */
+        double instances = seconds * rates->instances;
+        probe->load_time = round_up(least(probe->load_time, instances / 20));
+        *ret_factor = seconds / probe->load_time;
+    }
+    wg_time until = (wg_time)probe->load_time * WG_SECOND;
+    capacity_variant_load(&variant, until, *ret_factor);
+    if (variant.scenario.exporter_count > 0) {
+        capacity_variant_step(&variant, 0, WG_ADMIN_PAUSE_EXPORTING);
+        capacity_variant_step(&variant, until + LATE_SECONDS * WG_SECOND,
+                              WG_ADMIN_RESUME_EXPORTING);
+    }
+    bool ran = run_variant(measuring, &variant, probe);
+    capacity_variant_done(&variant);
+    return ran;
+}
+
+/* --- reading the results ---------------------------------------------------------------------- */
+
+static double instances_of(const struct probe *probe) {
+    for (uint32_t i = 0; i < probe->result.counter_count; i++) {
+        if (strcmp(probe->result.counters[i].name, "client.instancesCreated") == 0) {
+            return (double)probe->result.counters[i].value;
+        }
+    }
+    return 0;
+}
+
+static double rejected_share(const struct probe *probe) {
+    double rejected = (double)probe->result.usage->requests.rejected_creations;
+    return rejected / most(1, rejected + instances_of(probe));
+}
+
+/* Arrivals are random, so a run holds a little more or less than its time's worth of load. */
+static double seconds_of_load(const struct probe *probe) {
+    double instances = instances_of(probe);
+    double asked = instances / most(0.001, 1 - rejected_share(probe));
+    bool keeps_up = asked > 0.8 * probe->rate * probe->load_time;
+    return probe->rate > 0 && instances >= ENOUGH_INSTANCES && keeps_up ? asked / probe->rate
+                                                                        : probe->load_time;
+}
+
+/* Besides its full segments, a log has one that is half full on average, and an empty one. */
+static double log_of_partition(const struct probe *probe, double segment) {
+    double used = 0, allocated = 0;
+    for (uint32_t i = 0; i < probe->result.retention_count; i++) {
+        used += (double)probe->result.retention[i].peak.used_bytes;
+        allocated += (double)probe->result.retention[i].log_bytes_peak - 1.5 * segment;
+    }
+    double replicas = most(1, probe->result.retention_count);
+    return (used / replicas >= ENOUGH_SEGMENTS * segment ? most(used, allocated) : used) / replicas;
+}
+
+static void read_load(const struct sim_scenario *scenario, const struct probe *probe,
+                      struct capacity_rates *rates) {
+    double seconds = seconds_of_load(probe), partitions = scenario->cluster.partitions;
+    rates->instances = instances_of(probe) / seconds;
+    rates->rejected = rejected_share(probe);
+    rates->records = (double)probe->result.committed / partitions / seconds;
+    rates->log_bytes = log_of_partition(probe, scenario->cluster.segment_bytes) / seconds;
+    for (uint32_t e = 0; e < scenario->exporter_count; e++) {
+        double accepted = 0;
+        for (uint32_t i = 0; i < probe->result.export_count; i++) {
+            const struct wg_result_export *export = &probe->result.exports[i];
+            bool is_own = strcmp(export->exporter, scenario->exporters[e].id) == 0;
+            accepted += is_own ? (double)export->accepted : 0;
+        }
+        rates->exporters[e].records = accepted / partitions / seconds;
+    }
+}
+
+/* Records wait for their bulk for anything up to twice the median. The longest wait of the run may
+ * be that of its last bulk, which no load filled. */
+static void read_lags(const struct probe *first, struct capacity_rates *rates) {
+    for (uint32_t e = 0; e < first->result.latency_count; e++) {
+        const struct wg_result_latency *latency = &first->result.latencies[e];
+        rates->exporters[e].lag =
+            least(2.0 * (double)latency->median_ns, (double)latency->max_ns) / 1e9;
+    }
+}
+
+static uint32_t most_replicas(const struct wg_run_result *result) {
+    uint32_t counts[SIM_BROKERS_MAX] = {0}, highest = 1;
+    for (uint32_t i = 0; i < result->retention_count; i++) {
+        uint32_t count = ++counts[result->retention[i].broker % SIM_BROKERS_MAX];
+        highest = count > highest ? count : highest;
+    }
+    return highest;
+}
+
+struct state {
+    double peak, final, snapshot; /* the most of any broker */
+};
+
+static struct state state_of(const struct probe *probe) {
+    struct state state = {0, 0, 0};
+    for (uint32_t i = 0; i < probe->result.usage->broker_count; i++) {
+        const struct wg_broker_usage *broker = &probe->result.usage->brokers[i];
+        state.peak = most(state.peak, (double)broker->state.peak);
+        state.final = most(state.final, (double)broker->state.final);
+        state.snapshot = most(state.snapshot, (double)broker->snapshots.peak);
+    }
+    return state;
+}
+
+/* Instances that outlast the load but end before the run does pile up for as long as they live.
+ * Those that never end show as more state at the end of the longer run. `second` may be NULL. */
+static void read_state(const struct probe *first, const struct probe *second,
+                       struct capacity_rates *rates) {
+    struct state one = state_of(first);
+    double per_state_byte = most(1, one.snapshot / most(1, one.peak));
+    double lifetime = (double)first->result.sim_ns / 1e9 - first->load_time - QUIET_SECONDS;
+    double passing = (one.peak - one.final) * most(1, lifetime / first->load_time);
+    double left = 0;
+    if (second != NULL && instances_of(second) > instances_of(first)) {
+        left = (state_of(second).final - one.final) / (instances_of(second) - instances_of(first));
+        left = left >= LEFT_PER_INSTANCE ? left : 0;
+    }
+    rates->snapshot_growth = left * rates->instances * per_state_byte;
+    rates->snapshot_bytes =
+        (most(0, one.final - left * instances_of(first)) + passing) * per_state_byte;
+}
+
+static double export_rate_of(const struct wg_usage *usage) {
+    double slowest = 0;
+    for (uint32_t i = 0; i < usage->backlog_count; i++) {
+        double rate = (double)usage->backlogs[i].export_rate;
+        slowest = rate > 0 && (slowest == 0 || rate < slowest) ? rate : slowest;
+    }
+    return slowest;
+}
+
+static void measure(struct measuring *measuring, struct probe *first, struct probe *second) {
+    struct capacity_rates *rates = measuring->rates;
+    double factor = 1;
+    if (!run_first(measuring, first)) {
+        return;
+    }
+    read_load(measuring->scenario, first, rates);
+    read_lags(first, rates);
+    rates->replicas = most_replicas(&first->result);
+    rates->known = rates->records > 0 && rates->log_bytes > 0;
+    if (!rates->known) {
+        rates->problem = wg_phrase("the short run wrote no records");
+        return;
+    }
+    bool ran = run_second(measuring, first, second, &factor);
+    if (ran && factor == 1) {
+        read_load(measuring->scenario, second, rates);
+    }
+    rates->exported = ran ? export_rate_of(second->result.usage) : 0;
+    read_state(first, ran ? second : NULL, rates);
+}
+
+int capacity_measure(const struct sim_scenario *scenario, struct capacity_rates *ret_rates) {
+    struct measuring measuring = {.scenario = scenario,
+                              .folder = cli_scratch_folder(),
+                              .deadline = cli_monotonic_ns() + WALL_LIMIT,
+                              .status = CLI_OK,
+                              .rates = ret_rates};
+    struct probe first = {0}, second = {0};
+    *ret_rates = (struct capacity_rates){
+        .exporters = sim_must_zeros((scenario->exporter_count + 1) * sizeof *ret_rates->exporters)};
+    if (measuring.folder == NULL) {
+        fprintf(stderr, "waggle: cannot create a folder in %s: %s\n", sim_scratch_root(),
+                strerror(errno));
+        return CLI_INTERNAL;
+    }
+    measure(&measuring, &first, &second);
+    wg_run_result_done(&first.result);
+    wg_run_result_done(&second.result);
+    cli_remove_folder(measuring.folder);
+    free(measuring.folder);
+    return measuring.status;
+}

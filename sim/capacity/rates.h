@@ -1,0 +1,32 @@
+/* What the short runs have measured. Times are in seconds, and rates are per second. */
+#ifndef SIM_CAPACITY_RATES_H
+#define SIM_CAPACITY_RATES_H
+
+#include "reports/phrase.h"
+#include "sim/spec/scenario.h"
+
+struct capacity_exporter_rates {
+    double records; /* that it accepts, per partition */
+    double lag;     /* the longest usual time from a commit to its sink */
+};
+
+struct capacity_rates {
+    bool known;        /* false: nothing was measured */
+    uint32_t runs;     /* that have finished */
+    double load_time;  /* of these runs together */
+    double instances;  /* that the cluster creates */
+    double rejected;   /* the share of new instances that it rejects even without an outage */
+    double records;    /* per partition */
+    double log_bytes;  /* per partition, with the unused ends of segments */
+    double exported;   /* records per partition while it catches up; 0 = unknown */
+    uint32_t replicas; /* on the broker that has most */
+    double snapshot_bytes, snapshot_growth; /* on that broker: at first, and added per second */
+    struct capacity_exporter_rates *exporters; /* as in the scenario; freed by the caller */
+    struct wg_phrase problem; /* what has gone wrong in a short run, or empty */
+};
+
+/* Makes the short runs, for less than 30 s of wall time. Returns CLI_OK even if they measured
+ * nothing; otherwise the exit code for an interruption or an internal error. */
+int capacity_measure(const struct sim_scenario *scenario, struct capacity_rates *ret_rates);
+
+#endif

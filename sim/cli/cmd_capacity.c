@@ -1,0 +1,174 @@
+/* `waggle capacity`: disk sizes and outage times, extrapolated from short runs. */
+#include "sim/base/memory.h"
+#include "sim/capacity/answer.h"
+#include "sim/capacity/variant.h"
+#include "sim/cli/cli.h"
+#include "sim/os/files.h"
+#include "sim/os/input_files.h"
+#include "sim/sweep/outcome.h"
+#include "sim/sweep/selection.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define DEFAULT_OUTAGE (60 * WG_MINUTE)
+#define LONGEST_OUTAGE (14 * 24 * (60 * WG_MINUTE))
+#define HEADING "# Written by `waggle capacity`, which expects:\n"
+
+struct arguments {
+    const char *path, *out;
+    int64_t outage; /* 0 = not given */
+    bool json, no_foreign_code;
+};
+
+static const struct cli_option options[] = {
+    {"outage", 0, "D",
+     "Length of the sink outage, up to 14d (default: the scenario's longest, or else 1h)"},
+    {"out", 0, "FILE", "File for the scenario of the exact run (default: NAME-exact.yaml)"},
+    {"format", 0, "human|json", "Output format (default: human)"},
+    {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
+};
+
+static bool take(void *ctx, const struct cli_option *option, const char *value) {
+    struct arguments *arguments = ctx;
+    if (option == NULL && arguments->path != NULL) {
+        cli_usage_error("capacity takes one scenario file, but %s is a second one", value);
+        return false;
+    }
+    if (option == NULL) {
+        arguments->path = value;
+    } else if (strcmp(option->name, "out") == 0) {
+        arguments->out = value;
+    } else if (strcmp(option->name, "no-foreign-code") == 0) {
+        arguments->no_foreign_code = true;
+    } else if (strcmp(option->name, "format") == 0) {
+        arguments->json = strcmp(value, "json") == 0;
+        if (!arguments->json && strcmp(value, "human") != 0) {
+            cli_usage_error("--format takes human or json, not %s", value);
+            return false;
+        }
+    } else if (!cli_parse_duration(value, &arguments->outage) || arguments->outage < WG_SECOND ||
+               arguments->outage > LONGEST_OUTAGE) {
+        cli_usage_error("--outage takes a duration from 1s to 14d, such as 30m, not %s", value);
+        return false;
+    }
+    return true;
+}
+
+/* Before the runs. Without --out, only an earlier file of this command is replaced. */
+static int check_out(const char *path, bool named) {
+    struct stat info;
+    if (!sim_input_allows_writing(path)) {
+        return CLI_USAGE;
+    }
+    if (stat(path, &info) != 0) {
+        return cli_make_parent_folders(path)
+                   ? CLI_OK
+                   : cli_usage_error("cannot write %s: %s", path, strerror(errno));
+    }
+    if (!S_ISREG(info.st_mode)) {
+        return cli_usage_error("--out must be a regular file, but %s is not", path);
+    }
+    size_t len = 0;
+    char *start = sim_read_file(path, strlen(HEADING), &len);
+    bool is_ours = start != NULL && strcmp(start, HEADING) == 0;
+    free(start);
+    return named || is_ours ? CLI_OK
+                            : cli_usage_error("%s already exists; choose a file with --out", path);
+}
+
+static int write_exact_run(const struct capacity_answer *answer, wg_time outage) {
+    struct capacity_variant variant;
+    char *heading = NULL;
+    size_t len = 0;
+    FILE *out = sim_must(open_memstream(&heading, &len));
+    fputs(HEADING, out);
+    capacity_print_figures(answer, "#   ", out);
+    fclose(out);
+    capacity_variant_init(&variant, answer->scenario, "exact");
+    capacity_variant_load(&variant, (wg_time)answer->forecast.load_until * WG_SECOND, 1);
+    if (answer->scenario->exporter_count > 0) {
+        capacity_variant_outage(&variant, (wg_time)answer->forecast.outage_at * WG_SECOND, outage);
+    }
+    int status = capacity_variant_write(&variant, heading, answer->exact_path)
+                     ? CLI_OK
+                     : cli_usage_error("cannot write %s: %s", answer->exact_path, strerror(errno));
+    capacity_variant_done(&variant);
+    free(heading);
+    return status;
+}
+
+static int give_answer(const struct arguments *arguments, struct capacity_answer *answer) {
+    wg_time outage = capacity_outage_of(answer->scenario);
+    outage = arguments->outage > 0 ? arguments->outage : outage > 0 ? outage : DEFAULT_OUTAGE;
+    outage = outage < LONGEST_OUTAGE ? outage : LONGEST_OUTAGE;
+    int status = capacity_measure(answer->scenario, &answer->rates);
+    if (status == CLI_OK) {
+        answer->forecast =
+            capacity_forecast_of(answer->scenario, &answer->rates, (double)outage / 1e9);
+        status = write_exact_run(answer, outage);
+    }
+    if (status == CLI_OK) {
+        (arguments->json ? capacity_print_json : capacity_print)(answer, stdout);
+        status = answer->rates.known ? CLI_OK : CLI_NOTHING;
+    }
+    free(answer->rates.exporters);
+    return status;
+}
+
+static int size_scenario(const struct cli *cli, const struct arguments *arguments,
+                         const struct cli_selection *selection) {
+    const struct sim_scenario *scenario = selection->scenarios[0];
+    if (selection->count > 1) {
+        return cli_usage_error("capacity takes one scenario, but %s has %u", arguments->path,
+                               selection->count);
+    }
+    if (scenario->workload_count == 0) {
+        return cli_usage_error("%s has no `workload`, so there is no load to size the cluster for",
+                               arguments->path);
+    }
+    char *path = arguments->out != NULL ? cli_text("%s", arguments->out)
+                                        : cli_text("%s-exact.yaml", scenario->name);
+    struct capacity_answer answer = {
+        .scenario = scenario, .exact_path = path, .program = cli->program};
+    int status = check_out(path, arguments->out != NULL);
+    if (status == CLI_OK) {
+        status = cli_announce_foreign(selection, arguments->no_foreign_code);
+    }
+    if (status == CLI_OK) {
+        status = cli_validate_exporters(selection, 1, 20 * WG_SECOND, true);
+    }
+    if (status == CLI_OK) {
+        status = give_answer(arguments, &answer);
+    }
+    free(path);
+    return status;
+}
+
+static int run(const struct cli *cli, int argc, char **argv) {
+    struct arguments arguments = {0};
+    struct cli_selection selection;
+    int status;
+    if (!cli_parse(&cli_command_capacity, argc, argv, take, &arguments, &status)) {
+        return status;
+    }
+    if (arguments.path == NULL) {
+        return cli_usage_error("capacity needs a scenario file");
+    }
+    status = cli_select(&arguments.path, 1, &selection);
+    if (status == CLI_OK) {
+        status = size_scenario(cli, &arguments, &selection);
+    }
+    cli_selection_done(&selection);
+    return status;
+}
+
+const struct cli_command cli_command_capacity = {
+    "capacity",
+    "SCENARIO",
+    "Estimate disk use, the longest sink outage and the catch-up time from short runs",
+    options,
+    sizeof options / sizeof options[0],
+    run};

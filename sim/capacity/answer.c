@@ -57,6 +57,11 @@ static void add_load_notes(const struct capacity_answer *answer, struct notes *n
                       "for the state after %s of load",
                       size_of(3600 * rates->snapshot_growth).text, time_of(f->sized_at).text);
     }
+    if (rates->keeps_waiting) {
+        notes->all[notes->count++] = wg_phrase(
+            "the work that instances do after their timers, about %s later, is not included",
+            time_of(rates->lifetime).text);
+    }
     if (rates->exported > rates->records && rates->records > NOTABLE_LOAD * rates->exported) {
         notes->all[notes->count++] = wg_phrase(
             "the load is close to the export rate, so the catch-up time is very uncertain");

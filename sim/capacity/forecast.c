@@ -214,6 +214,7 @@ static struct model model_of(const struct sim_scenario *scenario,
         .room = (double)cluster->disk_bytes - (double)sim_disk_reserve(cluster),
         .leaders = round_down((double)rates->replicas / cluster->replication_factor),
         .sized_at = rates->snapshot_growth > 0 ? seconds(capacity_load_end(scenario)) : 0};
+    m.sized_at = most(m.sized_at, rates->keeps_waiting ? 0 : rates->lifetime);
     for (uint32_t e = 0; e < scenario->exporter_count; e++) {
         m.leader_lag = most(m.leader_lag, rates->exporters[e].lag);
         m.follower_lag = m.leader_lag + seconds(cluster->distribution_interval);

@@ -1,8 +1,11 @@
-/* Measures rates in two short runs on unlimited disks.
+/* Measures rates in short runs on unlimited disks.
  *
  * The first is undisturbed, and gives the exporters' lag and the size of the state. The second is
  * longer and has exporting paused; it gives the growth of the log and, once exporting resumes, the
- * export rate. Their lengths follow from counts, not from wall time, so answers are reproducible. */
+ * export rate. A run lets all its instances end, however long their timers are. If they would still
+ * be waiting at the horizon, a third run therefore stops when its load does.
+ *
+ * The lengths of the runs follow from counts, not from wall time, so answers are reproducible. */
 #include "sim/capacity/rates.h"
 
 #include "reports/failure.h"
@@ -15,6 +18,7 @@
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/progress.h"
+#include "sim/sweep/selection.h"
 #include "sim/sweep/sweep.h"
 
 #include <errno.h>
@@ -32,6 +36,7 @@
 #define DRAIN_SECONDS 5.0       /* the export rate is sampled in whole seconds */
 #define LATE_SECONDS 15         /* a shorter pause would not count as a backlog */
 #define QUIET_SECONDS 45.0      /* for which a run goes on after its last instance has ended */
+#define TIMER_LEAD 5.0          /* between the end of the load and the first jump of the clocks */
 #define ENOUGH_INSTANCES 100.0  /* to scale a run to the average rate of arrivals */
 #define ENOUGH_SEGMENTS 15.0    /* to tell how much of a segment stays unused */
 #define LEFT_PER_INSTANCE 20.0  /* bytes of state; less is noise */
@@ -40,12 +45,14 @@ struct measuring {
     const struct sim_scenario *scenario;
     char *folder;
     int64_t deadline;
+    double horizon;
     int status;
     struct capacity_rates *rates;
 };
 
 struct probe {
     double load_time, rate; /* as asked for; the rate is 0 if clients set it */
+    const char *until;      /* where it stops; NULL = at its end */
     struct wg_run_result result;
 };
 
@@ -67,7 +74,7 @@ static bool accept_result(struct measuring *measuring, const struct cli_job *job
 }
 
 static bool run_loaded(struct measuring *measuring, const struct sim_scenario *scenario,
-                       struct wg_run_result *ret_result) {
+                       struct probe *probe) {
     struct cli_job job = {.scenario = scenario, .seed = 1, .foreign = cli_is_foreign(scenario)};
     struct cli_sweep sweep = {
         .jobs = &job,
@@ -76,7 +83,7 @@ static bool run_loaded(struct measuring *measuring, const struct sim_scenario *s
         .time_budget_ns = measuring->deadline - CLI_BUDGET_GRACE_NS - cli_monotonic_ns(),
         .run_timeout_ns = WALL_LIMIT,
         .quiet = true,
-        .worker = {.silent = true}};
+        .worker = {.silent = true, .until = probe->until}};
     if (sweep.time_budget_ns > 0) {
         cli_sweep_run(&sweep);
     }
@@ -89,7 +96,7 @@ static bool run_loaded(struct measuring *measuring, const struct sim_scenario *s
         cli_jobs_done(&job, 1);
         return false;
     }
-    *ret_result = job.result;
+    probe->result = job.result;
     return true;
 }
 
@@ -110,7 +117,7 @@ static bool run_variant(struct measuring *measuring, struct capacity_variant *va
     } else if (sim_scenario_load(path, &loaded, &diagnostics) != 0) {
         measuring->rates->problem = wg_phrase("the scenario is invalid under a constant load");
     } else {
-        ran = run_loaded(measuring, loaded, &probe->result);
+        ran = run_loaded(measuring, loaded, probe);
     }
     measuring->rates->runs += ran;
     measuring->rates->load_time += ran ? probe->load_time : 0;
@@ -125,7 +132,7 @@ static double longest_load(const struct sim_cluster_options *cluster) {
     return round_up(most(SHORTEST_LOAD, REPLICA_SECONDS / replicas));
 }
 
-static bool run_first(struct measuring *measuring, struct probe *probe) {
+static bool run_undisturbed(struct measuring *measuring, struct probe *probe) {
     struct capacity_variant variant;
     capacity_variant_init(&variant, measuring->scenario, "steady");
     double rate = capacity_variant_rate(&variant), payload = 1;
@@ -138,13 +145,16 @@ static bool run_first(struct measuring *measuring, struct probe *probe) {
     wg_time until = (wg_time)probe->load_time * WG_SECOND;
     capacity_variant_load(&variant, until, 1);
     capacity_variant_step(&variant, until, WG_ADMIN_TAKE_SNAPSHOT);
+    if (probe->until != NULL) {
+        capacity_variant_step(&variant, until + WG_SECOND, WG_ADMIN_PAUSE_PROCESSING);
+    }
     bool ran = run_variant(measuring, &variant, probe);
     capacity_variant_done(&variant);
     return ran;
 }
 
 /* A low load would take too long to leave a backlog, and is raised: *ret_factor is then above 1. */
-static bool run_second(struct measuring *measuring, const struct probe *first, struct probe *probe,
+static bool run_paused(struct measuring *measuring, const struct probe *first, struct probe *probe,
                        double *ret_factor) {
     const struct capacity_rates *rates = measuring->rates;
     struct capacity_variant variant;
@@ -177,13 +187,17 @@ static bool run_second(struct measuring *measuring, const struct probe *first, s
 
 /* --- reading the results ---------------------------------------------------------------------- */
 
-static double instances_of(const struct probe *probe) {
+static double counter_of(const struct probe *probe, const char *name) {
     for (uint32_t i = 0; i < probe->result.counter_count; i++) {
-        if (strcmp(probe->result.counters[i].name, "client.instancesCreated") == 0) {
+        if (strcmp(probe->result.counters[i].name, name) == 0) {
             return (double)probe->result.counters[i].value;
         }
     }
     return 0;
+}
+
+static double instances_of(const struct probe *probe) {
+    return counter_of(probe, "client.instancesCreated");
 }
 
 static double rejected_share(const struct probe *probe) {
@@ -231,11 +245,13 @@ static void read_load(const struct sim_scenario *scenario, const struct probe *p
 
 /* Records wait for their bulk for anything up to twice the median. The longest wait of the run may
  * be that of its last bulk, which no load filled. */
-static void read_lags(const struct probe *first, struct capacity_rates *rates) {
-    for (uint32_t e = 0; e < first->result.latency_count; e++) {
-        const struct wg_result_latency *latency = &first->result.latencies[e];
-        rates->exporters[e].lag =
-            least(2.0 * (double)latency->median_ns, (double)latency->max_ns) / 1e9;
+static void read_lags(const struct probe *probe, struct capacity_rates *rates) {
+    for (uint32_t e = 0; e < probe->result.latency_count; e++) {
+        const struct wg_result_latency *latency = &probe->result.latencies[e];
+        if (latency->records > 0) {
+            rates->exporters[e].lag =
+                least(2.0 * (double)latency->median_ns, (double)latency->max_ns) / 1e9;
+        }
     }
 }
 
@@ -269,14 +285,17 @@ static void read_state(const struct probe *first, const struct probe *second,
                        struct capacity_rates *rates) {
     struct state one = state_of(first);
     double per_state_byte = most(1, one.snapshot / most(1, one.peak));
-    double lifetime = (double)first->result.sim_ns / 1e9 - first->load_time - QUIET_SECONDS;
-    double passing = (one.peak - one.final) * most(1, lifetime / first->load_time);
+    double tail = (double)first->result.sim_ns / 1e9 - first->load_time - QUIET_SECONDS;
+    double lifetime = rates->lifetime > 0 ? rates->lifetime : tail;
+    double per_second = (one.peak - one.final) / seconds_of_load(first);
+    double passing = rates->keeps_waiting ? 0 : per_second * most(first->load_time, lifetime);
     double left = 0;
     if (second != NULL && instances_of(second) > instances_of(first)) {
         left = (state_of(second).final - one.final) / (instances_of(second) - instances_of(first));
         left = left >= LEFT_PER_INSTANCE ? left : 0;
     }
-    rates->snapshot_growth = left * rates->instances * per_state_byte;
+    rates->snapshot_growth =
+        (left * rates->instances + (rates->keeps_waiting ? per_second : 0)) * per_state_byte;
     rates->snapshot_bytes =
         (most(0, one.final - left * instances_of(first)) + passing) * per_state_byte;
 }
@@ -290,10 +309,20 @@ static double export_rate_of(const struct wg_usage *usage) {
     return slowest;
 }
 
+static void measure_waiting(struct measuring *measuring) {
+    struct probe stopped = {.until = "event:processing.paused"};
+    measuring->rates->known = run_undisturbed(measuring, &stopped);
+    if (measuring->rates->known) {
+        read_load(measuring->scenario, &stopped, measuring->rates);
+        read_lags(&stopped, measuring->rates);
+    }
+    wg_run_result_done(&stopped.result);
+}
+
 static void measure(struct measuring *measuring, struct probe *first, struct probe *second) {
     struct capacity_rates *rates = measuring->rates;
     double factor = 1;
-    if (!run_first(measuring, first)) {
+    if (!run_undisturbed(measuring, first)) {
         return;
     }
     read_load(measuring->scenario, first, rates);
@@ -304,20 +333,28 @@ static void measure(struct measuring *measuring, struct probe *first, struct pro
         rates->problem = wg_phrase("the short run wrote no records");
         return;
     }
-    bool ran = run_second(measuring, first, second, &factor);
+    bool ran = run_paused(measuring, first, second, &factor);
     if (ran && factor == 1) {
         read_load(measuring->scenario, second, rates);
     }
     rates->exported = ran ? export_rate_of(second->result.usage) : 0;
+    double skipped = counter_of(first, "client.skippedMs") / 1000;
+    rates->lifetime = skipped > 0 ? most(first->load_time, skipped + TIMER_LEAD) : 0;
+    rates->keeps_waiting = rates->lifetime > measuring->horizon;
+    if (rates->keeps_waiting) {
+        measure_waiting(measuring);
+    }
     read_state(first, ran ? second : NULL, rates);
 }
 
-int capacity_measure(const struct sim_scenario *scenario, struct capacity_rates *ret_rates) {
+int capacity_measure(const struct sim_scenario *scenario, wg_time horizon,
+                     struct capacity_rates *ret_rates) {
     struct measuring measuring = {.scenario = scenario,
-                              .folder = cli_scratch_folder(),
-                              .deadline = cli_monotonic_ns() + WALL_LIMIT,
-                              .status = CLI_OK,
-                              .rates = ret_rates};
+                                  .folder = cli_scratch_folder(),
+                                  .deadline = cli_monotonic_ns() + WALL_LIMIT,
+                                  .horizon = (double)horizon / 1e9,
+                                  .status = CLI_OK,
+                                  .rates = ret_rates};
     struct probe first = {0}, second = {0};
     *ret_rates = (struct capacity_rates){
         .exporters = sim_must_zeros((scenario->exporter_count + 1) * sizeof *ret_rates->exporters)};

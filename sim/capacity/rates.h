@@ -21,12 +21,16 @@ struct capacity_rates {
     double exported;   /* records per partition while it catches up; 0 = unknown */
     uint32_t replicas; /* on the broker that has most */
     double snapshot_bytes, snapshot_growth; /* on that broker: at first, and added per second */
+    double lifetime;    /* of instances that wait for long timers; 0 = there are none */
+    bool keeps_waiting; /* that is beyond the horizon, so the rates are those before the timers */
     struct capacity_exporter_rates *exporters; /* as in the scenario; freed by the caller */
     struct wg_phrase problem; /* what has gone wrong in a short run, or empty */
 };
 
-/* Makes the short runs, for less than 30 s of wall time. Returns CLI_OK even if they measured
- * nothing; otherwise the exit code for an interruption or an internal error. */
-int capacity_measure(const struct sim_scenario *scenario, struct capacity_rates *ret_rates);
+/* Makes the short runs, for less than 30 s of wall time. `horizon` is how far they will be
+ * extrapolated. Returns CLI_OK even if they measured nothing; otherwise the exit code for an
+ * interruption or an internal error. */
+int capacity_measure(const struct sim_scenario *scenario, wg_time horizon,
+                     struct capacity_rates *ret_rates);
 
 #endif

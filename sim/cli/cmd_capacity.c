@@ -104,7 +104,8 @@ static int give_answer(const struct arguments *arguments, struct capacity_answer
     wg_time outage = capacity_outage_of(answer->scenario);
     outage = arguments->outage > 0 ? arguments->outage : outage > 0 ? outage : DEFAULT_OUTAGE;
     outage = outage < LONGEST_OUTAGE ? outage : LONGEST_OUTAGE;
-    int status = capacity_measure(answer->scenario, &answer->rates);
+    wg_time horizon = capacity_load_end(answer->scenario) + outage;
+    int status = capacity_measure(answer->scenario, horizon, &answer->rates);
     if (status == CLI_OK) {
         answer->forecast =
             capacity_forecast_of(answer->scenario, &answer->rates, (double)outage / 1e9);

@@ -95,6 +95,7 @@ struct sim_cluster {
     char error[512];
     uint64_t events, steps;
     uint64_t ended[4]; /* processes, by enum sim_end */
+    wg_time skipped;   /* by advancing all clocks to long timers */
     uint64_t assertions; /* of the engine that did not hold and were only reported */
 };
 

@@ -103,6 +103,7 @@ void sim_general_advance_clocks(void *ctx, int64_t wall_ms) {
         int64_t behind = wall_ms - sim_broker_wall_ms(c->brokers[id]);
         leap = behind > leap ? behind : leap;
     }
+    c->skipped += leap * WG_MS;
     for (wg_node_id id = 0; id < c->broker_count && leap > 0; id++) {
         c->brokers[id]->clock.stuck += leap * WG_MS;
         c->brokers[id]->altered = true;

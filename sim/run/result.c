@@ -322,7 +322,8 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
         uint64_t value;
     } more[] = {{"retries", w.retries},     {"givenUp", w.given_up}, {"jobsSlow", w.slow_jobs},
                 {"jobsLost", w.lost_jobs}, {"workersCrashed", w.crashes},
-                {"overLimit", w.over_limit}, {"mistakes", w.mistakes}};
+                {"overLimit", w.over_limit}, {"mistakes", w.mistakes},
+                {"skippedMs", (uint64_t)(c->skipped / WG_MS)}};
     for (size_t i = 0; i < sizeof more / sizeof more[0]; i++) {
         if (more[i].value > 0) {
             add_counter(r, "client.", more[i].name, more[i].value);

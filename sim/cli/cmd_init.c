@@ -1,10 +1,19 @@
 /* `waggle init`: a scenario or a project to begin with. */
+#include "reports/text.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/init_project.h"
+#include "sim/os/files.h"
+#include "sim/scenario/deployment_scenario.h"
+#include "sim/scenario/scenario_load.h"
 #include "waggle/zeebe_version.h"
 
+#include <ctype.h>
 #include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 static const char starter[] =
     "# yaml-language-server: $schema=./waggle-scenario.schema.json\n"
@@ -43,54 +52,155 @@ static const char starter[] =
     "  - { that: logBytes, at: end, max: 8MiB }\n\n"
     "seeds: { demo: 3, ci: 50, nightly: 5000 }\n";
 
-enum { LANGUAGE, VERSION };
+enum { LANGUAGE, VERSION, FROM, RATE, VARIABLES };
+enum { FILES_MAX = 64, NAME_BYTES = 64 };
 static const struct cli_option options[] = {
     [LANGUAGE] = {"language", 0, CLI_PROJECT_LANGUAGES,
                   "Create an exporter project in the folder PATH (default: the current one)"},
-    [VERSION] = {"zeebe-version", 0, CLI_ZEEBE_VERSIONS, "Version of Zeebe (default: the newest)"},
+    [VERSION] = {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
+                 "Version of Zeebe (default: the newest, or that of --from)"},
+    [FROM] = {"from", 0, "FILE",
+              "Start from Helm values, manifests, a Compose file or an application.yaml; later "
+              "files override earlier ones, and - is standard input"},
+    [RATE] = {"rate", 0, "RATE", "With --from: new process instances, as in 50/s or 2000000/d"},
+    [VARIABLES] = {"variables", 0, "SIZE", "With --from: size of each instance's variables"},
 };
 
 struct arguments {
     const char *path, *language, *version;
+    struct sim_deployment_file files[FILES_MAX];
+    size_t file_count;
+    struct sim_scenario_wishes wishes;
 };
+
+static const char *complaint_about(const struct arguments *arguments,
+                                   const struct cli_option *option, const char *value) {
+    if (option == &options[VERSION] && cli_find_zeebe_version(value) < 0) {
+        return "--zeebe-version takes one of " CLI_ZEEBE_VERSIONS;
+    }
+    if (option == &options[RATE] && sim_quantity_value(&sim_rates, value) <= 0) {
+        return "--rate takes a rate such as 50/s";
+    }
+    if (option == &options[VARIABLES] && sim_quantity_value(&sim_sizes, value) < 0) {
+        return "--variables takes a size such as 4KiB";
+    }
+    if (option == &options[FROM] && (arguments->file_count == FILES_MAX || value[0] == '\0')) {
+        return "--from takes the name of a file, and at most 64 of them";
+    }
+    return option == NULL && arguments->path != NULL
+               ? "init takes one path; repeat --from for several files"
+               : NULL;
+}
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     struct arguments *arguments = ctx;
-    if (option == &options[LANGUAGE]) {
+    const char *complaint = complaint_about(arguments, option, value);
+    if (complaint != NULL) {
+        cli_usage_error("%s", complaint);
+    } else if (option == &options[LANGUAGE]) {
         arguments->language = value;
-    } else if (option == &options[VERSION] && cli_find_zeebe_version(value) < 0) {
-        cli_usage_error("--zeebe-version takes one of " CLI_ZEEBE_VERSIONS);
-        return false;
     } else if (option == &options[VERSION]) {
         arguments->version = value;
-    } else if (arguments->path != NULL) {
-        cli_usage_error("init takes one path");
-        return false;
+    } else if (option == &options[FROM]) {
+        arguments->files[arguments->file_count++].path =
+            strcmp(value, "-") == 0 ? "/dev/stdin" : value;
+    } else if (option == &options[RATE]) {
+        arguments->wishes.rate = value;
+    } else if (option == &options[VARIABLES]) {
+        arguments->wishes.variables = value;
     } else {
         arguments->path = value;
     }
-    return true;
+    return complaint == NULL;
 }
 
-static int write_file(const char *path, const char *version) {
-    FILE *out = fopen(path, "wx"); /* x: what is there stays as it is */
-    if (out == NULL) {
-        return cli_usage_error(errno == EEXIST ? "%s already exists; nothing was written%s"
-                                               : "%s: %s",
-                               path, errno == EEXIST ? "" : strerror(errno));
+static int write_file(const char *path, const char *text) {
+    struct stat status;
+    signal(SIGXFSZ, SIG_IGN); /* a limit on file sizes is an error after which we clean up */
+    bool exists = lstat(path, &status) == 0;
+    if (!exists && cli_create_file(path, text, strlen(text))) {
+        return CLI_OK;
     }
-    fprintf(out, starter, path, version);
-    bool good = !ferror(out);
-    if (fclose(out) != 0 || !good) {
-        fprintf(stderr, "waggle: cannot write %s\n", path);
+    if (exists || errno == EEXIST) {
+        return cli_usage_error("%s already exists; nothing was written", path);
+    }
+    if (errno == ENOSPC || errno == EFBIG || errno == EIO || errno == EDQUOT) {
+        fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
         return CLI_INTERNAL;
     }
-    printf("created %s; next: waggle run %s\n", path, path);
-    return CLI_OK;
+    return cli_usage_error("%s: %s", path, strerror(errno));
+}
+
+static int write_starter(const char *path, const char *version) {
+    char *text = cli_text(starter, path, version);
+    int status = write_file(path, text);
+    if (status == CLI_OK) {
+        printf("created %s; next: waggle run %s\n", path, path);
+    }
+    free(text);
+    return status;
+}
+
+/* --- from a deployment ------------------------------------------------------------------------ */
+
+/* The file's name without its extension, as far as that is a valid name. */
+static void name_after(const char *path, char name[static NAME_BYTES]) {
+    const char *file = strrchr(path, '/') == NULL ? path : strrchr(path, '/') + 1;
+    const char *end = strrchr(file, '.') == NULL ? file + strlen(file) : strrchr(file, '.');
+    size_t len = 0;
+    for (; file < end && len + 1 < NAME_BYTES; file++) {
+        if (isalnum((unsigned char)*file) || (len > 0 && strchr("-_.", *file) != NULL)) {
+            name[len++] = *file;
+        }
+    }
+    snprintf(name + len, NAME_BYTES - len, "%s", len == 0 ? "cluster" : "");
+}
+
+/* --rate and --variables can still be out of range. */
+static bool is_valid(const char *path, const char *text) {
+    struct sim_diagnostics diagnostics = {0};
+    struct sim_scenario *scenario = NULL;
+    bool good = sim_scenario_parse(path, text, strlen(text), &scenario, &diagnostics) == 0;
+    sim_diagnostics_print(&diagnostics, stderr);
+    sim_diagnostics_done(&diagnostics);
+    sim_scenario_free(scenario);
+    return good;
+}
+
+static int write_from(struct arguments *arguments, const char *path) {
+    struct sim_deployment_input input = {
+        .files = arguments->files,
+        .count = arguments->file_count,
+        .environment = (const char *const *)environ,
+        .minor = arguments->version == NULL ? 0 : (uint32_t)strtoul(arguments->version + 2, NULL, 10)};
+    struct sim_deployment deployment;
+    struct sim_scenario_wishes wishes = arguments->wishes;
+    char name[NAME_BYTES], *summary = NULL;
+    name_after(path, name);
+    wishes.name = name;
+    char *text = sim_deployment_read(&deployment, &input)
+                     ? sim_deployment_scenario(&deployment, &wishes, &summary)
+                     : NULL;
+    int status = CLI_USAGE;
+    if (text == NULL) {
+        fputs("waggle: ", stderr);
+        wg_print_safe(deployment.why, stderr);
+        fputc('\n', stderr);
+    } else if (!is_valid(path, text)) {
+        fputs("waggle: the scenario would be invalid; nothing was written\n", stderr);
+    } else if ((status = write_file(path, text)) == CLI_OK) {
+        printf("created %s: %s\n", path, summary);
+        sim_deployment_print_notes(&deployment, "", stdout);
+        printf("next: waggle capacity %s\n", path);
+    }
+    free(text);
+    free(summary);
+    sim_deployment_done(&deployment);
+    return status;
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
-    struct arguments arguments = {.version = wg_zeebe_version_names[WG_ZEEBE_NEWEST]};
+    struct arguments arguments = {.path = NULL};
     int status;
     (void)cli;
     if (!cli_parse(&cli_command_init, argc, argv, take, &arguments, &status)) {
@@ -100,10 +210,20 @@ static int run(const struct cli *cli, int argc, char **argv) {
     if (path != NULL && (path[0] == '\0' || strpbrk(path, "\n\r") != NULL)) {
         return cli_usage_error("the path is empty or contains a line break");
     }
-    if (arguments.language != NULL) {
-        return cli_init_project(arguments.language, path == NULL ? "." : path, arguments.version);
+    if (arguments.file_count > 0) {
+        return arguments.language != NULL
+                   ? cli_usage_error("--from and --language cannot be combined")
+                   : write_from(&arguments, path == NULL ? "scenario.yaml" : path);
     }
-    return write_file(path == NULL ? "scenario.yaml" : path, arguments.version);
+    if (arguments.wishes.rate != NULL || arguments.wishes.variables != NULL) {
+        return cli_usage_error("--rate and --variables need --from");
+    }
+    const char *version =
+        arguments.version != NULL ? arguments.version : wg_zeebe_version_names[WG_ZEEBE_NEWEST];
+    if (arguments.language != NULL) {
+        return cli_init_project(arguments.language, path == NULL ? "." : path, version);
+    }
+    return write_starter(path == NULL ? "scenario.yaml" : path, version);
 }
 
 const struct cli_command cli_command_init = {

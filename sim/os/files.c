@@ -169,6 +169,25 @@ bool cli_replace_file(const char *path, const void *bytes, size_t len) {
     return good;
 }
 
+/* Where there are no hard links, an empty file reserves the name. */
+static bool move_to_new_name(const char *from, const char *to) {
+    if (link(from, to) == 0) {
+        return true;
+    }
+    FILE *reserved = errno == EEXIST ? NULL : fopen(to, "wx");
+    return reserved != NULL && fclose(reserved) == 0 && rename(from, to) == 0;
+}
+
+bool cli_create_file(const char *path, const void *bytes, size_t len) {
+    char *whole = cli_text("%s.%ld.new", path, (long)getpid());
+    bool good = cli_replace_file(whole, bytes, len) && move_to_new_name(whole, path);
+    int error = errno;
+    remove(whole);
+    free(whole);
+    errno = error;
+    return good;
+}
+
 static bool copy_file(const char *from, const char *to) {
     FILE *in = fopen(from, "rb");
     if (in == NULL) {

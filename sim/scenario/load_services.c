@@ -333,23 +333,26 @@ static uint32_t kind_for(const char *type) {
     return type != NULL && strcmp(type, "webhook") == 0 ? SIM_SERVICE_RECEIVER : UINT32_MAX;
 }
 
-static uint32_t provide(struct sim_loader *loader, const struct sim_yaml_node *node,
-                        uint32_t kind) {
+uint32_t sim_provide_service(struct sim_loader *loader, const struct sim_yaml_node *node,
+                             uint32_t kind, uint32_t nth) {
     struct sim_scenario *scenario = loader->scenario;
-    uint32_t count = scenario->service_count;
+    uint32_t count = scenario->service_count, found = 0;
+    char id[32];
     for (uint32_t i = 0; i < count; i++) {
-        if (scenario->services[i].kind == kind) {
+        if (scenario->services[i].kind == kind && found++ == nth) {
             return i + 1;
         }
     }
-    if (count == SERVICES_MAX || find_service(scenario, kinds.names[kind]) != 0) {
+    snprintf(id, sizeof id, "%s-%u", kinds.names[kind], nth + 1);
+    id[nth == 0 ? strlen(kinds.names[kind]) : strlen(id)] = '\0';
+    if (count == SERVICES_MAX || find_service(scenario, id) != 0) {
         sim_load_error(loader, node, SIM_WG_MISSING, "it needs a service of type `%s`",
                        kinds.names[kind]);
         return 0;
     }
     scenario->services = sim_must_realloc(scenario->services, (count + 1) * sizeof standard);
     scenario->services[count] = standard;
-    scenario->services[count].id = sim_must_copy(kinds.names[kind]);
+    scenario->services[count].id = sim_must_copy(id);
     scenario->services[count].kind = kind;
     scenario->services[count].forbids_duplicates = kind == SIM_SERVICE_SEARCH;
     return ++scenario->service_count;
@@ -375,7 +378,7 @@ void sim_load_sink(struct sim_loader *loader, const struct sim_yaml_node *node,
                    struct sim_exporter_options *exporter) {
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
     if (exporter->service == 0 && exporter->url == NULL && kind_for(exporter->type) != UINT32_MAX) {
-        exporter->service = provide(loader, node, kind_for(exporter->type));
+        exporter->service = sim_provide_service(loader, node, kind_for(exporter->type), 0);
     }
     if (exporter->service == 0 && exporter->url == NULL) {
         if (loader->diagnostics->errors == 0 &&

@@ -22,5 +22,9 @@ void sim_load_sink(struct sim_loader *loader, const struct sim_yaml_node *node,
 void sim_check_service_fault(struct sim_loader *loader, const struct sim_yaml_node *node,
                              uint32_t kind, uint32_t service);
 void sim_service_options_done(struct sim_service_options *service);
+/* The index + 1 of the service of that kind with the rank `nth`, from 0; it is added if there is
+ * none. 0 after an error. */
+uint32_t sim_provide_service(struct sim_loader *loader, const struct sim_yaml_node *node,
+                             uint32_t kind, uint32_t nth);
 
 #endif

@@ -82,8 +82,8 @@ static const struct sim_field top_fields[] = {
      "The exporters, in the order in which they receive records; up to 16 entries.", NULL,
      &sim_exporter_keys, SIM_SHAPE_EXPORTERS},
     {"exportersFrom", sim_read_exporters_from, 0, 0, 0, false, NULL,
-     "A broker's application.yaml, relative to this file, whose exporters are added to `exporters` "
-     "(docs/reference/java.md).",
+     "An application.yaml, Helm values, Kubernetes manifests or a Compose file, relative to this "
+     "file, whose exporters are added to `exporters` (docs/reference/deployments.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"records", sim_read_records, 0, 0, 0, false, NULL,
      "Records that each exporter receives in each partition instead of the next real ones, if its "

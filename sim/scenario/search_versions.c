@@ -22,14 +22,14 @@ static const char *const unsimulated[] = {
 
 struct walk {
     struct sim_loader *loader;
-    const struct wg_zeebe_traits *traits;
+    uint32_t version;
 };
 
 static bool is_alike(const char *a, const char *b) {
     return sim_spring_is_alike(sim_spring_name_of(a), sim_spring_name_of(b));
 }
 
-static const struct sim_field *field_like(const struct sim_table *table, const char *key) {
+const struct sim_field *sim_search_arg_like(const struct sim_table *table, const char *key) {
     for (size_t i = 0; i < table->count; i++) {
         if (is_alike(table->fields[i].key, key)) {
             return &table->fields[i];
@@ -43,7 +43,7 @@ static bool is_path_to_argument(const struct sim_table *table, const char *key) 
     char *copy = sim_must_copy(key), *rest;
     const struct sim_field *field = NULL;
     for (char *part = strtok_r(copy, ".", &rest); part != NULL; part = strtok_r(NULL, ".", &rest)) {
-        field = table == NULL ? NULL : field_like(table, part);
+        field = table == NULL ? NULL : sim_search_arg_like(table, part);
         table = field == NULL ? NULL : field->table;
     }
     free(copy);
@@ -72,7 +72,8 @@ static bool is_unsimulated(const struct walk *walk, const struct sim_table *tabl
     return has_version && !is_misspelt(table, key);
 }
 
-static bool is_in_version(const struct wg_zeebe_traits *traits, const char *key) {
+bool sim_search_arg_exists(uint32_t version, const char *key) {
+    const struct wg_zeebe_traits *traits = &wg_zeebe_traits[version];
     return (traits->exports_for_optimize || strcmp(key, "includeEnabledRecords") != 0) &&
            (traits->optimize_mode || strcmp(key, "optimizeModeEnabled") != 0);
 }
@@ -88,7 +89,7 @@ static void adapt_section(struct walk *walk, const struct sim_yaml_node *node,
 static void adapt_key(struct walk *walk, const struct sim_yaml_node *key,
                       const struct sim_yaml_node *value, const struct sim_table *table,
                       json_t *args) {
-    const struct sim_field *field = field_like(table, key->text);
+    const struct sim_field *field = sim_search_arg_like(table, key->text);
     if (field == NULL && is_path_to_argument(table, key->text)) {
         sim_diagnostic_help(sim_load_error(walk->loader, key, SIM_WG_UNKNOWN_KEY,
                                            "keys with dots are not supported here"),
@@ -96,7 +97,7 @@ static void adapt_key(struct walk *walk, const struct sim_yaml_node *key,
     } else if (field == NULL && is_unsimulated(walk, table, key->text)) {
         warn(walk, key, "this argument is not simulated, and has no effect");
         json_object_del(args, key->text);
-    } else if (field != NULL && !is_in_version(walk->traits, field->key)) {
+    } else if (field != NULL && !sim_search_arg_exists(walk->version, field->key)) {
         warn(walk, key, "this argument has no effect, because it needs a later `cluster.version`");
         json_object_del(args, key->text);
     } else if (field != NULL && strcmp(field->key, key->text) != 0 &&
@@ -149,14 +150,14 @@ static bool is_search_exporter(const struct sim_exporter_options *exporter) {
     return has_type(exporter, "elasticsearch") || has_type(exporter, "camunda");
 }
 
-static uint32_t first_version(const struct sim_loader *loader) {
+uint32_t sim_first_version(const struct sim_loader *loader) {
     return loader->args_version != NULL ? *loader->args_version : loader->scenario->cluster.version;
 }
 
 /* `node`: the mapping that the args were read from, or NULL. `version` decides which keys exist. */
 static void adapt(struct sim_loader *loader, const struct sim_yaml_node *node,
                   struct sim_exporter_options *exporter, uint32_t version) {
-    struct walk walk = {loader, &wg_zeebe_traits[version]};
+    struct walk walk = {loader, version};
     json_t *args = json_loads(exporter->args_json, JSON_ALLOW_NUL, NULL);
     if (args == NULL) {
         return;
@@ -166,7 +167,7 @@ static void adapt(struct sim_loader *loader, const struct sim_yaml_node *node,
     adapt_section(&walk, node, sim_exporter_type(exporter->type)->args, args);
     sim_path_pop(loader, length);
     if (has_type(exporter, "elasticsearch")) {
-        add_defaults(&wg_zeebe_traits[first_version(loader)], args);
+        add_defaults(&wg_zeebe_traits[sim_first_version(loader)], args);
     }
     if (!json_equal(before, args)) {
         free(exporter->args_json);
@@ -203,12 +204,13 @@ static void adapt_build(struct sim_loader *loader, const struct sim_yaml_node *s
 void sim_adapt_search_args(struct sim_loader *loader, const struct sim_yaml_node *root) {
     struct sim_scenario *scenario = loader->scenario;
     const struct sim_yaml_node *list = sim_find_key(root, "exporters");
-    for (uint32_t i = 0; list != NULL && i < list->item_count; i++) {
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         if (is_search_exporter(&scenario->exporters[i])) {
+            bool is_listed = list != NULL && i < list->item_count; /* else from `exportersFrom` */
             size_t length = sim_path_push_key(loader, "exporters");
             sim_path_push_index(loader, i);
-            adapt(loader, sim_find_key(list->items[i], "args"), &scenario->exporters[i],
-                  first_version(loader));
+            adapt(loader, is_listed ? sim_find_key(list->items[i], "args") : NULL,
+                  &scenario->exporters[i], sim_first_version(loader));
             sim_path_pop(loader, length);
         }
     }

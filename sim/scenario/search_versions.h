@@ -9,5 +9,11 @@
  * not in the scenario's version, and adds that version's defaults. Applies to `exporters` and to
  * the builds of upgrades, after all else has been read. */
 void sim_adapt_search_args(struct sim_loader *loader, const struct sim_yaml_node *root);
+/* The version that decides on the args with which the cluster starts. */
+uint32_t sim_first_version(const struct sim_loader *loader);
+/* Whether that version has the argument; `key` is spelt as in the tables. */
+bool sim_search_arg_exists(uint32_t version, const char *key);
+/* The row for `key` in any of Spring's spellings, or NULL. */
+const struct sim_field *sim_search_arg_like(const struct sim_table *table, const char *key);
 
 #endif

@@ -1,5 +1,5 @@
 /* A broker's configuration as Spring Boot 3.3 assembles it. This is the only reader: `restore`,
- * `backup` and `exportersFrom` all use it. From lowest to highest precedence:
+ * `backup` and sim/deployment all use it. From lowest to highest precedence:
  *
  *   the YAML file, with its active documents, its imports and its profile-specific variants
  *   files named by SPRING_CONFIG_LOCATION, SPRING_CONFIG_ADDITIONAL_LOCATION, SPRING_CONFIG_IMPORT
@@ -51,6 +51,12 @@ struct sim_spring_config *sim_spring_load(const char *path, const char *const *e
  * `path` NULL no file is opened. */
 struct sim_spring_config *sim_spring_parse(const char *text, size_t len, const char *path,
                                            const char *const *environment, char *why, size_t size);
+/* The same for several files, of which later ones in the list `paths` override earlier ones.
+ * `files` maps a path to a text or to a list of documents. If `in_container`, these are the only
+ * files that exist, and they are found by their names, whatever folder an import gives. */
+struct sim_spring_config *sim_spring_assemble(const json_t *paths, const json_t *files,
+                                              bool in_container, const char *const *environment,
+                                              char *why, size_t size);
 void sim_spring_free(struct sim_spring_config *config);
 
 /* The property with the highest precedence. */

@@ -18,6 +18,9 @@ struct loader {
     struct sim_spring_config *config;
     size_t documents; /* how many of its sources come from files */
     bool opens_files;
+    bool in_container;   /* only the files of `given` exist */
+    const json_t *given; /* path -> text or documents; may be NULL */
+    const json_t *later; /* paths of files that override the main one; may be NULL */
     json_t *parsed; /* real path -> documents; a pipe can be read only once */
     json_t *seen;   /* real paths of this pass; a file is imported only once */
     char *why;
@@ -32,18 +35,37 @@ static const char *base_name(const char *path) {
     return strrchr(path, '/') == NULL ? path : strrchr(path, '/') + 1;
 }
 
-static void real_path(const char *path, char out[static PATH_MAX]) {
-    if (realpath(path, out) == NULL) {
+static void real_path(const struct loader *loader, const char *path, char out[static PATH_MAX]) {
+    if (loader->in_container) {
+        snprintf(out, PATH_MAX, "%s",
+                 json_object_get(loader->given, path) != NULL ? path : base_name(path));
+    } else if (realpath(path, out) == NULL) {
         snprintf(out, PATH_MAX, "%s", path);
     }
 }
 
+/* False sets errno. */
+static bool exists(const struct loader *loader, const char *path) {
+    if (!loader->in_container) {
+        return access(path, F_OK) == 0;
+    }
+    errno = ENOENT;
+    return json_object_get(loader->given, base_name(path)) != NULL;
+}
+
 /* --- one file --------------------------------------------------------------------------------- */
 
-static json_t *parse_file(struct loader *loader, const char *path) {
+static json_t *parse_file(struct loader *loader, const char *path, const char *real) {
     char problem[SIM_SPRING_MESSAGE_BYTES];
-    size_t len;
-    char *text = sim_read_file(path, SIM_SPRING_MAX_BYTES + 1, &len);
+    json_t *given = json_object_get(loader->given, loader->in_container ? real : path);
+    if (json_is_array(given)) {
+        return json_incref(given);
+    }
+    size_t len = json_string_length(given);
+    char *buffer = given != NULL || loader->in_container
+                       ? NULL
+                       : sim_read_file(path, SIM_SPRING_MAX_BYTES + 1, &len);
+    const char *text = given != NULL ? json_string_value(given) : buffer;
     json_t *documents = NULL;
     if (text == NULL) {
         snprintf(loader->why, loader->size, "%.200s: %s", path, strerror(errno));
@@ -53,7 +75,7 @@ static json_t *parse_file(struct loader *loader, const char *path) {
     } else if ((documents = sim_spring_documents(text, len, problem, sizeof problem)) == NULL) {
         snprintf(loader->why, loader->size, "%.200s:%s", path, problem + strlen("line "));
     }
-    free(text);
+    free(buffer);
     return documents;
 }
 
@@ -99,7 +121,7 @@ static bool add_document(struct loader *loader, const char *path, const char *la
 
 static bool add_file(struct loader *loader, const char *path, bool for_profile) {
     char real[PATH_MAX], label[256];
-    real_path(path, real);
+    real_path(loader, path, real);
     if (json_object_get(loader->seen, real) != NULL) {
         return true;
     }
@@ -109,7 +131,7 @@ static bool add_file(struct loader *loader, const char *path, bool for_profile) 
     }
     json_object_set_new_nocheck(loader->seen, real, json_true());
     if (json_object_get(loader->parsed, real) == NULL) {
-        json_object_set_new_nocheck(loader->parsed, real, parse_file(loader, path));
+        json_object_set_new_nocheck(loader->parsed, real, parse_file(loader, path, real));
     }
     json_t *documents = json_object_get(loader->parsed, real);
     bool good = documents != NULL;
@@ -133,7 +155,7 @@ static void check_other_formats(struct loader *loader, const char *stem, const c
     char other[PATH_MAX + 16];
     for (size_t i = 0; i < sizeof extensions / sizeof extensions[0]; i++) {
         snprintf(other, sizeof other, "%s%s", stem, extensions[i]);
-        if (strcmp(extensions[i], extension) != 0 && access(other, F_OK) == 0) {
+        if (strcmp(extensions[i], extension) != 0 && exists(loader, other)) {
             sim_spring_incomplete(loader->config,
                                   "a broker would also read %.200s; merge it into the %s file",
                                   other, extension);
@@ -158,7 +180,7 @@ static bool add_variants(struct loader *loader, const char *path) {
     if (loader->config->doubtful_profile != NULL) {
         snprintf(variant, sizeof variant, "%s-%.7s%.7s", stem, loader->config->doubtful_profile,
                  extension);
-        if (access(variant, F_OK) == 0) {
+        if (exists(loader, variant)) {
             sim_spring_doubt(loader->config, variant);
         }
     }
@@ -169,7 +191,7 @@ static bool add_variants(struct loader *loader, const char *path) {
         if (is_standard) {
             check_other_formats(loader, stem, extension);
         }
-        if (access(variant, F_OK) == 0 && !add_file(loader, variant, true)) {
+        if (exists(loader, variant) && !add_file(loader, variant, true)) {
             return false;
         }
     }
@@ -198,7 +220,7 @@ static bool locate(struct loader *loader, const char *location, const char *impo
     bool is_folder = ends_with(name, "/");
     snprintf(path, PATH_MAX, "%.*s%s%s", folder_len, importer, name,
              is_folder ? "application.yaml" : "");
-    if (access(path, F_OK) != 0) {
+    if (!exists(loader, path)) {
         if (!optional || (errno != ENOENT && errno != ENOTDIR)) {
             sim_spring_incomplete(loader->config, "cannot import %.200s: %s", path,
                                   strerror(errno));
@@ -223,7 +245,7 @@ static bool add_locations(struct loader *loader, json_t *locations, const char *
             continue;
         }
         good = i >= count ? add_variants(loader, path)
-                          : access(path, F_OK) != 0 || add_file(loader, path, false);
+                          : !exists(loader, path) || add_file(loader, path, false);
     }
     json_decref(locations);
     return good;
@@ -244,17 +266,25 @@ static bool add_main_files(struct loader *loader, const char *path) {
         sim_spring_incomplete(loader->config, "spring.config.name is not supported");
     }
     json_decref(names);
-    if (!add_locations(loader, external_list(loader, "spring.config.location"), "")) {
+    if (!loader->in_container &&
+        !add_locations(loader, external_list(loader, "spring.config.location"), "")) {
         return false;
     }
     if (path == NULL) {
         return true;
     }
-    real_path(path, real);
+    real_path(loader, path, real);
     if (json_object_size(loader->seen) > 0 && json_object_get(loader->seen, real) == NULL) {
         sim_spring_incomplete(loader->config, "spring.config.location does not name %.200s", path);
     }
-    return add_file(loader, path, false) && add_variants(loader, path);
+    bool good = add_file(loader, path, false) && add_variants(loader, path);
+    for (size_t i = 0; good && i < json_array_size(loader->later); i++) {
+        const char *later = json_string_value(json_array_get(loader->later, i));
+        good = add_file(loader, later, false) && add_variants(loader, later);
+    }
+    /* In a container the paths begin with a chart's defaults, which the location overrides. */
+    return good && (!loader->in_container ||
+                    add_locations(loader, external_list(loader, "spring.config.location"), ""));
 }
 
 static bool add_all_files(struct loader *loader, const char *path) {
@@ -287,7 +317,7 @@ static struct sim_spring_config *load(struct loader *loader, const char *path, c
     loader->seen = json_object();
     bool good = sim_spring_add_environment(config, environment, loader->why, loader->size);
     if (good && text != NULL) {
-        real_path(path, real);
+        real_path(loader, path, real);
         json_t *documents = sim_spring_documents(text, len, loader->why, loader->size);
         good = json_object_set_new_nocheck(loader->parsed, real, documents) == 0;
     }
@@ -322,4 +352,17 @@ struct sim_spring_config *sim_spring_parse(const char *text, size_t len, const c
     struct loader loader = {.opens_files = path != NULL, .size = size};
     loader.why = why;
     return load(&loader, path == NULL ? "" : path, text, len, environment);
+}
+
+struct sim_spring_config *sim_spring_assemble(const json_t *paths, const json_t *files,
+                                              bool in_container, const char *const *environment,
+                                              char *why, size_t size) {
+    /* The first path is also among the later ones, but no file is read twice. */
+    struct loader loader = {.opens_files = true,
+                            .in_container = in_container,
+                            .given = files,
+                            .later = paths,
+                            .size = size};
+    loader.why = why;
+    return load(&loader, json_string_value(json_array_get(paths, 0)), NULL, 0, environment);
 }

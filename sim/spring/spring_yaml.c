@@ -13,10 +13,13 @@
 
 #define NODES_MAX 10000 /* names are compared each with each */
 #define DEPTH_MAX 32
+#define LENIENT_NODES_MAX 500000
+#define LENIENT_DEPTH_MAX 100
 
 struct reading {
     yaml_document_t document;
     json_t *tags; /* offset of a scalar with an explicit tag -> whether the tag makes it a string */
+    bool is_lenient;
     size_t nodes, bytes;
     const char *problem; /* the first one */
     size_t line;
@@ -75,6 +78,11 @@ static json_t *number_of(const char *text) {
 static json_t *scalar_of(const struct reading *reading, const yaml_node_t *node) {
     const char *text = (const char *)node->data.scalar.value;
     char offset[24];
+    if (reading->is_lenient) {
+        bool is_null = node->data.scalar.style == YAML_PLAIN_SCALAR_STYLE &&
+                       (text[0] == '\0' || is_one_of(text, " ~ null Null NULL "));
+        return is_null ? json_null() : json_string(text);
+    }
     snprintf(offset, sizeof offset, "%zu", node->start_mark.index);
     const json_t *tag = json_object_get(reading->tags, offset);
     if (tag != NULL ? json_is_true(tag) : node->data.scalar.style != YAML_PLAIN_SCALAR_STYLE) {
@@ -120,7 +128,7 @@ static json_t *mapping_of(struct reading *reading, const yaml_node_t *node, uint
         const char *name = printed != NULL ? printed : json_string_value(key);
         if (json_is_array(key) || json_is_object(key)) {
             refuse(reading, pair->key, "a key in brackets needs quotes");
-        } else if (json_object_get(object, name) != NULL) {
+        } else if (!reading->is_lenient && json_object_get(object, name) != NULL) {
             refuse(reading, pair->key, "a key occurs twice");
         }
         json_object_set_new(object, name, value_of(reading, pair->value, depth + 1));
@@ -134,8 +142,14 @@ static json_t *mapping_of(struct reading *reading, const yaml_node_t *node, uint
 static json_t *value_of(struct reading *reading, int number, uint32_t depth) {
     const yaml_node_t *node = yaml_document_get_node(&reading->document, number);
     reading->bytes += node->type == YAML_SCALAR_NODE ? node->data.scalar.length : 0;
-    if (depth > DEPTH_MAX || ++reading->nodes > NODES_MAX ||
-        reading->bytes > SIM_SPRING_MAX_BYTES) {
+    reading->nodes++;
+    if (reading->is_lenient) {
+        if (depth > LENIENT_DEPTH_MAX || reading->nodes > LENIENT_NODES_MAX ||
+            reading->bytes > SIM_LENIENT_YAML_MAX_BYTES) {
+            refuse(reading, number, "too deeply nested or too large after expanding aliases");
+        }
+    } else if (depth > DEPTH_MAX || reading->nodes > NODES_MAX ||
+               reading->bytes > SIM_SPRING_MAX_BYTES) {
         refuse(reading, number,
                "too deeply nested, too large, or more than 10,000 values after expanding aliases");
     }
@@ -184,15 +198,15 @@ static void note_tag(struct reading *reading, const yaml_event_t *event) {
 static void scan_events(struct reading *reading, const char *text, size_t len) {
     yaml_parser_t parser;
     yaml_event_t event;
-    int depth = 0;
+    int depth = 0, depth_max = reading->is_lenient ? LENIENT_DEPTH_MAX : DEPTH_MAX;
     begin(&parser, text, len);
     while (reading->problem == NULL && yaml_parser_parse(&parser, &event) != 0 &&
            event.type != YAML_NO_EVENT) {
         depth += event.type == YAML_SEQUENCE_START_EVENT || event.type == YAML_MAPPING_START_EVENT;
         depth -= event.type == YAML_SEQUENCE_END_EVENT || event.type == YAML_MAPPING_END_EVENT;
-        reading->problem = depth > DEPTH_MAX ? "too deeply nested" : NULL;
+        reading->problem = depth > depth_max ? "too deeply nested" : NULL;
         reading->line = event.start_mark.line;
-        if (event.type == YAML_SCALAR_EVENT) {
+        if (event.type == YAML_SCALAR_EVENT && !reading->is_lenient) {
             note_tag(reading, &event);
         }
         yaml_event_delete(&event);
@@ -200,8 +214,8 @@ static void scan_events(struct reading *reading, const char *text, size_t len) {
     yaml_parser_delete(&parser);
 }
 
-json_t *sim_spring_documents(const char *text, size_t len, char *why, size_t size) {
-    struct reading reading = {.tags = json_object()};
+static json_t *documents_of(const char *text, size_t len, bool is_lenient, char *why, size_t size) {
+    struct reading reading = {.tags = json_object(), .is_lenient = is_lenient};
     json_t *documents = json_array();
     yaml_parser_t parser;
     scan_events(&reading, text, len);
@@ -229,4 +243,12 @@ json_t *sim_spring_documents(const char *text, size_t len, char *why, size_t siz
         return NULL;
     }
     return documents;
+}
+
+json_t *sim_spring_documents(const char *text, size_t len, char *why, size_t size) {
+    return documents_of(text, len, false, why, size);
+}
+
+json_t *sim_lenient_yaml_documents(const char *text, size_t len, char *why, size_t size) {
+    return documents_of(text, len, true, why, size);
 }

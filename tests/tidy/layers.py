@@ -64,6 +64,7 @@ LAYERS = {
     "sim/story": None,
     "sim/run": None,
     "sim/spring": None,
+    "sim/deployment": None,
     "sim/scenario/bpmn": None,
     "sim/scenario": None,
     "sim/store": None,

@@ -1,0 +1,1 @@
+wg_folder_library(sim_deployment DEPS sim_spring sim_spec)

@@ -1,0 +1,313 @@
+/* See deployment_scenario.h. Exporters that are not built in get a stand-in, so that running the
+ * scenario can never reach a real system. */
+#include "sim/scenario/deployment_scenario.h"
+
+#include "sim/base/memory.h"
+#include "sim/deployment/cluster_settings.h"
+#include "sim/scenario/broker_exporters.h"
+#include "sim/scenario/load_program.h"
+#include "sim/scenario/scenario_load.h"
+#include "sim/scenario/yaml_write.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define RATE "10/s"
+#define VARIABLES "1KiB"
+
+enum { OLDEST_MINOR = 6, LINE_COLUMNS = 100, ID_BYTES = 64 };
+
+/* --- notes ------------------------------------------------------------------------------------ */
+
+static void print_wrapped(const char *note, const char *prefix, FILE *out) {
+    size_t room = LINE_COLUMNS - strlen(prefix) - 4;
+    for (const char *mark = "  - "; *note != '\0'; mark = "    ") {
+        size_t len = strlen(note);
+        if (len > room) {
+            const char *space = memrchr(note, ' ', room + 1);
+            len = space != NULL && space > note ? (size_t)(space - note) : room;
+        }
+        fprintf(out, "%s%s%.*s\n", prefix, mark, (int)len, note);
+        note += len + (note[len] == ' ');
+    }
+}
+
+void sim_deployment_print_notes(const struct sim_deployment *deployment, const char *prefix,
+                                FILE *out) {
+    static const char *const headings[] = {"Not read:", "Assumed:", "Ignored:"};
+    for (size_t kind = 0; kind < SIM_NOTE_KINDS; kind++) {
+        for (size_t i = 0; i < json_array_size(deployment->notes[kind]); i++) {
+            if (i == 0) {
+                fprintf(out, "%s%s\n", prefix, headings[kind]);
+            }
+            print_wrapped(json_string_value(json_array_get(deployment->notes[kind], i)), prefix,
+                          out);
+        }
+    }
+}
+
+/* --- the version ------------------------------------------------------------------------------ */
+
+static bool has(const struct sim_deployment *deployment, const char *key) {
+    return sim_spring_find_below(deployment->config, key).source != NULL;
+}
+
+/* The oldest version that has the keys which the files use. */
+static uint32_t likely_minor(struct sim_deployment *deployment) {
+    char *storage = sim_deployment_value(deployment, "camunda.data.secondary-storage.type");
+    bool is_rdbms = storage != NULL && strcmp(storage, "rdbms") == 0;
+    free(storage);
+    if (is_rdbms || has(deployment, "camunda.data.primary-storage.backup")) {
+        return 9;
+    }
+    bool is_unified = deployment->is_unified || has(deployment, "camunda.cluster") ||
+                      has(deployment, "camunda.data") ||
+                      has(deployment, "zeebe.broker.exporters.camundaexporter");
+    return is_unified ? 8 : OLDEST_MINOR;
+}
+
+static uint32_t version_of(struct sim_deployment *deployment) {
+    uint32_t minor = deployment->minor != 0 ? deployment->minor : likely_minor(deployment);
+    uint32_t version = minor < OLDEST_MINOR ? 0 : minor - OLDEST_MINOR;
+    version = version > WG_ZEEBE_NEWEST ? WG_ZEEBE_NEWEST : version;
+    if (deployment->minor == 0) {
+        sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
+                            "version %s, as the files name none; --zeebe-version sets it",
+                            wg_zeebe_version_names[version]);
+    } else if (minor != version + OLDEST_MINOR) {
+        sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
+                            "version %s instead of 8.%u, which cannot be simulated",
+                            wg_zeebe_version_names[version], minor);
+    }
+    return version;
+}
+
+/* --- YAML ------------------------------------------------------------------------------------- */
+
+/* Keys are those of our own tables. `quotes`: strings are the user's, and not quantities. */
+static void put_mapping(json_t *mapping, int indent, bool quotes, FILE *out) {
+    const char *key;
+    json_t *value;
+    json_object_foreach(mapping, key, value) {
+        fprintf(out, "%*s%s:%s", indent, "", key, json_is_object(value) ? "\n" : " ");
+        if (json_is_object(value)) {
+            put_mapping(value, indent + 2, quotes, out);
+            continue;
+        }
+        if (!json_is_string(value)) {
+            json_dumpf(value, out, JSON_ENCODE_ANY);
+        } else if (quotes) {
+            sim_yaml_write_text(json_string_value(value), out);
+        } else {
+            fputs(json_string_value(value), out);
+        }
+        fputc('\n', out);
+    }
+}
+
+static void put_service_id(uint32_t service, FILE *out) {
+    fputs("search", out);
+    if (service > 0) {
+        fprintf(out, "-%u", service + 1);
+    }
+}
+
+static bool put_services(const struct sim_broker_exporters *exporters, FILE *out) {
+    for (uint32_t service = 0;; service++) {
+        const struct sim_broker_exporter *user = NULL;
+        const char *prefix = NULL;
+        for (size_t i = 0; i < exporters->count; i++) {
+            const struct sim_broker_exporter *one = &exporters->items[i];
+            if (one->type != NULL && one->service == service) {
+                user = one;
+                prefix = strcmp(one->type, "camunda") == 0 ? sim_entity_index_prefix(one->args)
+                                                           : prefix;
+            }
+        }
+        if (user == NULL) {
+            return service > 0;
+        }
+        fputs(service == 0 ? "\nservices:\n  - { id: " : "  - { id: ", out);
+        put_service_id(service, out);
+        fprintf(out, ", type: search, flavor: %s",
+                user->is_opensearch ? "opensearch" : "elasticsearch");
+        if (prefix != NULL) {
+            fputs(", indexPrefix: ", out);
+            sim_yaml_write_text(prefix, out);
+        }
+        fputs(" }\n", out);
+    }
+}
+
+/* --- exporters -------------------------------------------------------------------------------- */
+
+/* A valid name that is not yet a key of `taken`, and then is. */
+static void choose_id(const char *wanted, json_t *taken, char id[static ID_BYTES]) {
+    size_t len = (size_t)snprintf(id, ID_BYTES, "%.50s", wanted[0] == '\0' ? "exporter" : wanted);
+    for (size_t i = 0; i < len; i++) {
+        bool is_allowed = isalnum((unsigned char)id[i]) || (i > 0 && strchr("-.", id[i]) != NULL);
+        id[i] = (char)(is_allowed ? id[i] : '_');
+    }
+    for (unsigned number = 2; json_object_get(taken, id) != NULL; number++) {
+        snprintf(id + len, ID_BYTES - len, "-%u", number);
+    }
+    json_object_set_new(taken, id, json_true());
+}
+
+static void put_exporter(struct sim_deployment *deployment,
+                         const struct sim_broker_exporter *exporter, json_t *ids, FILE *out) {
+    char id[ID_BYTES], what[2 * ID_BYTES];
+    choose_id(exporter->id, ids, id);
+    fprintf(out, "%s  - id: \"%s\"\n    type: %s\n", json_object_size(ids) == 1 ? "\nexporters:\n" : "",
+            id, exporter->type != NULL ? exporter->type : "recorder");
+    if (exporter->type == NULL) {
+        bool is_rdbms = strcmp(exporter->class_name, SIM_RDBMS_CLASS) == 0;
+        sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
+                            "a recorder stands in for the exporter %s%s", id,
+                            is_rdbms ? ", as Camunda's RDBMS exporter is not simulated"
+                                     : ", without its arguments; `exportersFrom` runs its JAR");
+        return;
+    }
+    fputs("    sink: { service: ", out);
+    put_service_id(exporter->service, out);
+    fputs(json_object_size(exporter->args) > 0 ? " }\n    args:\n" : " }\n", out);
+    put_mapping(exporter->args, 6, true, out);
+    snprintf(what, sizeof what, "arguments of %s that are not simulated", id);
+    sim_deployment_note_names(deployment, SIM_NOTE_IGNORED, what, exporter->dropped);
+}
+
+static void put_exporters(struct sim_deployment *deployment,
+                          const struct sim_broker_exporters *exporters, json_t *ids, FILE *out) {
+    static const struct sim_broker_exporter rdbms = {.id = "rdbms", .class_name = SIM_RDBMS_CLASS};
+    if (put_services(exporters, out)) {
+        sim_deployment_note(deployment, SIM_NOTE_IGNORED,
+                            "the exporters' URLs and credentials: they write to simulated services");
+    }
+    for (size_t i = 0; i < exporters->count; i++) {
+        const struct sim_broker_exporter *exporter = &exporters->items[i];
+        if (exporter->class_name != NULL) {
+            put_exporter(deployment, exporter, ids, out);
+        } else {
+            sim_deployment_note(deployment, SIM_NOTE_IGNORED,
+                                "the exporter %.80s, which has no className", exporter->id);
+        }
+    }
+    if (exporters->implies_rdbms) {
+        put_exporter(deployment, &rdbms, ids, out);
+    }
+    if (json_object_size(ids) == 0) {
+        sim_deployment_note(deployment, SIM_NOTE_ASSUMED, "no exporters, as the files have none");
+    }
+}
+
+/* --- the whole file --------------------------------------------------------------------------- */
+
+static void put_workload(struct sim_deployment *deployment,
+                         const struct sim_scenario_wishes *wishes, FILE *out) {
+    const char *rate = wishes->rate != NULL ? wishes->rate : RATE;
+    const char *variables = wishes->variables != NULL ? wishes->variables : VARIABLES;
+    fprintf(out, "\nworkload:\n  - { process: one-task, rate: %s, variables: %s, until: 2m }\n",
+            rate, variables);
+    sim_deployment_note(deployment, SIM_NOTE_ASSUMED, "instances of a process with one task%s%s",
+                        wishes->rate != NULL ? "" : "; " RATE " of them (--rate)",
+                        wishes->variables != NULL ? "" : "; " VARIABLES " of variables (--variables)");
+}
+
+static char *summary_of(json_t *cluster, uint32_t version, json_t *ids) {
+    char *text;
+    size_t len;
+    FILE *out = sim_must(open_memstream(&text, &len));
+    fprintf(out, "version %s, brokers %s, partitions %s, replicationFactor %s, disk %s",
+            wg_zeebe_version_names[version], json_string_value(json_object_get(cluster, "brokers")),
+            json_string_value(json_object_get(cluster, "partitions")),
+            json_string_value(json_object_get(cluster, "replicationFactor")),
+            json_string_value(json_object_get(json_object_get(cluster, "disk"), "size")));
+    const char *id, *before = "; exporters: ";
+    json_t *value;
+    json_object_foreach(ids, id, value) {
+        fprintf(out, "%s%s", before, id);
+        before = ", ";
+    }
+    fclose(out);
+    return text;
+}
+
+static char *with_notes(const struct sim_deployment *deployment, const char *body) {
+    char *text;
+    size_t len;
+    FILE *out = sim_must(open_memstream(&text, &len));
+    fputs("# Written by `waggle init --from`.\n", out);
+    sim_deployment_print_notes(deployment, "# ", out);
+    fputs(body, out);
+    fclose(out);
+    return text;
+}
+
+static char *write_scenario(struct sim_deployment *deployment,
+                            const struct sim_scenario_wishes *wishes, uint32_t version,
+                            const struct sim_broker_exporters *exporters, char **ret_summary) {
+    json_t *cluster = sim_deployment_cluster(deployment);
+    if (cluster == NULL) {
+        return NULL;
+    }
+    json_t *ids = json_object();
+    char *body;
+    size_t len;
+    FILE *out = sim_must(open_memstream(&body, &len));
+    fprintf(out,
+            "apiVersion: " SIM_SCENARIO_API "\nname: \"%s\"\n\n"
+            "cluster:\n  preset: zeebe\n  costs: production\n  version: \"%s\"\n",
+            wishes->name, wg_zeebe_version_names[version]);
+    put_mapping(cluster, 2, false, out);
+    put_workload(deployment, wishes, out);
+    put_exporters(deployment, exporters, ids, out);
+    fclose(out);
+    char *text = with_notes(deployment, body);
+    *ret_summary = summary_of(cluster, version, ids);
+    free(body);
+    json_decref(ids);
+    json_decref(cluster);
+    return text;
+}
+
+/* Any YAML file would otherwise give a broker's defaults. */
+static bool is_about_brokers(const struct sim_deployment *deployment) {
+    static const char *const keys[] = {"zeebe.broker",     "camunda.cluster", "camunda.data",
+                                       "camunda.database", "camunda.system",  "camunda.security"};
+    for (size_t i = 0; i < deployment->config->count; i++) {
+        const struct sim_spring_source *source = &deployment->config->sources[i];
+        for (size_t k = 0; source->is_file && k < SIM_COUNT_OF(keys); k++) {
+            if (sim_spring_find_below_in(source, keys[k]).source != NULL) {
+                return true;
+            }
+        }
+    }
+    return deployment->form != SIM_APPLICATION;
+}
+
+char *sim_deployment_scenario(struct sim_deployment *deployment,
+                              const struct sim_scenario_wishes *wishes, char **ret_summary) {
+    struct sim_broker_exporters exporters;
+    char *text = NULL;
+    *ret_summary = NULL;
+    if (!is_about_brokers(deployment)) {
+        sim_deployment_fail(deployment, "no broker settings were found; expected Helm values, "
+                                        "Kubernetes manifests, a Compose file or an "
+                                        "application.yaml");
+        return NULL;
+    }
+    if (deployment->config->incomplete[0] != '\0') {
+        sim_deployment_note(deployment, SIM_NOTE_UNREAD, "%s", deployment->config->incomplete);
+    }
+    uint32_t version = version_of(deployment);
+    if (sim_broker_exporters_of(&exporters, deployment, version)) {
+        if (exporters.count + exporters.implies_rdbms > SIM_EXPORTERS_MAX) {
+            sim_deployment_fail(deployment, "more than %d exporters", SIM_EXPORTERS_MAX);
+        } else {
+            text = write_scenario(deployment, wishes, version, &exporters, ret_summary);
+        }
+    }
+    sim_broker_exporters_done(&exporters);
+    return text;
+}

@@ -168,11 +168,12 @@ static bool is_valid(const char *path, const char *text) {
 }
 
 static int write_from(struct arguments *arguments, const char *path) {
+    const char *version = arguments->version;
     struct sim_deployment_input input = {
         .files = arguments->files,
         .count = arguments->file_count,
         .environment = (const char *const *)environ,
-        .minor = arguments->version == NULL ? 0 : (uint32_t)strtoul(arguments->version + 2, NULL, 10)};
+        .minor = version == NULL ? 0 : (uint32_t)strtoul(version + strlen("8."), NULL, 10)};
     struct sim_deployment deployment;
     struct sim_scenario_wishes wishes = arguments->wishes;
     char name[NAME_BYTES], *summary = NULL;

@@ -91,7 +91,9 @@ static int rank_service(struct compose *compose, const char *name, json_t *servi
     bool has_image = sim_is_broker_image(image), has_variables = false;
     const char *key;
     free(image);
-    json_object_foreach(environment, key, value) { has_variables |= sim_is_broker_variable(key); }
+    json_object_foreach(environment, key, value) {
+        has_variables |= sim_is_broker_variable(key);
+    }
     bool is_named = strstr(name, "zeebe") != NULL || strcmp(name, "orchestration") == 0;
     if (sim_deployment_flag(sim_tree_text(environment, "ZEEBE_STANDALONE_GATEWAY")) == 1 ||
         (!has_image && !has_variables && (!is_named || sim_tree_at(service, "build") == NULL))) {
@@ -255,12 +257,14 @@ static void add_variables(struct compose *compose, json_t *broker) {
     size_t index;
     json_array_foreach(sim_tree_at(broker, "env_file"), index, entry) {
         add_env_file(compose,
-                     json_is_string(entry) ? json_string_value(entry) : sim_tree_text(entry, "path"),
+                     json_is_string(entry) ? json_string_value(entry)
+                                           : sim_tree_text(entry, "path"),
                      sim_deployment_flag(sim_tree_text(entry, "required")) != 0, variables);
     }
     json_object_foreach(sim_tree_at(broker, "environment"), name, entry) {
         char *text = sim_compose_interpolate(&compose->scope, json_string_value(entry));
-        const char *value = json_is_string(entry) ? text : sim_compose_variable(&compose->scope, name);
+        const char *value =
+            json_is_string(entry) ? text : sim_compose_variable(&compose->scope, name);
         json_object_del(variables, name);
         json_object_set_new(variables, name, json_string_nocheck(value));
         free(text);
@@ -273,11 +277,15 @@ static void add_broker(struct compose *compose, json_t *broker) {
     size_t index;
     json_object_clear(compose->scope.unset); /* those of other services do not matter */
     char *image = sim_compose_interpolate(&compose->scope, sim_tree_text(broker, "image"));
-    sim_container_take_version(container, sim_image_tag(image));
+    sim_container_take_image(container, image);
     free(image);
     add_variables(compose, broker);
-    json_array_foreach(sim_tree_at(broker, "volumes"), index, entry) { add_volume(compose, entry); }
-    json_array_foreach(sim_tree_at(broker, "configs"), index, entry) { add_config(compose, entry); }
+    json_array_foreach(sim_tree_at(broker, "volumes"), index, entry) {
+        add_volume(compose, entry);
+    }
+    json_array_foreach(sim_tree_at(broker, "configs"), index, entry) {
+        add_config(compose, entry);
+    }
     sim_container_load_files(container);
     sim_deployment_note_names(container->deployment, SIM_NOTE_UNREAD,
                               "variables that are set neither here nor in .env",

@@ -112,7 +112,8 @@ static json_t *value_of(const struct sim_compose_scope *scope, text_view value) 
     const char *end = quote != 0 ? memchr(value.ptr + 1, quote, value.len - 1)
                                  : memmem(value.ptr, value.len, " #", 2);
     if (end != NULL) {
-        value = quote != 0 ? text_between(value.ptr + 1, end) : trimmed(text_between(value.ptr, end));
+        value =
+            quote != 0 ? text_between(value.ptr + 1, end) : trimmed(text_between(value.ptr, end));
     }
     if (quote == '\'') {
         return json_stringn_nocheck(value.ptr, value.len);

@@ -35,12 +35,6 @@ static const char *image_name(const char *image) {
     return strrchr(image, '/') == NULL ? image : strrchr(image, '/') + 1;
 }
 
-const char *sim_image_tag(const char *image) {
-    const char *name = image == NULL ? "" : image_name(image);
-    const char *end = name + strcspn(name, ":@");
-    return *end == ':' ? end + 1 : NULL;
-}
-
 bool sim_is_broker_image(const char *image) {
     const char *start = image == NULL ? "" : image_name(image);
     text_view name = {start, strcspn(start, ":@")};
@@ -51,6 +45,15 @@ void sim_container_take_version(struct sim_container *container, const char *tag
     if (container->deployment->minor == 0 && tag != NULL && strncmp(tag, "8.", 2) == 0 &&
         isdigit((unsigned char)tag[2]) && strspn(tag + 2, "0123456789") <= 2) {
         container->deployment->minor = (uint32_t)strtoul(tag + 2, NULL, 10);
+    }
+}
+
+void sim_container_take_image(struct sim_container *container, const char *image) {
+    const char *start = image == NULL ? "" : image_name(image);
+    text_view name = {start, strcspn(start, ":@")};
+    sim_container_take_version(container, start[name.len] == ':' ? start + name.len + 1 : NULL);
+    if (text_is(name, "camunda")) {
+        container->deployment->likely_minor = 8;
     }
 }
 

@@ -25,8 +25,8 @@ void sim_container_add_env(struct sim_container *container, json_t *env, json_t 
 void sim_container_load_files(struct sim_container *container);
 /* Takes the version from a tag such as 8.6.3, unless it is known already. `tag` may be NULL. */
 void sim_container_take_version(struct sim_container *container, const char *tag);
-/* The tag of an image, or NULL. */
-const char *sim_image_tag(const char *image);
+/* The same for a whole image name. */
+void sim_container_take_image(struct sim_container *container, const char *image);
 /* Whether the image is named zeebe or camunda, in any registry. `image` may be NULL. */
 bool sim_is_broker_image(const char *image);
 /* Whether a variable of that name configures a broker. */

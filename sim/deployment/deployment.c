@@ -46,10 +46,10 @@ static bool has_property(json_t *mapping, const char *name) {
 
 static enum sim_deployment_form form_of_document(json_t *root) {
     static const char *const of_chart[] = {
-        "global",     "orchestration", "core",     "zeebeGateway",     "zeebe-gateway",
-        "operate",    "tasklist",      "optimize", "identity",         "identityKeycloak",
-        "connectors", "elasticsearch", "console",  "camunda-platform", "webModeler",
-        NULL};
+        "global",        "orchestration",    "core",       "zeebeGateway",
+        "zeebe-gateway", "operate",          "tasklist",   "optimize",
+        "identity",      "identityKeycloak", "connectors", "elasticsearch",
+        "console",       "camunda-platform", "webModeler", NULL};
     json_t *zeebe = sim_tree_at(root, "zeebe");
     if (has_property(root, "zeebe.broker") || has_property(zeebe, "broker") ||
         has_property(root, "spring")) {
@@ -61,7 +61,8 @@ static enum sim_deployment_form form_of_document(json_t *root) {
     if (json_is_object(sim_tree_at(root, "services"))) {
         return SIM_COMPOSE;
     }
-    bool has_settings = has_property(root, "camunda.data") || has_property(root, "camunda.cluster") ||
+    bool has_settings = has_property(root, "camunda.data") ||
+                        has_property(root, "camunda.cluster") ||
                         has_property(sim_tree_at(root, "camunda"), "data") ||
                         has_property(sim_tree_at(root, "camunda"), "cluster");
     bool is_chart = has_any(root, of_chart) || (zeebe != NULL && !has_property(root, "camunda") &&

@@ -31,15 +31,15 @@ enum sim_note_kind {
 struct sim_deployment {
     enum sim_deployment_form form;
     struct sim_spring_config *config;
-    uint32_t minor;    /* of version 8.x, by the image; 0 if the files do not say */
-    bool is_unified;   /* the values are those of a chart from 8.8 */
-    char *volume_size; /* as written; may be NULL */
-    uint32_t replicas; /* of the StatefulSet; 0 if unknown */
-    json_t *mounts;    /* path in the container -> path on this machine */
-    json_t *variables; /* of the container and of .env: name -> string */
-    json_t *used;      /* its keys are the properties that were looked at */
-    json_t *files;     /* list of the real files that were read */
-    json_t *notes[SIM_NOTE_KINDS];      /* lists of strings */
+    uint32_t minor;                /* of version 8.x, by the image; 0 if the files do not say */
+    uint32_t likely_minor;         /* by the chart's keys or the image's name; 0 before 8.8 */
+    char *volume_size;             /* as written; may be NULL */
+    uint32_t replicas;             /* of the StatefulSet; 0 if unknown */
+    json_t *mounts;                /* path in the container -> path on this machine */
+    json_t *variables;             /* of the container and of .env: name -> string */
+    json_t *used;                  /* its keys are the properties that were looked at */
+    json_t *files;                 /* list of the real files that were read */
+    json_t *notes[SIM_NOTE_KINDS]; /* lists of strings */
     char why[SIM_SPRING_MESSAGE_BYTES]; /* after a failure */
 };
 

@@ -174,7 +174,8 @@ static void add_camunda_exporter(struct chart *chart, const char *type) {
     set_text(chart, prefix, "className", SIM_CAMUNDA_CLASS);
     set_text(chart, prefix, "args.connect.type", type);
     set(chart, prefix, "args.index.prefix", sim_tree_at(chart->section, "index.prefix"));
-    set(chart, prefix, "args.index.numberOfReplicas", sim_tree_at(chart->section, "index.replicas"));
+    set(chart, prefix, "args.index.numberOfReplicas",
+        sim_tree_at(chart->section, "index.replicas"));
     set(chart, prefix, "args.history", json_object_size(history) > 0 ? history : NULL);
     json_decref(history);
 }
@@ -262,8 +263,8 @@ static void add_variables(struct chart *chart) {
     sim_container_add_env(container, env, NULL);
     json_decref(env);
     if (json_array_size(sim_tree_at(chart->section, "envFrom")) > 0) {
-        sim_deployment_note(container->deployment, SIM_NOTE_UNREAD,
-                            "the variables of %s.envFrom", chart->section_name);
+        sim_deployment_note(container->deployment, SIM_NOTE_UNREAD, "the variables of %s.envFrom",
+                            chart->section_name);
     }
 }
 
@@ -330,7 +331,10 @@ bool sim_read_helm_values(struct sim_container *container, json_t *documents) {
     add_source(container, SIM_CHART_DEFAULTS, chart.defaults);
     add_source(container, SIM_CHART_VALUES, chart.given);
     add_files(&chart);
-    container->deployment->is_unified = chart.is_unified;
+    if (chart.is_unified) {
+        bool is_later = sim_tree_at(chart.section, "data.secondaryStorage") != NULL;
+        container->deployment->likely_minor = is_later ? 9 : 8;
+    }
     note_unused(&chart);
     json_decref(chart.values);
     return true;

@@ -40,7 +40,8 @@ static void collect(struct manifests *manifests, json_t *objects) {
         } else if (sim_tree_is(object, "kind", "ConfigMap")) {
             json_object_set(manifests->config_maps, name_of(object), object);
         } else if (sim_tree_is(object, "kind", "StatefulSet") ||
-                   sim_tree_is(object, "kind", "Deployment") || sim_tree_is(object, "kind", "Pod")) {
+                   sim_tree_is(object, "kind", "Deployment") ||
+                   sim_tree_is(object, "kind", "Pod")) {
             char *key = cli_text("%s %s", kind, name_of(object));
             json_object_set(manifests->workloads, key, object);
             free(key);
@@ -77,8 +78,8 @@ static void find_workload(struct manifests *manifests) {
     size_t index;
     int best = 0;
     json_object_foreach(manifests->workloads, key, workload) {
-        json_t *pod =
-            sim_tree_at(workload, sim_tree_is(workload, "kind", "Pod") ? "spec" : "spec.template.spec");
+        json_t *pod = sim_tree_at(
+            workload, sim_tree_is(workload, "kind", "Pod") ? "spec" : "spec.template.spec");
         json_array_foreach(sim_tree_at(pod, "containers"), index, container) {
             int rank = rank_container(workload, container, index);
             if (rank > best) {
@@ -103,7 +104,8 @@ static int rank_config_map(json_t *map) {
     json_t *value;
     int rank = 0;
     json_object_foreach(sim_tree_at(map, "data"), key, value) {
-        const char *text = json_is_string(value) && sim_is_yaml_name(key) ? json_string_value(value) : "";
+        const char *text =
+            json_is_string(value) && sim_is_yaml_name(key) ? json_string_value(value) : "";
         if (strstr(text, " broker:") != NULL || strstr(text, "zeebe.broker") != NULL ||
             strstr(text, "partition-count") != NULL || strstr(text, "secondary-storage") != NULL ||
             strstr(text, "primary-storage") != NULL || strstr(text, "camunda.data") != NULL ||
@@ -134,7 +136,8 @@ static void add_files(struct manifests *manifests, json_t *map) {
     const char *key;
     json_t *value;
     json_object_foreach(sim_tree_at(map, "data"), key, value) {
-        if (json_is_string(value) && (sim_is_yaml_name(key) || strstr(key, ".properties") != NULL)) {
+        if (json_is_string(value) &&
+            (sim_is_yaml_name(key) || strstr(key, ".properties") != NULL)) {
             json_object_set(manifests->container->files, key, value);
         }
     }
@@ -159,7 +162,8 @@ static void add_volume(struct manifests *manifests, json_t *volume) {
     size_t index;
     add_files(manifests, map);
     json_array_foreach(sim_tree_at(manifests->broker, "volumeMounts"), index, mount) {
-        const char *key = sim_tree_text(mount, "subPath"), *path = sim_tree_text(mount, "mountPath");
+        const char *key = sim_tree_text(mount, "subPath"),
+                   *path = sim_tree_text(mount, "mountPath");
         const char *name = path == NULL ? NULL : strrchr(path, '/');
         json_t *text = key == NULL ? NULL : json_object_get(sim_tree_at(map, "data"), key);
         if (json_is_string(text) && name != NULL && sim_is_yaml_name(name) && volume_name != NULL &&
@@ -174,7 +178,8 @@ static void take_volume_size(struct manifests *manifests) {
     const char *size = NULL;
     json_t *claim;
     size_t index;
-    json_array_foreach(sim_tree_at(manifests->workload, "spec.volumeClaimTemplates"), index, claim) {
+    json_array_foreach(sim_tree_at(manifests->workload, "spec.volumeClaimTemplates"), index,
+                       claim) {
         if (index == 0 || sim_tree_is(claim, "metadata.name", "data")) {
             size = sim_tree_text(claim, "spec.resources.requests.storage");
         }
@@ -188,7 +193,7 @@ static void add_workload(struct manifests *manifests) {
     uint64_t count;
     json_t *entry;
     size_t index;
-    sim_container_take_version(container, sim_image_tag(sim_tree_text(manifests->broker, "image")));
+    sim_container_take_image(container, sim_tree_text(manifests->broker, "image"));
     sim_container_take_version(container, label(manifests->workload, "app.kubernetes.io/version"));
     if (replicas != NULL && cli_parse_u64(replicas, UINT32_MAX, &count)) {
         container->deployment->replicas = (uint32_t)count;

@@ -26,12 +26,17 @@ static bool is_used(const struct sim_spring_source *source, const char *name, js
     return is_below_any(source, name, of_exporters);
 }
 
-/* In sections that could change disk use or throughput each key is listed; otherwise the section. */
+/* Sections that could change disk use or throughput are listed key by key, others as a whole. */
 static void add_name(const struct sim_spring_source *source, const char *name, json_t *names) {
-    static const char *const detailed[] = {
-        "zeebe.broker.cluster",      "zeebe.broker.data",      "zeebe.broker.flow-control",
-        "zeebe.broker.experimental", "zeebe.broker.exporting", "camunda.cluster",
-        "camunda.data",              "camunda.processing",     NULL};
+    static const char *const detailed[] = {"zeebe.broker.cluster",
+                                           "zeebe.broker.data",
+                                           "zeebe.broker.flow-control",
+                                           "zeebe.broker.experimental",
+                                           "zeebe.broker.exporting",
+                                           "camunda.cluster",
+                                           "camunda.data",
+                                           "camunda.processing",
+                                           NULL};
     const char *rest = sim_spring_below(source, name, "zeebe.broker");
     rest = rest != NULL ? rest : sim_spring_below(source, name, "camunda");
     if (rest == NULL || *rest == '\0') {
@@ -44,7 +49,9 @@ static void add_name(const struct sim_spring_source *source, const char *name, j
         len = strcspn(name, "[");
     }
     snprintf(shown, sizeof shown, "%.*s%s", (int)(len < 100 ? len : 100), name,
-             name[len] == '\0' || name[len] == '[' ? "" : source->is_environment ? "_*" : ".*");
+             name[len] == '\0' || name[len] == '[' ? ""
+             : source->is_environment              ? "_*"
+                                                   : ".*");
     json_object_set_new_nocheck(names, shown, json_true());
 }
 

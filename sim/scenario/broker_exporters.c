@@ -49,11 +49,13 @@ static bool has_class(json_t *bound, const char *class_name) {
 /* To be freed; NULL if there is none. */
 static char *storage_type(struct sim_deployment *deployment, json_t *bound) {
     char *type = sim_deployment_value(deployment, STORAGE "type");
-    if (type != NULL || (deployment->minor < 8 && !deployment->is_unified)) {
+    uint32_t minor = deployment->minor != 0 ? deployment->minor : deployment->likely_minor;
+    if (type != NULL || minor < 8) {
         return type;
     }
     type = sim_deployment_value(deployment, "camunda.database.type");
-    if (type == NULL && !has_class(bound, SIM_RDBMS_CLASS) && !has_class(bound, SIM_CAMUNDA_CLASS)) {
+    if (type == NULL && !has_class(bound, SIM_RDBMS_CLASS) &&
+        !has_class(bound, SIM_CAMUNDA_CLASS)) {
         sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
                             "Elasticsearch as secondary storage, the default from 8.8");
         return sim_must_copy("elasticsearch");
@@ -101,7 +103,8 @@ static void add_storage_exporter(struct sim_deployment *deployment, json_t *boun
     char *automatic = sim_deployment_value(deployment, STORAGE "autoconfigure-camunda-exporter");
     bool is_off = sim_deployment_flag(automatic) == 0;
     free(automatic);
-    if (is_off || (sim_spring_get(bound, CAMUNDA_ID) == NULL && has_class(bound, SIM_CAMUNDA_CLASS))) {
+    if (is_off ||
+        (sim_spring_get(bound, CAMUNDA_ID) == NULL && has_class(bound, SIM_CAMUNDA_CLASS))) {
         return;
     }
     if (sim_spring_get(bound, CAMUNDA_ID) == NULL) {
@@ -176,7 +179,8 @@ static void add_exporter(struct sim_broker_exporters *exporters, struct sim_depl
             sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
                                 "the exporter %.80s, which has no className, is Camunda's", id);
         }
-        if (exporter.class_name != NULL && strcmp(exporter.class_name, classes[i].class_name) == 0) {
+        if (exporter.class_name != NULL &&
+            strcmp(exporter.class_name, classes[i].class_name) == 0) {
             exporter.type = classes[i].type;
         }
     }
@@ -211,7 +215,9 @@ bool sim_broker_exporters_of(struct sim_broker_exporters *exporters,
     exporters->items = sim_must_zeros(json_object_size(bound) * sizeof *exporters->items);
     const char *id;
     json_t *configured;
-    json_object_foreach(bound, id, configured) { add_exporter(exporters, deployment, id, version); }
+    json_object_foreach(bound, id, configured) {
+        add_exporter(exporters, deployment, id, version);
+    }
     return true;
 }
 

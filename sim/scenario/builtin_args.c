@@ -120,8 +120,8 @@ static bool convert(struct conversion *conversion, const struct sim_field *field
 static void convert_section(struct conversion *conversion, const struct sim_table *table,
                             json_t *configured, json_t *args, const char *path) {
     /* The simulated service takes their place. */
-    static const char *const of_connection[] = {"url",      "urls", "authentication", "username",
-                                                "password", "type", NULL};
+    static const char *const of_connection[] = {
+        "url", "urls", "authentication", "username", "password", "type", NULL};
     const char *key;
     json_t *value;
     json_object_foreach(configured, key, value) {

@@ -58,10 +58,11 @@ static uint32_t likely_minor(struct sim_deployment *deployment) {
     char *storage = sim_deployment_value(deployment, "camunda.data.secondary-storage.type");
     bool is_rdbms = storage != NULL && strcmp(storage, "rdbms") == 0;
     free(storage);
-    if (is_rdbms || has(deployment, "camunda.data.primary-storage.backup")) {
+    if (is_rdbms || deployment->likely_minor == 9 ||
+        has(deployment, "camunda.data.primary-storage.backup")) {
         return 9;
     }
-    bool is_unified = deployment->is_unified || has(deployment, "camunda.cluster") ||
+    bool is_unified = deployment->likely_minor == 8 || has(deployment, "camunda.cluster") ||
                       has(deployment, "camunda.data") ||
                       has(deployment, "zeebe.broker.exporters.camundaexporter");
     return is_unified ? 8 : OLDEST_MINOR;
@@ -121,8 +122,8 @@ static bool put_services(const struct sim_broker_exporters *exporters, FILE *out
             const struct sim_broker_exporter *one = &exporters->items[i];
             if (one->type != NULL && one->service == service) {
                 user = one;
-                prefix = strcmp(one->type, "camunda") == 0 ? sim_entity_index_prefix(one->args)
-                                                           : prefix;
+                prefix =
+                    strcmp(one->type, "camunda") == 0 ? sim_entity_index_prefix(one->args) : prefix;
             }
         }
         if (user == NULL) {
@@ -159,8 +160,9 @@ static void put_exporter(struct sim_deployment *deployment,
                          const struct sim_broker_exporter *exporter, json_t *ids, FILE *out) {
     char id[ID_BYTES], what[2 * ID_BYTES];
     choose_id(exporter->id, ids, id);
-    fprintf(out, "%s  - id: \"%s\"\n    type: %s\n", json_object_size(ids) == 1 ? "\nexporters:\n" : "",
-            id, exporter->type != NULL ? exporter->type : "recorder");
+    fprintf(out, "%s  - id: \"%s\"\n    type: %s\n",
+            json_object_size(ids) == 1 ? "\nexporters:\n" : "", id,
+            exporter->type != NULL ? exporter->type : "recorder");
     if (exporter->type == NULL) {
         bool is_rdbms = strcmp(exporter->class_name, SIM_RDBMS_CLASS) == 0;
         sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
@@ -182,7 +184,7 @@ static void put_exporters(struct sim_deployment *deployment,
     static const struct sim_broker_exporter rdbms = {.id = "rdbms", .class_name = SIM_RDBMS_CLASS};
     if (put_services(exporters, out)) {
         sim_deployment_note(deployment, SIM_NOTE_IGNORED,
-                            "the exporters' URLs and credentials: they write to simulated services");
+                            "the exporters' URLs and credentials; their services are simulated");
     }
     for (size_t i = 0; i < exporters->count; i++) {
         const struct sim_broker_exporter *exporter = &exporters->items[i];
@@ -211,7 +213,8 @@ static void put_workload(struct sim_deployment *deployment,
             rate, variables);
     sim_deployment_note(deployment, SIM_NOTE_ASSUMED, "instances of a process with one task%s%s",
                         wishes->rate != NULL ? "" : "; " RATE " of them (--rate)",
-                        wishes->variables != NULL ? "" : "; " VARIABLES " of variables (--variables)");
+                        wishes->variables != NULL ? ""
+                                                  : "; " VARIABLES " of variables (--variables)");
 }
 
 static char *summary_of(json_t *cluster, uint32_t version, json_t *ids) {

@@ -40,12 +40,15 @@ static struct sim_diagnostic *warn(struct source *source, uint32_t code, const c
 /* The broker may have exporters that the run will not have. */
 static void warn_of_omissions(struct source *source) {
     const struct sim_spring_config *config = source->deployment.config;
-    const json_t *unread = source->deployment.notes[SIM_NOTE_UNREAD];
     if (config->incomplete[0] != '\0') {
         warn(source, SIM_WG_PARTLY_READ, "", config->incomplete);
     }
-    for (size_t i = 0; i < json_array_size(unread); i++) {
-        warn(source, SIM_WG_PARTLY_READ, "not read: ", json_string_value(json_array_get(unread, i)));
+    for (size_t kind = SIM_NOTE_UNREAD; kind <= SIM_NOTE_ASSUMED; kind++) {
+        const json_t *notes = source->deployment.notes[kind];
+        for (size_t i = 0; i < json_array_size(notes); i++) {
+            warn(source, SIM_WG_PARTLY_READ, kind == SIM_NOTE_UNREAD ? "not read: " : "assumed: ",
+                 json_string_value(json_array_get(notes, i)));
+        }
     }
     if (source->exporters.implies_rdbms) {
         warn(source, SIM_WG_PARTLY_READ, "",
@@ -112,9 +115,10 @@ static bool read_exporters(struct source *source, const struct sim_diagnostics *
                                        file->source_len};
     struct sim_deployment_input input = {
         .files = &only, .count = 1, .environment = (const char *const *)environ};
-    if (!sim_deployment_read(&source->deployment, &input) ||
-        !sim_broker_exporters_of(&source->exporters, &source->deployment,
-                                 sim_first_version(loader))) {
+    bool is_read = sim_deployment_read(&source->deployment, &input);
+    json_array_clear(source->deployment.notes[SIM_NOTE_ASSUMED]); /* keep those about exporters */
+    if (!is_read || !sim_broker_exporters_of(&source->exporters, &source->deployment,
+                                             sim_first_version(loader))) {
         sim_load_error(loader, source->node, SIM_WG_SYNTAX, "%s", source->deployment.why);
         return false;
     }
@@ -159,8 +163,8 @@ static json_t *broker_path(const char *file, const char *path) {
     char *folder = sim_must_copy(file);
     *strrchr(folder, '/') = '\0';
     const char *name = strrchr(folder, '/');
-    json_t *found = sim_path_beside(name != NULL && strcmp(name, "/config") == 0 ? folder : file,
-                                    path);
+    json_t *found =
+        sim_path_beside(name != NULL && strcmp(name, "/config") == 0 ? folder : file, path);
     free(folder);
     return found;
 }
@@ -326,7 +330,8 @@ static void make_built_in(struct source *source, struct sim_exporter_options *ex
 static void complete(struct source *source, struct sim_exporter_options *exporter,
                      const struct sim_broker_exporter *from) {
     if (!exporter->from_file) {
-        if (from->type != NULL && exporter->type != NULL && strcmp(exporter->type, from->type) == 0) {
+        if (from->type != NULL && exporter->type != NULL &&
+            strcmp(exporter->type, from->type) == 0) {
             add_built_in_args(source, exporter, from);
         }
         return;

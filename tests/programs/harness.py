@@ -2,6 +2,7 @@
 
 import json
 import os
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -55,6 +56,16 @@ def scenario(*exporters, folder=None, **keys):
     head = {"apiVersion": "waggle/v1alpha1", "name": "test", "workload": workload}
     path.write_text(json.dumps({**head, "exporters": exporters, **keys}, indent=1))
     return path
+
+
+def stand_in_for_java():
+    home = new_folder()
+    (home / "release").write_text('JAVA_VERSION="24.0.1"\n')
+    (home / "bin").mkdir()
+    probe = shlex.join([sys.executable, "-IS", str(HERE / "probe.py"), "skips"])
+    (home / "bin" / "java").write_text(f"#!/bin/sh\nexec {probe}\n")
+    (home / "bin" / "java").chmod(0o755)
+    return {"WAGGLE_JAVA_HOME": str(home), "WAGGLE_JAVA_HOST": str(home / "release")}
 
 
 class Run:

@@ -3,10 +3,18 @@
 A program stands in for Java here."""
 
 import json
-import shlex
-import sys
 
-from harness import HERE, ONE_BROKER, WAGGLE, Run, case, execute, main, new_folder, scenario
+from harness import (
+    ONE_BROKER,
+    WAGGLE,
+    Run,
+    case,
+    execute,
+    main,
+    new_folder,
+    scenario,
+    stand_in_for_java,
+)
 
 BROKER = """zeebe.broker.exporters:
   mine: { className: A, jarPath: a.jar, args: { password: "${SECRET}", maxSize: 1 } }
@@ -57,16 +65,6 @@ def mistakes_in_a_brokers_file_are_named():
     refused(with_broker(BROKER + "  a/b: {}", SEARCH), "`a/b` is not a valid name")
     many = "".join(f"  n{i}: {{ className: A, jarPath: a.jar }}\n" for i in range(14))
     refused(with_broker(BROKER + many, SEARCH), "more than 16 exporters")
-
-
-def stand_in_for_java():
-    home = new_folder()
-    (home / "release").write_text('JAVA_VERSION="24.0.1"\n')
-    (home / "bin").mkdir()
-    probe = shlex.join([sys.executable, "-IS", str(HERE / "probe.py"), "skips"])
-    (home / "bin" / "java").write_text(f"#!/bin/sh\nexec {probe}\n")
-    (home / "bin" / "java").chmod(0o755)
-    return {"WAGGLE_JAVA_HOME": str(home), "WAGGLE_JAVA_HOST": str(home / "release")}
 
 
 @case

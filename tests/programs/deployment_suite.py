@@ -1,0 +1,394 @@
+#!/usr/bin/env python3
+"""`waggle init --from` and `exportersFrom` with Helm values, manifests and Compose files."""
+
+import json
+import random
+import resource
+import select
+import socket
+import sys
+from unittest import SkipTest
+
+import yaml
+from harness import (
+    HERE,
+    WAGGLE,
+    Run,
+    case,
+    cases,
+    execute,
+    main,
+    must,
+    new_folder,
+    scenario,
+    stand_in_for_java,
+)
+
+FILES = HERE / "deployments"
+OPERATORS = cases.DATA / "operators"
+SEARCH = "io.camunda.zeebe.exporter.ElasticsearchExporter"
+BRIEF = {"verify": "brief", "workload": [{"process": "one-task", "rate": "5/s", "until": "2s"}]}
+
+
+def written(text, name="input.yaml", folder=None):
+    path = (folder or new_folder()) / name
+    path.parent.mkdir(exist_ok=True)
+    path.write_text(text if isinstance(text, str) else json.dumps(text, indent=1))
+    return path
+
+
+def attempt(*words, **options):
+    path = new_folder() / "made.yaml"
+    flags = [word if isinstance(word, str) else f"--from={word}" for word in words]
+    return path, execute(WAGGLE, "init", *flags, path, **options)
+
+
+class Made:
+    """The scenario that `init` writes. Paths among `words` are files for --from."""
+
+    def __init__(self, *words, **options):
+        self.path, done = attempt(*words, **options)
+        assert done.returncode == 0, done.stderr
+        self.said = " ".join(done.stdout.split())
+        assert "sesame" not in self.said + done.stderr + self.path.read_text()
+        assert ".invalid" not in self.path.read_text()
+        self.keys = yaml.safe_load(self.path.read_text())
+        self.cluster = self.keys["cluster"]
+        assert self.cluster["costs"] == "production"
+        self.shape = [self.cluster[key] for key in ("brokers", "partitions", "replicationFactor")]
+        self.types = {one["id"]: one["type"] for one in self.keys.get("exporters", [])}
+        self.args = {one["id"]: one.get("args", {}) for one in self.keys.get("exporters", [])}
+
+    def says(self, *phrases):
+        assert all(phrase in self.said for phrase in phrases), self.said
+        return self
+
+    def runs(self):
+        must(WAGGLE, "check", self.path)
+        Run(written({**self.keys, **BRIEF})).passes()
+        return self
+
+
+def refused(*words, told):
+    path, done = attempt(*words)
+    assert done.returncode == 2 and told in done.stderr, done.stderr
+    assert "sesame" not in done.stderr and not list(path.parent.iterdir())
+
+
+@case
+def values_of_an_old_chart_get_its_defaults_and_its_exporter():
+    made = Made(FILES / "values-8.6.yaml").runs()
+    assert (made.cluster["version"], made.shape) == ("8.6", [4, 2, 3])
+    free = {"processing": "3GiB", "replication": "2GiB"}
+    assert made.cluster["disk"] == {"size": "48GiB", "freeSpace": free}
+    retention = {"enabled": True, "minimumAge": "7d"}
+    assert made.args == {"elasticsearch": {"index": {"prefix": "shop"}, "retention": retention}}
+    made.says("the chart's defaults: replicationFactor 3", "zeebe.resources, operate")
+    assert "replicationFactor 3" in made.path.read_text()
+
+
+@case
+def values_of_a_new_chart_give_both_exporters():
+    made = Made(FILES / "values-8.10.yaml").runs()
+    assert (made.cluster["version"], made.shape) == ("8.10", [3, 2, 3])
+    assert made.types == {"opensearch": "elasticsearch", "camundaexporter": "camunda"}
+    assert made.keys["services"] == [
+        {"id": "search", "type": "search", "flavor": "opensearch", "indexPrefix": "eu"}
+    ]
+    assert made.cluster["snapshotPeriod"] == "10m"
+    throttling = {"enabled": True, "minimumLimit": 100, "resolution": "30s"}
+    write = {"enabled": True, "limit": 4000, "throttling": throttling}
+    assert made.cluster["flowControl"] == {"write": write}
+    history = {"rolloverBatchSize": 50, "retention": {"enabled": True, "minimumAge": "90d"}}
+    assert made.args["camundaexporter"] == {
+        "index": {"prefix": "eu", "numberOfReplicas": 2},
+        "history": history,
+        "bulk": {"size": 250},
+    }
+    made.says(
+        "disk.size 1024GiB instead of",
+        "history.rolloverInterval",
+        "ZEEBE_BROKER_CLUSTER_PARTITIONSCOUNT, because camunda.cluster.partition-count overrides",
+        "AUTHENTICATION_PASSWORD, which comes from `valueFrom`",
+    )
+
+
+@case
+def later_values_override_earlier_ones_as_in_helm():
+    variable = "ZEEBE_BROKER_EXPORTERS_ELASTICSEARCH_ARGS_BULK_"
+    first = written({"zeebe": {"env": [{"name": variable + "SIZE", "value": "5"}]}})
+    env = [{"name": variable + "DELAY", "value": "9"}]
+    last = written({"zeebe": {"clusterSize": None, "retention": {"enabled": False}, "env": env}})
+    made = Made(FILES / "values-8.6.yaml", first, written(""), last)
+    assert made.shape == [3, 2, 3] and made.cluster["disk"]["size"] == "48GiB"
+    assert made.args["elasticsearch"] == {"index": {"prefix": "shop"}, "bulk": {"delay": 9}}
+
+
+@case
+def configuration_replaces_the_charts_file():
+    text = """camunda.cluster.size: {{ .Values.orchestration.clusterSize | quote }}
+{{- include "more" . }}
+camunda.data.secondary-storage.type: none
+zeebe.broker.cluster.partitionsCount: 8
+"""
+    extra = {"a.yaml": "camunda.data.snapshot-period: 2m", "log4j2.xml": "<a/>"}
+    section = {"clusterSize": "5", "configuration": text, "extraConfiguration": extra}
+    made = Made(written({"orchestration": section})).says("template actions", "reads a.yaml")
+    assert (made.shape, made.types, made.cluster["snapshotPeriod"]) == ([5, 8, 3], {}, "2m")
+
+
+@case
+def manifests_are_followed_from_the_stateful_set():
+    made = Made("--from=-", input=(FILES / "manifests.yaml").read_text()).runs()
+    assert (made.cluster["version"], made.shape) == ("8.7", [3, 2, 3])
+    free = {"processing": "4GiB", "replication": "1GiB"}
+    assert made.cluster["disk"] == {"size": "16GiB", "freeSpace": free}
+    assert (made.cluster["snapshotPeriod"], made.cluster["logSegmentSize"]) == ("15m", "64MiB")
+    assert made.args["east"] == {"bulk": {"size": 300, "delay": 2}}
+    assert [one["sink"]["service"] for one in made.keys["exporters"]] == ["search", "search-2"]
+    made.says("Secret, Deployment zeebe-gateway")
+
+
+@case
+def a_compose_file_brings_its_anchors_and_configs():
+    made = Made(FILES / "compose.yaml").runs()
+    assert (made.cluster["version"], made.shape) == ("8.8", [2, 2, 2])
+    assert made.types == {"CamundaExporter": "camunda", "kafka": "recorder"}
+    assert made.args["CamundaExporter"] == {"bulk": {"size": 20, "delay": "3s"}}
+    made.says("services other than first", "createSchema", "stands in for the exporter kafka")
+
+
+@case
+def compose_reads_the_files_beside_it():
+    folder = new_folder()
+    broker = {"image": "camunda/zeebe:${RELEASE}", "env_file": "broker.env"}
+    broker["volumes"] = ["data:/data", "./settings/:/usr/local/zeebe/config/:ro", "./b.yml:/b.yml"]
+    path = written({"services": {"zeebe": broker}}, folder=folder)
+    written("\ufeff# a comment\r\nexport RELEASE='8.5.9'\r\nN=4 # four\r\n", ".env", folder)
+    written(
+        'ZEEBE_BROKER_CLUSTER_CLUSTERSIZE="${N}"\nSPRING_PROFILES_ACTIVE=broker,big',
+        "broker.env",
+        folder,
+    )
+    written("zeebe.broker.cluster.partitionsCount: 12", "settings/application-big.yaml", folder)
+    factor = ["ZEEBE_BROKER_CLUSTER_REPLICATIONFACTOR"]
+    override = written({"services": {"zeebe": {"environment": factor}}})
+    made = Made(path, override, variables={factor[0]: "2"})
+    assert made.shape == [4, 12, 2]
+    made.says("version 8.6 instead of 8.5", "./b.yml, which was not found")
+    assert Made(path, variables={"N": "6"}).shape == [6, 12, 1]
+
+
+def random_word(rng, depth=0):
+    name = rng.choice(["SET", "EMPTY", "UNSET"])
+    forms = ["x", "y.", f"${name}.", f"${{{name}}}"]
+    if depth < 3:
+        inner = random_word(rng, depth + 1)
+        forms += [f"${{{name}{sign}{inner}}}" for sign in ("-", ":-", "+", ":+")]
+    return "".join(rng.choices(forms, k=rng.randint(1, 2)))
+
+
+@case
+def random_interpolation_agrees_with_the_shell():
+    rng, variables = random.Random(1), {"SET": "set", "EMPTY": ""}
+    for _ in range(5):
+        words, environment = [f"p{random_word(rng)}" for _ in range(16)], {}
+        for i, word in enumerate(words):
+            environment[f"ZEEBE_BROKER_EXPORTERS_E{i}_CLASSNAME"] = SEARCH
+            environment[f"ZEEBE_BROKER_EXPORTERS_E{i}_ARGS_RETENTION_POLICYNAME"] = word
+        path = written({"services": {"a": {"image": "zeebe", "environment": environment}}})
+        found = Made(path, variables=variables).args.values()
+        expected = must("sh", "-c", "echo " + " ".join(words), variables=variables).split()
+        assert [args["retention"]["policyName"] for args in found] == expected
+
+
+def forms_of(settings, rng):
+    """One broker's settings in every form."""
+    names = {key: key.upper().replace(".", "_").replace("-", "") for key in settings}
+    variables = {names[key]: str(value) for key, value in settings.items()}
+    env = [{"name": name, "value": value} for name, value in variables.items()]
+    rng.shuffle(env)
+    text = yaml.safe_dump(settings)
+    yield settings
+    yield {"zeebe": {"env": env}}
+    yield {"zeebe": {"configuration": text}}
+    yield {"kind": "HelmRelease", "spec": {"values": {"zeebe": {"env": env}}}}
+    yield {"kind": "ConfigMap", "data": {"application.yaml": text}}
+    yield {"kind": "List", "items": [{"kind": "ConfigMap", "data": variables}]}
+    yield {"kind": "Pod", "spec": {"containers": [{"image": "zeebe", "env": env}]}}
+    lines = [f"{one['name']}={one['value']}" for one in env]
+    for environment in (variables, lines):
+        yield {"services": {"a": {"image": "camunda/zeebe", "environment": environment}}}
+
+
+@case
+def random_clusters_are_the_same_in_every_form_and_encoding():
+    rng = random.Random(2)
+    for _ in range(8):
+        brokers, minutes, bulk = rng.randint(1, 9), rng.randint(1, 59), rng.randint(1, 5000)
+        shape = [brokers, rng.randint(1, 12), rng.randint(1, min(brokers, 5))]
+        old = ["cluster.clusterSize", "cluster.partitionsCount", "cluster.replicationFactor"]
+        new = ["cluster.size", "cluster.partition-count", "cluster.replication-factor"]
+        keys = [rng.choice([f"zeebe.broker.{a}", f"camunda.{b}"]) for a, b in zip(old, new)]
+        settings = {key: rng.choice([n, str(n)]) for key, n in zip(keys, shape)}
+        period = rng.choice([f"{minutes}m", f"PT{minutes}M", f"{minutes * 60}s", minutes * 60000])
+        settings["zeebe.broker.data.snapshot-period"] = period
+        settings["zeebe.broker.exporters.elasticsearch.class-name"] = SEARCH
+        settings["zeebe.broker.exporters.elasticsearch.args.bulk.size"] = bulk
+        for form in forms_of(settings, rng):
+            path = new_folder() / "input.yaml"
+            encoding = rng.choice(["utf-8", "utf-8-sig", "utf-16"])
+            text = rng.choice([yaml.safe_dump, json.dumps])(form)
+            path.write_bytes(text.replace("\n", rng.choice(["\n", "\r\n"])).encode(encoding))
+            made = Made(path)
+            assert (made.shape, made.cluster["snapshotPeriod"]) == (shape, f"{minutes}m"), form
+            assert made.args == {"elasticsearch": {"bulk": {"size": bulk}}}, form
+
+
+@case
+def damaged_files_give_a_valid_scenario_or_none():
+    rng, made = random.Random(3), []
+    words = ["0", "-1", "999999", "1Mi", "PT1S", "$X", "[]", "{}", "null", "é", '""']
+    for source in sorted(FILES.iterdir()) * 30:
+        lines = source.read_text().split("\n")
+        for at in rng.sample(range(len(lines)), 2):
+            lines[at] = rng.choice(["", f"{lines[at].partition(':')[0]}: {rng.choice(words)}"])
+        path, done = attempt(written("\n".join(lines)))
+        assert done.returncode == (0 if path.exists() else 2), done.stderr
+        assert "would be invalid" not in done.stderr and "sesame" not in done.stdout + done.stderr
+        if path.exists():
+            made.append(path.read_text().replace('name: "made"', f"name: n{len(made)}"))
+    assert len(made) > 40
+    must(WAGGLE, "check", *map(written, made))
+
+
+@case
+def settings_that_cannot_be_simulated_are_adjusted_with_a_note():
+    section = {"clusterSize": "1", "pvcSize": "1Gi", "data": {"snapshotPeriod": "10s"}}
+    section |= {"partitionCount": "$COUNT", "exporters": {"rdbms": {"enabled": True}}}
+    made = Made(written({"orchestration": section}), "--rate=86400/d", "--variables=2KB").runs()
+    made.says("replicationFactor 1 instead of 3", "1m instead of 10s", "128MiB instead of 2GiB")
+    made.says("partition-count, which is empty or depends on a variable")
+    assert made.types == {"rdbms": "recorder"} and made.keys["workload"][0]["rate"] == "86400/d"
+
+
+@case
+def mistakes_are_named_and_nothing_is_written():
+    values = FILES / "values-8.6.yaml"
+    refused(new_folder() / "nowhere.yaml", told="nowhere.yaml: No such file")
+    refused(written("a: 1\n\tb: 2"), told="input.yaml, line 2")
+    refused(written("zeebe:\n  clusterSize: {{ .n }}"), told="render it first")
+    refused(written({"zeebe": {"configuration": "a: 1\n\tb: 2"}}), told="application.yaml:2")
+    refused(written("title: notes"), told="no broker settings")
+    refused(written("services: { db: { image: postgres } }"), told="no service")
+    refused(written("kind: Service"), told="neither a StatefulSet")
+    refused(written("zeebe: { enabled: false }"), told="deploy no brokers")
+    refused(written("zeebe: { clusterSize: sesame }"), told="clusterSize in the Helm values")
+    refused(written("zeebe: { pvcSize: sesame }"), told="pvcSize: expected a size")
+    refused(values, FILES / "compose.yaml", told="cannot be combined")
+    refused(values, "--rate=99999999/s", told="workload[0].rate")
+    refused("--rate=5/s", told="need --from")
+
+
+@case
+def no_file_is_overwritten_or_left_in_part():
+    values = written((FILES / "values-8.6.yaml").read_text())
+    link = values.with_name("link.yaml")
+    link.symlink_to("nowhere.yaml")
+    for path in (values, link):
+        done = execute(WAGGLE, "init", "--from", values, path)
+        assert done.returncode == 2 and "already exists" in done.stderr
+    assert values.read_text() == (FILES / "values-8.6.yaml").read_text() and not link.exists()
+    path, done = attempt(
+        values, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (100, 100))
+    )
+    assert "cannot write" in done.stderr and not list(path.parent.iterdir())
+
+
+def flushed(run, exporter):
+    counters = run.result["counters"]
+    return [counters[f"metric.{exporter}.{name}"] for name in ("flushes", "flushedItems")]
+
+
+@case
+def built_in_exporters_never_reach_the_address_in_the_file():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+        args = {"url": url, "bulk": {"size": "1"}, "authentication": {"password": "sesame"}}
+        storage = {"type": "elasticsearch", "elasticsearch": {"url": url, "index-prefix": "eu"}}
+        exporters = {"es": {"class-name": SEARCH, "args": args}}
+        path = written({"camunda.data": {"exporters": exporters, "secondary-storage": storage}})
+        assert url not in Made(path).runs().path.read_text()
+        path = scenario(exportersFrom=str(path), **BRIEF)
+        for _ in ("as written", "as the run directory has it"):
+            run = Run(path).passes()
+            flushes, items = flushed(run, "es")
+            assert flushes == items > 0 and flushed(run, "camundaexporter")[1] > 0
+            for file in (one for one in run.out.rglob("*") if one.is_file()):
+                assert b"sesame" not in file.read_bytes() and url.encode() not in file.read_bytes()
+            path = next(run.out.rglob("*.yaml"))
+        assert not select.select([listener], [], [], 0)[0]
+
+
+@case
+def an_entry_adds_to_a_built_in_exporter():
+    keys = {"exportersFrom": str(FILES / "manifests.yaml"), **BRIEF}
+    for entry in ({}, {"type": "elasticsearch"}):
+        run = Run(scenario({"id": "east", "args": {"bulk": {"Size": 2}}, **entry}, **keys)).passes()
+        flushes, items = flushed(run, "east")
+        assert items / 2 <= flushes < items
+        copy = yaml.safe_load(next(run.out.rglob("*.yaml")).read_text())
+        assert copy["exporters"][0]["args"] == {"bulk": {"size": 2, "delay": 2}}
+        assert len(copy["services"]) == 2
+        assert "cluster settings are not taken" in run.errors and "partitions: 2" in run.errors
+    done = execute(WAGGLE, "check", scenario({"id": "east", "environment": {"A": "b"}}, **keys))
+    assert done.returncode == 2 and "becomes the built-in `elasticsearch`" in done.stderr
+
+
+@case
+def a_jar_is_found_through_its_mount_and_keeps_its_arguments():
+    folder = new_folder()
+    text = (FILES / "compose.yaml").read_text()
+    written(
+        text.replace("  configs: [", "  volumes: [./lib:/exporters]\n  configs: ["),
+        "compose.yaml",
+        folder,
+    )
+    written("", "lib/kafka.jar", folder)
+    path = scenario(folder=folder, exportersFrom="compose.yaml", **BRIEF)
+    run = Run(path, variables=stand_in_for_java()).passes()
+    configured = json.loads(run.stored("configure")[0])
+    assert configured["jarPath"] == str(folder / "lib/kafka.jar")
+    assert configured["args"] == {"login": "user zeebe with sesame-compose"}
+    assert "warning" in run.errors and "index.shouldWaitForImporters" in run.errors
+    ours = [one for one in run.out.rglob("*") if one.is_file() and one.parent.name != "storage"]
+    assert not [one for one in ours if b"sesame" in one.read_bytes()]
+
+
+@case
+def the_operators_examples_give_their_results():
+    if not OPERATORS.exists():
+        raise SkipTest(cases.missing_data("operators"))
+    config = OPERATORS / "config"
+    made = Made(config / "values.yaml").runs()
+    assert made.shape == [6, 6, 3] and made.cluster["disk"]["size"] == "64GiB"
+    assert made.args["elasticsearch"]["bulk"] == {"size": 500}
+    made = Made(config / "docker-compose.yaml").runs()
+    assert (made.shape, made.args) == ([1, 2, 1], {"search": {"bulk": {"size": 1}}})
+    Run(scenario(exportersFrom=str(config / "application-8.9.yaml"), **BRIEF)).passes()
+    flushes, items = flushed(Run(config / "from-8.6.yaml").passes(), "elasticsearch")
+    assert flushes == items > 4000
+    must(WAGGLE, "check", OPERATORS / "scenarios" / "units.yaml")
+    for name, expected in (
+        ("restore-fixed-partitioning", ["data/3"]),
+        ("restore-mixed-keys", ["volume/3"]),
+        ("application-8.9", ["data/1", "data/2"]),
+    ):
+        folder = new_folder()
+        must(sys.executable, config / "make-store", WAGGLE, "store", 3, cwd=folder)
+        must(WAGGLE, "restore", "--backupId=7", "--config", config / f"{name}.yaml", cwd=folder)
+        found = sorted(folder.glob("*/*/partitions/*"))
+        assert [f"{one.parts[-4]}/{one.name}" for one in found] == expected
+
+
+main()

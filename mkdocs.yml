@@ -59,6 +59,7 @@ nav:
       - reference/services.md
       - reference/search.md
   - "Reference: Zeebe":
+      - reference/deployments.md
       - reference/backups.md
       - reference/audit.md
       - reference/formats.md

@@ -229,8 +229,10 @@ def random_clusters_are_the_same_in_every_form_and_encoding():
         shape = [brokers, rng.randint(1, 12), rng.randint(1, min(brokers, 5))]
         old = ["cluster.clusterSize", "cluster.partitionsCount", "cluster.replicationFactor"]
         new = ["cluster.size", "cluster.partition-count", "cluster.replication-factor"]
-        keys = [rng.choice([f"zeebe.broker.{a}", f"camunda.{b}"]) for a, b in zip(old, new)]
-        settings = {key: rng.choice([n, str(n)]) for key, n in zip(keys, shape)}
+        keys = [
+            rng.choice([f"zeebe.broker.{a}", f"camunda.{b}"]) for a, b in zip(old, new, strict=True)
+        ]
+        settings = {key: rng.choice([n, str(n)]) for key, n in zip(keys, shape, strict=True)}
         period = rng.choice([f"{minutes}m", f"PT{minutes}M", f"{minutes * 60}s", minutes * 60000])
         settings["zeebe.broker.data.snapshot-period"] = period
         settings["zeebe.broker.exporters.elasticsearch.class-name"] = SEARCH

@@ -33,6 +33,7 @@ struct sim_pages {
 static struct {
     TAILQ_HEAD(residents, resident) by_use; /* the most recent comes last */
     size_t count, bytes;
+    uint64_t loads;
 } cache = {.by_use = TAILQ_HEAD_INITIALIZER(cache.by_use)};
 
 static struct page *page_at(const struct sim_pages *pages, uint64_t number) {
@@ -82,6 +83,7 @@ __attribute__((noinline)) static void load(struct sim_pages *pages, uint64_t num
     if (resident->size > 0) {
         reserve(resident, resident->size);
         sim_scratch_get(page->block, resident->bytes);
+        cache.loads++;
     }
 }
 
@@ -159,4 +161,10 @@ void sim_pages_drop_from(struct sim_pages *pages, uint64_t number) {
         drop(judge_deque_at(&pages->table, pages->table.count - 1));
         judge_deque_pop_back(&pages->table, 1);
     }
+}
+
+uint64_t sim_pages_take_load_count(void) {
+    uint64_t loads = cache.loads;
+    cache.loads = 0;
+    return loads;
 }

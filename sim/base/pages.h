@@ -28,4 +28,7 @@ void *sim_pages_resize(struct sim_pages *pages, uint64_t number, uint32_t size);
 void sim_pages_drop_before(struct sim_pages *pages, uint64_t number);
 void sim_pages_drop_from(struct sim_pages *pages, uint64_t number);
 
+/* How many pages were read back from scratch storage since the last call. */
+uint64_t sim_pages_take_load_count(void);
+
 #endif

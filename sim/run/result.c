@@ -2,6 +2,7 @@
  * scenario's expectations. */
 #include "sim/run/result.h"
 
+#include "sim/base/pages.h"
 #include "sim/base/scratch.h"
 #include "sim/exporter_host/plugin_metrics.h"
 #include "sim/exporter_host/refusals.h"
@@ -46,17 +47,29 @@ static void fill_reason(const struct sim_reason *reason, struct wg_result_violat
     v->count = reason->count;
 }
 
-/* An exporter is not blamed for what follows from a limit of a simulated service. */
+static bool is_lack_of_progress(const struct sim_violation *violation) {
+    return strcmp(violation->invariant, "liveness") == 0 ||
+           (violation->reason.id != NULL && strcmp(violation->reason.id, "missing-at-end") == 0);
+}
+
+/* An exporter is not blamed for what follows from a limit of a simulated service. A full disk
+ * excuses that it stands still, but not that it acknowledges rejected records. */
 static void excuse(const struct sim_cluster *c, const struct sim_violation *from,
                    struct wg_result_violation *v) {
-    const char *what = c->services == NULL || from->exporter < 0
-                           ? ""
-                           : sim_services_not_simulated(c->services, (uint32_t)from->exporter);
-    if (from->blame != SIM_BLAME_PLUGIN || what[0] == '\0') {
+    if (from->blame != SIM_BLAME_PLUGIN || c->services == NULL || from->exporter < 0) {
         return;
     }
+    const char *what = sim_services_not_simulated(c->services, (uint32_t)from->exporter);
     struct text message = {0};
-    text_format(&message, "%s" SIM_NOT_SIMULATED_NOTE "%s", v->message, what);
+    if (what[0] != '\0') {
+        text_format(&message, "%s" SIM_NOT_SIMULATED_NOTE "%s", v->message, what);
+    } else if (sim_services_found_full(c->services, (uint32_t)from->exporter) &&
+               is_lack_of_progress(from)) {
+        text_format(&message, "%s; its service is full: raise `diskSize`, or use retention",
+                    v->message);
+    } else {
+        return;
+    }
     free(v->message);
     free(v->blame);
     v->message = text_terminate(&message);
@@ -355,6 +368,10 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
     add_counter(r, "memory.", "peakBytes", sim_pool_stats(c->pool).peak_bytes);
     if (sim_scratch_usage().peak_bytes > 0) {
         add_counter(r, "memory.", "scratchBytes", sim_scratch_usage().peak_bytes);
+    }
+    uint64_t loads = sim_pages_take_load_count();
+    if (loads > 0) {
+        add_counter(r, "memory.", "pagesLoaded", loads);
     }
 }
 

@@ -74,6 +74,10 @@ static const struct sim_field service_rows[] = {
      "search: the product to emulate.", "elasticsearch"},
     {"indexPrefix", sim_read_text, SERVICE(index_prefix), 0, 0, false, NULL,
      "search: the prefix under which web applications look for their indices."},
+    {"diskSize", sim_read_size, SERVICE(disk_bytes), 0, 1024 * 1024 * GIB, false, NULL,
+     "search: writes are rejected with 429 once all versions of the documents take this much; "
+     "0B means no limit.",
+     "0B"},
     {"unique", sim_read_word, SERVICE(row_key), 0, 0, false, &row_keys,
      "table: whether the unique key is partition and position, or the record's key.", "position"},
     {"onConflict", sim_read_word, SERVICE(ignores_conflicts), 0, 0, false, &conflicts,
@@ -103,7 +107,7 @@ static const struct {
                 {"onConflict", SIM_SERVICE_TABLE},   {"maxMessageSize", SIM_SERVICE_TOPIC},
                 {"capacity", SIM_SERVICE_RING},      {"readBatch", SIM_SERVICE_RING},
                 {"readEvery", SIM_SERVICE_RING},     {"silence", SIM_SERVICE_RECEIVER},
-                {"canary", SIM_SERVICE_RECEIVER}};
+                {"canary", SIM_SERVICE_RECEIVER},    {"diskSize", SIM_SERVICE_SEARCH}};
 
 bool sim_service_has_key(uint32_t kind, const char *key) {
     for (size_t i = 0; i < SIM_COUNT_OF(own_keys); i++) {

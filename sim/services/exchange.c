@@ -278,6 +278,7 @@ static void ask_service(struct sim_exchange *x, struct sim_service_answer *answe
         x->service->type->serve(x->service->self, &request, answer);
     }
     text_free(&decoded);
+    sim_writer_of(x->service->all, x->caller.exporter, 1)->found_full = answer->is_full;
     if (answer->not_simulated[0] != '\0') {
         sim_service_note_not_simulated(x->service, x->caller.exporter, answer->not_simulated);
     }

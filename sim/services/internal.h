@@ -41,6 +41,7 @@ struct sim_writer {
     wg_time throttle; /* by which its next oversized request is delayed */
     char refusal[SIM_REASON_MAX + 32];
     char not_simulated[SIM_REASON_MAX]; /* on partition 1, for the exporter as a whole */
+    bool found_full;                    /* likewise */
 };
 
 struct sim_services {

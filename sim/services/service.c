@@ -345,6 +345,10 @@ const char *sim_services_not_simulated(const struct sim_services *services, uint
     return sim_writer_of(services, exporter, 1)->not_simulated;
 }
 
+bool sim_services_found_full(const struct sim_services *services, uint32_t exporter) {
+    return sim_writer_of(services, exporter, 1)->found_full;
+}
+
 void sim_service_violate(struct sim_service *service, const char *invariant,
                          struct sim_reason reason, enum sim_blame blame, wg_partition_id partition,
                          int32_t exporter, const char *format, ...) {

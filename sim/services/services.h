@@ -143,6 +143,8 @@ bool sim_services_throttle(const struct sim_services *services, wg_partition_id 
 /* The last request of that exporter that was rejected only because something in it is not
  * simulated, as a phrase; "" = none. What goes wrong afterwards is not the exporter's fault. */
 const char *sim_services_not_simulated(const struct sim_services *services, uint32_t exporter);
+/* Whether the last request of that exporter found the disk of its service full. */
+bool sim_services_found_full(const struct sim_services *services, uint32_t exporter);
 
 struct sim_figure {
     const char *name;

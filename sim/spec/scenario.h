@@ -159,6 +159,7 @@ struct sim_service_options {
     wg_time refresh;             /* search: until a write is seen by searches */
     uint32_t is_opensearch;      /* search */
     char *index_prefix;          /* search: under which web applications look, or NULL */
+    uint64_t disk_bytes;         /* search: 0 = unlimited */
     uint32_t row_key;            /* table: enum sim_row_key */
     uint32_t ignores_conflicts;  /* table: a row whose key it has is dropped, not refused */
     uint64_t max_message_bytes;  /* topic */

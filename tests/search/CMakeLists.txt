@@ -3,6 +3,7 @@ wg_library(search_small_world
            DEPS sim_search_engine sim_judges wg_codec wg_exporter_elasticsearch wg_exporter_camunda)
 wg_test(search_texts SOURCES test_texts.c DEPS wg_exporter_common)
 wg_test(search_engine SOURCES test_engine.c DEPS search_small_world)
+wg_test(search_paging SOURCES test_paging.c DEPS search_small_world)
 wg_test(search_exporters SOURCES test_exporters.c DEPS search_small_world)
 wg_test(search_value_types SOURCES every_value_type.c ../lib/test_env.c DEPS search_small_world)
 
@@ -13,6 +14,9 @@ endif()
 add_test(NAME search_suite COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/search_suite.py
                                    $<TARGET_FILE:waggle> ${PROJECT_SOURCE_DIR} ${cases})
 set_tests_properties(search_suite PROPERTIES TIMEOUT 600 LABELS integration)
+add_test(NAME paged_history COMMAND Python3::Interpreter
+                                    ${CMAKE_CURRENT_SOURCE_DIR}/paged_history_suite.py $<TARGET_FILE:waggle>)
+set_tests_properties(paged_history PROPERTIES TIMEOUT 600 LABELS integration)
 if(MICROHTTPD_FOUND AND NOT WG_SANITIZE)
   add_test(NAME search_clients COMMAND Python3::Interpreter
                                        ${PROJECT_SOURCE_DIR}/tests/programs/search_clients_suite.py $<TARGET_FILE:waggle>)

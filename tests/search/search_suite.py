@@ -176,6 +176,15 @@ class Search(unittest.TestCase):
             counters["service.es.comparedWithLog"], counters["service.es.instances"] + 1
         )
 
+    def test_a_full_disk_is_not_blamed_on_the_exporter(self):
+        for kind in ("elasticsearch", "camunda"):
+            services = [{"id": "es", "type": "search", "diskSize": "100KiB"}]
+            found = run(scenario(kind, services=services))["violations"]
+            self.assertEqual({one["blame"] for one in found}, {"configuration"}, kind)
+            self.assertIn("the disk of the search engine is full", found[0]["message"])
+        services[0]["diskSize"] = "100MiB"
+        self.clean(scenario("elasticsearch", services=services))
+
     def test_open_is_tried_again(self):
         counters = self.clean(shipped("search-engine-not-ready"))
         self.assertGreater(counters["metric.webapps.failedOpens"], 1)

@@ -215,6 +215,13 @@ class Services(Case):
         run = self.play(poster(habit="careless"), after("http.sent", "service.error", nth=3))
         self.violates(run, "ack-soundness", "plugin", "not durable in its sink")
 
+    def test_a_full_service_excuses_waiting_but_not_a_loss(self):
+        full = {"type": "search", "diskSize": "1B"}
+        run = self.play(poster(url="/jobs/_doc/1", habit="careless"), service=full)
+        self.violates(run, "ack-soundness", "plugin", "not durable in its sink")
+        run = self.play(poster(url="/jobs/_doc/1"), service=full)
+        self.violates(run, "liveness", "configuration", "raise `diskSize`")
+
     def test_a_bad_request_is_a_breach(self):
         self.violates(self.play(poster(url="/a b")), "plugin-contract", "plugin", "URL with spaces")
 

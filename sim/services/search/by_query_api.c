@@ -3,7 +3,6 @@
 #include "sim/services/search/query.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 struct tally {
     size_t created, changed, conflicts;
@@ -16,11 +15,11 @@ static void work_on(struct search_call *call, struct search_write write,
     write.id = hit->id;
     write.routing = hit->routing;
     if (write.action == SEARCH_DELETE) {
-        snprintf(seq_no, sizeof seq_no, "%lld", (long long)hit->version->seq_no);
+        snprintf(seq_no, sizeof seq_no, "%lld", (long long)search_seq_no(&hit->version));
         write.index = text_all(&hit->index->name);
         write.if_seq_no = text_of(seq_no);
     } else {
-        write.copy_of = hit->version;
+        write.copy_of = hit;
     }
     if (search_write(call, &write)) {
         tally->created += write.status == 201;
@@ -43,22 +42,26 @@ static void work_on(struct search_call *call, struct search_write write,
 static bool work_on_all(struct search_call *call, text_view indices, text_view query,
                         struct search_write write) {
     struct text *out = &call->engine->out;
-    struct search_hits hits = {.items = NULL};
+    struct search_hits hits = {.places = {.count = 0}};
+    struct search_hit hit = {.index = NULL};
     struct tally tally = {.created = 0};
     bool proceeds = text_is(scan_get(call->body, "conflicts"), "\"proceed\"") ||
                     text_is(search_parameter(call, "conflicts"), "proceed");
     bool found = search_find(call, indices, query, &hits), deletes = write.action == SEARCH_DELETE;
     text_add(out, "{\"took\":1,\"timed_out\":false,\"failures\":[");
-    for (size_t i = 0; found && i < hits.count; i++) {
-        work_on(call, write, &hits.items[i], proceeds, &tally);
+    size_t count = search_hit_count(&hits);
+    for (uint32_t i = 0; found && i < count; i++) {
+        search_hit_load(&hits, i, &hit);
+        work_on(call, write, &hit, proceeds, &tally);
     }
     text_format(out,
                 "],\"total\":%zu,\"created\":%zu,\"updated\":%zu,\"deleted\":%zu,\"version_"
                 "conflicts\":%zu,\"batches\":%d,\"noops\":0,\"retries\":{\"bulk\":0,\"search\":0},"
                 "\"throttled_millis\":0,\"requests_per_second\":-1.0,\"throttled_until_millis\":0}",
-                hits.count, tally.created, deletes ? 0 : tally.changed, deletes ? tally.changed : 0,
-                tally.conflicts, hits.count > 0);
-    free(hits.items);
+                count, tally.created, deletes ? 0 : tally.changed, deletes ? tally.changed : 0,
+                tally.conflicts, count > 0);
+    text_free(&hit.buffer);
+    sim_paged_free(&hits.places);
     return found;
 }
 

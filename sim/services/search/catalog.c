@@ -257,8 +257,9 @@ void search_delete_index(struct search_engine *engine, struct search_index *inde
     *place = index->next;
     engine->last_written = NULL;
     engine->has_lost = engine->has_lost || how == SIM_HOLD_FORGOTTEN;
-    for (size_t i = 0; i < index->count; i++) {
-        search_tell_change(engine, index->documents[i].newest, NULL, how);
+    for (uint32_t i = 0; index->has_records && i < search_index_count(index); i++) {
+        struct search_version newest = search_index_newest(index, i);
+        search_tell_change(engine, &newest, NULL, how);
     }
     if (engine->copied_at != WG_TIME_NEVER && index->created_at <= engine->copied_at) {
         index->next = engine->deleted;

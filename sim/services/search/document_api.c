@@ -136,17 +136,17 @@ static void put_address(struct text *out, text_view index, text_view id) {
     text_add(out, "\"");
 }
 
-static void put_version(struct text *out, const struct search_version *version) {
+static void put_version(struct text *out, int64_t number, int64_t seq_no) {
     text_add(out, ",\"_version\":");
-    text_int(out, version->number);
+    text_int(out, number);
     text_add(out, ",\"_seq_no\":");
-    text_int(out, version->seq_no);
+    text_int(out, seq_no);
     text_add(out, ",\"_primary_term\":1");
 }
 
 static void put_success(struct text *out, const struct search_write *write) {
     put_address(out, text_all(&write->target->name), write->id);
-    put_version(out, write->written);
+    put_version(out, write->written_version, write->written_seq_no);
     text_add(out, ",\"result\":\"");
     text_add(out, write->result);
     text_add(out, "\",\"_shards\":{\"total\":1,\"successful\":1,\"failed\":0}");
@@ -252,8 +252,9 @@ bool search_serve_write(struct search_call *call) {
 
 struct lookup {
     text_view indices, id, routing;
-    const struct search_index *index; /* where it was found */
-    const struct search_version *version;
+    const struct search_index *index; /* where it was found, or NULL */
+    struct search_version version;
+    text_view source; /* valid until the next lookup */
 };
 
 /* Unlike a search, it sees what has not been refreshed. False = refused. */
@@ -262,14 +263,15 @@ static bool look_up(struct search_call *call, struct lookup *lookup) {
         if (!search_index_is_meant(index, lookup->indices)) {
             continue;
         }
-        const struct search_document *document =
-            search_index_find(index, lookup->id, lookup->routing);
         if (!search_check_routing(call, index, lookup->routing)) {
             return false;
         }
-        if (document != NULL && search_alive(document->newest) != NULL) {
+        struct search_id_key key = search_id_key_of(lookup->id, lookup->routing, index->shards);
+        lookup->version = search_index_newest(index, search_id_find(&index->documents, &key));
+        if (search_is_alive(&lookup->version)) {
             lookup->index = index;
-            lookup->version = document->newest;
+            lookup->source =
+                search_index_source(index, &lookup->version, &call->engine->old_source);
             return true;
         }
     }
@@ -277,17 +279,17 @@ static bool look_up(struct search_call *call, struct lookup *lookup) {
 }
 
 static void put_lookup(struct text *out, const struct lookup *lookup) {
-    if (lookup->version == NULL) {
+    if (lookup->index == NULL) {
         put_address(out, lookup->indices, lookup->id);
         text_add(out, ",\"found\":false}");
         return;
     }
     put_address(out, text_all(&lookup->index->name), lookup->id);
-    put_version(out, lookup->version);
+    put_version(out, lookup->version.number, search_seq_no(&lookup->version));
     if (lookup->routing.len > 0) {
         text_format(out, ",\"_routing\":\"%.*s\"", TEXT_ARG(lookup->routing));
     }
-    text_format(out, ",\"found\":true,\"_source\":%.*s}", TEXT_ARG(lookup->version->source));
+    text_format(out, ",\"found\":true,\"_source\":%.*s}", TEXT_ARG(lookup->source));
 }
 
 static struct lookup lookup_of(const struct search_call *call) {
@@ -299,7 +301,7 @@ static struct lookup lookup_of(const struct search_call *call) {
 bool search_serve_get(struct search_call *call) {
     struct lookup lookup = lookup_of(call);
     bool good = look_up(call, &lookup);
-    call->status = lookup.version == NULL ? 404 : 200;
+    call->status = lookup.index == NULL ? 404 : 200;
     put_lookup(&call->engine->out, &lookup);
     return good;
 }
@@ -309,11 +311,11 @@ bool search_serve_source(struct search_call *call) {
     if (!look_up(call, &lookup)) {
         return false;
     }
-    if (lookup.version == NULL) {
+    if (lookup.index == NULL) {
         return search_refuse(&call->refusal, 404, "resource_not_found_exception",
                              "there is no document [%.*s]", TEXT_ARG(lookup.id));
     }
-    text_put(&call->engine->out, lookup.version->source);
+    text_put(&call->engine->out, lookup.source);
     return true;
 }
 

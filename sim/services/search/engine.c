@@ -4,9 +4,6 @@
 
 #include <stdlib.h>
 
-/* All is kept in memory, so there has to be an end: indices turn read-only, as on a full disk. */
-#define DISK_BYTES (UINT64_C(2) << 30)
-
 void search_engine_init(struct search_engine *engine, struct sim_service *service,
                         const struct sim_service_options *options) {
     const struct sim_scenario *scenario = sim_service_scenario(service);
@@ -18,6 +15,7 @@ void search_engine_init(struct search_engine *engine, struct sim_service *servic
     size_t streams = (size_t)engine->exporters * engine->partitions;
     engine->streams = sim_must_zeros((streams + 1) * sizeof *engine->streams);
     for (size_t i = 0; i < streams; i++) {
+        engine->streams[i].stored_at.elem = sizeof(wg_time);
         const char *type = scenario->exporters[i / engine->partitions].type;
         engine->streams[i].names_positions = type != NULL && strcmp(type, "camunda") == 0;
     }
@@ -46,7 +44,7 @@ void search_engine_done(struct search_engine *engine) {
         drop_newest_entry(engine);
     }
     for (size_t i = 0; i < (size_t)engine->exporters * engine->partitions; i++) {
-        free(engine->streams[i].stored_at);
+        sim_paged_free(&engine->streams[i].stored_at);
     }
     free(engine->streams);
     free(engine->items);
@@ -54,6 +52,7 @@ void search_engine_done(struct search_engine *engine) {
     text_free(&engine->merged);
     text_free(&engine->path);
     text_free(&engine->body);
+    text_free(&engine->old_source);
     text_free(&engine->scratch);
 }
 
@@ -85,7 +84,7 @@ void search_engine_advance(struct search_engine *engine) {
     for (struct search_index *index = engine->indices, *next = NULL; index != NULL; index = next) {
         next = index->next;
         if (!is_of_age(engine, index)) {
-            bytes += index->bytes;
+            bytes += search_index_bytes(index);
             continue;
         }
         if (engine->expires != NULL) {
@@ -94,23 +93,24 @@ void search_engine_advance(struct search_engine *engine) {
         search_delete_index(engine, index, SIM_HOLD_EXPIRED);
         engine->expired_indices++;
     }
-    engine->is_full = bytes >= DISK_BYTES;
+    engine->is_full = engine->options->disk_bytes > 0 && bytes >= engine->options->disk_bytes;
 }
 
 static void undo_writes(struct search_engine *engine, wg_time after) {
     for (struct search_index *index = engine->indices; index != NULL; index = index->next) {
-        for (size_t i = 0; i < index->count; i++) {
-            const struct search_version *newest = index->documents[i].newest, *kept = newest;
-            while (kept != NULL && kept->at > after) {
-                kept = kept->older;
+        bool is_affected = search_index_version(index, index->versions.count).at > after;
+        for (uint32_t i = 0; is_affected && i < search_index_count(index); i++) {
+            struct search_version newest = search_index_newest(index, i), kept = newest;
+            while (kept.serial != 0 && kept.at > after) {
+                kept = search_index_version(index, kept.older);
             }
-            if (kept != newest) {
-                search_tell_change(engine, newest, kept, SIM_HOLD_FORGOTTEN);
-                index->documents[i].newest = kept;
+            if (kept.serial != newest.serial) {
+                search_tell_change(engine, &newest, &kept, SIM_HOLD_FORGOTTEN);
+                search_index_revert(index, i, kept.serial);
                 engine->has_lost = true;
             }
         }
-        index->refreshed = index->writes;
+        index->refreshed = index->versions.count;
     }
     search_forget_positions(engine, after);
 }
@@ -124,8 +124,9 @@ static void bring_back_deleted(struct search_engine *engine) {
         engine->deleted = index->next;
         index->next = *place;
         *place = index;
-        for (size_t i = 0; i < index->count; i++) {
-            search_tell_change(engine, NULL, index->documents[i].newest, SIM_HOLD_FORGOTTEN);
+        for (uint32_t i = 0; i < search_index_count(index); i++) {
+            struct search_version newest = search_index_newest(index, i);
+            search_tell_change(engine, NULL, &newest, SIM_HOLD_FORGOTTEN);
         }
     }
 }
@@ -165,7 +166,7 @@ static bool lose_templates(struct search_engine *engine) {
 
 static bool lose_oldest_index(struct search_engine *engine) {
     for (struct search_index *index = engine->indices; index != NULL; index = index->next) {
-        if (index->count > 0) {
+        if (search_index_count(index) > 0) {
             search_delete_index(engine, index, SIM_HOLD_FORGOTTEN);
             return true;
         }

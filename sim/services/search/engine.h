@@ -20,8 +20,7 @@ struct search_entry {
 /* Of one exporter and partition: the records that have no document of their own. */
 struct search_stream {
     bool names_positions; /* so "position" in its documents does not make them records */
-    wg_time *stored_at;   /* by position; WG_TIME_NEVER = not stored */
-    size_t count, capacity;
+    struct sim_paged_deque stored_at; /* wg_time by position; WG_TIME_NEVER = not stored */
 };
 
 struct search_engine {
@@ -40,6 +39,7 @@ struct search_engine {
     struct search_write *items; /* of a bulk */
     size_t item_capacity;
     struct text out, merged, path, scratch, body;
+    struct text old_source; /* of the document that is being written or read */
     /* Hears of an index before retention deletes it; may be NULL. */
     void (*expires)(void *ctx, const struct search_index *index);
     void *ctx;
@@ -116,14 +116,15 @@ void search_put_source(struct text *out, text_view source, text_view fields);
 
 /* --- holdings.c: what the judges are told --- */
 /* Fills in which record a document with those marks is. */
-void search_identify(const struct search_call *call, const text_view *marks,
+void search_identify(const struct search_call *call, const text_view *marks, text_view source,
                      struct search_version *version);
 /* A document changes; either may be NULL. `gone`: what is told of a record that leaves it. */
 void search_tell_change(struct search_engine *engine, const struct search_version *before,
                         const struct search_version *after, enum sim_holding gone);
-/* For the content check: `after` is about to replace `before`, which may be NULL. */
-void search_show_document(struct search_engine *engine, const struct search_version *before,
-                          const struct search_version *after);
+/* For the content check: `after`, with that source, is about to replace `before`. */
+void search_show_document(struct search_engine *engine, const struct search_index *index,
+                          const struct search_version *before, const struct search_version *after,
+                          text_view source);
 /* The request has succeeded as a whole. */
 void search_tell_positions(const struct search_call *call);
 void search_forget_positions(struct search_engine *engine, wg_time after);
@@ -136,10 +137,10 @@ enum search_action { SEARCH_INDEX, SEARCH_CREATE, SEARCH_UPDATE, SEARCH_DELETE }
 struct search_write {
     enum search_action action;
     text_view index, id, routing, version, version_type, if_seq_no, body;
-    const struct search_version *copy_of; /* it is that record, or none as that is none */
+    const struct search_hit *copy_of; /* it is that record, or none as that is none */
     /* What has come of it. */
     struct search_index *target;
-    const struct search_version *written;
+    int64_t written_version, written_seq_no;
     const char *result;
     uint32_t status;
     bool is_outdated; /* refused because the index has this document or a newer one */

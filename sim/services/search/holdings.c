@@ -3,8 +3,8 @@
 #include "sim/services/search/engine.h"
 #include "waggle/base/hash.h"
 
-/* No run gets so far; what a request names beyond it is told, but never forgotten. */
-#define FARTHEST_POSITION (INT64_C(1) << 27)
+/* No exporter skips so many records; a position that far ahead is told, but never forgotten. */
+#define FARTHEST_STEP (INT64_C(1) << 27)
 
 static struct search_stream *stream_of(const struct search_call *call) {
     const struct search_engine *engine = call->engine;
@@ -27,7 +27,7 @@ static uint64_t content_hash(text_view source) {
     return wg_hash_bytes(at, left, wg_hash_mix(even, odd)) | 1;
 }
 
-void search_identify(const struct search_call *call, const text_view *marks,
+void search_identify(const struct search_call *call, const text_view *marks, text_view source,
                      struct search_version *version) {
     const struct search_stream *stream = stream_of(call);
     text_view type = marks[SEARCH_MARK_VALUE_TYPE];
@@ -43,7 +43,7 @@ void search_identify(const struct search_call *call, const text_view *marks,
         return;
     }
     version->record = (struct sim_held_record){call->request->exporter, (wg_partition_id)partition,
-                                               position, content_hash(version->source)};
+                                               position, content_hash(source)};
     version->sequence = scan_int_or(marks[SEARCH_MARK_SEQUENCE], 0);
     version->period = call->request->period;
     /* An exporter that was enabled anew has lost its counters, by no fault of its own. */
@@ -54,17 +54,19 @@ void search_identify(const struct search_call *call, const text_view *marks,
     version->value_type = (uint32_t)wg_hash_bytes(type.ptr, type.len, 0);
 }
 
-void search_show_document(struct search_engine *engine, const struct search_version *before,
-                          const struct search_version *after) {
+void search_show_document(struct search_engine *engine, const struct search_index *index,
+                          const struct search_version *before, const struct search_version *after,
+                          text_view source) {
     if (after->record.position == 0) {
         return;
     }
-    bool changes = before != NULL && before->record.position == after->record.position &&
+    bool changes = before->record.position == after->record.position &&
                    before->record.partition == after->record.partition &&
                    before->record.hash != after->record.hash && before->record.hash != 0 &&
                    after->record.hash != 0;
-    sim_service_show_document(engine->service, &after->record, after->source,
-                              changes ? before->source : TEXT_NONE);
+    sim_service_show_document(engine->service, &after->record, source,
+                              changes ? search_index_source(index, before, &engine->old_source)
+                                      : TEXT_NONE);
 }
 
 void search_tell_change(struct search_engine *engine, const struct search_version *before,
@@ -83,14 +85,11 @@ void search_tell_change(struct search_engine *engine, const struct search_versio
 }
 
 static void remember(struct search_stream *stream, size_t position, wg_time now) {
-    stream->stored_at =
-        sim_must_grow(stream->stored_at, &stream->capacity, position + 1, sizeof now);
-    while (stream->count <= position) {
-        stream->stored_at[stream->count++] = WG_TIME_NEVER;
+    while (stream->stored_at.count <= position) {
+        *(wg_time *)sim_paged_push_blank(&stream->stored_at) = WG_TIME_NEVER;
     }
-    if (stream->stored_at[position] == WG_TIME_NEVER) {
-        stream->stored_at[position] = now;
-    }
+    wg_time *at = sim_paged_edit(&stream->stored_at, position);
+    *at = *at == WG_TIME_NEVER ? now : *at;
 }
 
 void search_tell_positions(const struct search_call *call) {
@@ -100,7 +99,8 @@ void search_tell_positions(const struct search_call *call) {
         struct sim_held_record record = {request->exporter, request->partition,
                                          request->positions[i], 0};
         stream->names_positions = true;
-        if (record.position > 0 && record.position < FARTHEST_POSITION) {
+        if (record.position > 0 && record.position < UINT32_MAX &&
+            record.position < stream->stored_at.count + FARTHEST_STEP) {
             remember(stream, (size_t)record.position, call->engine->now);
         }
         sim_service_holds(call->engine->service, &record, SIM_HOLD_REPLACED);
@@ -111,10 +111,11 @@ void search_forget_positions(struct search_engine *engine, wg_time after) {
     for (uint32_t i = 0; i < engine->exporters * engine->partitions; i++) {
         struct search_stream *stream = &engine->streams[i];
         struct sim_held_record record = {i / engine->partitions, i % engine->partitions + 1, 0, 0};
-        for (; (size_t)record.position < stream->count; record.position++) {
-            wg_time *at = &stream->stored_at[record.position];
-            if (*at != WG_TIME_NEVER && *at > after) {
-                *at = WG_TIME_NEVER;
+        for (uint32_t position = 0; position < stream->stored_at.count; position++) {
+            wg_time at = *(const wg_time *)sim_paged_at(&stream->stored_at, position);
+            if (at != WG_TIME_NEVER && at > after) {
+                *(wg_time *)sim_paged_edit(&stream->stored_at, position) = WG_TIME_NEVER;
+                record.position = position;
                 sim_service_holds(engine->service, &record, SIM_HOLD_FORGOTTEN);
             }
         }
@@ -123,18 +124,18 @@ void search_forget_positions(struct search_engine *engine, wg_time after) {
 
 /* --- purges ----------------------------------------------------------------------------------- */
 
-static bool belongs_to(const struct search_document *document, uint32_t exporter) {
-    const struct search_version *version = search_alive(document->newest);
-    return version != NULL && version->record.partition != 0 &&
-           version->record.exporter == exporter;
+static bool belongs_to(const struct search_index *index, uint32_t document, uint32_t exporter) {
+    struct search_version version = search_index_newest(index, document);
+    return search_is_alive(&version) && version.record.partition != 0 &&
+           version.record.exporter == exporter;
 }
 
 uint64_t search_count_exported(struct search_engine *engine, uint32_t exporter) {
     uint64_t count = 0;
     search_engine_advance(engine);
     for (const struct search_index *index = engine->indices; index != NULL; index = index->next) {
-        for (size_t i = 0; i < index->count; i++) {
-            count += belongs_to(&index->documents[i], exporter);
+        for (uint32_t i = 0; i < search_index_count(index); i++) {
+            count += belongs_to(index, i, exporter);
         }
     }
     return count;
@@ -144,16 +145,18 @@ void search_delete_exported(struct search_engine *engine, uint32_t exporter) {
     struct sim_service_request request = {.exporter = exporter, .partition = 1};
     struct sim_service_answer answer = {.status = 200};
     struct search_call call = {.engine = engine, .request = &request, .answer = &answer};
+    struct search_hit names = {.index = NULL};
     search_engine_advance(engine);
-    for (const struct search_index *index = engine->indices; index != NULL; index = index->next) {
-        for (size_t i = 0; i < index->count; i++) {
-            struct search_write write = {.action = SEARCH_DELETE,
-                                         .index = text_all(&index->name),
-                                         .id = index->documents[i].id,
-                                         .routing = index->documents[i].routing};
-            if (belongs_to(&index->documents[i], exporter)) {
-                search_write(&call, &write);
+    for (struct search_index *index = engine->indices; index != NULL; index = index->next) {
+        for (uint32_t i = 0; i < search_index_count(index); i++) {
+            if (belongs_to(index, i, exporter)) {
+                search_index_load(index, i, 0, &names);
+                search_write(&call, &(struct search_write){.action = SEARCH_DELETE,
+                                                           .index = text_all(&index->name),
+                                                           .id = names.id,
+                                                           .routing = names.routing});
             }
         }
     }
+    text_free(&names.buffer);
 }

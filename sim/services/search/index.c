@@ -1,49 +1,11 @@
-/* Documents lie one behind the other in blocks that are freed with their index; a hash table, over
- * which nothing iterates, finds them by id and shard. */
+/* Versions and sources are only ever appended, and freed with their index. */
 #include "sim/services/search/index.h"
-
-#include "waggle/base/hash.h"
 
 #include <stdlib.h>
 
-enum { LEAST_BLOCK = 4096, USUAL_BLOCK = 64 * 1024, LEAST_SLOTS = 64 };
-
-struct search_block {
-    struct search_block *older;
-    size_t used, size;
-    char bytes[];
-};
-
-struct search_slot {
-    uint32_t hash;
-    uint32_t number; /* of a document, from 1; 0 = free */
-};
-
-static void *take(struct search_index *index, size_t bytes) {
-    struct search_block *block = index->block;
-    bytes = (bytes + 7) & ~(size_t)7;
-    if (block == NULL || block->size - block->used < bytes) {
-        size_t size = bytes + (block == NULL ? LEAST_BLOCK : USUAL_BLOCK);
-        block = sim_must_alloc(sizeof *block + size);
-        *block = (struct search_block){.older = index->block, .size = size};
-        index->block = block;
-        index->bytes += size;
-    }
-    block->used += bytes;
-    return block->bytes + block->used - bytes;
-}
-
-static text_view keep(struct search_index *index, text_view text) {
-    return text.len == 0 ? TEXT_NONE
-                         : (text_view){memcpy(take(index, text.len), text.ptr, text.len), text.len};
-}
+enum { GROUP_SIZE = 64 }; /* of documents that a scan can skip at once */
 
 void search_index_free(struct search_index *index) {
-    while (index->block != NULL) {
-        struct search_block *older = index->block->older;
-        free(index->block);
-        index->block = older;
-    }
     search_mapping_free(index->mapping);
     text_free(&index->name);
     text_free(&index->aliases);
@@ -51,77 +13,90 @@ void search_index_free(struct search_index *index) {
     text_free(&index->read_aliases);
     text_free(&index->settings);
     text_free(&index->policy);
-    free(index->documents);
-    free(index->slots);
+    search_id_table_free(&index->documents);
+    sim_paged_free(&index->versions);
+    sim_paged_bytes_free(&index->sources);
+    judge_bits_free(&index->dead_groups);
     free(index);
 }
 
-/* Of equal ids it is equal exactly if their shards are. */
-static uint32_t hash_of(const struct search_index *index, text_view id, text_view routing) {
-    uint32_t hash = (uint32_t)wg_hash_bytes(id.ptr, id.len, 0);
-    uint32_t route = routing.len == 0 ? hash : (uint32_t)wg_hash_bytes(routing.ptr, routing.len, 0);
-    return hash + route % index->shards;
+static const struct search_version *version_at(const struct search_index *index, uint64_t serial) {
+    static const struct search_version none;
+    return serial == 0 ? &none : sim_paged_at_sized(&index->versions, serial - 1, sizeof none);
 }
 
-struct search_document *search_index_find(const struct search_index *index, text_view id,
-                                          text_view routing) {
-    uint32_t hash = hash_of(index, id, routing);
-    size_t mask = index->slot_count - 1;
-    for (size_t i = hash & mask; index->count > 0 && index->slots[i].number != 0;
-         i = (i + 1) & mask) {
-        struct search_document *document = &index->documents[index->slots[i].number - 1];
-        if (index->slots[i].hash == hash && text_equal(document->id, id)) {
-            return document;
-        }
+struct search_version search_index_version(const struct search_index *index, uint32_t serial) {
+    return *version_at(index, serial);
+}
+
+struct search_version search_index_newest(const struct search_index *index, uint32_t document) {
+    bool is_known = document != SEARCH_NO_ID;
+    return *version_at(index, is_known ? search_id_at(&index->documents, document)->value : 0);
+}
+
+text_view search_index_source(const struct search_index *index,
+                              const struct search_version *version, struct text *buffer) {
+    return sim_paged_text(&index->sources, version->source_at, version->source_len, buffer);
+}
+
+void search_index_load(struct search_index *index, uint32_t document, uint32_t serial,
+                       struct search_hit *hit) {
+    struct search_id_entry entry = *search_id_at(&index->documents, document);
+    size_t names_len = (size_t)entry.id_len + entry.routing_len;
+    hit->index = index;
+    hit->version = *version_at(index, serial);
+    char *text = text_room(&hit->buffer, names_len + hit->version.source_len);
+    sim_paged_copy(&index->documents.text, entry.text_at, names_len, text);
+    sim_paged_copy(&index->sources, hit->version.source_at, hit->version.source_len,
+                   text + names_len);
+    hit->id = (text_view){text, entry.id_len};
+    hit->routing = (text_view){text + entry.id_len, entry.routing_len};
+    hit->source = (text_view){text + names_len, hit->version.source_len};
+}
+
+void search_index_revert(struct search_index *index, uint32_t document, uint32_t serial) {
+    struct search_id_entry *entry = sim_paged_edit(&index->documents.entries, document);
+    entry->value = serial;
+    if (judge_bits_get(&index->dead_groups, document / GROUP_SIZE)) {
+        judge_bits_clear(&index->dead_groups, document / GROUP_SIZE);
     }
-    return NULL;
 }
 
-static void place(struct search_index *index, struct search_slot slot) {
-    size_t mask = index->slot_count - 1, i = slot.hash & mask;
-    while (index->slots[i].number != 0) {
-        i = (i + 1) & mask;
+void search_index_write(struct search_index *index, uint32_t document,
+                        struct search_version *version, text_view source) {
+    if (source.len > 0) {
+        version->source_at = sim_paged_append(&index->sources, source.ptr, source.len);
     }
-    index->slots[i] = slot;
-}
-
-static void grow_slots(struct search_index *index) {
-    struct search_slot *old = index->slots;
-    size_t old_count = index->slot_count;
-    index->slot_count = old_count == 0 ? LEAST_SLOTS : 2 * old_count;
-    index->slots = sim_must_zeros(index->slot_count * sizeof *old);
-    for (size_t i = 0; i < old_count; i++) {
-        if (old[i].number != 0) {
-            place(index, old[i]);
-        }
-    }
-    free(old);
-}
-
-struct search_document *search_index_add(struct search_index *index, text_view id,
-                                         text_view routing) {
-    if (2 * index->count >= index->slot_count) {
-        grow_slots(index);
-    }
-    index->documents = sim_must_grow(index->documents, &index->capacity, index->count + 1,
-                                     sizeof *index->documents);
-    struct search_document *document = &index->documents[index->count++];
-    document->id = keep(index, id);
-    document->routing = keep(index, routing);
-    document->newest = NULL;
-    place(index, (struct search_slot){hash_of(index, id, routing), (uint32_t)index->count});
-    return document;
-}
-
-void search_index_write(struct search_index *index, struct search_document *document,
-                        const struct search_version *version) {
-    const struct search_version *older = document->newest;
-    struct search_version *kept = take(index, sizeof *kept);
-    *kept = *version;
-    kept->older = older;
-    kept->seq_no = index->writes++;
-    bool is_repeat = older != NULL && text_equal(older->source, version->source);
-    kept->source = is_repeat ? older->source : keep(index, version->source);
-    document->newest = kept;
+    version->serial = index->versions.count + 1;
+    index->versions.elem = sizeof *version;
+    *(struct search_version *)sim_paged_push_blank(&index->versions) = *version;
     index->has_records = index->has_records || version->record.position != 0;
+    search_index_revert(index, document, version->serial);
+}
+
+void search_index_scan(struct search_index *index, wg_time refreshed_at,
+                       void (*visit)(void *ctx, uint32_t document, uint32_t serial), void *ctx) {
+    uint32_t count = search_index_count(index);
+    index->dead_groups.words.elem = sizeof(uint64_t);
+    for (uint32_t first = 0; first < count; first += GROUP_SIZE) {
+        if (judge_bits_get(&index->dead_groups, first / GROUP_SIZE)) {
+            continue;
+        }
+        bool is_dead = true;
+        for (uint32_t i = first; i < count && i < first + GROUP_SIZE; i++) {
+            const struct search_version *version =
+                version_at(index, search_id_at(&index->documents, i)->value);
+            while (version->at > refreshed_at && version->serial > index->refreshed) {
+                version = version_at(index, version->older);
+                is_dead = false;
+            }
+            if (search_is_alive(version)) {
+                visit(ctx, i, version->serial);
+                is_dead = false;
+            }
+        }
+        if (is_dead) {
+            judge_bits_set(&index->dead_groups, first / GROUP_SIZE);
+        }
+    }
 }

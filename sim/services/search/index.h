@@ -1,27 +1,30 @@
 /* The documents of one index, each with all versions that it has had. What a search sees, what a
  * restart keeps and what an old copy holds are then all the same question: the last version up to
- * some moment. */
+ * some moment.
+ *
+ * Ids, versions and sources are paged, so callers get copies. Documents are numbered from 0 in the
+ * order of their first writes. */
 #ifndef SIM_SERVICES_SEARCH_INDEX_H
 #define SIM_SERVICES_SEARCH_INDEX_H
 
+#include "sim/base/grow.h"
+#include "sim/services/search/id_table.h"
 #include "sim/services/search/mapping.h"
 #include "sim/services/service.h"
 
+/* All-zero is no version. */
 struct search_version {
-    const struct search_version *older;
-    text_view source; /* none = deleted */
+    uint32_t serial;     /* counts the writes to its index, from 1 */
+    uint32_t older;      /* the serial of the version that it replaced, or 0 */
+    uint32_t source_len; /* 0 = deleted */
+    wg_partition_id writer;
+    uint64_t source_at;
     wg_time at;
-    int64_t number, seq_no;
+    int64_t number;
     struct sim_held_record record; /* position 0 = the document is no record */
     int64_t sequence;              /* of the record, 0 = it has none */
     uint32_t value_type;           /* a hash of its name */
     uint32_t period;               /* of the request that wrote the record */
-    wg_partition_id writer;
-};
-
-struct search_document {
-    text_view id, routing; /* as between the quotes of JSON */
-    const struct search_version *newest;
 };
 
 struct search_index {
@@ -35,39 +38,56 @@ struct search_index {
     uint32_t shards;
     wg_time created_at;
     bool rolled_over, has_records;
-    int64_t writes, refreshed;         /* searches see at least the first `refreshed` of them */
-    struct search_document *documents; /* in the order of their first writes */
-    size_t count, capacity;
-    uint64_t bytes;
-    struct search_slot *slots;
-    size_t slot_count;
-    struct search_block *block;
+    uint32_t refreshed;               /* searches see at least the versions up to this serial */
+    struct search_id_table documents; /* the value is the serial of the newest version, or 0 */
+    struct sim_paged_deque versions;  /* by serial - 1 */
+    struct sim_paged_bytes sources;
+    struct judge_bits dead_groups; /* of documents in which searches will find nothing */
+};
+
+/* One version of a document, with its texts. All-zero is empty. */
+struct search_hit {
+    struct search_index *index;
+    struct search_version version;
+    text_view id, routing, source; /* the first two as between the quotes of JSON */
+    struct text buffer;            /* holds the texts; the owner frees it */
 };
 
 void search_index_free(struct search_index *index);
-/* NULL = never written. The same id on another shard is another document. Valid until the next is
- * added. */
-struct search_document *search_index_find(const struct search_index *index, text_view id,
-                                          text_view routing);
-struct search_document *search_index_add(struct search_index *index, text_view id,
-                                         text_view routing);
-/* Copies it, with its source. */
-void search_index_write(struct search_index *index, struct search_document *document,
-                        const struct search_version *version);
 
-/* NULL unless it is a version with a source. */
-static inline const struct search_version *search_alive(const struct search_version *version) {
-    return version != NULL && version->source.len > 0 ? version : NULL;
+static inline uint32_t search_index_count(const struct search_index *index) {
+    return index->documents.entries.count;
 }
-/* What a search finds after a refresh at that time; NULL = nothing. */
-static inline const struct search_version *
-search_index_visible(const struct search_index *index, const struct search_document *document,
-                     wg_time refreshed_at) {
-    const struct search_version *version = document->newest;
-    while (version != NULL && version->at > refreshed_at && version->seq_no >= index->refreshed) {
-        version = version->older;
-    }
-    return search_alive(version);
+/* Of ids and of the sources of all versions. */
+static inline uint64_t search_index_bytes(const struct search_index *index) {
+    return index->documents.text.size + index->sources.size;
 }
+static inline bool search_is_alive(const struct search_version *version) {
+    return version->source_len > 0;
+}
+static inline int64_t search_seq_no(const struct search_version *version) {
+    return (int64_t)version->serial - 1;
+}
+
+/* No version for serial 0. */
+struct search_version search_index_version(const struct search_index *index, uint32_t serial);
+/* No version for SEARCH_NO_ID. */
+struct search_version search_index_newest(const struct search_index *index, uint32_t document);
+/* Replaces the content of `buffer`. */
+text_view search_index_source(const struct search_index *index,
+                              const struct search_version *version, struct text *buffer);
+void search_index_load(struct search_index *index, uint32_t document, uint32_t serial,
+                       struct search_hit *hit);
+
+/* Stores `version` as the newest of the document, and completes it. The caller has set `older`,
+ * and `source_at` if it passes no source because the index already has the same. */
+void search_index_write(struct search_index *index, uint32_t document,
+                        struct search_version *version, text_view source);
+/* Makes an older version, or none, the newest again. */
+void search_index_revert(struct search_index *index, uint32_t document, uint32_t serial);
+
+/* Visits what a search finds after a refresh at that time, which must never go back. */
+void search_index_scan(struct search_index *index, wg_time refreshed_at,
+                       void (*visit)(void *ctx, uint32_t document, uint32_t serial), void *ctx);
 
 #endif

@@ -117,7 +117,7 @@ static bool change(struct search_call *call, struct search_index *index) {
         search_delete_index(call->engine, index, SIM_HOLD_DELETED);
         break;
     case SEARCH_REFRESH:
-        index->refreshed = index->writes;
+        index->refreshed = index->versions.count;
         break;
     case SEARCH_FLUSH:
         call->engine->flushed_at = call->engine->now;

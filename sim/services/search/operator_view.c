@@ -36,6 +36,9 @@ struct operator_view {
     struct search_engine *engine;
     uint32_t exporter;
     struct truth truth;
+    struct truth_copy wanted; /* the entity that is being compared, ... */
+    struct search_hit hit;    /* ... and its document */
+    struct text buffer;
     struct partition_view *partitions;
     struct text aliases[TRUTH_FAMILIES];
     wg_time next_look, patient_until; /* 0 = the run has not converged */
@@ -49,14 +52,15 @@ static bool is_archive(const struct search_index *index) {
 
 static void on_expiry(void *ctx, const struct search_index *index) {
     struct operator_view *view = ctx;
-    for (size_t i = 0; is_archive(index) && !index->has_records && i < index->count; i++) {
-        const struct search_version *version = search_alive(index->documents[i].newest);
-        struct truth_entity *whole =
-            version == NULL ? NULL
-                            : truth_find(&view->truth, TRUTH_CASE,
-                                         scan_get(version->source, "processInstanceKey"));
-        if (whole != NULL && whole->has_ended) {
-            whole->has_expired = true;
+    uint32_t count = is_archive(index) && !index->has_records ? search_index_count(index) : 0;
+    for (uint32_t i = 0; i < count; i++) {
+        struct search_version version = search_index_newest(index, i);
+        text_view source = search_index_source(index, &version, &view->buffer);
+        uint32_t whole = source.len == 0 ? SEARCH_NO_ID
+                                         : truth_find(&view->truth, TRUTH_CASE,
+                                                      scan_get(source, "processInstanceKey"));
+        if (whole != SEARCH_NO_ID && truth_at(&view->truth, whole)->has_ended) {
+            truth_edit(&view->truth, whole)->has_expired = true;
         }
     }
 }
@@ -82,6 +86,9 @@ void operator_view_free(struct operator_view *view) {
         text_free(&view->aliases[i]);
     }
     truth_done(&view->truth);
+    truth_copy_free(&view->wanted);
+    text_free(&view->hit.buffer);
+    text_free(&view->buffer);
     free(view->partitions);
     free(view);
 }
@@ -97,9 +104,10 @@ void operator_view_witness(struct operator_view *view, uint32_t exporter, wg_par
         wg_key_partition(record->key) == partition) {
         own->highest_key = record->key;
     }
-    struct truth_entity *whole = truth_hear(&view->truth, partition, record);
-    if (whole != NULL && own->reused_to > 0 && scan_int_or(whole->id, 0) <= own->reused_to) {
-        whole->is_disturbed = true;
+    uint32_t whole = truth_hear(&view->truth, partition, record);
+    if (whole != SEARCH_NO_ID && own->reused_to > 0 &&
+        scan_int_or(truth_id(&view->truth, whole, &view->buffer), 0) <= own->reused_to) {
+        truth_edit(&view->truth, whole)->is_disturbed = true;
     }
 }
 
@@ -111,11 +119,11 @@ void operator_view_restored(struct operator_view *view, wg_partition_id partitio
     }
     own->heard = last;
     own->reused_to = own->highest_key;
-    for (size_t i = 0; i < view->truth.count; i++) {
-        struct truth_entity *whole = &view->truth.entities[i];
+    for (uint32_t i = 0; i < view->truth.entities.count; i++) {
+        const struct truth_entity *whole = truth_at(&view->truth, i);
         if (whole->family == TRUTH_CASE && whole->partition == partition &&
             (!whole->has_ended || whole->last_position > last)) {
-            whole->is_disturbed = true;
+            truth_edit(&view->truth, i)->is_disturbed = true;
         }
     }
 }
@@ -126,19 +134,15 @@ static enum sim_blame blame_of(const struct operator_view *view) {
     return view->engine->has_lost ? SIM_BLAME_SINK : SIM_BLAME_PLUGIN;
 }
 
-static struct truth_entity *case_of(const struct operator_view *view,
-                                    const struct truth_entity *entity) {
-    return &view->truth.entities[entity->of_case];
-}
-
 static bool is_in_question(const struct truth_entity *whole) {
     return whole->is_awaited && !whole->is_wrong && !whole->has_expired;
 }
 
-__attribute__((format(printf, 4, 5))) static void
-complain(struct operator_view *view, const struct truth_entity *entity, const char *reason,
-         const char *format, ...) {
-    struct truth_entity *whole = case_of(view, entity);
+/* About view->wanted. */
+__attribute__((format(printf, 3, 4))) static void
+complain(struct operator_view *view, const char *reason, const char *format, ...) {
+    const struct truth_entity *entity = &view->wanted.entity;
+    struct truth_entity *whole = truth_edit(&view->truth, entity->of_case);
     char what[300];
     if (!is_in_question(whole)) {
         return;
@@ -151,12 +155,12 @@ complain(struct operator_view *view, const struct truth_entity *entity, const ch
         va_end(list);
         sim_service_violate(view->engine->service, INVARIANT, sim_reason(reason), blame_of(view),
                             whole->partition, (int32_t)view->exporter, "%s %.*s %s", entity->kind,
-                            QUOTED(entity->id), what);
+                            QUOTED(view->wanted.id), what);
     }
 }
 
-static void compare_members(struct operator_view *view, const struct truth_entity *entity,
-                            text_view members, text_view source) {
+static void compare_members(struct operator_view *view, text_view members) {
+    text_view source = view->hit.source;
     struct scan wanted = {.at = members.ptr,
                           .end = members.len == 0 ? NULL : members.ptr + members.len,
                           .closing = '}'};
@@ -168,91 +172,102 @@ static void compare_members(struct operator_view *view, const struct truth_entit
         found = found.len == 0 ? text_of("missing") : found;
         if (!text_equal(found, wanted.value) &&
             !(date_parse(scan_text(found), &ms) && ms == scan_int_or(wanted.value, -1))) {
-            complain(view, entity, "field-differs",
+            complain(view, "field-differs",
                      "in %.*s: %.*s is %.*s, but %.*s according to the log",
-                     TEXT_ARG(entity->found_in->name), TEXT_ARG(wanted.name), QUOTED(found),
+                     TEXT_ARG(view->hit.index->name), TEXT_ARG(wanted.name), QUOTED(found),
                      QUOTED(wanted.value));
         }
     }
 }
 
-static void compare(struct operator_view *view, struct truth_entity *entity,
-                    const struct search_hit *hit) {
-    struct truth_entity *whole = case_of(view, entity);
+/* Compares view->hit with the entity of that number. */
+static void compare(struct operator_view *view, uint32_t number) {
+    const struct search_index *index = view->hit.index;
+    const struct truth_entity *entity = &view->wanted.entity;
+    truth_load(&view->truth, number, &view->wanted);
+    truth_edit(&view->truth, number)->found_in = index;
+    struct truth_entity *stored_case = truth_edit(&view->truth, entity->of_case);
+    stored_case->found_in = stored_case->found_in == NULL ? index : stored_case->found_in;
+    struct truth_entity whole = *stored_case;
     if (entity->found_in != NULL) {
-        complain(view, entity, "document-duplicated", "appears twice, in %.*s and in %.*s",
-                 TEXT_ARG(entity->found_in->name), TEXT_ARG(hit->index->name));
+        complain(view, "document-duplicated", "appears twice, in %.*s and in %.*s",
+                 TEXT_ARG(entity->found_in->name), TEXT_ARG(index->name));
     }
-    entity->found_in = hit->index;
-    whole->found_in = whole->found_in == NULL ? hit->index : whole->found_in;
-    if (is_archive(hit->index) && !whole->has_ended) {
-        complain(view, entity, "archived-early",
-                 "is in the archive %.*s, but its instance has not ended",
-                 TEXT_ARG(hit->index->name));
+    if (is_archive(index) && !whole.has_ended) {
+        complain(view, "archived-early", "is in the archive %.*s, but its instance has not ended",
+                 TEXT_ARG(index->name));
     }
-    if (is_archive(hit->index) != is_archive(whole->found_in)) {
-        complain(view, entity, "archived-apart", "is in %.*s, but its instance is in %.*s",
-                 TEXT_ARG(hit->index->name), TEXT_ARG(whole->found_in->name));
+    if (is_archive(index) != is_archive(whole.found_in)) {
+        complain(view, "archived-apart", "is in %.*s, but its instance is in %.*s",
+                 TEXT_ARG(index->name), TEXT_ARG(whole.found_in->name));
     }
-    compare_members(view, entity, text_all(&entity->changing), hit->version->source);
-    compare_members(view, entity, text_all(&entity->fixed), hit->version->source);
+    compare_members(view, text_all(&view->wanted.changing));
+    compare_members(view, text_all(&view->wanted.fixed));
     if (entity->shows_incidents) {
         bool has_one = entity->open_incidents > 0 && !entity->has_ended;
-        compare_members(view, entity, text_of(has_one ? "\"incident\":true" : "\"incident\":false"),
-                        hit->version->source);
+        compare_members(view, text_of(has_one ? "\"incident\":true" : "\"incident\":false"));
     }
 }
 
 static struct search_hits search_alias(const struct operator_view *view, enum truth_family family) {
     struct search_call call = {.engine = view->engine};
-    struct search_hits hits = {.items = NULL};
+    struct search_hits hits = {.places = {.count = 0}};
     search_find(&call, text_all(&view->aliases[family]), TEXT_NONE, &hits);
     return hits;
 }
 
 static void look_at(struct operator_view *view, enum truth_family family) {
     struct search_hits hits = search_alias(view, family);
-    for (size_t i = 0; i < hits.count; i++) {
-        const struct search_hit *hit = &hits.items[i];
-        struct truth_entity *entity = truth_find(&view->truth, family, hit->id);
-        if (entity == NULL) {
+    const struct search_hit *hit = &view->hit;
+    for (uint32_t i = 0; i < search_hit_count(&hits); i++) {
+        search_hit_load(&hits, i, &view->hit);
+        uint32_t number = truth_find(&view->truth, family, hit->id);
+        if (number == SEARCH_NO_ID) {
             if (view->tells && view->knows_all && view->wrong++ < MOST_TOLD) {
                 sim_service_violate(view->engine->service, INVARIANT,
                                     sim_reason("unknown-document"), blame_of(view),
-                                    hit->version->writer, (int32_t)view->exporter,
+                                    hit->version.writer, (int32_t)view->exporter,
                                     "%.*s has a document %.*s that corresponds to nothing in the "
                                     "log",
                                     TEXT_ARG(hit->index->name), QUOTED(hit->id));
             }
             continue;
         }
-        bool is_instance =
-            family == TRUTH_LIST_VIEW && text_equal(entity->id, case_of(view, entity)->id);
+        uint32_t whole = truth_at(&view->truth, number)->of_case;
+        bool is_instance = family == TRUTH_LIST_VIEW &&
+                           text_equal(hit->id, truth_id(&view->truth, whole, &view->buffer));
         view->instances += is_instance;
         view->archived += is_instance && is_archive(hit->index);
-        if (is_in_question(case_of(view, entity))) {
-            compare(view, entity, hit);
+        if (is_in_question(truth_at(&view->truth, whole))) {
+            compare(view, number);
         }
     }
-    free(hits.items);
+    sim_paged_free(&hits.places);
 }
 
 static void look(struct operator_view *view) {
-    struct truth_entity *entities = view->truth.entities;
+    struct truth *truth = &view->truth;
     view->wrong = view->instances = view->archived = 0;
     for (enum truth_family family = 0; family < TRUTH_FAMILIES; family++) {
         look_at(view, family);
     }
-    for (size_t i = 0; i < view->truth.count; i++) {
-        if (entities[i].family != TRUTH_CASE && entities[i].found_in == NULL) {
-            complain(view, &entities[i], "document-missing", "is missing from %.*s",
-                     TEXT_ARG(view->aliases[entities[i].family]));
+    for (uint32_t i = 0; i < truth->entities.count; i++) {
+        const struct truth_entity *entity = truth_at(truth, i);
+        if (entity->family != TRUTH_CASE && entity->found_in == NULL &&
+            is_in_question(truth_at(truth, entity->of_case))) {
+            truth_load(truth, i, &view->wanted);
+            complain(view, "document-missing", "is missing from %.*s",
+                     TEXT_ARG(view->aliases[view->wanted.entity.family]));
         }
     }
-    for (size_t i = 0; i < view->truth.count; i++) {
-        entities[i].is_awaited = entities[i].is_wrong;
-        entities[i].is_wrong = false;
-        entities[i].found_in = NULL;
+    for (uint32_t i = 0; i < truth->entities.count; i++) {
+        const struct truth_entity *seen = truth_at(truth, i);
+        if (seen->is_awaited || seen->is_wrong || seen->found_in != NULL) {
+            struct truth_entity *entity = truth_edit(truth, i);
+            entity->is_awaited = entity->is_wrong;
+            entity->is_wrong = false;
+            entity->found_in = NULL;
+        }
     }
 }
 
@@ -283,19 +298,20 @@ static void choose_cases(struct operator_view *view) {
         view->knows_all = view->knows_all && view->partitions[p].reused_to == 0 &&
                           sim_service_owed_after(service, view->exporter, p) == 0;
     }
-    for (size_t i = 0; i < view->truth.count; i++) {
-        struct truth_entity *whole = &view->truth.entities[i];
+    for (uint32_t i = 0; i < view->truth.entities.count; i++) {
+        const struct truth_entity *whole = truth_at(&view->truth, i);
         if (whole->family != TRUTH_CASE) {
             continue;
         }
         const char *reason = why_not_comparable(view, whole);
+        bool is_awaited = reason == NULL &&
+                          whole->last_position <=
+                              sim_service_acknowledged(service, view->exporter, whole->partition);
         if (reason != NULL) {
             sim_service_not_checked(service, INVARIANT, view->exporter, reason, 1);
         }
-        whole->is_awaited = reason == NULL &&
-                            whole->last_position <=
-                                sim_service_acknowledged(service, view->exporter, whole->partition);
-        chosen += is_in_question(whole);
+        truth_edit(&view->truth, i)->is_awaited = is_awaited;
+        chosen += is_in_question(truth_at(&view->truth, i));
     }
     sim_service_figure(service, "comparedWithLog", chosen);
 }
@@ -332,31 +348,34 @@ static bool has_wrong_prefix(const struct operator_view *view) {
     sim_service_violate(
         view->engine->service, INVARIANT, sim_reason("wrong-index-prefix"), SIM_BLAME_CONFIGURATION,
         0, (int32_t)view->exporter,
-        "web applications search %.*s, which does not exist, while %.*s has %zu documents: the "
+        "web applications search %.*s, which does not exist, while %.*s has %u documents: the "
         "exporter's index.prefix is not the indexPrefix of the service",
-        TEXT_ARG(view->aliases[TRUTH_LIST_VIEW]), TEXT_ARG(other->name), other->count);
+        TEXT_ARG(view->aliases[TRUTH_LIST_VIEW]), TEXT_ARG(other->name),
+        search_index_count(other));
     return true;
 }
 
-static bool shows_deleted(const struct search_version *version) {
-    return text_is(scan_get(version->source, "state"), "\"DELETED\"");
+static bool shows_deleted(struct operator_view *view, const struct search_version *version) {
+    text_view source = search_index_source(view->hit.index, version, &view->buffer);
+    return text_is(scan_get(source, "state"), "\"DELETED\"");
 }
 
 /* A later write may have mended it, so the end does not tell; but operators have seen it. */
-static bool has_reappeared(const struct operator_view *view, const struct search_hit *hit) {
+static bool has_reappeared(struct operator_view *view) {
+    const struct search_hit *hit = &view->hit;
     wg_time until = view->engine->now;
-    for (const struct search_version *version = hit->version; version->older != NULL;
-         version = version->older) {
-        if (shows_deleted(version)) {
-            until = version->at;
-        } else if (shows_deleted(version->older) && version->at < until) {
+    for (struct search_version version = hit->version, older; version.older != 0; version = older) {
+        older = search_index_version(hit->index, version.older);
+        if (shows_deleted(view, &version)) {
+            until = version.at;
+        } else if (shows_deleted(view, &older) && version.at < until) {
             sim_service_violate(view->engine->service, INVARIANT,
                                 sim_reason("deleted-process-revived"), SIM_BLAME_PLUGIN,
-                                version->writer, (int32_t)view->exporter,
+                                version.writer, (int32_t)view->exporter,
                                 "process %.*s was DELETED according to partition %u, but ACTIVE "
                                 "again for %lld ms after a late write by partition %u",
-                                QUOTED(hit->id), version->older->writer,
-                                (long long)((until - version->at) / WG_MS), version->writer);
+                                QUOTED(hit->id), older.writer,
+                                (long long)((until - version.at) / WG_MS), version.writer);
             return true;
         }
     }
@@ -368,9 +387,13 @@ void operator_view_finish(struct operator_view *view) {
     view->tells = !has_wrong_prefix(view);
     look(view);
     struct search_hits processes = search_alias(view, TRUTH_PROCESS);
-    for (size_t i = 0; i < processes.count && !has_reappeared(view, &processes.items[i]); i++) {
+    for (uint32_t i = 0; i < search_hit_count(&processes); i++) {
+        search_hit_load(&processes, i, &view->hit);
+        if (has_reappeared(view)) {
+            break;
+        }
     }
-    free(processes.items);
+    sim_paged_free(&processes.places);
     sim_service_figure(service, "instances", view->instances);
     sim_service_figure(service, "archivedInstances", view->archived);
     sim_service_figure(service, "differentFromLog", view->wrong);

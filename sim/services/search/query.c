@@ -337,6 +337,34 @@ static bool matches(const struct clause *clause, text_view id, text_view source)
     return clause->test != ANY_OF;
 }
 
+struct place {
+    struct search_index *index;
+    uint32_t document, serial;
+};
+
+struct finder {
+    struct search_index *index;
+    const struct clause *root;
+    struct search_hits *hits;
+    struct search_hit candidate;
+};
+
+static void add_if_matching(void *ctx, uint32_t document, uint32_t serial) {
+    struct finder *finder = ctx;
+    if (finder->root->parts != NULL) {
+        search_index_load(finder->index, document, serial, &finder->candidate);
+    }
+    if (matches(finder->root, finder->candidate.id, finder->candidate.source)) {
+        *(struct place *)sim_paged_push_blank(&finder->hits->places) =
+            (struct place){finder->index, document, serial};
+    }
+}
+
+void search_hit_load(const struct search_hits *hits, uint32_t i, struct search_hit *hit) {
+    struct place place = *(const struct place *)sim_paged_at(&hits->places, i);
+    search_index_load(place.index, place.document, place.serial, hit);
+}
+
 static bool find_in(struct search_call *call, struct search_index *index, text_view query,
                     struct search_hits *hits) {
     struct compiler compiler = {.mapping = index->mapping,
@@ -344,16 +372,11 @@ static bool find_in(struct search_call *call, struct search_index *index, text_v
                                 .refusal = &call->refusal};
     struct clause root = {.test = ALL_OF};
     bool understood = query.len == 0 || add_query(&compiler, &root, query);
-    for (size_t i = 0; understood && i < index->count; i++) {
-        const struct search_document *document = &index->documents[i];
-        const struct search_version *version =
-            search_index_visible(index, document, call->engine->refreshed_at);
-        if (version != NULL && matches(&root, document->id, version->source)) {
-            hits->items =
-                sim_must_grow(hits->items, &hits->capacity, hits->count + 1, sizeof *hits->items);
-            hits->items[hits->count++] =
-                (struct search_hit){index, document->id, document->routing, version};
-        }
+    if (understood) {
+        struct finder finder = {.index = index, .root = &root, .hits = hits};
+        hits->places.elem = sizeof(struct place);
+        search_index_scan(index, call->engine->refreshed_at, add_if_matching, &finder);
+        text_free(&finder.candidate.buffer);
     }
     free_parts(&root);
     return understood;

@@ -17,15 +17,14 @@ bool search_indexing_of(const struct search_mapping *mapping, text_view *path,
                         struct search_indexing *ret_indexing, struct search_refusal *refusal);
 int search_term_order(const struct search_term *a, const struct search_term *b);
 
-struct search_hit {
-    struct search_index *index;
-    text_view id, routing;
-    const struct search_version *version;
-};
+/* What a search has found; later writes do not change it. All-zero is empty. */
 struct search_hits {
-    struct search_hit *items; /* the caller frees them */
-    size_t count, capacity;
+    struct sim_paged_deque places; /* the caller frees them */
 };
+static inline uint32_t search_hit_count(const struct search_hits *hits) {
+    return hits->places.count;
+}
+void search_hit_load(const struct search_hits *hits, uint32_t i, struct search_hit *hit);
 /* Adds what a search of those indices sees and the query (none = all) matches. */
 bool search_find(struct search_call *call, text_view indices, text_view query,
                  struct search_hits *hits);

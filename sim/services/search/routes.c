@@ -237,6 +237,7 @@ void search_engine_serve(struct search_engine *engine, const struct sim_service_
     engine->out.len = 0;
     bool served =
         request->document_bytes != NULL ? search_serve_sink_flush(&call) : dispatch(&call);
+    answer->is_full = engine->is_full;
     answer->status = served ? call.status : call.refusal.status;
     snprintf(answer->not_simulated, sizeof answer->not_simulated, "%.*s", SIM_REASON_MAX - 1,
              call.refusal.not_simulated);

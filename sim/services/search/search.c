@@ -76,7 +76,7 @@ static void purged(void *self) {
         search_engine_strike(engine, SIM_BLOW_COPY);
     }
     for (uint32_t i = 0; i < engine->exporters * engine->partitions; i++) {
-        engine->streams[i].count = 0;
+        sim_paged_free(&engine->streams[i].stored_at);
     }
     if (search->view != NULL) {
         operator_view_free(search->view);
@@ -93,10 +93,10 @@ static void tell_figures(const struct search_engine *engine) {
     uint64_t indices = 0, documents = 0, bytes = 0;
     for (const struct search_index *index = engine->indices; index != NULL; index = index->next) {
         indices++;
-        for (size_t i = 0; i < index->count; i++) {
-            const struct search_version *version = search_alive(index->documents[i].newest);
-            documents += version != NULL;
-            bytes += version == NULL ? 0 : version->source.len;
+        for (uint32_t i = 0; i < search_index_count(index); i++) {
+            struct search_version version = search_index_newest(index, i);
+            documents += search_is_alive(&version);
+            bytes += version.source_len;
         }
     }
     sim_service_figure(engine->service, "indices", indices);

@@ -18,10 +18,14 @@ struct page {
     bool descends[MOST_KEYS];
 };
 
-struct ranked {
-    const struct search_hit *hit;
+struct rank {
     text_view values[MOST_KEYS]; /* none = missing, which comes last */
     struct search_term terms[MOST_KEYS];
+};
+
+struct ranked {
+    struct rank rank; /* points into the hit's buffer */
+    struct search_hit hit;
 };
 
 /* The lowest of the indices that are searched. */
@@ -94,14 +98,14 @@ static bool read_page(struct search_call *call, struct page *page) {
 }
 
 /* By the hit's own values, or by those of `search_after` as its index would read them. */
-static struct ranked rank(const struct page *page, const struct search_hit *hit, text_view given) {
-    struct ranked ranked = {.hit = hit};
+static struct rank rank_of(const struct page *page, const struct search_hit *hit, text_view given) {
+    struct rank ranked = {.values = {{NULL, 0}}};
     struct scan item = scan_items(given);
     for (size_t i = 0; i < page->key_count; i++) {
         text_view path = page->keys[i];
         struct search_indexing indexing = search_mapping_indexing(hit->index->mapping, &path);
         bool is_given = scan_next(&item);
-        text_view value = is_given ? item.value : scan_path(hit->version->source, path);
+        text_view value = is_given ? item.value : scan_path(hit->source, path);
         if (text_is(path, "_id")) {
             ranked.terms[i].text = is_given ? scan_text(value) : hit->id;
             ranked.values[i] = hit->id;
@@ -114,9 +118,7 @@ static struct ranked rank(const struct page *page, const struct search_hit *hit,
     return ranked;
 }
 
-static int order_of(const void *one, const void *other, const void *ctx) {
-    const struct ranked *a = one, *b = other;
-    const struct page *page = ctx;
+static int order_of(const struct rank *a, const struct rank *b, const struct page *page) {
     for (size_t i = 0; i < page->key_count; i++) {
         int missing = (a->values[i].len == 0) - (b->values[i].len == 0);
         int order = search_term_order(&a->terms[i], &b->terms[i]);
@@ -128,11 +130,12 @@ static int order_of(const void *one, const void *other, const void *ctx) {
 }
 
 static bool ranks_before(const void *one, const void *other, const void *page) {
-    return order_of(one, other, page) < 0;
+    const struct ranked *const *a = one, *const *b = other;
+    return order_of(&(*a)->rank, &(*b)->rank, page) < 0;
 }
 
 static void put_hit(struct text *out, const struct page *page, const struct ranked *ranked) {
-    const struct search_hit *hit = ranked->hit;
+    const struct search_hit *hit = &ranked->hit;
     text_comma(out);
     text_format(out, "{\"_index\":\"%.*s\",\"_id\":\"%.*s\",\"_score\":1.0",
                 TEXT_ARG(hit->index->name), TEXT_ARG(hit->id));
@@ -140,71 +143,95 @@ static void put_hit(struct text *out, const struct page *page, const struct rank
         text_format(out, ",\"_routing\":\"%.*s\"", TEXT_ARG(hit->routing));
     }
     if (page->with_seq_no) {
-        text_format(out, ",\"_seq_no\":%lld,\"_primary_term\":1", (long long)hit->version->seq_no);
+        text_format(out, ",\"_seq_no\":%lld,\"_primary_term\":1",
+                    (long long)search_seq_no(&hit->version));
     }
     if (!text_is(page->fields, "false")) {
         text_add(out, ",\"_source\":");
-        search_put_source(out, hit->version->source, page->fields);
+        search_put_source(out, hit->source, page->fields);
     }
     for (size_t i = 0; i < page->key_count; i++) {
         text_view path = page->keys[i];
         text_add(out, i == 0 ? ",\"sort\":[" : ",");
-        if (ranked->values[i].len == 0) {
+        if (ranked->rank.values[i].len == 0) {
             text_add(out, "null");
         } else if (text_is(path, "_id")) {
             text_format(out, "\"%.*s\"", TEXT_ARG(hit->id));
         } else if (search_mapping_indexing(hit->index->mapping, &path).type == SEARCH_DATE) {
-            text_int(out, ranked->terms[i].number);
+            text_int(out, ranked->rank.terms[i].number);
         } else {
-            text_put(out, ranked->values[i]);
+            text_put(out, ranked->rank.values[i]);
         }
     }
     text_add(out, page->key_count > 0 ? "]}" : "}");
 }
 
+static bool is_after_start(const struct page *page, const struct ranked *ranked) {
+    if (page->after.len == 0) {
+        return true;
+    }
+    struct rank start = rank_of(page, &ranked->hit, page->after);
+    return order_of(&ranked->rank, &start, page) > 0;
+}
+
+/* Holds at most twice as many hits as reach to the end of the page, and then drops the worse half.
+ */
 static void put_page(struct text *out, const struct page *page, const struct search_hits *hits) {
-    struct ranked *ranks = sim_must_alloc((hits->count + 1) * sizeof *ranks);
-    size_t count = 0;
-    for (size_t i = 0; i < hits->count; i++) {
-        ranks[count] = rank(page, &hits->items[i], TEXT_NONE);
-        struct ranked after =
-            page->after.len == 0 ? ranks[count] : rank(page, &hits->items[i], page->after);
-        count += page->after.len == 0 || order_of(&ranks[count], &after, page) > 0;
+    size_t total = search_hit_count(hits), wanted = (size_t)(page->from + page->size);
+    size_t room = wanted <= total / 2 ? 2 * wanted : total, count = 0;
+    struct ranked *slots = sim_must_zeros(room * sizeof *slots);
+    struct ranked **best = sim_must_alloc(room * sizeof(void *));
+    for (size_t i = 0; i < room; i++) {
+        best[i] = &slots[i];
     }
-    sim_sort_with(ranks, count, sizeof *ranks, ranks_before, page);
-    for (size_t i = (size_t)page->from; i < count && i < (size_t)(page->from + page->size); i++) {
-        put_hit(out, page, &ranks[i]);
+    for (uint32_t i = 0; i < total && wanted > 0 && (page->key_count > 0 || count < wanted); i++) {
+        if (count == room) {
+            sim_sort_with(best, count, sizeof(void *), ranks_before, page);
+            count = wanted;
+        }
+        search_hit_load(hits, i, &best[count]->hit);
+        best[count]->rank = rank_of(page, &best[count]->hit, TEXT_NONE);
+        count += is_after_start(page, best[count]);
     }
-    free(ranks);
+    sim_sort_with(best, count, sizeof(void *), ranks_before, page);
+    for (size_t i = (size_t)page->from; i < count && i < wanted; i++) {
+        put_hit(out, page, best[i]);
+    }
+    for (size_t i = 0; i < room; i++) {
+        text_free(&slots[i].hit.buffer);
+    }
+    free(best);
+    free(slots);
 }
 
 bool search_serve_search(struct search_call *call) {
     struct text *out = &call->engine->out;
-    struct search_hits hits = {.items = NULL};
+    struct search_hits hits = {.places = {.count = 0}};
     struct page page;
     bool found = read_page(call, &page) &&
                  search_find(call, call->names[0], scan_get(call->body, "query"), &hits);
     if (found) {
+        size_t count = search_hit_count(&hits);
         bool is_capped =
-            hits.count > WINDOW && !text_is(scan_get(call->body, "track_total_hits"), "true");
+            count > WINDOW && !text_is(scan_get(call->body, "track_total_hits"), "true");
         text_format(out,
                     "{\"took\":1,\"timed_out\":false," SHARDS
                     ",\"hits\":{\"total\":{\"value\":%zu,\"relation\":\"%s\"},"
                     "\"max_score\":%s,\"hits\":[",
-                    is_capped ? (size_t)WINDOW : hits.count, is_capped ? "gte" : "eq",
-                    hits.count > 0 ? "1.0" : "null");
+                    is_capped ? (size_t)WINDOW : count, is_capped ? "gte" : "eq",
+                    count > 0 ? "1.0" : "null");
         put_page(out, &page, &hits);
         text_add(out, "]}}");
     }
-    free(hits.items);
+    sim_paged_free(&hits.places);
     return found;
 }
 
 bool search_serve_count(struct search_call *call) {
-    struct search_hits hits = {.items = NULL};
+    struct search_hits hits = {.places = {.count = 0}};
     bool found = search_knows_all(call->body, "query", &call->refusal) &&
                  search_find(call, call->names[0], scan_get(call->body, "query"), &hits);
-    text_format(&call->engine->out, "{\"count\":%zu," SHARDS "}", hits.count);
-    free(hits.items);
+    text_format(&call->engine->out, "{\"count\":%u," SHARDS "}", search_hit_count(&hits));
+    sim_paged_free(&hits.places);
     return found;
 }

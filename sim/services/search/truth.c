@@ -1,5 +1,5 @@
 /* Follows instances, flow nodes, variables, incidents, jobs, tasks and processes through the log.
- * Memory: about 500 bytes for each, to the end of the run. */
+ * Memory, paged: about 500 bytes for each, to the end of the run. */
 #include "sim/services/search/truth.h"
 
 #include <stdlib.h>
@@ -8,7 +8,7 @@ struct hearing {
     struct truth *truth;
     const struct wg_record *record;
     text_view value, key, instance;
-    size_t of_case;
+    uint32_t of_case;
 };
 
 static void *allocate(struct wg_env *env, size_t bytes) {
@@ -24,29 +24,71 @@ static void release(struct wg_env *env, void *memory, size_t bytes) {
 
 void truth_init(struct truth *truth) {
     static const struct wg_env_ops memory = {.alloc = allocate, .free = release};
-    *truth = (struct truth){.env = {.ops = &memory}, .json = {.env = &truth->env}};
-    for (size_t i = 0; i <= TRUTH_FAMILIES; i++) {
-        truth->ids[i] = sim_must_zeros(sizeof *truth->ids[i]);
-        truth->ids[i]->shards = 1;
-    }
+    *truth = (struct truth){.entities = {.elem = sizeof(struct truth_entity)},
+                            .env = {.ops = &memory},
+                            .json = {.env = &truth->env}};
+}
+
+void truth_copy_free(struct truth_copy *copy) {
+    text_free(&copy->id);
+    text_free(&copy->fixed);
+    text_free(&copy->changing);
 }
 
 void truth_done(struct truth *truth) {
     for (size_t i = 0; i <= TRUTH_FAMILIES; i++) {
-        search_index_free(truth->ids[i]);
+        search_id_table_free(&truth->ids[i]);
     }
-    for (size_t i = 0; i < truth->count; i++) {
-        text_free(&truth->entities[i].fixed);
-        text_free(&truth->entities[i].changing);
-    }
-    free(truth->entities);
+    sim_paged_free(&truth->entities);
+    sim_paged_bytes_free(&truth->texts);
+    truth_copy_free(&truth->open);
     wg_text_free(&truth->json);
     text_free(&truth->id);
 }
 
-struct truth_entity *truth_find(const struct truth *truth, enum truth_family family, text_view id) {
-    const struct search_document *known = search_index_find(truth->ids[family], id, TEXT_NONE);
-    return known == NULL ? NULL : &truth->entities[known->newest->number];
+static uint32_t find_key(struct search_id_table *ids, const struct search_id_key *key) {
+    uint32_t found = search_id_find(ids, key);
+    return found == SEARCH_NO_ID ? found : (uint32_t)search_id_at(ids, found)->value;
+}
+
+uint32_t truth_find(struct truth *truth, enum truth_family family, text_view id) {
+    struct search_id_key key = search_id_key_of(id, TEXT_NONE, 1);
+    return find_key(&truth->ids[family], &key);
+}
+
+text_view truth_id(const struct truth *truth, uint32_t number, struct text *buffer) {
+    const struct truth_entity *entity = truth_at(truth, number);
+    return sim_paged_text(&truth->texts, entity->text_at, entity->id_len, buffer);
+}
+
+static void load_fixed(const struct truth *truth, uint32_t number, struct truth_copy *copy) {
+    copy->number = number;
+    copy->entity = *truth_at(truth, number);
+    sim_paged_text(&truth->texts, copy->entity.text_at + copy->entity.id_len,
+                   copy->entity.fixed_len, &copy->fixed);
+}
+
+void truth_load(const struct truth *truth, uint32_t number, struct truth_copy *copy) {
+    const struct truth_entity *entity = &copy->entity;
+    load_fixed(truth, number, copy);
+    truth_id(truth, number, &copy->id);
+    sim_paged_text(&truth->texts, entity->text_at + entity->id_len + entity->fixed_len,
+                   entity->changing_len, &copy->changing);
+}
+
+static void store_open(struct truth *truth) {
+    struct truth_copy *open = &truth->open;
+    if (!truth->is_open) {
+        return;
+    }
+    open->entity.id_len = (uint32_t)open->id.len;
+    open->entity.fixed_len = (uint32_t)open->fixed.len;
+    open->entity.changing_len = (uint32_t)open->changing.len;
+    open->entity.text_at = sim_paged_append(&truth->texts, open->id.ptr, open->id.len);
+    sim_paged_append(&truth->texts, open->fixed.ptr, open->fixed.len);
+    sim_paged_append(&truth->texts, open->changing.ptr, open->changing.len);
+    *truth_edit(truth, open->number) = open->entity;
+    truth->is_open = false;
 }
 
 static struct text *demand(struct text *members, const char *name) {
@@ -71,58 +113,67 @@ static void demand_property(const struct hearing *hearing, struct text *members,
     }
 }
 
-/* The entity, with nothing that is changing; valid until the next one is asked for. */
-static struct truth_entity *change(const struct hearing *hearing, enum truth_family family,
-                                   const char *kind, text_view id) {
+/* The number of the entity, which is added without any text if it is new. */
+static uint32_t find_or_add(const struct hearing *hearing, enum truth_family family,
+                            const char *kind, text_view id) {
     struct truth *truth = hearing->truth;
-    struct truth_entity *entity = truth_find(truth, family, id);
-    if (entity == NULL) {
-        struct search_document *known = search_index_add(truth->ids[family], id, TEXT_NONE);
-        search_index_write(truth->ids[family], known,
-                           &(struct search_version){.number = (int64_t)truth->count});
-        truth->entities =
-            sim_must_grow(truth->entities, &truth->capacity, truth->count + 1, sizeof *entity);
-        entity = &truth->entities[truth->count++];
-        *entity = (struct truth_entity){
-            .family = family, .kind = kind, .id = known->id, .of_case = hearing->of_case};
-        if (family < TRUTH_PROCESS) {
-            text_put(demand(&entity->fixed, "processInstanceKey"), hearing->instance);
-        }
+    struct search_id_key key = search_id_key_of(id, TEXT_NONE, 1);
+    uint32_t number = find_key(&truth->ids[family], &key);
+    if (number == SEARCH_NO_ID) {
+        number = truth->entities.count;
+        search_id_add(&truth->ids[family], &key, number);
+        *(struct truth_entity *)sim_paged_push(&truth->entities) =
+            (struct truth_entity){.family = family, .kind = kind, .of_case = hearing->of_case};
     }
-    entity->changing.len = 0;
-    return entity;
+    return number;
 }
 
-static void hear_life(const struct hearing *hearing, struct truth_entity *entity, const char *state,
+/* Opens the entity, with nothing that is changing; valid until the next one is asked for. */
+static struct truth_copy *change(const struct hearing *hearing, enum truth_family family,
+                                 const char *kind, text_view id) {
+    struct truth *truth = hearing->truth;
+    struct truth_copy *open = &truth->open;
+    store_open(truth);
+    load_fixed(truth, find_or_add(hearing, family, kind, id), open);
+    truth->is_open = true;
+    open->id.len = open->changing.len = 0;
+    text_put(&open->id, id);
+    if (family < TRUTH_PROCESS && open->fixed.len == 0) {
+        text_put(demand(&open->fixed, "processInstanceKey"), hearing->instance);
+    }
+    return open;
+}
+
+static void hear_life(const struct hearing *hearing, struct truth_copy *copy, const char *state,
                       const char *terminated) {
     uint8_t intent = hearing->record->intent;
-    entity->shows_incidents = true;
-    entity->has_ended = intent != WG_PI_ELEMENT_ACTIVATING;
-    demand_word(&entity->changing, state,
-                !entity->has_ended                  ? "ACTIVE"
+    copy->entity.shows_incidents = true;
+    copy->entity.has_ended = intent != WG_PI_ELEMENT_ACTIVATING;
+    demand_word(&copy->changing, state,
+                !copy->entity.has_ended             ? "ACTIVE"
                 : intent == WG_PI_ELEMENT_COMPLETED ? "COMPLETED"
                                                     : terminated);
 }
 
 static void hear_element(const struct hearing *hearing) {
-    struct truth_entity *entity = NULL;
+    struct truth_copy *copy = NULL;
     if (text_equal(hearing->key, hearing->instance)) {
-        entity = change(hearing, TRUTH_LIST_VIEW, "process instance", hearing->key);
-        hear_life(hearing, entity, "state", "CANCELED");
-        demand_property(hearing, &entity->changing, "bpmnProcessId", "bpmnProcessId");
-        demand_property(hearing, &entity->changing, "processVersion", "version");
-        hearing->truth->entities[hearing->of_case].has_ended = entity->has_ended;
-        hearing->truth->entities[hearing->of_case].has_start |= !entity->has_ended;
+        copy = change(hearing, TRUTH_LIST_VIEW, "process instance", hearing->key);
+        hear_life(hearing, copy, "state", "CANCELED");
+        demand_property(hearing, &copy->changing, "bpmnProcessId", "bpmnProcessId");
+        demand_property(hearing, &copy->changing, "processVersion", "version");
+        truth_edit(hearing->truth, hearing->of_case)->has_ended = copy->entity.has_ended;
+        truth_edit(hearing->truth, hearing->of_case)->has_start |= !copy->entity.has_ended;
     } else {
-        entity = change(hearing, TRUTH_LIST_VIEW, "activity", hearing->key);
-        hear_life(hearing, entity, "activityState", "TERMINATED");
-        demand_property(hearing, &entity->changing, "activityId", "elementId");
-        entity = change(hearing, TRUTH_FLOW_NODE, "flow node instance", hearing->key);
-        hear_life(hearing, entity, "state", "TERMINATED");
-        demand_property(hearing, &entity->changing, "flowNodeId", "elementId");
-        demand_property(hearing, &entity->changing, "type", "bpmnElementType");
+        copy = change(hearing, TRUTH_LIST_VIEW, "activity", hearing->key);
+        hear_life(hearing, copy, "activityState", "TERMINATED");
+        demand_property(hearing, &copy->changing, "activityId", "elementId");
+        copy = change(hearing, TRUTH_FLOW_NODE, "flow node instance", hearing->key);
+        hear_life(hearing, copy, "state", "TERMINATED");
+        demand_property(hearing, &copy->changing, "flowNodeId", "elementId");
+        demand_property(hearing, &copy->changing, "type", "bpmnElementType");
     }
-    text_int(demand(&entity->fixed, entity->has_ended ? "endDate" : "startDate"),
+    text_int(demand(&copy->fixed, copy->entity.has_ended ? "endDate" : "startDate"),
              hearing->record->timestamp_ms);
 }
 
@@ -142,20 +193,20 @@ static void hear_variable(const struct hearing *hearing) {
 
 static void count_incident(const struct hearing *hearing, enum truth_family family, text_view id,
                            bool opens) {
-    struct truth_entity *entity = truth_find(hearing->truth, family, id);
-    if (entity != NULL) {
-        entity->open_incidents += opens ? 1 : -1;
+    uint32_t number = truth_find(hearing->truth, family, id);
+    if (number != SEARCH_NO_ID) {
+        truth_edit(hearing->truth, number)->open_incidents += opens ? 1 : -1;
     }
 }
 
 static void hear_incident(const struct hearing *hearing) {
     bool opens = hearing->record->intent == WG_INCIDENT_CREATED;
     text_view element = scan_get(hearing->value, "elementInstanceKey");
-    struct truth_entity *entity = change(hearing, TRUTH_INCIDENT, "incident", hearing->key);
-    demand_word(&entity->changing, "state", opens ? "ACTIVE" : "RESOLVED");
+    struct truth_copy *copy = change(hearing, TRUTH_INCIDENT, "incident", hearing->key);
+    demand_word(&copy->changing, "state", opens ? "ACTIVE" : "RESOLVED");
     if (opens) {
-        demand_property(hearing, &entity->fixed, "errorType", "errorType");
-        text_int(demand(&entity->fixed, "creationTime"), hearing->record->timestamp_ms);
+        demand_property(hearing, &copy->fixed, "errorType", "errorType");
+        text_int(demand(&copy->fixed, "creationTime"), hearing->record->timestamp_ms);
     }
     count_incident(hearing, TRUTH_LIST_VIEW, hearing->instance, opens);
     count_incident(hearing, TRUTH_LIST_VIEW, element, opens);
@@ -184,11 +235,12 @@ static void hear_task(const struct hearing *hearing) {
 
 /* Each partition tells of it, in any order; a key that was deleted is never created again. */
 static void hear_process(const struct hearing *hearing) {
-    struct truth_entity *entity = change(hearing, TRUTH_PROCESS, "process", hearing->key);
-    entity->has_ended = entity->has_ended || hearing->record->intent == WG_PROCESS_DELETED;
-    demand_word(&entity->changing, "state", entity->has_ended ? "DELETED" : "ACTIVE");
-    demand_property(hearing, &entity->changing, "bpmnProcessId", "bpmnProcessId");
-    demand_property(hearing, &entity->changing, "version", "version");
+    struct truth_copy *copy = change(hearing, TRUTH_PROCESS, "process", hearing->key);
+    copy->entity.has_ended =
+        copy->entity.has_ended || hearing->record->intent == WG_PROCESS_DELETED;
+    demand_word(&copy->changing, "state", copy->entity.has_ended ? "DELETED" : "ACTIVE");
+    demand_property(hearing, &copy->changing, "bpmnProcessId", "bpmnProcessId");
+    demand_property(hearing, &copy->changing, "version", "version");
 }
 
 typedef void (*listener)(const struct hearing *hearing);
@@ -216,14 +268,14 @@ static listener listener_of(const struct wg_record *record) {
     }
 }
 
-struct truth_entity *truth_hear(struct truth *truth, wg_partition_id partition,
-                                const struct wg_record *record) {
+uint32_t truth_hear(struct truth *truth, wg_partition_id partition,
+                    const struct wg_record *record) {
     listener listen = listener_of(record);
     truth->json.len = 0;
     if (listen == NULL || wg_record_json(record, partition, &truth->json) != WG_OK) {
-        return NULL;
+        return SEARCH_NO_ID;
     }
-    struct hearing hearing = {.truth = truth, .record = record, .of_case = truth->count};
+    struct hearing hearing = {.truth = truth, .record = record, .of_case = truth->entities.count};
     struct scan member = scan_members((text_view){truth->json.ptr, truth->json.len});
     while ((hearing.key.len == 0 || hearing.value.len == 0) && scan_next(&member)) {
         hearing.key = text_is(member.name, "key") ? member.value : hearing.key;
@@ -231,12 +283,17 @@ struct truth_entity *truth_hear(struct truth *truth, wg_partition_id partition,
     }
     hearing.instance =
         listen == hear_process ? hearing.key : scan_get(hearing.value, "processInstanceKey");
-    struct truth_entity *whole = change(&hearing, TRUTH_CASE, "", hearing.instance);
+    hearing.of_case = find_or_add(&hearing, TRUTH_CASE, "", hearing.instance);
+    if (truth_at(truth, hearing.of_case)->first_position == 0) {
+        change(&hearing, TRUTH_CASE, "", hearing.instance); /* stores its id */
+        store_open(truth);
+    }
+    struct truth_entity *whole = truth_edit(truth, hearing.of_case);
     whole->partition = partition;
     whole->first_position = whole->first_position == 0 ? record->position : whole->first_position;
     whole->last_position = record->position;
     whole->is_awaited = false; /* it has moved on since it was to be compared */
-    hearing.of_case = whole->of_case;
     listen(&hearing);
-    return &truth->entities[hearing.of_case];
+    store_open(truth);
+    return hearing.of_case;
 }

@@ -22,10 +22,9 @@ enum truth_family {
 struct truth_entity {
     enum truth_family family;
     const char *kind; /* for verdicts */
-    text_view id;
-    size_t of_case;
-    /* Members that its document must have, without braces; dates as epoch milliseconds. */
-    struct text fixed, changing;
+    uint32_t of_case;
+    uint32_t id_len, fixed_len, changing_len;
+    uint64_t text_at; /* where these three follow each other */
     bool shows_incidents, has_ended;
     int32_t open_incidents;
     /* Of a case. */
@@ -38,11 +37,21 @@ struct truth_entity {
     const struct search_index *found_in;
 };
 
+/* A copy of an entity with its texts. All-zero is empty. */
+struct truth_copy {
+    uint32_t number;
+    struct truth_entity entity;
+    struct text id;
+    /* Members that its document must have, without braces; dates as epoch milliseconds. */
+    struct text fixed, changing;
+};
+
 struct truth {
-    struct search_index
-        *ids[TRUTH_FAMILIES + 1]; /* the number of a version is that of the entity */
-    struct truth_entity *entities;
-    size_t count, capacity;
+    struct search_id_table ids[TRUTH_FAMILIES + 1]; /* the value is the number of the entity */
+    struct sim_paged_deque entities;
+    struct sim_paged_bytes texts;
+    struct truth_copy open; /* the entity that a record is changing */
+    bool is_open;
     struct wg_env env;
     struct wg_text json;
     struct text id;
@@ -50,10 +59,22 @@ struct truth {
 
 void truth_init(struct truth *truth);
 void truth_done(struct truth *truth);
-/* Each committed record once, in the order of its partition. Returns its case, or NULL. */
-struct truth_entity *truth_hear(struct truth *truth, wg_partition_id partition,
-                                const struct wg_record *record);
-/* NULL = the log knows none. */
-struct truth_entity *truth_find(const struct truth *truth, enum truth_family family, text_view id);
+/* Each committed record once, in the order of its partition. Returns the number of its case, or
+ * SEARCH_NO_ID. */
+uint32_t truth_hear(struct truth *truth, wg_partition_id partition, const struct wg_record *record);
+/* The number of the entity; SEARCH_NO_ID if the log knows none. */
+uint32_t truth_find(struct truth *truth, enum truth_family family, text_view id);
+
+/* Valid as long as a pointer into a page (pages.h). */
+static inline const struct truth_entity *truth_at(const struct truth *truth, uint32_t number) {
+    return sim_paged_at(&truth->entities, number);
+}
+static inline struct truth_entity *truth_edit(struct truth *truth, uint32_t number) {
+    return sim_paged_edit(&truth->entities, number);
+}
+/* Replaces the content of `buffer`. */
+text_view truth_id(const struct truth *truth, uint32_t number, struct text *buffer);
+void truth_load(const struct truth *truth, uint32_t number, struct truth_copy *copy);
+void truth_copy_free(struct truth_copy *copy);
 
 #endif

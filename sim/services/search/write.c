@@ -75,9 +75,8 @@ static bool is_spared(struct search_call *call, const struct search_write *write
     };
     struct sim_service *service = call->engine->service;
     if (call->engine->is_full) {
-        return search_refuse(
-            &call->refusal, 429, "cluster_block_exception",
-            "the 2 GiB of the simulated search engine are full: use retention, or a shorter run");
+        return search_refuse(&call->refusal, 429, "cluster_block_exception",
+                             "the disk of the search engine is full");
     }
     for (size_t i = 0; i < sizeof troubles / sizeof troubles[0]; i++) {
         if ((!troubles[i].of_updates || write->action == SEARCH_UPDATE) &&
@@ -97,16 +96,15 @@ static bool is_spared(struct search_call *call, const struct search_write *write
 /* The number of the new version, if the conditions of the write hold. */
 static bool next_version(struct search_call *call, struct search_write *write,
                          const struct search_version *newest, int64_t *ret_number) {
-    const struct search_version *alive = search_alive(newest);
-    bool counts =
-        alive != NULL || (newest != NULL && call->engine->now - newest->at < TOMBSTONE_TIME);
+    bool alive = search_is_alive(newest);
+    bool counts = alive || (newest->serial != 0 && call->engine->now - newest->at < TOMBSTONE_TIME);
     int64_t current = counts ? newest->number : 0;
     *ret_number = scan_int_or(write->version, current + (current < INT64_MAX));
     bool is_newer = *ret_number > current ||
                     (*ret_number == current && text_is(write->version_type, "external_gte"));
-    write->is_outdated = (counts && !is_newer) || (write->action == SEARCH_CREATE && alive != NULL);
+    write->is_outdated = (counts && !is_newer) || (write->action == SEARCH_CREATE && alive);
     bool was_changed = write->if_seq_no.len > 0 &&
-                       (alive == NULL || alive->seq_no != scan_int_or(write->if_seq_no, -1));
+                       (!alive || search_seq_no(newest) != scan_int_or(write->if_seq_no, -1));
     if (write->is_outdated || was_changed) {
         return search_refuse(&call->refusal, 409, CONFLICT,
                              "[%.*s]: version conflict, the current version is [%lld]",
@@ -142,50 +140,59 @@ static bool read_update(text_view body, struct update *update, struct search_ref
 
 /* What an update makes of a document; none = it changes nothing. */
 static bool updated_source(struct search_call *call, const struct search_write *write,
-                           const struct search_version *alive, text_view *ret_source) {
+                           const struct search_version *newest, text_view *ret_source) {
     struct text *merged = &call->engine->merged;
     struct update update = {.writes_always = false};
     if (!read_update(write->body, &update, &call->refusal)) {
         return false;
     }
-    if (alive == NULL) {
+    if (!search_is_alive(newest)) {
         *ret_source = update.doc_as_upsert ? update.doc : update.upsert;
         return ret_source->len > 0 ||
                search_refuse(&call->refusal, 404, "document_missing_exception",
                              "[%.*s]: document missing", TEXT_ARG(write->id));
     }
+    text_view old = search_index_source(write->target, newest, &call->engine->old_source);
     merged->len = 0;
-    scan_merge(merged, alive->source, update.doc);
-    bool is_noop = !update.writes_always && text_equal(text_all(merged), alive->source);
+    scan_merge(merged, old, update.doc);
+    bool is_noop = !update.writes_always && text_equal(text_all(merged), old);
     *ret_source = is_noop ? TEXT_NONE : text_all(merged);
     return true;
 }
 
-static bool admit(struct search_call *call, struct search_write *write,
+static bool admit(struct search_call *call, struct search_write *write, text_view source,
                   struct search_version *version) {
     text_view marks[SEARCH_MARK_COUNT] = {{NULL, 0}};
-    if (!search_mapping_check(write->target->mapping, version->source, write->routing.len > 0,
-                              marks, &call->refusal)) {
+    if (!search_mapping_check(write->target->mapping, source, write->routing.len > 0, marks,
+                              &call->refusal)) {
         return false;
     }
     if (write->copy_of == NULL) {
-        search_identify(call, marks, version);
+        search_identify(call, marks, source, version);
     }
     write->is_record = version->record.position != 0;
     return true;
 }
 
-static void store(struct search_engine *engine, struct search_write *write,
-                  struct search_document *document, const struct search_version *version) {
-    document =
-        document != NULL ? document : search_index_add(write->target, write->id, write->routing);
-    const struct search_version *alive = search_alive(document->newest);
+/* A record that is exported again takes no more room. */
+static bool repeats_source(struct search_engine *engine, const struct search_index *index,
+                           const struct search_version *newest, text_view source) {
+    return newest->source_len == source.len &&
+           text_equal(search_index_source(index, newest, &engine->old_source), source);
+}
+
+static void store(struct search_engine *engine, struct search_write *write, uint32_t document,
+                  const struct search_version *newest, struct search_version *version,
+                  text_view source) {
     bool deletes = write->action == SEARCH_DELETE;
-    search_show_document(engine, alive, version);
-    search_index_write(write->target, document, version);
-    search_tell_change(engine, alive, version, deletes ? SIM_HOLD_DELETED : SIM_HOLD_OVERWRITTEN);
-    write->written = document->newest;
-    if (alive != NULL) {
+    search_show_document(engine, write->target, newest, version, source);
+    version->older = newest->serial;
+    version->source_at = newest->source_at;
+    version->source_len = (uint32_t)source.len;
+    search_index_write(write->target, document, version,
+                       repeats_source(engine, write->target, newest, source) ? TEXT_NONE : source);
+    search_tell_change(engine, newest, version, deletes ? SIM_HOLD_DELETED : SIM_HOLD_OVERWRITTEN);
+    if (search_is_alive(newest)) {
         write->status = 200;
         write->result = deletes ? "deleted" : "updated";
     } else {
@@ -213,30 +220,37 @@ bool search_write(struct search_call *call, struct search_write *write) {
         !is_spared(call, write)) {
         return false;
     }
-    struct search_document *document = search_index_find(write->target, write->id, write->routing);
-    const struct search_version *newest = document == NULL ? NULL : document->newest;
-    struct search_version version =
-        write->copy_of != NULL ? *write->copy_of : (struct search_version){.source = write->body};
+    struct search_index *index = write->target;
+    struct search_id_key key = search_id_key_of(write->id, write->routing, index->shards);
+    uint32_t document = search_id_find(&index->documents, &key);
+    struct search_version newest = search_index_newest(index, document), version = {.serial = 0};
+    text_view source = write->body;
+    if (write->copy_of != NULL) {
+        version = write->copy_of->version;
+        source = write->copy_of->source;
+    }
     version.at = engine->now;
     version.writer = call->request->partition;
-    if (write->action == SEARCH_UPDATE &&
-        !updated_source(call, write, search_alive(newest), &version.source)) {
+    if (write->action == SEARCH_UPDATE && !updated_source(call, write, &newest, &source)) {
         return false;
     }
-    bool is_noop = write->action == SEARCH_UPDATE && version.source.len == 0;
-    if ((write->action != SEARCH_DELETE && !is_noop && !admit(call, write, &version)) ||
-        !next_version(call, write, newest, &version.number)) {
+    bool is_noop = write->action == SEARCH_UPDATE && source.len == 0;
+    if ((write->action != SEARCH_DELETE && !is_noop && !admit(call, write, source, &version)) ||
+        !next_version(call, write, &newest, &version.number)) {
         return false;
     }
     if (is_noop) {
-        write->written = newest;
+        version = newest;
         write->status = 200;
         write->result = "noop";
     } else {
-        store(engine, write, document, &version);
+        document = document != SEARCH_NO_ID ? document : search_id_add(&index->documents, &key, 0);
+        store(engine, write, document, &newest, &version, source);
     }
+    write->written_version = version.number;
+    write->written_seq_no = search_seq_no(&version);
     if (call->refreshes) {
-        write->target->refreshed = write->target->writes;
+        index->refreshed = index->versions.count;
     }
     return true;
 }

@@ -114,7 +114,8 @@ static void bytes_property(uint64_t seed) {
 static size_t count_less(const struct sim_pair *model, size_t count, struct sim_pair pair) {
     size_t less = 0;
     for (size_t i = 0; i < count; i++) {
-        less += model[i].key < pair.key || (model[i].key == pair.key && model[i].value < pair.value);
+        less +=
+            model[i].key < pair.key || (model[i].key == pair.key && model[i].value < pair.value);
     }
     return less;
 }

@@ -1,0 +1,70 @@
+#!/usr/bin/env python3
+"""Results do not depend on whether the checkers' history and search documents are paged out.
+
+usage: paged_history_suite.py WAGGLE [TEST...]"""
+
+import json
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
+
+WAGGLE = str(Path(sys.argv[1]).resolve())
+SCENARIOS = Path(__file__).resolve().parents[2] / "scenarios"
+
+
+def run(name, shortcuts):
+    with tempfile.TemporaryDirectory() as folder:
+        line = [WAGGLE, "run", SCENARIOS / f"{name}.yaml", "--seed", "1", "--format", "json"]
+        line += ["--shortcuts", shortcuts, "--shrink", "off", "--repeat", "0%"]
+        done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    result = json.loads(done.stdout)["runs"][0]
+    counters = result["counters"]
+    result["counters"] = {k: v for k, v in counters.items() if not k.startswith("memory.")}
+    return result, counters.get("memory.pagesLoaded", 0)
+
+
+class PagedHistory(unittest.TestCase):
+    maxDiff = None
+
+    def finds(self, name):
+        """The violated invariants, after checking that both modes give the same result."""
+        in_memory, no_loads = run(name, "no-spill")
+        paged, loads = run(name, "always-spill")
+        self.assertEqual(no_loads, 0)
+        self.assertGreater(loads, 100)
+        self.assertEqual(paged, in_memory)
+        return {violation["invariant"] for violation in paged["violations"]}
+
+    def test_disk_faults(self):
+        self.assertEqual(self.finds("nemesis-storage"), set())
+
+    def test_restores(self):
+        self.assertEqual(self.finds("nemesis-restore"), set())
+
+    def test_search_faults(self):
+        self.assertEqual(self.finds("search/nemesis-search"), set())
+
+    def test_a_lost_record_is_found(self):
+        self.assertIn("export-at-least-once", self.finds("gallery/loses"))
+
+    def test_changed_content_is_found(self):
+        self.assertIn("export-committed", self.finds("gallery/changes-content"))
+
+    def test_lost_documents_are_found(self):
+        self.assertIn("sink-loss", self.finds("search/search-engine-from-an-old-copy"))
+
+    def test_a_repeated_sequence_is_found(self):
+        self.assertIn("record-sequence", self.finds("search/sequence-used-twice"))
+
+    def test_a_wrong_document_is_found(self):
+        self.assertIn("operator-view", self.finds("search/process-reappears"))
+
+
+if __name__ == "__main__":
+    cases.main(sys.argv[2:])

@@ -205,25 +205,42 @@ static bool bind_prefix(struct sim_spring_config *config, const char *prefix, js
     return bind_fields(config, prefix, tree, why, size);
 }
 
-static bool are_disjoint(json_t *old, json_t *new, char *why, size_t size) {
+static bool is_camundas(json_t *exporter) {
+    const char *class_name = json_string_value(sim_spring_get(exporter, "className"));
+    return class_name != NULL && strncmp(class_name, "io.camunda.", 11) == 0 &&
+           sim_spring_get(exporter, "jarPath") == NULL;
+}
+
+/* The Helm charts name Camunda's exporters under the old prefix, and users add to them under the
+ * new one. Any other ID under both is a mistake. */
+static bool join(json_t *old, json_t *new, char *why, size_t size) {
+    json_t *added = json_object(), *exporter;
     const char *id;
-    json_t *exporter;
     json_object_foreach(new, id, exporter) {
-        if (sim_spring_get(old, id) != NULL) {
+        json_t *same = sim_spring_get(old, id);
+        if (same == NULL) {
+            json_object_set(added, id, exporter);
+        } else if (is_camundas(same) && json_is_object(exporter)) {
+            const char *other_id;
+            json_object_foreach(old, other_id, same) {
+                if (sim_spring_is_alike(sim_spring_name_of(id), sim_spring_name_of(other_id))) {
+                    lay_over(same, exporter);
+                }
+            }
+        } else {
             snprintf(why, size, "exporter `%.40s` is under both " OLD_PREFIX " and " NEW_PREFIX,
                      id);
+            json_decref(added);
             return false;
         }
     }
-    return true;
+    return json_object_update_new(old, added) == 0;
 }
 
 json_t *sim_spring_bind_exporters(struct sim_spring_config *config, char *why, size_t size) {
     json_t *old = json_object(), *new = json_object();
     bool good = bind_prefix(config, OLD_PREFIX, old, why, size) &&
-                bind_prefix(config, NEW_PREFIX, new, why, size) &&
-                are_disjoint(old, new, why, size);
-    json_object_update(old, new);
+                bind_prefix(config, NEW_PREFIX, new, why, size) && join(old, new, why, size);
     json_decref(new);
     if (!good) {
         json_decref(old);

@@ -99,6 +99,7 @@ def values_of_a_new_chart_give_both_exporters():
     throttling = {"enabled": True, "minimumLimit": 100, "resolution": "30s"}
     write = {"enabled": True, "limit": 4000, "throttling": throttling}
     assert made.cluster["flowControl"] == {"write": write}
+    assert made.args["opensearch"] == {"bulk": {"memoryLimit": "4MB"}}
     history = {"rolloverBatchSize": 50, "retention": {"enabled": True, "minimumAge": "90d"}}
     assert made.args["camundaexporter"] == {
         "index": {"prefix": "eu", "numberOfReplicas": 2},
@@ -177,6 +178,7 @@ def compose_reads_the_files_beside_it():
     assert made.shape == [4, 12, 2]
     made.says("version 8.6 instead of 8.5", "./b.yml, which was not found")
     assert Made(path, variables={"N": "6"}).shape == [6, 12, 1]
+    assert Made("--from=-", input=path.read_text(), cwd=folder).shape == [4, 12, 1]
 
 
 def random_word(rng, depth=0):

@@ -18,6 +18,7 @@ orchestration:
       opensearch: { auth: { secret: { inlineSecret: sesame-inline } } }
   env:
     - { name: CAMUNDA_DATA_SECONDARYSTORAGE_OPENSEARCH_BULK_SIZE, value: "{{ .Values.bulk }}" }
+    - { name: CAMUNDA_DATA_EXPORTERS_OPENSEARCH_ARGS_BULK_MEMORYLIMIT, value: 4MB }
     - { name: ZEEBE_BROKER_CLUSTER_PARTITIONSCOUNT, value: "9" }
     - name: ZEEBE_BROKER_EXPORTERS_OPENSEARCH_ARGS_AUTHENTICATION_PASSWORD
       valueFrom: { secretKeyRef: { name: search, key: password } }

@@ -30,6 +30,7 @@ nav:
       - guides/ci.md
       - guides/debugging.md
       - guides/duplicates.md
+      - guides/disk-size.md
       - guides/backups.md
       - guides/troubleshooting.md
   - "Reference: commands and results":

@@ -1,6 +1,8 @@
 """With Waggle installed into an empty folder: the README and the guides, command by command
 (tests/lib/manual_pages.py), and plugins with libFuzzer in them."""
 
+import json
+import re
 import subprocess
 import unittest
 from pathlib import Path
@@ -99,6 +101,24 @@ class Guides(Installed):
 
     def test_duplicates(self):
         self.follow("docs/guides/duplicates.md", 6)
+
+    def test_disk_size(self):
+        self.follow("docs/guides/disk-size.md", 4, wanted=lambda line: " run " not in line)
+
+    def test_disk_size_is_confirmed_at_a_small_size(self):
+        page = (ROOT / "docs/guides/disk-size.md").read_text()
+        segments = "    - { name: ZEEBE_BROKER_DATA_LOGSEGMENTSIZE, value: 1MB }\n"
+        page = page.replace("  env:\n", "  data: { snapshotPeriod: 1m }\n  env:\n" + segments)
+        page = page.replace("--rate 20/s", "--rate 3/s").replace("--outage 24h", "--outage 10m")
+        page = re.sub(r"(?m)^(  - |log growth|steady|longest|disk | +disk\.).*", "", page)
+        self.assertEqual(manual_pages.follow(page, self.folder, self.environment), 5)
+        words = ["capacity", "planned.yaml", "--outage", "10m", "--format", "json"]
+        estimate = json.loads(self.waggle(0, *words).stdout)["peak_bytes"]
+        (results,) = self.folder.rglob("results.json")
+        brokers = json.loads(results.read_text())["runs"][0]["usage"]["brokers"]
+        peak = max(broker["used_bytes"]["peak"] for broker in brokers)
+        self.assertAlmostEqual(peak, estimate, delta=estimate / 10)
+        self.assertGreater(peak, 40 << 20)
 
     def test_backups(self):
         self.follow("docs/guides/backups.md", 9)

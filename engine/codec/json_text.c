@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-enum { LEAST_CAPACITY = 1024 };
+enum { LEAST_CAPACITY = 1024, BLOCK_BYTES = 32 };
 
 void wg_text_free(struct wg_text *text) {
     wg_free(text->env, text->ptr, text->capacity);
@@ -54,6 +54,20 @@ static bool plain_word(uint64_t word) {
     uint64_t control = (word - ones * 0x20) & ~word;
     uint64_t special = ((quote - ones) & ~quote) | ((backslash - ones) & ~backslash) | control;
     return ((special | word) & tops) == 0;
+}
+
+/* The same for BLOCK_BYTES characters, which pays for large variables. As signed numbers, the bytes
+ * of multi-byte characters are below 0x20 too. */
+static inline bool plain_block(const void *chars) {
+    typedef int8_t bytes16 __attribute__((vector_size(16)));
+    bytes16 low, high;
+    memcpy(&low, chars, sizeof low);
+    memcpy(&high, (const char *)chars + sizeof low, sizeof high);
+    bytes16 special = (low < 0x20) | (low == '"') | (low == '\\') | (high < 0x20) | (high == '"') |
+                      (high == '\\');
+    uint64_t words[2];
+    memcpy(words, &special, sizeof words);
+    return (words[0] | words[1]) == 0;
 }
 
 uint32_t wg_utf8_bytes(const uint8_t *p, size_t left) {
@@ -108,6 +122,9 @@ static uint32_t put_special(struct wg_text *text, const uint8_t *p, size_t left)
 
 /* Where the plain characters that begin at `at` end. */
 static uint32_t plain_run(struct wg_bytes chars, uint32_t at) {
+    while (chars.len - at >= BLOCK_BYTES && plain_block(chars.ptr + at)) {
+        at += BLOCK_BYTES;
+    }
     while (chars.len - at >= 8 && plain_word(wg_load_le(chars.ptr + at, 8))) {
         at += 8;
     }
@@ -141,23 +158,46 @@ void wg_text_base64(struct wg_text *text, struct wg_bytes bytes) {
     text->len += len + 2;
 }
 
+static size_t count_specials(const char *chars, size_t len) {
+    size_t specials = 0;
+    for (size_t at = 0; at < len; at += BLOCK_BYTES) {
+        size_t part = len - at < BLOCK_BYTES ? len - at : BLOCK_BYTES;
+        if (part == BLOCK_BYTES && plain_block(chars + at)) {
+            continue;
+        }
+        for (size_t i = at; i < at + part; i++) {
+            specials += chars[i] == '"' || chars[i] == '\\';
+        }
+    }
+    return specials;
+}
+
 /* JSON text holds no control characters, so only quotes and backslashes need an escape. */
 void wg_text_quote(struct wg_text *text, size_t start) {
-    size_t specials = 0;
-    for (size_t i = start; i < text->len; i++) {
-        specials += text->ptr[i] == '"' || text->ptr[i] == '\\';
-    }
+    size_t specials = count_specials(text->ptr + start, text->len - start);
     wg_text_room(text, specials + 2);
+    char *chars = text->ptr;
     size_t from = text->len;
     size_t to = text->len + specials + 2;
     text->len = to;
-    text->ptr[--to] = '"';
+    chars[--to] = '"';
     while (from > start) {
-        char c = text->ptr[--from];
-        text->ptr[--to] = c;
-        if (c == '"' || c == '\\') {
-            text->ptr[--to] = '\\';
+        size_t plain_from = from;
+        while (plain_from - start >= BLOCK_BYTES && plain_block(chars + plain_from - BLOCK_BYTES)) {
+            plain_from -= BLOCK_BYTES;
+        }
+        if (plain_from < from) {
+            to -= from - plain_from;
+            memmove(chars + to, chars + plain_from, from - plain_from);
+            from = plain_from;
+        }
+        for (size_t left = BLOCK_BYTES; left > 0 && from > start; left--) {
+            char c = chars[--from];
+            chars[--to] = c;
+            if (c == '"' || c == '\\') {
+                chars[--to] = '\\';
+            }
         }
     }
-    text->ptr[start] = '"';
+    chars[start] = '"';
 }

@@ -1,8 +1,27 @@
 /* The grammar of RFC 8259, as functions that say where something ends. */
 #include "exporters/common/json_scan.h"
 
+enum { LONG_STRING = 64 };
+
 static bool is_digit(char c) {
     return c >= '0' && c <= '9';
+}
+
+/* Skips characters of a long string, 32 at a time, as long as none of them is special. */
+__attribute__((noinline)) static const char *skip_plain_blocks(const char *at, const char *end) {
+    typedef uint8_t bytes16 __attribute__((vector_size(16)));
+    for (uint64_t words[2]; end - at >= 32; at += 32) {
+        bytes16 low, high;
+        memcpy(&low, at, sizeof low);
+        memcpy(&high, at + sizeof low, sizeof high);
+        bytes16 special = (bytes16)((low < ' ') | (low == '"') | (low == '\\') | (high < ' ') |
+                                    (high == '"') | (high == '\\'));
+        memcpy(words, &special, sizeof words);
+        if ((words[0] | words[1]) != 0) {
+            break;
+        }
+    }
+    return at;
 }
 
 /* The first quote, backslash or control character, or `end`. */
@@ -46,7 +65,11 @@ const char *scan_string(const char *at, const char *end) {
         return NULL;
     }
     for (at++; at != NULL; at = escape_end(at, end)) {
-        at = plain_end(at, end);
+        const char *near = end - at > LONG_STRING ? at + LONG_STRING : end;
+        at = plain_end(at, near);
+        if (at == near) {
+            at = plain_end(skip_plain_blocks(at, end), end);
+        }
         if (at < end && *at == '"') {
             return at + 1;
         }

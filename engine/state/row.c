@@ -9,6 +9,8 @@
 
 #include <string.h>
 
+#define SHARED_FROM 512u /* bytes of a value */
+
 static size_t row_bytes(const struct wg_row *row) {
     return sizeof *row + row->key_len + row->value_len;
 }
@@ -21,6 +23,23 @@ static inline uint64_t row_hash(const struct wg_row *row) {
                            (uint32_t)row->cf << 8 | row->key_len);
 }
 
+/* The equal row that another replica has just written, in place of `row`; or else `row`. */
+static struct wg_row *__attribute__((noinline)) share(struct wg_env *env, struct wg_row *row) {
+    struct wg_row **slot = &env->recent_rows->by_hash[row->hash % WG_RECENT_ROWS], *known = *slot;
+    if (known != NULL && known->hash == row->hash && known->cf == row->cf &&
+        known->key_len == row->key_len && known->value_len == row->value_len &&
+        memcmp(known->bytes, row->bytes, (size_t)row->key_len + row->value_len) == 0) {
+        wg_row_unref(env, row);
+        known->refs++;
+        return known;
+    }
+    if (known != NULL) {
+        wg_row_unref(env, known);
+    }
+    row->refs++;
+    return *slot = row;
+}
+
 struct wg_row *wg_row_new(struct wg_env *env, uint8_t cf, struct wg_bytes key,
                           struct wg_bytes value) {
     struct wg_row *row = wg_alloc(env, sizeof *row + key.len + value.len);
@@ -31,7 +50,7 @@ struct wg_row *wg_row_new(struct wg_env *env, uint8_t cf, struct wg_bytes key,
     wg_copy_short(row->bytes, key);
     wg_copy_short(row->bytes + key.len, value);
     row->hash = row_hash(row);
-    return row;
+    return value.len >= SHARED_FROM && env->recent_rows != NULL ? share(env, row) : row;
 }
 
 void wg_row_overwrite(struct wg_row *row, struct wg_bytes value) {

@@ -170,6 +170,9 @@ static void init_process(struct sim_broker *broker, uint64_t second) {
                                   .flags = c->run->env_flags,
                                   .spare = sim_pool_spare(c->pool),
                                   .situations = sim_situations_counts(c->situations)};
+    if ((c->run->env_flags & WG_ENV_NO_SHARED_BYTES) == 0) {
+        broker->env.recent_rows = &c->recent_rows;
+    }
     find_replicas(broker);
     init_actors(broker);
     init_streams(broker, second);

@@ -47,6 +47,7 @@ struct sim_cluster {
     struct sim_queue *queue;
     struct sim_pool *pool;
     struct wg_cold *cold; /* NULL = spilling is off */
+    struct wg_recent_rows recent_rows;
     struct sim_choices *choices;
 
     /* the world and who lives in it */

@@ -21,6 +21,9 @@
 #define FINE_CLASSES (FINE_MAX / GRAIN + 1) /* class 0 is unused */
 #define CLASSES (FINE_CLASSES + 40)
 #define CLASS_MAX CHUNK_BYTES
+/* Snapshots of a large state follow each other, and fresh pages would cost more than their content.
+ */
+#define HUGE_BYTES ((size_t)16 << 20)
 
 #if defined(__SANITIZE_ADDRESS__)
 #define EVERY_BLOCK_ALONE 1
@@ -47,6 +50,7 @@ struct sim_pool {
     uint8_t **chunks;
     size_t chunk_count, chunk_in_use; /* chunk_in_use counts those begun */
     struct big_block bigs;            /* ring */
+    struct big_block *spare_huge;     /* released last, or NULL */
     size_t peak, big_bytes;
     uint64_t serial;
     int pattern;
@@ -97,6 +101,8 @@ static void free_bigs(struct sim_pool *pool) {
     pool->bigs.next = &pool->bigs;
     pool->bigs.prev = &pool->bigs;
     pool->big_bytes = 0;
+    free(pool->spare_huge);
+    pool->spare_huge = NULL;
 }
 
 void sim_pool_free(struct sim_pool *pool) {
@@ -159,7 +165,12 @@ static void *carve(struct sim_pool *pool, size_t bytes) {
 
 __attribute__((noinline))
 static void *big_alloc(struct sim_pool *pool, size_t size) {
-    struct big_block *big = sim_must(malloc(sizeof *big + size));
+    struct big_block *big = NULL;
+    if (size >= HUGE_BYTES) {
+        big = pool->spare_huge;
+        pool->spare_huge = NULL;
+    }
+    big = sim_must(realloc(big, sizeof *big + size));
     big->size = size;
     big->next = pool->bigs.next;
     big->prev = &pool->bigs;
@@ -177,7 +188,11 @@ static void big_release(struct sim_pool *pool, void *ptr, size_t size) {
     big->next->prev = big->prev;
     big->prev->next = big->next;
     pool->big_bytes -= sizeof *big + size;
-    free(big);
+    if (size >= HUGE_BYTES && !EVERY_BLOCK_ALONE && pool->spare_huge == NULL) {
+        pool->spare_huge = big;
+    } else {
+        free(big);
+    }
 }
 
 static inline void *take(struct sim_pool *pool, size_t class) {

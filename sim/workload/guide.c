@@ -301,7 +301,7 @@ bool workload_guide_send_start(struct sim_workload *w, wg_partition_id partition
     bool sent = wg_feel_attribute(&feel, wg_model_text(&g->models[process], start), WG_FEEL_TEXT,
                                   &nothing, &name);
     if (sent) {
-        struct variable names = {NULL, name.text, wg_bytes_str(key)};
+        struct variable names = {NULL, name.text, wg_bytes_str(key), NULL};
         make_event(w, &(struct thing){.process = process, .variables = &names},
                    wg_model_at(&g->models[process], start).event == WG_ON_SIGNAL, variables,
                    &command);

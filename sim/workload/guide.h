@@ -12,9 +12,16 @@
 #define GUIDE_FIXED_MAX 256u
 #define GUIDE_FEEL_MEMORY (16u << 20)
 
+/* A large value, which is usually the payload that all instances start with. */
+struct shared_value {
+    uint32_t refs, len;
+    uint8_t bytes[];
+};
+
 struct variable {
     struct variable *next;
-    struct wg_bytes name, value; /* behind the struct */
+    struct wg_bytes name, value; /* behind the struct, unless the value is shared */
+    struct shared_value *shared; /* or NULL */
 };
 
 /* Something that is open: an element instance, or a job, user task, timer, subscription or
@@ -63,6 +70,8 @@ struct guide {
     wg_time quiesced;
     uint32_t leaps;
     bool giving_up; /* what still waits is cancelled */
+    bool has_start_timers; /* now or earlier */
+    struct shared_value *last_shared; /* holds no reference; may be NULL */
     uint8_t *feel_memory, *document;
 };
 

@@ -69,7 +69,9 @@ void workload_guide_ending(struct sim_workload *w, wg_time now) {
     g->quiesced = g->quiesced == 0 ? now : g->quiesced;
     bool still = now - g->moved >= STILL_FOR && !is_busy(w);
     g->giving_up |= now - g->quiesced >= PATIENCE || (still && g->leaps == LEAPS_MOST);
-    end_the_endless(w, now);
+    if (g->giving_up || g->has_start_timers) {
+        end_the_endless(w, now);
+    }
     int64_t stop = still && !g->giving_up ? next_stop(g) : 0;
     if (stop != 0) {
         w->ports.advance_clocks(w->ports.ctx, stop);

@@ -5,9 +5,11 @@
 #include "waggle/codec/msgpack.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* An instance that takes more flows in one scope runs in circles, perhaps as fast as it can. */
 #define FLOWS_MOST 1000u
+#define SHARED_FROM 256u /* bytes of a value */
 
 struct thing *guide_find(const struct guide *g, wg_key key) {
     uint64_t address;
@@ -40,6 +42,14 @@ static void set_ready(struct guide *g, struct thing *job, bool ready) {
     job->ready = ready;
 }
 
+static void free_variable(struct guide *g, struct variable *variable) {
+    if (variable->shared != NULL && --variable->shared->refs == 0) {
+        g->last_shared = g->last_shared == variable->shared ? NULL : g->last_shared;
+        free(variable->shared);
+    }
+    free(variable);
+}
+
 static void drop(struct guide *g, wg_key key) {
     struct thing *thing = guide_find(g, key);
     if (thing == NULL) {
@@ -50,7 +60,7 @@ static void drop(struct guide *g, wg_key key) {
     TAILQ_REMOVE(&g->all, thing, in_order);
     for (struct variable *next; thing->variables != NULL; thing->variables = next) {
         next = thing->variables->next;
-        free(thing->variables);
+        free_variable(g, thing->variables);
     }
     free(thing);
 }
@@ -65,18 +75,37 @@ void guide_forget(struct guide *g, wg_partition_id partition) {
     g->partitions[partition].newest_job = 0;
 }
 
-static void set_variable(struct thing *thing, struct wg_bytes name, struct wg_bytes value) {
+static struct shared_value *share(struct guide *g, struct wg_bytes value) {
+    struct shared_value *shared = g->last_shared;
+    if (shared == NULL || !wg_bytes_equal(wg_bytes_of(shared->bytes, shared->len), value)) {
+        shared = g->last_shared = sim_must_alloc(sizeof *shared + value.len);
+        *shared = (struct shared_value){.len = value.len};
+        memcpy(shared->bytes, value.ptr, value.len);
+    }
+    shared->refs++;
+    return shared;
+}
+
+static void set_variable(struct guide *g, struct thing *thing, struct wg_bytes name,
+                         struct wg_bytes value) {
     struct variable **at = &thing->variables;
     while (*at != NULL && !wg_bytes_equal((*at)->name, name)) {
         at = &(*at)->next;
     }
-    struct variable *new = sim_must_zeros(sizeof *new + name.len + value.len);
-    struct wg_writer out = wg_writer_on(new + 1, (size_t)name.len + value.len);
+    struct shared_value *shared = value.len >= SHARED_FROM ? share(g, value) : NULL;
+    uint32_t own_len = shared == NULL ? value.len : 0;
+    struct variable *new = sim_must_zeros(sizeof *new + name.len + own_len);
+    struct wg_writer out = wg_writer_on(new + 1, (size_t)name.len + own_len);
     *new = (struct variable){
-        *at == NULL ? NULL : (*at)->next, {out.at, name.len}, {out.at + name.len, value.len}};
+        .name = {out.at, name.len},
+        .value = {shared == NULL ? out.at + name.len : shared->bytes, value.len},
+        .shared = shared};
     wg_write_bytes(&out, name.ptr, name.len);
-    wg_write_bytes(&out, value.ptr, value.len);
-    free(*at);
+    wg_write_bytes(&out, value.ptr, own_len);
+    if (*at != NULL) {
+        new->next = (*at)->next;
+        free_variable(g, *at);
+    }
     *at = new;
 }
 
@@ -150,7 +179,7 @@ static void hear_variable(const struct heard *h) {
                               ? add(h->g, value->scope_key, WG_VT_PROCESS_INSTANCE)
                               : guide_find(h->g, value->scope_key);
     if (scope != NULL && value->value.len < GUIDE_DOCUMENT_MAX / 2) {
-        set_variable(scope, value->name, value->value);
+        set_variable(h->g, scope, value->name, value->value);
     }
 }
 
@@ -179,9 +208,9 @@ static struct thing *opens(const struct heard *h, wg_key holder_key, struct wg_b
 
 static const struct wg_bytes own = {NULL, 0};
 
-static void name_it(struct thing *thing, struct wg_bytes name, struct wg_bytes key) {
+static void name_it(struct guide *g, struct thing *thing, struct wg_bytes name, struct wg_bytes key) {
     if (thing != NULL) {
-        set_variable(thing, name, key);
+        set_variable(g, thing, name, key);
     }
 }
 
@@ -194,7 +223,7 @@ static void hear_job(const struct heard *h) {
     const struct wg_value_job *job = &h->value.job;
     if (h->intent == WG_JOB_CREATED) {
         h->g->partitions[wg_key_partition(h->key)].newest_job = h->key;
-        name_it(opens(h, job->element_instance_key, own), job->type, own);
+        name_it(h->g, opens(h, job->element_instance_key, own), job->type, own);
     }
     if (h->intent == WG_JOB_CREATED || h->intent == WG_JOB_TIMED_OUT ||
         h->intent == WG_JOB_RECURRED_AFTER_BACKOFF ||
@@ -245,6 +274,7 @@ static void hear_timer(const struct heard *h) {
     struct thing *timer = starts ? add(h->g, h->key, h->value_type)
                                  : opens(h, value->element_instance_key, value->target_element_id);
     if (timer != NULL) {
+        h->g->has_start_timers |= starts;
         timer->due_ms = value->due_date;
         timer->definition = starts ? definition->key : 0;
         timer->process = starts ? definition->process : timer->process;
@@ -255,7 +285,7 @@ static void hear_subscription(const struct heard *h) {
     const struct wg_value_process_message_subscription *value =
         &h->value.process_message_subscription;
     if (h->intent == WG_PROCESS_SUBSCRIPTION_CREATING) {
-        name_it(opens(h, value->element_instance_key, value->element_id), value->message_name,
+        name_it(h->g, opens(h, value->element_instance_key, value->element_id), value->message_name,
                 value->correlation_key);
     } else if (h->intent != WG_PROCESS_SUBSCRIPTION_CREATED) {
         drop(h->g, h->key); /* one that does not interrupt has had its message too */
@@ -265,7 +295,7 @@ static void hear_subscription(const struct heard *h) {
 static void hear_signal_subscription(const struct heard *h) {
     const struct wg_value_signal_subscription *value = &h->value.signal_subscription;
     if (h->intent == WG_SIGNAL_SUBSCRIPTION_CREATED) {
-        name_it(opens(h, value->catch_event_instance_key, value->catch_event_id),
+        name_it(h->g, opens(h, value->catch_event_instance_key, value->catch_event_id),
                 value->signal_name, own);
     } else {
         drop(h->g, h->key);

@@ -1,6 +1,8 @@
 /* Packs buffers into blocks of scratch storage, and keeps the blocks that were loaded last.
  *
- * A stored block is a table of `struct stored_buf`, followed by the bytes of the buffers. */
+ * A stored block is a table of `struct stored_buf`, followed by the bytes of the buffers. A large
+ * buffer, such as the state in a snapshot, is a block by itself and has no table. Those are loaded
+ * apart from the others, so that reading the log does not displace a snapshot that is being sent. */
 #include "sim/world/cold_store.h"
 
 #include "sim/base/memory.h"
@@ -16,6 +18,9 @@ enum {
     FORCED_PERIOD = 8 << 10,
     LARGEST_BLOCK = 1 << 20,
     LOADED_BLOCKS = 4,
+    LOADED_LARGE_BLOCKS = 8,
+    LARGE_BUFFER = 4 << 20,
+    FORCED_LARGE_BUFFER = 4 << 10,
     SLOT_BITS = 16 /* a buffer's cold_place is the number of its block, then its slot */
 };
 
@@ -23,6 +28,7 @@ enum {
 struct block {
     struct sim_scratch_block stored;
     uint32_t number, count;
+    bool is_large;
 };
 
 struct stored_buf {
@@ -44,10 +50,11 @@ struct cold_store {
     struct wg_cold port; /* first */
     struct cold_env of_blocks, of_loaded;
     struct sim_pool *pool;
-    uint32_t block_bytes;
+    uint32_t block_bytes, large_bytes;
     struct wg_buf **blocks; /* by number; NULL = freed. Holds no references */
     uint32_t block_count, block_capacity;
     struct loaded_block loaded[LOADED_BLOCKS]; /* the most recently used one first */
+    struct loaded_block loaded_large[LOADED_LARGE_BLOCKS];
     uint8_t *staging;
     size_t staging_bytes;
 };
@@ -87,6 +94,20 @@ static void set_place(struct wg_buf *buf, uint32_t number, uint32_t slot) {
     buf->marks |= WG_BUF_SEALED;
 }
 
+static void unload(struct loaded_block *loaded) {
+    for (uint32_t i = 0; i < loaded->count; i++) {
+        wg_buf_unref(loaded->bufs[i]);
+    }
+    free(loaded->bufs);
+    *loaded = (struct loaded_block){.bufs = NULL};
+}
+
+static void unload_large(struct cold_store *store) {
+    for (uint32_t i = 0; i < LOADED_LARGE_BLOCKS; i++) {
+        unload(&store->loaded_large[i]);
+    }
+}
+
 /* --- sealing ---------------------------------------------------------------------------------- */
 
 /* The block that holds the buffer's bytes, or NULL. */
@@ -103,7 +124,7 @@ static struct wg_buf *new_block(struct cold_store *store, struct sim_scratch_blo
     }
     struct wg_buf *buf = wg_buf_new(&store->of_blocks.env, sizeof(struct block));
     buf->marks = WG_BUF_COLD_BLOCK;
-    *block_of(buf) = (struct block){stored, store->block_count, count};
+    *block_of(buf) = (struct block){stored, store->block_count, count, false};
     store->blocks[store->block_count++] = buf;
     return buf;
 }
@@ -112,7 +133,8 @@ static struct wg_cold_run pack(struct cold_store *store, struct wg_buf *const *b
                                uint32_t most) {
     uint32_t count = 0;
     size_t size = 0;
-    while (count < most && size < store->block_bytes && home_of(store, bufs[count]) == NULL) {
+    while (count < most && size < store->block_bytes && home_of(store, bufs[count]) == NULL &&
+           bufs[count]->len < store->large_bytes) {
         size += bufs[count++]->len;
     }
     size += count * sizeof(struct stored_buf);
@@ -128,11 +150,20 @@ static struct wg_cold_run pack(struct cold_store *store, struct wg_buf *const *b
                                 (uint16_t)count};
 }
 
+static struct wg_cold_run pack_large(struct cold_store *store, struct wg_buf *buf) {
+    unload_large(store);
+    set_place(buf, store->block_count, 0);
+    struct wg_buf *block = new_block(store, sim_scratch_put(buf->bytes, buf->len), 1);
+    block_of(block)->is_large = true;
+    return (struct wg_cold_run){block, 0, 1};
+}
+
 static struct wg_cold_run seal(struct wg_cold *cold, struct wg_buf *const *bufs, uint32_t most) {
     struct cold_store *store = (struct cold_store *)cold;
     struct wg_buf *home = home_of(store, bufs[0]);
     if (home == NULL) {
-        return pack(store, bufs, most);
+        return bufs[0]->len < store->large_bytes ? pack(store, bufs, most)
+                                                 : pack_large(store, bufs[0]);
     }
     uint64_t place = bufs[0]->cold_place;
     uint16_t count = 1;
@@ -145,16 +176,15 @@ static struct wg_cold_run seal(struct wg_cold *cold, struct wg_buf *const *bufs,
 
 /* --- loading ---------------------------------------------------------------------------------- */
 
-static void unload(struct loaded_block *loaded) {
-    for (uint32_t i = 0; i < loaded->count; i++) {
-        wg_buf_unref(loaded->bufs[i]);
-    }
-    free(loaded->bufs);
-}
-
 static struct loaded_block unpack(struct cold_store *store, const struct block *block) {
     struct loaded_block loaded = {sim_must_alloc(block->count * sizeof(struct wg_buf *)),
                                   block->number, block->count};
+    if (block->is_large) {
+        loaded.bufs[0] = wg_buf_new(&store->of_loaded.env, block->stored.size);
+        sim_scratch_get(block->stored, loaded.bufs[0]->bytes);
+        set_place(loaded.bufs[0], block->number, 0);
+        return loaded;
+    }
     struct stored_buf *table = (void *)staging(store, block->stored.size);
     sim_scratch_get(block->stored, table);
     const uint8_t *at = (const uint8_t *)(table + block->count);
@@ -174,9 +204,9 @@ static bool is_of(const struct loaded_block *loaded, const struct block *block) 
 struct wg_buf *const *sim_cold_load(struct wg_buf *buf) {
     struct cold_store *store = store_of(buf->env);
     const struct block *block = block_of(buf);
-    struct loaded_block *all = store->loaded;
-    uint32_t at = 0;
-    while (at + 1 < LOADED_BLOCKS && !is_of(&all[at], block)) {
+    struct loaded_block *all = block->is_large ? store->loaded_large : store->loaded;
+    uint32_t at = 0, count = block->is_large ? LOADED_LARGE_BLOCKS : LOADED_BLOCKS;
+    while (at + 1 < count && !is_of(&all[at], block)) {
         at++;
     }
     if (!is_of(&all[at], block)) {
@@ -211,6 +241,7 @@ struct wg_cold *sim_cold_new(struct sim_pool *pool, uint32_t partitions, uint32_
     store->of_loaded = (struct cold_env){{.ops = &of_loaded, .flags = env_flags}, store};
     store->pool = pool;
     store->block_bytes = period / 2 < LARGEST_BLOCK ? (uint32_t)period / 2 : LARGEST_BLOCK;
+    store->large_bytes = (uint32_t)sim_spill_threshold(LARGE_BUFFER, FORCED_LARGE_BUFFER);
     return &store->port;
 }
 
@@ -222,6 +253,7 @@ void sim_cold_free(struct wg_cold *cold) {
     for (uint32_t i = 0; i < LOADED_BLOCKS; i++) {
         unload(&store->loaded[i]);
     }
+    unload_large(store);
     free(store->blocks);
     free(store->staging);
     free(store);
@@ -229,4 +261,8 @@ void sim_cold_free(struct wg_cold *cold) {
 
 uint32_t sim_cold_block_bytes(const struct wg_cold *cold) {
     return ((const struct cold_store *)cold)->block_bytes;
+}
+
+uint32_t sim_cold_large_bytes(const struct wg_cold *cold) {
+    return ((const struct cold_store *)cold)->large_bytes;
 }

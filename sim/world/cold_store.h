@@ -13,6 +13,8 @@ struct wg_cold *sim_cold_new(struct sim_pool *pool, uint32_t partitions, uint32_
 void sim_cold_free(struct wg_cold *cold);
 /* A block is closed once it has this many bytes. */
 uint32_t sim_cold_block_bytes(const struct wg_cold *cold);
+/* A buffer of at least this size gets a block of its own. */
+uint32_t sim_cold_large_bytes(const struct wg_cold *cold);
 
 static inline bool sim_cold_is_block(const struct wg_buf *buf) {
     return (buf->marks & WG_BUF_COLD_BLOCK) != 0;

@@ -6,8 +6,7 @@
 
 #include <string.h>
 
-/* Larger buffers stay in memory, because reading any part of one would load all of it. */
-#define LARGEST_BUFFER (16U << 20)
+#define LARGEST_BUFFER (1U << 30) /* that scratch storage takes */
 
 /* `from` of a sealed extent holds the first slot and the count of its run. */
 static struct disk_extent sealed_extent(uint64_t offset, struct wg_cold_run run, uint32_t len) {
@@ -187,6 +186,24 @@ void disk_seal(struct wg_disk *disk) {
         seal_file(disk, disk->cached.items[i].inode);
     }
     disk->seal_due = disk->counters.written_bytes + disk->seal_period;
+}
+
+void disk_seal_large_files(struct wg_disk *disk) {
+    uint64_t written = disk->counters.written_bytes - disk->large_sealed_at;
+    if (disk->cold == NULL || written < sim_cold_large_bytes(disk->cold)) {
+        return;
+    }
+    disk->large_sealed_at = disk->counters.written_bytes;
+    for (uint32_t i = 0; i < disk->cached.count; i++) {
+        struct disk_inode *inode = disk->cached.items[i].inode;
+        const struct disk_extent *whole = inode->cache.count == 1 ? inode->cache.items : NULL;
+        if (whole != NULL && whole->len >= sim_cold_large_bytes(disk->cold) &&
+            !sim_cold_is_block(whole->buf)) {
+            age(disk, &inode->cache);
+            age(disk, &inode->durable);
+            seal_file(disk, inode);
+        }
+    }
 }
 
 void sim_disk_use_cold(struct wg_disk *disk, struct wg_cold *cold, uint32_t logs) {

@@ -129,6 +129,7 @@ struct wg_disk {
     struct sim_disk_counters counters;
     struct wg_cold *cold;
     uint64_t seal_period, seal_due; /* in written bytes; UINT64_MAX = never */
+    uint64_t large_sealed_at;       /* written bytes when large files were last looked for */
 };
 
 /* Makes room for one more item of `size` in a growing array. */
@@ -223,6 +224,8 @@ bool disk_append_all(struct wg_disk *disk, struct disk_inode *inode, uint64_t of
 /* --- disk_cold.c --- */
 /* Seals what the files held at the previous call. */
 __attribute__((cold)) void disk_seal(struct wg_disk *disk);
+/* Those that were written in one piece, without waiting for them to age. */
+void disk_seal_large_files(struct wg_disk *disk);
 static inline void disk_seal_if_due(struct wg_disk *disk) {
     if (__builtin_expect(disk->counters.written_bytes >= disk->seal_due, 0)) {
         disk_seal(disk);

@@ -452,6 +452,7 @@ static wg_status disk_rename(struct wg_disk *disk, const char *from, const char 
     disk_names_set(disk, &disk->cached, to, inode);
     emit_renamed(disk, from, to); /* before `from` may lose its memory: it can be the name's own */
     disk_names_remove(disk, &disk->cached, from);
+    disk_seal_large_files(disk); /* a rename completes a snapshot, which is rarely read again */
     return WG_OK;
 }
 

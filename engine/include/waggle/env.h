@@ -55,6 +55,14 @@ struct wg_outbox {
     struct wg_claim *claim, *claims_end;
 };
 
+/* Large rows of the state that were written last, on any broker of a run, so that replicas can
+ * share them. The brokers must have one allocator, which frees these at its end. All-zero is empty.
+ */
+#define WG_RECENT_ROWS 256u
+struct wg_recent_rows {
+    struct wg_row *by_hash[WG_RECENT_ROWS];
+};
+
 struct wg_env {
     const struct wg_env_ops *ops;
     const struct wg_disk_ops *disk_ops;
@@ -74,6 +82,7 @@ struct wg_env {
     struct wg_spare_blocks *spare; /* NULL = all goes through ops->alloc and ops->free */
     wg_disk_write_all_fn write_all; /* NULL = all goes through disk_ops->write */
     struct wg_cold *cold;           /* NULL = logs stay in memory */
+    struct wg_recent_rows *recent_rows; /* NULL = each replica has its own rows */
 };
 
 /* The running job is in that situation. Nothing that it does may depend on it. */

@@ -208,7 +208,8 @@ static struct thing *opens(const struct heard *h, wg_key holder_key, struct wg_b
 
 static const struct wg_bytes own = {NULL, 0};
 
-static void name_it(struct guide *g, struct thing *thing, struct wg_bytes name, struct wg_bytes key) {
+static void name_it(struct guide *g, struct thing *thing, struct wg_bytes name,
+                    struct wg_bytes key) {
     if (thing != NULL) {
         set_variable(g, thing, name, key);
     }

@@ -2,7 +2,8 @@
  *
  * A stored block is a table of `struct stored_buf`, followed by the bytes of the buffers. A large
  * buffer, such as the state in a snapshot, is a block by itself and has no table. Those are loaded
- * apart from the others, so that reading the log does not displace a snapshot that is being sent. */
+ * apart from the others, so that reading the log does not displace a snapshot that is being sent.
+ */
 #include "sim/world/cold_store.h"
 
 #include "sim/base/memory.h"

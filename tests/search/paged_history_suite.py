@@ -17,9 +17,14 @@ WAGGLE = str(Path(sys.argv[1]).resolve())
 SCENARIOS = Path(__file__).resolve().parents[2] / "scenarios"
 
 
-def run(name, shortcuts):
+def shipped(name):
+    return (SCENARIOS / f"{name}.yaml").read_text()
+
+
+def run(text, shortcuts):
     with tempfile.TemporaryDirectory() as folder:
-        line = [WAGGLE, "run", SCENARIOS / f"{name}.yaml", "--seed", "1", "--format", "json"]
+        Path(folder, "case.yaml").write_text(text)
+        line = [WAGGLE, "run", "case.yaml", "--seed", "1", "--format", "json"]
         line += ["--shortcuts", shortcuts, "--shrink", "off", "--repeat", "0%"]
         done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
@@ -32,38 +37,43 @@ def run(name, shortcuts):
 class PagedHistory(unittest.TestCase):
     maxDiff = None
 
-    def finds(self, name):
+    def finds(self, text, baseline="no-spill"):
         """The violated invariants, after checking that both modes give the same result."""
-        in_memory, no_loads = run(name, "no-spill")
-        paged, loads = run(name, "always-spill")
+        in_memory, no_loads = run(text, baseline)
+        paged, loads = run(text, "always-spill")
         self.assertEqual(no_loads, 0)
         self.assertGreater(loads, 100)
         self.assertEqual(paged, in_memory)
         return {violation["invariant"] for violation in paged["violations"]}
 
     def test_disk_faults(self):
-        self.assertEqual(self.finds("nemesis-storage"), set())
+        self.assertEqual(self.finds(shipped("torn-write-and-power-loss")), set())
 
     def test_restores(self):
-        self.assertEqual(self.finds("nemesis-restore"), set())
+        self.assertEqual(self.finds(shipped("nemesis-restore")), set())
+
+    def test_shared_rows_and_large_snapshots(self):
+        text = shipped("follower-gets-snapshot").replace("30/s", "1/s, variables: 4KiB")
+        text = text.replace("snapshotChunkSize: 16KiB", "snapshotChunkSize: 1KiB")
+        self.assertEqual(self.finds(text, baseline="off"), set())
 
     def test_search_faults(self):
-        self.assertEqual(self.finds("search/nemesis-search"), set())
+        self.assertEqual(self.finds(shipped("search/nemesis-search")), set())
 
     def test_a_lost_record_is_found(self):
-        self.assertIn("export-at-least-once", self.finds("gallery/loses"))
+        self.assertIn("export-at-least-once", self.finds(shipped("gallery/loses")))
 
     def test_changed_content_is_found(self):
-        self.assertIn("export-committed", self.finds("gallery/changes-content"))
+        self.assertIn("export-committed", self.finds(shipped("gallery/changes-content")))
 
     def test_lost_documents_are_found(self):
-        self.assertIn("sink-loss", self.finds("search/search-engine-from-an-old-copy"))
+        self.assertIn("sink-loss", self.finds(shipped("search/search-engine-from-an-old-copy")))
 
     def test_a_repeated_sequence_is_found(self):
-        self.assertIn("record-sequence", self.finds("search/sequence-used-twice"))
+        self.assertIn("record-sequence", self.finds(shipped("search/sequence-used-twice")))
 
     def test_a_wrong_document_is_found(self):
-        self.assertIn("operator-view", self.finds("search/process-reappears"))
+        self.assertIn("operator-view", self.finds(shipped("search/process-reappears")))
 
 
 if __name__ == "__main__":

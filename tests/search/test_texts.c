@@ -58,6 +58,22 @@ static void damaged_json_is_told_from_sound(void **unused) {
     assert_in_range(sound, 1000, 9000);
 }
 
+static void long_strings_end_at_the_right_place(void **unused) {
+    (void)unused;
+    for (size_t at = 1; at < 298; at++) {
+        char chars[300];
+        const char *end = chars + sizeof chars;
+        memset(chars, at % 2 == 0 ? 'x' : '\xc3', sizeof chars);
+        chars[0] = chars[at] = chars[sizeof chars - 1] = '"';
+        assert_ptr_equal(scan_string(chars, end), chars + at + 1);
+        memcpy(chars + at, (char[]){'\\', '"'}, 2);
+        assert_ptr_equal(scan_string(chars, end), end);
+        assert_null(scan_string(chars, end - 1));
+        chars[at] = '\n';
+        assert_null(scan_string(chars, end));
+    }
+}
+
 static void objects_are_merged_in_depth(void **unused) {
     (void)unused;
     for (uint32_t i = 0; i < 2000; i++) {
@@ -96,6 +112,7 @@ static void dates_are_written_and_read(void **unused) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(damaged_json_is_told_from_sound),
+        cmocka_unit_test(long_strings_end_at_the_right_place),
         cmocka_unit_test(objects_are_merged_in_depth),
         cmocka_unit_test(dates_are_written_and_read),
     };

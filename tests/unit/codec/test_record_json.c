@@ -333,6 +333,28 @@ static void escapes(void **state) {
     assert_non_null(strstr(f->text.ptr, "\\b\\t\\n\\u000B\\f\\r\\u000E"));
 }
 
+/* Long strings are scanned in blocks: each special character at each place of one. */
+static void long_strings(void **state) {
+    struct fixture *f = *state;
+    static const char *const specials[] = {"\"", "\\", "\n", "\x1f", "\xc3\xa4"};
+    for (uint32_t i = 0; i < 5 * 140; i++) {
+        char chars[150];
+        memset(chars, 'x', sizeof chars);
+        memcpy(chars + i / 5, specials[i % 5], strlen(specials[i % 5]));
+        f->text.len = 0;
+        wg_text_literal(&f->text, " ");
+        wg_text_string(&f->text, wg_bytes_of(chars, sizeof chars));
+        wg_text_quote(&f->text, 1);
+        json_t *outer = json_loadb(f->text.ptr, f->text.len, JSON_DECODE_ANY, NULL);
+        assert_non_null(outer);
+        json_t *inner = json_loads(json_string_value(outer), JSON_DECODE_ANY, NULL);
+        assert_int_equal(json_string_length(inner), sizeof chars);
+        assert_memory_equal(json_string_value(inner), chars, sizeof chars);
+        json_decref(inner);
+        json_decref(outer);
+    }
+}
+
 static void utf8(void **state) {
     struct fixture *f = *state;
     static const char *const in[] = {"\xc3\xa4\xe2\x82\xac\xf0\x9f\x90\x9d", "a\377b", "\xc3",
@@ -521,7 +543,7 @@ int main(void) {
         TEST(documents_are_nested), TEST(escapes),           TEST(utf8),
         TEST(doubles),           TEST(base64),               TEST(names_that_differ),
         TEST(command_distribution), TEST(null_and_unknown_names), TEST(names_by_broker_version),
-        TEST(damage),
+        TEST(damage),            TEST(long_strings),
         TEST(depth_is_bounded)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

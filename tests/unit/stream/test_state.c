@@ -3,6 +3,7 @@
 #include "unit/stream/rng.h"
 
 #include "seams/exporter_rows.h"
+#include "state/tree.h"
 #include "waggle/base/bytes.h"
 #include "waggle/base/crc32c.h"
 
@@ -339,6 +340,41 @@ static void state_holds_no_more_memory_in_steady_state(void **unused) {
     test_env_free(env);
 }
 
+static void assert_first_byte(const struct wg_state *state, struct wg_bytes key, uint8_t expected) {
+    struct wg_bytes value;
+    assert_true(wg_state_get(state, 7, key, &value));
+    assert_int_equal(value.ptr[0], expected);
+}
+
+static void replicas_share_large_rows_until_one_changes_them(void **unused) {
+    (void)unused;
+    struct wg_env *env = test_env_new();
+    struct wg_recent_rows recent = {{NULL}};
+    static uint8_t value[10000];
+    struct wg_bytes key = wg_bytes_str("key");
+    struct wg_state *one = wg_state_new(env), *other = wg_state_new(env);
+    env->recent_rows = &recent;
+    wg_state_put(one, 7, key, wg_bytes_of(value, sizeof value));
+    size_t before = test_env_leaked(env);
+    wg_state_put(other, 7, key, wg_bytes_of(value, sizeof value));
+    assert_true(test_env_leaked(env) < before + sizeof value / 2);
+    assert_int_equal(wg_state_hash(one), wg_state_hash(other));
+    value[0] = 1;
+    wg_state_put(one, 7, key, wg_bytes_of(value, sizeof value));
+    assert_first_byte(one, key, 1);
+    assert_first_byte(other, key, 0);
+    assert_true(wg_state_remove(other, 7, key));
+    assert_first_byte(one, key, 1);
+    wg_state_free(one);
+    wg_state_free(other);
+    for (uint32_t i = 0; i < WG_RECENT_ROWS; i++) {
+        if (recent.by_hash[i] != NULL) {
+            wg_row_unref(env, recent.by_hash[i]);
+        }
+    }
+    test_env_free(env);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(state_equals_a_sorted_array_when_changed_at_random),
@@ -347,6 +383,7 @@ int main(void) {
         cmocka_unit_test(state_files_differ_in_the_checksum_of_the_whole),
         cmocka_unit_test(state_hash_leaves_out_exporter_rows),
         cmocka_unit_test(state_holds_no_more_memory_in_steady_state),
+        cmocka_unit_test(replicas_share_large_rows_until_one_changes_them),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

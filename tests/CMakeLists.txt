@@ -103,6 +103,9 @@ if(NOT WG_SANITIZE)
   add_test(NAME verdicts COMMAND Python3::Interpreter
                                  ${CMAKE_CURRENT_SOURCE_DIR}/integration/verdicts_suite.py $<TARGET_FILE:waggle>)
   set_tests_properties(verdicts PROPERTIES COST 40 TIMEOUT 300 LABELS integration)
+  add_test(NAME scratch COMMAND Python3::Interpreter
+                                ${CMAKE_CURRENT_SOURCE_DIR}/integration/scratch_suite.py $<TARGET_FILE:waggle>)
+  set_tests_properties(scratch PROPERTIES TIMEOUT 300 LABELS integration)
   add_test(NAME behaviour COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/behaviour_suite.py
                                   $<TARGET_FILE:waggle> ${PROJECT_SOURCE_DIR})
   set_tests_properties(behaviour PROPERTIES TIMEOUT 900 LABELS integration)

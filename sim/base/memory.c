@@ -1,11 +1,13 @@
-/* Allocation that aborts the program when memory runs out. */
+/* Allocation that ends the program when memory runs out. */
 #include "sim/base/memory.h"
+#include "sim/base/limit.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 void sim_out_of_memory(void) {
+    sim_memory_limit_reached();
     fputs("waggle: out of memory\n", stderr);
     abort();
 }

@@ -1,4 +1,4 @@
-/* Allocation that does not return failure: running out of memory aborts the program. */
+/* Allocation that does not return failure: running out of memory ends the program. */
 #ifndef SIM_CLUSTER_MEMORY_H
 #define SIM_CLUSTER_MEMORY_H
 

@@ -1,7 +1,9 @@
 /* The table of commands. */
 #include "sim/cli/cli.h"
 #include "sim/scenario/diagnostics.h"
+#include "sim/base/limit.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static const struct cli_command *const commands[] = {
@@ -92,6 +94,11 @@ int cli_main(int argc, char **argv) {
     const struct cli_command *command = find(name);
     if (command == NULL) {
         return refuse(name);
+    }
+    if (sim_memory_limit() == 0) {
+        return cli_usage_error("%s takes a size of at least %u MiB, such as 8GiB, not %s",
+                               SIM_MEMORY_VARIABLE, (unsigned)(SIM_MEMORY_LEAST >> 20),
+                               getenv(SIM_MEMORY_VARIABLE));
     }
     int status = command->run(&cli, argc - 1, argv + 1);
     /* A full disk or a closed pipe must not look like success. */

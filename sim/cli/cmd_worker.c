@@ -4,6 +4,7 @@
  * reads the black box. In place of "run", "twice" repeats also a run that passes, and "retry" keeps
  * no files. */
 #include "reports/result_json.h"
+#include "sim/base/limit.h"
 #include "sim/base/memory.h"
 #include "sim/cli/cli.h"
 #include "sim/cluster/run_folder.h"
@@ -21,6 +22,7 @@
 
 #include <fcntl.h>
 #include <inttypes.h>
+#include <jansson.h>
 #include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,7 +34,6 @@
 #define ANSWERS_FD 3
 #define BOX_FD 4
 #define SOCKET_FD 5
-#define ADDRESS_SPACE_MAX ((rlim_t)4 << 30)
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 #define SANITIZED 1
@@ -125,7 +126,7 @@ static void set_limits(void) {
     if (!SANITIZED && !sim_sanitizer_is_loaded()) {
         struct rlimit space = {RLIM_INFINITY, RLIM_INFINITY};
         getrlimit(RLIMIT_AS, &space); /* the hard limit stays: programs get a limit of their own */
-        space.rlim_cur = ADDRESS_SPACE_MAX;
+        space.rlim_cur = sim_memory_limit() < space.rlim_max ? sim_memory_limit() : space.rlim_max;
         setrlimit(RLIMIT_AS, &space);
     }
 }
@@ -401,6 +402,8 @@ static int run(const struct cli *cli, int argc, char **argv) {
     }
     worker.box = box;
     forget_tunables();
+    sim_limit_report_to(worker.box->limit);
+    json_set_alloc_funcs(sim_must_alloc, free);
     set_limits();
     keep_memory();
     char *line = NULL;

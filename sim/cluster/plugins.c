@@ -66,7 +66,7 @@ static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call 
     box->position = call->record == NULL ? -1 : call->record->position;
     box->in_call = 1;
     struct sim_own_work own = {c->events, sim_pool_stats(c->pool).reserved_bytes};
-    sim_plugin_guard_enter(&c->plugins.guard, callee->is_watched, own);
+    sim_plugin_guard_enter(&c->plugins.guard, callee->is_watched, own, box);
 }
 
 __attribute__((cold, noinline))

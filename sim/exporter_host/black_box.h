@@ -3,6 +3,7 @@
 #ifndef SIM_RUN_BLACK_BOX_H
 #define SIM_RUN_BLACK_BOX_H
 
+#include "sim/base/limit.h"
 #include "sim/exporter_host/exporter_log.h"
 
 #include <stdint.h>
@@ -34,6 +35,8 @@ struct sim_black_box {
     int64_t position;   /* of the record being exported, -1 = none */
     char exporter[SIM_BLACK_BOX_EXPORTER]; /* its id, NUL-terminated, cut if longer */
     uint64_t memory_bytes; /* not 0: the process was ended because plugins had taken so much */
+    uint32_t memory_is_ours; /* 1: the process is large, and not because of the plugin it calls */
+    char limit[SIM_LIMIT_MESSAGE_BYTES]; /* the limit that ended the process; empty = none did */
     char last_words[240];  /* of a program that has died, or ... */
     uint32_t is_breach;    /* ... 1: how it has broken its protocol */
     /* What a simulated service could not do for that exporter; empty = nothing. */

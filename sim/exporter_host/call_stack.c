@@ -3,6 +3,7 @@
 #undef _FORTIFY_SOURCE /* its longjmp takes another stack for a damaged one */
 #define _GNU_SOURCE    /* MAP_STACK */
 #include "sim/exporter_host/call_stack.h"
+#include "sim/base/memory.h"
 
 #include <setjmp.h>
 #include <stdlib.h>
@@ -84,7 +85,7 @@ struct sim_call_stack *sim_call_stack_new(void) {
     char *memory = mmap(NULL, GUARD_BYTES + STACK_BYTES, PROT_READ | PROT_WRITE,
                         MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_STACK, -1, 0);
     if (stack == NULL || memory == MAP_FAILED || mprotect(memory, GUARD_BYTES, PROT_NONE) != 0) {
-        abort();
+        sim_out_of_memory();
     }
     stack->memory = memory;
     stack->inside.bottom = memory + GUARD_BYTES;

@@ -3,13 +3,14 @@
  * the heap, which is known without asking. Only what we have mapped beside it would be put down to
  * the plugin, so that ends with the first megabytes that grow there, whoever's they are. */
 #include "sim/exporter_host/memory_watch.h"
+#include "sim/base/limit.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
-#define RESIDENT_MAX (UINT64_C(3) << 30) /* where the address space has no limit */
+#define LARGE_PROCESS (UINT64_C(256) << 20)
 #define DOUBTFUL_MAX (UINT64_C(8) << 20)
 #define AT_ONCE 32U /* events between two calls */
 
@@ -34,7 +35,7 @@ static uint64_t process_bytes(bool resident) {
 static bool has_space_limit(uint64_t *ret_limit) {
     struct rlimit space;
     bool known = getrlimit(RLIMIT_AS, &space) == 0 && space.rlim_cur != RLIM_INFINITY;
-    *ret_limit = known ? (uint64_t)space.rlim_cur / 4 * 3 : RESIDENT_MAX;
+    *ret_limit = (known ? (uint64_t)space.rlim_cur : sim_memory_limit()) / 4 * 3;
     return known;
 }
 
@@ -72,4 +73,12 @@ bool sim_memory_watch_leave(struct sim_memory_watch *watch) {
     watch->heap_end = end;
     /* Most of it must be theirs: a run of ours that is too large is no plugin's fault. */
     return bytes > watch->limit && watch->grown > bytes / 2;
+}
+
+bool sim_memory_watch_is_ours(const struct sim_memory_watch *watch) {
+    return watch->bytes > LARGE_PROCESS && watch->grown <= watch->bytes / 2;
+}
+
+bool sim_memory_watch_is_nearly_full(const struct sim_memory_watch *watch) {
+    return !watch->resident && watch->bytes > watch->limit / 4 * 5; /* 15/16 of the space */
 }

@@ -26,5 +26,9 @@ struct sim_memory_watch {
 void sim_memory_watch_enter(struct sim_memory_watch *watch, struct sim_own_work own);
 /* true: the process is at its limit, and most of it is the plugins'. */
 bool sim_memory_watch_leave(struct sim_memory_watch *watch);
+/* As of the last measurement: the process is large, and most of it is not the plugins'. */
+bool sim_memory_watch_is_ours(const struct sim_memory_watch *watch);
+/* So little address space is left that an allocation of an innocent plugin might fail. */
+bool sim_memory_watch_is_nearly_full(const struct sim_memory_watch *watch);
 
 #endif

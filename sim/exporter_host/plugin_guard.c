@@ -9,6 +9,8 @@
 /* One process, one worker: a fork has no other context to look into. */
 static struct {
     bool installed, in_call, forked, child;
+    struct sim_plugin_guard *guard; /* of the call going on */
+    struct sim_black_box *box;
 } process;
 
 /* Foreign code may fork to run a program, and the C library then calls these. */
@@ -19,31 +21,45 @@ static void on_child(void) {
     prctl(PR_SET_PDEATHSIG, SIGKILL); /* it must not hold our pipes open behind our end */
 }
 
-static void __attribute__((noinline)) begin_watch(struct sim_plugin_guard *guard,
-                                                  struct sim_own_work own) {
+/* Also when an allocation fails in a function of the host that the plugin has called. */
+static void end_if_plugins_took_the_memory(void) {
+    if (process.in_call && sim_memory_watch_leave(&process.guard->memory)) {
+        process.box->memory_bytes = process.guard->memory.grown;
+        process.box->in_call = 1;
+        _exit(1);
+    }
+}
+
+static void __attribute__((noinline))
+begin_watch(struct sim_plugin_guard *guard, struct sim_own_work own, struct sim_black_box *box) {
     if (!process.installed) {
         process.installed = pthread_atfork(on_fork, NULL, on_child) == 0;
+        sim_memory_limit_ask_first(end_if_plugins_took_the_memory);
     }
     process.in_call = true;
+    process.guard = guard;
+    process.box = box;
     sim_memory_watch_enter(&guard->memory, own);
-}
-
-void sim_plugin_guard_enter(struct sim_plugin_guard *guard, bool watch, struct sim_own_work own) {
-    guard->watches = watch;
-    if (watch) {
-        begin_watch(guard, own);
+    box->memory_is_ours = sim_memory_watch_is_ours(&guard->memory);
+    if (sim_memory_watch_is_nearly_full(&guard->memory)) {
+        sim_memory_limit_reached();
     }
 }
 
-static bool __attribute__((noinline)) end_watch(struct sim_plugin_guard *guard,
-                                                struct sim_black_box *box) {
+void sim_plugin_guard_enter(struct sim_plugin_guard *guard, bool watch, struct sim_own_work own,
+                            struct sim_black_box *box) {
+    guard->watches = watch;
+    if (watch) {
+        begin_watch(guard, own, box);
+    }
+}
+
+static bool __attribute__((noinline)) end_watch(struct sim_black_box *box) {
     if (process.child) {
         _exit(0);
     }
-    if (sim_memory_watch_leave(&guard->memory)) {
-        box->memory_bytes = guard->memory.grown;
-        _exit(1);
-    }
+    end_if_plugins_took_the_memory();
+    box->memory_is_ours = 0;
     bool forked = process.forked;
     process.in_call = false;
     process.forked = false;
@@ -51,5 +67,5 @@ static bool __attribute__((noinline)) end_watch(struct sim_plugin_guard *guard,
 }
 
 bool sim_plugin_guard_leave(struct sim_plugin_guard *guard, struct sim_black_box *box) {
-    return guard->watches && end_watch(guard, box);
+    return guard->watches && end_watch(box);
 }

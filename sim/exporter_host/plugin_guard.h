@@ -15,8 +15,9 @@ struct sim_plugin_guard {
     bool watches; /* the call going on */
 };
 
-/* Around a plugin call. */
-void sim_plugin_guard_enter(struct sim_plugin_guard *guard, bool watch, struct sim_own_work own);
+/* Around a plugin call. Ends the process instead if the run has left no memory for the plugin. */
+void sim_plugin_guard_enter(struct sim_plugin_guard *guard, bool watch, struct sim_own_work own,
+                            struct sim_black_box *box);
 /* true: the plugin forked during the call. Does not return in the child of such a fork: nobody
  * waits for two simulators. Nor when plugins have taken more memory than the process can spare:
  * it leaves the amount in the black box and ends the process. */

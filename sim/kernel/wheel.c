@@ -18,6 +18,8 @@
  * first. */
 #include "sim/kernel/wheel.h"
 
+#include "sim/base/memory.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -91,10 +93,7 @@ static void grow(struct sim_wheel *wheel) {
     if (capacity > wheel->capacity) {
         nodes = realloc(wheel->nodes, (size_t)capacity * sizeof *nodes);
     }
-    if (nodes == NULL) {
-        abort();
-    }
-    wheel->nodes = nodes;
+    wheel->nodes = sim_must(nodes);
     wheel->capacity = capacity;
 }
 

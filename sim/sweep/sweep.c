@@ -293,7 +293,7 @@ static void weigh_expected(struct cli_job *job) {
 }
 
 static void set_error(struct cli_job *job, int status, const char *what, const char *where) {
-    char message[400];
+    char message[SIM_LIMIT_MESSAGE_BYTES + 100];
     snprintf(message, sizeof message, "%s %s", what, where);
     job->result.verdict = WG_ERROR;
     job->result.error = sim_must_copy(message);
@@ -315,7 +315,12 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
     job->result = (struct wg_run_result){.sim_ns = box->sim_ns,
                                          .wall_ns = cli_monotonic_ns() - slot->started_ns};
     sim_exporter_log_fill(&box->log, job->scenario, &job->result);
-    if (box->own_assertion[0] != '\0') {
+    if (box->limit[0] != '\0') {
+        char when[100];
+        snprintf(when, sizeof when, "stopped after %" PRId64 " s of virtual time:",
+                 box->sim_ns / WG_SECOND);
+        set_error(job, SIM_RUN_INTERNAL, when, box->limit);
+    } else if (box->own_assertion[0] != '\0') {
         set_error(job, SIM_RUN_INTERNAL, "internal error:", box->own_assertion);
     } else if (box->is_breach != 0) {
         blame_plugin(&job->result, box, "plugin-contract", "line-protocol-broken",
@@ -446,10 +451,31 @@ static bool start_jobs(struct state *state) {
     return busy;
 }
 
+/* Whether a kill from outside cannot be the doing of an exporter. */
+static bool is_in_our_hands(const struct sim_scenario *scenario, const struct sim_black_box *box) {
+    for (uint32_t i = 0; i < scenario->exporter_count && box->in_call != 0; i++) {
+        const struct sim_exporter_options *exporter = &scenario->exporters[i];
+        if (strncmp(exporter->id, box->exporter, sizeof box->exporter) == 0) {
+            return box->memory_is_ours != 0 || (exporter->type != NULL && exporter->isolated == 0 &&
+                                                strcmp(exporter->type, "faulty") != 0);
+        }
+    }
+    return box->in_call == 0;
+}
+
 static void on_end(struct state *state, struct slot *slot) {
     char what[120];
     /* Usually it is dead; if foreign code only closed the pipe it must not go on. */
-    describe_end(cli_worker_reap(&slot->process, true), what, sizeof what);
+    int status = cli_worker_reap(&slot->process, true);
+    struct sim_black_box *box = slot->process.box;
+    describe_end(status, what, sizeof what);
+    if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL && box->limit[0] == '\0' &&
+        !slot->job->validate && is_in_our_hands(slot->job->scenario, box)) {
+        snprintf(box->limit, sizeof box->limit,
+                 "%s. The system does that when the machine or container runs out of memory: use "
+                 "fewer workers (-j), or give it more memory",
+                 what);
+    }
     if (caught_signal == 0) {
         fail_job(state, slot, false, what);
     } else {

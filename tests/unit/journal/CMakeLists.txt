@@ -13,3 +13,5 @@ foreach(name snapshot_store snapshot_reserve snapshot_director)
 endforeach()
 wg_test(journal_verify SOURCES test_verify.c ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c
         DEPS wg_journal)
+wg_test(journal_cold SOURCES test_cold.c harness.c ${PROJECT_SOURCE_DIR}/tests/lib/mem_disk.c
+        ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c DEPS wg_journal sim_world)

@@ -1,6 +1,8 @@
 /* A disk that takes its shortcuts against one that does not, through the same drawn history. */
 #include "disk_fixture.h"
 
+#include "sim/base/scratch.h"
+#include "sim/world/cold_store.h"
 #include "sim/world/fact_hash.h"
 #include "sim/world/shortcuts.h"
 
@@ -129,12 +131,22 @@ static uint64_t all_that_is_seen(uint64_t seed, uint32_t flags) {
     disk_fixture_open(&h.f, seed, 1U << 20);
     h.f.env.flags = flags;
     sim_disk_gather_writes(h.f.disk, hear_writes);
+    struct wg_cold *cold = NULL;
+    struct sim_pool *cold_pool = sim_pool_new();
+    if ((flags & SIM_ALWAYS_SPILL) != 0) {
+        cold = sim_cold_new(cold_pool, 1, flags);
+        cold->period = 1 + seed % 150;
+        sim_disk_use_cold(h.f.disk, cold, 1);
+    }
     start(&h);
     for (uint32_t i = 0; i < 100; i++) {
         step(&h);
     }
     look_at_bytes(&h);
     disk_fixture_close(&h.f);
+    sim_cold_free(cold);
+    assert_int_equal(sim_pool_stats(cold_pool).live_bytes, 0);
+    sim_pool_free(cold_pool);
     return h.seen.value;
 }
 
@@ -143,11 +155,16 @@ static void test_shortcuts_change_neither_bytes_nor_facts_nor_costs(void **state
     for (uint64_t seed = 1; seed <= 500; seed++) {
         uint64_t wanted = all_that_is_seen(seed, WG_ENV_NO_MARKS);
         if (all_that_is_seen(seed, 0) != wanted ||
-            all_that_is_seen(seed, SIM_NO_LAZY_APPENDS) != wanted) {
+            all_that_is_seen(seed, SIM_NO_LAZY_APPENDS) != wanted ||
+            all_that_is_seen(seed, SIM_ALWAYS_SPILL) != wanted ||
+            all_that_is_seen(seed, SIM_ALWAYS_SPILL | SIM_NO_LAZY_APPENDS) != wanted) {
             fail_msg("seed %llu", (unsigned long long)seed);
         }
     }
     assert_true(gathered > 500);
+    assert_true(sim_scratch_usage().gets > 5000);
+    assert_int_equal(sim_scratch_usage().bytes, 0);
+    sim_scratch_reset(SIM_SPILL_AUTO);
 }
 
 static void test_an_identity_belongs_to_one_buffer(void **state) {

@@ -64,6 +64,7 @@ nav:
       - reference/backups.md
       - reference/audit.md
       - reference/formats.md
+      - reference/capacity.md
       - reference/fidelity.md
   - Contributing:
       - contributing/architecture.md

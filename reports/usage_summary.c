@@ -114,8 +114,8 @@ struct wg_phrase wg_full_time_phrase(const struct wg_full_time *full) {
     if (full->periods == 1) {
         return wg_phrase("from %s to %s (%s)", from.text, until.text, wg_span(full->total_ns).text);
     }
-    return wg_phrase("%s between %s and %s (%s in total)", wg_counted(full->periods, "time").text,
-                     from.text, until.text, wg_span(full->total_ns).text);
+    return wg_phrase("between %s and %s (%s in %s)", from.text, until.text,
+                     wg_span(full->total_ns).text, wg_counted(full->periods, "period").text);
 }
 
 const char *wg_rejection_phrase(enum wg_rejection kind) {

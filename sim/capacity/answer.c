@@ -116,7 +116,7 @@ static struct wg_phrase steady_phrase(const struct capacity_answer *answer) {
                       size_of(f->snapshots).text);
     }
     if (f->steady >= 0 && f->steady_at_most > 1.02 * f->steady) {
-        wg_phrase_add(&phrase, "; up to %s with unlucky timing", size_of(f->steady_at_most).text);
+        wg_phrase_add(&phrase, "; up to %s if snapshots coincide", size_of(f->steady_at_most).text);
     }
     return phrase;
 }
@@ -243,13 +243,14 @@ static json_t *outage_json(const struct capacity_forecast *f) {
     if (f->outage == 0) {
         return json_null();
     }
+    json_t *fills_disk = f->longest_outage < 0 ? json_null() : json_boolean(f->fills_disk);
     json_t *catches_up = f->catch_up_with_room == CAPACITY_UNKNOWN
                              ? json_null()
                              : json_boolean(f->catch_up_with_room != CAPACITY_NEVER);
     return json_pack("{s:o, s:o, s:o, s:o, s:o}", "duration_ns", nanoseconds(f->outage),
-                     "fills_disk", f->longest_outage < 0 ? json_null() : json_boolean(f->fills_disk),
-                     "catches_up", catches_up, "catch_up_ns", nanoseconds(f->catch_up),
-                     "catch_up_with_needed_disk_ns", nanoseconds(f->catch_up_with_room));
+                     "fills_disk", fills_disk, "catches_up", catches_up, "catch_up_ns",
+                     nanoseconds(f->catch_up), "catch_up_with_needed_disk_ns",
+                     nanoseconds(f->catch_up_with_room));
 }
 
 static json_t *duplicates_json(const struct capacity_answer *answer) {

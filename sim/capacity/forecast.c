@@ -8,8 +8,9 @@
 #include "sim/capacity/numbers.h"
 #include "sim/capacity/variant.h"
 #include "sim/cluster/costs.h"
-#include "sim/kernel/choice.h"
 #include "sim/story/backlogs.h"
+
+#include <string.h>
 
 #define MIB 1048576.0
 #define DAY 86400.0
@@ -17,9 +18,16 @@
 #define LONGEST_OUTAGE (36500 * DAY)
 #define RETRY_INTERVAL 10.0      /* at which the director repeats a failing export */
 #define FIRST_SNAPSHOT 57.5      /* a minute after the brokers start, which is before time 0 */
-#define SAMPLED_REPLICAS 12u
-#define SAMPLED_BROKERS 8u
-#define SAMPLES 64u
+#define SIMULTANEOUS 5.0         /* snapshots that are closer together */
+#define MARGIN 1.02              /* for the error of the measured rates, where that is unsafe */
+#define FILL_STEPS 400u
+
+/* The steady peak of the logs on the fullest broker. */
+struct peak {
+    double logs;
+    double at;  /* it recurs once a snapshot period */
+    double gap; /* for which no replica of that broker has taken a snapshot by then */
+};
 
 struct model {
     const struct sim_cluster_options *cluster;
@@ -28,6 +36,7 @@ struct model {
     double leader_lag, follower_lag; /* of the exported position that a replica knows */
     double leaders;                  /* among the broker's replicas */
     double sized_at;
+    struct peak peak;
 };
 
 static double seconds(wg_time time) {
@@ -55,54 +64,46 @@ static double snapshots_peak(const struct model *m, double time) {
 
 /* --- without an outage ------------------------------------------------------------------------ */
 
-/* A replica takes its first snapshot after a random number of whole minutes. */
-static uint32_t snapshot_phases(const struct model *m) {
-    return m->period > 60 ? (uint32_t)round_up(m->period / 60) - 1 : 1;
-}
-
-/* The logs of one broker are largest just before one of its replicas takes a snapshot. */
-static double logs_peak(const struct model *m, const double *phases, uint32_t count) {
-    double peak = 0, leaders = round_down(m->leaders * count / m->rates->replicas + 0.5);
-    for (uint32_t due = 0; due < count; due++) {
-        double sum = 0;
-        for (uint32_t i = 0; i < count; i++) {
-            double age = phases[due] - phases[i];
-            age = age > 0 ? age : age + m->period;
-            sum += log_at_most(m, age + (i < leaders ? m->leader_lag : m->follower_lag));
-        }
-        peak = most(peak, sum);
-    }
-    return peak * m->rates->replicas / count;
-}
-
-/* The mean, over random snapshot times, of the peak on the fullest broker. */
-static double typical_logs(const struct model *m) {
-    uint32_t replicas = m->rates->replicas;
-    uint32_t count = replicas < SAMPLED_REPLICAS ? replicas : SAMPLED_REPLICAS;
-    uint32_t all = m->cluster->partitions * m->cluster->replication_factor;
-    uint32_t brokers = all / replicas < SAMPLED_BROKERS ? all / replicas : SAMPLED_BROKERS;
-    struct sim_choices *choices = sim_choices_new(1);
-    struct sim_stream stream;
-    sim_stream_init(&stream, choices, SIM_CONCERN_ENGINE, 0);
-    double phases[SAMPLED_REPLICAS], total = 0;
-    for (uint32_t sample = 0; sample < SAMPLES; sample++) {
-        double peak = 0;
-        for (uint32_t broker = 0; broker == 0 || broker < brokers; broker++) {
-            for (uint32_t i = 0; i < count; i++) {
-                phases[i] = 60.0 * sim_choose(&stream, 0, snapshot_phases(m));
-            }
-            peak = most(peak, logs_peak(m, phases, count));
-        }
-        total += peak;
-    }
-    sim_choices_free(choices);
-    return total / SAMPLES;
-}
-
 /* With all replicas holding the log for that long, on top of what they know to be exported. */
 static double logs_at_most(const struct model *m, double time) {
     return m->leaders * log_at_most(m, time + m->leader_lag) +
            (m->rates->replicas - m->leaders) * log_at_most(m, time + m->follower_lag);
+}
+
+/* Seconds from the last snapshot of a replica that takes one at `first` until `at`; never 0. */
+static double snapshot_age(const struct model *m, double first, double at) {
+    double age = m->period * fraction((at - first) / m->period + 2);
+    return age > SIMULTANEOUS ? age : age + m->period;
+}
+
+/* The logs of a broker are largest just before one of its replicas takes a snapshot. */
+static struct peak peak_before(const struct model *m, uint32_t broker, double at) {
+    uint32_t factor = m->cluster->replication_factor;
+    struct peak peak = {.logs = 0, .at = at, .gap = m->period};
+    for (uint32_t i = 0; i < m->cluster->partitions * factor; i++) {
+        if (capacity_broker_of(m->cluster, i / factor, i % factor) == broker) {
+            double age = snapshot_age(m, m->rates->first_snapshots[i], at);
+            peak.logs += log_at_most(m, age + (i % factor == 0 ? m->leader_lag : m->follower_lag));
+            peak.gap = least(peak.gap, age);
+        }
+    }
+    return peak;
+}
+
+static struct peak steady_peak(const struct model *m) {
+    if (m->rates->first_snapshots == NULL) {
+        return (struct peak){logs_at_most(m, m->period), FIRST_SNAPSHOT, m->period};
+    }
+    uint32_t factor = m->cluster->replication_factor;
+    struct peak highest = {0, 0, 0};
+    for (uint32_t i = 0; i < m->cluster->partitions * factor; i++) {
+        struct peak peak = peak_before(m, capacity_broker_of(m->cluster, i / factor, i % factor),
+                                       m->rates->first_snapshots[i]);
+        bool is_higher = peak.logs > highest.logs ||
+                         (peak.logs == highest.logs && peak.gap > highest.gap);
+        highest = is_higher ? peak : highest;
+    }
+    return highest;
 }
 
 /* --- the exact run ---------------------------------------------------------------------------- */
@@ -112,18 +113,19 @@ static double logs_at_most(const struct model *m, double time) {
 static double warm_up_time(const struct model *m) {
     double span = segments_in(m, m->period + m->follower_lag);
     double periods = span >= 10 ? 1 : least(12, 2 / most(0.01, fraction(span)));
-    double time = 60.0 * snapshot_phases(m) + m->period * most(periods, 1.5);
+    double time = m->period * (1 + most(periods, 1.5));
     return most(least(most(time, 1.1 / segments_in(m, 1) + m->period), 7 * DAY), m->sized_at);
 }
 
 /* The outage ends just before a snapshot, which cannot delete anything yet. If possible it also
  * begins so late in a segment that the log needs as many of them as it can. */
 static double worst_outage_start(const struct model *m, double outage) {
-    double first = FIRST_SNAPSHOT - 4 - outage;
+    double first = m->peak.at - m->peak.gap - 4 - outage;
     first += m->period * round_up((warm_up_time(m) - first) / m->period);
-    double span = segments_in(m, outage + m->period + 4);
+    double span = segments_in(m, outage + m->peak.gap + 4);
     double tries = span >= 30 ? 0 : most(8, 1 / segments_in(m, m->period));
-    for (double at = first; at < first + tries * m->period && at < 8 * DAY; at += m->period) {
+    for (uint32_t i = 0; i < tries && first + i * m->period < 8 * DAY; i++) {
+        double at = first + i * m->period;
         double offset = fraction(segments_in(m, at - m->leader_lag / 2));
         if (offset < 0.95 && offset + fraction(span) > 1.05) {
             return round_down(at);
@@ -146,6 +148,46 @@ static double time_to_fill(const struct model *m, double start, double kept_shar
         *(used > m->room ? &high : &low) = time;
     }
     return low;
+}
+
+/* A partition writes while its leader's disk is not full and a majority can add segments. `used`,
+ * `full` and `no_segment` are in seconds of one replica's log. */
+static bool can_write(const struct model *m, uint32_t partition, const double *used, double full,
+                      double no_segment) {
+    uint32_t factor = m->cluster->replication_factor, with_room = 0;
+    for (uint32_t i = 0; i < factor; i++) {
+        with_room += used[capacity_broker_of(m->cluster, partition, i)] < no_segment;
+    }
+    return used[capacity_broker_of(m->cluster, partition, 0)] < full && with_room > factor / 2;
+}
+
+/* For how much of the outage the last partition goes on writing. Those that a broker with fewer
+ * replicas leads can go on after `first_full`. */
+static double longest_writing(const struct model *m, double first_full, double outage) {
+    const struct sim_cluster_options *cluster = m->cluster;
+    double for_segment = most((double)cluster->min_free_replication, m->segment);
+    double full = first_full * m->rates->replicas;
+    double no_segment =
+        full + ((double)sim_disk_reserve(cluster) - for_segment) / m->rates->log_bytes;
+    double used[SIM_BROKERS_MAX] = {0}, added[SIM_BROKERS_MAX], time = 0;
+    double step = most(0.1, first_full / FILL_STEPS);
+    bool writes = true;
+    while (writes && time < outage) {
+        writes = false;
+        memset(added, 0, sizeof added);
+        for (uint32_t p = 0; p < cluster->partitions; p++) {
+            bool can = can_write(m, p, used, full, no_segment);
+            for (uint32_t i = 0; can && i < cluster->replication_factor; i++) {
+                added[capacity_broker_of(cluster, p, i)] += step;
+            }
+            writes = writes || can;
+        }
+        for (uint32_t broker = 0; broker < cluster->brokers; broker++) {
+            used[broker] += added[broker];
+        }
+        time += writes ? step : 0;
+    }
+    return least(time, outage);
 }
 
 /* `backlog`: seconds of load. None is added for the first `idle` seconds after the outage. */
@@ -173,19 +215,22 @@ static void forecast_outage(const struct model *m, struct capacity_forecast *f) 
     /* Until the next attempt to export, and then until the next snapshot, the log keeps growing. */
     double aftermath = RETRY_INTERVAL + m->period;
     bool fits = f->steady <= m->room;
-    f->peak = logs_at_most(m, f->outage + aftermath) +
+    f->peak = logs_at_most(m, MARGIN * f->outage + aftermath) +
               snapshots_peak(m, f->outage_at + f->outage + aftermath);
     f->disk_needed = disk_for(m, f->peak);
     f->longest_outage = fits ? time_to_fill(m, f->outage_at, 1) : 0;
-    f->safe_outage = most(0, f->longest_outage - aftermath - m->follower_lag - 1 / segments_in(m, 1));
+    double segment_time = 1 / segments_in(m, 1);
+    f->safe_outage =
+        most(0, f->longest_outage / MARGIN - aftermath - m->follower_lag - segment_time);
     f->fills_disk = f->outage > f->longest_outage;
     if (m->rates->exported == 0) {
         return;
     }
     f->catch_up = f->catch_up_with_room = time_to_catch_up(m, f->outage, 0);
     if (f->fills_disk) {
-        double idle = snapshot_phases(m) == 1 ? m->period : m->period / 2;
-        f->catch_up = fits ? time_to_catch_up(m, f->longest_outage, idle) : CAPACITY_UNKNOWN;
+        double backlog = longest_writing(m, f->longest_outage, f->outage);
+        double idle = backlog < f->outage ? m->peak.gap : 0;
+        f->catch_up = fits ? time_to_catch_up(m, backlog, idle) : CAPACITY_UNKNOWN;
     }
 }
 
@@ -194,7 +239,7 @@ static void forecast_overload(const struct model *m, struct capacity_forecast *f
     f->steady = f->steady_at_most = f->peak = f->disk_needed = CAPACITY_NEVER;
     f->catch_up = f->catch_up_with_room = CAPACITY_NEVER;
     /* Between snapshots, the disk also holds what was exported since the last one. */
-    double exported = (1 - kept_share) * (m->period + m->follower_lag);
+    double exported = (1 - kept_share) * (m->period + m->follower_lag - m->leader_lag);
     struct model rest = *m;
     rest.room -= exported * m->rates->log_bytes * m->rates->replicas;
     rest.leader_lag = 0;
@@ -219,6 +264,7 @@ static struct model model_of(const struct sim_scenario *scenario,
         m.leader_lag = most(m.leader_lag, rates->exporters[e].lag);
         m.follower_lag = m.leader_lag + seconds(cluster->distribution_interval);
     }
+    m.peak = steady_peak(&m);
     return m;
 }
 
@@ -237,7 +283,7 @@ struct capacity_forecast capacity_forecast_of(const struct sim_scenario *scenari
         const struct wg_write_limit_options *limit = &scenario->cluster.write_limit;
         f.sized_at = m.sized_at;
         f.snapshots = snapshots_at(&m, m.sized_at);
-        f.steady = typical_logs(&m) + snapshots_peak(&m, m.sized_at);
+        f.steady = m.peak.logs + snapshots_peak(&m, m.sized_at);
         f.steady_at_most = logs_at_most(&m, m.period) + snapshots_peak(&m, m.sized_at);
         f.steady_at_most = most(f.steady, f.steady_at_most);
         f.outage_at = worst_outage_start(&m, f.outage);

@@ -12,7 +12,7 @@
 struct capacity_forecast {
     double outage;       /* that was asked about; 0 if there is no exporter */
     double sized_at;     /* how long the load has run before; matters only if the state grows */
-    double steady, steady_at_most; /* the peak without an outage: typical and with any timing */
+    double steady, steady_at_most; /* without an outage: in the exact run, and with any seed */
     double snapshots;    /* of `steady` */
     double longest_outage; /* until commands are rejected */
     double safe_outage;  /* after which a snapshot frees space before that happens */

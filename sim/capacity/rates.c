@@ -8,25 +8,19 @@
  * The lengths of the runs follow from counts, not from wall time, so answers are reproducible. */
 #include "sim/capacity/rates.h"
 
-#include "reports/failure.h"
 #include "reports/usage.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
 #include "sim/capacity/numbers.h"
-#include "sim/capacity/variant.h"
+#include "sim/capacity/probe.h"
 #include "sim/cluster/costs.h"
 #include "sim/os/files.h"
-#include "sim/scenario/scenario_load.h"
 #include "sim/sweep/progress.h"
-#include "sim/sweep/selection.h"
-#include "sim/sweep/sweep.h"
 
 #include <errno.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define WALL_LIMIT (26 * WG_SECOND)
 #define FIRST_INSTANCES 500.0
 #define FIRST_BYTES 40e6
 #define SECOND_RECORDS 1e6
@@ -41,90 +35,25 @@
 #define ENOUGH_SEGMENTS 15.0    /* to tell how much of a segment stays unused */
 #define LEFT_PER_INSTANCE 20.0  /* bytes of state; less is noise */
 
-struct measuring {
-    const struct sim_scenario *scenario;
-    char *folder;
-    int64_t deadline;
-    double horizon;
-    int status;
-    struct capacity_rates *rates;
-};
-
-struct probe {
-    double load_time, rate; /* as asked for; the rate is 0 if clients set it */
-    const char *until;      /* where it stops; NULL = at its end */
-    struct wg_run_result result;
-};
-
-/* --- running ---------------------------------------------------------------------------------- */
-
-/* A run that finds a violation has still measured something. */
-static bool accept_result(struct measuring *measuring, const struct cli_job *job) {
-    struct capacity_rates *rates = measuring->rates;
-    const struct wg_result_violation *cause = job->done ? wg_failure_cause(&job->result) : NULL;
-    if (!job->done) {
-        rates->problem = wg_phrase("a short run did not finish in time");
-    } else if (job->result.usage == NULL) {
-        rates->problem = wg_phrase("a short run ended in an error: %s",
-                                   job->result.error != NULL ? job->result.error : "no result");
-    } else if (cause != NULL) {
-        rates->problem = wg_phrase("a short run violated %s: %s", cause->invariant, cause->message);
-    }
-    return job->done && job->result.usage != NULL;
-}
-
-static bool run_loaded(struct measuring *measuring, const struct sim_scenario *scenario,
-                       struct probe *probe) {
-    struct cli_job job = {.scenario = scenario, .seed = 1, .foreign = cli_is_foreign(scenario)};
-    struct cli_sweep sweep = {
-        .jobs = &job,
-        .job_count = 1,
-        .workers = 1,
-        .time_budget_ns = measuring->deadline - CLI_BUDGET_GRACE_NS - cli_monotonic_ns(),
-        .run_timeout_ns = WALL_LIMIT,
-        .quiet = true,
-        .worker = {.silent = true, .until = probe->until}};
-    if (sweep.time_budget_ns > 0) {
-        cli_sweep_run(&sweep);
-    }
-    if (sweep.interrupted != 0 || sweep.broken) {
-        measuring->status = sweep.broken                  ? CLI_INTERNAL
-                          : sweep.interrupted == SIGINT ? CLI_INTERRUPTED
-                                                        : CLI_TERMINATED;
-    }
-    if (measuring->status != CLI_OK || !accept_result(measuring, &job)) {
-        cli_jobs_done(&job, 1);
-        return false;
-    }
-    probe->result = job.result;
-    return true;
-}
+/* --- the runs --------------------------------------------------------------------------------- */
 
 /* Snapshots are as good as off, so that the log keeps all that was written. */
-static bool run_variant(struct measuring *measuring, struct capacity_variant *variant,
-                        struct probe *probe) {
-    struct sim_diagnostics diagnostics = {0};
-    struct sim_scenario *loaded = NULL;
-    char *path = cli_text("%s/%s.yaml", measuring->folder, variant->scenario.name);
-    bool ran = false;
+static bool run_variant(struct capacity_bench *bench, struct capacity_variant *variant,
+                        struct capacity_probe *probe) {
     variant->scenario.cluster.disk_bytes = UINT64_C(1024) << 30;
     variant->scenario.cluster.min_free_processing = 0;
     variant->scenario.cluster.min_free_replication = 0;
     variant->scenario.cluster.snapshot_period = 24 * (60 * WG_MINUTE);
-    probe->rate = capacity_variant_rate(variant);
-    if (!capacity_variant_write(variant, "", path)) {
-        measuring->rates->problem = wg_phrase("cannot write %s: %s", path, strerror(errno));
-    } else if (sim_scenario_load(path, &loaded, &diagnostics) != 0) {
-        measuring->rates->problem = wg_phrase("the scenario is invalid under a constant load");
-    } else {
-        ran = run_loaded(measuring, loaded, probe);
+    probe->seed = 1;
+    return capacity_probe_run(bench, variant, probe);
+}
+
+static double largest_payload(const struct sim_scenario *scenario) {
+    double payload = 1;
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        payload = most(payload, scenario->workloads[i].variable_bytes);
     }
-    measuring->rates->runs += ran;
-    measuring->rates->load_time += ran ? probe->load_time : 0;
-    sim_scenario_free(loaded);
-    sim_diagnostics_done(&diagnostics);
-    free(path);
-    return ran;
+    return payload;
 }
 
 static double longest_load(const struct sim_cluster_options *cluster) {
@@ -132,13 +61,10 @@ static double longest_load(const struct sim_cluster_options *cluster) {
     return round_up(most(SHORTEST_LOAD, REPLICA_SECONDS / replicas));
 }
 
-static bool run_undisturbed(struct measuring *measuring, struct probe *probe) {
+static bool run_undisturbed(struct capacity_bench *bench, struct capacity_probe *probe) {
     struct capacity_variant variant;
-    capacity_variant_init(&variant, measuring->scenario, "steady");
-    double rate = capacity_variant_rate(&variant), payload = 1;
-    for (uint32_t i = 0; i < variant.scenario.workload_count; i++) {
-        payload = most(payload, variant.scenario.workloads[i].variable_bytes);
-    }
+    capacity_variant_init(&variant, bench->scenario, "steady");
+    double rate = capacity_variant_rate(&variant), payload = largest_payload(&variant.scenario);
     double instances = least(FIRST_INSTANCES, FIRST_BYTES / (4 * payload));
     double seconds = rate > 0 ? most(SHORTEST_LOAD, instances / rate) : SHORTEST_LOAD;
     probe->load_time = round_up(least(seconds, longest_load(&variant.scenario.cluster)));
@@ -148,24 +74,25 @@ static bool run_undisturbed(struct measuring *measuring, struct probe *probe) {
     if (probe->until != NULL) {
         capacity_variant_step(&variant, until + WG_SECOND, WG_ADMIN_PAUSE_PROCESSING);
     }
-    bool ran = run_variant(measuring, &variant, probe);
+    bool ran = run_variant(bench, &variant, probe);
     capacity_variant_done(&variant);
     return ran;
 }
 
 /* A low load would take too long to leave a backlog, and is raised: *ret_factor is then above 1. */
-static bool run_paused(struct measuring *measuring, const struct probe *first, struct probe *probe,
-                       double *ret_factor) {
-    const struct capacity_rates *rates = measuring->rates;
+static bool run_paused(struct capacity_bench *bench, const struct capacity_probe *first,
+                       struct capacity_probe *probe, double *ret_factor) {
+    const struct capacity_rates *rates = bench->rates;
     struct capacity_variant variant;
-    capacity_variant_init(&variant, measuring->scenario, "backlog");
+    capacity_variant_init(&variant, bench->scenario, "backlog");
     const struct sim_cluster_options *cluster = &variant.scenario.cluster;
     double wanted = DRAIN_SECONDS * (double)sim_costs_export_limit(cluster) / rates->records;
     double affordable =
         least(SECOND_RECORDS / rates->records, SECOND_BYTES / rates->log_bytes) /
         cluster->partitions;
     wanted = variant.scenario.exporter_count > 0 ? wanted : 0;
-    double seconds = most(2 * first->load_time, least(most(wanted, 4 * first->load_time), affordable));
+    double seconds = least(most(wanted, 4 * first->load_time), affordable);
+    seconds = most(seconds, 2 * first->load_time);
     probe->load_time = round_up(least(seconds, 2 * longest_load(cluster)));
     *ret_factor = most(1, seconds / probe->load_time);
     if (*ret_factor > 1) { /* a short burst is cheaper, and it measures the same */
@@ -180,14 +107,14 @@ static bool run_paused(struct measuring *measuring, const struct probe *first, s
         capacity_variant_step(&variant, until + LATE_SECONDS * WG_SECOND,
                               WG_ADMIN_RESUME_EXPORTING);
     }
-    bool ran = run_variant(measuring, &variant, probe);
+    bool ran = run_variant(bench, &variant, probe);
     capacity_variant_done(&variant);
     return ran;
 }
 
 /* --- reading the results ---------------------------------------------------------------------- */
 
-static double counter_of(const struct probe *probe, const char *name) {
+static double counter_of(const struct capacity_probe *probe, const char *name) {
     for (uint32_t i = 0; i < probe->result.counter_count; i++) {
         if (strcmp(probe->result.counters[i].name, name) == 0) {
             return (double)probe->result.counters[i].value;
@@ -196,17 +123,17 @@ static double counter_of(const struct probe *probe, const char *name) {
     return 0;
 }
 
-static double instances_of(const struct probe *probe) {
+static double instances_of(const struct capacity_probe *probe) {
     return counter_of(probe, "client.instancesCreated");
 }
 
-static double rejected_share(const struct probe *probe) {
+static double rejected_share(const struct capacity_probe *probe) {
     double rejected = (double)probe->result.usage->requests.rejected_creations;
     return rejected / most(1, rejected + instances_of(probe));
 }
 
 /* Arrivals are random, so a run holds a little more or less than its time's worth of load. */
-static double seconds_of_load(const struct probe *probe) {
+static double seconds_of_load(const struct capacity_probe *probe) {
     double instances = instances_of(probe);
     double asked = instances / most(0.001, 1 - rejected_share(probe));
     bool keeps_up = asked > 0.8 * probe->rate * probe->load_time;
@@ -214,24 +141,29 @@ static double seconds_of_load(const struct probe *probe) {
                                                                         : probe->load_time;
 }
 
-/* Besides its full segments, a log has one that is half full on average, and an empty one. */
-static double log_of_partition(const struct probe *probe, double segment) {
-    double used = 0, allocated = 0;
+/* Besides its full segments, a log has one that is half full on average, and an empty one. If there
+ * are too few to count, about one payload is taken to be unused at the end of each. */
+static double log_of_partition(const struct sim_scenario *scenario,
+                               const struct capacity_probe *probe) {
+    double used = 0, allocated = 0, segment = scenario->cluster.segment_bytes;
     for (uint32_t i = 0; i < probe->result.retention_count; i++) {
         used += (double)probe->result.retention[i].peak.used_bytes;
         allocated += (double)probe->result.retention[i].log_bytes_peak - 1.5 * segment;
     }
     double replicas = most(1, probe->result.retention_count);
-    return (used / replicas >= ENOUGH_SEGMENTS * segment ? most(used, allocated) : used) / replicas;
+    if (used / replicas >= ENOUGH_SEGMENTS * segment) {
+        return most(used, allocated) / replicas;
+    }
+    return used / replicas * (1 + largest_payload(scenario) / segment);
 }
 
-static void read_load(const struct sim_scenario *scenario, const struct probe *probe,
+static void read_load(const struct sim_scenario *scenario, const struct capacity_probe *probe,
                       struct capacity_rates *rates) {
     double seconds = seconds_of_load(probe), partitions = scenario->cluster.partitions;
     rates->instances = instances_of(probe) / seconds;
     rates->rejected = rejected_share(probe);
     rates->records = (double)probe->result.committed / partitions / seconds;
-    rates->log_bytes = log_of_partition(probe, scenario->cluster.segment_bytes) / seconds;
+    rates->log_bytes = log_of_partition(scenario, probe) / seconds;
     for (uint32_t e = 0; e < scenario->exporter_count; e++) {
         double accepted = 0;
         for (uint32_t i = 0; i < probe->result.export_count; i++) {
@@ -245,7 +177,7 @@ static void read_load(const struct sim_scenario *scenario, const struct probe *p
 
 /* Records wait for their bulk for anything up to twice the median. The longest wait of the run may
  * be that of its last bulk, which no load filled. */
-static void read_lags(const struct probe *probe, struct capacity_rates *rates) {
+static void read_lags(const struct capacity_probe *probe, struct capacity_rates *rates) {
     for (uint32_t e = 0; e < probe->result.latency_count; e++) {
         const struct wg_result_latency *latency = &probe->result.latencies[e];
         if (latency->records > 0) {
@@ -268,7 +200,7 @@ struct state {
     double peak, final, snapshot; /* the most of any broker */
 };
 
-static struct state state_of(const struct probe *probe) {
+static struct state state_of(const struct capacity_probe *probe) {
     struct state state = {0, 0, 0};
     for (uint32_t i = 0; i < probe->result.usage->broker_count; i++) {
         const struct wg_broker_usage *broker = &probe->result.usage->brokers[i];
@@ -281,7 +213,7 @@ static struct state state_of(const struct probe *probe) {
 
 /* Instances that outlast the load but end before the run does pile up for as long as they live.
  * Those that never end show as more state at the end of the longer run. `second` may be NULL. */
-static void read_state(const struct probe *first, const struct probe *second,
+static void read_state(const struct capacity_probe *first, const struct capacity_probe *second,
                        struct capacity_rates *rates) {
     struct state one = state_of(first);
     double per_state_byte = most(1, one.snapshot / most(1, one.peak));
@@ -309,23 +241,24 @@ static double export_rate_of(const struct wg_usage *usage) {
     return slowest;
 }
 
-static void measure_waiting(struct measuring *measuring) {
-    struct probe stopped = {.until = "event:processing.paused"};
-    measuring->rates->known = run_undisturbed(measuring, &stopped);
-    if (measuring->rates->known) {
-        read_load(measuring->scenario, &stopped, measuring->rates);
-        read_lags(&stopped, measuring->rates);
+static void measure_waiting(struct capacity_bench *bench) {
+    struct capacity_probe stopped = {.until = "event:processing.paused"};
+    bench->rates->known = run_undisturbed(bench, &stopped);
+    if (bench->rates->known) {
+        read_load(bench->scenario, &stopped, bench->rates);
+        read_lags(&stopped, bench->rates);
     }
     wg_run_result_done(&stopped.result);
 }
 
-static void measure(struct measuring *measuring, struct probe *first, struct probe *second) {
-    struct capacity_rates *rates = measuring->rates;
+static void measure(struct capacity_bench *bench, double horizon, struct capacity_probe *first,
+                    struct capacity_probe *second) {
+    struct capacity_rates *rates = bench->rates;
     double factor = 1;
-    if (!run_undisturbed(measuring, first)) {
+    if (!run_undisturbed(bench, first)) {
         return;
     }
-    read_load(measuring->scenario, first, rates);
+    read_load(bench->scenario, first, rates);
     read_lags(first, rates);
     rates->replicas = most_replicas(&first->result);
     rates->known = rates->records > 0 && rates->log_bytes > 0;
@@ -333,40 +266,47 @@ static void measure(struct measuring *measuring, struct probe *first, struct pro
         rates->problem = wg_phrase("the short run wrote no records");
         return;
     }
-    bool ran = run_paused(measuring, first, second, &factor);
+    bool ran = run_paused(bench, first, second, &factor);
     if (ran && factor == 1) {
-        read_load(measuring->scenario, second, rates);
+        read_load(bench->scenario, second, rates);
     }
     rates->exported = ran ? export_rate_of(second->result.usage) : 0;
     double skipped = counter_of(first, "client.skippedMs") / 1000;
     rates->lifetime = skipped > 0 ? most(first->load_time, skipped + TIMER_LEAD) : 0;
-    rates->keeps_waiting = rates->lifetime > measuring->horizon;
+    rates->keeps_waiting = rates->lifetime > horizon;
     if (rates->keeps_waiting) {
-        measure_waiting(measuring);
+        measure_waiting(bench);
     }
     read_state(first, ran ? second : NULL, rates);
 }
 
 int capacity_measure(const struct sim_scenario *scenario, wg_time horizon,
                      struct capacity_rates *ret_rates) {
-    struct measuring measuring = {.scenario = scenario,
-                                  .folder = cli_scratch_folder(),
-                                  .deadline = cli_monotonic_ns() + WALL_LIMIT,
-                                  .horizon = (double)horizon / 1e9,
-                                  .status = CLI_OK,
-                                  .rates = ret_rates};
-    struct probe first = {0}, second = {0};
+    struct capacity_bench bench = {.scenario = scenario,
+                                   .folder = cli_scratch_folder(),
+                                   .deadline = cli_monotonic_ns() + CAPACITY_WALL_LIMIT,
+                                   .status = CLI_OK,
+                                   .rates = ret_rates};
+    struct capacity_probe first = {0}, second = {0};
     *ret_rates = (struct capacity_rates){
         .exporters = sim_must_zeros((scenario->exporter_count + 1) * sizeof *ret_rates->exporters)};
-    if (measuring.folder == NULL) {
+    if (bench.folder == NULL) {
         fprintf(stderr, "waggle: cannot create a folder in %s: %s\n", sim_scratch_root(),
                 strerror(errno));
         return CLI_INTERNAL;
     }
-    measure(&measuring, &first, &second);
+    measure(&bench, (double)horizon / 1e9, &first, &second);
+    if (ret_rates->known && bench.status == CLI_OK) {
+        capacity_find_snapshot_times(&bench);
+    }
     wg_run_result_done(&first.result);
     wg_run_result_done(&second.result);
-    cli_remove_folder(measuring.folder);
-    free(measuring.folder);
-    return measuring.status;
+    cli_remove_folder(bench.folder);
+    free(bench.folder);
+    return bench.status;
+}
+
+void capacity_rates_done(struct capacity_rates *rates) {
+    free(rates->exporters);
+    free(rates->first_snapshots);
 }

@@ -23,7 +23,9 @@ struct capacity_rates {
     double snapshot_bytes, snapshot_growth; /* on that broker: at first, and added per second */
     double lifetime;    /* of instances that wait for long timers; 0 = there are none */
     bool keeps_waiting; /* that is beyond the horizon, so the rates are those before the timers */
-    struct capacity_exporter_rates *exporters; /* as in the scenario; freed by the caller */
+    struct capacity_exporter_rates *exporters; /* as in the scenario */
+    /* With the seed of the exact run, by partition and then by replica; NULL = not measured. */
+    double *first_snapshots;
     struct wg_phrase problem; /* what has gone wrong in a short run, or empty */
 };
 
@@ -32,5 +34,12 @@ struct capacity_rates {
  * interruption or an internal error. */
 int capacity_measure(const struct sim_scenario *scenario, wg_time horizon,
                      struct capacity_rates *ret_rates);
+void capacity_rates_done(struct capacity_rates *rates);
+
+/* Replicas are dealt to brokers in turn, and replica 0 leads. Partitions count from 0 here. */
+static inline uint32_t capacity_broker_of(const struct sim_cluster_options *cluster,
+                                          uint32_t partition, uint32_t replica) {
+    return (partition + replica) % cluster->brokers;
+}
 
 #endif

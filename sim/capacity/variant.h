@@ -5,6 +5,8 @@
 
 #include "sim/spec/scenario.h"
 
+#define CAPACITY_EXACT "exact" /* the suffix of the exact run, whose name determines its seed */
+
 /* `scenario` borrows from the original and points into this struct, which must not be moved. */
 struct capacity_variant {
     struct sim_scenario scenario;

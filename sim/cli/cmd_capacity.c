@@ -87,7 +87,7 @@ static int write_exact_run(const struct capacity_answer *answer, wg_time outage)
     fputs(HEADING, out);
     capacity_print_figures(answer, "#   ", out);
     fclose(out);
-    capacity_variant_init(&variant, answer->scenario, "exact");
+    capacity_variant_init(&variant, answer->scenario, CAPACITY_EXACT);
     capacity_variant_load(&variant, (wg_time)answer->forecast.load_until * WG_SECOND, 1);
     if (answer->scenario->exporter_count > 0) {
         capacity_variant_outage(&variant, (wg_time)answer->forecast.outage_at * WG_SECOND, outage);
@@ -115,7 +115,7 @@ static int give_answer(const struct arguments *arguments, struct capacity_answer
         (arguments->json ? capacity_print_json : capacity_print)(answer, stdout);
         status = answer->rates.known ? CLI_OK : CLI_NOTHING;
     }
-    free(answer->rates.exporters);
+    capacity_rates_done(&answer->rates);
     return status;
 }
 

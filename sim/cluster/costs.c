@@ -16,7 +16,7 @@ void sim_costs_apply(const struct sim_cluster_options *cluster, struct wg_costs 
     if (cluster->production_costs) {
         costs->export_record = 150 * WG_US;
         costs->replay_record = 15 * WG_US;
-        costs->replay_per_kib = 60 * WG_US;
+        costs->replay_per_kib = 70 * WG_US;
     }
     if (cluster->export_per_hour > 0) {
         costs->export_record = cost_of_rate(cluster);

@@ -46,7 +46,8 @@ struct sim_curves {
     wg_time step;
 };
 
-static void add_row(struct sim_curves *curves, wg_partition_id p, enum row_kind kind, uint32_t who) {
+static void add_row(struct sim_curves *curves, wg_partition_id p, enum row_kind kind,
+                    uint32_t who) {
     curves->rows[curves->row_count++] =
         (struct row){p, kind, who, sim_must_alloc(POINTS * sizeof(struct point))};
 }

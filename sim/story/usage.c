@@ -123,9 +123,7 @@ void sim_usage_snapshot(struct sim_usage *usage, wg_node_id node) {
 }
 
 void sim_usage_fact(struct sim_usage *usage, const struct sim_fact *fact) {
-    if (fact->kind == SIM_FACT_DISK_SPACE) {
-        note_free_space(usage, fact->node, fact->a);
-    } else if (fact->kind == SIM_FACT_DISK_RENAMED) { /* the log still counts that segment */
+    if (fact->kind == SIM_FACT_DISK_RENAMED) { /* the log still counts that segment */
         measure_replicas(usage->c->brokers[fact->node], &usage->brokers[fact->node].usage);
     } else {
         sim_backlogs_fact(usage->backlogs, fact);

@@ -1,0 +1,59 @@
+"""`waggle capacity` is within 10 % of the exact run on five differently shaped clusters.
+
+Disks are small, so that the exact runs are cheap. Export rates are low enough for catching up to
+take much longer than the 10 s between two attempts to export."""
+
+from capacity_case import WAIT, CapacityCase
+from report_case import main
+
+
+class Shapes(CapacityCase):
+    def test_three_brokers_with_production_costs(self):
+        self.assert_within_a_tenth(
+            "cluster: { partitions: 3, logSegmentSize: 8MiB, disk: { size: 900MiB } }\n"
+            "workload: [{ process: one-task, rate: 60/s, variables: 1KiB, until: 1h }]\n"
+            "exporters: [{ id: mine, type: recorder, args: { bulk: { size: 1000 } } }]\n",
+            "14m",
+        )
+
+    def test_one_broker_whose_partitions_share_threads(self):
+        self.assert_within_a_tenth(
+            "cluster: { brokers: 1, replicationFactor: 1, partitions: 4, snapshotPeriod: 2m,\n"
+            "           logSegmentSize: 512KiB, disk: { size: 50MiB }, exportRate: 150/s }\n"
+            "workload: [{ process: one-task, rate: 5/s, until: 1h }]\n"
+            "exporters: [{ id: a, type: recorder }, { id: b, type: elasticsearch }]\n",
+            "15m",
+        )
+
+    def test_six_brokers_with_large_payloads(self):
+        self.assert_within_a_tenth(
+            "cluster: { brokers: 6, partitions: 6, snapshotPeriod: 3m, logSegmentSize: 1MiB,\n"
+            "           disk: { size: 200MiB }, exportRate: 80/s }\n"
+            "workload: [{ process: one-task, rate: 3/s, variables: 24KiB, until: 1h }]\n"
+            "exporters: [{ id: es, type: elasticsearch, args: { bulk: { size: 200 } } }]\n",
+            "25m",
+        )
+
+    def test_uneven_replicas_and_a_long_snapshot_period(self):
+        self.assert_within_a_tenth(
+            "cluster: { brokers: 4, partitions: 5, replicationFactor: 3, snapshotPeriod: 5m,\n"
+            '           version: "8.8", logSegmentSize: 512KiB, disk: { size: 140MiB },\n'
+            "           exportRate: 120/s }\n"
+            "workload: [{ process: one-task, rate: 3/s, variables: 4KiB, until: 1h }]\n"
+            "exporters: [{ id: es, type: elasticsearch }]\n",
+            "45m",
+        )
+
+    def test_two_replicas_with_waiting_instances(self):
+        self.write("wait.bpmn", WAIT)
+        self.assert_within_a_tenth(
+            "cluster: { brokers: 2, partitions: 2, replicationFactor: 2, logSegmentSize: 256KiB,\n"
+            "           disk: { size: 80MiB }, exportRate: 200/s }\n"
+            "processes: [{ bpmn: wait.bpmn }]\n"
+            "workload: [{ process: wait, rate: 6/s, variables: 2KiB, until: 8m }]\n"
+            "exporters: [{ id: mine, type: recorder, args: { bulk: { size: 500 } } }]\n",
+            "15m",
+        )
+
+
+main()

@@ -1,0 +1,80 @@
+"""`waggle capacity`: a small cluster against its exact run, and answers that are not numbers."""
+
+from capacity_case import HEAD, CapacityCase
+from report_case import main
+
+LOAD = "workload: [{ process: one-task, rate: 2/s, variables: 1KiB, until: 1h }]\n"
+SEARCH = "exporters: [{ id: es, type: elasticsearch, args: { bulk: { size: 100 } } }]\n"
+SLOW = "cluster: { exportRate: 150/s }\n"
+
+
+class Capacity(CapacityCase):
+    def test_a_small_cluster_is_within_a_tenth(self):
+        self.assert_within_a_tenth(
+            "cluster: { partitions: 2, logSegmentSize: 128KiB, disk: { size: 36MiB },\n"
+            "           exportRate: 150/s }\n" + LOAD.replace("2/s", "4/s") + SEARCH,
+            "10m",
+        )
+
+    def test_failovers_cause_duplicates_in_the_range(self):
+        text = "cluster: { exportRate: 1000/s }\nverify: brief\n" + SEARCH
+        text += "workload: [{ process: one-task, rate: 8/s, until: 35s }]\n"
+        (expected,) = self.answer(text)["failover_duplicates"]
+        counts = []
+        for at in range(16, 31, 2):
+            kill = f"faults: [{{ at: {at}s, fault: broker.kill, target: {{ leaderOf: 1 }} }}]\n"
+            self.run_scenario(text + kill)
+            counts.append(self.read_json("out/results.json")["runs"][0]["records"]["duplicates"])
+        self.assertLessEqual(max(counts), expected["max"])
+        self.assertGreater(max(counts), expected["max"] / 2)
+        self.assertAlmostEqual(sum(counts) / len(counts) / expected["typical"], 1, delta=0.3)
+
+    def test_it_says_how_it_got_there(self):
+        outage = "faults: [{ at: 1m, fault: service.refused, for: 3h }]\n"
+        said = self.capacity(SLOW + LOAD + SEARCH + outage)
+        self.assertRegex(said, r"extrapolated from 2 short runs .* `costs: production`")
+        self.assertIn("after an outage of 3 h, which fills the disks", said)
+        self.assertIn("run s-exact.yaml\n", said)
+        exact = (self.folder / "s-exact.yaml").read_text()
+        self.assertIn("  costs: production\n", exact)
+        self.assertIn("    for: 3h\n", exact)
+        self.assertEqual(self.capacity(SLOW + LOAD + SEARCH + outage), said)
+
+    def test_an_exporter_that_is_slower_than_the_load(self):
+        text = "cluster: { exportRate: 40/s, logSegmentSize: 128KiB, disk: { size: 16MiB } }\n"
+        answer = self.answer(text + LOAD + SEARCH)
+        self.assertEqual((answer["outage"]["catches_up"], answer["steady_bytes"]), (False, None))
+        self.assertRegex(self.capacity(text + LOAD + SEARCH), r"catch-up +never")
+        self.run_scenario(text + LOAD.replace("1h", "16m") + SEARCH + "verify: brief\n")
+        full = self.read_json("out/results.json")["runs"][0]["usage"]["full"]
+        self.assertAlmostEqual(answer["full_without_outage_ns"] / full["from_ns"], 1, delta=0.2)
+
+    def test_what_it_cannot_extrapolate_is_unknown(self):
+        write = "write: { enabled: true, throttling: { enabled: true } }"
+        cluster = f"cluster: {{ exportRate: 150/s, flowControl: {{ {write} }} }}\n"
+        said = self.capacity(cluster + LOAD + SEARCH)
+        self.assertRegex(said, r"longest outage +unknown\n")
+        self.assertIn("note: write throttling", said)
+
+    def test_without_exporters_there_is_no_outage(self):
+        answer = self.answer(LOAD.replace("2/s", "50/s"))
+        self.assertEqual((answer["outage"], answer["failover_duplicates"]), (None, []))
+        self.assertGreater(answer["needed_disk_bytes"], answer["steady_bytes"])
+
+    def test_bad_input(self):
+        self.write("s-exact.yaml", "mine")
+        for text, args, message in (
+            (SEARCH + "duration: 1m\n", (), "has no `workload`"),
+            (LOAD, ("--outage", "soon"), "--outage takes a duration"),
+            (LOAD, ("--outage", "15d"), "from 1s to 14d"),
+            (LOAD, ("--out", "s.yaml"), "s.yaml"),
+            (LOAD, (), "s-exact.yaml already exists"),
+        ):
+            with self.subTest(message):
+                self.assertEqual(self.capacity(text, *args, codes=(2,)), "")
+                self.assertIn(message, self.stderr)
+                self.assertEqual((self.folder / "s.yaml").read_text(), HEAD + text)
+        self.assertEqual((self.folder / "s-exact.yaml").read_text(), "mine")
+
+
+main()

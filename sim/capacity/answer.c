@@ -78,8 +78,8 @@ static struct notes notes_of(const struct capacity_answer *answer) {
     add_load_notes(answer, &notes);
     if (exports && answer->rates.known && answer->rates.exported == 0) {
         notes.all[notes.count++] =
-            wg_phrase("the short runs left too small a backlog to measure the export rate; the "
-                      "sizes assume that exporters keep up");
+            wg_phrase("no short run left a backlog that was large enough to measure the export "
+                      "rate; the sizes assume that exporters keep up");
     }
     if (exports && cluster->write_limit.enabled != 0 && cluster->write_limit.throttled != 0) {
         notes.all[notes.count++] = wg_phrase("write throttling lowers the load during an outage, "
@@ -136,8 +136,10 @@ static struct wg_phrase catch_up_phrase(const struct capacity_forecast *f) {
     struct wg_phrase phrase =
         wg_phrase("%s after an outage of %s", time_of(f->catch_up).text, time_of(f->outage).text);
     if (f->fills_disk) {
-        wg_phrase_add(&phrase, ", which fills the disks; %s with large enough disks",
-                      time_of(f->catch_up_with_room).text);
+        wg_phrase_add(&phrase, ", which fills the disks");
+    }
+    if (f->fills_disk && f->catch_up_with_room >= 0) {
+        wg_phrase_add(&phrase, "; %s with large enough disks", time_of(f->catch_up_with_room).text);
     }
     return phrase;
 }

@@ -19,7 +19,9 @@ class Capacity(CapacityCase):
     def test_failovers_cause_duplicates_in_the_range(self):
         text = "cluster: { exportRate: 1000/s }\nverify: brief\n" + SEARCH
         text += "workload: [{ process: one-task, rate: 8/s, until: 35s }]\n"
-        (expected,) = self.answer(text)["failover_duplicates"]
+        answer = self.answer(text)
+        self.assertAlmostEqual(answer["measured"]["export_rate"], 1000, delta=30)
+        (expected,) = answer["failover_duplicates"]
         counts = []
         for at in range(16, 31, 2):
             kill = f"faults: [{{ at: {at}s, fault: broker.kill, target: {{ leaderOf: 1 }} }}]\n"

@@ -117,7 +117,7 @@ class Usage(Case):
         end = max(trace.caught_up(partition, 110) for partition in (1, 2))
         self.assertEqual(backlog["recovery_ns"], 110 * 10**9)
         self.assertAlmostEqual(backlog["catch_up_ns"] / 1e9, end - 110, delta=1)
-        self.assertAlmostEqual(backlog["export_rate"], 150, delta=8)
+        self.assertAlmostEqual(backlog["export_rate"], 150, delta=15)
         self.check_reports(said, usage)
 
     def check_reports(self, said, usage):

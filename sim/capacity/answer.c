@@ -9,7 +9,7 @@
 #include <jansson.h>
 #include <stdlib.h>
 
-#define NOTES_MAX 10u
+#define NOTES_MAX 12u
 #define NOTABLE_REJECTIONS 0.01
 #define NOTABLE_LOAD 0.8 /* of the export rate */
 
@@ -61,6 +61,11 @@ static void add_load_notes(const struct capacity_answer *answer, struct notes *n
         notes->all[notes->count++] = wg_phrase(
             "the work that instances do after their timers, about %s later, is not included",
             time_of(rates->lifetime).text);
+    }
+    if (f->fills_unevenly) {
+        notes->all[notes->count++] =
+            wg_phrase("brokers have different numbers of replicas and fill up one by one, so "
+                      "catching up from full disks may take a third longer");
     }
     if (rates->exported > rates->records && rates->records > NOTABLE_LOAD * rates->exported) {
         notes->all[notes->count++] = wg_phrase(

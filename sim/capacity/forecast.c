@@ -229,7 +229,8 @@ static void forecast_outage(const struct model *m, struct capacity_forecast *f) 
     f->catch_up = f->catch_up_with_room = time_to_catch_up(m, f->outage, 0);
     if (f->fills_disk) {
         double backlog = longest_writing(m, f->longest_outage, f->outage);
-        double idle = backlog < f->outage ? m->peak.gap : 0;
+        f->fills_unevenly = fits && backlog > 1.02 * f->longest_outage + 1;
+        double idle = f->fills_unevenly ? 0 : m->peak.gap;
         f->catch_up = fits ? time_to_catch_up(m, backlog, idle) : CAPACITY_UNKNOWN;
     }
 }

@@ -66,9 +66,10 @@ class CapacityCase(Case):
             "needed": answer["needed_disk_bytes"] / (peak(large) + kept_free),
         }
 
-    def assert_within_a_tenth(self, text, outage):
+    def assert_within_a_tenth(self, text, outage, rough=()):
+        """Figures in `rough` are documented to be less accurate for this cluster."""
         ratios = self.ratios(text, outage)
         print({name: round(ratio, 3) for name, ratio in ratios.items()})
         for name, ratio in ratios.items():
             with self.subTest(name):
-                self.assertAlmostEqual(ratio, 1, delta=0.1)
+                self.assertAlmostEqual(ratio, 1, delta=0.25 if name in rough else 0.1)

@@ -1,4 +1,4 @@
-"""`waggle capacity` is within 10 % of the exact run on five differently shaped clusters.
+"""`waggle capacity` is within 10 % of the exact run on differently shaped clusters.
 
 Disks are small, so that the exact runs are cheap. Export rates are low enough for catching up to
 take much longer than the 10 s between two attempts to export."""
@@ -41,6 +41,16 @@ class Shapes(CapacityCase):
             "           exportRate: 120/s }\n"
             "workload: [{ process: one-task, rate: 3/s, variables: 4KiB, until: 1h }]\n"
             "exporters: [{ id: es, type: elasticsearch }]\n",
+            "45m",
+            rough=["catch-up"],
+        )
+
+    def test_five_brokers_and_a_snapshot_period_of_four_minutes(self):
+        self.assert_within_a_tenth(
+            "cluster: { brokers: 5, partitions: 5, replicationFactor: 2, snapshotPeriod: 4m,\n"
+            "           logSegmentSize: 256KiB, disk: { size: 60MiB }, exportRate: 160/s }\n"
+            "workload: [{ process: one-task, rate: 4/s, failures: 10%, until: 1h }]\n"
+            "exporters: [{ id: mine, type: recorder, args: { bulk: { size: 100 } } }]\n",
             "45m",
         )
 

@@ -15,13 +15,12 @@ static bool brings_key(const struct wg_record *record) {
 
 static wg_status replay_record(struct wg_processor *p, const struct wg_record *record,
                                wg_position *last_event) {
+    wg_charge(p->env, p->options->costs.replay_per_kib * (wg_time)record->value.len / 1024);
     if (p->last_read != WG_POSITION_NONE && record->position <= p->last_read) {
         return WG_CORRUPT; /* inconsistent log */
     }
     p->last_read = record->position;
-    const struct wg_costs *costs = &p->options->costs;
-    wg_charge(p->env,
-              costs->replay_record + costs->replay_per_kib * (wg_time)record->value.len / 1024);
+    wg_charge(p->env, p->options->costs.replay_record);
     if (brings_key(record)) {
         wg_processing_saw_key(p->state, p->partition, record->key);
     }

@@ -190,6 +190,17 @@ static double longest_writing(const struct model *m, double first_full, double o
     return least(time, outage);
 }
 
+/* Load returns first, and slows down catching up most, where a snapshot first frees some space. */
+static double time_to_first_room(const struct model *m, double outage_end) {
+    uint32_t replicas = m->cluster->partitions * m->cluster->replication_factor;
+    double first = m->period, exporting = outage_end + RETRY_INTERVAL;
+    for (uint32_t i = 0; m->rates->first_snapshots != NULL && i < replicas; i++) {
+        double age = snapshot_age(m, m->rates->first_snapshots[i], exporting);
+        first = least(first, RETRY_INTERVAL + most(0, m->period - age));
+    }
+    return first;
+}
+
 /* `backlog`: seconds of load. None is added for the first `idle` seconds after the outage. */
 static double time_to_catch_up(const struct model *m, double backlog, double idle) {
     double written = m->rates->records, exported = m->rates->exported, wait = RETRY_INTERVAL / 2;
@@ -230,7 +241,7 @@ static void forecast_outage(const struct model *m, struct capacity_forecast *f) 
     if (f->fills_disk) {
         double backlog = longest_writing(m, f->longest_outage, f->outage);
         f->fills_unevenly = fits && backlog > 1.02 * f->longest_outage + 1;
-        double idle = f->fills_unevenly ? 0 : m->peak.gap;
+        double idle = f->fills_unevenly ? 0 : time_to_first_room(m, f->outage_at + f->outage);
         f->catch_up = fits ? time_to_catch_up(m, backlog, idle) : CAPACITY_UNKNOWN;
     }
 }

@@ -17,10 +17,11 @@ if(NOT WG_SANITIZE)
   wg_report_suite(figures)
   wg_report_suite(records)
   wg_report_suite(usage)
-  wg_report_suite(capacity)
+  add_test(NAME capacity COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/capacity_suite.py
+                                 $<TARGET_FILE:waggle> $<TARGET_FILE:render_results>)
   wg_report_suite(capacity_shapes)
   add_test(NAME calibration COMMAND Python3::Interpreter ${PROJECT_SOURCE_DIR}/script/calibration $<TARGET_FILE:waggle>)
-  set_tests_properties(calibration PROPERTIES TIMEOUT 900 LABELS suite)
+  set_tests_properties(capacity calibration PROPERTIES TIMEOUT 900 LABELS suite)
   wg_report_suite(reasons)
   wg_report_suite(failures)
   wg_report_suite(browser) # where Chromium is installed

@@ -4,7 +4,7 @@
 #include "fuzz/fuzz.h"
 
 #include "reports/audit/audit_report.h"
-#include "reports/audit/dump_reader.h"
+#include "reports/audit/dump_input.h"
 #include "waggle/base/crc32c.h"
 
 #include <jansson.h>
@@ -34,7 +34,8 @@ static size_t read_piece(void *ctx, char *out, size_t most) {
 
 static struct wg_audit *audit_of(struct dump text, size_t sort_bytes) {
     struct wg_audit *audit =
-        wg_audit_new(&(struct wg_audit_options){P_tmpdir, sort_bytes, 0, text.size % 2 == 1});
+        wg_audit_new(&(struct wg_audit_options){P_tmpdir, sort_bytes, 0, text.size % 2 == 1,
+                                                (enum wg_line_order)(text.size % 3)});
     wg_audit_begin_file(audit, "dump");
     wg_audit_read_dump(audit, (struct wg_byte_source){read_piece, &text});
     wg_audit_end_file(audit);

@@ -1,4 +1,5 @@
 wg_folder_library(wg_reports DEPS sim_base PkgConfig::JANSSON)
 add_subdirectory(import)
 add_subdirectory(html)
+add_subdirectory(dumps)
 add_subdirectory(audit)

@@ -126,12 +126,14 @@ static void widen(struct wg_range *range, int64_t value) {
     range->count++;
 }
 
-/* A stream is one partition's records in this file, or in one partition of a topic there. */
-static enum wg_arrival arrival_of(struct wg_audit *audit, const struct wg_copy *copy,
-                                  int64_t lane) {
+/* A stream is one partition's records in this file, or in one partition of a topic there;
+ * with `by_type`, only those of one value type. */
+static enum wg_arrival arrival_of(struct wg_audit *audit, const struct wg_copy *copy, int64_t lane,
+                                  bool by_type) {
     enum { FIRST, HIGHEST };
     uint16_t name[] = {copy->partition, copy->shape,
-                       copy->shape == WG_SHAPE_KAFKA ? copy->store : 0, (uint16_t)lane};
+                       copy->shape == WG_SHAPE_KAFKA ? copy->store : by_type,
+                       by_type ? copy->value_type : (uint16_t)lane};
     json_t *stream = json_object_getn(audit->streams, (const char *)name, sizeof name);
     json_int_t position = copy->position;
     if (stream == NULL && json_object_size(audit->streams) == WG_AUDIT_NAMES) {
@@ -148,6 +150,18 @@ static enum wg_arrival arrival_of(struct wg_audit *audit, const struct wg_copy *
     return WG_IN_ORDER;
 }
 
+static void note_arrival(struct wg_audit *audit, struct wg_copy *copy, int64_t lane) {
+    bool is_line = copy->shape == WG_SHAPE_LINES;
+    if (copy->shape == WG_SHAPE_HITS || lane == WG_AUDIT_NO_ORDER ||
+        (is_line && audit->options.order == WG_ORDER_NONE)) {
+        return;
+    }
+    copy->arrival = (uint8_t)arrival_of(audit, copy, lane, false);
+    if (is_line && audit->options.order == WG_ORDER_BY_TYPE) {
+        copy->is_in_type_order = arrival_of(audit, copy, lane, true) == WG_IN_ORDER;
+    }
+}
+
 static void keep(struct wg_audit *audit, struct wg_copy *copy, int64_t lane) {
     while (audit->highest_partition < copy->partition) {
         audit->partitions = sim_must_grow(audit->partitions, &audit->partition_capacity,
@@ -155,11 +169,10 @@ static void keep(struct wg_audit *audit, struct wg_copy *copy, int64_t lane) {
         audit->partitions[++audit->highest_partition] = (struct wg_audit_partition){0};
     }
     struct wg_audit_partition *partition = &audit->partitions[copy->partition];
-    if (copy->shape != WG_SHAPE_HITS) {
-        copy->arrival = (uint8_t)arrival_of(audit, copy, lane);
-    }
+    note_arrival(audit, copy, lane);
     if (copy->shape < WG_SHAPE_ZDB) {
         audit->exported[copy->value_type] |= (uint8_t)(1u << copy->record_type);
+        audit->has_untyped |= copy->value_type == 0 || copy->record_type == WG_COPY_OTHER;
     }
     if (copy->timestamp > 0 && copy->timestamp <= LATEST_TIMESTAMP) {
         widen(&audit->timestamps, copy->timestamp);
@@ -189,7 +202,7 @@ static int64_t highest_unplaced_key(const struct wg_audit *audit) {
     return key;
 }
 
-static struct wg_place place_of(const struct wg_audit *audit, uint64_t line) {
+struct wg_place wg_audit_place(const struct wg_audit *audit, uint64_t line) {
     return (struct wg_place){(audit->file_count - 1) & 0xffffff, line & 0xffffffffff};
 }
 
@@ -199,7 +212,7 @@ void wg_audit_add(struct wg_audit *audit, struct wg_copy copy, uint64_t line, in
     file->copies++;
     audit->copies[copy.shape]++;
     audit->hits_without_version += copy.shape == WG_SHAPE_HITS && copy.version == 0;
-    copy.place = place_of(audit, line);
+    copy.place = wg_audit_place(audit, line);
     copy.partition = copy.partition == 0 ? audit->log_partition : copy.partition;
     if (copy.partition != 0) {
         keep(audit, &copy, lane);
@@ -217,7 +230,7 @@ void wg_audit_add(struct wg_audit *audit, struct wg_copy copy, uint64_t line, in
 
 void wg_audit_broken(struct wg_audit *audit, uint64_t line, const char *why) {
     if (audit->broken < WG_AUDIT_EXAMPLES) {
-        audit->first_broken[audit->broken].place = place_of(audit, line);
+        audit->first_broken[audit->broken].place = wg_audit_place(audit, line);
         audit->first_broken[audit->broken].why = why;
     }
     audit->broken++;

@@ -4,6 +4,8 @@
 #ifndef WG_REPORTS_AUDIT_AUDIT_H
 #define WG_REPORTS_AUDIT_AUDIT_H
 
+#include "reports/audit/rounding.h"
+#include "reports/dumps/dump_reader.h"
 #include "reports/phrase.h"
 
 #include <stdbool.h>
@@ -13,19 +15,9 @@
 #define WG_AUDIT_NAMES 65535u     /* of indices, topics, value types and intents together */
 #define WG_AUDIT_EXAMPLES 10u
 #define WG_AUDIT_BINS 100u
-#define WG_AUDIT_UNKNOWN INT64_MIN
+#define WG_AUDIT_UNKNOWN WG_DUMP_UNKNOWN
+#define WG_AUDIT_NO_ORDER INT64_MIN /* as a lane */
 
-/* In what a record came. The first three tell the order of arrival, the last two are the log. */
-enum wg_shape {
-    WG_SHAPE_LINES,
-    WG_SHAPE_KAFKA,
-    WG_SHAPE_BULK,
-    WG_SHAPE_HITS,
-    WG_SHAPE_ZDB,
-    WG_SHAPE_JOURNAL,
-    WG_SHAPES
-};
-enum wg_copy_type { WG_COPY_OTHER, WG_COPY_EVENT, WG_COPY_COMMAND, WG_COPY_REJECTION };
 /* Whether a higher position came before it; BEFORE_FIRST: even the first of its file is higher. */
 enum wg_arrival { WG_IN_ORDER, WG_LATE, WG_BEFORE_FIRST };
 
@@ -43,6 +35,7 @@ struct wg_copy {
     uint16_t partition;                 /* 0 = a log's record that does not say */
     uint16_t value_type, intent, store; /* names; the store is an index or a topic, 0 = none */
     uint8_t record_type, shape, arrival;
+    bool is_in_type_order; /* a line that is late only compared with other value types */
 };
 
 enum wg_audit_kind {
@@ -62,6 +55,8 @@ enum wg_audit_kind {
     WG_SEQUENCES_SKIPPED,
     WG_GAPS,
     WG_READ_TWICE,
+    WG_NOT_RETURNED,
+    WG_ORDERED_BY_TYPE,
     WG_AUDIT_KINDS
 };
 
@@ -97,14 +92,27 @@ struct wg_audit_file {
     uint64_t copies, broken;
     bool is_segment;
     bool has_list; /* a complete JSON list, such as the hits of a search response */
+    bool has_total; /* a search response that says how many hits there are */
     bool empty;    /* it was given as evidence and has no record: a defect */
+    struct wg_rounding rounding;
 };
+
+/* The responses to one search so far. */
+struct wg_audit_pages {
+    uint64_t total, hits, largest;
+    bool has_more, has_short_page;
+    struct wg_place place;
+};
+
+/* What the order of plain lines means. */
+enum wg_line_order { WG_ORDER_BY_TYPE, WG_ORDER_ARRIVAL, WG_ORDER_NONE };
 
 struct wg_audit_options {
     const char *scratch_folder;
-    size_t sort_bytes;  /* of memory, for each of two sorters */
+    size_t sort_bytes;  /* of memory, for each of three sorters */
     uint16_t partition; /* of logs that do not say; 0 = by their keys */
     bool unfiltered;    /* the exporter takes all records, so that a gap is a loss */
+    enum wg_line_order order;
 };
 
 struct wg_audit {
@@ -115,7 +123,8 @@ struct wg_audit {
     struct wg_audit_file *files;
     uint32_t file_count;
     uint64_t copies[WG_SHAPES], hits_without_version;
-    int64_t hits_found; /* by the searches, as they say themselves */
+    struct wg_phrase incomplete; /* not empty: why the hits are not all that the sink has */
+    bool has_untyped;            /* a copy of the sink lacks its value type or record type */
     uint64_t broken;
     struct {
         struct wg_place place;
@@ -133,6 +142,7 @@ struct wg_audit {
 
     /* on the way */
     struct wg_sorter *sorter;
+    struct wg_audit_pages pages;
     struct json_t *numbers, *names, *streams;
     struct wg_copy *unplaced; /* of a log whose partition is not known yet */
     size_t unplaced_capacity;
@@ -146,6 +156,8 @@ void wg_audit_free(struct wg_audit *audit);
 void wg_audit_begin_file(struct wg_audit *audit, const char *path);
 /* `lane`: the partition of its topic, within which order is kept. */
 void wg_audit_add(struct wg_audit *audit, struct wg_copy copy, uint64_t line, int64_t lane);
+/* In the file that was begun last. */
+struct wg_place wg_audit_place(const struct wg_audit *audit, uint64_t line);
 void wg_audit_broken(struct wg_audit *audit, uint64_t line, const char *why);
 void wg_audit_end_file(struct wg_audit *audit);
 /* After the last file. False: see `error`. */

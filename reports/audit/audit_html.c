@@ -30,7 +30,10 @@ static void put_head(const struct wg_audit *audit, FILE *out) {
                        audit->copies[WG_SHAPE_KAFKA];
     uint64_t twice = found[WG_STORED_TWICE].count + found[WG_SPLIT_BY_DATE].count +
                      found[WG_SPLIT_BY_VERSION].count;
-    bool sees_loss = audit->compared > 0 || (audit->options.unfiltered && telling + documents > 0);
+    documents += audit->copies[WG_SHAPE_ROWS];
+    bool is_incomplete = audit->incomplete.text[0] != '\0';
+    bool sees_loss = !is_incomplete && (audit->compared > 0 ||
+                                        (audit->options.unfiltered && telling + documents > 0));
     fputs("<dl class=\"figures\">\n", out);
     wg_html_figure(out, "Records", wg_count(audit->records).text,
                    wg_phrase("%s read, %s", wg_count(audit->positions.count).text,
@@ -39,9 +42,10 @@ static void put_head(const struct wg_audit *audit, FILE *out) {
     uint64_t absent = found[WG_ABSENT_PARTITIONS].count;
     wg_html_figure(out, "Missing",
                    sees_loss ? wg_count(found[WG_MISSING].count + absent).text : "unknown",
-                   absent > 0  ? "including those of absent partitions"
-                   : sees_loss ? "between the sink's first and last record"
-                               : "requires both the log and the sink");
+                   absent > 0      ? "including those of absent partitions"
+                   : sees_loss     ? "between the sink's first and last record"
+                   : is_incomplete ? "a search was incomplete"
+                                   : "requires both the log and the sink");
     wg_html_figure(
         out, "Delivered again",
         telling > 0 ? wg_count(found[WG_DELIVERED_AGAIN].count).text : "unknown",

@@ -30,7 +30,7 @@ struct wg_phrase wg_audit_range_phrase(int64_t from, int64_t to);
 
 /* What cannot be said with these files, and why. */
 struct wg_audit_limits {
-    struct wg_phrase all[12];
+    struct wg_phrase all[16];
     uint32_t count;
 };
 struct wg_audit_limits wg_audit_limits(const struct wg_audit *audit);

@@ -7,7 +7,6 @@
 #define FILES_SHOWN 20u
 #define HARMLESS_SHOWN 3u
 #define PARTITIONS_NAMED 8u
-#define SEARCH_WINDOW 10000u /* of Elasticsearch, unless it is told otherwise */
 
 static const struct wg_audit_words words[WG_AUDIT_KINDS] = {
     [WG_MISSING] =
@@ -51,7 +50,13 @@ static const struct wg_audit_words words[WG_AUDIT_KINDS] = {
     [WG_GAPS] = {"gaps", "position", "in gaps", "Filtered or lost: add the log to find out which."},
     [WG_READ_TWICE] = {
         "read_twice", "record", "dumped twice",
-        "The same document, offset or log entry: the dumps overlap. These are not duplicates."}};
+        "The same document, offset or log entry: the dumps overlap. These are not duplicates."},
+    [WG_NOT_RETURNED] = {"not_returned", "record", "not returned by an incomplete search",
+                         "They may be in the sink. Repeat the search, with all of its pages."},
+    [WG_ORDERED_BY_TYPE] = {
+        "ordered_by_type", "record", "behind later records of other value types",
+        "They are in order within their value type, as with one Kafka topic for each type. If the "
+        "lines are a single stream, this is a defect: check them with --order arrival."}};
 
 const struct wg_audit_words *wg_audit_words(uint32_t kind) {
     return &words[kind];
@@ -122,13 +127,19 @@ struct wg_phrase wg_audit_verdict(const struct wg_audit *audit) {
                           wg_audit_count_phrase(audit, kind).text);
         }
     }
-    return defects > 0 ? text : wg_phrase("no defect found");
+    if (defects == 0) {
+        text = wg_phrase("no defect found");
+    }
+    if (audit->incomplete.text[0] != '\0') {
+        wg_phrase_add(&text, "; losses are unknown because a search was incomplete");
+    }
+    return text;
 }
 
 struct wg_phrase wg_audit_shapes_phrase(const struct wg_audit_file *file) {
-    static const char *const names[WG_SHAPES] = {"plain records", "Kafka messages",
-                                                 "bulk bodies",   "Elasticsearch hits",
-                                                 "printed log",   "journal"};
+    static const char *const names[WG_SHAPES] = {
+        "plain records", "Kafka messages", "bulk bodies", "Elasticsearch hits",
+        "table rows",    "printed log",    "journal"};
     struct wg_phrase text = {""};
     for (uint32_t shape = 0; shape < WG_SHAPES; shape++) {
         if ((file->shapes >> shape & 1) != 0) {
@@ -153,15 +164,28 @@ static void limit_if(struct wg_audit_limits *limits, bool holds, struct wg_phras
     }
 }
 
+/* What the tools that wrote the dumps have lost. */
+static void add_limits_of_tools(const struct wg_audit *audit, struct wg_audit_limits *limits) {
+    const char *rounded = NULL;
+    for (uint32_t i = audit->file_count; i-- > 0;) {
+        rounded = wg_rounding_is_seen(&audit->files[i].rounding) ? audit->files[i].path : rounded;
+    }
+    limit_if(limits, audit->copies[WG_SHAPE_ROWS] > 0,
+             wg_phrase("The order in which table rows arrived, and whether one was overwritten."));
+    limit_if(limits, audit->incomplete.text[0] != '\0',
+             wg_phrase("Whether records were lost: %s.", audit->incomplete.text));
+    limit_if(limits, rounded != NULL,
+             wg_phrase("Whether keys and sequences above 2^53 are unique: in %.200s they are "
+                       "rounded, as by jq 1.6, JavaScript or Kibana. Only reuse that rounding "
+                       "cannot explain is reported.",
+                       rounded != NULL ? rounded : ""));
+}
+
 struct wg_audit_limits wg_audit_limits(const struct wg_audit *audit) {
     struct wg_audit_limits limits = {.count = 0};
     uint64_t log = audit->copies[WG_SHAPE_ZDB] + audit->copies[WG_SHAPE_JOURNAL];
     struct wg_phrase unseen = partitions_phrase(audit, is_unaccounted_for);
     uint64_t sink = wg_audit_sink_copies(audit), hits = audit->copies[WG_SHAPE_HITS];
-    bool at_window = false;
-    for (uint32_t i = 0; i < audit->file_count; i++) {
-        at_window = at_window || (hits == SEARCH_WINDOW && audit->files[i].copies == hits);
-    }
     limit_if(&limits, sink == 0,
              wg_phrase("Which records were exported: only the log was provided. Add a dump of the "
                        "sink."));
@@ -187,18 +211,11 @@ struct wg_audit_limits wg_audit_limits(const struct wg_audit *audit) {
             "Whether %s were delivered again: a repeated write overwrites the document. Search "
             "with \"version\": true.",
             audit->hits_without_version == hits ? "the hits" : "hits without _version"));
-    limit_if(&limits, at_window || (uint64_t)audit->hits_found > hits,
-             wg_phrase(
-                 "What else the indices contain: the files have %s, %s. Records that seem to be "
-                 "missing may be there.",
-                 wg_counted(hits, "hit").text,
-                 at_window
-                     ? "which is the default limit of a search"
-                     : wg_phrase("but a search found %s", wg_number(audit->hits_found).text).text));
+    add_limits_of_tools(audit, &limits);
     limit_if(&limits,
              audit->findings[WG_OUT_OF_ORDER].count > 0 && audit->copies[WG_SHAPE_LINES] > 0,
              wg_phrase("Whether the lines are in order of arrival: they are not if they come from "
-                       "a search or from several topics."));
+                       "a search or a database. Then use --order none."));
     limit_if(&limits, audit->broken > 0,
              wg_phrase("What the malformed lines contained: their records count as absent."));
     limit_if(

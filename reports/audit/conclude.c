@@ -1,6 +1,7 @@
 /* Two walks: through the copies by partition and position, where those of one record lie together;
  * then through the keys and sequences of the records, where equal ones do. */
 #include "reports/audit/audit.h"
+#include "reports/audit/dump_input.h"
 #include "reports/audit/sorter.h"
 
 #include <inttypes.h>
@@ -11,25 +12,35 @@ struct claim {
     int64_t number, position;
     struct wg_place place;
     uint16_t partition, counter, bin;
+    bool is_rounded;
+};
+
+/* A record of the log that the sink lacks, until it is known which types the sink has. */
+struct absence {
+    struct wg_copy copy;
+    uint64_t step;
+    uint16_t bin;
 };
 
 /* What the copies of one record come to. */
 struct record {
-    struct wg_copy first, last, document, late; /* shape WG_SHAPES = none yet */
+    struct wg_copy first, last, document, late, of_log; /* shape WG_SHAPES = none yet */
     int64_t sequence;
     uint64_t deliveries, rewrites, version;
     struct wg_place again;
-    bool in_log, in_sink, in_order, differs, renumbered;
+    bool in_log, in_sink, in_order, in_type_order, differs, renumbered;
+    bool is_sequence_rounded;
 };
 
 struct walk {
     struct wg_audit *audit;
-    struct wg_sorter *claims;
+    struct wg_sorter *claims, *absences;
     uint16_t partition, bin;
     int64_t position;
     uint64_t step,
         noted_at[WG_AUDIT_KINDS];   /* what is noted in neighbouring steps is one stretch */
-    struct wg_stretch before_first; /* not judged yet */
+    struct wg_stretch before_first[2]; /* not judged yet; by `in_type_order` */
+    uint64_t equal_claims;             /* so far to the current rounded number */
 };
 
 /* Returns where a detail may be said, or NULL. */
@@ -60,8 +71,18 @@ static struct wg_phrase *note(struct walk *walk, enum wg_audit_kind kind, uint64
     return note_range(walk, kind, (struct wg_range){count, walk->position, walk->position}, place);
 }
 
+static bool is_rounded(const struct walk *walk, const struct wg_copy *copy, int64_t number) {
+    return wg_rounding_affects(&walk->audit->files[copy->place.file].rounding, number);
+}
+
 static void claim(struct walk *walk, const struct wg_copy *copy, uint16_t counter, int64_t number) {
-    struct claim item = {number, copy->position, copy->place, copy->partition, counter, walk->bin};
+    struct claim item = {.number = number,
+                         .position = copy->position,
+                         .place = copy->place,
+                         .partition = copy->partition,
+                         .counter = counter,
+                         .bin = walk->bin,
+                         .is_rounded = is_rounded(walk, copy, number)};
     wg_sorter_add(walk->claims, &item);
 }
 
@@ -86,14 +107,17 @@ static bool is_same_document(const struct wg_copy *a, const struct wg_copy *b) {
 
 static void take_document(struct walk *walk, struct record *record, const struct wg_copy *copy) {
     /* The ID that a bulk body leaves to the index may be that of any hit. */
-    bool other = record->document.shape != WG_SHAPES &&
-                 !is_same_document(&record->document, copy) &&
-                 (record->document.shape == copy->shape || record->document.store != copy->store);
+    const struct wg_copy *known = &record->document;
+    bool other = known->shape != WG_SHAPES && !is_same_document(known, copy) &&
+                 (known->shape == copy->shape || known->store != copy->store);
+    if (known->shape == WG_SHAPE_ROWS || copy->shape == WG_SHAPE_ROWS) {
+        other = known->shape == copy->shape && known->place.file == copy->place.file;
+    }
     if (other) {
         const char *one = wg_audit_name(walk->audit, record->document.store);
         const char *two = wg_audit_name(walk->audit, copy->store);
         struct wg_phrase *detail = note(walk, split_of(one, two), 1, copy->place);
-        if (detail != NULL) {
+        if (detail != NULL && copy->shape != WG_SHAPE_ROWS) {
             *detail =
                 one == two ? wg_phrase("twice in %s", one) : wg_phrase("in %s and %s", one, two);
         }
@@ -111,34 +135,55 @@ static bool differ(int64_t a, int64_t b) {
     return a != b && a != WG_AUDIT_UNKNOWN && b != WG_AUDIT_UNKNOWN;
 }
 
+static bool is_equal_as_double(int64_t a, int64_t b) {
+    double one = (double)a, other = (double)b;
+    return !(one < other || one > other);
+}
+
+static void compare_sequence(struct walk *walk, struct record *record, const struct wg_copy *copy) {
+    bool rounded = is_rounded(walk, copy, copy->sequence);
+    if (copy->sequence <= 0 || copy->value_type == 0 || copy->sequence == record->sequence ||
+        ((rounded || record->is_sequence_rounded) &&
+         is_equal_as_double(copy->sequence, record->sequence))) {
+        return;
+    }
+    if (record->sequence > 0 && !record->renumbered && !record->differs) {
+        record->renumbered = true;
+        note(walk, WG_SEQUENCES_CHANGED, 1, copy->place);
+    }
+    record->sequence = copy->sequence;
+    record->is_sequence_rounded = rounded;
+    claim(walk, copy, copy->value_type, copy->sequence);
+}
+
 static void compare(struct walk *walk, struct record *record, const struct wg_copy *copy) {
     const struct wg_copy *first = &record->first;
-    if (!record->differs &&
-        (differ(first->key, copy->key) || differ(first->timestamp, copy->timestamp))) {
+    bool rounded = is_rounded(walk, first, first->key) || is_rounded(walk, copy, copy->key);
+    bool keys_differ =
+        differ(first->key, copy->key) && !(rounded && is_equal_as_double(first->key, copy->key));
+    if (!record->differs && (keys_differ || differ(first->timestamp, copy->timestamp))) {
         record->differs = true;
         struct wg_phrase *detail = note(walk, WG_POSITIONS_REUSED, 1, copy->place);
         if (detail != NULL) {
-            *detail = differ(first->key, copy->key)
+            *detail = keys_differ
                           ? wg_phrase("keys %" PRId64 " and %" PRId64, first->key, copy->key)
                           : wg_phrase("timestamps %" PRId64 " and %" PRId64, first->timestamp,
                                       copy->timestamp);
         }
     }
-    if (copy->sequence > 0 && copy->sequence != record->sequence && copy->value_type != 0) {
-        if (record->sequence > 0 && !record->renumbered && !record->differs) {
-            record->renumbered = true;
-            note(walk, WG_SEQUENCES_CHANGED, 1, copy->place);
-        }
-        record->sequence = copy->sequence;
-        claim(walk, copy, copy->value_type, copy->sequence);
-    }
+    compare_sequence(walk, record, copy);
 }
 
 static void take_copy(struct walk *walk, struct record *record, const struct wg_copy *copy) {
     bool of_log = copy->shape >= WG_SHAPE_ZDB;
+    bool is_other_table =
+        copy->shape == WG_SHAPE_ROWS && copy->place.file != record->last.place.file;
     bool read_twice = copy->shape != WG_SHAPE_BULK && copy->shape == record->last.shape &&
-                      (of_log || is_same_document(&record->last, copy));
+                      (of_log || is_same_document(&record->last, copy) || is_other_table);
     compare(walk, record, copy);
+    if (of_log && !record->in_log) {
+        record->of_log = *copy;
+    }
     record->in_log = record->in_log || of_log;
     record->in_sink = record->in_sink || !of_log;
     if (read_twice) {
@@ -148,11 +193,12 @@ static void take_copy(struct walk *walk, struct record *record, const struct wg_
     } else if (copy->shape < WG_SHAPE_HITS) {
         record->again = ++record->deliveries == 2 ? copy->place : record->again;
         record->in_order = record->in_order || copy->arrival == WG_IN_ORDER;
+        record->in_type_order = record->in_type_order || copy->is_in_type_order;
         if (record->deliveries == 1) {
             record->late = *copy;
         }
     }
-    if (copy->shape == WG_SHAPE_BULK || copy->shape == WG_SHAPE_HITS) {
+    if (copy->shape >= WG_SHAPE_BULK && !of_log) {
         take_document(walk, record, copy);
     }
     record->last = *copy;
@@ -163,21 +209,29 @@ static void take_copy(struct walk *walk, struct record *record, const struct wg_
 /* What lies before the first record of a dump and comes later may be a repeat of what the dump has
  * missed. Then the repeat goes on over that first record. */
 static void judge_order(struct walk *walk, const struct record *record) {
-    struct wg_stretch *open = &walk->before_first;
+    static const enum wg_audit_kind kinds[] = {WG_OUT_OF_ORDER, WG_ORDERED_BY_TYPE};
     if (!record->in_order && record->late.arrival == WG_BEFORE_FIRST) {
+        struct wg_stretch *open = &walk->before_first[record->in_type_order];
         open->from = open->count == 0 ? walk->position : open->from;
         open->place = open->count++ == 0 ? record->late.place : open->place;
         open->to = walk->position;
         return;
     }
-    if (open->count > 0 && record->deliveries == 1) {
-        note_range(walk, WG_OUT_OF_ORDER, (struct wg_range){open->count, open->from, open->to},
-                   open->place);
+    for (size_t i = 0; i < 2; i++) {
+        struct wg_stretch *open = &walk->before_first[i];
+        if (open->count > 0 && record->deliveries == 1) {
+            note_range(walk, kinds[i], (struct wg_range){open->count, open->from, open->to},
+                       open->place);
+        }
+        open->count = 0;
     }
-    open->count = 0;
     if (!record->in_order) {
-        note(walk, WG_OUT_OF_ORDER, 1, record->late.place);
+        note(walk, kinds[record->in_type_order], 1, record->late.place);
     }
+}
+
+static bool is_incomplete(const struct wg_audit *audit) {
+    return audit->incomplete.text[0] != '\0';
 }
 
 static bool covers(const struct wg_range *range, int64_t position) {
@@ -199,6 +253,10 @@ static bool judge_absence(struct walk *walk, const struct wg_copy *copy) {
         walk->step--; /* it does not part the records around it */
         return false;
     }
+    if (is_incomplete(audit)) {
+        note(walk, WG_NOT_RETURNED, 1, copy->place);
+        return false;
+    }
     if (lacks_partition) {
         partition->absent = true;
         note(walk, WG_ABSENT_PARTITIONS, 1, copy->place);
@@ -212,20 +270,51 @@ static bool judge_absence(struct walk *walk, const struct wg_copy *copy) {
     return true;
 }
 
+/* A sink's copies may lack their types. Then the log tells which types the sink has. */
+static void compare_with_log(struct walk *walk, const struct record *record) {
+    struct wg_audit *audit = walk->audit;
+    const struct wg_copy *copy = &record->of_log;
+    if (record->in_sink) {
+        audit->exported[copy->value_type] |= (uint8_t)(audit->has_untyped << copy->record_type);
+        audit->compared++;
+    } else if (audit->has_untyped && !audit->options.unfiltered) {
+        wg_sorter_add(walk->absences, &(struct absence){*copy, walk->step, walk->bin});
+    } else {
+        audit->compared += judge_absence(walk, copy);
+    }
+}
+
+static bool absence_comes_before(const void *left, const void *right) {
+    return ((const struct absence *)left)->step < ((const struct absence *)right)->step;
+}
+
+static void walk_absences(struct walk *walk) {
+    uint64_t last_step = 0;
+    for (struct absence each; wg_sorter_take(walk->absences, &each); last_step = each.step) {
+        walk->step += each.step - last_step;
+        walk->partition = each.copy.partition;
+        walk->position = each.copy.position;
+        walk->bin = each.bin;
+        walk->audit->compared += judge_absence(walk, &each.copy);
+    }
+}
+
 static void end_record(struct walk *walk, const struct record *record) {
     uint64_t again =
         record->deliveries > record->rewrites ? record->deliveries - 1 : record->rewrites;
+    /* The log's copy has all fields, and is less likely to be rounded. */
+    const struct wg_copy *best = record->in_log ? &record->of_log : &record->first;
     if (again > 0 && !record->differs) {
         note(walk, WG_DELIVERED_AGAIN, again, record->again);
     }
     if (record->deliveries > 0) {
         judge_order(walk, record);
     }
-    if (record->in_log && (record->in_sink || judge_absence(walk, &record->first))) {
-        walk->audit->compared++;
+    if (record->in_log) {
+        compare_with_log(walk, record);
     }
-    if (wg_audit_makes_key(walk->audit, &record->first)) {
-        claim(walk, &record->first, 0, record->first.key);
+    if (wg_audit_makes_key(walk->audit, best)) {
+        claim(walk, best, 0, best->key);
     }
 }
 
@@ -233,7 +322,9 @@ static void note_gap(struct walk *walk, const struct wg_copy *next) {
     const struct wg_audit_partition *partition = &walk->audit->partitions[next->partition];
     struct wg_range gap = {(uint64_t)(next->position - walk->position - 1), walk->position + 1,
                            next->position - 1};
-    enum wg_audit_kind kind = walk->audit->options.unfiltered ? WG_MISSING : WG_GAPS;
+    enum wg_audit_kind kind = !walk->audit->options.unfiltered ? WG_GAPS
+                              : is_incomplete(walk->audit)     ? WG_NOT_RETURNED
+                                                               : WG_MISSING;
     kind = covers(&partition->log, gap.low) ? WG_LOG_HOLES : kind;
     if (kind == WG_LOG_HOLES || covers(&partition->sink, gap.low)) {
         walk->noted_at[kind] = 0; /* a record lies between any two */
@@ -280,12 +371,20 @@ static bool claim_comes_before(const void *left, const void *right) {
     if (a->partition != b->partition) {
         return a->partition < b->partition;
     }
-    return a->counter != b->counter ? a->counter < b->counter : a->number < b->number;
+    if (a->counter != b->counter) {
+        return a->counter < b->counter;
+    }
+    return a->number != b->number ? a->number < b->number : a->is_rounded < b->is_rounded;
 }
 
 static void compare_claims(struct walk *walk, const struct claim *last, const struct claim *next) {
     bool reused = next->number == last->number && next->position != last->position;
     bool skipped = next->counter != 0 && next->number - 1 > last->number;
+    walk->equal_claims = next->number == last->number ? walk->equal_claims + reused : 0;
+    if (next->is_rounded || last->is_rounded) { /* only more records than candidates prove reuse */
+        reused = reused && walk->equal_claims >= wg_rounding_candidates(next->number);
+        skipped = false;
+    }
     if (!reused && !skipped) {
         return;
     }
@@ -307,17 +406,26 @@ static void compare_claims(struct walk *walk, const struct claim *last, const st
 }
 
 bool wg_audit_conclude(struct wg_audit *audit) {
+    const struct wg_audit_options *options = &audit->options;
     struct walk walk = {.audit = audit,
-                        .claims = wg_sorter_new(sizeof(struct claim), audit->options.sort_bytes,
-                                                audit->options.scratch_folder, claim_comes_before)};
+                        .claims = wg_sorter_new(sizeof(struct claim), options->sort_bytes,
+                                                options->scratch_folder, claim_comes_before),
+                        .absences = wg_sorter_new(sizeof(struct absence), options->sort_bytes,
+                                                  options->scratch_folder, absence_comes_before)};
+    wg_audit_end_searches(audit);
     if (audit->error.text[0] == '\0') {
         walk_copies(&walk);
+        walk_absences(&walk);
     }
     for (struct claim last = {0}, next; wg_sorter_take(walk.claims, &next); last = next) {
         if (next.partition == last.partition && next.counter == last.counter) {
             compare_claims(&walk, &last, &next);
+        } else {
+            walk.equal_claims = 0;
         }
     }
+    wg_audit_check_sorter(audit, walk.absences);
+    wg_sorter_free(walk.absences);
     wg_audit_check_sorter(audit, audit->sorter);
     wg_audit_check_sorter(audit, walk.claims);
     wg_sorter_free(walk.claims);

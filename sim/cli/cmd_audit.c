@@ -32,6 +32,8 @@ static const struct cli_option options[] = {
      "Assume that the exporter has no record filter, so that every gap is a loss"},
     {"partition", 0, "N",
      "Partition of a log dump that does not name one (default: derived from its keys)"},
+    {"order", 0, "type|arrival|none",
+     "Order of plain lines: kept within each value type (default), as they arrived, or arbitrary"},
     {"sort-bytes", 0, "N", NULL},
 };
 
@@ -59,6 +61,12 @@ static bool take_value(struct arguments *arguments, const char *name, const char
             arguments->files[format] = value + len + 1;
         }
         return good;
+    }
+    if (strcmp(name, "order") == 0) {
+        arguments->options.order = strcmp(value, "arrival") == 0 ? WG_ORDER_ARRIVAL
+                                   : strcmp(value, "none") == 0  ? WG_ORDER_NONE
+                                                                 : WG_ORDER_BY_TYPE;
+        return arguments->options.order != WG_ORDER_BY_TYPE || strcmp(value, "type") == 0;
     }
     if (strcmp(name, "partition") == 0) {
         bool good = cli_parse_u64(value, WG_AUDIT_PARTITIONS - 1, &number) && number > 0;

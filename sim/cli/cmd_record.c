@@ -6,7 +6,7 @@
 #include "sim/cli/cli.h"
 #include "sim/os/host_env.h"
 #include "sim/tools/formats/bytes_io.h"
-#include "sim/tools/formats/json_stream.h"
+#include "sim/tools/formats/dump_records.h"
 #include "sim/tools/formats/record_raft.h"
 #include "waggle/codec/batch.h"
 #include "waggle/codec/frame.h"
@@ -332,13 +332,13 @@ struct encoding {
     const struct arguments *arguments;
     struct wg_env *env;
     const char *path;
-    struct cli_json_stream *stream;
     size_t count;
     struct records records; /* --frame: all of them */
 };
 
 /* Prints the record, or keeps it for the frame. */
-static int encode_object(struct encoding *encoding, const json_t *object) {
+static int encode_object(void *ctx, const json_t *object, uint64_t line) {
+    struct encoding *encoding = ctx;
     const struct arguments *arguments = encoding->arguments;
     char why[WG_IMPORT_WHY_BYTES] = "too many records";
     struct wg_imported imported = {.memory = NULL};
@@ -354,48 +354,7 @@ static int encode_object(struct encoding *encoding, const json_t *object) {
     }
     return good ? CLI_OK
                 : cli_usage_error("%s:%llu: record %zu: %s", encoding->path,
-                                  (unsigned long long)cli_json_line(encoding->stream),
-                                  encoding->count, why);
-}
-
-/* What search engines and their tools put around records: a document with its place, an answer with
- * many of them, and the action before each document of a bulk request. */
-static int encode_value(struct encoding *encoding, const json_t *value) {
-    const json_t *hits = json_object_get(json_object_get(value, "hits"), "hits");
-    const json_t *source = json_object_get(value, "_source");
-    bool action =
-        json_object_size(value) == 1 && (json_is_object(json_object_get(value, "index")) ||
-                                         json_is_object(json_object_get(value, "create")));
-    int status = CLI_OK;
-    size_t i;
-    const json_t *each;
-    if (!json_is_array(hits)) {
-        return action ? CLI_OK : encode_object(encoding, source != NULL ? source : value);
-    }
-    json_array_foreach(hits, i, each) {
-        status = status == CLI_OK ? encode_value(encoding, each) : status;
-    }
-    return status;
-}
-
-static int encode_file(struct encoding *encoding) {
-    json_t *value;
-    int status = CLI_OK;
-    encoding->stream = cli_json_open(encoding->path, NULL);
-    if (encoding->stream == NULL) {
-        return CLI_USAGE;
-    }
-    while (status == CLI_OK) {
-        enum cli_json_result result = cli_json_next(encoding->stream, &value);
-        if (result != CLI_JSON_VALUE) {
-            status = result == CLI_JSON_END ? CLI_OK : CLI_USAGE;
-            break;
-        }
-        status = encode_value(encoding, value);
-        json_decref(value);
-    }
-    cli_json_close(encoding->stream);
-    return status;
+                                  (unsigned long long)line, encoding->count, why);
 }
 
 static void print_frame(const struct arguments *arguments, struct wg_env *env,
@@ -437,7 +396,7 @@ static int encode(const struct arguments *arguments) {
     int status = CLI_OK;
     for (uint32_t i = 0; i < arguments->path_count && status == CLI_OK; i++) {
         encoding.path = arguments->paths[i];
-        status = encode_file(&encoding);
+        status = cli_read_records(encoding.path, encode_object, &encoding);
     }
     if (status == CLI_OK && encoding.count == 0) {
         status = cli_usage_error("record encode: no record to encode");

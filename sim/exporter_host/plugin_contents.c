@@ -1,51 +1,102 @@
-/* Runs the command, reads lines of "partition position" or {"partition": 1, "position": 2}, and
- * refuses everything else: half an answer would look like lost records. */
+/* Runs the command and reads the records that it lists. Any other output is an error: half a list
+ * would look like lost records. */
 #include "sim/exporter_host/plugin_contents.h"
 
+#include "reports/dumps/dump_reader.h"
 #include "sim/base/sort.h"
-#include "sim/exporter_host/lenient_json.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #define SHOWN 60 /* of a wrong line */
 
-static bool read_object(const char *line, size_t len, struct sim_stored *ret_entry) {
-    json_t *object = sim_json_lenient((text_view){line, len}, JSON_REJECT_DUPLICATES);
-    json_t *partition = json_object_get(object, "partition");
-    if (partition == NULL) { /* a whole record, as exporters store it */
-        partition = json_object_get(object, "partitionId");
+struct listing {
+    const struct sim_contents_options *options;
+    struct sim_stored *records;
+    size_t count, capacity;
+    const char *problem; /* the first, as what follows "line 2 of its output" */
+    uint64_t line;       /* of the problem */
+    int64_t total;       /* the most hits that a search has found */
+};
+
+static bool reject(struct listing *listing, uint64_t line, const char *problem) {
+    if (listing->options->flaws != NULL) {
+        listing->options->flaws->has_wrong_line = true;
+        return true;
     }
-    json_t *position = json_object_get(object, "position");
-    bool good = json_is_integer(partition) && json_is_integer(position);
-    *ret_entry = (struct sim_stored){json_integer_value(partition), json_integer_value(position)};
-    json_decref(object);
-    return good;
+    if (listing->problem == NULL) {
+        listing->problem = problem;
+        listing->line = line;
+    }
+    return false;
 }
 
-static bool read_numbers(const char *line, const char *end, struct sim_stored *ret_entry) {
-    char *rest;
-    errno = 0;
-    ret_entry->partition = strtoll(line, &rest, 10);
-    if (rest == line || (*rest != ' ' && *rest != '\t')) {
-        return false;
-    }
-    const char *second = rest;
-    ret_entry->position = strtoll(second, &rest, 10);
-    return rest != second && rest + strspn(rest, " \t\r") == end && errno == 0;
+static bool take_malformed(void *ctx, uint64_t line, const char *why) {
+    (void)why;
+    return reject(ctx, line, "is not `partition position`");
 }
 
-/* NULL = fine, else what is wrong with it. */
-static const char *read_line(const char *line, const char *end, uint32_t partitions,
-                             struct sim_stored *ret_entry) {
-    bool good = *line == '{' ? read_object(line, (size_t)(end - line), ret_entry)
-                             : read_numbers(line, end, ret_entry);
-    return !good ? "is not `partition position`"
-           : ret_entry->partition < 1 || ret_entry->partition > partitions
-               ? "names a partition that the cluster does not have"
-           : ret_entry->position < 1 ? "names a position below 1"
-                                     : NULL;
+static bool take_record(void *ctx, const struct wg_dump_record *record) {
+    struct listing *listing = ctx;
+    const struct sim_contents_options *options = listing->options;
+    struct sim_stored entry = {record->partition, record->position};
+    if (entry.partition == WG_DUMP_UNKNOWN || entry.position == WG_DUMP_UNKNOWN) {
+        return take_malformed(ctx, record->line, NULL);
+    }
+    if (entry.partition < 1 || entry.partition > options->partitions) {
+        return reject(listing, record->line, "names a partition that the cluster does not have");
+    }
+    if (entry.position < 1) {
+        return reject(listing, record->line, "names a position below 1");
+    }
+    listing->records = sim_must_grow(listing->records, &listing->capacity, listing->count + 1,
+                                     sizeof *listing->records);
+    listing->records[listing->count++] = entry;
+    if (record->json.len > 0 && options->document != NULL) {
+        options->document(options->ctx, &entry, record->json);
+    }
+    return true;
+}
+
+static void take_search(void *ctx, const struct wg_dump_search *search) {
+    struct listing *listing = ctx;
+    int64_t total = search->total + search->has_more;
+    if (search->failure != NULL) {
+        reject(listing, search->line, "is a search that failed in part");
+    }
+    listing->total = total > listing->total ? total : listing->total;
+}
+
+static void read_listing(struct listing *listing, struct text *out) {
+    struct wg_dump_consumer consumer = {.ctx = listing,
+                                        .record = take_record,
+                                        .malformed = take_malformed,
+                                        .search = take_search,
+                                        .keeps_json = listing->options->document != NULL};
+    out->len = strlen(text_terminate(out)); /* a power loss may leave zeros in a file */
+    if (strncmp(out->ptr, "\xEF\xBB\xBF", 3) == 0) {
+        out->len -= 3;
+        memmove(out->ptr, out->ptr + 3, out->len);
+    }
+    wg_dump_read_listing(out, &consumer);
+    if ((uint64_t)listing->total > listing->count) {
+        reject(listing, 1, "is a search that found more hits than it returned");
+    }
+}
+
+static void complain(const struct listing *listing, struct text *out, char *message, size_t size) {
+    const struct sim_sink_command *command = &listing->options->command;
+    char why[SHOWN + 120];
+    char *line = out->ptr;
+    for (uint64_t i = 1; i < listing->line && strchr(line, '\n') != NULL; i++) {
+        line = strchr(line, '\n') + 1;
+    }
+    size_t len = strcspn(line, "\n");
+    sim_secrets_mask(command->secrets, line, len);
+    snprintf(why, sizeof why, ": line %llu of its output %s: %.*s",
+             (unsigned long long)listing->line, listing->problem, len < SHOWN ? (int)len : SHOWN,
+             line);
+    sim_sink_command_complain(command, why, message, size);
 }
 
 int sim_stored_compare(const void *left, const void *right) {
@@ -63,49 +114,26 @@ static bool is_before(const void *left, const void *right) {
 bool sim_contents_read(const struct sim_contents_options *options, struct sim_stored **ret_list,
                        size_t *ret_count, char *message, size_t size) {
     struct text out = {0};
-    char why[SHOWN + 120];
-    size_t room = 1024, number = 0;
-    *ret_list = sim_must(malloc(room * sizeof **ret_list));
-    *ret_count = 0;
+    struct listing listing = {.options = options};
+    listing.records = sim_must_grow(NULL, &listing.capacity, 1, sizeof *listing.records);
     bool good = sim_sink_command_run(&options->command, &out, message, size);
     if (!good && options->flaws != NULL && strstr(message, "` ended with code") != NULL) {
         good = options->flaws->has_failed = true;
     }
-    size_t mark = out.len >= 3 && memcmp(out.ptr, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0; /* a BOM */
-    for (char *line = out.ptr + mark, *end; good && line != NULL && *line != '\0';
-         line = end + (*end == '\n')) {
-        struct sim_stored entry = {0};
-        end = line + strcspn(line, "\n");
-        number++;
-        if (line + strspn(line, " \t\r") == end) {
-            continue;
-        }
-        if (*ret_count == room) {
-            room *= 2;
-            *ret_list = sim_must(realloc(*ret_list, room * sizeof **ret_list));
-        }
-        const char *wrong = read_line(line, end, options->partitions, &entry);
-        if (wrong != NULL && options->flaws != NULL) {
-            options->flaws->has_wrong_line = true;
-            continue;
-        }
-        (*ret_list)[(*ret_count)++] = entry;
-        if (wrong != NULL) {
-            sim_secrets_mask(options->command.secrets, line, (size_t)(end - line));
-            snprintf(why, sizeof why, ": line %zu of its output %s: %.*s", number, wrong,
-                     end - line < SHOWN ? (int)(end - line) : SHOWN, line);
-            sim_sink_command_complain(&options->command, why, message, size);
-            good = false;
-        } else if (*line == '{' && options->document != NULL) {
-            options->document(options->ctx, &entry, text_between(line, end));
-        }
-    }
-    free(out.ptr);
     if (good) {
-        sim_sort(*ret_list, *ret_count, sizeof **ret_list, is_before);
-        return true;
+        read_listing(&listing, &out);
     }
-    free(*ret_list);
-    *ret_list = NULL;
-    return false;
+    if (listing.problem != NULL) {
+        complain(&listing, &out, message, size);
+        good = false;
+    }
+    text_free(&out);
+    if (good) {
+        sim_sort(listing.records, listing.count, sizeof *listing.records, is_before);
+    } else {
+        free(listing.records);
+    }
+    *ret_list = good ? listing.records : NULL;
+    *ret_count = good ? listing.count : 0;
+    return good;
 }

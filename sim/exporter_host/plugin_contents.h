@@ -15,7 +15,7 @@ struct sim_contents_options {
     struct sim_sink_command command;
     uint32_t partitions;
     struct sim_contents_flaws *flaws; /* if not NULL, they are noted here and are no errors */
-    /* Gets each line that is a JSON document; may be NULL. */
+    /* Gets each record that is listed as a JSON document; may be NULL. */
     void (*document)(void *ctx, const struct sim_stored *record, text_view text);
     void *ctx;
 };

@@ -93,7 +93,7 @@ def the_wrong_kind_of_file_is_named(bench):
         (("record", "decode"), line(), "already JSON"),
         (("record", "decode"), gzip.compress(ENTRY, mtime=0), "gzip"),
         (("record", "decode"), b"", "empty"),
-        (("record", "encode"), b"SLF4J: no logger\n" + line(), 'found "SLF4J: no logger"'),
+        (("record", "encode"), b"SLF4J: no logger\n" + line(), "-:1: it contains no records"),
         (("record", "encode"), line(key=5.0), "without a point"),
         (into_journal, gzip.compress(b"[]"), "gzip"),
         (into_journal, b'{"index": "1", "term": 1}', "index must be an integer, not a text"),

@@ -13,6 +13,7 @@ endfunction()
 
 wg_report_suite(pages)
 wg_report_suite(audit)
+wg_report_suite(tool_dumps)
 if(NOT WG_SANITIZE)
   wg_report_suite(figures)
   wg_report_suite(records)

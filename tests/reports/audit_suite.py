@@ -78,7 +78,8 @@ class Audit(Case):
             rng.shuffle(turns)
             records = [queue.pop(0) for queue in turns]
             shape = list(STREAMS)[seed % len(STREAMS)]
-            found = self.of(STREAMS[shape](records), "--sort-bytes", rng.choice([2000, 100000]))
+            options = "--order", "arrival", "--sort-bytes", rng.choice([2000, 100000])
+            found = self.of(STREAMS[shape](records), *options)
             self.assertEqual(found, planted, f"seed {seed}, {shape}")
             self.assertEqual(self.report["records"], len(records) - planted["delivered_again"])
 
@@ -137,13 +138,14 @@ class Audit(Case):
         deployed = [record(1, p, key=(1 << 51) + 1, valueType="PROCESS") for p in (1, 2)]
         self.assertEqual(self.of(lines(deployed)), {})
         self.assertEqual(self.of(lines(CLEAN[10:15] + CLEAN)), {"delivered_again": 5})
-        self.assertEqual(self.of(lines([CLEAN[1], CLEAN[0], *CLEAN[2:]])), {"out_of_order": 1})
+        swapped = lines([CLEAN[1], CLEAN[0], *CLEAN[2:]])
+        self.assertEqual(self.of(swapped, "--order", "arrival"), {"out_of_order": 1})
         topics = [x | {"topic": f"t{i}"} for i in (1, 0) for x in kafka(CLEAN[i::2], "payload")]
         self.assertEqual(self.of(lines(topics + topics[:4])), {"read_twice": 4})
         self.assertEqual(self.of(lines(CLEAN[5:20]), self.write("log", zdb(CLEAN))), {})
         self.assertIn("What happened to 15 records", self.report["cannot_say"][0])
         self.assertEqual(self.of(search([hit(CLEAN[0])], total=500)), {})
-        self.assertIn("a search found 500", self.report["cannot_say"][-1])
+        self.assertIn("but it found 500", self.report["cannot_say"][-1])
 
     def test_a_partition_that_the_sink_lacks(self):
         other = [record(position, 3) for position in range(1, 8)]
@@ -192,8 +194,7 @@ class Audit(Case):
         for content, code, said in (
             ("", 4, "no record was found"),
             ("a,b\n1,2\n", 2, "dump:1: it contains no records"),
-            (lines([record(1, key=9.1e15)]), 2, "jq and JavaScript"),
-            (lines([{"position": 4, "metadata": {}}]), 2, "too old"),
+            (lines([{"position": 4, "metadata": {}}]), 2, "no partitionId"),
             ('{"a":' + "[" * 9999, 2, "1,000 deep"),
             (b"\x28\xb5\x2f\xfd", 2, "compressed with zstd"),
         ):

@@ -449,7 +449,7 @@ def errors_name_the_line(bench):
     for broken in (good.replace('"key":', '"key"'), good[:-1], good[:-30], good[:20], '{"valueType": "NOPE"}'):
         _, err = bench.run("record", "encode", expect=2, stdin=f"{good}\n{broken}\n{good}\n".encode())
         assert "-:2: " in err, err
-    for text, words in (("[1]", "expected an object"), (f"[{good}", "ends inside a list"), ("", "no record")):
+    for text, words in (("[1]", "contains no records"), (f"[{good}", "cut off"), ("", "no record")):
         assert words in bench.run("record", "encode", expect=2, stdin=text.encode())[1]
 
 

@@ -1,7 +1,7 @@
 /* Walks folders, and unwraps what is around the text of a file: gzip, a byte-order mark, UTF-16. */
 #include "sim/tools/formats/audit_files.h"
 
-#include "reports/audit/dump_reader.h"
+#include "reports/audit/dump_input.h"
 #include "sim/base/utf16.h"
 #include "sim/os/files.h"
 #include "sim/os/gunzip.h"
@@ -16,7 +16,7 @@
 #include <sys/stat.h>
 
 /* In a folder. The logs of RocksDB, which lie near journals, have no dash in their names. */
-#define WANTED "@(*.json|*.ndjson|*.jsonl|*-+([0-9]).log)?(.gz)"
+#define WANTED "@(*.json|*.ndjson|*.jsonl|*.csv|*.tsv|*-json.log|*-+([0-9]).log)?(.gz)"
 
 struct input {
     FILE *in;

@@ -2,7 +2,7 @@
 #ifndef SIM_CLI_JOURNAL_AUDIT_H
 #define SIM_CLI_JOURNAL_AUDIT_H
 
-#include "reports/audit/dump_reader.h"
+#include "reports/audit/dump_input.h"
 
 /* By its name or by its first eight bytes. */
 bool cli_is_segment(const char *path, const char *head);

@@ -2,7 +2,7 @@
 #ifndef SIM_CLI_JSON_VALUE_H
 #define SIM_CLI_JSON_VALUE_H
 
-#include "reports/audit/json_cursor.h"
+#include "reports/dumps/json_cursor.h"
 
 #include <jansson.h>
 

@@ -1,5 +1,5 @@
 /* The zeros behind the window stop every loop, so that only then the end has to be asked for. */
-#include "reports/audit/json_cursor.h"
+#include "reports/dumps/json_cursor.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +9,7 @@
 #define WINDOW (64u << 10)
 #define DEEPEST 1000u
 #define LONGEST_TEXT (32u << 20)
+#define LONGEST_KEPT (1u << 30)
 #define EACH_BYTE UINT64_C(0x0101010101010101)
 
 struct wg_cursor wg_cursor_of_source(struct wg_byte_source source) {
@@ -22,17 +23,40 @@ struct wg_cursor wg_cursor_of_text(const struct text *text, uint64_t line) {
     return (struct wg_cursor){.at = text->ptr, .end = text->ptr + text->len, .line = line};
 }
 
-void wg_cursor_refill(struct wg_cursor *cursor) {
+void wg_cursor_keep(struct wg_cursor *cursor, struct text *text) {
+    text->len = 0;
+    cursor->keep = text;
+    cursor->keep_from = cursor->at;
+}
+
+size_t wg_cursor_flush(struct wg_cursor *cursor) {
+    struct text *text = cursor->keep;
+    text_put(text, text_between(cursor->keep_from, cursor->at));
+    cursor->keep_from = cursor->at;
+    cursor->keep = text->len > LONGEST_KEPT ? NULL : text;
+    return text->len;
+}
+
+static void read_until(struct wg_cursor *cursor, size_t wanted) {
     size_t len = (size_t)(cursor->end - cursor->at);
+    wg_cursor_kept(cursor);
     memmove(cursor->window, cursor->at, len);
-    while (len < WG_CURSOR_AHEAD && cursor->source.read != NULL) {
+    while (len < wanted && cursor->source.read != NULL) {
         size_t more = cursor->source.read(cursor->source.ctx, cursor->window + len, WINDOW - len);
         cursor->source.read = more == 0 ? NULL : cursor->source.read;
         len += more;
     }
     memset(cursor->window + len, 0, WG_CURSOR_PADDING);
-    cursor->at = cursor->window;
+    cursor->at = cursor->keep_from = cursor->window;
     cursor->end = cursor->window + len;
+}
+
+void wg_cursor_refill(struct wg_cursor *cursor) { read_until(cursor, WG_CURSOR_AHEAD); }
+
+void wg_cursor_fill(struct wg_cursor *cursor) {
+    if (cursor->source.read != NULL) {
+        read_until(cursor, WINDOW);
+    }
 }
 
 int wg_cursor_skip_space(struct wg_cursor *cursor) {
@@ -163,7 +187,43 @@ static bool finish_string(struct wg_cursor *cursor, struct text *text) {
     }
 }
 
+static bool is_at_triple_quote(struct wg_cursor *cursor) {
+    return cursor->triple_quotes && wg_cursor_look(cursor) == '"' &&
+           memcmp(cursor->at, "\"\"\"", 3) == 0;
+}
+
+/* The string ends with the last three of a run of quotes. It is kept as an ordinary string. */
+static bool read_triple_quoted(struct wg_cursor *cursor, struct text *text) {
+    wg_cursor_kept(cursor);
+    struct text *keep = cursor->keep, own = {0};
+    text = text == NULL && keep != NULL ? &own : text;
+    size_t start = text == NULL ? 0 : text->len;
+    bool good = text == NULL || make_room(cursor, text, 1);
+    cursor->keep = NULL;
+    cursor->at += 3;
+    while (good && (!is_at_triple_quote(cursor) || cursor->at[3] == '"')) {
+        good = (cursor->at != cursor->end || wg_cursor_fail(cursor, "a string is not closed")) &&
+               (text == NULL || make_room(cursor, text, 1));
+        if (good && text != NULL) {
+            text->ptr[text->len++] = *cursor->at;
+        }
+        cursor->line += good && *cursor->at == '\n';
+        cursor->at += good;
+    }
+    cursor->at += good ? 3 : 0;
+    if (good && keep != NULL) {
+        text_quoted(keep, (text_view){text->ptr + start, text->len - start});
+        cursor->keep = keep;
+        cursor->keep_from = cursor->at;
+    }
+    text_free(&own);
+    return good;
+}
+
 static inline bool skip_string(struct wg_cursor *cursor) {
+    if (cursor->at[1] <= '"' && is_at_triple_quote(cursor)) {
+        return read_triple_quoted(cursor, NULL);
+    }
     const char *end = end_of_plain(cursor->at + 1);
     cursor->at = end + (*end == '"');
     return *end == '"' || finish_string(cursor, NULL);
@@ -178,7 +238,8 @@ bool wg_cursor_word(struct wg_cursor *cursor, struct wg_cursor_word *ret_word) {
     while (end[0] == '\\' && end[1] >= ' ') {
         end = end_of_plain(end + 2);
     }
-    if (*end != '"' || end - cursor->at >= WG_CURSOR_AHEAD) {
+    if (*end != '"' || end - cursor->at >= WG_CURSOR_AHEAD ||
+        (end == text && is_at_triple_quote(cursor))) {
         *ret_word = (struct wg_cursor_word){"", 0};
         return skip_string(cursor);
     }
@@ -188,6 +249,9 @@ bool wg_cursor_word(struct wg_cursor *cursor, struct wg_cursor_word *ret_word) {
 }
 
 bool wg_cursor_unquote(struct wg_cursor *cursor, struct text *text) {
+    if (is_at_triple_quote(cursor)) {
+        return read_triple_quoted(cursor, text);
+    }
     cursor->at++;
     return finish_string(cursor, text);
 }

@@ -1,8 +1,8 @@
 /* Walks over JSON of any size through a small window, checking its syntax and building nothing.
  * jansson makes a tree of every value, which is ten times too slow for dumps, and cannot go on
  * behind an error. Functions that return false have set `error`, and stand where it is. */
-#ifndef WG_REPORTS_AUDIT_JSON_CURSOR_H
-#define WG_REPORTS_AUDIT_JSON_CURSOR_H
+#ifndef WG_REPORTS_DUMPS_JSON_CURSOR_H
+#define WG_REPORTS_DUMPS_JSON_CURSOR_H
 
 #include "sim/base/text.h"
 
@@ -31,7 +31,10 @@ struct wg_cursor {
      * part of it but the next one: this one was cut off. */
     bool one_line;
     bool long_strings; /* wg_cursor_unquote has no limit; otherwise it is 32 MiB */
+    bool triple_quotes; /* """text""" is a string without escapes, as in Kibana's console */
     const char *error;
+    struct text *keep; /* if not NULL, it gets the JSON from `keep_from` on */
+    const char *keep_from;
 };
 
 /* A string as it is written, escapes and all; valid until the cursor moves. */
@@ -44,6 +47,16 @@ struct wg_cursor_word {
 struct wg_cursor wg_cursor_of_source(struct wg_byte_source source);
 /* The text needs room for WG_CURSOR_PADDING more bytes. */
 struct wg_cursor wg_cursor_of_text(const struct text *text, uint64_t line);
+
+/* Brings as much into sight as the window holds. */
+void wg_cursor_fill(struct wg_cursor *cursor);
+/* Empties `text`, and from now on collects in it what the cursor passes, up to 1 GiB. */
+void wg_cursor_keep(struct wg_cursor *cursor, struct text *text);
+size_t wg_cursor_flush(struct wg_cursor *cursor);
+/* How much was collected so far. */
+static inline size_t wg_cursor_kept(struct wg_cursor *cursor) {
+    return cursor->keep == NULL ? 0 : wg_cursor_flush(cursor);
+}
 
 void wg_cursor_refill(struct wg_cursor *cursor);
 /* The byte at the cursor, or WG_CURSOR_END. */

@@ -1,0 +1,1 @@
+wg_folder_library(wg_dumps DEPS sim_base)

@@ -1,0 +1,309 @@
+"""Dumps that passed through other tools: Kibana, SQL clients, container runtimes, jq. The audit
+must find exactly the planted defects; `record encode` and `sink.contents` must read them too."""
+
+import csv
+import gzip
+import io
+import json
+import random
+import re
+import sys
+
+from dumps import address, hit, lines, record, search, zdb
+from report_case import DATA, FULL, Case, cases, main
+
+SEEDS = range(40 if FULL else 3)
+CLEAN = [record(position) for position in range(1, 31)]
+SQL_COLUMNS = ["id", "partition_id", "position", "record_key", "value_type", "intent", "value"]
+ACKNOWLEDGES_ALL = """import json, shutil, sys
+for call in map(json.loads, sys.stdin):
+    acks = [{"do": "ack", "position": call["record"]["position"]}] if "record" in call else []
+    if acks:
+        with open("offered", "a") as offered:
+            print(json.dumps(call["record"]), file=offered)
+    if call["do"] == "open":
+        shutil.copy("listing", "stored")
+    print(json.dumps({"call": call["call"], "result": "ok", "actions": acks}), flush=True)
+"""
+
+
+def as_csv(rows, **dialect):
+    out = io.StringIO()
+    csv.writer(out, **dialect).writerows(rows)
+    return out.getvalue()
+
+
+def sql_rows(records):
+    names = ["partitionId", "position", "key", "valueType", "intent"]
+    return [
+        [i, *(one[name] for name in names), json.dumps(one["value"])]
+        for i, one in enumerate(records)
+    ]
+
+
+def kibana(records, comma=",", **dialect):
+    def row(one):
+        numbers = [f"{one[name]:,}".replace(",", comma) for name in ("partitionId", "position")]
+        return ["May 28, 2026 @ 20:26:40.000", *address(one).values(), *numbers, "-"]
+
+    header = ["timestamp", "_index", "_id", "partitionId", "position", "valueType.keyword"]
+    return as_csv([header, *map(row, records)], **dialect)
+
+
+def aligned(records, border):
+    rows = [
+        f"{border} " + " | ".join(f"{cell:>14}" for cell in row) + f" {border}"
+        for row in [SQL_COLUMNS, *sql_rows(records)]
+    ]
+    footer = f"{len(records)} rows in set (0.01 sec)" if border else f"({len(records)} rows)"
+    return "\n".join([rows[0], "+------+------+", *rows[1:], footer, "", ""])
+
+
+def pieces(one, size):
+    text = f"12:00:01 DEBUG exporter - {json.dumps(one)}"
+    return [text[at : at + size] for at in range(0, len(text), size)]
+
+
+def docker(records):
+    entries = [{"log": "Starting {broker}\n", "stream": "stdout", "time": "t"}]
+    for one in records:
+        *first, last = pieces(one, 100)
+        entries += [{"log": part, "stream": "stdout", "time": "t"} for part in first]
+        entries += [{"log": "a warning between the parts\n", "stream": "stderr", "time": "t"}]
+        entries += [{"log": last + "\n", "stream": "stdout", "time": "t"}]
+    return lines(entries)
+
+
+def kubernetes(records):
+    out = []
+    for one in records:
+        *first, last = pieces(one, 100)
+        out += [f"P {part}" for part in first] + [f"F {last}"]
+    return "".join(f"2026-05-28T20:26:40.123456789Z stdout {line}\n" for line in out)
+
+
+def console(records):
+    def triple(found):
+        text = json.loads(found[0])
+        return f'"""{text}"""' if '"' in text else found[0]
+
+    response = re.sub(r'"(?:[^"\\]|\\.)*"', triple, search(list(map(hit, records)), indent=2))
+    return "#! this request accesses system indices\n" + response
+
+
+def with_metadata(one):
+    fields = {name: str(value) for name, value in one.items() if name != "value"}
+    return {"metadata": fields, "value": one["value"]}
+
+
+def only_fields(one):
+    names = "partitionId", "position", "valueType"
+    return {"_index": "all", "_id": "x", "fields": {name: [one[name]] for name in names}}
+
+
+def pairs(records, separator):
+    return "".join(f"{one['partitionId']}{separator}{one['position']}\r\n\r\n" for one in records)
+
+
+# Those that hold whole records.
+WHOLE = {
+    "quoted cell": lambda rs: as_csv([["id", "body"], *([7, json.dumps(r)] for r in rs)]),
+    "no header": lambda rs: as_csv([json.dumps(r, indent=None)] for r in rs),
+    "cell of many lines": lambda rs: as_csv(
+        [["partition", "position", "record"]]
+        + [[r["partitionId"], r["position"], json.dumps(r, indent=1)] for r in rs]
+    ),
+    "psql -At": lambda rs: "".join(f"{r['position']}|{json.dumps(r)}\n" for r in rs),
+    "console": console,
+    "docker": docker,
+    "kubernetes": kubernetes,
+    "json log": lambda rs: lines({"message": f"Exported {json.dumps(r)}"} for r in rs),
+    "metadata": lambda rs: lines(map(with_metadata, rs)),
+}
+IN_ORDER = {"docker", "kubernetes", "json log", "metadata"}
+TABLES = {
+    "sql": lambda rs: as_csv([SQL_COLUMNS, *sql_rows(rs)]),
+    "upper case": lambda rs: as_csv([[c.upper() for c in SQL_COLUMNS], *sql_rows(rs)]),
+    "excel": lambda rs: "sep=;\n" + as_csv([SQL_COLUMNS, *sql_rows(rs)], delimiter=";"),
+    "tabs": lambda rs: "\n".join("\t".join(map(str, r)) for r in [SQL_COLUMNS, *sql_rows(rs)]),
+    "psql": lambda rs: aligned(rs, ""),
+    "mysql": lambda rs: aligned(rs, "|"),
+    "sqlite": lambda rs: "partition  position\n---------  --------\n" + pairs(rs, "     "),
+    "pairs": lambda rs: pairs(rs, "|"),
+}
+HITS = {
+    "kibana": kibana,
+    "german kibana": lambda rs: kibana(rs, ".", delimiter=";", quoting=csv.QUOTE_ALL),
+    "fields": lambda rs: search(list(map(only_fields, rs))),
+    "ids": lambda rs: search(list(map(address, rs))),
+}
+FORMATS = WHOLE | TABLES | HITS
+
+
+def rounded(records):
+    """As JavaScript prints them."""
+
+    def number(value):
+        digits, _, exponent = repr(float(value)).partition("e+")
+        whole = digits.replace(".", "").ljust(int(exponent) + 1, "0") if exponent else digits[:-2]
+        return int(whole)
+
+    return [one | {name: number(one[name]) for name in ("key", "sequence")} for one in records]
+
+
+class ToolDumps(Case):
+    def audit(self, *args):
+        said = self.waggle("audit", "--format", "json", *args, codes=(0, 1))
+        self.report = json.loads(said)
+        self.unknown = " ".join(self.report["cannot_say"])
+        found = self.report["findings"] | {"broken": self.report["broken"]}
+        return {kind: one["count"] for kind, one in found.items() if one["count"]}
+
+    def of(self, content, *args):
+        return self.audit(self.write("dump", content), *args)
+
+    def test_each_format_shows_exactly_the_planted_defects(self):
+        for seed in SEEDS:
+            rng = random.Random(seed)
+            first = rng.choice([1, 990, 10**9])
+            log = [record(first + i) for i in range(rng.randrange(30, 400))]
+            lost = rng.sample(log[4:-4], rng.randrange(4))
+            commands = [one for one in log[4:-4:7] if one not in lost]
+            for one in commands:
+                one |= {"recordType": "COMMAND", "valueType": "TIMER"}
+            kept = [one for one in log if one not in lost and one not in commands]
+            self.write("log", zdb(log))
+            for name, write in FORMATS.items():
+                rows = kept if name in IN_ORDER else rng.sample(kept, len(kept))
+                wanted = {"missing": len(lost)} if lost else {}
+                self.assertEqual(self.of(write(rows), "log"), wanted, f"{name}, seed {seed}")
+                self.assertEqual(self.report["compared"], len(log) - len(commands), name)
+
+    def test_a_row_twice_is_stored_twice_but_two_dumps_only_overlap(self):
+        for name, write in TABLES.items():
+            self.assertEqual(self.of(write(CLEAN + CLEAN[:2])), {"stored_twice": 2}, name)
+            other = self.write("other", write(CLEAN[:5]))
+            self.assertEqual(self.of(write(CLEAN), other), {"read_twice": 5}, name)
+
+    def test_a_malformed_row_is_named_and_costs_no_other(self):
+        rows = [SQL_COLUMNS, *sql_rows(CLEAN)]
+        rows[3], rows[6][2] = rows[3][:2], "six"
+        self.assertEqual(self.of(as_csv(rows)), {"broken": 2, "gaps": 2})
+        self.assertEqual([one["line"] for one in self.report["broken"]["examples"]], [4, 7])
+        self.assertEqual(self.of(as_csv(rows[:3]) + '9,1,9,"open'), {"broken": 1})
+
+    def test_incomplete_searches_claim_no_loss(self):
+        log, hits = self.write("log", zdb(CLEAN)), [hit(one) for one in CLEAN]
+        some = hits[:10] + hits[12:]
+        whole = search(some)
+        for text, cause in (
+            (whole.replace('"total": 7777', '"total": 2, "failed": 1'), "_shards.failed"),
+            (whole.replace('"took": 3', '"timed_out": true'), "timed out"),
+            (search(some, total=30), "have 28 hits, but it found 30"),
+            (whole.replace('"eq"', '"gte"'), "at least 28"),
+        ):
+            self.assertEqual(self.of(text, log), {"not_returned": 2})
+            self.assertIn(cause, self.unknown)
+            self.assertEqual(self.of(text, "--unfiltered"), {"not_returned": 2})
+        self.assertIn("losses are unknown", self.waggle("audit", "dump", log))
+        twice = hit(CLEAN[0], **address(CLEAN[0], date="2026-01-02"))
+        self.assertEqual(self.of(search([*hits, twice], total=99)), {"split_by_date": 1})
+
+    def test_all_pages_of_a_search_do_show_a_loss(self):
+        log, some = self.write("log", zdb(CLEAN)), [hit(one) for one in CLEAN[:10] + CLEAN[12:]]
+        pages = [self.write(f"p{i}", search(some[i::3], total=28)) for i in range(3)]
+        self.assertEqual(self.audit(*pages, log), {"missing": 2})
+        self.assertEqual(set(self.audit(*pages[:2], log)), {"not_returned"})
+        other = self.write("other", search([hit(record(i, 2)) for i in range(1, 60)]))
+        self.assertEqual(set(self.audit(*pages[:2], other, log)), {"not_returned"})
+
+    def test_rounded_numbers_are_not_reused_ones(self):
+        for partition in (4, 5, 9, 40):
+            exact = [
+                record(i, partition, valueType="JOB", sequence=(partition << 51) + i)
+                for i in range(1, 90)
+            ]
+            self.assertEqual(self.of(lines(rounded(exact))), {})
+            self.assertIn("they are rounded", self.unknown)
+            self.assertEqual(self.of(lines(rounded(exact)), self.write("log", zdb(exact))), {})
+            again = exact + [one | {"position": 89 + one["position"]} for one in exact]
+            self.assertIn("keys_reused", self.of(lines(rounded(again))))
+            exact[8]["key"] = exact[7]["key"]
+            self.assertEqual(self.of(lines(exact)), {"keys_reused": 1})
+            self.assertNotIn("rounded", self.unknown)
+        small = [record(1), record(2, key=record(1)["key"])]
+        large = rounded([record(i, 5, sequence=0) for i in range(1, 9)])
+        self.assertEqual(self.of(lines(small + large)), {"keys_reused": 1})
+        self.assertEqual(self.of(lines([record(i, 50, key=1.126e17) for i in (1, 2)])), {})
+        self.assertIn("they are rounded", self.unknown)
+
+    def test_one_topic_for_each_value_type(self):
+        topics = sorted(CLEAN, key=lambda one: one["valueType"])
+        late = 19  # all but the first topic, and position 30, which is the highest
+        self.assertEqual(self.of(lines(topics)), {"ordered_by_type": late})
+        self.assertEqual(self.of(lines(topics), "--order", "arrival"), {"out_of_order": late})
+        topics[14], topics[15] = topics[15], topics[14]
+        self.assertEqual(self.of(lines(topics)), {"ordered_by_type": late - 1, "out_of_order": 1})
+        self.assertEqual(self.of(lines(topics), "--order", "none"), {})
+        self.waggle("audit", "dump", "--order", "any", codes=(2,))
+
+    def test_record_encode_reads_the_same_formats(self):
+        value = {"name": "v", "value": json.dumps('a "b" | c, ' * 9000)}
+        records = [record(i, valueType="VARIABLE", value=value) for i in (1, 2, 3)]
+        wanted = self.waggle("record", "encode", input=lines(records).encode())
+        self.assertEqual(len(wanted.split()), 3)
+        for name, write in WHOLE.items():
+            text = write(records).encode()
+            for given in text, gzip.compress(text):
+                self.assertTrue(self.waggle("record", "encode", input=given) == wanted, name)
+        for write in (TABLES["sql"], TABLES["pairs"], *HITS.values()):
+            self.waggle("record", "encode", input=write(CLEAN).encode(), codes=(2,))
+            self.assertIn("only some fields", self.stderr)
+
+    def run_with_listing(self, listing, verdict="passed"):
+        self.write("listing", listing)
+        command = [sys.executable, "-S", self.write("acknowledge.py", ACKNOWLEDGES_ALL)]
+        sink = {"contents": "cat stored", "clear": ": > stored"}
+        exporter = {"id": "mine", "type": "stdio", "command": command, "sink": sink}
+        scenario = (
+            "cluster: { brokers: 1, replicationFactor: 1 }\nverify: brief\n"
+            "workload: [{ process: one-task, rate: 1/s, until: 2s }]\n"
+            f"exporters: [{json.dumps(exporter)}]\n"
+        )
+        self.write("s.yaml", "apiVersion: waggle/v1alpha1\nname: s\n" + scenario)
+        options = "--seed", 1, "--format", "json", "--shrink", "off"
+        run = json.loads(self.waggle("run", "s.yaml", *options, codes=(0, 1, 2)))["runs"][0]
+        self.assertEqual(run["verdict"], verdict, (run.get("error"), run["violations"]))
+        return run
+
+    def test_sink_contents_reads_the_same_formats(self):
+        self.run_with_listing("", "failed")
+        offered = map(json.loads, (self.folder / "offered").read_text().splitlines())
+        records = list({one["position"]: one for one in offered}.values())
+        for name, write in FORMATS.items():
+            with self.subTest(name):
+                self.run_with_listing(write(records))
+        found = self.run_with_listing(TABLES["psql"](records[:5] + records[6:]), "failed")
+        self.assertEqual(found["violations"][0]["invariant"], "ack-soundness")
+        own = lines({"docs": [1], "partition": 1, "position": r["position"]} for r in records[1:])
+        self.run_with_listing(own + "1 1\n")
+        page = search(list(map(hit, records[:10])), total=len(records))
+        self.assertIn("more hits than it returned", self.run_with_listing(page, "error")["error"])
+
+    @cases.with_data("operators")
+    def test_the_operators_examples(self):
+        folder = DATA / "operators" / "dumps"
+        for names, wanted in (
+            (["rounded-keys.ndjson"], {}),
+            (["dev-tools.txt", "log.json"], {}),
+            (["failed-shard.json", "log.json"], {"not_returned": 2}),
+            (["two-topics.ndjson"], {"ordered_by_type": 2}),
+            (["kibana.csv"], {"split_by_date": 1}),
+            (["fields-only.json"], {}),
+            (["listing.txt"], {}),
+        ):
+            self.assertEqual(self.audit(*(folder / name for name in names)), wanted, names)
+            self.assertEqual(self.report["records"], 6)
+
+
+main()

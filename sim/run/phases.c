@@ -155,6 +155,9 @@ static bool heal(struct sim_cluster *c) {
     sim_net_calm(c->net);
     sim_operator_heal(c);
     sim_workload_stop_chaos(c->workload, c->now);
+    if (c->scenario->verify == SIM_VERIFY_SPARSE) {
+        sim_workload_thin_trickle(c->workload);
+    }
     return run_to_check(c, CHECK_EVERY);
 }
 
@@ -179,7 +182,7 @@ static void verify(struct sim_cluster *c) {
     enter(c, SIM_PHASE_VERIFY);
     wg_time trickle_until = c->now + 2 * c->scenario->cluster.snapshot_period +
                             2 * c->scenario->cluster.distribution_interval + 15 * WG_SECOND;
-    while (c->now < trickle_until && !c->run->brief && c->scenario->brief_verify == 0) {
+    while (c->now < trickle_until && !c->run->brief && c->scenario->verify != SIM_VERIFY_BRIEF) {
         if (!run_to_check(c, CHECK_EVERY)) {
             return;
         }

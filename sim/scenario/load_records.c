@@ -183,7 +183,12 @@ void sim_dump_records(const struct sim_scenario *scenario, FILE *out) {
     if (scenario->max_backlog != 0) {
         fprintf(out, "maxBacklog: %" PRIu64 "\n", scenario->max_backlog);
     }
-    fputs(scenario->brief_verify != 0 ? "verify: brief\n" : "", out);
+    if (scenario->verify != sim_default_verify(scenario) || scenario->verify == SIM_VERIFY_SPARSE) {
+        fprintf(out, "verify: %s\n",
+                scenario->verify == SIM_VERIFY_BRIEF    ? "brief"
+                : scenario->verify == SIM_VERIFY_SPARSE ? "sparse"
+                                                        : "full");
+    }
     fputs(scenario->stand_in_count == 0 ? "" : "records:\n", out);
     for (uint32_t i = 0; i < scenario->stand_in_count; i++) {
         sim_stand_in_dump(scenario->stand_ins[i].from, scenario->stand_ins[i].json, out);

@@ -46,7 +46,7 @@ static void read_budget(struct sim_loader *loader, const struct sim_yaml_node *n
 
 static const char *const leak_names[] = {"ignore", "check"};
 static const struct sim_words leak_words = {leak_names, SIM_COUNT_OF(leak_names)};
-static const char *const verify_names[] = {"full", "brief"};
+static const char *const verify_names[] = {"full", "brief", "sparse"};
 static const struct sim_words verify_words = {verify_names, SIM_COUNT_OF(verify_names)};
 
 static const struct sim_field seed_rows[] = {
@@ -105,10 +105,12 @@ static const struct sim_field top_fields[] = {
      "The maximum number of records that an exporter instance may accept without acknowledging "
      "any.",
      "no limit", NULL, 0},
-    {"verify", sim_read_word, SCENARIO(brief_verify), 0, 0, false, &verify_words,
-     "`brief`: after healing there is no further load, and the run ends once everything is "
-     "exported. Log compaction is then not checked.",
-     "full", NULL, 0},
+    {"verify", sim_read_word, SCENARIO(verify), 0, 0, false, &verify_words,
+     "The load after healing. `full`: one instance per partition every 1 or 2 seconds, for two "
+     "snapshot periods. `sparse`: in nine of ten seeds, only one every 15 seconds after the first "
+     "10 seconds. `brief`: none, and the run ends once everything is exported; log compaction is "
+     "then not checked.",
+     "`sparse` with a nemesis and without `expect`, otherwise `full`", NULL, 0},
     {"faults", sim_read_faults, 0, 0, 0, false, NULL,
      "Faults to inject at a fixed time or after an event.", NULL, &sim_fault_keys,
      SIM_SHAPE_FAULTS},
@@ -207,6 +209,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
 static struct sim_scenario *new_scenario(const char *path) {
     struct sim_scenario *scenario = sim_must_zeros(sizeof *scenario);
     scenario->path = sim_must_copy(path);
+    scenario->verify = SIM_VERIFY_UNSET;
     scenario->seeds_demo = 3;
     scenario->seeds_ci = 50;
     scenario->seeds_nightly = 5000;
@@ -225,6 +228,9 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
         sim_load_origin(&loader);
         sim_load_secrets(&loader);
         sim_load_fields(&loader, tree.root, top_fields, SIM_COUNT_OF(top_fields), scenario);
+        if (scenario->verify == SIM_VERIFY_UNSET) {
+            scenario->verify = sim_default_verify(scenario);
+        }
         if (diagnostics->errors == 0) {
             sim_check_scenario(&loader, tree.root);
         }

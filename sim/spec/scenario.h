@@ -253,6 +253,8 @@ struct sim_nemesis_options {
     uint32_t weights[SIM_FAULT_KINDS_MAX];
 };
 
+enum sim_verify { SIM_VERIFY_FULL, SIM_VERIFY_BRIEF, SIM_VERIFY_SPARSE, SIM_VERIFY_UNSET };
+
 enum sim_expect_kind {
     SIM_EXPECT_DUPLICATES_RATIO,
     SIM_EXPECT_LOG_BYTES,
@@ -341,10 +343,16 @@ struct sim_scenario {
     uint32_t checks_close;
     uint32_t contract_check; /* enum sim_contract_check */
     uint64_t max_backlog;  /* records; 0 = no limit */
-    uint32_t brief_verify; /* `verify: brief` */
+    uint32_t verify;       /* enum sim_verify */
     bool budget_exceed; /* budget: exceed */
     wg_time duration;   /* least end of chaos; 0 = from the rest */
     uint32_t seeds_demo, seeds_ci, seeds_nightly;
 };
+
+/* Expectations may depend on the number of records, so they keep the full load after healing. */
+static inline enum sim_verify sim_default_verify(const struct sim_scenario *scenario) {
+    return scenario->nemesis.on && scenario->expect_count == 0 ? SIM_VERIFY_SPARSE
+                                                               : SIM_VERIFY_FULL;
+}
 
 #endif

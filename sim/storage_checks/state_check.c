@@ -212,7 +212,7 @@ static void explain_difference(struct comparison *c, const struct sim_reference 
 /* A brief run with a fault at one event is one of hundreds on the same log. A collision does not
  * depend on the fault, so it is left to the fault-free run of that log. */
 static bool is_fault_point(const struct sim_scenario *scenario) {
-    return scenario->brief_verify != 0 && scenario->fault_count > 0 &&
+    return scenario->verify == SIM_VERIFY_BRIEF && scenario->fault_count > 0 &&
            scenario->faults[scenario->fault_count - 1].trigger == SIM_AFTER_EVENT;
 }
 

@@ -68,6 +68,8 @@ void sim_workload_restored(struct sim_workload *w, wg_time now);
  * was lighter as many as before, but at least one in two seconds (in ten, if there are more than 200
  * partitions); unless a workload says how many (`trickle`). */
 void sim_workload_stop_chaos(struct sim_workload *w, wg_time now);
+/* In nine of ten runs, slows the trickle after its first seconds, unless a workload sets it. */
+void sim_workload_thin_trickle(struct sim_workload *w);
 /* No new instances; workers go on until nothing has come for longer than a job's timeout. */
 void sim_workload_quiesce(struct sim_workload *w, wg_time now);
 /* Quiesced, and nothing is left to do: no request is under way and none will be sent. */

@@ -14,6 +14,9 @@
 #define TRICKLE_FASTEST WG_SECOND
 #define TRICKLE_SLOWEST (2 * WG_SECOND)
 #define TRICKLE_SLOWEST_OF_MANY (10 * WG_SECOND)
+#define THIN_TRICKLE_AFTER (10 * WG_SECOND)
+#define THIN_TRICKLE_EVERY (15 * WG_SECOND)
+#define FULL_TRICKLE_PER_MILLION 100000u
 #define MANY_PARTITIONS 200u
 #define GENERATOR_TRICKLE 0xFFFFu
 #define RETRY_LEAST (100 * WG_MS)
@@ -21,7 +24,7 @@
 #define RAMP_STEPS 100
 #define MICRO UINT64_C(1000000) /* parts of an instance */
 
-enum { SITE_CLIENT_START = 2000, SITE_RETRY };
+enum { SITE_CLIENT_START = 2000, SITE_RETRY, SITE_FULL_TRICKLE };
 
 static bool needs_orders(const struct sim_workload_options *options) {
     return options->clients > 0 || options->retries > 0 || options->timeout > 0;
@@ -155,6 +158,9 @@ static void trickle(struct sim_workload *w, wg_time now) {
     for (uint32_t p = 0; p < w->cluster->partitions; p++) {
         uint32_t next = w->trickles++ % w->generator_count;
         create_on_next(w, w->generators[next].options->process, 0, NO_SLOT, now);
+    }
+    if (w->is_trickle_thin && now >= w->chaos_over + THIN_TRICKLE_AFTER) {
+        w->trickle_every = THIN_TRICKLE_EVERY;
     }
     w->trickle_next = now + w->trickle_every;
     w->ports.set_timer(w->ports.ctx, TIMER_ID(TIMER_GENERATOR, GENERATOR_TRICKLE), w->trickle_next);
@@ -309,4 +315,11 @@ void workload_clients_trickle(struct sim_workload *w, wg_time now) {
     w->trickle_every = trickle_interval(w);
     w->trickle_next = now + w->trickle_every;
     w->ports.set_timer(w->ports.ctx, TIMER_ID(TIMER_GENERATOR, GENERATOR_TRICKLE), w->trickle_next);
+}
+
+void sim_workload_thin_trickle(struct sim_workload *w) {
+    w->is_trickle_thin = !sim_chance(&w->arrivals, SITE_FULL_TRICKLE, FULL_TRICKLE_PER_MILLION);
+    for (uint32_t i = 0; i < w->generator_count; i++) {
+        w->is_trickle_thin = w->is_trickle_thin && w->generators[i].options->trickle == 0;
+    }
 }

@@ -233,7 +233,7 @@ struct sim_workload {
     uint32_t kept_count;
     wg_time redeployed; /* when a new version was answered last */
     wg_time chaos_over; /* 0 = not yet */
-    bool trickle, quiesced, stopped;
+    bool trickle, is_trickle_thin, quiesced, stopped;
     wg_time restarted_at; /* when the worker that crashed last is back */
     wg_time last_work; /* when something was there to do last */
     struct sim_workload_counters counters;

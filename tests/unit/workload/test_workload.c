@@ -201,6 +201,24 @@ static void trickle_as_slow_as_a_workload_says(void **state) {
     fake_free(fake);
 }
 
+static void trickle_is_thin_in_most_runs(void **state) {
+    (void)state;
+    uint32_t full = 0;
+    for (uint64_t seed = 1; seed <= 60; seed++) {
+        struct fake *fake = started(&plain, seed);
+        fake_run(fake, 5 * WG_SECOND);
+        sim_workload_stop_chaos(fake->workload, fake->now);
+        sim_workload_thin_trickle(fake->workload);
+        uint32_t before = fake->job_count;
+        fake_run(fake, 50 * WG_SECOND); /* thin: ten rounds, then one at 25 s and one at 40 s */
+        uint32_t rounds = (fake->job_count - before + 1) / FAKE_PARTITIONS;
+        assert_true(rounds == 12 || rounds >= 44);
+        full += rounds >= 44;
+        fake_free(fake);
+    }
+    assert_in_range(full, 1, 15);
+}
+
 /* Silence is not the same as nothing to do. */
 static void not_idle_while_nobody_answers(void **state) {
     (void)state;
@@ -487,6 +505,7 @@ int main(void) {
                                        cmocka_unit_test(another_leader_is_found),
                                        cmocka_unit_test(no_room_at_the_broker),
                                        cmocka_unit_test(trickle_after_chaos),
+        cmocka_unit_test(trickle_is_thin_in_most_runs),
                                        cmocka_unit_test(trickle_as_slow_as_a_workload_says),
                                        cmocka_unit_test(not_idle_while_nobody_answers),
         cmocka_unit_test(refusals_now_and_then_are_no_work),

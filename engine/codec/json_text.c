@@ -32,6 +32,14 @@ void wg_text_int(struct wg_text *text, int64_t number) {
     char digits[20];
     uint32_t at = sizeof digits;
     uint64_t rest = number < 0 ? 0 - (uint64_t)number : (uint64_t)number;
+    static const char pairs[] = "00010203040506070809101112131415161718192021222324"
+                                "25262728293031323334353637383940414243444546474849"
+                                "50515253545556575859606162636465666768697071727374"
+                                "75767778798081828384858687888990919293949596979899";
+    for (; rest >= 100; rest /= 100) { /* keys have sixteen digits */
+        at -= 2;
+        memcpy(digits + at, pairs + 2 * (rest % 100), 2);
+    }
     do {
         digits[--at] = (char)('0' + rest % 10);
         rest /= 10;

@@ -1,32 +1,28 @@
 /* The grammar of RFC 8259, as functions that say where something ends. */
 #include "exporters/common/json_scan.h"
 
-enum { LONG_STRING = 64 };
+#ifdef __SSE2__
+#include <emmintrin.h>
+#endif
 
 static bool is_digit(char c) {
     return c >= '0' && c <= '9';
 }
 
-/* Skips characters of a long string, 32 at a time, as long as none of them is special. */
-__attribute__((noinline)) static const char *skip_plain_blocks(const char *at, const char *end) {
-    typedef uint8_t bytes16 __attribute__((vector_size(16)));
-    for (uint64_t words[2]; end - at >= 32; at += 32) {
-        bytes16 low, high;
-        memcpy(&low, at, sizeof low);
-        memcpy(&high, at + sizeof low, sizeof high);
-        bytes16 special = (bytes16)((low < ' ') | (low == '"') | (low == '\\') | (high < ' ') |
-                                    (high == '"') | (high == '\\'));
-        memcpy(words, &special, sizeof words);
-        if ((words[0] | words[1]) != 0) {
-            break;
-        }
-    }
-    return at;
-}
-
 /* The first quote, backslash or control character, or `end`. */
 static const char *plain_end(const char *at, const char *end) {
-#if __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__
+#ifdef __SSE2__
+    for (; end - at >= 16; at += 16) {
+        __m128i chars = _mm_loadu_si128((const void *)at);
+        __m128i control = _mm_cmpeq_epi8(_mm_min_epu8(chars, _mm_set1_epi8(' ' - 1)), chars);
+        __m128i marks = _mm_or_si128(_mm_cmpeq_epi8(chars, _mm_set1_epi8('"')),
+                                     _mm_cmpeq_epi8(chars, _mm_set1_epi8('\\')));
+        unsigned found = (unsigned)_mm_movemask_epi8(_mm_or_si128(control, marks));
+        if (found != 0) {
+            return at + __builtin_ctz(found);
+        }
+    }
+#elif __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__
     /* Eight at once: (x - n) & ~x has its lowest top bit in the first byte that is below n. */
     const uint64_t ones = UINT64_C(0x0101010101010101);
     for (; end - at >= 8; at += 8) {
@@ -65,11 +61,7 @@ const char *scan_string(const char *at, const char *end) {
         return NULL;
     }
     for (at++; at != NULL; at = escape_end(at, end)) {
-        const char *near = end - at > LONG_STRING ? at + LONG_STRING : end;
-        at = plain_end(at, near);
-        if (at == near) {
-            at = plain_end(skip_plain_blocks(at, end), end);
-        }
+        at = plain_end(at, end);
         if (at < end && *at == '"') {
             return at + 1;
         }
@@ -80,6 +72,17 @@ const char *scan_string(const char *at, const char *end) {
 /* Of one digit or more. */
 static const char *digits_end(const char *at, const char *end) {
     const char *from = at;
+#ifdef __SSE2__
+    for (; end - at >= 16; at += 16) {
+        __m128i values = _mm_sub_epi8(_mm_loadu_si128((const void *)at), _mm_set1_epi8('0'));
+        __m128i digits = _mm_cmpeq_epi8(_mm_min_epu8(values, _mm_set1_epi8(9)), values);
+        unsigned others = (unsigned)_mm_movemask_epi8(digits) ^ 0xffffu;
+        if (others != 0) {
+            at += __builtin_ctz(others);
+            return at == from ? NULL : at;
+        }
+    }
+#endif
     while (at < end && is_digit(*at)) {
         at++;
     }

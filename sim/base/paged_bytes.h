@@ -9,7 +9,7 @@
 struct sim_paged_bytes {
     struct sim_pages *pages;
     uint64_t size;
-    uint32_t page_shift; /* a page has 1 << page_shift bytes */
+    uint32_t page_shift; /* the first page has 1 << page_shift bytes */
 };
 
 /* Returns the offset at which they start. */

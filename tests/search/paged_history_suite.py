@@ -47,7 +47,7 @@ class PagedHistory(unittest.TestCase):
         return {violation["invariant"] for violation in paged["violations"]}
 
     def test_disk_faults(self):
-        self.assertEqual(self.finds(shipped("torn-write-and-power-loss")), set())
+        self.assertEqual(self.finds(shipped("power-loss-during-snapshot")), set())
 
     def test_restores(self):
         self.assertEqual(self.finds(shipped("nemesis-restore")), set())

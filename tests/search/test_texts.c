@@ -74,6 +74,18 @@ static void long_strings_end_at_the_right_place(void **unused) {
     }
 }
 
+static void numbers_end_at_the_first_other_character(void **unused) {
+    (void)unused;
+    for (size_t i = 0; i < 4 * 60; i++) {
+        char chars[60];
+        for (size_t at = 0; at < sizeof chars; at++) {
+            chars[at] = (char)('0' + (at + 1) % 10);
+        }
+        chars[i / 4] = ",/:\xb1"[i % 4];
+        assert_ptr_equal(scan_value(chars, chars + sizeof chars), i < 4 ? NULL : chars + i / 4);
+    }
+}
+
 static void objects_are_merged_in_depth(void **unused) {
     (void)unused;
     for (uint32_t i = 0; i < 2000; i++) {
@@ -113,6 +125,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(damaged_json_is_told_from_sound),
         cmocka_unit_test(long_strings_end_at_the_right_place),
+        cmocka_unit_test(numbers_end_at_the_first_other_character),
         cmocka_unit_test(objects_are_merged_in_depth),
         cmocka_unit_test(dates_are_written_and_read),
     };

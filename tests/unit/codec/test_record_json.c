@@ -355,6 +355,19 @@ static void long_strings(void **state) {
     }
 }
 
+static void integers(void **state) {
+    struct fixture *f = *state;
+    for (uint64_t i = 0; i < 2000; i++) {
+        uint64_t bits = i < 200 ? i : i * UINT64_C(0x9E3779B97F4A7C15) >> i % 64;
+        int64_t number = i == 200 ? INT64_MIN : (int64_t)bits;
+        char expected[24];
+        snprintf(expected, sizeof expected, "%lld", (long long)number);
+        f->text.len = 0;
+        wg_text_int(&f->text, number);
+        assert_text(wg_bytes_of(f->text.ptr, f->text.len), expected);
+    }
+}
+
 static void utf8(void **state) {
     struct fixture *f = *state;
     static const char *const in[] = {"\xc3\xa4\xe2\x82\xac\xf0\x9f\x90\x9d", "a\377b", "\xc3",
@@ -543,7 +556,7 @@ int main(void) {
         TEST(documents_are_nested), TEST(escapes),           TEST(utf8),
         TEST(doubles),           TEST(base64),               TEST(names_that_differ),
         TEST(command_distribution), TEST(null_and_unknown_names), TEST(names_by_broker_version),
-        TEST(damage),            TEST(long_strings),
+        TEST(damage),            TEST(long_strings),   TEST(integers),
         TEST(depth_is_bounded)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -94,7 +94,7 @@ static struct notes notes_of(const struct capacity_answer *answer) {
         notes.all[notes.count++] =
             wg_phrase("the log that is kept for continuous backups is not included");
     }
-    if (exports && cluster->export_per_hour == 0) {
+    if (answer->rates.exported > 0 && cluster->export_per_hour == 0) {
         notes.all[notes.count++] = wg_phrase(
             "the export rate is a typical one; set cluster.exportRate to the one you measure");
     }

@@ -308,6 +308,7 @@ struct capacity_forecast capacity_forecast_of(const struct sim_scenario *scenari
             forecast_outage(&m, &f);
         }
     }
+    f.outage_at = least(f.outage_at, LONGEST_RUN / 2);
     double after = 1.3 * most(0, f.catch_up_with_room) +
                    seconds(scenario->cluster.snapshot_period) + 30;
     f.load_until = least(LONGEST_RUN, round_up(f.outage_at + (exports ? f.outage + after : 0)));

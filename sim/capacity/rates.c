@@ -16,6 +16,7 @@
 #include "sim/cluster/costs.h"
 #include "sim/os/files.h"
 #include "sim/sweep/progress.h"
+#include "sim/sweep/selection.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -91,7 +92,10 @@ static bool run_paused(struct capacity_bench *bench, const struct capacity_probe
         least(SECOND_RECORDS / rates->records, SECOND_BYTES / rates->log_bytes) /
         cluster->partitions;
     wanted = variant.scenario.exporter_count > 0 ? wanted : 0;
-    double seconds = least(most(wanted, 4 * first->load_time), affordable);
+    /* A user's own exporter can be far slower to run than the simulator. */
+    double seconds = cli_is_foreign(bench->scenario) ? 0.8 * wanted
+                                                     : most(wanted, 4 * first->load_time);
+    seconds = least(seconds, affordable);
     seconds = most(seconds, 2 * first->load_time);
     probe->load_time = round_up(least(seconds, 2 * longest_load(cluster)));
     *ret_factor = most(1, seconds / probe->load_time);

@@ -189,8 +189,8 @@ class Usage(Case):
         self.assertGreater(times["{ costs: production }"], times["{}"])
 
     def test_an_exporter_that_does_not_catch_up(self):
-        stuck = RECORDER + "steps: [{ at: 5s, do: pauseExporting }, { at: 50s, do: takeSnapshot }]\n"
-        self.write("s.yaml", "apiVersion: waggle/v1alpha1\nname: s\n" + LOAD + stuck)
+        stuck = "steps: [{ at: 5s, do: pauseExporting }, { at: 50s, do: takeSnapshot }]\n"
+        self.write("s.yaml", "apiVersion: waggle/v1alpha1\nname: s\n" + LOAD + RECORDER + stuck)
         said = self.waggle("replay", "s.yaml", "--seed", 1, "--until", "event:snapshot.taken")
         self.assertIn("catch-up: mine had not caught up when the run ended at 0:50", said)
         self.assertNotIn("optimistic", said)

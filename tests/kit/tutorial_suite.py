@@ -107,12 +107,12 @@ class Guides(Installed):
 
     def test_disk_size_is_confirmed_at_a_small_size(self):
         page = (ROOT / "docs/guides/disk-size.md").read_text()
-        segments = "    - { name: ZEEBE_BROKER_DATA_LOGSEGMENTSIZE, value: 1MB }\n"
+        segments = "    - { name: ZEEBE_BROKER_DATA_LOGSEGMENTSIZE, value: 256KB }\n"
         page = page.replace("  env:\n", "  data: { snapshotPeriod: 1m }\n  env:\n" + segments)
-        page = page.replace("--rate 20/s", "--rate 3/s").replace("--outage 24h", "--outage 10m")
+        page = page.replace("--rate 20/s", "--rate 3/s").replace("--outage 24h", "--outage 20m")
         page = re.sub(r"(?m)^(  - |log growth|steady|longest|disk | +disk\.).*", "", page)
         self.assertEqual(manual_pages.follow(page, self.folder, self.environment), 5)
-        words = ["capacity", "planned.yaml", "--outage", "10m", "--format", "json"]
+        words = ["capacity", "planned.yaml", "--outage", "20m", "--format", "json"]
         estimate = json.loads(self.waggle(0, *words).stdout)["peak_bytes"]
         (results,) = self.folder.rglob("results.json")
         brokers = json.loads(results.read_text())["runs"][0]["usage"]["brokers"]

@@ -2,6 +2,7 @@
  * about their args; no foreign code is loaded. */
 #include "sim/cli/cli.h"
 #include "sim/sweep/outcome.h"
+#include "sim/sweep/run_size.h"
 #include "sim/sweep/selection.h"
 
 #include <string.h>
@@ -45,6 +46,9 @@ static int run(const struct cli *cli, int argc, char **argv) {
         status = cli_validate_exporters(&selection, 1, EXPORTER_TIMEOUT_NS, true);
     }
     if (status == CLI_OK && !arguments.quiet) {
+        for (uint32_t i = 0; i < selection.count; i++) {
+            sim_run_size_print(selection.scenarios[i], stdout);
+        }
         printf("%u %s valid\n", selection.count,
                selection.count == 1 ? "scenario is" : "scenarios are");
     }
@@ -55,7 +59,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_check = {
     "check",
     "FILES-OR-FOLDERS...",
-    "Validate scenarios and report every error with its line and column",
+    "Validate scenarios and report every error with its line and column; estimate large runs",
     options,
     sizeof options / sizeof options[0],
     run};

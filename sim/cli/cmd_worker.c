@@ -16,6 +16,7 @@
 #include "sim/sweep/divergence.h"
 #include "sim/sweep/provenance.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/sweep/run_size.h"
 #include "sim/sweep/selection.h"
 #include "sim/sweep/worker_process.h"
 #include "waggle/env.h"
@@ -273,6 +274,14 @@ static bool is_comparable(const struct worker *worker, const struct wg_run_resul
            cli_stayed_inside(worker->scenario, result);
 }
 
+/* A failed run is repeated to record its choices and history. That would take too long for a long
+ * one, and an exporter with its own storage would store everything a second time. */
+static bool needs_recording(const struct worker *worker, const struct sim_run_options *run,
+                            const struct wg_run_result *result) {
+    return result->verdict == WG_FAILED && !has_stored(worker, result) &&
+           !(run->timeline && result->committed >= SIM_LONG_RUN_RECORDS);
+}
+
 static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const char *path) {
     struct wg_run_result result = {0};
     if (!load(worker, path)) {
@@ -289,14 +298,15 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
         snprintf(folder, sizeof folder, "%s/runs/%s/%" PRIu64, worker->run_dir,
                  worker->scenario->name, seed);
     }
+    bool timeline = worker->timelines || sim_run_may_be_long(worker->scenario);
     bool files = folder[0] != '\0' &&
-                 (worker->timelines || worker->histories || wants_folder(worker->scenario)) &&
+                 (timeline || worker->histories || wants_folder(worker->scenario)) &&
                  cli_make_folders(folder);
     struct sim_run_options run = {.scenario = worker->scenario,
                                   .seed = seed,
                                   .choices_header = worker->choices_header,
                                   .output_dir = files ? folder : NULL,
-                                  .timeline = files && worker->timelines,
+                                  .timeline = files && timeline,
                                   .history = files && worker->histories,
                                   .coverage = worker->coverage,
                                   .choices_path = worker->choices_path,
@@ -308,16 +318,14 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
                                   .black_box = worker->box,
                                   .is_validated = worker->is_validated,
                                   .perturb_memory = worker->perturb};
-    if (files && !worker->timelines && !worker->histories && may_store(worker->scenario)) {
+    if (files && !timeline && !worker->histories && may_store(worker->scenario)) {
         run.timeline = run.history = run.record_choices = run.only_failed = true;
     }
     int64_t began = monotonic_ns();
     int status = worker->live ? run_live(worker, &run, &result) : sim_run(&run, &result);
     int64_t wall_ns = monotonic_ns() - began;
     run.only_failed = false;
-    /* Who has storage of his own would store everything a second time. */
-    bool again = worker->twice || (result.verdict == WG_FAILED && folder[0] != '\0' &&
-                                   !has_stored(worker, &result));
+    bool again = worker->twice || (folder[0] != '\0' && needs_recording(worker, &run, &result));
     again = again || (verb == TWICE && is_comparable(worker, &result));
     if (status == SIM_RUN_OK && again && verb != RETRY) {
         repeat(worker, &run, &result, folder);

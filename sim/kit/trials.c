@@ -176,7 +176,8 @@ static void show_progress(struct kit_test *test) {
     int muted = dup(STDERR_FILENO);
     dup2(test->messages, STDERR_FILENO);
     cli_progress_update(&test->progress, test->progress.done + 1,
-                        kit_card_totals(&test->card).failed);
+                        kit_card_totals(&test->card).failed,
+                        (struct cli_running){0});
     cli_bench_unmute(muted);
 }
 

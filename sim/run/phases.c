@@ -139,6 +139,7 @@ static bool chaos(struct sim_cluster *c) {
     sim_workload_start(c->workload, c->now);
     sim_operator_start(c);
     sim_fault_plan_on_start(c->faults, c->t0);
+    __atomic_store_n(&c->run->black_box->heals_at_ns, chaos_end(c), __ATOMIC_RELAXED);
     while (c->visited || c->now < chaos_end(c) || (sim_fault_plan_waiting(c->faults) > 0 &&
                                      c->now < chaos_end(c) + TRIGGER_LIMIT)) {
         if (!run_to_check(c, CHECK_EVERY)) {

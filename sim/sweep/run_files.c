@@ -7,6 +7,7 @@
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/sweep/run_size.h"
 #include "sim/sweep/sweep.h"
 
 #include <jansson.h>
@@ -103,7 +104,8 @@ struct wg_run_files cli_run_files(const char *run_dir, const struct wg_run_resul
     files.shrunk = run->shrunk ? read_text(folder, WG_SHRUNK_FILE) : NULL;
     free(folder);
     read_story(run_dir, run, &files);
-    if (files.story != NULL || run->hash == 0 || run->verdict == WG_ERROR) {
+    if (files.story != NULL || run->hash == 0 || run->verdict == WG_ERROR ||
+        run->committed >= SIM_LONG_RUN_RECORDS) {
         return files;
     }
     char path[PATH_MAX];

@@ -595,6 +595,25 @@ void cli_sweep_count_rest(struct cli_sweep *sweep) {
     }
 }
 
+static struct cli_running running_of(const struct state *state) {
+    struct cli_running running = {.started_ns = INT64_MAX};
+    for (uint32_t i = 0; i < state->sweep->workers; i++) {
+        const struct slot *slot = &state->slots[i];
+        const struct sim_black_box *box = slot->job != NULL ? slot->process.box : NULL;
+        int64_t end = box == NULL ? 0 : __atomic_load_n(&box->heals_at_ns, __ATOMIC_RELAXED);
+        if (box == NULL || end <= box->log.t0) {
+            continue;
+        }
+        int64_t length = end - box->log.t0, at = slot->seen_sim_ns - box->log.t0;
+        at = at > 0 ? at : 0;
+        running.share += at < length ? (double)at / (double)length : 1;
+        if (slot->started_ns < running.started_ns) {
+            running = (struct cli_running){running.share, slot->started_ns, at, length};
+        }
+    }
+    return running;
+}
+
 void cli_sweep_run(struct cli_sweep *sweep) {
     struct state *state = sim_must_zeros(sizeof *state);
     struct cli_progress progress;
@@ -609,7 +628,7 @@ void cli_sweep_run(struct cli_sweep *sweep) {
     while (start_jobs(state) && !must_stop(state)) {
         wait_for_answers(state);
         dismiss_visitor(state);
-        cli_progress_update(&progress, state->done, state->failed);
+        cli_progress_update(&progress, state->done, state->failed, running_of(state));
     }
     give_up(state);
     sweep->stopped_by = limit_reached(state);

@@ -1,0 +1,77 @@
+"""The rows of `script/bench --large`: production-size runs, each in one worker."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+SCENARIOS = Path(__file__).resolve().parents[2] / "bench" / "scenarios"
+MIB = 1 << 20
+# Each scenario, with its targets in CPU seconds and MiB.
+TARGETS = {
+    "waiting-instances": (30, 2048),
+    "no-faults": (None, 1024),
+    "backup-window": (None, 1024),
+    "large-payloads": (300, 1024),
+    "outage-twelve-hours": (600, 1024),
+}
+# What turns a scenario into one of a tenth of its duration.
+TENTHS = {
+    "large-payloads": {"until: 1h": "until: 6m"},
+    "outage-twelve-hours": {"until: 14h": "until: 84m", "for: 12h": "for: 72m"},
+}
+
+
+@dataclass
+class Cost:
+    seconds: float
+    memory: float
+    scratch: float
+    records: int
+
+
+def cost_of(waggle: str, name: str, changes: dict[str, str]) -> Cost:
+    text = (SCENARIOS / f"{name}.yaml").read_text()
+    for old, new in changes.items():
+        text, count = re.subn(old, new, text)
+        if count != 1:
+            sys.exit(f"{name}.yaml does not have `{old}` exactly once")
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "s.yaml").write_text(text)
+        shutil.copy(SCENARIOS / "wait.bpmn", folder)
+        options = "--seed 1 --repeat 0 --shrink off --quiet --out out".split()
+        command = [waggle, "run", "s.yaml", *options]
+        with subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL) as process:
+            _, process.returncode, usage = os.wait4(process.pid, 0)
+        if process.returncode != 0:
+            sys.exit(f"{name} did not pass; its figures would mean nothing")
+        run = json.loads(Path(folder, "out", "results.json").read_text())["runs"][0]
+    scratch = run["counters"].get("memory.scratchBytes", 0)
+    seconds = usage.ru_utime + usage.ru_stime
+    return Cost(seconds, usage.ru_maxrss / 1024, scratch / MIB, run["records"]["committed"])
+
+
+def measure(waggle: str, row: Callable[..., None], is_quick: bool) -> None:
+    """With `is_quick`, the two longest scenarios run for a tenth of their duration only."""
+    for name, (seconds, memory) in TARGETS.items():
+        tenth = cost_of(waggle, name, TENTHS[name]) if name in TENTHS else None
+        if tenth is not None:
+            row(f"{name}, a tenth: time", tenth.seconds, "CPU seconds")
+            row(f"{name}, a tenth: memory", tenth.memory, "MiB")
+            if is_quick:
+                continue
+        cost = cost_of(waggle, name, {})
+        row(f"{name} ({cost.records:,} records): time", cost.seconds, "CPU seconds", seconds, True)
+        row(f"{name}: memory", cost.memory, "MiB", memory, True)
+        row(f"{name}: scratch space", cost.scratch, "MiB")
+        if tenth is not None:
+            ratio = 100 * cost.memory / tenth.memory
+            row(f"{name}: memory relative to a tenth of the duration", ratio, "%", 120, True)

@@ -1,0 +1,142 @@
+/* See run_size.h. The constants are fitted to the runs of `script/bench --large`. */
+#include "sim/sweep/run_size.h"
+
+#include "reports/phrase.h"
+#include "sim/base/limit.h"
+#include "sim/base/scratch_file.h"
+#include "waggle/codec/process_model.h"
+
+#include <sys/statvfs.h>
+
+#define MIB (1024.0 * 1024.0)
+#define HOUR_NS 3.6e12
+#define CLIENT_ROUND_TRIP_NS 2e7
+
+#define ONE_TASK_RECORDS 35.0
+#define RECORDS_PER_ELEMENT 6.0
+
+/* Each pair: for a record, and for a byte of an instance's variables. */
+#define CPU_NS 2000.0
+#define CPU_NS_PER_BYTE 3.0
+#define SEARCH_CPU_NS 2500.0
+#define SEARCH_CPU_NS_PER_BYTE 6.0
+#define PROGRAM_CPU_NS 35000.0
+#define PROGRAM_CPU_NS_PER_BYTE 10.0
+#define SCRATCH_BYTES 30.0
+#define SCRATCH_BYTES_PER_BYTE 0.01
+
+#define BASE_MEMORY (200 * MIB)
+#define MEMORY_PER_PARTITION (50 * MIB)
+#define MEMORY_PER_RECORD 1000.0 /* until data is moved to scratch storage */
+#define MEMORY_PER_OPEN_INSTANCE 4000.0
+
+static double instances_of(const struct sim_workload_options *load) {
+    double ns = load->until > load->from ? (double)(load->until - load->from) : 0;
+    double ramp_ns = (double)load->ramp < ns ? (double)load->ramp : ns;
+    double first = (double)load->rate_per_hour;
+    double last = load->ramp > 0 ? first + ((double)load->rate_to_per_hour - first) * ramp_ns /
+                                               (double)load->ramp
+                                 : first;
+    double count = ((first + last) / 2 * ramp_ns + last * (ns - ramp_ns)) / HOUR_NS;
+    count += load->burst_size == 0 ? 0 : load->burst_size * ns / (double)load->burst_every;
+    return count + load->clients * ns / ((double)load->think + CLIENT_ROUND_TRIP_NS);
+}
+
+static double records_per_instance(const struct sim_scenario *scenario, uint32_t process) {
+    if (process == SIM_PROCESS_ONE_TASK) {
+        return ONE_TASK_RECORDS;
+    }
+    const struct sim_process *own = &scenario->processes[process - 1];
+    uint32_t elements = own->form != NULL ? wg_model_on(wg_bytes_of(own->form, own->form_len)).count
+                                          : sim_process_elements(own);
+    return RECORDS_PER_ELEMENT * elements;
+}
+
+static bool writes_documents(const struct sim_exporter_options *exporter) {
+    return exporter->service != 0;
+}
+
+static double cpu_ns_of(const struct sim_scenario *scenario, double records, double bytes) {
+    double ns = records * CPU_NS + bytes * CPU_NS_PER_BYTE;
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        const struct sim_exporter_options *exporter = &scenario->exporters[i];
+        if (exporter->program_json != NULL) {
+            ns += records * PROGRAM_CPU_NS + bytes * PROGRAM_CPU_NS_PER_BYTE;
+        } else if (writes_documents(exporter)) {
+            ns += records * SEARCH_CPU_NS + bytes * SEARCH_CPU_NS_PER_BYTE;
+        }
+    }
+    return ns;
+}
+
+struct sim_run_size sim_run_size_of(const struct sim_scenario *scenario) {
+    struct sim_run_size size = {0};
+    double bytes = 0;
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        const struct sim_workload_options *load = &scenario->workloads[i];
+        double instances = instances_of(load);
+        size.records += instances * records_per_instance(scenario, load->process);
+        bytes += instances * load->variable_bytes;
+        if (load->process != SIM_PROCESS_ONE_TASK) {
+            size.open_bytes += instances * (MEMORY_PER_OPEN_INSTANCE + load->variable_bytes);
+        }
+    }
+    double unspilled = size.records * MEMORY_PER_RECORD + 8 * bytes;
+    double spilled = BASE_MEMORY + scenario->cluster.partitions * MEMORY_PER_PARTITION;
+    size.cpu_seconds = cpu_ns_of(scenario, size.records, bytes) / 1e9;
+    size.memory_bytes = unspilled < spilled ? unspilled : spilled;
+    size.scratch_bytes = size.records * SCRATCH_BYTES + bytes * SCRATCH_BYTES_PER_BYTE;
+    return size;
+}
+
+bool sim_run_may_be_long(const struct sim_scenario *scenario) {
+    struct sim_run_size size = sim_run_size_of(scenario);
+    return size.records >= SIM_LONG_RUN_RECORDS / 2 || size.cpu_seconds >= 10;
+}
+
+/* Two significant digits: the estimate is no better. */
+static uint64_t rounded(double value) {
+    uint64_t unit = 1;
+    value = value < 1e18 ? value : 1e18;
+    while (value >= 100.0 * (double)unit) {
+        unit *= 10;
+    }
+    return (uint64_t)(value / (double)unit + 0.5) * unit;
+}
+
+static struct wg_phrase rounded_size(double bytes) {
+    return wg_size(rounded(bytes / MIB < 1e12 ? bytes / MIB : 1e12) << 20);
+}
+
+static void print_warnings(const struct sim_run_size *size, FILE *out) {
+    struct statvfs disk;
+    const char *directory = sim_scratch_directory();
+    if (size->memory_bytes + size->open_bytes > (double)sim_memory_limit()) {
+        fprintf(out, "  warning: a run is limited to %s of memory; " SIM_MEMORY_VARIABLE
+                     " raises the limit\n", wg_size(sim_memory_limit()).text);
+    }
+    if (statvfs(directory, &disk) == 0 &&
+        size->scratch_bytes > (double)disk.f_bavail * (double)disk.f_frsize) {
+        fprintf(out, "  warning: %s has only %s free; WAGGLE_SCRATCH selects another folder\n",
+                directory, wg_size((uint64_t)disk.f_bavail * disk.f_frsize).text);
+    }
+}
+
+void sim_run_size_print(const struct sim_scenario *scenario, FILE *out) {
+    if (!sim_run_may_be_long(scenario)) {
+        return;
+    }
+    struct sim_run_size size = sim_run_size_of(scenario);
+    double cpu_ns = size.cpu_seconds * 1e9;
+    fprintf(out,
+            "%s: each run writes about %s records; estimated: %s of CPU time, %s of memory "
+            "and %s of scratch space\n",
+            scenario->name, wg_count(rounded(size.records)).text,
+            wg_span((int64_t)rounded(cpu_ns)).text, rounded_size(size.memory_bytes).text,
+            rounded_size(size.scratch_bytes).text);
+    if (size.open_bytes > 0) {
+        fprintf(out, "  and up to %s more memory if its process instances stay open\n",
+                rounded_size(size.open_bytes).text);
+    }
+    print_warnings(&size, out);
+}

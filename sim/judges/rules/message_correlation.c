@@ -35,7 +35,8 @@
  * command is committed, so the batch comes; hence only what is 90 s old.
  * Evidence: committed records (facts DISK_WRITE, claim COMMIT), quiet_time.h.
  * Memory: 120 bytes per message until it expires, 100 per open subscription on either side, on the
- * instance's for 90 s longer; 68 to 136 for each message that an instance has taken, for ever. */
+ * instance's for 90 s longer; paged and for ever, 32 for each message that an instance has taken. */
+#include "sim/base/paged_pairs.h"
 #include "sim/judges/rule.h"
 #include "sim/judges/detail.h"
 #include "sim/judges/models/subjects.h"
@@ -72,8 +73,14 @@ struct correlation {
     wg_time expired_at;         /* when it ended the last one */
 };
 
+struct taker {
+    uint64_t taking; /* message, process and subject */
+    uint64_t waiter;
+};
+
 struct taken {
-    struct judge_map instances; /* message, process and subject -> waiter */
+    struct sim_paged_deque takers;
+    struct sim_paged_pairs takers_by_message; /* its key, and a place in `takers` */
     struct judge_map counts;    /* waiter -> messages taken, and counted as taken << 32 */
     struct judge_deque owed;    /* struct owed */
     struct judge_waits waits;
@@ -95,7 +102,8 @@ static void release(void *state) {
     judge_subjects_free(&own->correlation.subscriptions);
     judge_map_free(&own->correlation.by_waiter);
     judge_map_free(&own->correlation.offered);
-    judge_map_free(&own->home.instances);
+    sim_paged_free(&own->home.takers);
+    sim_pairs_free(&own->home.takers_by_message);
     judge_map_free(&own->home.counts);
     judge_deque_free(&own->home.owed);
     judge_waits_free(&own->home.waits);
@@ -205,6 +213,15 @@ static uint64_t counts_of(const struct taken *all, uint64_t waiter) {
     return counts;
 }
 
+/* Only the difference between the two counts matters. */
+static void set_counts(struct taken *all, uint64_t waiter, uint64_t counts) {
+    if (counts >> 32 == (counts & UINT32_MAX)) {
+        judge_map_remove(&all->counts, waiter);
+    } else {
+        judge_map_put(&all->counts, waiter, counts);
+    }
+}
+
 static bool is_owed(uint64_t counts) {
     return counts >> 32 > (counts & UINT32_MAX);
 }
@@ -215,7 +232,7 @@ static void count_taken(struct sim_judges *b, wg_partition_id p, const struct ju
     struct taken *all = home_of(b, 1);
     uint64_t counts = counts_of(all, detail->waiter) + COUNTED;
     uint32_t settled = 0;
-    judge_map_put(&all->counts, detail->waiter, counts);
+    set_counts(all, detail->waiter, counts);
     if (!is_owed(counts)) {
         return;
     }
@@ -234,12 +251,29 @@ static uint64_t taking(const struct judge_detail *detail) {
     return both(both((uint64_t)detail->message, detail->process), detail->subject);
 }
 
+/* The waiter that took it last. False if none did. */
+static bool find_taker(const struct taken *all, const struct judge_detail *detail,
+                       uint64_t *ret_waiter) {
+    struct sim_pair pair = {(uint64_t)detail->message, 0};
+    struct sim_pair_cursor cursor = sim_pairs_seek(&all->takers_by_message, pair);
+    bool found = false;
+    while (sim_pairs_next(&all->takers_by_message, &cursor, &pair) &&
+           pair.key == (uint64_t)detail->message) {
+        const struct taker *taker = sim_paged_at(&all->takers, pair.value);
+        if (taker->taking == taking(detail)) {
+            *ret_waiter = taker->waiter;
+            found = true;
+        }
+    }
+    return found;
+}
+
 static void free_message(struct sim_judges *b, wg_partition_id p, const struct judge_record *record,
                          const struct judge_detail *detail) {
     uint64_t taker;
     judge_map_remove(&correlation_of(b, p)->offered,
                      both((uint64_t)detail->message, detail->process));
-    if (judge_map_get(&home_of(b, 1)->instances, taking(detail), &taker) &&
+    if (find_taker(home_of(b, 1), detail, &taker) &&
         taker == detail->waiter) {
         violate(b, p, record, "taken-message-released",
                 "releases a message that was already correlated to its instance");
@@ -405,16 +439,19 @@ static void check_batch(struct sim_judges *b, wg_partition_id p, const struct ju
 static void take(struct sim_judges *b, wg_partition_id p, const struct judge_record *record,
                  const struct judge_detail *detail) {
     struct taken *all = home_of(b, 1);
-    uint64_t known;
-    if (judge_map_get(&all->instances, taking(detail), &known)) {
+    uint64_t known = 0;
+    if (find_taker(all, detail, &known)) {
         violate(b, p, record, known == detail->waiter ? "taken-twice" : "taken-by-second-instance",
                 known == detail->waiter
                                   ? "correlates a message to the same instance twice"
                                   : "correlates a message that another instance of the process "
                                     "already received");
     }
-    judge_map_put(&all->instances, taking(detail), detail->waiter);
-    judge_map_put(&all->counts, detail->waiter, counts_of(all, detail->waiter) + TOOK);
+    sim_pairs_insert(&all->takers_by_message,
+                     (struct sim_pair){(uint64_t)detail->message, all->takers.count});
+    all->takers.elem = sizeof(struct taker);
+    *(struct taker *)sim_paged_push(&all->takers) = (struct taker){taking(detail), detail->waiter};
+    set_counts(all, detail->waiter, counts_of(all, detail->waiter) + TOOK);
 }
 
 /* The instance ends its wait with a message that the subscription does not know to have offered. */

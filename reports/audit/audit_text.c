@@ -212,6 +212,9 @@ struct wg_audit_limits wg_audit_limits(const struct wg_audit *audit) {
             "with \"version\": true.",
             audit->hits_without_version == hits ? "the hits" : "hits without _version"));
     add_limits_of_tools(audit, &limits);
+    limit_if(&limits, audit->has_untyped && log == 0,
+             wg_phrase("Whether keys are unique in records that lack their valueType or "
+                       "recordType. Add these fields, with key and intent."));
     limit_if(&limits,
              audit->findings[WG_OUT_OF_ORDER].count > 0 && audit->copies[WG_SHAPE_LINES] > 0,
              wg_phrase("Whether the lines are in order of arrival: they are not if they come from "

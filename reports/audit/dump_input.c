@@ -79,13 +79,16 @@ static void end_pages(struct wg_audit *audit) {
     audit->pages = (struct wg_audit_pages){0};
 }
 
-/* The pages of one search follow each other. Their totals differ a little if the index grows. */
+/* The pages of one search follow each other. Their totals differ a little if the index grows.
+ * A page with far more hits than are left belongs to another search with a similar total. */
 static void take_page(struct wg_audit *audit, const struct wg_dump_search *search,
                       struct wg_place place) {
     struct wg_audit_pages *pages = &audit->pages;
     uint64_t total = (uint64_t)search->total;
     uint64_t difference = total > pages->total ? total - pages->total : pages->total - total;
-    if (difference > pages->total / 10 || (is_complete(pages) && search->hits > 0)) {
+    bool is_surplus =
+        !search->has_more && search->hits > 0 && pages->hits + search->hits > total + total / 100;
+    if (difference > pages->total / 10 || is_surplus || (is_complete(pages) && search->hits > 0)) {
         end_pages(audit);
         pages->place = place;
     }

@@ -229,13 +229,18 @@ static inline bool skip_string(struct wg_cursor *cursor) {
     return *end == '"' || finish_string(cursor, NULL);
 }
 
+static bool is_escape(const char *at) {
+    return at[0] == '\\' &&
+           ((at[1] != '\0' && strchr("\"\\/bfnrt", at[1]) != NULL) || code_unit(at) >= 0);
+}
+
 bool wg_cursor_word(struct wg_cursor *cursor, struct wg_cursor_word *ret_word) {
     if (wg_cursor_next(cursor) != '"') {
         return wg_cursor_fail(cursor, "a name in quotes was expected");
     }
     wg_cursor_look(cursor);
     const char *text = cursor->at + 1, *end = end_of_plain(text);
-    while (end[0] == '\\' && end[1] >= ' ') {
+    while (is_escape(end)) {
         end = end_of_plain(end + 2);
     }
     if (*end != '"' || end - cursor->at >= WG_CURSOR_AHEAD ||

@@ -42,8 +42,12 @@ static bool is_envelope(const struct dump_object *object) {
 /* `is_alone`: nothing follows in its line. Otherwise it may be the key of a Kafka message. */
 static void take_item(struct dump_reader *reader, const struct dump_object *object,
                       struct dump_object *inner, bool is_alone) {
-    if (dump_has(object, DUMP_FOUND)) {
+    if (dump_has(object, DUMP_FOUND) && !dump_is_record(object)) {
         reader->understood = true; /* a document that does not exist */
+        return;
+    }
+    if (inner->error != NULL && !dump_is_record(object) && !dump_names_record(object)) {
+        dump_complain(reader, inner->line, inner->error);
         return;
     }
     dump_complete_from_id(inner, object);
@@ -224,8 +228,14 @@ static bool read_inner(struct dump_reader *reader, struct wg_cursor *cursor,
         return good;
     }
     reader->text.len = 0;
-    return wg_cursor_unquote(cursor, &reader->text) &&
-           dump_read_text(reader, cursor->line, inner, &cursor->error);
+    const char *error = NULL;
+    if (!wg_cursor_unquote(cursor, &reader->text)) {
+        return false;
+    }
+    if (!dump_read_text(reader, cursor->line, inner, &error)) {
+        *inner = (struct dump_object){.line = cursor->line, .error = error};
+    }
+    return true;
 }
 
 static bool read_scalar(struct dump_reader *reader, struct wg_cursor *cursor,
@@ -296,6 +306,9 @@ static bool read_container(struct dump_reader *reader, struct wg_cursor *cursor,
         return c == '[' ? dump_read_list(reader, cursor, member == DUMP_ENTRIES)
                         : dump_read_item(reader, cursor);
     }
+    if (member == DUMP_SOURCE) {
+        inner->has = 0; /* it has more than the `fields` before it */
+    }
     /* The value of a record is the users' own: nothing in it must be taken for ours. */
     bool is_message = c == '"' || dump_has(object, DUMP_TOPIC) || dump_has(object, DUMP_OFFSET);
     bool holds = member == DUMP_VALUE ? is_message : member <= DUMP_ACTION;
@@ -329,8 +342,9 @@ static bool read_member(struct dump_reader *reader, struct wg_cursor *cursor,
 
 static void clear(struct dump_object *object, uint64_t line) {
     object->has = 0;
-    object->has_inexact_number = false;
+    object->has_inexact_number = object->has_column_names = false;
     object->kept = NULL;
+    object->error = NULL;
     object->line = line;
 }
 
@@ -347,6 +361,9 @@ static bool read_object(struct dump_reader *reader, struct wg_cursor *cursor,
             return false;
         }
         enum dump_member member = dump_member_named(reader, name.text, name.len);
+        if (member == DUMP_PARTITION_ID) {
+            object->has_column_names = name.len == strlen("partition_id");
+        }
         if (!wg_cursor_take(cursor, ':')) {
             return wg_cursor_fail(cursor, "a colon was expected");
         }

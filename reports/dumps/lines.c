@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #define PAIR_BYTES 128u
+#define ROW_PREFIX_BYTES (WG_CURSOR_AHEAD - 1)
 
 /* Whether that text follows the bracket at the cursor, behind white space. */
 static bool is_followed_by(const struct wg_cursor *cursor, const char *text) {
@@ -69,10 +70,21 @@ static bool read_pair(struct dump_reader *reader, struct wg_cursor *cursor) {
     return true;
 }
 
-/* As `psql -At` prints a row: 1|1001|{"partitionId": ... */
+/* As SQL clients print a row without a header: 1|1001|JOB|{"partitionId": ...
+ * Log lines have such bars too, so all cells or at least two must be numbers. */
 static bool begins_like_row(const struct wg_cursor *cursor) {
-    size_t len = strspn(cursor->at, "0123456789|");
-    return len > 1 && len < PAIR_BYTES && cursor->at[len - 1] == '|' && cursor->at[len] == '{';
+    size_t cells = 0, numbers = 0;
+    for (const char *at = cursor->at; at - cursor->at < ROW_PREFIX_BYTES; cells++) {
+        at += strspn(at, " ");
+        size_t len = *at == '{' ? 0 : strcspn(at, "|{\n"), digits = strspn(at, "0123456789");
+        if (at[len] != '|') {
+            return *at == '{' && at - cursor->at < ROW_PREFIX_BYTES &&
+                   (numbers > 1 || (numbers == 1 && cells == 1));
+        }
+        numbers += digits > 0 && digits + strspn(at + digits, " ") == len;
+        at += len + 1;
+    }
+    return false;
 }
 
 /* Returns whether there was anything but white space and lists. */

@@ -235,7 +235,7 @@ static struct wg_dump_record fields_of(const struct dump_reader *reader,
         .record_type = (enum wg_copy_type)dump_value_or(record, DUMP_RECORD_TYPE, WG_COPY_OTHER),
         .value_type = (uint16_t)dump_value_or(record, DUMP_VALUE_TYPE, 0),
         .intent = (uint16_t)dump_value_or(record, DUMP_INTENT, 0),
-        .is_in_table = reader->in_row,
+        .is_in_table = reader->in_row || (reader->in_list && record->has_column_names),
         .has_inexact_number = record->has_inexact_number};
     if (record->kept != NULL) {
         out.json = (text_view){record->kept->ptr + record->from, record->to - record->from};
@@ -260,7 +260,7 @@ void dump_deliver(struct dump_reader *reader, const struct dump_object *record,
         take_document(&reader->action, WG_SHAPE_BULK, &out);
     } else if (reader->astray && reader->hits > 0) {
         return; /* the rest of a broken hit */
-    } else if (reader->in_row) {
+    } else if (out.is_in_table) {
         out.shape = WG_SHAPE_ROWS;
     }
     reader->action.has = 0;

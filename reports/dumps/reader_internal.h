@@ -50,9 +50,11 @@ enum dump_member {
 struct dump_object {
     uint64_t has; /* bits of members */
     bool has_inexact_number;
+    bool has_column_names; /* partition_id, as in the JSON that SQL clients print */
     int64_t values[DUMP_ROUTING + 1];
     int64_t id_partition, id_position; /* if it has an ID: of one like "1-1001", or else 0 */
     uint64_t line;
+    const char *error; /* of JSON within a string; it does not matter in a record's own member */
     const struct text *kept; /* where its JSON is; NULL = nowhere */
     size_t from, to;
 };

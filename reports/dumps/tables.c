@@ -48,12 +48,13 @@ static bool is_header(const struct wg_row *row) {
 }
 
 /* Blank lines, borders, Excel's `sep=;`, and counts such as "(6 rows)" or "6 rows in set". */
-static bool is_decoration(struct wg_row *row) {
+static bool is_decoration(struct wg_row *row, char delimiter) {
     const char *text = text_terminate(&row->text), *count = text + (text[0] == '(');
     size_t digits = strspn(count, "0123456789");
     const char *word = count + digits + (count[digits] == ' ');
+    bool is_sentence = row->count == 1 || delimiter == ' ';
     return strspn(text, "-+=| ") == row->text.len || strncmp(text, "sep=", 4) == 0 ||
-           (digits > 0 && strncmp(word, "row", 3) == 0 && row->text.len < 48);
+           (is_sentence && digits > 0 && strncmp(word, "row", 3) == 0 && row->text.len < 48);
 }
 
 /* --- cells ------------------------------------------------------------------------------------ */
@@ -184,7 +185,7 @@ static void read_row(struct table *table, struct wg_cursor *cursor) {
     uint64_t line = cursor->line;
     wg_row_read(&table->row, cursor, table->delimiter);
     const char *error = table->row.error;
-    if (error == NULL && is_decoration(&table->row)) {
+    if (error == NULL && is_decoration(&table->row, table->delimiter)) {
         return;
     }
     if (error == NULL && is_header(&table->row)) {
@@ -224,20 +225,35 @@ static char delimiter_of(struct text *line, struct wg_row *row) {
     return 0;
 }
 
+static bool is_ruler(const char *line) {
+    return strstr(line, "--") != NULL && line[strspn(line, "-+| \r")] == '\0';
+}
+
+/* Below a header and a ruler, JSON is in a table even if no column has a known name. */
+static bool is_row_with_object(struct text *line, struct wg_row *row) {
+    text_room(line, WG_CURSOR_PADDING);
+    struct wg_cursor cursor = wg_cursor_of_text(line, 1);
+    wg_row_read(row, &cursor, '|');
+    return has_object_cell(row);
+}
+
 static char find_delimiter(const struct wg_cursor *cursor, struct wg_row *row) {
     size_t len = (size_t)(cursor->end - cursor->at);
     text_view rest = {cursor->at, len < SIGHT ? len : SIGHT};
     struct text line = {0};
     char delimiter = 0;
-    bool has_json = false;
+    bool has_json = false, is_below_header = false;
     for (uint32_t i = 0; i < LINES_BEFORE_HEADER && rest.len > 0 && !delimiter && !has_json; i++) {
         line.len = 0;
         text_put(&line, text_cut(&rest, '\n'));
         const char *first = text_terminate(&line) + strspn(line.ptr, " \t");
         has_json = *first == '{' || *first == '[';
-        if (!has_json) {
+        if (is_below_header && is_row_with_object(&line, row)) {
+            delimiter = '|';
+        } else if (!has_json) {
             delimiter = delimiter_of(&line, row);
         }
+        is_below_header = (i == 1 || i == 2) && is_ruler(line.ptr); /* 2: below a top border */
         has_json = has_json || strchr(line.ptr, '{') != NULL;
     }
     text_free(&line);

@@ -59,6 +59,16 @@ def aligned(records, border):
     return "\n".join([rows[0], "+------+------+", *rows[1:], footer, "", ""])
 
 
+def with_body(records, bar):
+    names = "partitionId", "position", "valueType"
+    rows = ([*(str(one[name]) for name in names), json.dumps(one)] for one in records)
+    return "".join(bar.join(row) + "\n" for row in rows)
+
+
+def only_body(records):
+    return "  body\n--------\n" + "".join(f" {json.dumps(one)}\n" for one in records) + "(9 rows)\n"
+
+
 def pieces(one, size):
     text = f"12:00:01 DEBUG exporter - {json.dumps(one)}"
     return [text[at : at + size] for at in range(0, len(text), size)]
@@ -114,13 +124,17 @@ WHOLE = {
         + [[r["partitionId"], r["position"], json.dumps(r, indent=1)] for r in rs]
     ),
     "psql -At": lambda rs: "".join(f"{r['position']}|{json.dumps(r)}\n" for r in rs),
+    "psql -At with text": lambda rs: with_body(rs, "|"),
+    "psql -t": lambda rs: with_body(rs, " | "),
+    "psql, one column": only_body,
+    "log with bars": lambda rs: "".join(f"12:00:01|INFO|7|{json.dumps(r)}\n" for r in rs),
     "console": console,
     "docker": docker,
     "kubernetes": kubernetes,
     "json log": lambda rs: lines({"message": f"Exported {json.dumps(r)}"} for r in rs),
     "metadata": lambda rs: lines(map(with_metadata, rs)),
 }
-IN_ORDER = {"docker", "kubernetes", "json log", "metadata"}
+IN_ORDER = {"docker", "kubernetes", "json log", "log with bars", "metadata"}
 TABLES = {
     "sql": lambda rs: as_csv([SQL_COLUMNS, *sql_rows(rs)]),
     "upper case": lambda rs: as_csv([[c.upper() for c in SQL_COLUMNS], *sql_rows(rs)]),
@@ -129,6 +143,10 @@ TABLES = {
     "psql": lambda rs: aligned(rs, ""),
     "mysql": lambda rs: aligned(rs, "|"),
     "sqlite": lambda rs: "partition  position\n---------  --------\n" + pairs(rs, "     "),
+    "json": lambda rs: json.dumps([dict(zip(SQL_COLUMNS, r, strict=True)) for r in sql_rows(rs)]),
+    "names": lambda rs: as_csv(
+        [["partition", "position", "name"], *([r["partitionId"], r["position"], "row"] for r in rs)]
+    ),
     "pairs": lambda rs: pairs(rs, "|"),
 }
 HITS = {
@@ -185,6 +203,20 @@ class ToolDumps(Case):
             other = self.write("other", write(CLEAN[:5]))
             self.assertEqual(self.of(write(CLEAN), other), {"read_twice": 5}, name)
 
+    def test_log_lines_with_bars_are_no_table(self):
+        write = WHOLE["log with bars"]
+        self.assertEqual(self.of(write(CLEAN + CLEAN[-2:])), {"delivered_again": 2})
+
+    def test_keys_are_said_to_be_unchecked_without_types(self):
+        self.of(TABLES["sql"](CLEAN))
+        self.assertIn("Whether keys are unique", self.unknown)
+        self.of(WHOLE["quoted cell"](CLEAN))
+        self.assertNotIn("Whether keys are unique", self.unknown)
+
+    def test_an_unknown_escape_in_a_name_is_malformed(self):
+        self.assertEqual(self.of(lines(CLEAN).replace('"intent"', r'"\sa"', 1)), {"broken": 1})
+        self.assertEqual(self.of(lines(CLEAN).replace('"intent"', r'"\u00e4\n"', 1)), {})
+
     def test_a_malformed_row_is_named_and_costs_no_other(self):
         rows = [SQL_COLUMNS, *sql_rows(CLEAN)]
         rows[3], rows[6][2] = rows[3][:2], "six"
@@ -216,6 +248,14 @@ class ToolDumps(Case):
         self.assertEqual(set(self.audit(*pages[:2], log)), {"not_returned"})
         other = self.write("other", search([hit(record(i, 2)) for i in range(1, 60)]))
         self.assertEqual(set(self.audit(*pages[:2], other, log)), {"not_returned"})
+
+    def test_two_searches_with_the_same_total_are_not_pages_of_one(self):
+        files = []
+        for partition in (1, 2):
+            log = [record(i, partition) for i in range(1, 31)]
+            page = search([hit(one) for one in log[:10] + log[-10:]], total=30)
+            files.append(self.write(f"search{partition}", page))
+        self.assertEqual(self.audit(*files, "--unfiltered"), {"not_returned": 20})
 
     def test_rounded_numbers_are_not_reused_ones(self):
         for partition in (4, 5, 9, 40):
@@ -259,6 +299,19 @@ class ToolDumps(Case):
         for write in (TABLES["sql"], TABLES["pairs"], *HITS.values()):
             self.waggle("record", "encode", input=write(CLEAN).encode(), codes=(2,))
             self.assertIn("only some fields", self.stderr)
+
+    def test_a_record_may_have_members_with_the_names_of_envelopes(self):
+        one = record(1, value={"name": "v", "value": "1"})
+        wanted = self.waggle("record", "encode", input=lines([one]).encode())
+        for item in (
+            {"found": False} | one,
+            {"log": '{"cut": '} | one,
+            {"fields": {"valueType": ["VARIABLE"]}} | hit(one),
+        ):
+            self.assertEqual(self.waggle("record", "encode", input=lines([item]).encode()), wanted)
+            self.assertEqual(self.of(lines([item])), {})
+        cut = {"message": json.dumps(record(2))[:-9]}
+        self.assertEqual(self.of(lines([one, cut])), {"broken": 1})
 
     def run_with_listing(self, listing, verdict="passed"):
         self.write("listing", listing)

@@ -44,6 +44,14 @@ static bool has_property(json_t *mapping, const char *name) {
     return false;
 }
 
+static bool has_broker_settings(json_t *root) {
+    json_t *zeebe = sim_tree_at(root, "zeebe"), *camunda = sim_tree_at(root, "camunda");
+    return has_property(root, "zeebe.broker") || has_property(zeebe, "broker") ||
+           has_property(root, "camunda.data") || has_property(camunda, "data") ||
+           has_property(root, "camunda.cluster") || has_property(camunda, "cluster") ||
+           has_property(root, "spring");
+}
+
 static enum sim_deployment_form form_of_document(json_t *root) {
     static const char *const of_chart[] = {
         "global",        "orchestration",    "core",       "zeebeGateway",
@@ -51,27 +59,24 @@ static enum sim_deployment_form form_of_document(json_t *root) {
         "identity",      "identityKeycloak", "connectors", "elasticsearch",
         "console",       "camunda-platform", "webModeler", NULL};
     json_t *zeebe = sim_tree_at(root, "zeebe");
-    if (has_property(root, "zeebe.broker") || has_property(zeebe, "broker") ||
-        has_property(root, "spring")) {
-        return SIM_APPLICATION;
-    }
     if (sim_tree_text(root, "kind") != NULL) {
         return sim_tree_is(root, "kind", "HelmRelease") ? SIM_HELM_VALUES : SIM_MANIFESTS;
     }
     if (json_is_object(sim_tree_at(root, "services"))) {
         return SIM_COMPOSE;
     }
-    bool has_settings = has_property(root, "camunda.data") ||
-                        has_property(root, "camunda.cluster") ||
-                        has_property(sim_tree_at(root, "camunda"), "data") ||
-                        has_property(sim_tree_at(root, "camunda"), "cluster");
     bool is_chart = has_any(root, of_chart) || (zeebe != NULL && !has_property(root, "camunda") &&
                                                 !has_property(zeebe, "gateway"));
-    return is_chart && !has_settings ? SIM_HELM_VALUES : SIM_APPLICATION;
+    return is_chart ? SIM_HELM_VALUES : SIM_APPLICATION;
 }
 
 static enum sim_deployment_form form_of(json_t *documents) {
     enum sim_deployment_form form = SIM_APPLICATION;
+    for (size_t i = 0; i < json_array_size(documents); i++) {
+        if (has_broker_settings(json_array_get(documents, i))) {
+            return SIM_APPLICATION; /* its other keys and documents may resemble anything */
+        }
+    }
     /* A HelmRelease may stand among other objects. */
     for (size_t i = 0; i < json_array_size(documents) && form != SIM_HELM_VALUES; i++) {
         enum sim_deployment_form own = form_of_document(json_array_get(documents, i));

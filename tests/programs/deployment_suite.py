@@ -350,6 +350,14 @@ def an_entry_adds_to_a_built_in_exporter():
 
 
 @case
+def other_keys_do_not_change_the_form_of_an_application_yaml():
+    start = f"camunda.data.exporters.east.class-name: {SEARCH}\n"
+    for other in ("services: {a: {b: 1}}", "kind: test", "---\nzeebe: {log: {level: info}}"):
+        made = Made(written(start + other))
+        assert made.shape == [1, 1, 1] and made.types == {"east": "elasticsearch"}, other
+
+
+@case
 def a_jar_is_found_through_its_mount_and_keeps_its_arguments():
     folder = new_folder()
     text = (FILES / "compose.yaml").read_text()

@@ -250,6 +250,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     }
     if (status == CLI_OK) {
         warn_about_origin(&arguments, selection.scenarios[0]);
+        cli_use_recorded_load(arguments.answers, selection.scenarios[0]);
         status = cli_announce_foreign(&selection, arguments.no_foreign_code);
     }
     if (status == CLI_OK) {

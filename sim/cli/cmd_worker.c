@@ -179,6 +179,9 @@ static bool load(struct worker *worker, const char *path) {
     worker->scenario = NULL;
     bool good = sim_scenario_load(path, &worker->scenario, &diagnostics) == 0;
     sim_diagnostics_done(&diagnostics);
+    if (good) {
+        cli_use_recorded_load(worker->answers_path, worker->scenario);
+    }
     free(worker->choices_header);
     worker->choices_header = good ? cli_choices_header(worker->scenario, worker->run_dir) : NULL;
     return good;

@@ -110,7 +110,7 @@ static const struct sim_field top_fields[] = {
      "snapshot periods. `sparse`: in nine of ten seeds, only one every 15 seconds after the first "
      "10 seconds. `brief`: none, and the run ends once everything is exported; log compaction is "
      "then not checked.",
-     "`sparse` with a nemesis and without `expect`, otherwise `full`", NULL, 0},
+     "sparse with a nemesis and without expect, otherwise full", NULL, 0},
     {"faults", sim_read_faults, 0, 0, 0, false, NULL,
      "Faults to inject at a fixed time or after an event.", NULL, &sim_fault_keys,
      SIM_SHAPE_FAULTS},

@@ -108,6 +108,25 @@ void cli_warn_about_choices(const char *path, const struct sim_scenario *scenari
     }
 }
 
+/* The copy of a scenario names `sparse` even where that is the default. */
+void cli_use_recorded_load(const char *answers_path, struct sim_scenario *scenario) {
+    if (answers_path == NULL || scenario->verify != SIM_VERIFY_SPARSE) {
+        return;
+    }
+    const char *slash = strrchr(answers_path, '/');
+    int folder_len = slash == NULL ? 0 : (int)(slash - answers_path) + 1;
+    char *run_dir = cli_text("%.*s../../..", folder_len, answers_path), copy[PATH_MAX];
+    cli_run_dir_scenario(run_dir, scenario->name, copy, sizeof copy);
+    size_t len = 0;
+    char *text = cli_file_bytes(copy, &len);
+    static const char line[] = "\nverify: sparse";
+    if (text != NULL && memmem(text, len, line, strlen(line)) == NULL) {
+        scenario->verify = SIM_VERIFY_FULL;
+    }
+    free(text);
+    free(run_dir);
+}
+
 static bool differs(const json_t *a, const json_t *b, const char *key) {
     const char *left = text_at(a, key), *right = text_at(b, key);
     return left[0] != '\0' && right[0] != '\0' && strcmp(left, right) != 0;

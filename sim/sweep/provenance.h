@@ -14,6 +14,9 @@ void cli_warn_about_choices(const char *path, const struct sim_scenario *scenari
 /* Warns on stderr if `path` is, or lies in, a run directory of another version or build. True if
  * it did. */
 bool cli_warn_about_run_dir(const char *path);
+/* Recorded responses fit only the load that they were recorded with. Run directories that were
+ * written before `verify: sparse` became a default had the full one; this restores it. */
+void cli_use_recorded_load(const char *answers_path, struct sim_scenario *scenario);
 /* One line for each difference in build, scenario text or exporter code between two results that
  * lie in run directories. */
 void cli_print_provenance_changes(const char *before, const char *after, FILE *out);

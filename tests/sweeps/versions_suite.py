@@ -2,8 +2,16 @@
 
 import json
 import shutil
+import sys
 
 from sweep_case import HERE, RED, Case, main
+
+ACKNOWLEDGES_TOO_MUCH_LATE = """import json, sys
+for call in map(json.loads, sys.stdin):
+    at = call["record"]["position"] if "record" in call else 0
+    acks = [{"do": "ack", "position": at + 10**6 * (at > 500)}] if at else []
+    print(json.dumps({"call": call["call"], "result": "ok", "actions": acks}), flush=True)
+"""
 
 
 class Versions(Case):
@@ -67,6 +75,27 @@ class Versions(Case):
         text = self.read("o/runs/mine/1/choices.txt")
         self.write("edited", text.replace(" build ", " build 1", 1))
         self.waggle("replay o/scenarios/mine.yaml --choices edited", 1, "by another build")
+
+    def test_a_recording_is_replayed_with_the_load_that_it_had_after_healing(self):
+        self.write("late.py", ACKNOWLEDGES_TOO_MUCH_LATE)
+        text = (
+            "apiVersion: waggle/v1alpha1\nname: mine\n"
+            "workload: [{ process: one-task, rate: 1/s, until: 3s }]\n"
+            "nemesis: { until: 3s, every: { mean: 2s }, weights: { broker.kill: 1 } }\n"
+            f"exporters: [{{ id: e, type: stdio, command: [{sys.executable}, -S, late.py] }}]\n"
+        )
+        hashes = set()
+        for verify in ("full", "sparse"):
+            self.write("mine.yaml", f"{text}verify: {verify}\n")
+            self.waggle(f"run mine.yaml --seed 3 --shrink off --out {verify}", 1)
+            recorded = json.loads(self.read(f"{verify}/results.json"))["runs"][0]["hash"]
+            copy = f"{verify}/scenarios/mine.yaml"  # earlier versions did not name the full load
+            self.write(copy, self.read(copy).replace("verify: full\n", ""))
+            self.write("mine.yaml", text)
+            answers = f"--answers {verify}/runs/mine/3/answers.bin"
+            self.assertIn(recorded, self.waggle(f"replay mine.yaml --seed 3 {answers}", 1))
+            hashes.add(recorded)
+        self.assertEqual(len(hashes), 2)
 
     def test_diff_names_what_went_in_differently(self):
         self.scenario("mine")

@@ -35,7 +35,7 @@
  * command is committed, so the batch comes; hence only what is 90 s old.
  * Evidence: committed records (facts DISK_WRITE, claim COMMIT), quiet_time.h.
  * Memory: 120 bytes per message until it expires, 100 per open subscription on either side, on the
- * instance's for 90 s longer; paged and for ever, 32 for each message that an instance has taken. */
+ * instance's for 90 s longer; paged, 32 for each message that an instance has ever taken. */
 #include "sim/base/paged_pairs.h"
 #include "sim/judges/rule.h"
 #include "sim/judges/detail.h"

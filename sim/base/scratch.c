@@ -120,8 +120,8 @@ struct sim_scratch_block sim_scratch_put(const void *bytes, size_t size) {
             scratch.packed = sim_must_alloc(size);
             scratch.packed_room = size;
         }
-        size_t stored = zstd.ZSTD_compressCCtx(scratch.compressor, scratch.packed, size, bytes, size,
-                                               COMPRESSION_LEVEL);
+        size_t stored = zstd.ZSTD_compressCCtx(scratch.compressor, scratch.packed, size, bytes,
+                                               size, COMPRESSION_LEVEL);
         if (stored < size) { /* error codes, also the one for "does not fit", are huge */
             block.stored = (uint32_t)stored;
             bytes = scratch.packed;

@@ -69,7 +69,8 @@ void sim_scratch_file_write(uint64_t offset, const void *bytes, size_t size) {
                           sim_scratch_directory(), size_limit >> 10);
     }
     for (size_t done = 0; done < size;) {
-        ssize_t count = pwrite(file, (const char *)bytes + done, size - done, (off_t)(offset + done));
+        ssize_t count =
+            pwrite(file, (const char *)bytes + done, size - done, (off_t)(offset + done));
         if (count < 0 && errno != EINTR) {
             int error = errno;
             sim_limit_reached("cannot write the scratch file in %.200s at %" PRIu64

@@ -21,7 +21,8 @@ static const struct cli_exit_meaning exit_meanings[] = {
     {CLI_OK, "Success: every check passed. An empty shard also exits with 0."},
     {CLI_FAILED, "A check failed, such as an invariant or an expectation."},
     {CLI_USAGE, "The command line or an input is invalid."},
-    {CLI_INTERNAL, "An internal error occurred, or a run was not deterministic."},
+    {CLI_INTERNAL,
+     "An internal error occurred, a resource ran out, or a run was not deterministic."},
     {CLI_NOTHING, "Nothing was checked, for example because no run was selected, no case of the "
                   "report card could be tested, or there is no backup."},
     {CLI_FOREIGN, "An exporter's code could not be loaded."},

@@ -20,6 +20,6 @@ static inline bool sim_cold_is_block(const struct wg_buf *buf) {
     return (buf->marks & WG_BUF_COLD_BLOCK) != 0;
 }
 /* wg_cold.load, for those who have only the block. */
-struct wg_buf *const *sim_cold_load(struct wg_buf *block);
+struct wg_buf *const *sim_cold_load(struct wg_buf *buf);
 
 #endif

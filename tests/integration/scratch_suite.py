@@ -4,7 +4,6 @@ usage: scratch_suite.py WAGGLE [arguments of unittest]"""
 
 import json
 import os
-import resource
 import signal
 import subprocess
 import sys
@@ -18,7 +17,6 @@ import cases  # type: ignore
 
 WAGGLE = Path(sys.argv[1]).resolve()
 SCENARIOS = Path(__file__).resolve().parents[2] / "scenarios"
-MIB = 1 << 20
 FORCED, OFF = ("--shortcuts", "always-spill"), ("--shortcuts", "no-spill")
 
 
@@ -45,10 +43,10 @@ class Case(unittest.TestCase):
             scenario = self.folder / "case.yaml"
         self.out = Path(tempfile.mkdtemp(dir=self.folder))
         options = ["--seed", "1", "--repeat", "0", "--shrink", "off", "--out", self.out]
+        shell = ["bash", "-c", f'ulimit {limit} && exec "$@"', "bash"] if limit else []
         return subprocess.Popen(
-            [WAGGLE, "run", scenario, *options, *words],
+            [*shell, WAGGLE, "run", scenario, *options, *words],
             env={**os.environ, "WAGGLE_SCRATCH": str(self.scratch), **variables},
-            preexec_fn=limit and (lambda: resource.setrlimit(limit[0], (limit[1], limit[1]))),
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
@@ -77,6 +75,7 @@ class SameResults(Case):
         spilled = self.finish(self.start(scenario, *words), 0)
         self.assertNotIn("memory.scratchBytes", kept["counters"])
         self.assertGreater(spilled["counters"].pop("memory.scratchBytes"), 0)
+        spilled["counters"].pop("memory.pagesLoaded", None)
         # This counter covers logs, disks and state, so the checkers' pages cannot lower it.
         peaks = [run["counters"].pop("memory.peakBytes") for run in (kept, spilled)]
         self.assertLess(peaks[1], peaks[0] * 0.7)
@@ -110,7 +109,7 @@ class Limits(Case):
 
     def test_a_limit_of_the_system_is_named(self):
         self.needs_memory_limit()
-        process = self.start(paused(), *OFF, limit=(resource.RLIMIT_AS, 200 * MIB))
+        process = self.start(paused(), *OFF, limit="-v 204800")
         self.expect_limit(process, "memory limit of 200 MiB", "ulimit -v")
 
     def test_a_leak_is_still_blamed_on_the_exporter(self):
@@ -127,7 +126,7 @@ class Limits(Case):
 
     def test_a_scratch_file_that_cannot_grow_is_named(self):
         scenario = paused("type: elasticsearch", "1h")
-        process = self.start(scenario, *FORCED, limit=(resource.RLIMIT_FSIZE, MIB // 4))
+        process = self.start(scenario, *FORCED, limit="-f 256")
         self.expect_limit(process, "scratch file", "256 KiB", "ulimit -f")
 
     def test_a_missing_scratch_directory_is_named(self):
@@ -145,7 +144,7 @@ class Limits(Case):
             except OSError:
                 pass  # that process or descriptor is gone
             time.sleep(0.01)
-        self.fail("no worker opened a scratch file")
+        raise AssertionError("no worker opened a scratch file")
 
     def test_a_killed_worker_leaves_no_file_and_blames_nobody(self):
         process = self.start(paused("type: elasticsearch", "1h"), *FORCED)

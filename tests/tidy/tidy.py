@@ -27,10 +27,12 @@ BANNED = ["time", "clock_gettime", "gettimeofday", "rand", "random", "srand", "g
 # where the outside world is the job: the command itself and what it starts
 BAN_EXEMPT = ["sim/os/", "sim/secrets/", "sim/real_sink/", "sim/store/", "sim/live/", "sim/sweep/",
               "sim/shrink/", "sim/kit/", "sim/tools/", "sim/cli/", "exporters/faulty/",
-              "exporters/loader/", "bench/", "fuzz/", "tests/", "sim/tcp_proxy/sockets.c"]
+              "exporters/loader/", "bench/", "fuzz/", "tests/", "sim/tcp_proxy/sockets.c",
+              # these read where scratch files go and how much memory a worker gets
+              "sim/base/scratch_file.c", "sim/base/limit.c"]
 ENGINE_BANNED = BANNED + ["malloc", "calloc", "realloc", "free", "fopen", "open", "printf", "fprintf",
                           "snprintf", "abort", "exit"]
-DLOPEN_HOME = ("exporters/loader/", "sim/os/")
+DLOPEN_HOME = ("exporters/loader/", "sim/os/", "sim/base/scratch.c")  # the checkers use the last
 MAX_LINE = 100
 MAX_FUNCTION = 70
 

@@ -27,7 +27,7 @@ struct sim_black_box {
     int64_t sim_ns;     /* virtual time of the event being handled; must move for a run to live */
     int64_t heals_at_ns; /* the planned end of the chaos phase; 0 before it has begun */
     uint32_t waits;     /* 1 while a request from outside is waited for: time may stand still */
-    uint32_t heartbeats; /* rises during a wait in real time that has a limit of its own */
+    uint32_t heartbeats; /* rises during long work, or a wait that has a limit of its own */
     uint32_t stop;      /* set by the parent: nobody is to be waited for any more */
     uint32_t in_call;   /* 1 while foreign or exporter code runs; written last on entry */
     uint32_t call_kind; /* enum wg_plugin_call_kind */

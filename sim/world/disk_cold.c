@@ -7,6 +7,7 @@
 #include <string.h>
 
 #define LARGEST_BUFFER (1U << 30) /* that scratch storage takes */
+#define KEPT_PENDING 64U           /* room for more changes is given back */
 
 /* `from` of a sealed extent holds the first slot and the count of its run. */
 static struct disk_extent sealed_extent(uint64_t offset, struct wg_cold_run run, uint32_t len) {
@@ -128,9 +129,32 @@ static uint32_t seal_run(struct wg_cold *cold, const struct disk_extent *extents
     return run.count;
 }
 
+/* A part of a buffer would keep all of it in memory. */
+static void make_whole(struct wg_disk *disk, struct disk_extent *extent) {
+    struct wg_buf *buf = extent->buf;
+    if (!sim_cold_is_block(buf) && extent->len < buf->len) {
+        extent->buf = wg_buf_copy(&disk->own, buf->bytes + extent->from, extent->len);
+        extent->from = 0;
+        wg_buf_unref(buf);
+    }
+}
+
+/* Adds `next` to `extent` if both are sealed and it continues the run. */
+static bool join(struct disk_extent *extent, const struct disk_extent *next) {
+    if (extent->buf != next->buf || !sim_cold_is_block(next->buf) ||
+        extent->offset + extent->len != next->offset ||
+        (extent->from >> 16) + count_of(extent) != next->from >> 16) {
+        return false;
+    }
+    extent->from += count_of(next);
+    extent->len += next->len;
+    wg_buf_unref(next->buf);
+    return true;
+}
+
 /* Of extents `first` to `behind`, those that the list had when the disk last looked at it. Returns
  * by how many the list has become shorter. */
-static uint32_t seal_range(struct wg_cold *cold, struct disk_extents *list, uint32_t first,
+static uint32_t seal_range(struct wg_disk *disk, struct disk_extents *list, uint32_t first,
                            uint32_t behind) {
     uint32_t from = disk_extents_search(list, list->sealed_end);
     uint32_t end = disk_extents_search(list, list->old_end);
@@ -139,9 +163,14 @@ static uint32_t seal_range(struct wg_cold *cold, struct disk_extents *list, uint
     if (from >= end) {
         return 0;
     }
-    uint32_t to = from;
+    uint32_t start = from, to = from;
     while (from < end) {
-        from += seal_run(cold, list->items + from, end - from, &list->items[to++]);
+        struct disk_extent next;
+        make_whole(disk, &list->items[from]);
+        from += seal_run(disk->cold, list->items + from, end - from, &next);
+        if (to == start || !join(&list->items[to - 1], &next)) {
+            list->items[to++] = next;
+        }
     }
     memmove(list->items + to, list->items + end, (list->count - end) * sizeof *list->items);
     list->count -= end - to;
@@ -156,12 +185,19 @@ static void age(struct wg_disk *disk, struct disk_extents *list) {
     list->old_end = list->count == 0 ? 0 : list->end;
 }
 
-/* A restore writes a whole segment before it syncs. */
+/* A restore writes a whole segment before it syncs. The recovery after it writes every frame again,
+ * and none of them is durable before it ends. */
 static void seal_pending(struct wg_cold *cold, struct disk_inode *inode) {
+    const struct wg_buf *last =
+        inode->pending_count == 0 ? NULL : inode->pending[inode->pending_count - 1].buf;
+    if (last != NULL && sim_cold_is_block(last)) {
+        return;
+    }
     for (uint32_t i = 0; i < inode->pending_count; i++) {
         struct disk_change *change = &inode->pending[i];
         struct disk_extent extent = {change->offset, change->buf, change->from, change->len};
-        if (change->buf != NULL && change->len >= sim_cold_block_bytes(cold)) {
+        if (change->buf != NULL && (change->len >= sim_cold_block_bytes(cold) ||
+                                    (change->buf->marks & WG_BUF_SEALED) != 0)) {
             seal_run(cold, &extent, 1, &extent);
             change->buf = extent.buf;
             change->from = extent.from;
@@ -172,11 +208,17 @@ static void seal_pending(struct wg_cold *cold, struct disk_inode *inode) {
 /* A run never mixes extents that are entered as durable with those that are only appended. */
 static void seal_file(struct wg_disk *disk, struct disk_inode *inode) {
     struct disk_extents *cache = &inode->cache;
-    seal_range(disk->cold, cache, 0, cache->count - inode->appended);
-    inode->appended -= seal_range(disk->cold, cache, cache->count - inode->appended,
+    seal_range(disk, cache, 0, cache->count - inode->appended);
+    inode->appended -= seal_range(disk, cache, cache->count - inode->appended,
                                   cache->count - inode->unsynced);
-    seal_range(disk->cold, &inode->durable, 0, inode->durable.count);
+    seal_range(disk, &inode->durable, 0, inode->durable.count);
     seal_pending(disk->cold, inode);
+    if (inode->pending_count == 0 && inode->pending_capacity > KEPT_PENDING) {
+        sim_pool_release(disk->pool, inode->pending,
+                         inode->pending_capacity * sizeof *inode->pending);
+        inode->pending = NULL;
+        inode->pending_capacity = 0;
+    }
     age(disk, cache);
     age(disk, &inode->durable);
 }

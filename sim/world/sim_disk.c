@@ -411,6 +411,7 @@ static wg_status disk_sync(struct wg_disk *disk, wg_file file) {
     }
     inode->refs++;
     sync_begin(disk, inode, NULL, disk_inode_last_change(inode));
+    disk_seal_if_due(disk);
     return WG_OK;
 }
 
@@ -559,7 +560,6 @@ void sim_disk_job_end(struct wg_disk *disk, uint64_t job, wg_time now) {
         disk->syncs[first++] = disk->syncs[behind++];
     }
     disk->sync_count = first;
-    disk_seal_if_due(disk);
 }
 
 /* --- ends --- */

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FIRST_CAPACITY = 16, PAGES_PER_ARRAY = 8 };
+enum { FIRST_CAPACITY = 16, PAGES_PER_ARRAY = 8, PIECE_BYTES = 2048 };
 enum { ARRAY_BYTES = 512 << 10, FORCED_ARRAY_BYTES = 512 };
 
 static size_t page_bytes(const struct sim_paged_deque *deque) {
@@ -44,6 +44,13 @@ static void drop_unused_pages(struct sim_paged_deque *deque) {
     }
 }
 
+/* For long ranges memcpy uses a string instruction, which some machines charge by the byte. */
+static void copy_in_pieces(uint8_t *to, const uint8_t *from, size_t size) {
+    for (size_t at = 0; at < size; at += PIECE_BYTES) {
+        memmove(to + at, from + at, size - at < PIECE_BYTES ? size - at : PIECE_BYTES);
+    }
+}
+
 static void page_older_half(struct sim_paged_deque *deque) {
     if (deque->pages == NULL) {
         deque->pages = sim_pages_new(0);
@@ -52,15 +59,16 @@ static void page_older_half(struct sim_paged_deque *deque) {
     size_t size = page_bytes(deque), half = size * (PAGES_PER_ARRAY / 2);
     for (size_t at = 0; at < half; at += size) {
         uint64_t number = sim_pages_add(deque->pages);
-        memcpy(sim_pages_resize(deque->pages, number, (uint32_t)size), deque->data + at, size);
+        copy_in_pieces(sim_pages_resize(deque->pages, number, (uint32_t)size), deque->data + at,
+                       size);
     }
-    memcpy(deque->data, deque->data + half, half);
+    copy_in_pieces(deque->data, deque->data + half, half);
     deque->head -= deque->cap / 2;
     deque->paged += deque->cap / 2;
     drop_unused_pages(deque);
 }
 
-__attribute__((cold)) void sim_paged_make_room(struct sim_paged_deque *deque) {
+__attribute__((noinline)) void sim_paged_make_room(struct sim_paged_deque *deque) {
     size_t bytes = (size_t)deque->cap * deque->elem;
     if (deque->head > 0 && deque->head >= deque->cap / 2) {
         memmove(deque->data, deque->data + (size_t)deque->head * deque->elem,

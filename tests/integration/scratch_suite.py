@@ -70,7 +70,7 @@ class Case(unittest.TestCase):
 
 
 class SameResults(Case):
-    def compare(self, scenario, *words):
+    def compare(self, scenario, *words, share=0.7):
         kept = self.finish(self.start(scenario, *OFF), 0)
         spilled = self.finish(self.start(scenario, *words), 0)
         self.assertNotIn("memory.scratchBytes", kept["counters"])
@@ -78,15 +78,26 @@ class SameResults(Case):
         spilled["counters"].pop("memory.pagesLoaded", None)
         # This counter covers logs, disks and state, so the checkers' pages cannot lower it.
         peaks = [run["counters"].pop("memory.peakBytes") for run in (kept, spilled)]
-        self.assertLess(peaks[1], peaks[0] * 0.7)
+        self.assertLess(peaks[1], peaks[0] * share)
         for key in kept.keys() - {"wall_ns", "replay"}:
             self.assertEqual(kept[key], spilled[key], key)
 
     def test_damaged_disks(self):
         self.compare(SCENARIOS / "nemesis-storage.yaml", *FORCED)
 
-    def test_backups_and_restores(self):
-        self.compare(SCENARIOS / "restored-after-all-disks-are-lost.yaml", *FORCED)
+    def test_a_restored_log_does_not_stay_in_memory(self):
+        scenario = """apiVersion: waggle/v1alpha1
+name: restored
+cluster: { partitions: 1, logSegmentSize: 256KiB, backup: { store: simulated } }
+workload: [{ process: one-task, rate: 10/s, variables: 4KiB, until: 50s }]
+exporters: [{ id: one, type: recorder }]
+steps:
+  - { at: 1s, do: softPauseExporting }
+  - { at: 50s, do: takeBackup, backup: 1 }
+  - { at: 80s, do: restoreBackup, backup: 1 }
+expect: [{ that: reached, event: backup.restored, min: 1 }]
+"""
+        self.compare(scenario, *FORCED, share=0.15)
 
     def test_a_large_log_spills_by_itself(self):
         self.compare(paused(until="40s"))

@@ -201,6 +201,7 @@ static void seal_pending(struct wg_cold *cold, struct disk_inode *inode) {
             seal_run(cold, &extent, 1, &extent);
             change->buf = extent.buf;
             change->from = extent.from;
+            inode->has_sealed_changes = true;
         }
     }
 }
@@ -220,6 +221,13 @@ static void seal_file(struct wg_disk *disk, struct disk_inode *inode) {
         inode->pending_capacity = 0;
     }
     age(disk, cache);
+    age(disk, &inode->durable);
+}
+
+void disk_seal_committed(struct wg_disk *disk, struct disk_inode *inode) {
+    inode->has_sealed_changes = inode->pending_count > 0;
+    age(disk, &inode->durable);
+    seal_range(disk, &inode->durable, 0, inode->durable.count);
     age(disk, &inode->durable);
 }
 

@@ -173,6 +173,9 @@ void disk_inode_commit(struct wg_disk *disk, struct disk_inode *inode, uint64_t 
         inode->pending_first += count;
     } else {
         commit_pending(disk, inode, count);
+        if (inode->has_sealed_changes) {
+            disk_seal_committed(disk, inode);
+        }
     }
 }
 

@@ -34,6 +34,7 @@ struct disk_inode {
      * `pending`, which is empty, nor `durable` until disk_inode_spell_out. */
     uint32_t appended;
     uint32_t unsynced; /* the last of them, which are pending */
+    bool has_sealed_changes; /* `pending` may have some */
 };
 
 /* Sorted by path in byte order. */
@@ -226,6 +227,9 @@ bool disk_append_all(struct wg_disk *disk, struct disk_inode *inode, uint64_t of
 __attribute__((cold)) void disk_seal(struct wg_disk *disk);
 /* Those that were written in one piece, without waiting for them to age. */
 void disk_seal_large_files(struct wg_disk *disk);
+/* Sealed changes have become durable: seals what they have thawed there. One step may commit a
+ * whole log, so this cannot wait for disk_seal. */
+__attribute__((cold)) void disk_seal_committed(struct wg_disk *disk, struct disk_inode *inode);
 static inline void disk_seal_if_due(struct wg_disk *disk) {
     if (__builtin_expect(disk->counters.written_bytes >= disk->seal_due, 0)) {
         disk_seal(disk);

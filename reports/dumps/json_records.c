@@ -302,7 +302,8 @@ static bool read_container(struct dump_reader *reader, struct wg_cursor *cursor,
                            struct dump_object *inner) {
     int c = wg_cursor_next(cursor);
     object->has |= DUMP_BIT(member);
-    if ((member == DUMP_LIST || member == DUMP_ENTRIES) && (c == '[' || c == '{')) {
+    if ((member == DUMP_LIST || member == DUMP_ENTRIES) && (c == '[' || c == '{') &&
+        !dump_is_record(object)) {
         return c == '[' ? dump_read_list(reader, cursor, member == DUMP_ENTRIES)
                         : dump_read_item(reader, cursor);
     }

@@ -140,22 +140,33 @@ static void handle(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
     }
 }
 
+/* Whether the same call has been waiting since the last expiry, perhaps for a lock that the silent
+ * connection holds on the server. */
+static bool holds_up_a_call(struct sim_plugin_proxy *proxy, const struct wg_exporter_ctx *caller) {
+    uint64_t call = caller != NULL && caller->call != NULL ? caller->call->call_id : 0;
+    bool is_same = caller != NULL && caller == proxy->last_caller && call == proxy->last_call;
+    proxy->last_caller = caller;
+    proxy->last_call = call;
+    return is_same;
+}
+
 /* A silent connection alone proves nothing: the client may have dropped it without closing it. The
  * exporter must also be blocked in a call, or make no progress. Until the run shows which it is,
  * the connection stays silent, because a reset would release a thread that has no timeout.
- * `ctx`: the exporter's running call, if any. `is_ending`: it is in another kind of call. */
+ * `ctx`: the caller if it is a running instance of this exporter, else NULL. */
 static void check_expiry(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
-                         bool is_ending) {
+                         const struct wg_exporter_ctx *caller) {
     wg_time limit = proxy->port->options.exporters[proxy->exporter].stall_limit;
     struct sim_tcp_expiry expiry;
     if (!sim_tcp_proxy_take_expiry(proxy->tcp, &expiry)) {
         return;
     }
+    bool is_in_the_way = holds_up_a_call(proxy, caller);
     bool is_undecided = !proxy->has_no_timeout && !expiry.was_replaced;
     bool is_blocked = !proxy->has_no_timeout && ctx != NULL &&
                       (expiry.owner == ctx->broker || expiry.owner == SIM_TCP_SHARED) &&
                       cli_monotonic_ns() - ctx->proxy_call.began_at >= limit / 2;
-    if (is_undecided && !is_blocked && !proxy->is_stuck && !is_ending &&
+    if (is_undecided && !is_blocked && !proxy->is_stuck && !is_in_the_way &&
         expiry.count < EXPIRIES_MAX) {
         return;
     }
@@ -207,7 +218,7 @@ void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller) {
             return;
         }
     }
-    check_expiry(proxy, is_running ? caller : NULL, is_own && !is_running);
+    check_expiry(proxy, is_running ? caller : NULL, caller);
     check_silence(proxy);
     check_server(proxy);
 }

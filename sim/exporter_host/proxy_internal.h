@@ -26,6 +26,8 @@ struct sim_plugin_proxy {
     bool has_no_timeout; /* that was reported; no further real time is spent on it */
     bool is_stuck;       /* set by sim_proxies_grant_time while it waits */
     bool ignored_silence; /* an expiry while it was stuck; not reported yet */
+    const struct wg_exporter_ctx *last_caller; /* at the last expiry; only compared */
+    uint64_t last_call;
     wg_time granted;      /* real time so far */
     uint64_t operations;  /* announced so far */
     struct sim_proxy_pacing pacing;

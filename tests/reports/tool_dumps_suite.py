@@ -296,6 +296,8 @@ class ToolDumps(Case):
             text = write(records).encode()
             for given in text, gzip.compress(text):
                 self.assertTrue(self.waggle("record", "encode", input=given) == wanted, name)
+        with_list = lines(one | {"docs": [1]} for one in records).encode()
+        self.assertTrue(self.waggle("record", "encode", input=with_list) == wanted)
         for write in (TABLES["sql"], TABLES["pairs"], *HITS.values()):
             self.waggle("record", "encode", input=write(CLEAN).encode(), codes=(2,))
             self.assertIn("only some fields", self.stderr)

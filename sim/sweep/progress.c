@@ -5,9 +5,14 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #define BAR_WIDTH 30
+#define BAR_WIDTH_LEAST 5
+#define BAR_FRAME 3 /* its brackets and a space */
+#define USUAL_COLUMNS 80
 #define TERMINAL_EVERY_NS 100000000
 #define PLAIN_EVERY_NS INT64_C(5000000000)
 #define LONG_AFTER_NS INT64_C(3000000000)
@@ -44,31 +49,52 @@ static struct wg_phrase outlook(const struct cli_progress *progress, int64_t now
     return text;
 }
 
-static void show_bar(const struct cli_progress *progress) {
+/* The last column stays empty: a line that wraps cannot be overwritten. */
+static int terminal_room(void) {
+    struct winsize size;
+    bool is_known = ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0;
+    return (is_known ? size.ws_col : USUAL_COLUMNS) - 1;
+}
+
+/* Returns the columns that it has taken of `room`. */
+static int show_bar(const struct cli_progress *progress, int room) {
     double done = progress->done + progress->running.share;
-    fputs("\r[", stderr);
-    for (uint32_t i = 1; i <= BAR_WIDTH; i++) {
-        fputc((double)i * progress->total <= done * BAR_WIDTH ? '#' : '.', stderr);
+    int width = room - BAR_FRAME < BAR_WIDTH ? room - BAR_FRAME : BAR_WIDTH;
+    if (width < BAR_WIDTH_LEAST) {
+        return 0;
+    }
+    fputc('[', stderr);
+    for (int i = 1; i <= width; i++) {
+        fputc((double)i * progress->total <= done * width ? '#' : '.', stderr);
     }
     fputs("] ", stderr);
+    return width + BAR_FRAME;
+}
+
+static void show_on_terminal(struct cli_progress *progress, const char *runs, const char *failed,
+                             const char *rest) {
+    bool is_red = progress->color && progress->failed > 0;
+    int room = terminal_room(), counts = (int)(strlen(runs) + strlen(failed));
+    fputc('\r', stderr);
+    int len = show_bar(progress, room - counts - (int)strlen(rest) - 1) + counts;
+    fprintf(stderr, "%s%s%s%s", runs, is_red ? "\033[31m" : "", failed, is_red ? "\033[0m" : "");
+    len += fprintf(stderr, "%.*s ", room - len > 1 ? room - len - 1 : 0, rest);
+    int covered = progress->shown_len < room ? progress->shown_len : room;
+    fprintf(stderr, "%*s", covered > len ? covered - len : 0, ""); /* the rest of a longer line */
+    progress->shown_len = len;
 }
 
 static void show(struct cli_progress *progress, int64_t now, struct wg_phrase more) {
-    bool is_red = progress->color && progress->failed > 0;
+    struct wg_phrase runs = wg_phrase("%u/%u runs, ", progress->done, progress->total);
+    struct wg_phrase failed = wg_phrase("%u failed", progress->failed);
+    struct wg_phrase rest =
+        wg_phrase(", %lld s%s", (long long)((now - progress->started_ns) / SECOND_NS), more.text);
     progress->shown_ns = now;
     if (progress->terminal) {
-        show_bar(progress);
-    }
-    int len = fprintf(stderr, "%u/%u runs, %s%u failed%s, %lld s%s", progress->done,
-                      progress->total, is_red ? "\033[31m" : "", progress->failed,
-                      is_red ? "\033[0m" : "",
-                      (long long)((now - progress->started_ns) / SECOND_NS), more.text);
-    if (progress->terminal) { /* spaces cover the rest of a longer line */
-        fprintf(stderr, " %*s", progress->shown_len > len ? progress->shown_len - len : 0, "");
+        show_on_terminal(progress, runs.text, failed.text, rest.text);
     } else {
-        fputc('\n', stderr);
+        fprintf(stderr, "%s%s%s\n", runs.text, failed.text, rest.text);
     }
-    progress->shown_len = len;
     fflush(stderr);
 }
 

@@ -87,8 +87,8 @@ void wg_run_faults_heading(const struct wg_run_view *view) {
     }
     if (view->gap_to > view->gap_from) {
         wg_html(view->out,
-                "<p class=\"soft\">Faults and roles from %s to %s were not recorded: the run is "
-                "too long.</p>\n",
+                "<p class=\"soft\">Roles and possibly some faults from %s to %s were not recorded: "
+                "the run is too long.</p>\n",
                 wg_clock(view->gap_from).text, wg_clock(view->gap_to).text);
     }
 }

@@ -11,6 +11,7 @@
 
 #define FIRST 1000u /* entries that are kept for good ... */
 #define LAST 1000u  /* ... and the latest of those behind them */
+#define MILESTONES 200u /* that are kept of the entries in between */
 #define LINE_MAX_BYTES 1000u
 #define VIOLATIONS_MAX 40u
 
@@ -26,8 +27,15 @@ struct entry {
     wg_time from, until;    /* of usage */
 };
 
+struct milestone {
+    struct entry entry;
+    uint64_t number; /* among the entries after the first ones, from 0 */
+};
+
 struct sim_timeline {
     struct entry first[FIRST], last[LAST];
+    struct milestone milestones[MILESTONES];
+    uint32_t milestone_count;
     uint64_t count; /* told of, kept or not */
 };
 
@@ -40,11 +48,25 @@ void sim_timeline_free(struct sim_timeline *timeline) {
     free(timeline);
 }
 
+/* In a run of many hours, routine snapshots must not displace its outage and its full disks. */
+static bool is_milestone(const struct entry *entry) {
+    return entry->source == FROM_USAGE ||
+           (entry->source == FROM_FACT &&
+            (entry->kind == SIM_FACT_PHASE || entry->kind == SIM_FACT_ADMIN ||
+             entry->kind == SIM_FACT_FAULT_BEGIN || entry->kind == SIM_FACT_FAULT_END));
+}
+
 static void keep(struct sim_timeline *timeline, const struct entry *entry) {
     if (timeline->count < FIRST) {
         timeline->first[timeline->count] = *entry;
     } else {
-        timeline->last[(timeline->count - FIRST) % LAST] = *entry;
+        struct entry *oldest = &timeline->last[(timeline->count - FIRST) % LAST];
+        if (timeline->count >= FIRST + LAST && timeline->milestone_count < MILESTONES &&
+            is_milestone(oldest)) {
+            timeline->milestones[timeline->milestone_count++] =
+                (struct milestone){*oldest, timeline->count - FIRST - LAST};
+        }
+        *oldest = *entry;
     }
     timeline->count++;
 }
@@ -313,6 +335,24 @@ static void put_answers_and_logs(struct writer *writer, const struct wg_run_resu
     put_answers(writer, result, &next->answer, until);
 }
 
+/* Of the `count` entries between the first and the last ones, only milestones are left. */
+static void put_middle(struct writer *writer, const struct sim_timeline *timeline, uint64_t count,
+                       wg_time t0, struct cursor *next) {
+    uint64_t done = 0;
+    for (uint32_t i = 0; i < timeline->milestone_count; i++) {
+        const struct milestone *milestone = &timeline->milestones[i];
+        if (milestone->number > done) {
+            put_dropped(writer, milestone->number - done);
+        }
+        put_answers_and_logs(writer, writer->result, next, milestone->entry.at - t0 - 1);
+        put_entry(writer, &milestone->entry, t0);
+        done = milestone->number + 1;
+    }
+    if (count > done) {
+        put_dropped(writer, count - done);
+    }
+}
+
 static void put_violation(struct writer *writer, const struct wg_result_violation *violation) {
     char line[LINE_MAX_BYTES], message[600], exporter[200] = "";
     escape(violation->message == NULL ? "" : violation->message, message, sizeof message);
@@ -345,9 +385,7 @@ void sim_timeline_write(const struct sim_timeline *timeline, wg_time t0,
         put_answers_and_logs(&writer, result, &next, timeline->first[i].at - t0 - 1);
         put_entry(&writer, &timeline->first[i], t0);
     }
-    if (lost > 0) {
-        put_dropped(&writer, lost);
-    }
+    put_middle(&writer, timeline, lost, t0, &next);
     for (uint64_t i = lost; i < behind; i++) {
         put_answers_and_logs(&writer, result, &next, timeline->last[i % LAST].at - t0 - 1);
         put_entry(&writer, &timeline->last[i % LAST], t0);

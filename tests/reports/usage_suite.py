@@ -141,6 +141,22 @@ class Usage(Case):
         self.assertEqual(sum(event["count"] for event in events["requests.rejected"]), rejected)
         self.assertEqual(events["exporter.caughtUp"][0]["catch_up_ns"], seconds * 10**9)
 
+    def test_routine_snapshots_do_not_displace_a_full_disk(self):
+        _, usage = self.run_once(
+            "cluster: { brokers: 1, replicationFactor: 1, partitions: 12, snapshotPeriod: 1m,\n"
+            "           logSegmentSize: 64KiB, disk: { size: 4MiB } }\nverify: brief\n"
+            "workload: [{ process: one-task, rate: 20/m, until: 200m }]\n"
+            "faults: [{ at: 80m, fault: sink.down, for: 20m }]\n" + RECORDER
+        )
+        lines = (self.folder / "out/runs/s/1/timeline.ndjson").read_text().splitlines()
+        events = [json.loads(line) for line in lines]
+        kinds = [event["kind"] for event in events]
+        gaps = [i for i, kind in enumerate(kinds) if kind == "dropped"]
+        self.assertLessEqual({"fault.begin", "disk.full"}, set(kinds[gaps[0] : gaps[-1]]))
+        self.assertEqual(events[kinds.index("disk.full")]["at_ns"], usage["full"]["from_ns"])
+        self.assertLessEqual({"fault.end", "disk.available", "exporter.caughtUp"}, set(kinds))
+        self.assertIn("full from ", self.waggle("report", "out", "--out", "-"))
+
     def test_reasons_are_told_apart(self):
         limit = "flowControl: { request: { algorithm: fixed, fixed: { limit: 1 } } }"
         said, usage = self.run_once(

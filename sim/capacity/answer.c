@@ -4,11 +4,15 @@
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
+#include "sim/capacity/numbers.h"
 #include "sim/cluster/costs.h"
 
 #include <jansson.h>
 #include <stdlib.h>
 
+#define HOUR 3600.0
+#define DAY (24 * HOUR)
+#define DAYS_FROM (3 * DAY)
 #define NOTES_MAX 12u
 #define NOTABLE_REJECTIONS 0.01
 #define NOTABLE_LOAD 0.8 /* of the export rate */
@@ -28,8 +32,22 @@ static struct wg_phrase time_of(double seconds) {
     if (seconds < 0) {
         return wg_phrase("%s", seconds == CAPACITY_NEVER ? "never" : "unknown");
     }
-    return seconds >= 72 * 3600 ? wg_phrase("%.1f days", seconds / 86400)
-                                : wg_span((int64_t)(seconds + 0.5) * WG_SECOND);
+    if (seconds >= DAYS_FROM) {
+        return wg_phrase("%.1f days", seconds / DAY);
+    }
+    uint64_t tenths = (uint64_t)(seconds / HOUR * 10 + 0.5);
+    return tenths > 100 && tenths % 10 != 0 ? wg_phrase("%.1f h", (double)tenths / 10)
+                                            : wg_span((int64_t)(seconds + 0.5) * WG_SECOND);
+}
+
+/* For a time that must not be exceeded: rounded down to what time_of shows. */
+static struct wg_phrase time_limit_of(double seconds) {
+    double unit = seconds >= DAYS_FROM  ? DAY / 10
+                  : seconds >= 2 * HOUR ? HOUR / 10
+                  : seconds >= 600      ? 60
+                  : seconds >= 120      ? 6
+                                        : 1;
+    return time_of(round_down(seconds / unit) * unit);
 }
 
 static struct wg_phrase count_of(double count) {
@@ -57,15 +75,15 @@ static void add_load_notes(const struct capacity_answer *answer, struct notes *n
                       "for the state after %s of load",
                       size_of(3600 * rates->snapshot_growth).text, time_of(f->sized_at).text);
     }
+    if (rates->snapshot_growth > 0 || rates->lifetime > 0) {
+        notes->all[notes->count++] =
+            wg_phrase("snapshot sizes are the simulator's; published measurements give 6 to 7 KB "
+                      "for each waiting instance, which you should add");
+    }
     if (rates->keeps_waiting) {
         notes->all[notes->count++] = wg_phrase(
             "the work that instances do after their timers, about %s later, is not included",
             time_of(rates->lifetime).text);
-    }
-    if (f->fills_unevenly) {
-        notes->all[notes->count++] =
-            wg_phrase("brokers have different numbers of replicas and fill up one by one, so "
-                      "catching up from full disks may take a third longer");
     }
     if (rates->exported > rates->records && rates->records > NOTABLE_LOAD * rates->exported) {
         notes->all[notes->count++] = wg_phrase(
@@ -132,7 +150,8 @@ static struct wg_phrase longest_phrase(const struct capacity_forecast *f) {
         wg_phrase_add(&phrase, " until commands are rejected");
     }
     if (f->safe_outage > 0) {
-        wg_phrase_add(&phrase, "; none are if it ends within %s", time_of(f->safe_outage).text);
+        wg_phrase_add(&phrase, "; none are if it ends within %s",
+                      time_limit_of(f->safe_outage).text);
     }
     return phrase;
 }

@@ -5,12 +5,13 @@
  * one in reserve. */
 #include "sim/capacity/forecast.h"
 
+#include "sim/base/memory.h"
 #include "sim/capacity/numbers.h"
 #include "sim/capacity/variant.h"
 #include "sim/cluster/costs.h"
 #include "sim/story/backlogs.h"
 
-#include <string.h>
+#include <stdlib.h>
 
 #define MIB 1048576.0
 #define DAY 86400.0
@@ -150,57 +151,6 @@ static double time_to_fill(const struct model *m, double start, double kept_shar
     return low;
 }
 
-/* A partition writes while its leader's disk is not full and a majority can add segments. `used`,
- * `full` and `no_segment` are in seconds of one replica's log. */
-static bool can_write(const struct model *m, uint32_t partition, const double *used, double full,
-                      double no_segment) {
-    uint32_t factor = m->cluster->replication_factor, with_room = 0;
-    for (uint32_t i = 0; i < factor; i++) {
-        with_room += used[capacity_broker_of(m->cluster, partition, i)] < no_segment;
-    }
-    return used[capacity_broker_of(m->cluster, partition, 0)] < full && with_room > factor / 2;
-}
-
-/* For how much of the outage the last partition goes on writing. Those that a broker with fewer
- * replicas leads can go on after `first_full`. */
-static double longest_writing(const struct model *m, double first_full, double outage) {
-    const struct sim_cluster_options *cluster = m->cluster;
-    double for_segment = most((double)cluster->min_free_replication, m->segment);
-    double full = first_full * m->rates->replicas;
-    double no_segment =
-        full + ((double)sim_disk_reserve(cluster) - for_segment) / m->rates->log_bytes;
-    double used[SIM_BROKERS_MAX] = {0}, added[SIM_BROKERS_MAX], time = 0;
-    double step = most(0.1, first_full / FILL_STEPS);
-    bool writes = true;
-    while (writes && time < outage) {
-        writes = false;
-        memset(added, 0, sizeof added);
-        for (uint32_t p = 0; p < cluster->partitions; p++) {
-            bool can = can_write(m, p, used, full, no_segment);
-            for (uint32_t i = 0; can && i < cluster->replication_factor; i++) {
-                added[capacity_broker_of(cluster, p, i)] += step;
-            }
-            writes = writes || can;
-        }
-        for (uint32_t broker = 0; broker < cluster->brokers; broker++) {
-            used[broker] += added[broker];
-        }
-        time += writes ? step : 0;
-    }
-    return least(time, outage);
-}
-
-/* Load returns first, and slows down catching up most, where a snapshot first frees some space. */
-static double time_to_first_room(const struct model *m, double outage_end) {
-    uint32_t replicas = m->cluster->partitions * m->cluster->replication_factor;
-    double first = m->period, exporting = outage_end + RETRY_INTERVAL;
-    for (uint32_t i = 0; m->rates->first_snapshots != NULL && i < replicas; i++) {
-        double age = snapshot_age(m, m->rates->first_snapshots[i], exporting);
-        first = least(first, RETRY_INTERVAL + most(0, m->period - age));
-    }
-    return first;
-}
-
 /* `backlog`: seconds of load. None is added for the first `idle` seconds after the outage. */
 static double time_to_catch_up(const struct model *m, double backlog, double idle) {
     double written = m->rates->records, exported = m->rates->exported, wait = RETRY_INTERVAL / 2;
@@ -212,6 +162,115 @@ static double time_to_catch_up(const struct model *m, double backlog, double idl
     records -= exported * without_load + written * most(0, SIM_LATE_SECONDS - m->leader_lag);
     return wait + without_load + most(0, records) / (exported - written);
 }
+
+/* --- with an outage that fills the disks ------------------------------------------------------ */
+
+/* A partition rejects commands once its leader's disk is full. If instead a majority cannot add a
+ * segment, it stalls: the leader accepts commands that it cannot commit. */
+enum progress { WRITES, STALLS, REJECTS };
+
+struct filling {
+    enum progress progress;   /* at the end of the outage */
+    double writing, stalling; /* for how much of it */
+};
+
+/* `used`, `full` and `no_segment` are in seconds of one replica's log. */
+static enum progress progress_of(const struct model *m, uint32_t partition, const double *used,
+                                 double full, double no_segment) {
+    uint32_t factor = m->cluster->replication_factor, with_room = 0;
+    for (uint32_t i = 0; i < factor; i++) {
+        with_room += used[capacity_broker_of(m->cluster, partition, i)] < no_segment;
+    }
+    if (used[capacity_broker_of(m->cluster, partition, 0)] >= full) {
+        return REJECTS;
+    }
+    return with_room > factor / 2 ? WRITES : STALLS;
+}
+
+/* Partitions that a broker with fewer replicas leads go on after `first_full`. */
+static void fill_disks(const struct model *m, double first_full, double outage,
+                       struct filling *partitions) {
+    const struct sim_cluster_options *cluster = m->cluster;
+    double for_segment = most((double)cluster->min_free_replication, m->segment);
+    double full = first_full * m->rates->replicas;
+    double no_segment =
+        full + ((double)sim_disk_reserve(cluster) - for_segment) / m->rates->log_bytes;
+    double used[SIM_BROKERS_MAX] = {0};
+    for (double left = outage; left > 0;) {
+        bool writes = false;
+        for (uint32_t p = 0; p < cluster->partitions; p++) {
+            partitions[p].progress = progress_of(m, p, used, full, no_segment);
+            writes = writes || partitions[p].progress == WRITES;
+        }
+        double step = writes ? least(left, most(0.1, first_full / FILL_STEPS)) : left;
+        for (uint32_t p = 0; p < cluster->partitions; p++) {
+            double written = partitions[p].progress == WRITES ? step : 0;
+            partitions[p].writing += written;
+            partitions[p].stalling += partitions[p].progress == STALLS ? step : 0;
+            for (uint32_t i = 0; i < cluster->replication_factor; i++) {
+                used[capacity_broker_of(cluster, p, i)] += written;
+            }
+        }
+        left -= step;
+    }
+}
+
+/* From the end of the outage until a snapshot frees some space on that broker. */
+static double time_to_room(const struct model *m, uint32_t broker, double outage_end) {
+    uint32_t factor = m->cluster->replication_factor, replicas = m->cluster->partitions * factor;
+    double first = m->period, exporting = outage_end + RETRY_INTERVAL;
+    for (uint32_t i = 0; m->rates->first_snapshots != NULL && i < replicas; i++) {
+        if (capacity_broker_of(m->cluster, i / factor, i % factor) == broker) {
+            double age = snapshot_age(m, m->rates->first_snapshots[i], exporting);
+            first = least(first, RETRY_INTERVAL + most(0, m->period - age));
+        }
+    }
+    return first;
+}
+
+/* From the end of the outage until the partition takes load again. */
+static double time_to_resume(const struct model *m, uint32_t partition, enum progress progress,
+                             double outage_end) {
+    if (progress == REJECTS) {
+        return time_to_room(m, capacity_broker_of(m->cluster, partition, 0), outage_end);
+    }
+    double first = progress == STALLS ? m->period : 0;
+    for (uint32_t i = 1; i < m->cluster->replication_factor; i++) {
+        uint32_t follower = capacity_broker_of(m->cluster, partition, i);
+        first = least(first, time_to_room(m, follower, outage_end));
+    }
+    return first;
+}
+
+/* The seconds of load that a stalled leader queues. Clients that get no response try the replicas
+ * in turn, and backpressure limits what the leader accepts. */
+static double queued_load(const struct model *m, double stalling) {
+    const struct wg_limit_options *requests = &m->cluster->request_limit;
+    double limit = sim_append_limit(m->cluster);
+    if (requests->enabled != 0) {
+        bool is_fixed = requests->algorithm == WG_LIMIT_FIXED;
+        limit = least(limit, is_fixed ? requests->fixed : requests->initial);
+    }
+    double instances = m->rates->instances / m->cluster->partitions;
+    return instances > 0 ? least(stalling / m->cluster->replication_factor, limit / instances) : 0;
+}
+
+/* That of the slowest partition. */
+static double catch_up_from_full(const struct model *m, const struct capacity_forecast *f) {
+    struct filling *partitions = sim_must_zeros(m->cluster->partitions * sizeof *partitions);
+    double longest = 0;
+    fill_disks(m, f->longest_outage, f->outage, partitions);
+    for (uint32_t p = 0; p < m->cluster->partitions; p++) {
+        const struct filling *own = &partitions[p];
+        double idle = time_to_resume(m, p, own->progress, f->outage_at + f->outage);
+        double queued = queued_load(m, own->stalling + (own->progress == STALLS ? idle : 0));
+        longest = most(longest, time_to_catch_up(m, own->writing + queued, idle));
+    }
+    free(partitions);
+    return longest;
+}
+
+/* --- the forecast ----------------------------------------------------------------------------- */
 
 /* A watermark that the scenario leaves to its default grows with the disk. */
 static double disk_for(const struct model *m, double peak) {
@@ -239,10 +298,7 @@ static void forecast_outage(const struct model *m, struct capacity_forecast *f) 
     }
     f->catch_up = f->catch_up_with_room = time_to_catch_up(m, f->outage, 0);
     if (f->fills_disk) {
-        double backlog = longest_writing(m, f->longest_outage, f->outage);
-        f->fills_unevenly = fits && backlog > 1.02 * f->longest_outage + 1;
-        double idle = f->fills_unevenly ? 0 : time_to_first_room(m, f->outage_at + f->outage);
-        f->catch_up = fits ? time_to_catch_up(m, backlog, idle) : CAPACITY_UNKNOWN;
+        f->catch_up = fits ? catch_up_from_full(m, f) : CAPACITY_UNKNOWN;
     }
 }
 

@@ -18,7 +18,6 @@ struct capacity_forecast {
     double safe_outage;  /* after which a snapshot frees space before that happens */
     double full_without_outage; /* when a log that exporters cannot keep up with fills the disk */
     bool fills_disk;     /* the outage is longer than `longest_outage` */
-    bool fills_unevenly; /* some partitions go on writing after the first disk is full */
     double catch_up;     /* with the scenario's disks */
     double catch_up_with_room; /* with disks of `disk_needed` */
     double peak, disk_needed;  /* without and with the space that must stay free */

@@ -14,19 +14,26 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A run that finds a violation has still measured something. */
-static bool accept_result(struct capacity_bench *bench, const struct cli_job *job) {
+/* A violation ends a run. One that is found after the load has not spoilt the measurement. */
+static bool accept_result(struct capacity_bench *bench, const struct cli_job *job,
+                          double load_time) {
     struct capacity_rates *rates = bench->rates;
-    const struct wg_result_violation *cause = job->done ? wg_failure_cause(&job->result) : NULL;
     if (!job->done) {
-        rates->problem = wg_phrase("a short run did not finish in time");
-    } else if (job->result.usage == NULL) {
+        rates->problem = wg_phrase("the short runs did not finish in %s; --time-budget allows more",
+                                   wg_span(bench->budget).text);
+        return false;
+    }
+    const struct wg_result_violation *cause = wg_failure_cause(&job->result);
+    if (cause != NULL) {
+        rates->problem = wg_phrase("a short run violated %s: %s", cause->invariant, cause->message);
+        return job->result.usage != NULL && (double)cause->at_ns / 1e9 >= load_time;
+    }
+    if (job->result.usage == NULL || job->result.verdict == WG_ERROR) {
         rates->problem = wg_phrase("a short run ended in an error: %s",
                                    job->result.error != NULL ? job->result.error : "no result");
-    } else if (cause != NULL) {
-        rates->problem = wg_phrase("a short run violated %s: %s", cause->invariant, cause->message);
+        return false;
     }
-    return job->done && job->result.usage != NULL;
+    return true;
 }
 
 static bool run_loaded(struct capacity_bench *bench, const struct sim_scenario *scenario,
@@ -38,14 +45,15 @@ static bool run_loaded(struct capacity_bench *bench, const struct sim_scenario *
         .jobs = &job,
         .job_count = 1,
         .workers = 1,
-        .time_budget_ns = bench->deadline - CLI_BUDGET_GRACE_NS - cli_monotonic_ns(),
-        .run_timeout_ns = CAPACITY_WALL_LIMIT,
+        .time_budget_ns = bench->deadline - cli_monotonic_ns(),
+        .has_no_grace = true,
+        .run_timeout_ns = bench->budget,
         .quiet = true,
         .worker = {.silent = true,
                    .until = probe->until,
                    .run_dir = probe->has_timeline ? bench->folder : NULL,
                    .timelines = probe->has_timeline}};
-    if (sweep.time_budget_ns > 0) {
+    if (sweep.time_budget_ns > 0 && bench->status == CLI_OK) {
         cli_sweep_run(&sweep);
     }
     if (sweep.interrupted != 0 || sweep.broken) {
@@ -53,7 +61,7 @@ static bool run_loaded(struct capacity_bench *bench, const struct sim_scenario *
                           : sweep.interrupted == SIGINT ? CLI_INTERRUPTED
                                                         : CLI_TERMINATED;
     }
-    if (bench->status != CLI_OK || !accept_result(bench, &job)) {
+    if (bench->status != CLI_OK || !accept_result(bench, &job, probe->load_time)) {
         cli_jobs_done(&job, 1);
         return false;
     }

@@ -6,13 +6,11 @@
 #include "sim/capacity/rates.h"
 #include "sim/capacity/variant.h"
 
-#define CAPACITY_WALL_LIMIT (26 * WG_SECOND) /* for all of them */
-
 /* What the short runs share. */
 struct capacity_bench {
     const struct sim_scenario *scenario;
     char *folder;
-    int64_t deadline;
+    int64_t budget, deadline; /* wall time for all of them, and when it is used up */
     int status; /* not CLI_OK after an interruption or an internal error */
     struct capacity_rates *rates;
 };

@@ -101,7 +101,7 @@ static bool run_paused(struct capacity_bench *bench, const struct capacity_probe
     *ret_factor = most(1, seconds / probe->load_time);
     if (*ret_factor > 1) { /* a short burst is cheaper, and it measures the same */
         double instances = seconds * rates->instances;
-        probe->load_time = round_up(least(probe->load_time, instances / 20));
+        probe->load_time = round_up(least(probe->load_time, most(SHORTEST_LOAD, instances / 20)));
         *ret_factor = seconds / probe->load_time;
     }
     wg_time until = (wg_time)probe->load_time * WG_SECOND;
@@ -284,11 +284,12 @@ static void measure(struct capacity_bench *bench, double horizon, struct capacit
     read_state(first, ran ? second : NULL, rates);
 }
 
-int capacity_measure(const struct sim_scenario *scenario, wg_time horizon,
+int capacity_measure(const struct sim_scenario *scenario, wg_time horizon, int64_t budget_ns,
                      struct capacity_rates *ret_rates) {
     struct capacity_bench bench = {.scenario = scenario,
                                    .folder = cli_scratch_folder(),
-                                   .deadline = cli_monotonic_ns() + CAPACITY_WALL_LIMIT,
+                                   .budget = budget_ns,
+                                   .deadline = cli_monotonic_ns() + budget_ns,
                                    .status = CLI_OK,
                                    .rates = ret_rates};
     struct capacity_probe first = {0}, second = {0};

@@ -29,10 +29,10 @@ struct capacity_rates {
     struct wg_phrase problem; /* what has gone wrong in a short run, or empty */
 };
 
-/* Makes the short runs, for less than 30 s of wall time. `horizon` is how far they will be
+/* Makes the short runs, for at most `budget_ns` of wall time. `horizon` is how far they will be
  * extrapolated. Returns CLI_OK even if they measured nothing; otherwise the exit code for an
  * interruption or an internal error. */
-int capacity_measure(const struct sim_scenario *scenario, wg_time horizon,
+int capacity_measure(const struct sim_scenario *scenario, wg_time horizon, int64_t budget_ns,
                      struct capacity_rates *ret_rates);
 void capacity_rates_done(struct capacity_rates *rates);
 

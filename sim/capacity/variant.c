@@ -149,10 +149,16 @@ bool capacity_variant_write(const struct capacity_variant *variant, const char *
     return good;
 }
 
+/* Not faults that only slow a sink down or reject some of its documents. */
 static bool stops_exporting(const struct sim_fault_options *fault) {
-    const struct sim_fault_row *row = sim_fault_row(fault->kind);
-    return row->targets == SIM_TARGETS_SERVICE || strcmp(row->name, "sink.down") == 0 ||
-           strcmp(row->name, "exporter.error") == 0;
+    static const char *const outages[] = {
+        "service.refused", "service.blackHole", "service.restart", "service.readOnly",
+        "service.error",   "service.denied",    "sink.down",       "exporter.error"};
+    bool is_outage = false;
+    for (size_t i = 0; i < sizeof outages / sizeof outages[0]; i++) {
+        is_outage = is_outage || strcmp(sim_fault_row(fault->kind)->name, outages[i]) == 0;
+    }
+    return is_outage;
 }
 
 wg_time capacity_outage_of(const struct sim_scenario *scenario) {

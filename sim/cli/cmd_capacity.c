@@ -15,11 +15,13 @@
 
 #define DEFAULT_OUTAGE (60 * WG_MINUTE)
 #define LONGEST_OUTAGE (14 * 24 * (60 * WG_MINUTE))
+#define DEFAULT_BUDGET (28 * WG_SECOND)
 #define HEADING "# Written by `waggle capacity`, which expects:\n"
 
 struct arguments {
     const char *path, *out;
     int64_t outage; /* 0 = not given */
+    int64_t budget;
     bool json, no_foreign_code;
 };
 
@@ -27,6 +29,7 @@ static const struct cli_option options[] = {
     {"outage", 0, "D",
      "Length of the sink outage, up to 14d (default: the scenario's longest, or else 1h)"},
     {"out", 0, "FILE", "File for the scenario of the exact run (default: NAME-exact.yaml)"},
+    {"time-budget", 0, "D", "Wall time for the short runs (default: 28s)"},
     {"format", 0, "human|json", "Output format (default: human)"},
     {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
 };
@@ -47,6 +50,11 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         arguments->json = strcmp(value, "json") == 0;
         if (!arguments->json && strcmp(value, "human") != 0) {
             cli_usage_error("--format takes human or json, not %s", value);
+            return false;
+        }
+    } else if (strcmp(option->name, "time-budget") == 0) {
+        if (!cli_parse_duration(value, &arguments->budget) || arguments->budget <= 0) {
+            cli_usage_error("--time-budget takes a duration such as 2m, not %s", value);
             return false;
         }
     } else if (!cli_parse_duration(value, &arguments->outage) || arguments->outage < WG_SECOND ||
@@ -102,10 +110,11 @@ static int write_exact_run(const struct capacity_answer *answer, wg_time outage)
 
 static int give_answer(const struct arguments *arguments, struct capacity_answer *answer) {
     wg_time outage = capacity_outage_of(answer->scenario);
-    outage = arguments->outage > 0 ? arguments->outage : outage > 0 ? outage : DEFAULT_OUTAGE;
+    outage = outage >= WG_SECOND ? outage : DEFAULT_OUTAGE;
+    outage = arguments->outage > 0 ? arguments->outage : outage;
     outage = outage < LONGEST_OUTAGE ? outage : LONGEST_OUTAGE;
     wg_time horizon = capacity_load_end(answer->scenario) + outage;
-    int status = capacity_measure(answer->scenario, horizon, &answer->rates);
+    int status = capacity_measure(answer->scenario, horizon, arguments->budget, &answer->rates);
     if (status == CLI_OK) {
         answer->forecast =
             capacity_forecast_of(answer->scenario, &answer->rates, (double)outage / 1e9);
@@ -130,6 +139,11 @@ static int size_scenario(const struct cli *cli, const struct arguments *argument
         return cli_usage_error("%s has no `workload`, so there is no load to size the cluster for",
                                arguments->path);
     }
+    if (cli_has_real_sink(scenario)) {
+        return cli_usage_error("%s has a `sink.url`, and the short runs would send up to a million "
+                               "records to that server; remove it to use a simulated service",
+                               arguments->path);
+    }
     char *path = arguments->out != NULL ? cli_text("%s", arguments->out)
                                         : cli_text("%s-exact.yaml", scenario->name);
     struct capacity_answer answer = {
@@ -149,7 +163,7 @@ static int size_scenario(const struct cli *cli, const struct arguments *argument
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
-    struct arguments arguments = {0};
+    struct arguments arguments = {.budget = DEFAULT_BUDGET};
     struct cli_selection selection;
     int status;
     if (!cli_parse(&cli_command_capacity, argc, argv, take, &arguments, &status)) {

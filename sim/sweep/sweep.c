@@ -568,8 +568,9 @@ static void give_up(struct state *state) {
 
 static bool must_stop(const struct state *state) {
     int64_t budget = state->sweep->time_budget_ns;
+    int64_t grace = state->sweep->has_no_grace ? 0 : CLI_BUDGET_GRACE_NS;
     return caught_signal != 0 || state->sweep->broken ||
-           (budget != 0 && cli_monotonic_ns() - state->started_ns > budget + CLI_BUDGET_GRACE_NS);
+           (budget != 0 && cli_monotonic_ns() - state->started_ns > budget + grace);
 }
 
 /* --- the sweep -------------------------------------------------------------------------------- */

@@ -36,6 +36,7 @@ struct cli_sweep {
     bool is_enough;         /* set by `finished`: no further job starts */
     uint32_t retries;       /* of each red run, each in a fresh process */
     int64_t time_budget_ns; /* 0 = none; nothing starts after it, all ends a little later */
+    bool has_no_grace;      /* runs are stopped as soon as that budget is used up */
     int64_t run_timeout_ns; /* without any progress of virtual time */
     bool quiet;
     struct cli_worker_options worker;

@@ -24,7 +24,7 @@ def catch_up(usage):
 class CapacityCase(Case):
     def capacity(self, text, *args, codes=(0,)):
         self.write("s.yaml", HEAD + text)
-        return self.waggle("capacity", "s.yaml", *args, codes=codes)
+        return self.waggle("capacity", "s.yaml", "--time-budget", "10m", *args, codes=codes)
 
     def answer(self, text, *args):
         return json.loads(self.capacity(text, "--format", "json", *args))
@@ -66,10 +66,9 @@ class CapacityCase(Case):
             "needed": answer["needed_disk_bytes"] / (peak(large) + kept_free),
         }
 
-    def assert_within_a_tenth(self, text, outage, rough=()):
-        """Figures in `rough` are documented to be less accurate for this cluster."""
+    def assert_within_a_tenth(self, text, outage):
         ratios = self.ratios(text, outage)
         print({name: round(ratio, 3) for name, ratio in ratios.items()})
         for name, ratio in ratios.items():
             with self.subTest(name):
-                self.assertAlmostEqual(ratio, 1, delta=0.25 if name in rough else 0.1)
+                self.assertAlmostEqual(ratio, 1, delta=0.1)

@@ -42,7 +42,25 @@ class Shapes(CapacityCase):
             "workload: [{ process: one-task, rate: 3/s, variables: 4KiB, until: 1h }]\n"
             "exporters: [{ id: es, type: elasticsearch }]\n",
             "45m",
-            rough=["catch-up"],
+        )
+
+    def test_uneven_replicas_under_backpressure(self):
+        self.assert_within_a_tenth(
+            "cluster: { brokers: 5, partitions: 3, snapshotPeriod: 3m, exportRate: 100/s,\n"
+            "           logSegmentSize: 256KiB, disk: { size: 50MiB },\n"
+            "           flowControl: { request: { enabled: true } } }\n"
+            "workload: [{ process: one-task, rate: 2/s, variables: 1KiB, until: 1h }]\n"
+            "exporters: [{ id: mine, type: recorder, args: { bulk: { size: 100 } } }]\n",
+            "35m",
+        )
+
+    def test_unreplicated_partitions_on_uneven_brokers(self):
+        self.assert_within_a_tenth(
+            "cluster: { brokers: 2, partitions: 3, replicationFactor: 1, snapshotPeriod: 3m,\n"
+            "           logSegmentSize: 256KiB, disk: { size: 24MiB }, exportRate: 100/s }\n"
+            "workload: [{ process: one-task, rate: 3/s, until: 1h }]\n"
+            "exporters: [{ id: mine, type: recorder, args: { bulk: { size: 100 } } }]\n",
+            "30m",
         )
 
     def test_five_brokers_and_a_snapshot_period_of_four_minutes(self):

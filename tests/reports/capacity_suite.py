@@ -1,5 +1,8 @@
 """`waggle capacity`: a small cluster against its exact run, and answers that are not numbers."""
 
+import re
+import socket
+
 from capacity_case import HEAD, CapacityCase
 from report_case import main
 
@@ -32,7 +35,8 @@ class Capacity(CapacityCase):
         self.assertAlmostEqual(sum(counts) / len(counts) / expected["typical"], 1, delta=0.3)
 
     def test_it_says_how_it_got_there(self):
-        outage = "faults: [{ at: 1m, fault: service.refused, for: 3h }]\n"
+        outage = "faults: [{ at: 1m, fault: service.refused, for: 3h },\n"
+        outage += "         { at: 4h, fault: service.slow, for: 5h }]\n"
         said = self.capacity(SLOW + LOAD + SEARCH + outage)
         self.assertRegex(said, r"extrapolated from 2 short runs .* `costs: production`")
         self.assertIn("after an outage of 3 h, which fills the disks", said)
@@ -63,12 +67,50 @@ class Capacity(CapacityCase):
         self.assertEqual((answer["outage"], answer["failover_duplicates"]), (None, []))
         self.assertGreater(answer["needed_disk_bytes"], answer["steady_bytes"])
 
+    def test_a_run_that_is_cut_short_gives_no_figures(self):
+        for mode, invariant in (("acks-ahead", "ack-"), ("crashes", "plugin-crash")):
+            with self.subTest(mode):
+                faulty = (
+                    f"exporters: [{{ id: f, type: faulty, args: {{ mode: {mode}, nth: 200 }} }}]"
+                )
+                said = self.capacity(LOAD + faulty, codes=(4,))
+                self.assertRegex(said, r"disk size needed +unknown")
+                self.assertIn(f"note: a short run violated {invariant}", said)
+
+    def test_a_used_up_time_budget_names_the_option(self):
+        said = self.capacity(LOAD + SEARCH, "--time-budget", "1us", codes=(4,))
+        self.assertIn("--time-budget allows more", said)
+
+    def test_a_load_with_hardly_any_instances(self):
+        said = self.capacity(SLOW + LOAD.replace("2/s", "1/h") + SEARCH)
+        self.assertNotIn("invalid", said)
+
+    def test_the_safe_outage_is_rounded_down(self):
+        for size in (1300, 1330):
+            cluster = f"cluster: {{ exportRate: 150/s, disk: {{ size: {size}MiB }} }}\n"
+            text = cluster + LOAD.replace(", variables: 1KiB", "")
+            text += "exporters: [{ id: mine, type: recorder, args: { bulk: { size: 100 } } }]"
+            hours = self.answer(text)["safe_outage_ns"] / 3.6e12
+            shown = float(re.search(r"ends within ([\d.]+) h", self.capacity(text))[1])
+            self.assertAlmostEqual(hours - shown, 0.05, delta=0.0503)
+
+    def test_a_real_server_is_not_contacted(self):
+        with socket.create_server(("127.0.0.1", 0)) as server:
+            sink = f'sink: {{ url: "http://127.0.0.1:{server.getsockname()[1]}" }}'
+            self.capacity(
+                LOAD + f"exporters: [{{ id: es, type: elasticsearch, {sink} }}]", codes=(2,)
+            )
+            self.assertIn("has a `sink.url`", self.stderr)
+            server.setblocking(False)
+            self.assertRaises(BlockingIOError, server.accept)
+
     def test_bad_input(self):
         self.write("s-exact.yaml", "mine")
         for text, args, message in (
             (SEARCH + "duration: 1m\n", (), "has no `workload`"),
             (LOAD, ("--outage", "soon"), "--outage takes a duration"),
             (LOAD, ("--outage", "15d"), "from 1s to 14d"),
+            (LOAD, ("--time-budget", "0s"), "--time-budget takes a duration"),
             (LOAD, ("--out", "s.yaml"), "s.yaml"),
             (LOAD, (), "s-exact.yaml already exists"),
         ):

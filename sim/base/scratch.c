@@ -31,6 +31,7 @@ static struct {
 static struct {
     enum sim_spill_mode mode;
     struct sim_scratch_usage usage;
+    uint32_t *progress;
     struct free_slots {
         uint64_t *offsets;
         size_t count, room;
@@ -101,7 +102,10 @@ void sim_scratch_reset(enum sim_spill_mode mode) {
         memset(&scratch, 0, sizeof scratch);
     }
     scratch.mode = mode;
+    scratch.progress = NULL;
 }
+
+void sim_scratch_count_reads(uint32_t *progress) { scratch.progress = progress; }
 
 enum sim_spill_mode sim_spill_mode(void) { return scratch.mode; }
 
@@ -136,6 +140,9 @@ struct sim_scratch_block sim_scratch_put(const void *bytes, size_t size) {
 void sim_scratch_get(struct sim_scratch_block block, void *ret_bytes) {
     bool is_compressed = block.stored < block.size;
     scratch.usage.gets++;
+    if (scratch.progress != NULL) {
+        __atomic_fetch_add(scratch.progress, 1, __ATOMIC_RELAXED);
+    }
     sim_scratch_file_read(block.offset, is_compressed ? scratch.packed : ret_bytes, block.stored);
     if (is_compressed && zstd.ZSTD_decompressDCtx(scratch.decompressor, ret_bytes, block.size,
                                                   scratch.packed, block.stored) != block.size) {

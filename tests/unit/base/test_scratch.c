@@ -63,10 +63,23 @@ static void test_the_file_has_no_name_and_is_compressed(void **state) {
     sim_scratch_reset(SIM_SPILL_AUTO);
 }
 
+static void test_reads_count_as_progress_until_the_reset(void **state) {
+    (void)state;
+    uint32_t progress = 0;
+    char byte = 'x';
+    sim_scratch_count_reads(&progress);
+    sim_scratch_get(sim_scratch_put(&byte, 1), &byte);
+    sim_scratch_reset(SIM_SPILL_AUTO);
+    sim_scratch_get(sim_scratch_put(&byte, 1), &byte);
+    sim_scratch_reset(SIM_SPILL_AUTO);
+    assert_int_equal(progress, 1);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_blocks_come_back_and_their_space_is_reused),
         cmocka_unit_test(test_the_file_has_no_name_and_is_compressed),
+        cmocka_unit_test(test_reads_count_as_progress_until_the_reset),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -68,11 +68,6 @@ bool judge_bits_set_outside(struct judge_bits *bits, uint64_t number) {
     return before;
 }
 
-void judge_bits_clear(struct judge_bits *bits, uint64_t number) {
-    uint64_t *word = sim_paged_edit(&bits->words, number / 64 - bits->floor_word);
-    *word &= ~(UINT64_C(1) << (number % 64));
-}
-
 void judge_bits_forget(struct judge_bits *bits, uint64_t number) {
     uint64_t word = number / 64;
     if (word <= bits->floor_word) {

@@ -63,8 +63,6 @@ static inline bool judge_bits_get(const struct judge_bits *bits, uint64_t number
     const uint64_t *word = judge_bits_word(bits, number);
     return word == NULL ? number / 64 < bits->floor_word : (*word >> (number % 64) & 1) != 0;
 }
-/* Of a number that is set and not forgotten. */
-void judge_bits_clear(struct judge_bits *bits, uint64_t number);
 /* Forgets whole words below `number`. */
 void judge_bits_forget(struct judge_bits *bits, uint64_t number);
 /* None is set from `number` on, as far as they are remembered. */

@@ -3,8 +3,6 @@
 
 #include <stdlib.h>
 
-enum { GROUP_SIZE = 64 }; /* of documents that a scan can skip at once */
-
 void search_index_free(struct search_index *index) {
     search_mapping_free(index->mapping);
     text_free(&index->name);
@@ -16,7 +14,7 @@ void search_index_free(struct search_index *index) {
     search_id_table_free(&index->documents);
     sim_paged_free(&index->versions);
     sim_paged_bytes_free(&index->sources);
-    judge_bits_free(&index->dead_groups);
+    search_summaries_free(&index->summaries);
     free(index);
 }
 
@@ -57,9 +55,7 @@ void search_index_load(struct search_index *index, uint32_t document, uint32_t s
 void search_index_revert(struct search_index *index, uint32_t document, uint32_t serial) {
     struct search_id_entry *entry = sim_paged_edit(&index->documents.entries, document);
     entry->value = serial;
-    if (judge_bits_get(&index->dead_groups, document / GROUP_SIZE)) {
-        judge_bits_clear(&index->dead_groups, document / GROUP_SIZE);
-    }
+    search_summaries_outdate(&index->summaries, document);
 }
 
 void search_index_write(struct search_index *index, uint32_t document,
@@ -74,29 +70,13 @@ void search_index_write(struct search_index *index, uint32_t document,
     search_index_revert(index, document, version->serial);
 }
 
-void search_index_scan(struct search_index *index, wg_time refreshed_at,
-                       void (*visit)(void *ctx, uint32_t document, uint32_t serial), void *ctx) {
-    uint32_t count = search_index_count(index);
-    index->dead_groups.words.elem = sizeof(uint64_t);
-    for (uint32_t first = 0; first < count; first += GROUP_SIZE) {
-        if (judge_bits_get(&index->dead_groups, first / GROUP_SIZE)) {
-            continue;
-        }
-        bool is_dead = true;
-        for (uint32_t i = first; i < count && i < first + GROUP_SIZE; i++) {
-            const struct search_version *version =
-                version_at(index, search_id_at(&index->documents, i)->value);
-            while (version->at > refreshed_at && version->serial > index->refreshed) {
-                version = version_at(index, version->older);
-                is_dead = false;
-            }
-            if (search_is_alive(version)) {
-                visit(ctx, i, version->serial);
-                is_dead = false;
-            }
-        }
-        if (is_dead) {
-            judge_bits_set(&index->dead_groups, first / GROUP_SIZE);
-        }
+uint32_t search_index_visible(const struct search_index *index, uint32_t document,
+                              wg_time refreshed_at, bool *is_newest) {
+    const struct search_version *version =
+        version_at(index, search_id_at(&index->documents, document)->value);
+    while (version->at > refreshed_at && version->serial > index->refreshed) {
+        version = version_at(index, version->older);
+        *is_newest = false;
     }
+    return search_is_alive(version) ? version->serial : 0;
 }

@@ -7,9 +7,9 @@
 #ifndef SIM_SERVICES_SEARCH_INDEX_H
 #define SIM_SERVICES_SEARCH_INDEX_H
 
-#include "sim/base/grow.h"
 #include "sim/services/search/id_table.h"
 #include "sim/services/search/mapping.h"
+#include "sim/services/search/summary.h"
 #include "sim/services/service.h"
 
 /* All-zero is no version. */
@@ -42,7 +42,7 @@ struct search_index {
     struct search_id_table documents; /* the value is the serial of the newest version, or 0 */
     struct sim_paged_deque versions;  /* by serial - 1 */
     struct sim_paged_bytes sources;
-    struct judge_bits dead_groups; /* of documents in which searches will find nothing */
+    struct search_summaries summaries;
 };
 
 /* One version of a document, with its texts. All-zero is empty. */
@@ -86,8 +86,9 @@ void search_index_write(struct search_index *index, uint32_t document,
 /* Makes an older version, or none, the newest again. */
 void search_index_revert(struct search_index *index, uint32_t document, uint32_t serial);
 
-/* Visits what a search finds after a refresh at that time, which must never go back. */
-void search_index_scan(struct search_index *index, wg_time refreshed_at,
-                       void (*visit)(void *ctx, uint32_t document, uint32_t serial), void *ctx);
+/* The serial of the version that a search sees after a refresh at that time; 0 if it sees none or a
+ * deletion. Clears *is_newest if there is a newer version. */
+uint32_t search_index_visible(const struct search_index *index, uint32_t document,
+                              wg_time refreshed_at, bool *is_newest);
 
 #endif

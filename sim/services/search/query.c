@@ -1,8 +1,10 @@
 /* A query is compiled for each index, whose mapping says how values compare, and then held against
- * every document: there is no inverted index, as exporters write far more often than they ask. */
+ * every document that the summaries (summary.h) do not rule out. There is no inverted index, as
+ * exporters write far more often than they ask. */
 #include "sim/services/search/query.h"
 
 #include "exporters/common/dates.h"
+#include "sim/base/sort.h"
 #include "sim/services/search/date_formats.h"
 
 #include <stdlib.h>
@@ -17,7 +19,8 @@ struct clause {
     struct clause *parts, *last_part, *next;
     text_view path;
     struct search_indexing indexing;
-    struct search_term *terms;
+    int field;                 /* in the summaries */
+    struct search_term *terms; /* sorted */
     size_t count, capacity;
 };
 
@@ -113,6 +116,12 @@ static bool is_date_math(const struct compiler *compiler, text_view text, int64_
     return is;
 }
 
+static bool is_lower_term(const void *a, const void *b) { return search_term_order(a, b) < 0; }
+
+static bool is_id_lookup(const struct clause *clause) {
+    return clause->test == EQUALS && text_is(clause->path, "_id");
+}
+
 static bool add_test(const struct compiler *compiler, struct clause *whole, enum test test,
                      text_view path, text_view values) {
     struct clause *part = add_part(whole, test);
@@ -129,6 +138,7 @@ static bool add_test(const struct compiler *compiler, struct clause *whole, enum
             sim_must_grow(part->terms, &part->capacity, part->count + 1, sizeof *part->terms);
         struct search_term *term = &part->terms[part->count++];
         text_view text = scan_text(item.value);
+        *term = (struct search_term){.number = 0};
         bool is_date = given.type == SEARCH_DATE;
         if (is_date && is_date_math(compiler, text, &term->number)) {
             continue;
@@ -144,7 +154,9 @@ static bool add_test(const struct compiler *compiler, struct clause *whole, enum
                                  "field [%.*s] cannot be compared with %.*s", TEXT_ARG(path),
                                  TEXT_ARG(item.value));
         }
+        term->number = is_id_lookup(part) ? search_id_number(term->text) : term->number;
     }
+    sim_sort(part->terms, part->count, sizeof *part->terms, is_lower_term);
     return true;
 }
 
@@ -276,8 +288,27 @@ static bool text_matches(enum test test, text_view text, text_view wanted) {
     return has_word(text, wanted);
 }
 
+/* The first of the clause's terms that is not less than `term`, or NULL. */
+static const struct search_term *term_from(const struct clause *clause,
+                                           const struct search_term *term) {
+    size_t low = 0, high = clause->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (is_lower_term(&clause->terms[middle], term)) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low < clause->count ? &clause->terms[low] : NULL;
+}
+
 static bool passes(const struct clause *clause, const struct search_term *term) {
     enum test test = clause->test;
+    if (test == EQUALS && clause->indexing.type != SEARCH_TEXT) {
+        const struct search_term *next = term_from(clause, term);
+        return next != NULL && search_term_order(next, term) == 0;
+    }
     for (size_t i = 0; i < clause->count; i++) {
         int order = search_term_order(term, &clause->terms[i]);
         bool holds = order == 0  ? test != ABOVE && test != BELOW
@@ -306,18 +337,15 @@ static bool some_value_passes(const struct clause *clause, text_view value, text
     if (path.len == 0) {
         return search_term_of(&clause->indexing, value, &term) && passes(clause, &term);
     }
-    /* A name may stand for several steps, with dots between them. */
     for (struct scan member = scan_members(value); scan_next(&member);) {
-        size_t len = member.name.len;
-        if (len > path.len || (len < path.len && path.ptr[len] != '.') ||
-            !text_equal(member.name, (text_view){path.ptr, len})) {
+        text_view rest;
+        if (!search_path_step(path, member.name, &rest)) {
             continue;
         }
-        if (len == path.len) {
+        if (member.name.len == path.len) {
             return some_value_passes(clause, member.value, TEXT_NONE);
         }
-        if (some_value_passes(clause, member.value,
-                              text_between(path.ptr + len + 1, path.ptr + path.len))) {
+        if (some_value_passes(clause, member.value, rest)) {
             return true;
         }
     }
@@ -326,8 +354,11 @@ static bool some_value_passes(const struct clause *clause, text_view value, text
 
 static bool matches(const struct clause *clause, text_view id, text_view source) {
     if (clause->test > NONE_OF) {
-        return text_is(clause->path, "_id") ? passes(clause, &(struct search_term){.text = id})
-                                            : some_value_passes(clause, source, clause->path);
+        if (!text_is(clause->path, "_id")) {
+            return some_value_passes(clause, source, clause->path);
+        }
+        int64_t number = is_id_lookup(clause) ? search_id_number(id) : 0;
+        return passes(clause, &(struct search_term){number, id});
     }
     for (const struct clause *part = clause->parts; part != NULL; part = part->next) {
         if (matches(part, id, source) != (clause->test == ALL_OF)) {
@@ -336,6 +367,47 @@ static bool matches(const struct clause *clause, text_view id, text_view source)
     }
     return clause->test != ANY_OF;
 }
+
+/* --- ruling out ------------------------------------------------------------------------------- */
+
+static void summarize_fields(struct search_index *index, struct clause *clause) {
+    bool compares_numbers =
+        clause->test > NONE_OF && (!text_is(clause->path, "_id") || is_id_lookup(clause));
+    clause->field = compares_numbers
+                        ? search_summarize_field(index, clause->path, &clause->indexing)
+                        : SEARCH_NO_FIELD;
+    for (struct clause *part = clause->parts; part != NULL && clause->test != NONE_OF;
+         part = part->next) {
+        summarize_fields(index, part);
+    }
+}
+
+static bool range_may_pass(const struct clause *clause, struct search_range range) {
+    if (range.least > range.most) {
+        return false;
+    }
+    if (clause->test == EQUALS || clause->test == HAS_WORD) {
+        const struct search_term *next =
+            term_from(clause, &(struct search_term){.number = range.least});
+        return next != NULL && next->number <= range.most;
+    }
+    return passes(clause, &(struct search_term){.number = range.least}) ||
+           passes(clause, &(struct search_term){.number = range.most});
+}
+
+static bool may_match(const struct clause *clause, const struct search_range *by_field) {
+    if (clause->test >= NONE_OF) {
+        return clause->field == SEARCH_NO_FIELD || range_may_pass(clause, by_field[clause->field]);
+    }
+    for (const struct clause *part = clause->parts; part != NULL; part = part->next) {
+        if (may_match(part, by_field) != (clause->test == ALL_OF)) {
+            return clause->test == ANY_OF;
+        }
+    }
+    return clause->test != ANY_OF;
+}
+
+/* --- finding ---------------------------------------------------------------------------------- */
 
 struct place {
     struct search_index *index;
@@ -347,9 +419,23 @@ struct finder {
     const struct clause *root;
     struct search_hits *hits;
     struct search_hit candidate;
+    int limited_field;
+    uint32_t found; /* in this index */
 };
 
-static void add_if_matching(void *ctx, uint32_t document, uint32_t serial) {
+static bool may_be_wanted(void *ctx, const struct search_range *by_field) {
+    const struct finder *finder = ctx;
+    if (finder->limited_field != SEARCH_NO_FIELD) {
+        struct search_range own = by_field[finder->limited_field];
+        struct search_range wanted = finder->hits->limits.range;
+        if (own.most < wanted.least || own.least > wanted.most) {
+            return false;
+        }
+    }
+    return may_match(finder->root, by_field);
+}
+
+static bool add_if_matching(void *ctx, uint32_t document, uint32_t serial) {
     struct finder *finder = ctx;
     if (finder->root->parts != NULL) {
         search_index_load(finder->index, document, serial, &finder->candidate);
@@ -357,7 +443,32 @@ static void add_if_matching(void *ctx, uint32_t document, uint32_t serial) {
     if (matches(finder->root, finder->candidate.id, finder->candidate.source)) {
         *(struct place *)sim_paged_push_blank(&finder->hits->places) =
             (struct place){finder->index, document, serial};
+        finder->found++;
     }
+    const struct search_limits *limits = &finder->hits->limits;
+    return limits->total == 0 || search_hit_count(finder->hits) < limits->total ||
+           finder->found < limits->per_index;
+}
+
+static void add_matches(struct search_index *index, wg_time refreshed_at, struct clause *root,
+                        struct search_hits *hits) {
+    struct finder finder = {
+        .index = index, .root = root, .hits = hits, .limited_field = SEARCH_NO_FIELD};
+    text_view path = hits->limits.field;
+    if (path.len > 0) {
+        struct search_indexing indexing = search_mapping_indexing(index->mapping, &path);
+        finder.limited_field =
+            text_is(path, "_id") ? SEARCH_NO_FIELD : search_summarize_field(index, path, &indexing);
+    }
+    summarize_fields(index, root);
+    bool can_skip = root->parts != NULL || finder.limited_field != SEARCH_NO_FIELD;
+    hits->places.elem = sizeof(struct place);
+    search_index_scan(index, &(struct search_scan){.refreshed_at = refreshed_at,
+                                                   .is_backward = hits->limits.is_backward,
+                                                   .may_match = can_skip ? may_be_wanted : NULL,
+                                                   .visit = add_if_matching,
+                                                   .ctx = &finder});
+    text_free(&finder.candidate.buffer);
 }
 
 void search_hit_load(const struct search_hits *hits, uint32_t i, struct search_hit *hit) {
@@ -373,10 +484,7 @@ static bool find_in(struct search_call *call, struct search_index *index, text_v
     struct clause root = {.test = ALL_OF};
     bool understood = query.len == 0 || add_query(&compiler, &root, query);
     if (understood) {
-        struct finder finder = {.index = index, .root = &root, .hits = hits};
-        hits->places.elem = sizeof(struct place);
-        search_index_scan(index, call->engine->refreshed_at, add_if_matching, &finder);
-        text_free(&finder.candidate.buffer);
+        add_matches(index, call->engine->refreshed_at, &root, hits);
     }
     free_parts(&root);
     return understood;

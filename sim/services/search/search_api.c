@@ -7,7 +7,7 @@
 #define SHARDS "\"_shards\":{\"total\":1,\"successful\":1,\"skipped\":0,\"failed\":0}"
 #define ILLEGAL "illegal_argument_exception"
 
-enum { USUAL_SIZE = 10, WINDOW = 10000, MOST_KEYS = 3 };
+enum { USUAL_SIZE = 10, WINDOW = 10000, MOST_KEYS = 3, SAMPLE_MARGIN = 100 };
 
 struct page {
     int64_t from, size;
@@ -174,9 +174,14 @@ static bool is_after_start(const struct page *page, const struct ranked *ranked)
     return order_of(&ranked->rank, &start, page) > 0;
 }
 
-/* Holds at most twice as many hits as reach to the end of the page, and then drops the worse half.
- */
-static void put_page(struct text *out, const struct page *page, const struct search_hits *hits) {
+/* The hits that reach to the end of the page, in order. */
+struct ranking {
+    struct ranked *slots, **best;
+    size_t room, count;
+};
+
+/* Holds at most twice as many hits as are wanted, and then drops the worse half. */
+static struct ranking rank_hits(const struct page *page, const struct search_hits *hits) {
     size_t total = search_hit_count(hits), wanted = (size_t)(page->from + page->size);
     size_t room = wanted <= total / 2 ? 2 * wanted : total, count = 0;
     struct ranked *slots = sim_must_zeros(room * sizeof *slots);
@@ -194,26 +199,74 @@ static void put_page(struct text *out, const struct page *page, const struct sea
         count += is_after_start(page, best[count]);
     }
     sim_sort_with(best, count, sizeof(void *), ranks_before, page);
-    for (size_t i = (size_t)page->from; i < count && i < wanted; i++) {
-        put_hit(out, page, best[i]);
+    return (struct ranking){slots, best, room, count < wanted ? count : wanted};
+}
+
+static void free_ranking(struct ranking *ranking) {
+    for (size_t i = 0; i < ranking->room; i++) {
+        text_free(&ranking->slots[i].hit.buffer);
     }
-    for (size_t i = 0; i < room; i++) {
-        text_free(&slots[i].hit.buffer);
+    free(ranking->best);
+    free(ranking->slots);
+}
+
+static void put_page(struct text *out, const struct page *page, const struct search_hits *hits) {
+    struct ranking ranking = rank_hits(page, hits);
+    for (size_t i = (size_t)page->from; i < ranking.count; i++) {
+        put_hit(out, page, ranking.best[i]);
     }
-    free(best);
-    free(slots);
+    free_ranking(&ranking);
+}
+
+static bool find(struct search_call *call, struct search_limits limits, struct search_hits *hits) {
+    sim_paged_free(&hits->places);
+    hits->limits = limits;
+    return search_find(call, call->names[0], scan_get(call->body, "query"), hits);
+}
+
+/* If some hits fill the page, no document that ranks after all of them is on the real page. */
+static struct search_limits limits_from(const struct page *page, const struct search_hits *some) {
+    struct search_limits limits = {.total = 0};
+    struct ranking ranking = rank_hits(page, some);
+    if (ranking.count == (size_t)(page->from + page->size)) {
+        const struct rank *last = &ranking.best[ranking.count - 1]->rank;
+        int64_t number = last->terms[0].number;
+        limits.field = last->values[0].len > 0 ? page->keys[0] : TEXT_NONE;
+        limits.range = page->descends[0] ? (struct search_range){number, INT64_MAX}
+                                         : (struct search_range){INT64_MIN, number};
+    }
+    free_ranking(&ranking);
+    return limits;
+}
+
+/* Finds at least the hits of the page. Above WINDOW their number is not reported, so others may be
+ * missing if *ret_is_capped. */
+static bool find_page(struct search_call *call, const struct page *page, struct search_hits *hits,
+                      bool *ret_is_capped) {
+    int64_t wanted = page->from + page->size;
+    bool counts_all = text_is(scan_get(call->body, "track_total_hits"), "true");
+    bool stops = !counts_all && wanted <= WINDOW && (page->key_count > 0 || page->after.len == 0);
+    bool found = find(call, (struct search_limits){.total = stops ? WINDOW + 1 : 0}, hits);
+    *ret_is_capped = !counts_all && search_hit_count(hits) > WINDOW;
+    if (!found || !stops || !*ret_is_capped || page->key_count == 0 || wanted == 0) {
+        return found;
+    }
+    if (page->descends[0]) { /* values tend to rise, so the best are near the end of an index */
+        uint32_t sample = (uint32_t)wanted + SAMPLE_MARGIN;
+        find(call, (struct search_limits){.total = 1, .per_index = sample, .is_backward = true},
+             hits);
+    }
+    return find(call, limits_from(page, hits), hits);
 }
 
 bool search_serve_search(struct search_call *call) {
     struct text *out = &call->engine->out;
     struct search_hits hits = {.places = {.count = 0}};
     struct page page;
-    bool found = read_page(call, &page) &&
-                 search_find(call, call->names[0], scan_get(call->body, "query"), &hits);
+    bool is_capped = false;
+    bool found = read_page(call, &page) && find_page(call, &page, &hits, &is_capped);
     if (found) {
         size_t count = search_hit_count(&hits);
-        bool is_capped =
-            count > WINDOW && !text_is(scan_get(call->body, "track_total_hits"), "true");
         text_format(out,
                     "{\"took\":1,\"timed_out\":false," SHARDS
                     ",\"hits\":{\"total\":{\"value\":%zu,\"relation\":\"%s\"},"

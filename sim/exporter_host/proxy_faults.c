@@ -140,14 +140,18 @@ static void handle(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
     }
 }
 
-/* Whether the same call has been waiting since the last expiry, perhaps for a lock that the silent
- * connection holds on the server. */
-static bool holds_up_a_call(struct sim_plugin_proxy *proxy, const struct wg_exporter_ctx *caller) {
+/* Whether the same call has been waiting since an earlier expiry, perhaps for a lock that the
+ * silent connection holds on the server. Several connections may expire within one short call. */
+static bool holds_up_a_call(struct sim_plugin_proxy *proxy, const struct wg_exporter_ctx *caller,
+                            wg_time limit) {
     uint64_t call = caller != NULL && caller->call != NULL ? caller->call->call_id : 0;
-    bool is_same = caller != NULL && caller == proxy->last_caller && call == proxy->last_call;
-    proxy->last_caller = caller;
-    proxy->last_call = call;
-    return is_same;
+    if (caller == NULL || caller != proxy->last_caller || call != proxy->last_call) {
+        proxy->last_caller = caller;
+        proxy->last_call = call;
+        proxy->last_call_seen_at = cli_monotonic_ns();
+        return false;
+    }
+    return cli_monotonic_ns() - proxy->last_call_seen_at >= limit / 2;
 }
 
 /* A silent connection alone proves nothing: the client may have dropped it without closing it. The
@@ -161,7 +165,7 @@ static void check_expiry(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx 
     if (!sim_tcp_proxy_take_expiry(proxy->tcp, &expiry)) {
         return;
     }
-    bool is_in_the_way = holds_up_a_call(proxy, caller);
+    bool is_in_the_way = holds_up_a_call(proxy, caller, limit);
     bool is_undecided = !proxy->has_no_timeout && !expiry.was_replaced;
     bool is_blocked = !proxy->has_no_timeout && ctx != NULL &&
                       (expiry.owner == ctx->broker || expiry.owner == SIM_TCP_SHARED) &&

@@ -28,6 +28,7 @@ struct sim_plugin_proxy {
     bool ignored_silence; /* an expiry while it was stuck; not reported yet */
     const struct wg_exporter_ctx *last_caller; /* at the last expiry; only compared */
     uint64_t last_call;
+    int64_t last_call_seen_at; /* first, in real time */
     wg_time granted;      /* real time so far */
     uint64_t operations;  /* announced so far */
     struct sim_proxy_pacing pacing;

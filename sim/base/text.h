@@ -44,6 +44,9 @@ void *sim_must_grow(void *items, size_t *capacity, size_t count, size_t item_byt
 /* Room for `n` more bytes; the caller adds to text->len what it used. */
 static inline char *text_room(struct text *text, size_t n) {
     if (text->capacity - text->len <= n) {
+        if (n > PTRDIFF_MAX) { /* the sum below could wrap around, and nothing would be allocated */
+            __builtin_trap();
+        }
         text->ptr = sim_must_grow(text->ptr, &text->capacity, text->len + n + 1, 1);
     }
     return text->ptr + text->len;

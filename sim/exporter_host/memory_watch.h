@@ -18,7 +18,7 @@ struct sim_memory_watch {
     bool resident;    /* only pages in memory count against the limit */
     uint64_t limit;   /* of the process; 0 = not asked yet */
     uint64_t bytes, heap_end; /* when a call began or ended last */
-    uint64_t grown;           /* in calls so far */
+    uint64_t grown;           /* in calls so far, less what they gave back */
     uint64_t doubtful;        /* the part of that which may be ours */
     struct sim_own_work own;  /* at the last call */
 };

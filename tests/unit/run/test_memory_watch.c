@@ -54,6 +54,14 @@ static void borrow(int call) {
     free(block);
 }
 
+static void buffer_and_flush(int call) {
+    static void *volatile buffer;
+    free(buffer);
+    buffer = call % 2 == 1 ? malloc(50 * MIB) : NULL;
+}
+
+static void take_nearly_all(int call) { kept = call == 100 ? malloc(800 * MIB) : NULL; }
+
 static int watch_calls(bool always_asks, deed *host, deed *plugin) {
     struct sim_memory_watch watch = {.always_asks = always_asks};
     setrlimit(RLIMIT_AS, &(struct rlimit){SPACE, SPACE});
@@ -108,6 +116,7 @@ static void test_no_plugin_is_blamed_for_our_memory_or_for_what_it_gave_back(voi
     expect_both_ways(map_slowly, nothing, NEVER);
     expect_both_ways(take_most, take_some, NEVER);
     expect_both_ways(nothing, borrow, NEVER);
+    expect_both_ways(take_nearly_all, buffer_and_flush, NEVER);
 }
 
 int main(void) {

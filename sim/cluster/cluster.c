@@ -139,7 +139,6 @@ static void make_kernel(struct sim_cluster *c) {
     c->pool = sim_pool_new();
     sim_pool_set_pattern(c->pool, c->run->perturb_memory ? 0xA5 : -1);
     c->cold = sim_cold_new(c->pool, c->partition_count, c->run->env_flags);
-    sim_cold_count_loads(c->cold, &c->run->black_box->heartbeats);
     c->queue = sim_queue_new();
     if ((c->run->env_flags & SIM_NO_NEAR_QUEUE) != 0) {
         sim_queue_use_wheel_only(c->queue);

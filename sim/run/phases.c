@@ -9,7 +9,6 @@
 #include "sim/cluster/contract_checks.h"
 #include "sim/run/phases.h"
 
-#include "sim/base/scratch.h"
 #include "sim/faults/active.h"
 #include "sim/operator/operator.h"
 #include "sim/run/convergence.h"
@@ -48,8 +47,6 @@ void sim_phases_run(struct sim_cluster *c) {
         sim_plugin_port_finish(c->port);
         sim_file_checks_finish(c);
     }
-    /* The final checks of a long run read all that it stored, while virtual time stands still. */
-    sim_scratch_count_reads(&c->run->black_box->heartbeats);
     if (!c->failed_start) {
         sim_plugins_check_sinks(c);
     }

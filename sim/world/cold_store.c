@@ -56,7 +56,6 @@ struct cold_store {
     uint32_t block_count, block_capacity;
     struct loaded_block loaded[LOADED_BLOCKS]; /* the most recently used one first */
     struct loaded_block loaded_large[LOADED_LARGE_BLOCKS];
-    uint32_t *progress;
     uint8_t *staging;
     size_t staging_bytes;
 };
@@ -212,9 +211,6 @@ struct wg_buf *const *sim_cold_load(struct wg_buf *buf) {
         at++;
     }
     if (!is_of(&all[at], block)) {
-        if (store->progress != NULL) {
-            __atomic_fetch_add(store->progress, 1, __ATOMIC_RELAXED);
-        }
         unload(&all[at]);
         all[at] = unpack(store, block);
     }
@@ -248,12 +244,6 @@ struct wg_cold *sim_cold_new(struct sim_pool *pool, uint32_t partitions, uint32_
     store->block_bytes = period / 2 < LARGEST_BLOCK ? (uint32_t)period / 2 : LARGEST_BLOCK;
     store->large_bytes = (uint32_t)sim_spill_threshold(LARGE_BUFFER, FORCED_LARGE_BUFFER);
     return &store->port;
-}
-
-void sim_cold_count_loads(struct wg_cold *cold, uint32_t *progress) {
-    if (cold != NULL) {
-        ((struct cold_store *)cold)->progress = progress;
-    }
 }
 
 void sim_cold_free(struct wg_cold *cold) {

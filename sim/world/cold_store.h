@@ -9,9 +9,6 @@
 
 /* NULL if spilling is off. `env_flags` are those of the run. */
 struct wg_cold *sim_cold_new(struct sim_pool *pool, uint32_t partitions, uint32_t env_flags);
-/* Each block that is loaded raises *progress. Reading a long log can take minutes of real time in
- * one actor step, and must not be taken for a hang. Accepts NULL for `cold`. */
-void sim_cold_count_loads(struct wg_cold *cold, uint32_t *progress);
 /* After everything that holds a block or a loaded buffer. Accepts NULL. */
 void sim_cold_free(struct wg_cold *cold);
 /* A block is closed once it has this many bytes. */

@@ -10,7 +10,9 @@
 #include <string.h>
 #include <zstd.h>
 
-enum { SMALLEST_SLOT = 64, CLASS_COUNT = 4 * 26, COMPRESSION_LEVEL = 1 };
+enum { SMALLEST_SLOT = 64, CLASS_COUNT = 4 * 26 };
+/* A sixth faster than level 1, for a tenth more space. Lower levels soon double the space. */
+enum { COMPRESSION_LEVEL = -1 };
 
 #define ZSTD_FUNCTIONS(X)                                                                          \
     X(ZSTD_createCCtx)                                                                             \

@@ -1,10 +1,16 @@
 /* Scratch storage returns what was put, reuses freed space and leaves no file behind. */
+#include "sim/base/exit_codes.h"
+#include "sim/base/limit.h"
 #include "sim/base/scratch.h"
 
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -75,11 +81,39 @@ static void test_reads_count_as_progress_until_the_reset(void **state) {
     assert_int_equal(progress, 1);
 }
 
+/* The scratch file gets the lowest free descriptor, which is then pointed at a full device. */
+static void put_on_a_full_disk(void) {
+    int full = open("/dev/full", O_WRONLY), next = dup(full);
+    close(next);
+    sim_scratch_put("fits", 4);
+    dup2(full, next);
+    sim_scratch_put("does not", 8);
+}
+
+static void test_a_full_disk_ends_the_process_and_is_named(void **state) {
+    (void)state;
+    char *message = mmap(NULL, SIM_LIMIT_MESSAGE_BYTES, PROT_READ | PROT_WRITE,
+                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    int status = 0;
+    fflush(stdout);
+    pid_t child = fork();
+    if (child == 0) {
+        sim_limit_report_to(message);
+        put_on_a_full_disk();
+        _exit(0);
+    }
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_true(WIFEXITED(status) && WEXITSTATUS(status) == CLI_INTERNAL);
+    assert_non_null(strstr(message, "No space left on device. Set WAGGLE_SCRATCH"));
+    munmap(message, SIM_LIMIT_MESSAGE_BYTES);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_blocks_come_back_and_their_space_is_reused),
         cmocka_unit_test(test_the_file_has_no_name_and_is_compressed),
         cmocka_unit_test(test_reads_count_as_progress_until_the_reset),
+        cmocka_unit_test(test_a_full_disk_ends_the_process_and_is_named),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -24,6 +24,7 @@
 #define PROGRAM_CPU_NS_PER_BYTE 10.0
 #define SCRATCH_BYTES 30.0
 #define SCRATCH_BYTES_PER_BYTE 0.01
+#define SEARCH_SCRATCH_BYTES 50.0 /* per record, for each exporter that writes documents */
 
 #define BASE_MEMORY (200 * MIB)
 #define MEMORY_PER_PARTITION (50 * MIB)
@@ -69,6 +70,14 @@ static double cpu_ns_of(const struct sim_scenario *scenario, double records, dou
     return ns;
 }
 
+static double scratch_bytes_of(const struct sim_scenario *scenario, double records, double bytes) {
+    double scratch = records * SCRATCH_BYTES + bytes * SCRATCH_BYTES_PER_BYTE;
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        scratch += writes_documents(&scenario->exporters[i]) ? records * SEARCH_SCRATCH_BYTES : 0;
+    }
+    return scratch;
+}
+
 struct sim_run_size sim_run_size_of(const struct sim_scenario *scenario) {
     struct sim_run_size size = {0};
     double bytes = 0;
@@ -85,7 +94,7 @@ struct sim_run_size sim_run_size_of(const struct sim_scenario *scenario) {
     double spilled = BASE_MEMORY + scenario->cluster.partitions * MEMORY_PER_PARTITION;
     size.cpu_seconds = cpu_ns_of(scenario, size.records, bytes) / 1e9;
     size.memory_bytes = unspilled < spilled ? unspilled : spilled;
-    size.scratch_bytes = size.records * SCRATCH_BYTES + bytes * SCRATCH_BYTES_PER_BYTE;
+    size.scratch_bytes = scratch_bytes_of(scenario, size.records, bytes);
     return size;
 }
 

@@ -140,6 +140,19 @@ class Limits(Case):
         process = self.start(scenario, *FORCED, limit="-f 256")
         self.expect_limit(process, "scratch file", "256 KiB", "ulimit -f")
 
+    def test_the_estimate_covers_search_documents(self):
+        """A run of this scenario needs between 600 and 700 MiB."""
+        (self.folder / "outage.yaml").write_text("""apiVersion: waggle/v1alpha1
+name: outage
+cluster: { preset: zeebe, partitions: 3, disk: { size: 32GiB } }
+workload: [{ process: one-task, rate: 50/s, variables: 1KiB, until: 84m }]
+exporters: [{ id: es, type: elasticsearch }]
+faults: [{ at: 1m, fault: service.refused, for: 72m }]
+""")
+        command = [WAGGLE, "check", self.folder / "outage.yaml"]
+        output = subprocess.check_output(command, stderr=subprocess.STDOUT, text=True)
+        self.assertRegex(output, r" [6-9]\d\d\.\d MiB of scratch space")
+
     def test_a_missing_scratch_directory_is_named(self):
         self.scratch.rmdir()
         self.expect_limit(self.start(paused(), *FORCED), "No such file", "WAGGLE_SCRATCH")

@@ -100,7 +100,7 @@ struct sim_run_size sim_run_size_of(const struct sim_scenario *scenario) {
 
 bool sim_run_may_be_long(const struct sim_scenario *scenario) {
     struct sim_run_size size = sim_run_size_of(scenario);
-    return size.records >= SIM_LONG_RUN_RECORDS / 2 || size.cpu_seconds >= 10;
+    return size.records >= SIM_LONG_RUN_RECORDS / 2.0 || size.cpu_seconds >= 10;
 }
 
 /* Two significant digits: the estimate is no better. */

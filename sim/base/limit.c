@@ -16,6 +16,7 @@ static void (*blame_exporter)(void);
 
 void sim_limit_report_to(char message[static SIM_LIMIT_MESSAGE_BYTES]) { shared_message = message; }
 
+__attribute__((noinline))
 void sim_limit_reached(const char *format, ...) {
     char own[SIM_LIMIT_MESSAGE_BYTES];
     va_list args;
@@ -40,6 +41,7 @@ uint64_t sim_memory_limit(void) {
 
 void sim_memory_limit_ask_first(void (*blame)(void)) { blame_exporter = blame; }
 
+__attribute__((noinline))
 void sim_memory_limit_reached(void) {
     if (shared_message == NULL) {
         return;

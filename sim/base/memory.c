@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+__attribute__((noinline))
 void sim_out_of_memory(void) {
     sim_memory_limit_reached();
     fputs("waggle: out of memory\n", stderr);

@@ -24,11 +24,13 @@ static size_t offset_of(const struct sim_paged_deque *deque, int64_t slot) {
     return ((uint64_t)slot & ((UINT64_C(1) << deque->page_shift) - 1)) * deque->elem;
 }
 
+__attribute__((noinline))
 const void *sim_paged_read_old(const struct sim_paged_deque *deque, int64_t slot) {
     const uint8_t *page = sim_pages_read(deque->pages, page_of(deque, slot));
     return page + offset_of(deque, slot);
 }
 
+__attribute__((noinline))
 void *sim_paged_edit_old(struct sim_paged_deque *deque, int64_t slot) {
     uint8_t *page = sim_pages_edit(deque->pages, page_of(deque, slot));
     return page + offset_of(deque, slot);

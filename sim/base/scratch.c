@@ -118,6 +118,7 @@ size_t sim_spill_threshold(size_t automatic, size_t forced) {
     return scratch.mode == SIM_SPILL_FORCED ? forced : automatic;
 }
 
+__attribute__((noinline))
 struct sim_scratch_block sim_scratch_put(const void *bytes, size_t size) {
     struct sim_scratch_block block = {.stored = (uint32_t)size, .size = (uint32_t)size};
     if (prepare_compression()) {
@@ -139,6 +140,7 @@ struct sim_scratch_block sim_scratch_put(const void *bytes, size_t size) {
     return block;
 }
 
+__attribute__((noinline))
 void sim_scratch_get(struct sim_scratch_block block, void *ret_bytes) {
     bool is_compressed = block.stored < block.size;
     scratch.usage.gets++;
@@ -152,6 +154,7 @@ void sim_scratch_get(struct sim_scratch_block block, void *ret_bytes) {
     }
 }
 
+__attribute__((noinline))
 void sim_scratch_free(struct sim_scratch_block *block) {
     if (block->size == 0) {
         return;

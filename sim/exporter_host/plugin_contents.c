@@ -111,6 +111,7 @@ static bool is_before(const void *left, const void *right) {
     return sim_stored_compare(left, right) < 0;
 }
 
+__attribute__((noinline))
 bool sim_contents_read(const struct sim_contents_options *options, struct sim_stored **ret_list,
                        size_t *ret_count, char *message, size_t size) {
     struct text out = {0};

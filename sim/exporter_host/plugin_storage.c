@@ -94,6 +94,7 @@ uint64_t sim_plugin_count_contents(struct sim_plugin_port *port, uint32_t export
     return count;
 }
 
+__attribute__((noinline))
 void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
     char message[512];
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {

@@ -65,7 +65,7 @@ static inline wg_index segment_last_index(const struct wg_log *log, uint32_t at)
 
 /* journal_cold.c: the entries below log->hot */
 /* Seals the entries that the log had at the previous call. */
-__attribute__((cold)) void log_seal(struct wg_log *log);
+__attribute__((noinline)) void log_seal(struct wg_log *log);
 struct wg_log_span log_cold_span(const struct wg_log *log, wg_index first, uint64_t count);
 /* Whether the last application entry up to `index` begins above `position`. Returns false if that
  * is not known without loading entries. */

@@ -11,7 +11,12 @@
 static bool json_number(struct wg_bytes json, const char *name, wg_position *ret_number) {
     size_t len = strlen(name);
     for (uint32_t at = 0; at + len < json.len; at++) {
-        if (json.ptr[at] != (uint8_t)name[0] || memcmp(json.ptr + at, name, len) != 0) {
+        const uint8_t *next = memchr(json.ptr + at, name[0], json.len - len - at);
+        if (next == NULL) {
+            return false;
+        }
+        at = (uint32_t)(next - json.ptr);
+        if (next[1] != (uint8_t)name[1] || memcmp(next, name, len) != 0) {
             continue;
         }
         at += (uint32_t)len;

@@ -224,12 +224,12 @@ bool disk_append_all(struct wg_disk *disk, struct disk_inode *inode, uint64_t of
 
 /* --- disk_cold.c --- */
 /* Seals what the files held at the previous call. */
-__attribute__((cold)) void disk_seal(struct wg_disk *disk);
+__attribute__((noinline)) void disk_seal(struct wg_disk *disk);
 /* Those that were written in one piece, without waiting for them to age. */
 void disk_seal_large_files(struct wg_disk *disk);
 /* Sealed changes have become durable: seals what they have thawed there. One step may commit a
  * whole log, so this cannot wait for disk_seal. */
-__attribute__((cold)) void disk_seal_committed(struct wg_disk *disk, struct disk_inode *inode);
+__attribute__((noinline)) void disk_seal_committed(struct wg_disk *disk, struct disk_inode *inode);
 static inline void disk_seal_if_due(struct wg_disk *disk) {
     if (__builtin_expect(disk->counters.written_bytes >= disk->seal_due, 0)) {
         disk_seal(disk);

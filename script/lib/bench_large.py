@@ -47,7 +47,7 @@ def cost_of(waggle: str, name: str, changes: dict[str, str]) -> Cost:
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "s.yaml").write_text(text)
         shutil.copy(SCENARIOS / "wait.bpmn", folder)
-        options = "--seed 1 --repeat 0 --shrink off --quiet --out out".split()
+        options = ["--seed", "1", "--repeat", "0", "--shrink", "off", "--quiet", "--out", "out"]
         command = [waggle, "run", "s.yaml", *options]
         with subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL) as process:
             _, process.returncode, usage = os.wait4(process.pid, 0)

@@ -23,8 +23,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/memory.h"
-
 #define LEVELS 8u
 #define SLOTS 256u
 #define DIGIT_BITS 8u

@@ -16,17 +16,17 @@
 #define RECORDS_PER_ELEMENT 6.0
 
 /* Each pair: for a record, and for a byte of an instance's variables. */
-#define CPU_NS 2000.0
-#define CPU_NS_PER_BYTE 3.0
-#define SEARCH_CPU_NS 2500.0
-#define SEARCH_CPU_NS_PER_BYTE 6.0
+#define CPU_NS 3500.0
+#define CPU_NS_PER_BYTE 2.5
+#define SEARCH_CPU_NS 3000.0
+#define SEARCH_CPU_NS_PER_BYTE 4.5
 #define PROGRAM_CPU_NS 35000.0
 #define PROGRAM_CPU_NS_PER_BYTE 10.0
 #define SCRATCH_BYTES 30.0
 #define SCRATCH_BYTES_PER_BYTE 0.01
 #define SEARCH_SCRATCH_BYTES 50.0 /* per record, for each exporter that writes documents */
 
-#define BASE_MEMORY (200 * MIB)
+#define BASE_MEMORY (300 * MIB)
 #define MEMORY_PER_PARTITION (50 * MIB)
 #define MEMORY_PER_RECORD 1000.0 /* until data is moved to scratch storage */
 #define MEMORY_PER_OPEN_INSTANCE 4000.0

@@ -65,23 +65,30 @@ static bool read_pair(struct dump_reader *reader, struct wg_cursor *cursor) {
     dump_set(&pair, DUMP_PARTITION_ID, partition);
     dump_set(&pair, DUMP_POSITION, position);
     reader->in_row = reader->has_pairs = true;
+    reader->row_number_count = 0;
     dump_deliver(reader, &pair, &pair);
     cursor->at += len;
     return true;
 }
 
 /* As SQL clients print a row without a header: 1|1001|JOB|{"partitionId": ...
- * Log lines have such bars too, so all cells or at least two must be numbers. */
-static bool begins_like_row(const struct wg_cursor *cursor) {
+ * Log lines have such bars too. So if a cell is text, one of the numbers must turn out to be the
+ * record's position, and they are kept for dump_deliver. */
+static bool begins_like_row(struct dump_reader *reader, const struct wg_cursor *cursor) {
     size_t cells = 0, numbers = 0;
+    reader->row_number_count = 0;
     for (const char *at = cursor->at; at - cursor->at < ROW_PREFIX_BYTES; cells++) {
         at += strspn(at, " ");
         size_t len = *at == '{' ? 0 : strcspn(at, "|{\n"), digits = strspn(at, "0123456789");
         if (at[len] != '|') {
-            return *at == '{' && at - cursor->at < ROW_PREFIX_BYTES &&
-                   (numbers > 1 || (numbers == 1 && cells == 1));
+            bool is_row = *at == '{' && at - cursor->at < ROW_PREFIX_BYTES &&
+                          (numbers > 1 || (numbers == 1 && cells == 1));
+            reader->row_number_count = is_row && numbers < cells ? numbers : 0;
+            return is_row;
         }
-        numbers += digits > 0 && digits + strspn(at + digits, " ") == len;
+        if (digits > 0 && digits + strspn(at + digits, " ") == len && numbers < DUMP_ROW_NUMBERS) {
+            reader->row_numbers[numbers++] = strtoll(at, NULL, 10);
+        }
         at += len + 1;
     }
     return false;
@@ -125,7 +132,7 @@ static void read_line(struct dump_reader *reader, struct wg_cursor *cursor) {
     if (first != '{' && !reader->astray && read_pair(reader, cursor)) {
         return;
     }
-    reader->in_row = begins_like_row(cursor);
+    reader->in_row = begins_like_row(reader, cursor);
     if (read_values(reader, cursor) && !reader->understood && !reader->astray) {
         dump_complain(reader, line, WG_DUMP_NO_RECORDS);
     }

@@ -221,6 +221,14 @@ static void take_document(const struct dump_object *envelope, enum wg_shape shap
     }
 }
 
+static bool is_in_row(const struct dump_reader *reader, const struct dump_object *record) {
+    bool has_position = reader->row_number_count == 0;
+    for (size_t i = 0; i < reader->row_number_count; i++) {
+        has_position |= reader->row_numbers[i] == dump_value_or(record, DUMP_POSITION, -1);
+    }
+    return reader->in_row && has_position;
+}
+
 static struct wg_dump_record fields_of(const struct dump_reader *reader,
                                        const struct dump_object *record) {
     int64_t lane = dump_value_or(record, DUMP_LANE, WG_DUMP_UNKNOWN);
@@ -235,7 +243,7 @@ static struct wg_dump_record fields_of(const struct dump_reader *reader,
         .record_type = (enum wg_copy_type)dump_value_or(record, DUMP_RECORD_TYPE, WG_COPY_OTHER),
         .value_type = (uint16_t)dump_value_or(record, DUMP_VALUE_TYPE, 0),
         .intent = (uint16_t)dump_value_or(record, DUMP_INTENT, 0),
-        .is_in_table = reader->in_row || (reader->in_list && record->has_column_names),
+        .is_in_table = is_in_row(reader, record) || (reader->in_list && record->has_column_names),
         .has_inexact_number = record->has_inexact_number};
     if (record->kept != NULL) {
         out.json = (text_view){record->kept->ptr + record->from, record->to - record->from};

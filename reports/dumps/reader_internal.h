@@ -60,6 +60,7 @@ struct dump_object {
 };
 
 #define DUMP_SLOTS 256u
+#define DUMP_ROW_NUMBERS 16u
 
 struct dump_reader {
     const struct wg_dump_consumer *consumer;
@@ -71,6 +72,8 @@ struct dump_reader {
     struct text text;          /* JSON that was within a string */
     struct text kept[2];       /* the JSON of the current item, and of what is in `text` */
     struct dump_object action; /* of a bulk body, for the next record */
+    int64_t row_numbers[DUMP_ROW_NUMBERS]; /* before the JSON of what may be a row */
+    size_t row_number_count;
     uint32_t depth;
     uint64_t items, records, hits; /* so far */
     uint64_t complained_at;        /* line */

@@ -229,6 +229,13 @@ static bool is_ruler(const char *line) {
     return strstr(line, "--") != NULL && line[strspn(line, "-+| \r")] == '\0';
 }
 
+/* Words with single spaces between them. Clients pad their headers, or put bars between names. */
+static bool is_title(const char *line) {
+    const char *space = strchr(line, ' ');
+    return space != NULL && space != line && space[1] > ' ' && strchr(line, '|') == NULL &&
+           strstr(line, "  ") == NULL;
+}
+
 /* Below a header and a ruler, JSON is in a table even if no column has a known name. */
 static bool is_row_with_object(struct text *line, struct wg_row *row) {
     text_room(line, WG_CURSOR_PADDING);
@@ -242,7 +249,7 @@ static char find_delimiter(const struct wg_cursor *cursor, struct wg_row *row) {
     text_view rest = {cursor->at, len < SIGHT ? len : SIGHT};
     struct text line = {0};
     char delimiter = 0;
-    bool has_json = false, is_below_header = false;
+    bool has_json = false, is_below_header = false, is_below_title = false;
     for (uint32_t i = 0; i < LINES_BEFORE_HEADER && rest.len > 0 && !delimiter && !has_json; i++) {
         line.len = 0;
         text_put(&line, text_cut(&rest, '\n'));
@@ -253,7 +260,8 @@ static char find_delimiter(const struct wg_cursor *cursor, struct wg_row *row) {
         } else if (!has_json) {
             delimiter = delimiter_of(&line, row);
         }
-        is_below_header = (i == 1 || i == 2) && is_ruler(line.ptr); /* 2: below a top border */
+        is_below_header = (i == 1 || i == 2) && is_ruler(line.ptr) && !is_below_title;
+        is_below_title = is_title(line.ptr);
         has_json = has_json || strchr(line.ptr, '{') != NULL;
     }
     text_free(&line);

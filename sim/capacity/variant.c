@@ -149,16 +149,20 @@ bool capacity_variant_write(const struct capacity_variant *variant, const char *
     return good;
 }
 
-/* Not faults that only slow a sink down or reject some of its documents. */
+/* Not faults that only slow a sink down, or that reject only some requests or documents. */
 static bool stops_exporting(const struct sim_fault_options *fault) {
     static const char *const outages[] = {
         "service.refused", "service.blackHole", "service.restart", "service.readOnly",
-        "service.error",   "service.denied",    "sink.down",       "exporter.error"};
+        "service.error",   "service.denied",    "service.busy",    "service.reset",
+        "sink.down",       "exporter.error"};
+    const struct sim_fault_row *row = sim_fault_row(fault->kind);
+    const char *first = row->params[0].name;
     bool is_outage = false;
     for (size_t i = 0; i < sizeof outages / sizeof outages[0]; i++) {
-        is_outage = is_outage || strcmp(sim_fault_row(fault->kind)->name, outages[i]) == 0;
+        is_outage = is_outage || strcmp(row->name, outages[i]) == 0;
     }
-    return is_outage;
+    return is_outage &&
+           (first == NULL || strcmp(first, "probability") != 0 || fault->params[0] == 1000000);
 }
 
 wg_time capacity_outage_of(const struct sim_scenario *scenario) {

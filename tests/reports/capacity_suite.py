@@ -46,6 +46,11 @@ class Capacity(CapacityCase):
         self.assertIn("    for: 3h\n", exact)
         self.assertEqual(self.capacity(SLOW + LOAD + SEARCH + outage), said)
 
+    def test_only_a_fault_of_all_requests_is_an_outage(self):
+        faults = "faults: [{ at: 1m, fault: service.busy, probability: 100%, for: 3h },\n"
+        faults += "         { at: 4h, fault: service.error, probability: 5%, for: 5h }]\n"
+        self.assertIn("after an outage of 3 h", self.capacity(SLOW + LOAD + SEARCH + faults))
+
     def test_an_exporter_that_is_slower_than_the_load(self):
         text = "cluster: { exportRate: 40/s, logSegmentSize: 128KiB, disk: { size: 16MiB } }\n"
         answer = self.answer(text + LOAD + SEARCH)

@@ -206,6 +206,11 @@ class ToolDumps(Case):
     def test_log_lines_with_bars_are_no_table(self):
         write = WHOLE["log with bars"]
         self.assertEqual(self.of(write(CLEAN + CLEAN[-2:])), {"delivered_again": 2})
+        twice = lines(CLEAN + CLEAN[-2:])
+        stamped = "".join(f"1700000000|42|INFO|{line}\n" for line in twice.splitlines())
+        self.assertEqual(self.of(stamped), {"delivered_again": 2})
+        titled = self.of("Exporter log\n------------\n" + twice)
+        self.assertEqual(titled, {"delivered_again": 2, "broken": 2})
 
     def test_keys_are_said_to_be_unchecked_without_types(self):
         self.of(TABLES["sql"](CLEAN))

@@ -35,6 +35,23 @@ static inline uint8_t fuzz_byte(struct wg_bytes *input) {
     return taken.len == 0 ? 0 : taken.ptr[0];
 }
 
+/* An input that is read at most `piece` bytes at a time. */
+struct fuzz_pieces {
+    const uint8_t *data;
+    size_t size, piece;
+};
+
+/* Like fread; `ctx` is a struct fuzz_pieces. */
+static inline size_t fuzz_read_piece(void *ctx, char *out, size_t most) {
+    struct fuzz_pieces *text = ctx;
+    size_t len = text->size < text->piece ? text->size : text->piece;
+    len = len < most ? len : most;
+    memcpy(out, text->data, len);
+    text->data += len;
+    text->size -= len;
+    return len;
+}
+
 /* Every field, and the bytes that fields refer to. An authorization that `a` lacks may be set in
  * `b`: its unset form is written out. */
 static inline bool fuzz_same_record(const struct wg_record *a, const struct wg_record *b) {

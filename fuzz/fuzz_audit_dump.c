@@ -17,27 +17,12 @@
 #define REPORT_EVERY 1u /* a replay renders all */
 #endif
 
-struct dump {
-    const uint8_t *data;
-    size_t size, piece;
-};
-
-static size_t read_piece(void *ctx, char *out, size_t most) {
-    struct dump *text = ctx;
-    size_t len = text->size < text->piece ? text->size : text->piece;
-    len = len < most ? len : most;
-    memcpy(out, text->data, len);
-    text->data += len;
-    text->size -= len;
-    return len;
-}
-
-static struct wg_audit *audit_of(struct dump text, size_t sort_bytes) {
+static struct wg_audit *audit_of(struct fuzz_pieces text, size_t sort_bytes) {
     struct wg_audit *audit =
         wg_audit_new(&(struct wg_audit_options){P_tmpdir, sort_bytes, 0, text.size % 2 == 1,
                                                 (enum wg_line_order)(text.size % 3)});
     wg_audit_begin_file(audit, "dump");
-    wg_audit_read_dump(audit, (struct wg_byte_source){read_piece, &text});
+    wg_audit_read_dump(audit, (struct wg_byte_source){fuzz_read_piece, &text});
     wg_audit_end_file(audit);
     FUZZ_CHECK(wg_audit_conclude(audit) && audit->records <= audit->files->copies);
     return audit;
@@ -79,8 +64,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     if (size == 0) {
         return 0;
     }
-    struct wg_audit *at_once = audit_of((struct dump){data, size, size}, size * 4 + 1024);
-    struct wg_audit *in_pieces = audit_of((struct dump){data, size, 1 + size % 13}, size / 8 + 512);
+    struct fuzz_pieces whole = {data, size, size}, split = {data, size, 1 + size % 13};
+    struct wg_audit *at_once = audit_of(whole, size * 4 + 1024);
+    struct wg_audit *in_pieces = audit_of(split, size / 8 + 512);
     compare_counts(at_once, in_pieces);
     if (wg_crc32c(0, data, size) % REPORT_EVERY == 0) {
         compare_reports(at_once, in_pieces);

@@ -6,21 +6,6 @@
 
 #include <inttypes.h>
 
-struct pieces {
-    const uint8_t *data;
-    size_t size, piece;
-};
-
-static size_t read_piece(void *ctx, char *out, size_t most) {
-    struct pieces *text = ctx;
-    size_t len = text->size < text->piece ? text->size : text->piece;
-    len = len < most ? len : most;
-    memcpy(out, text->data, len);
-    text->data += len;
-    text->size -= len;
-    return len;
-}
-
 static void check_json(text_view json) {
     struct text copy = {0};
     text_put(&copy, json);
@@ -58,11 +43,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     if (size == 0) {
         return 0;
     }
-    wg_dump_read((struct wg_byte_source){read_piece, &(struct pieces){data, size, size}},
-                 &consumer);
+    struct fuzz_pieces whole = {data, size, size}, split = {data, size, 1 + size % 13};
+    wg_dump_read((struct wg_byte_source){fuzz_read_piece, &whole}, &consumer);
     consumer.ctx = &in_pieces;
-    wg_dump_read((struct wg_byte_source){read_piece, &(struct pieces){data, size, 1 + size % 13}},
-                 &consumer);
+    wg_dump_read((struct wg_byte_source){fuzz_read_piece, &split}, &consumer);
     FUZZ_CHECK(text_equal(text_all(&at_once), text_all(&in_pieces)));
     text_put(&listing, (text_view){(const char *)data, size});
     wg_dump_read_listing(&listing, &consumer);

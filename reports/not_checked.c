@@ -1,4 +1,4 @@
-/* Adds up the checks that were not made, and words them for every report format. */
+/* Adds up the checks that were not made and the failures that were excused, for every format. */
 #include "reports/not_checked.h"
 
 #include "reports/result_json.h"
@@ -67,8 +67,7 @@ void wg_not_checked_lines(const struct wg_run_result *runs, uint32_t count,
     free(sums.all);
 }
 
-json_t *wg_not_checked_json(const struct wg_run_result *runs, uint32_t count) {
-    struct sums sums = sums_of(runs, count);
+static json_t *into_json(struct sums sums) {
     json_t *list = json_array();
     for (uint32_t i = 0; i < sums.count; i++) {
         json_t *object = wg_not_checked_to_json(&sums.all[i].total);
@@ -77,6 +76,64 @@ json_t *wg_not_checked_json(const struct wg_run_result *runs, uint32_t count) {
     }
     free(sums.all);
     return list;
+}
+
+json_t *wg_not_checked_json(const struct wg_run_result *runs, uint32_t count) {
+    return into_json(sums_of(runs, count));
+}
+
+static int most_runs_first(const void *left, const void *right) {
+    const struct sum *a = left, *b = right;
+    if (a->runs != b->runs) {
+        return a->runs > b->runs ? -1 : 1;
+    }
+    int order = strcmp(a->total.check, b->total.check);
+    return order != 0 ? order : strcmp(a->total.reason, b->total.reason);
+}
+
+static struct sums excused_in(const struct wg_run_result *runs, uint32_t count) {
+    struct sums sums = {0};
+    for (uint32_t r = 0; r < count; r++) {
+        for (uint32_t i = 0; i < runs[r].excused_count; i++) {
+            add(&sums, NULL, &runs[r].excused[i]);
+        }
+    }
+    if (sums.count > 1) {
+        qsort(sums.all, sums.count, sizeof *sums.all, most_runs_first);
+    }
+    return sums;
+}
+
+void wg_excused_lines(const struct wg_run_result *runs, uint32_t count, uint32_t most,
+                      void (*put)(const char *line, FILE *out), FILE *out) {
+    struct sums sums = excused_in(runs, count);
+    uint32_t shown = sums.count <= most ? sums.count : most - 1;
+    for (uint32_t i = 0; i < shown; i++) {
+        const struct sum *sum = &sums.all[i];
+        struct wg_phrase line = wg_phrase("excused: %s, %s in %s: %s", sum->total.check,
+                                          wg_counted(sum->total.count, "time").text,
+                                          wg_counted(sum->runs, "run").text, sum->total.reason);
+        put(line.text, out);
+    }
+    if (shown < sums.count) {
+        struct wg_phrase line = wg_phrase(
+            "excused: %u more reasons, listed under `excused` in results.json", sums.count - shown);
+        put(line.text, out);
+    }
+    free(sums.all);
+}
+
+json_t *wg_excused_json(const struct wg_run_result *runs, uint32_t count) {
+    return into_json(excused_in(runs, count));
+}
+
+bool wg_any_excused(const struct wg_run_result *runs, uint32_t count) {
+    for (uint32_t r = 0; r < count; r++) {
+        if (runs[r].excused_count > 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 struct wg_phrase wg_not_checked_phrase(const struct wg_run_result *runs, uint32_t count) {

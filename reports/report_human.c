@@ -17,6 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define EXCUSES_SHOWN 5u
 #define SUMMARIES_SHOWN 10u
 #define LOGS_SHOWN 3u
 #define ANSWER_SHOWN 200u /* bytes, with NUL */
@@ -215,6 +216,7 @@ void wg_report_human(const struct wg_report *report, FILE *out) {
     print_tolerated(report, out);
     wg_unseen_sinks(report, print_unseen, out);
     wg_not_checked_lines(report->runs, report->run_count, print_line, out);
+    wg_excused_lines(report->runs, report->run_count, EXCUSES_SHOWN, print_line, out);
     struct wg_failure_groups groups = wg_failure_groups_of(report->runs, report->run_count);
     for (uint32_t i = 0; i < groups.count; i++) {
         print_failure(report, &groups.all[i], out);
@@ -320,6 +322,7 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
     wg_usage_detail_lines(&summary.usage, print_indented, out);
     wg_summary_done(&summary);
     wg_not_checked_lines(run, 1, print_indented, out);
+    wg_excused_lines(run, 1, UINT32_MAX, print_indented, out);
     print_exports(run, out);
     print_retention(run, out);
     print_answers(run, out);

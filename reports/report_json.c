@@ -52,6 +52,10 @@ static json_t *summaries(const struct wg_report *report) {
             json_object_set(object, "not_checked", not_checked);
         }
         json_decref(not_checked);
+        if (wg_any_excused(&report->runs[i], wg_table_part(report, i))) {
+            json_object_set_new(object, "excused",
+                                wg_excused_json(&report->runs[i], wg_table_part(report, i)));
+        }
         json_array_append_new(list, object);
         wg_summary_done(&summary);
     }

@@ -15,6 +15,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#define EXCUSES_SHOWN 10u
 #define ROWS_SHOWN 500u
 #define FAILURES_SHOWN 50u
 #define LOGS_SHOWN 5u
@@ -254,6 +255,10 @@ void wg_report_markdown(const struct wg_report *report, FILE *out) {
     if (wg_not_checked_phrase(report->runs, report->run_count).text[0] != '\0') {
         fputs("\n## Not checked\n\n", out);
         wg_not_checked_lines(report->runs, report->run_count, put_item, out);
+    }
+    if (wg_any_excused(report->runs, report->run_count)) {
+        fputs("\n## Explained by faults or limits\n\n", out);
+        wg_excused_lines(report->runs, report->run_count, EXCUSES_SHOWN, put_item, out);
     }
     put_tolerated(report, out);
     wg_unseen_sinks(report, put_unseen, out);

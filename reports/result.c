@@ -26,6 +26,15 @@ static void free_hits(struct wg_run_result *result) {
     free(result->hits);
 }
 
+static void free_not_checked(struct wg_result_not_checked *list, uint32_t count) {
+    for (uint32_t i = 0; i < count; i++) {
+        free(list[i].check);
+        free(list[i].reason);
+        free(list[i].exporter);
+    }
+    free(list);
+}
+
 void wg_run_result_done(struct wg_run_result *result) {
     for (uint32_t i = 0; i < result->violation_count; i++) {
         free(result->violations[i].invariant);
@@ -37,12 +46,8 @@ void wg_run_result_done(struct wg_run_result *result) {
         free(result->violations[i].record_type);
         free(result->violations[i].location);
     }
-    for (uint32_t i = 0; i < result->not_checked_count; i++) {
-        free(result->not_checked[i].check);
-        free(result->not_checked[i].reason);
-        free(result->not_checked[i].exporter);
-    }
-    free(result->not_checked);
+    free_not_checked(result->not_checked, result->not_checked_count);
+    free_not_checked(result->excused, result->excused_count);
     for (uint32_t i = 0; i < result->export_count; i++) {
         free(result->exports[i].exporter);
     }

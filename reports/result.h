@@ -34,7 +34,7 @@ struct wg_result_violation {
     uint64_t count;          /* of the unlisted violations that this one summarises */
 };
 
-struct wg_result_not_checked { /* a check that was not made */
+struct wg_result_not_checked { /* a check that was not made, or a failure that was excused */
     char *check, *reason;
     char *exporter; /* id or NULL */
     uint64_t count;
@@ -157,6 +157,8 @@ struct wg_run_result {
     uint32_t violation_count;
     struct wg_result_not_checked *not_checked;
     uint32_t not_checked_count;
+    struct wg_result_not_checked *excused; /* what faults and limits explain */
+    uint32_t excused_count;
     struct wg_result_export *exports;
     uint32_t export_count;
     struct wg_figures *export_figures; /* one per export, or NULL; read with wg_export_figures */

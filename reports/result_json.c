@@ -102,10 +102,10 @@ json_t *wg_not_checked_to_json(const struct wg_result_not_checked *entry) {
     return object;
 }
 
-static json_t *not_checked(const struct wg_run_result *result) {
+static json_t *not_checked(const struct wg_result_not_checked *entries, uint32_t count) {
     json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < result->not_checked_count; i++) {
-        add(list, wg_not_checked_to_json(&result->not_checked[i]));
+    for (uint32_t i = 0; i < count; i++) {
+        add(list, wg_not_checked_to_json(&entries[i]));
     }
     return list;
 }
@@ -348,7 +348,10 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     set(object, "log_bytes", log_bytes(result->log_bytes_peak, result->log_bytes_final));
     set(object, "violations", violations(result));
     if (result->not_checked_count > 0) {
-        set(object, "not_checked", not_checked(result));
+        set(object, "not_checked", not_checked(result->not_checked, result->not_checked_count));
+    }
+    if (result->excused_count > 0) {
+        set(object, "excused", not_checked(result->excused, result->excused_count));
     }
     if (result->hit_count > 0) {
         set(object, "fault_hits", wg_hits_to_json(result));

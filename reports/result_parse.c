@@ -63,17 +63,18 @@ static void parse_violations(const json_t *list, struct wg_run_result *result) {
     }
 }
 
-static void parse_not_checked(const json_t *list, struct wg_run_result *result) {
-    result->not_checked = elements(list, sizeof *result->not_checked, &result->not_checked_count);
-    for (uint32_t i = 0; i < result->not_checked_count; i++) {
+static struct wg_result_not_checked *parse_not_checked(const json_t *list, uint32_t *ret_count) {
+    struct wg_result_not_checked *entries = elements(list, sizeof *entries, ret_count);
+    for (uint32_t i = 0; i < *ret_count; i++) {
         const json_t *object = json_array_get(list, i);
-        result->not_checked[i] = (struct wg_result_not_checked){
+        entries[i] = (struct wg_result_not_checked){
             .check = text_of(object, "check"),
             .reason = text_of(object, "reason"),
             .exporter = text_of(object, "exporter"),
             .count = number_of(object, "count"),
         };
     }
+    return entries;
 }
 
 static void parse_exports(const json_t *list, struct wg_run_result *result) {
@@ -257,6 +258,9 @@ static bool has_names(const struct wg_run_result *result) {
         const struct wg_result_not_checked *entry = &result->not_checked[i];
         good = good && entry->check != NULL && entry->reason != NULL;
     }
+    for (uint32_t i = 0; i < result->excused_count; i++) {
+        good = good && result->excused[i].check != NULL && result->excused[i].reason != NULL;
+    }
     for (uint32_t i = 0; i < result->export_count; i++) {
         good = good && result->exports[i].exporter != NULL;
     }
@@ -307,7 +311,10 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
         .replay = text_of(object, "replay"),
     };
     parse_violations(json_object_get(object, "violations"), ret_result);
-    parse_not_checked(json_object_get(object, "not_checked"), ret_result);
+    ret_result->not_checked =
+        parse_not_checked(json_object_get(object, "not_checked"), &ret_result->not_checked_count);
+    ret_result->excused =
+        parse_not_checked(json_object_get(object, "excused"), &ret_result->excused_count);
     parse_exports(json_object_get(object, "duplicates"), ret_result);
     parse_figures(json_object_get(object, "duplicates"), ret_result);
     parse_latencies(json_object_get(object, "latency"), ret_result);

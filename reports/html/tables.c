@@ -27,8 +27,19 @@ static void put_lead(const char *line, FILE *out) {
     }
 }
 
+static void put_excuse(const char *line, FILE *out) {
+    if (ftell(out) < WG_PAGE_ROOM) {
+        wg_html(out, "<li>%s</li>\n", wg_sentence(line).text);
+    }
+}
+
 void wg_put_not_checked(const struct wg_run_result *runs, uint32_t count, FILE *out) {
     wg_not_checked_lines(runs, count, put_lead, out);
+    if (wg_any_excused(runs, count)) {
+        fputs("<details><summary>Explained by faults or limits</summary><ul>\n", out);
+        wg_excused_lines(runs, count, ROWS_SHOWN, put_excuse, out);
+        fputs("</ul></details>\n", out);
+    }
 }
 
 /* The exporter whose slowest records took longest, or NULL. */

@@ -5,7 +5,7 @@
 
 #include "reports/summary.h"
 
-/* A paragraph for each check that was not made. */
+/* A paragraph for each check that was not made, and a collapsed list of what was excused. */
 void wg_put_not_checked(const struct wg_run_result *runs, uint32_t count, FILE *out);
 /* `disk_bytes`: 0 = not known. */
 void wg_put_figures(const struct wg_summary *summary, int64_t disk_bytes, FILE *out);

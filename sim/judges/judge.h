@@ -223,12 +223,17 @@ struct sim_not_checked {
     int32_t exporter;   /* index, or -1 */
     const char *reason; /* a clause without a full stop: "the exporter was disabled" */
     uint64_t count;     /* how many times, such as once per record */
+    bool excused;       /* from sim_judges_excused */
 };
 #define SIM_BUDGET_EXCEEDED "the scenario may exceed the fault budget"
 /* Adds `count` to the entry with this check, exporter and reason; a count of 0 adds no entry. Both
  * strings are borrowed for the life of the judges. */
 void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_t exporter,
                             const char *reason, uint64_t count);
+/* A fault or a limit explains what would otherwise violate `check`, or suspends it while it lasts.
+ * Reports count these, but their headlines do not change. Arguments as above. */
+void sim_judges_excused(struct sim_judges *judges, const char *check, const char *reason,
+                        uint64_t count);
 /* Entry `i`, in order of first occurrence; NULL after the last. */
 const struct sim_not_checked *sim_judges_not_checked_at(const struct sim_judges *judges,
                                                         uint32_t i);

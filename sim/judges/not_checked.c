@@ -1,26 +1,35 @@
-/* Counts the checks that checkers had to leave out, so that a pass does not claim them. */
+/* Counts the checks that were left out and the failures that were excused, so that a pass does not
+ * claim them. */
 #include "sim/judges/models/models.h"
 
 #include <assert.h>
 #include <string.h>
 
-void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_t exporter,
-                            const char *reason, uint64_t count) {
-    assert(exporter >= -1 && exporter < (int32_t)judges->exporter_count);
-    if (count == 0 || judges->goes_back) { /* the log replayed at a restore was counted before */
+__attribute__((noinline)) static void add(struct sim_judges *judges, struct sim_not_checked new) {
+    if (new.count == 0 || judges->goes_back) { /* a log that is replayed was counted before */
         return;
     }
     for (uint32_t i = 0; i < judges->not_checked.count; i++) {
         struct sim_not_checked *entry = judge_deque_at(&judges->not_checked, i);
-        if (entry->exporter == exporter && strcmp(entry->check, check) == 0 &&
-            strcmp(entry->reason, reason) == 0) {
-            entry->count += count;
+        if (entry->exporter == new.exporter && entry->excused == new.excused &&
+            strcmp(entry->check, new.check) == 0 && strcmp(entry->reason, new.reason) == 0) {
+            entry->count += new.count;
             return;
         }
     }
-    judges->not_checked.elem = sizeof(struct sim_not_checked);
-    struct sim_not_checked *entry = judge_deque_push(&judges->not_checked);
-    *entry = (struct sim_not_checked){check, exporter, reason, count};
+    judges->not_checked.elem = sizeof new;
+    *(struct sim_not_checked *)judge_deque_push(&judges->not_checked) = new;
+}
+
+void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_t exporter,
+                            const char *reason, uint64_t count) {
+    assert(exporter >= -1 && exporter < (int32_t)judges->exporter_count);
+    add(judges, (struct sim_not_checked){check, exporter, reason, count, false});
+}
+
+void sim_judges_excused(struct sim_judges *judges, const char *check, const char *reason,
+                        uint64_t count) {
+    add(judges, (struct sim_not_checked){check, -1, reason, count, true});
 }
 
 const struct sim_not_checked *sim_judges_not_checked_at(const struct sim_judges *judges,

@@ -62,6 +62,12 @@ void judge_violate(struct sim_judges *b, enum judge_rule_number rule, struct sim
                    ...)
     __attribute__((cold, format(printf, 7, 8)));
 
+/* Counts one failure that a fault or a limit explains; `reason` is a string literal. */
+static inline void judge_excuse(struct sim_judges *b, enum judge_rule_number rule,
+                                const char *reason) {
+    sim_judges_excused(b, judge_rules[rule]->id, reason, 1);
+}
+
 /* Takes back the violations with that reason that blame an exporter. `filed` counts them, including
  * those that were not kept. */
 void judge_withdraw(struct sim_judges *b, enum judge_rule_number rule, const char *reason,

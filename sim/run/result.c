@@ -107,10 +107,11 @@ static void fill_violations(struct sim_cluster *c, struct wg_run_result *r) {
 
 static void fill_not_checked(const struct sim_cluster *c, struct wg_run_result *r) {
     const struct sim_not_checked *from;
-    while ((from = sim_judges_not_checked_at(c->judges, r->not_checked_count)) != NULL) {
-        size_t bytes = (r->not_checked_count + 1) * sizeof *r->not_checked;
-        r->not_checked = sim_must_realloc(r->not_checked, bytes);
-        r->not_checked[r->not_checked_count++] = (struct wg_result_not_checked){
+    for (uint32_t i = 0; (from = sim_judges_not_checked_at(c->judges, i)) != NULL; i++) {
+        struct wg_result_not_checked **list = from->excused ? &r->excused : &r->not_checked;
+        uint32_t *count = from->excused ? &r->excused_count : &r->not_checked_count;
+        *list = sim_must_realloc(*list, (*count + 1) * sizeof **list);
+        (*list)[(*count)++] = (struct wg_result_not_checked){
             .check = copy_text(from->check),
             .reason = copy_text(from->reason),
             .exporter = from->exporter < 0 ? NULL : copy_text(c->exporters[from->exporter].id),

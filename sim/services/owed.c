@@ -18,3 +18,8 @@ void sim_service_not_checked(struct sim_service *service, const char *invariant,
                              const char *reason, uint64_t count) {
     sim_judges_not_checked(service->all->ports.judges, invariant, (int32_t)exporter, reason, count);
 }
+
+void sim_service_excused(struct sim_service *service, const char *invariant, const char *reason,
+                         uint64_t count) {
+    sim_judges_excused(service->all->ports.judges, invariant, reason, count);
+}

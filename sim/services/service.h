@@ -151,6 +151,9 @@ bool sim_service_exceeds_budget(const struct sim_service *service);
 /* As sim_judges_not_checked. */
 void sim_service_not_checked(struct sim_service *service, const char *invariant, uint32_t exporter,
                              const char *reason, uint64_t count);
+/* As sim_judges_excused. */
+void sim_service_excused(struct sim_service *service, const char *invariant, const char *reason,
+                         uint64_t count);
 
 /* Whether that fault strikes here and now; it is counted as felt then. Cheap while none holds. */
 bool sim_service_suffers(struct sim_service *service, enum sim_trouble trouble);

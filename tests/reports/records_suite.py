@@ -298,6 +298,16 @@ class Records(Case):
             line = f"record-sequence for exporter mine, {3 * seeds} times in {seeds} run"
             self.assertIn(line, words(self.page(self.text("r.html"))))
 
+    def test_excused_failures_are_counted_and_leave_the_headline(self):
+        self.play(scenario("default", "1"), codes=(0,))
+        results = self.read_json("r.json")
+        entry = {"check": "backup-end", "exporter": None, "reason": "why", "count": 3}
+        runs = [results["runs"][0] | {"seed": seed, "excused": [entry]} for seed in range(2)]
+        self.write("n/results.json", json.dumps(results | {"runs": runs}))
+        self.write("r.html", self.waggle("report", "n", "--out", "-"))
+        self.assertNotIn("not fully checked", self.headline())
+        self.assertIn("backup-end, 6 times in 2 runs: why", self.text("r.html"))
+
     def test_a_disabled_exporter_qualifies_a_pass(self):
         exporters = [{"id": name, "type": "recorder"} for name in ("mine", "other")]
         steps = [{"at": "2s", "do": "disableExporter", "exporter": "mine"}]

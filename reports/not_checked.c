@@ -3,6 +3,7 @@
 
 #include "reports/result_json.h"
 #include "sim/base/memory.h"
+#include "sim/base/sort.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -82,13 +83,13 @@ json_t *wg_not_checked_json(const struct wg_run_result *runs, uint32_t count) {
     return into_json(sums_of(runs, count));
 }
 
-static int most_runs_first(const void *left, const void *right) {
+static bool has_more_runs(const void *left, const void *right) {
     const struct sum *a = left, *b = right;
     if (a->runs != b->runs) {
-        return a->runs > b->runs ? -1 : 1;
+        return a->runs > b->runs;
     }
     int order = strcmp(a->total.check, b->total.check);
-    return order != 0 ? order : strcmp(a->total.reason, b->total.reason);
+    return order != 0 ? order < 0 : strcmp(a->total.reason, b->total.reason) < 0;
 }
 
 static struct sums excused_in(const struct wg_run_result *runs, uint32_t count) {
@@ -98,9 +99,7 @@ static struct sums excused_in(const struct wg_run_result *runs, uint32_t count) 
             add(&sums, NULL, &runs[r].excused[i]);
         }
     }
-    if (sums.count > 1) {
-        qsort(sums.all, sums.count, sizeof *sums.all, most_runs_first);
-    }
+    sim_sort(sums.all, sums.count, sizeof *sums.all, has_more_runs);
     return sums;
 }
 

@@ -26,5 +26,6 @@ nemesis:
       service.error: 1, service.denied: 1, service.truncated: 1, service.itemBusy: 1, service.itemError: 1,
       service.mappingError: 1, service.readOnly: 1, service.noAutoCreate: 1, service.documentMissing: 1,
       service.versionConflict: 1, service.templateRefused: 1, service.notAcknowledged: 1,
-      service.lateRefresh: 1, service.restart: 1, service.templateLoss: 1 }
+      service.lateRefresh: 1, service.restart: 1, service.templateLoss: 1, service.partialFailure: 2,
+      service.unevenRefresh: 1 }
 seeds: { demo: 1, ci: 10, nightly: 10000 }

@@ -126,6 +126,8 @@ FELT(version_conflict, SIM_TROUBLE_VERSION_CONFLICT)
 FELT(template_refused, SIM_TROUBLE_TEMPLATE_REFUSED)
 FELT(not_acknowledged, SIM_TROUBLE_NOT_ACKNOWLEDGED)
 FELT(late_refresh, SIM_TROUBLE_LATE_REFRESH)
+FELT(partial_failure, SIM_TROUBLE_PARTIAL_FAILURE)
+FELT(uneven_refresh, SIM_TROUBLE_UNEVEN_REFRESH)
 
 /* --- those that strike ------------------------------------------------------------------------ */
 
@@ -274,4 +276,17 @@ const struct sim_fault_row sim_faults_of_service[] = {
      .effect =
          "As after an upgrade, writes go to new indices, so a redelivered record is stored twice.",
      .healing = "None.", .is_momentary = true, .service = {SEARCH, NO_TROUBLE}, .begin = roll_over},
+    {OF_REQUESTS(79, "service.partialFailure"),
+     .effect = "Individual items or shards fail inside a 200 response to a bulk, multi-get, "
+               "search, count, reindex, delete by query, refresh or flush. A query whose shards "
+               "all fail returns 503.",
+     .healing = "All items and shards succeed again.", .params = {SIM_PARAM_PROBABILITY(10, 100)},
+     .service = {SEARCH, SIM_TROUBLE_PARTIAL_FAILURE}, .felt = felt_partial_failure},
+    {OF_REQUESTS(80, "service.unevenRefresh"),
+     .effect = "About half of the shards refresh late, so a search can see a later write and miss "
+               "an earlier one. An explicit refresh still covers all shards.",
+     .healing = "All shards refresh together again.",
+     .params = {SIM_PARAM_DURATION("delay", WG_US, 10 * WG_MINUTE, 5 * WG_SECOND, 500 * WG_MS,
+                                   30 * WG_SECOND)},
+     .service = {SEARCH, SIM_TROUBLE_UNEVEN_REFRESH}, .felt = felt_uneven_refresh},
     {.name = NULL}};

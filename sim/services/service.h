@@ -85,6 +85,8 @@ enum sim_trouble {
     SIM_TROUBLE_TEMPLATE_REFUSED, /* 400 */
     SIM_TROUBLE_NOT_ACKNOWLEDGED, /* a change of the schema is made, but "acknowledged": false */
     SIM_TROUBLE_LATE_REFRESH,     /* value: ns more until searches see a write */
+    SIM_TROUBLE_PARTIAL_FAILURE,  /* an item or shard of a request for several; the status is 200 */
+    SIM_TROUBLE_UNEVEN_REFRESH,   /* value: ns by which some shards refresh later than the others */
     SIM_TROUBLE_COUNT
 };
 

@@ -13,6 +13,8 @@ faults:
   - { at: 22s, for: 4s, fault: service.documentMissing, probability: 100% }
   - { at: 27s, for: 4s, fault: service.versionConflict, probability: 100% }
   - { at: 32s, for: 4s, fault: service.lateRefresh }
+  - { at: 36s, for: 3s, fault: service.partialFailure, probability: 50% }
+  - { at: 36s, for: 3s, fault: service.unevenRefresh }
   - { at: 40s, fault: service.rollover }
   - { at: 45s, fault: service.templateLoss }
   - { at: 50s, fault: service.expire }

@@ -83,7 +83,9 @@
     X(TCP_RESPONSE_LOSS, "tcp.responseLoss")                                                       \
     X(TCP_STALL, "tcp.stall")                                                                      \
     X(TCP_LATE_REQUEST, "tcp.lateRequest")                                                         \
-    X(TCP_HALF_OPEN, "tcp.halfOpen")
+    X(TCP_HALF_OPEN, "tcp.halfOpen")                                                               \
+    X(SERVICE_PARTIAL_FAILURE, "service.partialFailure")                                           \
+    X(SERVICE_UNEVEN_REFRESH, "service.unevenRefresh")
 
 enum {
 #define FAULT_KIND(kind, name) SIM_FAULT_##kind,

@@ -22,7 +22,13 @@ const struct sim_scenario *sim_service_scenario(const struct sim_service *servic
 }
 
 bool sim_service_suffers(struct sim_service *service, enum sim_trouble trouble) {
-    return service->troubles[trouble];
+    return service->troubles[trouble] && (!service->alternates || service->chances++ % 2 == 0);
+}
+
+uint32_t sim_service_choose(struct sim_service *service, uint32_t bound) {
+    (void)service;
+    (void)bound;
+    return 0;
 }
 
 uint64_t sim_service_trouble_value(const struct sim_service *service, enum sim_trouble trouble) {

@@ -9,6 +9,8 @@ struct sim_service {
     struct sim_service_options options;
     wg_time now;
     bool troubles[SIM_TROUBLE_COUNT];
+    bool alternates; /* troubles hit at every other chance, starting with the first */
+    uint32_t chances;
     uint32_t told[SIM_HOLD_EXPIRED + 1]; /* how often each was told of a record */
     struct sim_service_answer answer;
 };

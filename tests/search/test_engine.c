@@ -223,6 +223,63 @@ static void searches_see_writes_after_the_refresh(void **unused) {
     assert_int_equal(count(), 2);
 }
 
+static int64_t number_at(const char *path) {
+    return scan_int_or(scan_path(world_answer(&world), text_of(path)), -1);
+}
+
+static void fill_eight_shards(void) {
+    ask("PUT /r", "{\"settings\":{\"number_of_shards\":8}}");
+    for (int i = 1; i <= 40; i++) {
+        put_record(i, i);
+    }
+}
+
+static void late_shards_hide_some_writes(void **unused) {
+    (void)unused;
+    world.troubles[SIM_TROUBLE_UNEVEN_REFRESH] = true;
+    fill_eight_shards();
+    world.now += WG_SECOND;
+    assert_in_range(count(), 1, 39);
+    ask("POST /r/_refresh", "");
+    assert_int_equal(count(), 40);
+}
+
+static void failed_shards_are_reported_inside_a_200(void **unused) {
+    (void)unused;
+    fill_eight_shards();
+    world.alternates = world.troubles[SIM_TROUBLE_PARTIAL_FAILURE] = true;
+    assert_int_equal(ask("POST /r/_refresh", ""), 200);
+    assert_int_equal(number_at("_shards.failed"), 4);
+    world.troubles[SIM_TROUBLE_PARTIAL_FAILURE] = false;
+    int64_t in_working_shards = count();
+    assert_in_range(in_working_shards, 1, 39);
+    ask("POST /r/_refresh", "");
+    world.troubles[SIM_TROUBLE_PARTIAL_FAILURE] = true;
+    assert_int_equal(count(), in_working_shards);
+    assert_int_equal(ask("GET /r/_search", ""), 200);
+    assert_int_equal(number_at("hits.total.value"), in_working_shards);
+    assert_int_equal(number_at("_shards.failed"), 4);
+    world.alternates = false;
+    assert_int_equal(ask("GET /r/_search", ""), 503);
+}
+
+static void failed_items_are_reported_inside_a_200(void **unused) {
+    (void)unused;
+    static const char *const requests[][2] = {
+        {"POST /r/_mget", "{\"ids\":[\"1\",\"2\"]}"},
+        {"POST /r/_bulk", "{\"index\":{}}\n{}\n{\"index\":{}}\n{}\n"},
+        {"POST /_reindex", "{\"source\":{\"index\":\"r\"},\"dest\":{\"index\":\"s\"}}"},
+        {"POST /r/_delete_by_query", "{\"query\":{\"match_all\":{}}}"}};
+    fill_eight_shards();
+    world.now += WG_SECOND;
+    world.alternates = world.troubles[SIM_TROUBLE_PARTIAL_FAILURE] = true;
+    for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
+        assert_int_equal(ask(requests[i][0], requests[i][1]), 200);
+        assert_non_null(strstr(text_terminate(&world.answer.body), "unavailable_shards_exception"));
+    }
+    assert_in_range(number_at("deleted"), 1, number_at("total") - 1);
+}
+
 static void judges_hear_what_happens_to_records(void **unused) {
     (void)unused;
     put_record(1, 1);
@@ -304,6 +361,9 @@ int main(void) {
         cmocka_unit_test(a_date_is_read_as_it_was_written),
         cmocka_unit_test(normalized_escapes_mean_the_same),
         cmocka_unit_test_setup_teardown(searches_see_writes_after_the_refresh, begin, end),
+        cmocka_unit_test_setup_teardown(late_shards_hide_some_writes, begin, end),
+        cmocka_unit_test_setup_teardown(failed_shards_are_reported_inside_a_200, begin, end),
+        cmocka_unit_test_setup_teardown(failed_items_are_reported_inside_a_200, begin, end),
         cmocka_unit_test_setup_teardown(judges_hear_what_happens_to_records, begin, end),
         cmocka_unit_test_setup_teardown(a_restart_forgets_what_was_not_synced, begin, end),
         cmocka_unit_test_setup_teardown(an_old_copy_has_what_there_was, begin, end),

@@ -3,7 +3,7 @@ add_library(sim_search_engine OBJECT
             engine.c routes.c catalog.c index.c mapping.c document_check.c write.c holdings.c query.c
             document_api.c search_api.c by_query_api.c template_api.c index_api.c
             id_table.c cluster_api.c date_formats.c dynamic_fields.c request_body.c
-            settings.c source_filter.c summary.c)
+            settings.c shards.c source_filter.c summary.c)
 target_link_libraries(sim_search_engine PUBLIC wg_exporter_common)
 target_sources(sim_services PRIVATE search.c truth.c operator_view.c record_sequence.c)
 target_link_libraries(sim_services PUBLIC sim_search_engine)

@@ -21,7 +21,8 @@ static void work_on(struct search_call *call, struct search_write write,
     } else {
         write.copy_of = hit;
     }
-    if (search_write(call, &write)) {
+    bool fails_quietly = search_part_fails(call); /* the status stays 200 */
+    if (!fails_quietly && search_write(call, &write)) {
         tally->created += write.status == 201;
         tally->changed += write.status == 200;
         return;
@@ -29,7 +30,7 @@ static void work_on(struct search_call *call, struct search_write write,
     uint32_t status = call->refusal.status;
     tally->conflicts += status == 409;
     if (status != 409 || !proceeds) {
-        call->status = status > call->status ? status : call->status;
+        call->status = status > call->status && !fails_quietly ? status : call->status;
         text_comma(out);
         text_format(
             out, "{\"index\":\"%.*s\",\"type\":\"_doc\",\"id\":\"%.*s\",\"status\":%u,\"cause\":",
@@ -47,8 +48,11 @@ static bool work_on_all(struct search_call *call, text_view indices, text_view q
     struct tally tally = {.created = 0};
     bool proceeds = text_is(scan_get(call->body, "conflicts"), "\"proceed\"") ||
                     text_is(search_parameter(call, "conflicts"), "proceed");
-    bool found = search_find(call, indices, query, &hits), deletes = write.action == SEARCH_DELETE;
+    bool deletes = write.action == SEARCH_DELETE;
+    search_choose_failed_shards(call, indices);
+    bool found = search_has_working_shard(call) && search_find(call, indices, query, &hits);
     text_add(out, "{\"took\":1,\"timed_out\":false,\"failures\":[");
+    search_put_shard_failures(call, indices);
     size_t count = search_hit_count(&hits);
     for (uint32_t i = 0; found && i < count; i++) {
         search_hit_load(&hits, i, &hit);

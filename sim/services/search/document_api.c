@@ -201,7 +201,7 @@ bool search_serve_bulk(struct search_call *call) {
     text_add(out, "false,\"items\":[");
     for (size_t i = 0; i < count; i++) {
         struct search_write *write = &call->engine->items[i];
-        bool done = search_write(call, write);
+        bool done = !search_part_fails(call) && search_write(call, write);
         put_item(out, write, done ? NULL : &call->refusal, briefly);
         errors = errors || !done;
         if (!done && call->answer->failed_items++ == 0) {
@@ -343,7 +343,7 @@ bool search_serve_multi_get(struct search_call *call) {
             return search_refuse(&call->refusal, 400, INVALID, "index or id is missing");
         }
         text_comma(out);
-        if (look_up(call, &lookup)) {
+        if (!search_part_fails(call) && look_up(call, &lookup)) {
             put_lookup(out, &lookup);
         } else {
             put_address(out, lookup.indices, lookup.id);

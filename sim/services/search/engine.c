@@ -71,16 +71,27 @@ static wg_time last_tick(wg_time now, wg_time every) {
     return every == 0 ? now : now - now % every;
 }
 
+static wg_time delay_by(const struct search_engine *engine, enum sim_trouble trouble) {
+    return sim_service_suffers(engine->service, trouble)
+               ? (wg_time)sim_service_trouble_value(engine->service, trouble)
+               : 0;
+}
+
+static void refresh(struct search_engine *engine) {
+    wg_time due = engine->now - delay_by(engine, SIM_TROUBLE_LATE_REFRESH);
+    wg_time lag = delay_by(engine, SIM_TROUBLE_UNEVEN_REFRESH);
+    if (lag > 0) {
+        search_refresh_some_shards(engine, last_tick(due, engine->options->refresh), lag);
+    }
+    wg_time refreshed_at = last_tick(due - lag, engine->options->refresh);
+    engine->refreshed_at =
+        refreshed_at > engine->refreshed_at ? refreshed_at : engine->refreshed_at;
+}
+
 void search_engine_advance(struct search_engine *engine) {
     uint64_t bytes = 0;
     engine->now = sim_service_now(engine->service);
-    wg_time late =
-        sim_service_suffers(engine->service, SIM_TROUBLE_LATE_REFRESH)
-            ? (wg_time)sim_service_trouble_value(engine->service, SIM_TROUBLE_LATE_REFRESH)
-            : 0;
-    wg_time refreshed_at = last_tick(engine->now - late, engine->options->refresh);
-    engine->refreshed_at =
-        refreshed_at > engine->refreshed_at ? refreshed_at : engine->refreshed_at;
+    refresh(engine);
     for (struct search_index *index = engine->indices, *next = NULL; index != NULL; index = next) {
         next = index->next;
         if (!is_of_age(engine, index)) {

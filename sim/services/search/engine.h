@@ -33,6 +33,8 @@ struct search_engine {
     struct search_stream *streams;
     uint32_t exporters, partitions;
     wg_time now, refreshed_at, flushed_at, copied_at;
+    wg_time late_shards_until; /* then other shards become the late ones */
+    uint32_t late_shards_seed;
     bool is_full;
     bool has_lost; /* a fault has taken something away that it had answered for */
     uint64_t made_ids, expired_indices;
@@ -54,6 +56,7 @@ struct search_call {
     text_view parameters, body;
     bool refreshes; /* searches are to see its writes at once */
     int variant;    /* of its route */
+    uint32_t shards, failed_shards; /* search_choose_failed_shards */
     uint32_t status;
     struct search_refusal refusal;
 };
@@ -96,6 +99,23 @@ void search_add_alias(struct search_index *index, text_view alias, text_view opt
 void search_remove_alias(struct search_index *index, text_view alias);
 /* They have been checked. */
 void search_apply_settings(struct search_index *index, text_view settings);
+
+/* --- shards.c --- */
+/* Lets searches see the writes up to that time in about half of the shards, which change once per
+ * `period`. */
+void search_refresh_some_shards(struct search_engine *engine, wg_time up_to, wg_time period);
+/* Whether a fault hits one item or shard of a request for several; call->refusal then says so. */
+bool search_part_fails(struct search_call *call);
+/* Once per request. search_find then skips the failed shards of these indices. */
+void search_choose_failed_shards(struct search_call *call, text_view indices);
+/* False = refused. */
+bool search_has_working_shard(struct search_call *call);
+/* Appends an array item for each failed shard to the response. */
+void search_put_shard_failures(const struct search_call *call, text_view indices);
+/* Appends the member `_shards` to the response. */
+void search_put_shards(const struct search_call *call, bool is_search);
+/* Except its failed shards. */
+void search_refresh_index(const struct search_call *call, struct search_index *index);
 
 /* --- settings.c --- */
 bool search_settings_check(const struct search_engine *engine, text_view json,

@@ -35,7 +35,8 @@ struct search_id_key search_id_key_of(text_view id, text_view routing, uint32_t 
         shard = routing.len == 0 ? hash : (uint32_t)wg_hash_bytes(routing.ptr, routing.len, 0);
         shard %= shards;
     }
-    return (struct search_id_key){id, routing, {counter_of(id), (uint64_t)(hash + shard) << 32}};
+    return (struct search_id_key){
+        id, routing, {counter_of(id), (uint64_t)(hash + shard) << 32}, shard};
 }
 
 uint32_t search_id_find(struct search_id_table *table, const struct search_id_key *key) {
@@ -53,11 +54,11 @@ uint32_t search_id_find(struct search_id_table *table, const struct search_id_ke
 }
 
 uint32_t search_id_add(struct search_id_table *table, const struct search_id_key *key,
-                       uint64_t value) {
+                       uint32_t value) {
     uint32_t number = table->entries.count;
     table->entries.elem = sizeof(struct search_id_entry);
     *(struct search_id_entry *)sim_paged_push_blank(&table->entries) = (struct search_id_entry){
-        table->text.size, (uint32_t)key->id.len, (uint32_t)key->routing.len, value};
+        table->text.size, (uint32_t)key->id.len, (uint32_t)key->routing.len, value, key->shard};
     sim_paged_append(&table->text, key->id.ptr, key->id.len);
     sim_paged_append(&table->text, key->routing.ptr, key->routing.len);
     sim_pairs_insert(&table->by_key, (struct sim_pair){key->pair.key, key->pair.value | number});

@@ -13,7 +13,7 @@
 struct search_id_entry {
     uint64_t text_at; /* the id, followed by the routing */
     uint32_t id_len, routing_len;
-    uint64_t value;
+    uint32_t value, shard;
 };
 
 struct search_id_table {
@@ -27,13 +27,14 @@ struct search_id_table {
 struct search_id_key {
     text_view id, routing;
     struct sim_pair pair;
+    uint32_t shard;
 };
 struct search_id_key search_id_key_of(text_view id, text_view routing, uint32_t shards);
 
 /* Its number, or SEARCH_NO_ID. */
 uint32_t search_id_find(struct search_id_table *table, const struct search_id_key *key);
 uint32_t search_id_add(struct search_id_table *table, const struct search_id_key *key,
-                       uint64_t value);
+                       uint32_t value);
 void search_id_table_free(struct search_id_table *table);
 
 static inline const struct search_id_entry *search_id_at(const struct search_id_table *table,

@@ -15,7 +15,16 @@ void search_index_free(struct search_index *index) {
     sim_paged_free(&index->versions);
     sim_paged_bytes_free(&index->sources);
     search_summaries_free(&index->summaries);
+    judge_deque_free(&index->shard_states);
     free(index);
+}
+
+struct search_shard *search_index_shard(struct search_index *index, uint32_t number) {
+    index->shard_states.elem = sizeof(struct search_shard);
+    while (index->shard_states.count <= number) {
+        judge_deque_push(&index->shard_states);
+    }
+    return judge_deque_at(&index->shard_states, number);
 }
 
 static const struct search_version *version_at(const struct search_index *index, uint64_t serial) {
@@ -72,9 +81,15 @@ void search_index_write(struct search_index *index, uint32_t document,
 
 uint32_t search_index_visible(const struct search_index *index, uint32_t document,
                               wg_time refreshed_at, bool *is_newest) {
-    const struct search_version *version =
-        version_at(index, search_id_at(&index->documents, document)->value);
-    while (version->at > refreshed_at && version->serial > index->refreshed) {
+    struct search_id_entry entry = *search_id_at(&index->documents, document);
+    uint32_t refreshed = index->refreshed;
+    if (entry.shard < index->shard_states.count) {
+        const struct search_shard *shard = judge_deque_at(&index->shard_states, entry.shard);
+        refreshed_at = shard->refreshed_at > refreshed_at ? shard->refreshed_at : refreshed_at;
+        refreshed = shard->refreshed > refreshed ? shard->refreshed : refreshed;
+    }
+    const struct search_version *version = version_at(index, entry.value);
+    while (version->at > refreshed_at && version->serial > refreshed) {
         version = version_at(index, version->older);
         *is_newest = false;
     }

@@ -27,6 +27,13 @@ struct search_version {
     uint32_t period;               /* of the request that wrote the record */
 };
 
+/* How a shard differs from its index. All-zero is not at all. */
+struct search_shard {
+    wg_time refreshed_at; /* searches also see its versions up to this time, ... */
+    uint32_t refreshed;   /* ... and up to this serial */
+    bool has_failed;      /* in the latest request that chose failed shards */
+};
+
 struct search_index {
     struct search_index *next; /* a younger one */
     struct text name;
@@ -36,6 +43,7 @@ struct search_index {
     struct text policy;  /* of its retention */
     struct search_mapping *mapping;
     uint32_t shards;
+    struct judge_deque shard_states; /* struct search_shard; may end before the last shard */
     wg_time created_at;
     bool rolled_over, has_records;
     uint32_t refreshed;               /* searches see at least the versions up to this serial */
@@ -54,6 +62,7 @@ struct search_hit {
 };
 
 void search_index_free(struct search_index *index);
+struct search_shard *search_index_shard(struct search_index *index, uint32_t number);
 
 static inline uint32_t search_index_count(const struct search_index *index) {
     return index->documents.entries.count;

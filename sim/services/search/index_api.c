@@ -117,10 +117,12 @@ static bool change(struct search_call *call, struct search_index *index) {
         search_delete_index(call->engine, index, SIM_HOLD_DELETED);
         break;
     case SEARCH_REFRESH:
-        index->refreshed = index->versions.count;
+        search_refresh_index(call, index);
         break;
     case SEARCH_FLUSH:
-        call->engine->flushed_at = call->engine->now;
+        if (call->failed_shards == 0) {
+            call->engine->flushed_at = call->engine->now;
+        }
         break;
     case SEARCH_SETTINGS:
         return change_settings(call, index);
@@ -158,11 +160,17 @@ static bool change_all(struct search_call *call) {
 }
 
 bool search_serve_change(struct search_call *call) {
+    bool is_for_shards = call->variant == SEARCH_REFRESH || call->variant == SEARCH_FLUSH;
+    if (is_for_shards) {
+        search_choose_failed_shards(call, call->names[0]);
+    }
     if (!change_all(call)) {
         return false;
     }
-    if (call->variant == SEARCH_REFRESH || call->variant == SEARCH_FLUSH) {
-        text_add(&call->engine->out, "{\"_shards\":{\"total\":1,\"successful\":1,\"failed\":0}}");
+    if (is_for_shards) {
+        text_add(&call->engine->out, "{");
+        search_put_shards(call, false);
+        text_add(&call->engine->out, "}");
     } else if (call->variant >= SEARCH_MANAGE) {
         text_add(&call->engine->out, "{\"failures\":false,\"failed_indices\":[]}");
     } else {

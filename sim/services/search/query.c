@@ -420,6 +420,7 @@ struct finder {
     struct search_hits *hits;
     struct search_hit candidate;
     int limited_field;
+    bool skips_failed_shards;
     uint32_t found; /* in this index */
 };
 
@@ -437,6 +438,11 @@ static bool may_be_wanted(void *ctx, const struct search_range *by_field) {
 
 static bool add_if_matching(void *ctx, uint32_t document, uint32_t serial) {
     struct finder *finder = ctx;
+    if (finder->skips_failed_shards &&
+        search_index_shard(finder->index, search_id_at(&finder->index->documents, document)->shard)
+            ->has_failed) {
+        return true;
+    }
     if (finder->root->parts != NULL) {
         search_index_load(finder->index, document, serial, &finder->candidate);
     }
@@ -450,10 +456,13 @@ static bool add_if_matching(void *ctx, uint32_t document, uint32_t serial) {
            finder->found < limits->per_index;
 }
 
-static void add_matches(struct search_index *index, wg_time refreshed_at, struct clause *root,
-                        struct search_hits *hits) {
-    struct finder finder = {
-        .index = index, .root = root, .hits = hits, .limited_field = SEARCH_NO_FIELD};
+static void add_matches(const struct search_call *call, struct search_index *index,
+                        struct clause *root, struct search_hits *hits) {
+    struct finder finder = {.index = index,
+                            .root = root,
+                            .hits = hits,
+                            .limited_field = SEARCH_NO_FIELD,
+                            .skips_failed_shards = call->failed_shards > 0};
     text_view path = hits->limits.field;
     if (path.len > 0) {
         struct search_indexing indexing = search_mapping_indexing(index->mapping, &path);
@@ -463,7 +472,7 @@ static void add_matches(struct search_index *index, wg_time refreshed_at, struct
     summarize_fields(index, root);
     bool can_skip = root->parts != NULL || finder.limited_field != SEARCH_NO_FIELD;
     hits->places.elem = sizeof(struct place);
-    search_index_scan(index, &(struct search_scan){.refreshed_at = refreshed_at,
+    search_index_scan(index, &(struct search_scan){.refreshed_at = call->engine->refreshed_at,
                                                    .is_backward = hits->limits.is_backward,
                                                    .may_match = can_skip ? may_be_wanted : NULL,
                                                    .visit = add_if_matching,
@@ -484,7 +493,7 @@ static bool find_in(struct search_call *call, struct search_index *index, text_v
     struct clause root = {.test = ALL_OF};
     bool understood = query.len == 0 || add_query(&compiler, &root, query);
     if (understood) {
-        add_matches(index, call->engine->refreshed_at, &root, hits);
+        add_matches(call, index, &root, hits);
     }
     free_parts(&root);
     return understood;

@@ -4,7 +4,6 @@
 
 #include <stdlib.h>
 
-#define SHARDS "\"_shards\":{\"total\":1,\"successful\":1,\"skipped\":0,\"failed\":0}"
 #define ILLEGAL "illegal_argument_exception"
 
 enum { USUAL_SIZE = 10, WINDOW = 10000, MOST_KEYS = 3, SAMPLE_MARGIN = 100 };
@@ -264,11 +263,14 @@ bool search_serve_search(struct search_call *call) {
     struct search_hits hits = {.places = {.count = 0}};
     struct page page;
     bool is_capped = false;
-    bool found = read_page(call, &page) && find_page(call, &page, &hits, &is_capped);
+    search_choose_failed_shards(call, call->names[0]);
+    bool found = read_page(call, &page) && search_has_working_shard(call) &&
+                 find_page(call, &page, &hits, &is_capped);
     if (found) {
         size_t count = search_hit_count(&hits);
+        text_add(out, "{\"took\":1,\"timed_out\":false,");
+        search_put_shards(call, true);
         text_format(out,
-                    "{\"took\":1,\"timed_out\":false," SHARDS
                     ",\"hits\":{\"total\":{\"value\":%zu,\"relation\":\"%s\"},"
                     "\"max_score\":%s,\"hits\":[",
                     is_capped ? (size_t)WINDOW : count, is_capped ? "gte" : "eq",
@@ -282,9 +284,13 @@ bool search_serve_search(struct search_call *call) {
 
 bool search_serve_count(struct search_call *call) {
     struct search_hits hits = {.places = {.count = 0}};
+    search_choose_failed_shards(call, call->names[0]);
     bool found = search_knows_all(call->body, "query", &call->refusal) &&
+                 search_has_working_shard(call) &&
                  search_find(call, call->names[0], scan_get(call->body, "query"), &hits);
-    text_format(&call->engine->out, "{\"count\":%u," SHARDS "}", search_hit_count(&hits));
+    text_format(&call->engine->out, "{\"count\":%u,", search_hit_count(&hits));
+    search_put_shards(call, true);
+    text_add(&call->engine->out, "}");
     sim_paged_free(&hits.places);
     return found;
 }

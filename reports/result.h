@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #define WG_SHRUNK_FILE "shrunk.yaml"
+#define WG_DRAWN_FILE "scenario.yaml"
 
 /* Reasons that more than one module uses. */
 #define WG_REASON_UNLISTED "unlisted"
@@ -187,6 +188,7 @@ struct wg_run_result {
     char *stopped;       /* where `replay --until` has stopped the run, or NULL */
     uint32_t more_skipped; /* further skipped runs of its scenario, which are not listed */
     uint32_t retries, retries_alike; /* of a red run, and how many of them failed in its way */
+    bool drawn;          /* its scenario was drawn from the seed; WG_DRAWN_FILE, if it was kept */
     bool shrunk;         /* its folder holds WG_SHRUNK_FILE; hangs on wall time, so not stored */
     bool shrunk_without_faults; /* that scenario injects none; not stored either */
     char *replay;        /* the line to paste */

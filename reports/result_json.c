@@ -376,6 +376,9 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     if (result->answer_count > 0) {
         set(object, "answers", answers(result));
     }
+    if (result->drawn) {
+        set(object, "drawn", json_true());
+    }
     if (result->more_skipped > 0) {
         set(object, "more_skipped", number(result->more_skipped));
     }

@@ -1,4 +1,4 @@
-wg_folder_library(sim_cli EXCEPT main.c DEPS sim_capacity sim_cli_reference sim_kit sim_live sim_tools_backup sim_tools_formats)
+wg_folder_library(sim_cli EXCEPT main.c DEPS sim_capacity sim_cli_reference sim_kit sim_live sim_swarm sim_tools_backup sim_tools_formats)
 
 # The projects of `waggle init --language`, as LANGUAGE:NAME:SOURCE.
 set(projects c:include/waggle/exporter.h:engine/include/waggle/exporter.h
@@ -11,13 +11,7 @@ foreach(file c/Makefile go/exporter.go go/go.mod go/scenario.yaml
   string(REGEX REPLACE "^([a-z]+)/(.*)$" "\\1:\\2:exporters/template/${file}" entry ${file})
   list(APPEND projects ${entry})
 endforeach()
-list(TRANSFORM projects REPLACE "^.*:" "${PROJECT_SOURCE_DIR}/" OUTPUT_VARIABLE project_sources)
-list(JOIN projects "," projects)
-add_custom_command(OUTPUT project_files.c
-                   COMMAND ${CMAKE_COMMAND} -DROOT=${PROJECT_SOURCE_DIR} -DOUT=project_files.c
-                           -DFILES=${projects} -P ${CMAKE_CURRENT_SOURCE_DIR}/embed_templates.cmake
-                   DEPENDS embed_templates.cmake ${project_sources} VERBATIM)
-target_sources(sim_cli PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/project_files.c)
+wg_embed_files(sim_cli cli_project_file sim/cli/project_files.h ${projects})
 
 add_executable(waggle main.c)
 target_link_libraries(waggle PRIVATE sim_cli)

@@ -7,7 +7,8 @@
 #include <string.h>
 
 static const struct cli_command *const commands[] = {
-    &cli_command_run,    &cli_command_replay,  &cli_command_shrink,  &cli_command_merge,
+    &cli_command_run,    &cli_command_swarm,
+    &cli_command_replay,  &cli_command_shrink,  &cli_command_merge,
     &cli_command_report, &cli_command_audit, &cli_command_diff,   &cli_command_init,
     &cli_command_check,  &cli_command_list,    &cli_command_explain, &cli_command_schema,
     &cli_command_capacity, &cli_command_plugin, &cli_command_libfuzzer,

@@ -33,7 +33,7 @@ extern const struct cli_command cli_command_run, cli_command_replay, cli_command
     cli_command_exporters, cli_command_pages,
     cli_command_plugin, cli_command_libfuzzer, cli_command_report, cli_command_audit;
 extern const struct cli_command cli_command_shrink, cli_command_merge, cli_command_completion,
-    cli_command_capacity;
+    cli_command_capacity, cli_command_swarm;
 
 /* Those that `waggle help` shows; NULL after the last. */
 const struct cli_command *cli_command_shown(size_t index);

@@ -129,6 +129,7 @@ static bool copy_run(const struct merge *merge, struct wg_run_result *run, bool 
     char *to = cli_run_dir_of_run(merge->run_dir, run);
     bool good = copy(from, to);
     keep_shrunk(to, run, first);
+    good = good && (!run->drawn || adapt_paths(to, WG_DRAWN_FILE, ""));
     good = good && (!run->shrunk || adapt_paths(to, WG_SHRUNK_FILE, ""));
     free(from);
     free(to);

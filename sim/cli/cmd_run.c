@@ -25,6 +25,7 @@ static struct cli_sweep make_sweep(const struct cli_run_arguments *arguments,
                               .time_budget_ns = arguments->time_budget_ns,
                               .run_timeout_ns = arguments->run_timeout_ns,
                               .quiet = arguments->quiet,
+                              .drawer = arguments->drawer,
                               .worker = {.run_dir = run_dir,
                                          .timelines = arguments->all_timelines,
                                          .histories = arguments->history,
@@ -108,7 +109,8 @@ static bool prepare(const struct cli_run_arguments *arguments,
         good = resume(sweep, plan, ledger, selection);
     } else if (good) {
         good = cli_ledger_begin(ledger, planned, 0) &&
-               cli_run_dir_keep_scenarios(run_dir, selection) && cli_plan_write(plan, run_dir);
+               (arguments->drawer != NULL || cli_run_dir_keep_scenarios(run_dir, selection)) &&
+               cli_plan_write(plan, run_dir);
     }
     json_decref(plan);
     return good;
@@ -177,7 +179,7 @@ int cli_run_selection(const struct cli *cli, const struct cli_run_arguments *arg
         cli_warn_about_run_dir(selection->scenarios[0]->path);
     }
     int status = cli_announce_foreign(selection, arguments->no_foreign_code);
-    if (status == CLI_OK) {
+    if (status == CLI_OK && (arguments->drawer == NULL || arguments->path_count > 0)) {
         status = cli_validate_exporters(selection, arguments->jobs, arguments->run_timeout_ns,
                                         false);
     }
@@ -185,13 +187,19 @@ int cli_run_selection(const struct cli *cli, const struct cli_run_arguments *arg
 }
 
 /* Further runs of a seed would each wait for the debugger again. */
-static int start_debugging(struct cli_run_arguments *arguments,
-                           const struct cli_selection *selection) {
+int cli_run_start_debugging(struct cli_run_arguments *arguments,
+                            const struct cli_selection *selection) {
     arguments->jobs = 1;
     arguments->quiet = true;
     arguments->time_budget_ns = arguments->shrink_ns = 0;
     arguments->retries = arguments->repeat_percent = 0;
     return cli_start_debugging(selection, &arguments->run_timeout_ns) ? CLI_OK : CLI_USAGE;
+}
+
+int cli_run_check_resume(const struct cli_run_arguments *arguments) {
+    return arguments->resume && arguments->out == NULL
+               ? cli_usage_error("--resume needs the original command, including its --out DIR")
+               : CLI_OK;
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
@@ -201,16 +209,13 @@ static int run(const struct cli *cli, int argc, char **argv) {
     cli_run_defaults(arguments);
     if (cli_run_extras(arguments) &&
         cli_parse(&cli_command_run, argc, argv, cli_run_take, arguments, &status)) {
-        if (arguments->path_count == 0) {
-            status = cli_usage_error("run needs scenario files or folders");
-        } else if (arguments->resume && arguments->out == NULL) {
-            status =
-                cli_usage_error("--resume needs the original command, including its --out DIR");
-        } else {
+        status = arguments->path_count == 0 ? cli_usage_error("run needs scenario files or folders")
+                                            : cli_run_check_resume(arguments);
+        if (status == CLI_OK) {
             status = cli_select(arguments->paths, arguments->path_count, &selection);
         }
         if (status == CLI_OK && arguments->debug) {
-            status = start_debugging(arguments, &selection);
+            status = cli_run_start_debugging(arguments, &selection);
         }
         if (status == CLI_OK && selection.count > 0) {
             status = cli_run_selection(cli, arguments, &selection);

@@ -5,8 +5,10 @@
 #include "sim/cli/cli.h"
 #include "sim/sweep/sweep_options.h"
 
+/* `waggle swarm` has all options of `waggle run`, and the last one. */
 #define CLI_RUN_OPTIONS 31
-extern const struct cli_option cli_run_options[CLI_RUN_OPTIONS];
+#define CLI_SWARM_OPTIONS (CLI_RUN_OPTIONS + 1)
+extern const struct cli_option cli_run_options[CLI_SWARM_OPTIONS];
 
 /* Fills the arguments; a cli_take. Set the defaults first. */
 void cli_run_defaults(struct cli_run_arguments *arguments);
@@ -14,6 +16,11 @@ bool cli_run_take(void *ctx, const struct cli_option *option, const char *value)
 /* Turns on what a sweep does unasked, repeats and shrinking, as far as the environment lets it.
  * False after a message. */
 bool cli_run_extras(struct cli_run_arguments *arguments);
+
+/* Both return CLI_OK, or an exit code after a message. */
+int cli_run_check_resume(const struct cli_run_arguments *arguments);
+int cli_run_start_debugging(struct cli_run_arguments *arguments,
+                            const struct cli_selection *selection);
 
 /* Runs all that was asked for, and reports; the exit code. */
 int cli_run_selection(const struct cli *cli, const struct cli_run_arguments *arguments,

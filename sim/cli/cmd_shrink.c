@@ -107,7 +107,7 @@ static int shrink_stored(const struct cli *cli, const struct cli_run_arguments *
     struct cli_shrink shrink = {.seed = run->seed, .file = file};
     shrink.assertions_report =
         run->replay != NULL && strstr(run->replay, " --assertions report") != NULL;
-    cli_run_dir_scenario(arguments->paths[0], run->scenario, path, sizeof path);
+    cli_run_dir_scenario_of(arguments->paths[0], run, path, sizeof path);
     int status = cli_make_folders(folder)
                      ? shrink_file(cli, arguments, path, shrink)
                      : cli_usage_error("cannot write %s: %s", file, strerror(errno));

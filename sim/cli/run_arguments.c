@@ -15,7 +15,7 @@
 #define RETRIES_MAX 100
 #define RUN_TIMEOUT_NS INT64_C(30000000000)
 
-const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
+const struct cli_option cli_run_options[CLI_SWARM_OPTIONS] = {
     {"bpmn", 0, "FILE", "Run a BPMN file in a small scenario with one failover; repeatable"},
     CLI_BPMN_VERSION_OPTION,
     {"seed", 0, "S", "Run each scenario once with this seed"},
@@ -62,6 +62,8 @@ const struct cli_option cli_run_options[CLI_RUN_OPTIONS] = {
     {"shortcuts", 0, SIM_SHORTCUT_WORDS, NULL},
     {"perturb", 0, NULL, NULL},
     {"twice", 0, NULL, NULL},
+    {"print", 0, NULL,
+     "Print the scenario that --seed draws instead of running it; its BPMN files go to --out"},
 };
 
 void cli_run_defaults(struct cli_run_arguments *arguments) {

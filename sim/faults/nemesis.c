@@ -20,12 +20,18 @@
 #define SITE_SIGN 12u
 #define SITE_OCTAVE 13u
 #define SITE_SERVICE 14u
+#define SITE_FOLLOWS 15u
+#define SITE_DELAY 16u
 
 #define DURATION_MIN (1 * WG_SECOND)
 #define DURATION_MAX (30 * WG_SECOND)
 /* A broker that has forgotten how it voted must not come back before the others are done with that
  * election: its message may still be on its way, and election timeouts are 2.5 to 5 s. */
 #define WIPE_DURATION_MIN (10 * WG_SECOND)
+
+/* A fault follows its event at once, or after 64 us to 2 s. */
+#define DELAY_SHORTEST (64 * WG_US)
+#define DELAY_OCTAVES 15
 
 enum bias { BIAS_ANY, BIAS_LEADER, BIAS_LEADER_AGAIN, BIAS_COUNT };
 enum shape { SHAPE_ISOLATE, SHAPE_SPLIT, SHAPE_ONE_WAY, SHAPE_COUNT };
@@ -71,12 +77,18 @@ static int draw_kind(struct sim_fault_plan *plan) {
     return (int)kind;
 }
 
-/* A broker that is alive, two times in three the leader of a random partition if there is one. */
+/* A broker that is alive, two times in three the leader of a random partition if there is one.
+ * A fault that follows an event hits that event's broker three times in four. */
 static wg_node_id draw_broker(struct sim_fault_plan *plan) {
     struct sim_stream *stream = &plan->nemesis_draw;
     struct sim_node_set alive = fault_alive(plan);
     if (sim_nodes_empty(&alive)) {
         return WG_NODE_NONE;
+    }
+    if (!plan->awaits_follow_up && plan->follow_up_node != WG_NODE_NONE &&
+        sim_nodes_has(&alive, plan->follow_up_node) &&
+        sim_choose(stream, SITE_FOLLOWS, 4) != 1) {
+        return plan->follow_up_node;
     }
     if (sim_choose(stream, SITE_BIAS, BIAS_COUNT) != BIAS_ANY) {
         uint32_t partitions = plan->scenario->cluster.partitions;
@@ -263,7 +275,7 @@ static wg_time longest(const struct sim_fault_row *row) {
     return row->longest != 0 ? row->longest : DURATION_MAX;
 }
 
-void nemesis_tick(struct sim_fault_plan *plan, wg_time now) {
+static void inject(struct sim_fault_plan *plan, wg_time now) {
     int kind = draw_kind(plan);
     if (kind < 0) {
         return;
@@ -281,5 +293,47 @@ void nemesis_tick(struct sim_fault_plan *plan, wg_time now) {
     if (!aimed || !fault_begin(plan, &fault, &plan->nemesis_draw, moment)) {
         plan->counters.skipped[kind]++;
     }
+}
+
+void nemesis_tick(struct sim_fault_plan *plan, wg_time now) {
+    inject(plan, now);
     schedule(plan, now);
+}
+
+bool nemesis_wants(const struct sim_fault_plan *plan, uint32_t event) {
+    return (options_of(plan)->after >> event & 1) != 0 && options_of(plan)->on &&
+           !plan->awaits_follow_up;
+}
+
+/* Each event is ignored for a while afterwards, so that frequent ones do not flood the run. */
+void nemesis_on_event(struct sim_fault_plan *plan, uint32_t event, struct fault_moment moment) {
+    const struct sim_nemesis_options *options = options_of(plan);
+    struct sim_stream *stream = &plan->nemesis_draw;
+    if (moment.now < plan->t0 + options->from || moment.now < plan->ignored_until[event] ||
+        moment.now > plan->t0 + options->until || sim_choose(stream, SITE_FOLLOWS, 2) == 0) {
+        return;
+    }
+    uint32_t octave = sim_choose(stream, SITE_DELAY, DELAY_OCTAVES + DELAY_OCTAVES / 3);
+    wg_time least = octave < DELAY_OCTAVES ? DELAY_SHORTEST << octave : 0;
+    wg_time at = moment.now + sim_between(stream, SITE_DELAY, least, 2 * least);
+    plan->ignored_until[event] =
+        at + WG_MS + sim_exponential(stream, SITE_INTERVAL, options->every_mean);
+    if (at > plan->t0 + options->until) {
+        return;
+    }
+    plan->follow_up_node = moment.event_node;
+    if (at == moment.now) {
+        nemesis_follow_up(plan, at);
+    } else {
+        plan->awaits_follow_up = true;
+        plan->ports->set_timer(plan->ports->ctx, NEMESIS_FOLLOW_UP_TIMER, at);
+    }
+}
+
+void nemesis_follow_up(struct sim_fault_plan *plan, wg_time now) {
+    plan->awaits_follow_up = false;
+    if (!plan->closed) {
+        inject(plan, now);
+    }
+    plan->follow_up_node = WG_NODE_NONE;
 }

@@ -71,6 +71,7 @@ struct sim_fault_plan *sim_fault_plan_new(const struct sim_scenario *scenario,
         sim_stream_init(&plan->faults[i].stream, choices, SIM_CONCERN_FAULT, i);
         plan->faults[i].event_node = WG_NODE_NONE;
     }
+    plan->follow_up_node = WG_NODE_NONE;
     sim_stream_init(&plan->nemesis_time, choices, SIM_CONCERN_NEMESIS, 0);
     sim_stream_init(&plan->nemesis_draw, choices, SIM_CONCERN_NEMESIS, 1);
     note_waiting(plan);
@@ -234,6 +235,10 @@ void sim_fault_plan_on_start(struct sim_fault_plan *plan, wg_time t0) {
 
 void sim_fault_plan_on_timer(struct sim_fault_plan *plan, uint32_t id, wg_time now) {
     uint32_t nemesis = nemesis_timer(plan);
+    if (id == NEMESIS_FOLLOW_UP_TIMER) {
+        nemesis_follow_up(plan, now);
+        return;
+    }
     SIM_ASSERT(plan->started && id <= nemesis + plan->last_number); /* its own */
     if (id > nemesis) {
         action_end_number(plan, id - nemesis, now);
@@ -266,10 +271,14 @@ void sim_fault_plan_on_trigger(struct sim_fault_plan *plan, uint32_t event, int3
             set_off(plan, i, (struct fault_moment){now, node});
         }
     }
+    if (nemesis_wants(plan, event)) {
+        nemesis_on_event(plan, event, (struct fault_moment){now, node});
+    }
 }
 
 bool sim_fault_plan_wants(const struct sim_fault_plan *plan, uint32_t event) {
-    return plan->started && !plan->closed && (plan->waiting_events & event_bit(event)) != 0;
+    return plan->started && !plan->closed &&
+           ((plan->waiting_events & event_bit(event)) != 0 || nemesis_wants(plan, event));
 }
 
 void sim_fault_plan_heal_all(struct sim_fault_plan *plan, wg_time now) {

@@ -28,6 +28,10 @@ struct sim_fault_plan {
     uint64_t waiting_events; /* bit per event that some fault waits for */
     uint32_t held_down[SIM_NODES_MAX]; /* active faults that keep this broker down */
     struct sim_stream nemesis_time, nemesis_draw;
+    /* `nemesis.after` */
+    wg_node_id follow_up_node;  /* of the event that the next fault follows */
+    bool awaits_follow_up;      /* its timer is set */
+    wg_time ignored_until[64];  /* by event */
     struct sim_fault_counters counters;
 };
 
@@ -61,6 +65,12 @@ bool fault_links(const struct sim_fault_plan *plan, const struct sim_fault_optio
 void nemesis_start(struct sim_fault_plan *plan);
 /* Its timer: maybe a fault, then the next timer. */
 void nemesis_tick(struct sim_fault_plan *plan, wg_time now);
+/* Whether that event may be followed by a fault, as far as is known without the time. */
+bool nemesis_wants(const struct sim_fault_plan *plan, uint32_t event);
+void nemesis_on_event(struct sim_fault_plan *plan, uint32_t event, struct fault_moment moment);
+/* Its second timer: the fault that follows an event. */
+#define NEMESIS_FOLLOW_UP_TIMER UINT32_MAX
+void nemesis_follow_up(struct sim_fault_plan *plan, wg_time now);
 /* Whether the fault budget allows such a fault on that broker now. */
 bool nemesis_affords(const struct sim_fault_plan *plan, uint32_t kind, const uint64_t *params,
                      wg_node_id node);

@@ -434,6 +434,23 @@ static void read_weights(struct sim_loader *loader, const struct sim_yaml_node *
     }
 }
 
+static void read_events(struct sim_loader *loader, const struct sim_yaml_node *node,
+                        const struct sim_field *field, void *target) {
+    static const struct sim_field entry = {.read = sim_read_event};
+    (void)field;
+    struct sim_nemesis_options *nemesis = target;
+    if (!sim_need_kind(loader, node, SIM_YAML_SEQUENCE)) {
+        return;
+    }
+    for (uint32_t i = 0; i < node->item_count; i++) {
+        uint32_t event = 0;
+        size_t length = sim_path_push_index(loader, i);
+        sim_read_event(loader, node->items[i], &entry, &event);
+        nemesis->after |= UINT64_C(1) << event;
+        sim_path_pop(loader, length);
+    }
+}
+
 static const char *const strength_names[] = {"usual", "wide"}; /* enum sim_strength */
 static const struct sim_words strengths = {strength_names, SIM_COUNT_OF(strength_names)};
 
@@ -450,6 +467,10 @@ static const struct sim_field nemesis_rows[] = {
      "Fault parameters: near their defaults (`usual`), or from mild to extreme with every order of "
      "magnitude equally likely (`wide`).",
      "usual", NULL, 0},
+    {"after", read_events, 0, 0, 0, false, NULL,
+     "Events (`waggle list --events`) after which further faults are injected, on the broker where "
+     "the event occurred (docs/reference/faults.md).",
+     "[]", NULL, SIM_SHAPE_NAMES},
 };
 SIM_TABLE(sim_nemesis_keys, nemesis_rows);
 

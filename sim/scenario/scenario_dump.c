@@ -697,7 +697,14 @@ static void put_nemesis(const struct sim_nemesis_options *nemesis, FILE *out) {
     fputs("\n  every: { mean: ", out);
     put_time(nemesis->every_mean, out);
     fputs(nemesis->strength == SIM_STRENGTH_WIDE ? " }\n  strength: wide" : " }", out);
-    fputs("\n  weights:\n", out);
+    const char *before = "\n  after: [";
+    for (uint32_t event = 0; event < SIM_TRIGGER_COUNT; event++) {
+        if ((nemesis->after >> event & 1) != 0) {
+            fprintf(out, "%s%s", before, sim_trigger_row(event)->name);
+            before = ", ";
+        }
+    }
+    fputs(nemesis->after == 0 ? "\n  weights:\n" : "]\n  weights:\n", out);
     for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
         if (nemesis->weights[kind] > 0) {
             fprintf(out, "    %s: %u\n", sim_fault_row(kind)->name, nemesis->weights[kind]);

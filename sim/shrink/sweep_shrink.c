@@ -4,12 +4,14 @@
 #include "reports/failure.h"
 #include "sim/base/exit_codes.h"
 #include "sim/os/files.h"
+#include "sim/scenario/scenario_load.h"
 #include "sim/shrink/shrink.h"
 #include "sim/shrink/shrinking.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/run_dir.h"
 
 #include <inttypes.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,10 +39,27 @@ static bool is_fit(const struct cli_job *job) {
            shrink_obstacle(job->scenario, &job->result) == NULL;
 }
 
+/* The scenario of a drawn run, to be freed; NULL for other runs, and if its file is gone. */
+static struct sim_scenario *load_drawn(const char *run_dir, const struct wg_run_result *run) {
+    char path[PATH_MAX];
+    struct sim_diagnostics diagnostics = {0};
+    struct sim_scenario *scenario = NULL;
+    if (run->drawn) {
+        cli_run_dir_scenario_of(run_dir, run, path, sizeof path);
+        sim_scenario_load(path, &scenario, &diagnostics);
+    }
+    sim_diagnostics_done(&diagnostics);
+    return scenario;
+}
+
 static void shrink_job(struct cli_sweep *sweep, struct cli_job *job, int64_t budget_ns) {
+    struct sim_scenario *drawn = load_drawn(sweep->worker.run_dir, &job->result);
+    if (job->result.drawn && drawn == NULL) {
+        return;
+    }
     char *folder = cli_run_dir_of_run(sweep->worker.run_dir, &job->result);
     char *file = cli_text("%s/" WG_SHRUNK_FILE, folder);
-    struct cli_shrink shrink = {.scenario = job->scenario,
+    struct cli_shrink shrink = {.scenario = drawn != NULL ? drawn : job->scenario,
                                 .seed = job->seed,
                                 .file = file,
                                 .budget_ns = budget_ns,
@@ -59,6 +78,7 @@ static void shrink_job(struct cli_sweep *sweep, struct cli_job *job, int64_t bud
     } else if (!shrink.written && !sweep->quiet) {
         fprintf(stderr, "not shrunk: %s\n", shrink.why);
     }
+    sim_scenario_free(drawn);
     free(file);
     free(folder);
 }

@@ -250,6 +250,7 @@ struct sim_nemesis_options {
     bool on;
     wg_time from, until, every_mean;
     uint32_t strength; /* enum sim_strength */
+    uint64_t after;    /* bits by enum sim_trigger_event */
     uint32_t weights[SIM_FAULT_KINDS_MAX];
 };
 

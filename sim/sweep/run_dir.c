@@ -57,6 +57,17 @@ void cli_run_dir_scenario(const char *run_dir, const char *name, char *out, size
     snprintf(out, size, "%s/scenarios/%s.yaml", run_dir, name);
 }
 
+void cli_run_dir_scenario_of(const char *run_dir, const struct wg_run_result *run, char *out,
+                             size_t size) {
+    if (!run->drawn) {
+        cli_run_dir_scenario(run_dir, run->scenario, out, size);
+        return;
+    }
+    char *folder = cli_run_dir_of_run(run_dir, run);
+    snprintf(out, size, "%s/" WG_DRAWN_FILE, folder);
+    free(folder);
+}
+
 static FILE *open_in(const char *run_dir, const char *name) {
     char path[PATH_ROOM];
     snprintf(path, sizeof path, "%s/%s", run_dir, name);

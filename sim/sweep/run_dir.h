@@ -24,6 +24,9 @@ bool cli_run_dir_complain(const char *run_dir);
 char *cli_run_dir_of_run(const char *run_dir, const struct wg_run_result *run);
 /* Where it keeps that scenario. */
 void cli_run_dir_scenario(const char *run_dir, const char *name, char *out, size_t size);
+/* Where it keeps the scenario of that run, which may have been drawn. */
+void cli_run_dir_scenario_of(const char *run_dir, const struct wg_run_result *run, char *out,
+                             size_t size);
 /* results.ndjson while runs end, so that whatever happens what is known is there. NULL after a
  * message. */
 FILE *cli_run_dir_stream(const char *run_dir);

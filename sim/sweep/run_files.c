@@ -111,7 +111,7 @@ struct wg_run_files cli_run_files(const char *run_dir, const struct wg_run_resul
     char path[PATH_MAX];
     struct sim_scenario *scenario = NULL;
     struct sim_diagnostics diagnostics = {0};
-    cli_run_dir_scenario(run_dir, run->scenario, path, sizeof path);
+    cli_run_dir_scenario_of(run_dir, run, path, sizeof path);
     if (sim_scenario_load(path, &scenario, &diagnostics) == 0 && !cli_is_foreign(scenario) &&
         cli_stayed_inside(scenario, run)) {
         make_again(scenario, run, &files);

@@ -117,9 +117,15 @@ static char *replay_line(const struct cli_sweep *sweep, const struct cli_job *jo
     if (sweep->worker.live_step != NULL) {
         cli_run_dir_scenario(sweep->worker.run_dir, job->scenario->name, visited, sizeof visited);
     }
-    char *line = make_replay_line(isolated && !kept ? "run" : "replay",
-                                  sweep->worker.live_step != NULL ? visited : job->scenario->path,
-                                  job->seed);
+    if (job->drawn != NULL) {
+        snprintf(visited, sizeof visited, WG_STORED_ANSWERS "%s/%" PRIu64 "/" WG_DRAWN_FILE,
+                 job->scenario->name, job->seed);
+    }
+    bool is_copy = sweep->worker.live_step != NULL || job->drawn != NULL;
+    char *line = sweep->drawer != NULL && !cli_drawn_is_kept(sweep->drawer, job)
+                     ? cli_text("%s --seed %" PRIu64, sweep->drawer->command, job->seed)
+                     : make_replay_line(isolated && !kept ? "run" : "replay",
+                                        is_copy ? visited : job->scenario->path, job->seed);
     if (sweep->worker.assertions_report) {
         line = add_option(line, " --assertions report");
     }
@@ -147,7 +153,9 @@ static void complete_result(const struct cli_sweep *sweep, struct cli_job *job) 
     free(result->replay);
     result->seed = job->seed;
     result->scenario = sim_must_copy(job->scenario->name);
-    result->scenario_path = sim_must_copy(job->scenario->path);
+    result->scenario_path =
+        sim_must_copy((job->drawn != NULL ? job->planned : job->scenario)->path);
+    result->drawn = sweep->drawer != NULL;
     result->replay = replay_line(sweep, job);
 }
 
@@ -165,8 +173,9 @@ static void conclude(struct state *state, struct slot *slot, struct cli_job *job
     slot->job = slot->retried = NULL;
     state->done++;
     state->failed += is_red(&job->result) ? 1 : 0;
-    complete_result(state->sweep, job);
     job->done = true;
+    complete_result(state->sweep, job);
+    cli_drawn_end(state->sweep->drawer, state->sweep->worker.run_dir, job);
     if (state->sweep->finished != NULL) {
         state->sweep->finished(state->sweep->ctx, job);
     }
@@ -175,9 +184,11 @@ static void conclude(struct state *state, struct slot *slot, struct cli_job *job
 
 /* Its job stays skipped; one that was being retried keeps what is known of it. */
 static void abandon(struct state *state, struct slot *slot) {
-    slot->job = NULL;
     if (slot->retried != NULL) {
         conclude(state, slot, slot->retried);
+    } else {
+        cli_drawn_end(state->sweep->drawer, state->sweep->worker.run_dir, slot->job);
+        slot->job = NULL;
     }
 }
 
@@ -433,6 +444,15 @@ static bool may_start(const struct state *state) {
            (sweep->time_budget_ns == 0 || used < sweep->time_budget_ns);
 }
 
+static void start_job(struct state *state, struct slot *slot, struct cli_job *job) {
+    struct cli_sweep *sweep = state->sweep;
+    if (sweep->drawer != NULL && !cli_drawn_begin(sweep->drawer, sweep->worker.run_dir, job)) {
+        sweep->broken = true;
+    } else if (!give_job(state, slot, job)) {
+        cli_drawn_end(sweep->drawer, sweep->worker.run_dir, job);
+    }
+}
+
 static bool start_jobs(struct state *state) {
     bool busy = false;
     for (uint32_t i = 0; i < state->sweep->workers; i++) {
@@ -443,7 +463,7 @@ static bool start_jobs(struct state *state) {
                                                           : &sweep->jobs[state->next];
             state->next++;
             if (job != NULL) {
-                give_job(state, slot, job);
+                start_job(state, slot, job);
             }
         }
         busy = busy || slot->job != NULL;

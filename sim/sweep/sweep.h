@@ -5,6 +5,7 @@
 
 #include "reports/reached.h"
 #include "sim/spec/scenario.h"
+#include "sim/sweep/drawn.h"
 #include "sim/sweep/worker_process.h"
 
 /* How long runs may go on after a time budget is used up. */
@@ -12,6 +13,9 @@
 
 struct cli_job {
     const struct sim_scenario *scenario;
+    /* While a run with a drawn scenario lasts, `scenario` is `drawn` instead of `planned`. */
+    const struct sim_scenario *planned;
+    struct sim_scenario *drawn;
     uint64_t seed;
     bool foreign;     /* needs a process of its own */
     bool validate;    /* only look at the exporters */
@@ -31,6 +35,7 @@ struct cli_sweep {
     struct cli_job *(*next_job)(void *source);
     void *source;
     uint32_t pending;
+    const struct cli_drawer *drawer; /* draws each job's scenario, or NULL; needs a run directory */
     uint32_t workers;
     uint32_t max_fail;      /* 0 = no limit */
     bool is_enough;         /* set by `finished`: no further job starts */

@@ -54,6 +54,7 @@ struct cli_run_arguments {
     bool assertions_report; /* else a failed engine assertion ends the run */
     const char *live_step;  /* worker_process.h */
     int live_socket;
+    const struct cli_drawer *drawer; /* of `waggle swarm`, or NULL */
 };
 
 #endif

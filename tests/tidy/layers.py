@@ -72,6 +72,7 @@ LAYERS = {
     "sim/live": None,
     "sim/sweep": None,
     "sim/shrink": None,
+    "sim/swarm": None,
     "sim/capacity": None,
     "sim/kit": None,
     "sim/tools/formats": None,

@@ -1,0 +1,132 @@
+/* Draws the nemesis: a random subset of all faults that the scenario allows. Small subsets matter,
+ * because one fault often hides the effect of another. */
+#include "sim/faults/fault.h"
+#include "sim/swarm/parts.h"
+
+static const char failovers[] = "broker.kill|broker.kill|broker.stop|broker.powerLoss|"
+                                "network.partition|network.partition|cluster.rebalance";
+
+static const char cluster_events[] =
+    "fault.begin|fault.begin|fault.begin|role.leader|role.leader|broker.restart|"
+    "director.restarted|snapshot.storing|snapshot.taken|snapshot.chunk|snapshot.installing|"
+    "snapshot.received|log.compacting|exporter.error|exporter.flush|exporting.paused|"
+    "processing.paused|processing.resumed|partition.failed";
+static const char backup_events[] =
+    "checkpoint.creating|backup.started|backup.completed|backup.restoring|backup.restored";
+static const char service_events[] = "http.sent|http.arrived|http.served|http.unanswered";
+
+/* Faults that destroy what a service has confirmed, which no exporter can prevent. */
+static const struct {
+    const char *fault, *invariant;
+} destructive[] = {
+    {"service.restore", "sink-loss"},       {"service.restore", "operator-view"},
+    {"service.expire", "sink-loss"},        {"service.expire", "operator-view"},
+};
+
+static bool is_in_family(const struct sim_fault_row *row, text_view family) {
+    text_view name = text_of(row->name);
+    return text_equal(text_cut(&name, '.'), family);
+}
+
+static bool is_possible(const struct swarm_draw *d, const struct sim_fault_row *row) {
+    switch ((enum sim_fault_targets)row->targets) {
+    case SIM_TARGETS_SHARED:
+        return d->has_store;
+    case SIM_TARGETS_SERVICE:
+        return (row->service.kinds & d->service_kinds) != 0;
+    case SIM_TARGETS_EXPORTER:
+        /* An exporter that is not configured during a purge keeps its rows. */
+        return d->exporter_count > 0 && (d->has_proxy || !row->needs_proxy) &&
+               (d->has_user_code || !is_in_family(row, text_of("file"))) &&
+               !(d->purges && strcmp(row->name, "exporter.unconfigure") == 0);
+    default:
+        return true;
+    }
+}
+
+/* Faults of the focus family are frequent, so that they overlap on one component. */
+static bool draw_weights(struct swarm_draw *d, uint32_t *ret_weights) {
+    struct swarm_writer *w = &d->w;
+    uint32_t percent = swarm_number(w, "3|6|6|12|25|50");
+    text_view focus = swarm_word(w, "none|none|broker|network|disk|exporter|exporting|sink");
+    if (d->service_kinds != 0 && swarm_chance(w, 60)) {
+        focus = text_of("service");
+    } else if (d->has_store && swarm_chance(w, 30)) {
+        focus = text_of("store");
+    } else if (d->has_user_code && swarm_chance(w, 40)) {
+        focus = text_of(d->has_proxy ? "tcp" : "file");
+    }
+    text_view failover = swarm_chance(w, 75) ? swarm_word(w, failovers) : text_of("");
+    bool any = false;
+    for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
+        const struct sim_fault_row *row = sim_fault_row(kind);
+        bool is_drawn = swarm_chance(w, is_in_family(row, focus) ? 35 : percent);
+        uint32_t weight = swarm_between(w, 1, 4);
+        if (text_is(failover, row->name)) {
+            ret_weights[kind] = weight + percent / 4;
+        } else if (is_drawn && is_possible(d, row)) {
+            ret_weights[kind] = weight;
+        }
+        any = any || ret_weights[kind] > 0;
+    }
+    return any;
+}
+
+static void draw_events(struct swarm_draw *d) {
+    struct swarm_writer *w = &d->w;
+    swarm_open_list(w, "after");
+    swarm_pick(w, NULL, cluster_events);
+    if (swarm_chance(w, 50)) {
+        swarm_pick(w, NULL, cluster_events);
+    }
+    if (d->has_store && swarm_chance(w, 60)) {
+        swarm_pick(w, NULL, backup_events);
+    }
+    if (d->service_kinds != 0 && swarm_chance(w, 50)) {
+        swarm_pick(w, NULL, service_events);
+    }
+    swarm_close(w);
+}
+
+static void put_nemesis(struct swarm_draw *d, const uint32_t *weights) {
+    struct swarm_writer *w = &d->w;
+    swarm_open_mapping(w, "nemesis");
+    swarm_pick(w, "from", "0s|2s|5s|10s");
+    swarm_put(w, "until", "%us", d->faults_end);
+    swarm_pick(w, "every", "{ mean: 2s }|{ mean: 4s }|{ mean: 6s }|{ mean: 10s }|{ mean: 20s }");
+    swarm_pick(w, "strength", "usual|wide");
+    if (swarm_chance(w, 60)) {
+        draw_events(d);
+    }
+    swarm_open_mapping(w, "weights");
+    for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
+        if (weights[kind] > 0) {
+            swarm_put(w, sim_fault_row(kind)->name, "%u", weights[kind]);
+        }
+    }
+    swarm_close(w);
+    swarm_close(w);
+}
+
+static void put_tolerated(struct swarm_draw *d, const uint32_t *weights) {
+    swarm_open_list(&d->w, "tolerate");
+    for (size_t i = 0; i < sizeof destructive / sizeof destructive[0]; i++) {
+        if (weights[sim_fault_find(destructive[i].fault)] > 0) {
+            swarm_put(&d->w, NULL,
+                      "{ invariant: %s, blame: sink, max: 20, reason: \"%s destroys data\" }",
+                      destructive[i].invariant, destructive[i].fault);
+        }
+    }
+    if (d->given != NULL) {
+        swarm_keep_tolerated(d);
+    }
+    swarm_close(&d->w);
+}
+
+void swarm_draw_faults(struct swarm_draw *d) {
+    uint32_t weights[SIM_FAULT_KINDS_MAX] = {0};
+    if (draw_weights(d, weights)) {
+        put_nemesis(d, weights);
+    }
+    put_tolerated(d, weights);
+}

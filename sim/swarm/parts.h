@@ -1,0 +1,54 @@
+/* The parts of a drawn scenario. Each writes its keys and notes what later parts depend on. */
+#ifndef SIM_SWARM_PARTS_H
+#define SIM_SWARM_PARTS_H
+
+#include "sim/spec/scenario.h"
+#include "sim/swarm/writer.h"
+
+#define SWARM_LIST_MAX 16 /* workloads, exporters and services of a scenario */
+#define SWARM_ID_BYTES 260
+
+struct swarm_process {
+    char id[SWARM_ID_BYTES];
+    uint32_t records; /* per instance, estimated */
+    bool has_messages;
+};
+
+struct swarm_draw {
+    struct swarm_writer w;
+    const struct sim_scenario *given; /* whose exporters and processes are kept, or NULL */
+    const char *folder;               /* of the drawn scenario; NULL if it is only printed */
+    /* times, in seconds */
+    uint32_t faults_end, end; /* a calm period lies between them */
+    /* cluster */
+    uint32_t brokers, partitions, replication, segment_kib, disk_mib;
+    uint32_t version; /* enum wg_zeebe_version */
+    bool has_version, has_store, is_continuous, distributes;
+    bool is_tight; /* small limits, and bursts that exceed them */
+    /* processes */
+    struct swarm_process processes[SWARM_LIST_MAX];
+    uint32_t process_count;
+    uint32_t models; /* bits by index into swarm_models */
+    /* exporters */
+    char exporters[SWARM_LIST_MAX][SWARM_ID_BYTES];
+    uint32_t exporter_count;
+    uint32_t service_kinds; /* bits by enum sim_service_kind, and SIM_FAULT_FITS_URL */
+    bool has_search_exporter;
+    bool has_user_code, has_proxy;
+    bool has_external_storage; /* which neither a restore nor a purge resets */
+    /* steps */
+    bool purges, restores;
+};
+
+void swarm_draw_cluster(struct swarm_draw *d);
+void swarm_draw_processes(struct swarm_draw *d);
+void swarm_draw_workload(struct swarm_draw *d);
+void swarm_draw_exporters(struct swarm_draw *d);
+void swarm_draw_steps(struct swarm_draw *d);
+void swarm_draw_faults(struct swarm_draw *d);
+/* In place of the processes and exporters: those of `given`. */
+void swarm_keep_given(struct swarm_draw *d);
+/* Inside `tolerate`: the entries of `given`. */
+void swarm_keep_tolerated(struct swarm_draw *d);
+
+#endif

@@ -1,0 +1,217 @@
+/* Draws operator actions. A scenario uses a few activities, such as pausing or taking backups, and
+ * uses them often. Steps lie in the period of the faults, some of them milliseconds apart. */
+#include "sim/swarm/parts.h"
+
+#include "waggle/zeebe_version.h"
+
+#define STEPS_MAX 30
+
+struct step_draw {
+    struct swarm_draw *d;
+    struct swarm_writer *w;
+    uint32_t at_ms;
+    uint32_t version; /* after the upgrades so far */
+    uint32_t last_backup;
+    uint32_t restores;
+    bool has_dump;
+};
+
+/* The caller closes the step. */
+static void open_step(struct step_draw *o, const char *actions) {
+    swarm_open_mapping(o->w, NULL);
+    swarm_put(o->w, "at", "%ums", o->at_ms);
+    swarm_pick(o->w, "do", actions);
+}
+
+static void put_step(struct step_draw *o, const char *actions) {
+    open_step(o, actions);
+    swarm_close(o->w);
+}
+
+static void put_replica_step(struct step_draw *o, const char *actions) {
+    open_step(o, actions);
+    uint32_t scope = swarm_below(o->w, 10);
+    if (scope == 0) {
+        swarm_put(o->w, "partition", "%u", swarm_between(o->w, 1, o->d->partitions));
+    } else if (scope == 1) {
+        swarm_put(o->w, "target", "{ broker: %u }", swarm_below(o->w, o->d->brokers));
+    }
+    swarm_close(o->w);
+}
+
+static void pause_exporting(struct step_draw *o) {
+    put_replica_step(o, "pauseExporting|softPauseExporting|resumeExporting|resumeExporting");
+}
+
+static void pause_processing(struct step_draw *o) {
+    put_replica_step(o, "pauseProcessing|resumeProcessing|resumeProcessing");
+}
+
+static void take_snapshot(struct step_draw *o) {
+    put_replica_step(o, "takeSnapshot");
+}
+
+static void rebalance(struct step_draw *o) {
+    put_step(o, "rebalance");
+}
+
+static void read_status(struct step_draw *o) {
+    put_step(o, "partitionStatus|exporterStatus");
+}
+
+static void change_exporter(struct step_draw *o) {
+    const struct swarm_draw *d = o->d;
+    uint32_t exporter = swarm_below(o->w, d->exporter_count);
+    uint32_t source = swarm_below(o->w, d->exporter_count);
+    bool enables = swarm_chance(o->w, 50);
+    bool deletes = o->version >= WG_ZEEBE_8_8 && swarm_chance(o->w, 20);
+    open_step(o, enables ? "enableExporter" : deletes ? "deleteExporter" : "disableExporter");
+    swarm_put(o->w, "exporter", "%s", d->exporters[exporter]);
+    if (enables && source != exporter && swarm_chance(o->w, 60)) {
+        swarm_put(o->w, "initializeFrom", "%s", d->exporters[source]);
+    }
+    swarm_close(o->w);
+}
+
+static void limit_writes(struct step_draw *o) {
+    open_step(o, "request");
+    swarm_put(o->w, "request", "POST /flowControl");
+    swarm_pick(o->w, "body",
+               "'{\"write\":{\"enabled\":true,\"limit\":150}}'|"
+               "'{\"write\":{\"enabled\":true,\"limit\":2000}}'|'{\"write\":{\"enabled\":false}}'");
+    swarm_close(o->w);
+}
+
+/* Usually a recent one; sometimes one that does not exist yet. */
+static void put_backup_id(struct step_draw *o) {
+    uint32_t age = swarm_number(o->w, "0|1|1|1|1|2|2|3");
+    swarm_put(o->w, "backup", "%u", age > o->last_backup ? 1 : o->last_backup + 1 - age);
+}
+
+static void take_backup(struct step_draw *o) {
+    open_step(o, "takeBackup");
+    if (o->d->is_continuous) {
+        o->last_backup++;
+    } else if (o->last_backup > 0 && swarm_chance(o->w, 15)) {
+        put_backup_id(o);
+    } else {
+        swarm_put(o->w, "backup", "%u", ++o->last_backup);
+    }
+    swarm_close(o->w);
+}
+
+static void manage_backups(struct step_draw *o) {
+    if (o->last_backup == 0) {
+        take_backup(o);
+    } else if (swarm_chance(o->w, 25)) {
+        put_step(o, "listBackups");
+    } else {
+        open_step(o, "deleteBackup|backupStatus");
+        put_backup_id(o);
+        swarm_close(o->w);
+    }
+}
+
+/* The procedure of the manual: the dump and the backup are taken during a soft pause. */
+static void dump_sinks(struct step_draw *o) {
+    put_step(o, "softPauseExporting");
+    o->at_ms += swarm_number(o->w, "100|1000|3000");
+    put_step(o, "dumpSinks");
+    o->at_ms += swarm_number(o->w, "100|1000");
+    take_backup(o);
+    o->at_ms += swarm_number(o->w, "1000|5000");
+    put_step(o, "resumeExporting");
+    o->has_dump = true;
+}
+
+/* A service that keeps its contents would take the restored log's new records for duplicates. */
+static void restore(struct step_draw *o) {
+    bool needs_dump = o->d->service_kinds != 0;
+    if (!o->has_dump && (needs_dump || swarm_chance(o->w, 30))) {
+        dump_sinks(o);
+    } else if (o->last_backup == 0 || o->restores == 2 || o->d->purges) {
+        take_backup(o);
+    } else {
+        open_step(o, "restoreBackup");
+        if (needs_dump || (o->has_dump && swarm_chance(o->w, 70))) {
+            swarm_put(o->w, "sinks", "dump");
+        } else if (swarm_chance(o->w, 40)) {
+            put_backup_id(o);
+        }
+        swarm_close(o->w);
+        o->restores++;
+        o->d->restores = true;
+    }
+}
+
+static void upgrade(struct step_draw *o) {
+    if (o->version + 1 == WG_ZEEBE_VERSION_COUNT || swarm_chance(o->w, 30)) {
+        put_step(o, "prepareUpgrade");
+        o->at_ms += swarm_number(o->w, "100|3000");
+        put_step(o, "resumeProcessing");
+        put_step(o, "resumeExporting");
+        return;
+    }
+    open_step(o, "upgrade");
+    swarm_put(o->w, "version", "\"%s\"", wg_zeebe_version_names[++o->version]);
+    swarm_close(o->w);
+}
+
+static void purge(struct step_draw *o) {
+    put_step(o, o->d->purges ? "partitionStatus" : "purge");
+    o->d->purges = true;
+}
+
+static bool can_purge(const struct swarm_draw *d) {
+    uint32_t purgeable =
+        1U << SIM_SERVICE_SEARCH | 1U << SIM_SERVICE_TABLE | 1U << SIM_SERVICE_TOPIC;
+    return d->version >= WG_ZEEBE_8_8 && !d->has_external_storage &&
+           (d->service_kinds & ~purgeable) == 0;
+}
+
+typedef void (*activity)(struct step_draw *o);
+
+static uint32_t draw_activities(struct swarm_draw *d, activity *ret_activities) {
+    const struct {
+        activity act;
+        uint32_t percent;
+        bool is_possible;
+    } all[] = {
+        {take_snapshot, 50, true},
+        {pause_exporting, 25, true},
+        {pause_processing, 15, true},
+        {rebalance, 15, true},
+        {read_status, 15, true},
+        {limit_writes, 5, true},
+        {change_exporter, 30, d->exporter_count > 0},
+        {take_backup, 80, d->has_store},
+        {manage_backups, 60, d->has_store},
+        {restore, 50, d->has_store && !d->has_external_storage},
+        {upgrade, 8, d->has_version && d->given == NULL},
+        {purge, 6, can_purge(d)},
+    };
+    uint32_t count = 0;
+    for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
+        if (swarm_chance(&d->w, all[i].percent) && all[i].is_possible) {
+            ret_activities[count++] = all[i].act;
+        }
+    }
+    return count;
+}
+
+void swarm_draw_steps(struct swarm_draw *d) {
+    struct step_draw o = {.d = d, .w = &d->w, .version = d->version};
+    activity activities[SWARM_LIST_MAX];
+    uint32_t count = draw_activities(d, activities);
+    uint32_t mean_ms = d->faults_end * 1000 / (count * swarm_between(o.w, 2, 5) + 1);
+    swarm_open_list(o.w, "steps");
+    for (uint32_t i = 0; i < STEPS_MAX && count > 0; i++) {
+        o.at_ms += swarm_chance(o.w, 20) ? swarm_number(o.w, "0|1|5|30|200")
+                                         : swarm_below(o.w, 2 * mean_ms);
+        if (o.at_ms >= d->faults_end * 1000) {
+            break;
+        }
+        activities[swarm_below(o.w, count)](&o);
+    }
+    swarm_close(o.w);
+}

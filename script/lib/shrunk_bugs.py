@@ -11,12 +11,13 @@ from __future__ import annotations
 import csv
 import hashlib
 import json
-import resource
 import shutil
 import statistics
 import subprocess
 from pathlib import Path
 from typing import Any, NamedTuple
+
+from swarm_bugs import cpu_seconds
 
 COLUMNS = ["name", "outcome", "invariant", "before", "faults", "lines", "runs", "seconds", "clean"]
 MEDIAN_AT_MOST = {"faults": 2, "lines": 15, "seconds": 60}
@@ -44,11 +45,6 @@ class Bench(NamedTuple):
 def lot(name: str) -> str:
     """An order that nobody has chosen, so that any number of first ones is a fair sample."""
     return hashlib.sha256(name.encode()).hexdigest()
-
-
-def cpu_seconds() -> float:
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
 
 
 def first_red(bench: Bench, scenario: str) -> Any:

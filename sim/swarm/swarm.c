@@ -13,6 +13,7 @@ static void draw_times(struct swarm_draw *d) {
     d->faults_end = swarm_number(&d->w, "30|45|60|60|90|90|120|180");
     d->end = d->faults_end + (swarm_chance(&d->w, 20) ? swarm_number(&d->w, "60|120|300") : 0);
     swarm_put(&d->w, "duration", "%us", d->end);
+    swarm_pick(&d->w, "verify", "sparse|brief");
 }
 
 static void draw_contents(struct swarm_draw *d) {

@@ -93,7 +93,6 @@ static void draw_load(struct swarm_draw *d, const struct swarm_process *process,
         swarm_pick(w, "redeploy", "3s|5s|10s|30s");
         swarm_options(w, (struct swarm_option[]){{"deleteAfter", 30, "10ms|1s|8s"}, {0}});
     }
-    swarm_put(w, "trickle", "4s");
     swarm_close(w);
 }
 

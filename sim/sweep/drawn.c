@@ -7,7 +7,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 static char *folder_of(const char *run_dir, const struct cli_job *job) {
     struct wg_run_result run = {.scenario = job->scenario->name, .seed = job->seed};
@@ -48,16 +47,27 @@ bool cli_drawn_is_kept(const struct cli_drawer *drawer, const struct cli_job *jo
     return job->done && (drawer->keeps_passed || job->result.verdict != WG_PASSED);
 }
 
+/* They make up most of a result, and mean nothing without the scenario. */
+static void drop_details(struct wg_run_result *result) {
+    struct wg_run_result details = {.answers = result->answers,
+                                    .answer_count = result->answer_count,
+                                    .metrics = result->metrics,
+                                    .metric_count = result->metric_count};
+    wg_run_result_done(&details);
+    result->answers = NULL;
+    result->metrics = NULL;
+    result->answer_count = result->metric_count = 0;
+}
+
 void cli_drawn_end(const struct cli_drawer *drawer, const char *run_dir, struct cli_job *job) {
     if (job->drawn == NULL) {
         return;
     }
     if (!cli_drawn_is_kept(drawer, job)) {
         char *folder = folder_of(run_dir, job);
-        cli_remove_files(folder, WG_DRAWN_FILE);
-        cli_remove_files(folder, "*.bpmn");
-        rmdir(folder); /* stays if the run has written something */
+        cli_remove_folder(folder);
         free(folder);
+        drop_details(&job->result);
     }
     sim_scenario_free(job->drawn);
     job->drawn = NULL;

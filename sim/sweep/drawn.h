@@ -11,7 +11,7 @@ struct cli_drawer {
     char *(*draw)(void *ctx, uint64_t seed, const char *folder);
     void *ctx;
     const char *command; /* that draws a run again, if `--seed S` is appended */
-    bool keeps_passed;   /* else the file of a passed run is deleted */
+    bool keeps_passed;   /* else the folder of a passed run is deleted */
 };
 
 /* Gives the job its scenario in place of the planned one. False after a message. */

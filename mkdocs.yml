@@ -37,6 +37,7 @@ nav:
       - reference/cli.md
       - reference/plugin.md
       - reference/sweeps.md
+      - reference/swarm.md
       - reference/large-runs.md
       - reference/results.md
       - reference/reports.md

@@ -110,12 +110,6 @@ if(NOT WG_SANITIZE)
                                   $<TARGET_FILE:waggle> ${PROJECT_SOURCE_DIR})
   set_tests_properties(behaviour PROPERTIES TIMEOUT 900 LABELS integration)
 endif()
-if(WG_SANITIZE) # the other cases are about the script
-  set(shapes_cases Drawing Sweeping.test_a_few_hold)
-endif()
-add_test(NAME shapes COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/shapes_suite.py
-                            $<TARGET_FILE:waggle> ${PROJECT_SOURCE_DIR} ${shapes_cases})
-set_tests_properties(shapes PROPERTIES TIMEOUT 600 LABELS integration)
 add_test(NAME nemesis_words COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/nemesis_words.py
                                    ${PROJECT_SOURCE_DIR})
 add_test(NAME cluster_keys COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/cluster_keys.py

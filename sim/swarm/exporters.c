@@ -147,7 +147,7 @@ void swarm_draw_exporters(struct swarm_draw *d) {
     for (uint32_t left = swarm_number(w, d->service_kinds != 0 ? "0|0|1" : "0|1|1|1|2|2|2|2|3|3");
          left > 0; left--) {
         uint32_t kind = swarm_below(w, 40);
-        d->has_external_storage |= kind == 0;
+        d->cannot_purge |= kind == 0;
         draw_recorder(d, kind == 0 ? "ndjson" : kind <= 12 ? "faulty" : "recorder", NULL);
     }
     if (has_service(d, SIM_SERVICE_SEARCH)) {
@@ -160,6 +160,7 @@ void swarm_draw_exporters(struct swarm_draw *d) {
         draw_recorder(d, "recorder", "topic");
     }
     if (has_service(d, SIM_SERVICE_RECEIVER)) {
+        d->cannot_purge = true;
         open_exporter(d, "webhook", "receiver");
         swarm_put(w, "args", "{ strategy: until-delivered }");
         swarm_close(w);

@@ -38,7 +38,8 @@ static bool is_possible(const struct swarm_draw *d, const struct sim_fault_row *
         /* An exporter that is not configured during a purge keeps its rows. */
         return d->exporter_count > 0 && (d->has_proxy || !row->needs_proxy) &&
                (d->has_user_code || !is_in_family(row, text_of("file"))) &&
-               !(d->purges && strcmp(row->name, "exporter.unconfigure") == 0);
+               !(d->purges && d->service_kinds != 0 &&
+                 strcmp(row->name, "exporter.unconfigure") == 0);
     default:
         return true;
     }

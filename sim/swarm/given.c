@@ -1,6 +1,8 @@
 /* Keeps the exporters, services and processes of a user's scenario by copying from its dump. */
+#include "sim/exporter_host/contract.h"
 #include "sim/faults/fault.h"
 #include "sim/scenario/scenario_dump.h"
+#include "sim/spec/step_table.h"
 #include "sim/swarm/parts.h"
 
 #include <stdio.h>
@@ -9,7 +11,8 @@
 #define RECORDS_PER_INSTANCE 60 /* a guess */
 
 static const char *const kept_keys[] = {"processes", "services", "exporters", "exportersFrom",
-                                        "leaks",     "close",    "maxBacklog", "origin"};
+                                        "contract",  "leaks",    "close",     "maxBacklog",
+                                        "origin"};
 
 static char *dump_of(const struct sim_scenario *scenario, const char *folder) {
     char *text = NULL;
@@ -78,8 +81,10 @@ static void note_exporters(struct swarm_draw *d) {
         d->service_kinds |= exporter->url != NULL ? SIM_FAULT_FITS_URL : 0;
         d->has_user_code |= is_user_code;
         d->has_proxy |= exporter->proxy != NULL;
-        d->has_external_storage |= is_user_code || writes_files || exporter->url != NULL;
+        d->cannot_purge |=
+            writes_files || (is_user_code && d->given->contract_check != SIM_CHECK_PURGE);
     }
+    d->cannot_purge |= sim_step_unpurgeable_exporter(d->given) != NULL;
     d->has_search_exporter = (d->service_kinds >> SIM_SERVICE_SEARCH & 1) != 0;
 }
 
@@ -95,16 +100,19 @@ void swarm_keep_given(struct swarm_draw *d) {
     note_exporters(d);
 }
 
+/* The drawn cluster has other partitions, so entries for one partition are left out. */
 void swarm_keep_tolerated(struct swarm_draw *d) {
-    struct sim_scenario any_partition = *d->given;
+    struct sim_scenario copy = *d->given;
     struct sim_tolerate_options *entries =
-        sim_must_zeros((any_partition.tolerate_count + 1) * sizeof *entries);
-    for (uint32_t i = 0; i < any_partition.tolerate_count; i++) {
-        entries[i] = any_partition.tolerates[i];
-        entries[i].partition = 0; /* the drawn cluster has other partitions */
+        sim_must_zeros((copy.tolerate_count + 1) * sizeof *entries);
+    copy.tolerates = entries;
+    copy.tolerate_count = 0;
+    for (uint32_t i = 0; i < d->given->tolerate_count; i++) {
+        if (d->given->tolerates[i].partition == 0) {
+            entries[copy.tolerate_count++] = d->given->tolerates[i];
+        }
     }
-    any_partition.tolerates = entries;
-    char *dump = dump_of(&any_partition, NULL);
+    char *dump = dump_of(&copy, NULL);
     text_view section = section_of(dump, "tolerate");
     if (section.len > 0) {
         text_put(&d->w.out, text_between(strchr(section.ptr, '\n'), section.ptr + section.len));

@@ -35,9 +35,9 @@ struct swarm_draw {
     uint32_t service_kinds; /* bits by enum sim_service_kind, and SIM_FAULT_FITS_URL */
     bool has_search_exporter;
     bool has_user_code, has_proxy;
-    bool has_external_storage; /* which neither a restore nor a purge resets */
+    bool cannot_purge; /* some exporter or its sink */
     /* steps */
-    bool purges, restores;
+    bool purges;
 };
 
 void swarm_draw_cluster(struct swarm_draw *d);

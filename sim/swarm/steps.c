@@ -140,7 +140,6 @@ static void restore(struct step_draw *o) {
         }
         swarm_close(o->w);
         o->restores++;
-        o->d->restores = true;
     }
 }
 
@@ -162,13 +161,6 @@ static void purge(struct step_draw *o) {
     o->d->purges = true;
 }
 
-static bool can_purge(const struct swarm_draw *d) {
-    uint32_t purgeable =
-        1U << SIM_SERVICE_SEARCH | 1U << SIM_SERVICE_TABLE | 1U << SIM_SERVICE_TOPIC;
-    return d->version >= WG_ZEEBE_8_8 && !d->has_external_storage &&
-           (d->service_kinds & ~purgeable) == 0;
-}
-
 typedef void (*activity)(struct step_draw *o);
 
 static uint32_t draw_activities(struct swarm_draw *d, activity *ret_activities) {
@@ -186,9 +178,9 @@ static uint32_t draw_activities(struct swarm_draw *d, activity *ret_activities) 
         {change_exporter, 30, d->exporter_count > 0},
         {take_backup, 80, d->has_store},
         {manage_backups, 60, d->has_store},
-        {restore, 50, d->has_store && !d->has_external_storage},
-        {upgrade, 8, d->has_version && d->given == NULL},
-        {purge, 6, can_purge(d)},
+        {restore, 50, d->has_store},
+        {upgrade, 8, d->has_version},
+        {purge, 6, d->version >= WG_ZEEBE_8_8 && !d->cannot_purge},
     };
     uint32_t count = 0;
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {

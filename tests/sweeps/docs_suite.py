@@ -21,7 +21,7 @@ TUTORIALS = {ROOT / "README.md", ROOT / "docs/getting-started/first-run.md"}
 TUTORIALS |= {ROOT / "docs/getting-started/java-tutorial.md"}
 TUTORIALS |= set(ROOT.glob("docs/guides/*.md"))
 IDLE = SMALL + "duration: 1s\nseeds: { demo: 1, ci: 2, nightly: 16 }\n"
-RED_ON_PURPOSE = r"^waggle (run|replay) my-exporter"
+RED_ON_PURPOSE = r"^waggle (run|replay|swarm) my-exporter"
 # A pattern for "PAGE: COMMAND", and the test that runs such commands with all that it needs.
 ELSEWHERE = {
     r"waggle live-api": "tests/integration/live_api.py",

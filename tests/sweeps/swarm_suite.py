@@ -1,0 +1,89 @@
+"""`waggle swarm`: drawn runs replay, shrink, resume and merge like any other."""
+
+import shutil
+
+from sweep_case import LOAD, RED, ROOT, SMALL, Case, main
+
+# Each must occur in some of the first scenarios.
+FEATURES = [
+    *("user: ", "subprocess: ", "timer: ", "message: ", "parallel: ", "choose: ", "forEach: "),
+    *("sequential: ", "boundary: ", "bpmn: ", "clients: ", "burst: ", "over: ", "poison: "),
+    *("mistakes: ", "redeploy: ", "flowControl: ", "continuous: ", "initializeFrom: "),
+    *("sinks: dump", "type: faulty", "type: camunda", "type: elasticsearch", "type: table"),
+    *('version: "8.10"', "replicationFactor: 5", "after: [", "strength: wide"),
+]
+
+
+class Swarm(Case):
+    def test_it_needs_no_scenario_and_keeps_nothing_of_passed_runs(self):
+        said = self.waggle("swarm --seeds 40 --out o")
+        self.assertTrue(said.endswith("40 passed, 0 failed, 0 skipped\n"))
+        self.assertEqual([name for name in self.tree("o") if name.startswith("runs/")], [])
+        run = self.runs("o")[7]
+        self.shell(f"{run['replay']} --out again")
+        self.assertEqual(self.runs("again")[0]["hash"], run["hash"])
+
+    def test_the_printed_scenario_is_the_one_that_runs(self):
+        line = "for s in $(seq 200); do waggle swarm --seed $s --print --out p >$s.yaml; done"
+        self.shell(f"{line}; mv *.yaml p")
+        texts = {seed: self.read(f"p/{seed}.yaml") for seed in range(1, 201)}
+        everything = "".join(texts.values())
+        self.assertEqual([word for word in FEATURES if word not in everything], [])
+        seed = next(seed for seed, text in texts.items() if "bpmn: " in text)
+        self.waggle(f"swarm --seed {seed} --print", says="--out DIR writes them")
+        self.waggle(f"run p/{seed}.yaml --seed {seed} --out printed")
+        self.waggle(f"swarm --seed {seed} --out drawn")
+        self.assertEqual(self.runs("printed")[0]["hash"], self.runs("drawn")[0]["hash"])
+        self.assertEqual(self.read(f"drawn/runs/swarm/{seed}/scenario.yaml"), texts[seed])
+
+    def test_a_failure_replays_and_shrinks(self):
+        self.scenario("mine", RED)
+        said = self.waggle("swarm scenarios/mine.yaml --seeds 2 --out 'o o' --shrink 20s", 1)
+        run = next(run for run in self.runs("o o") if run["verdict"] == "failed")
+        self.assertEqual((run["scenario"], run["path"]), ("mine-swarm", "scenarios/mine.yaml"))
+        self.assertEqual(run["violations"][0]["exporter"], "mine")
+        replay = next(line for line in said.split("\n") if line.startswith("  replay: "))
+        command = replay.removeprefix("  replay: ")
+        self.assertIn(run["hash"], self.shell(f"{command} --format json", 1))
+        shrunk = self.folder / f"o o/runs/mine-swarm/{run['seed']}/shrunk.yaml"
+        self.assertNotIn("nemesis", shrunk.read_text())
+        shrunk.unlink()
+        self.waggle("shrink 'o o'")
+        self.assertIn("acks-early", shrunk.read_text())
+
+    def test_shards_merge_into_the_whole_sweep(self):
+        self.scenario("mine", RED)
+        line = "swarm scenarios/mine.yaml --seeds 6"
+        self.waggle(f"{line} --out whole", 1)
+        for shard in (1, 2, 2):
+            self.waggle(f"{line} --shard {shard}/2 --out shards/{shard} --resume", (0, 1))
+        self.waggle("merge shards --out merged", 1)
+        self.assertEqual(self.runs("merged"), self.runs("whole"))
+        failed = next(run for run in self.runs("merged") if run["verdict"] == "failed")
+        self.shell(f"cd merged; {failed['replay']}", 1)
+
+    def test_a_program_and_its_bpmn_file_are_kept(self):
+        shutil.copytree(ROOT / "exporters/template/python", self.folder / "scenarios")
+        shutil.copy(ROOT / "scenarios/processes/review.bpmn", self.folder / "scenarios")
+        program = "exporters: [{ id: mine, type: stdio, command: [python3, exporter.py] }]\n"
+        load = LOAD.replace("one-task", "review")
+        self.scenario("mine", SMALL + "processes: [{ bpmn: review.bpmn }]\n" + load + program)
+        self.waggle("swarm scenarios/mine.yaml --seeds 2 --out o --coverage")
+        for run in self.runs("o"):
+            self.assertGreater(run["records"]["exported"], 0)
+            self.assertIn("ELEMENT.BUSINESS_RULE_TASK.ELEMENT_COMPLETED", run["coverage"])
+        self.waggle("swarm scenarios/mine.yaml --no-foreign-code", 5)
+
+    def test_wrong_usage(self):
+        self.scenario("one")
+        self.scenario("two")
+        self.waggle("swarm scenarios", 2, "at most one scenario")
+        self.waggle("swarm scenarios/one.yaml scenarios/two.yaml", 2, "at most one scenario")
+        self.waggle("swarm --print", 2, "--print needs --seed")
+        self.waggle("swarm missing.yaml", 2, "missing.yaml")
+        self.waggle("swarm --resume", 2, "--out")
+        self.waggle("run scenarios --print", 2, "no option --print")
+
+
+if __name__ == "__main__":
+    main()

@@ -5,21 +5,8 @@
 #define WG_RAFT_RAFT_MESSAGE_H
 
 #include "seams/snapshot_store.h"
-#include "waggle/node.h"
+#include "waggle/raft_messages.h"
 #include "waggle/seams/log_storage.h"
-
-struct raft_request_id {
-    uint64_t number; /* counts up in one process */
-    wg_term term;    /* the sender's; keeps apart the requests of two incarnations */
-};
-
-/* POLL_REQUEST (pre-vote) and VOTE_REQUEST. */
-struct raft_vote_request {
-    struct wg_message base;
-    struct raft_request_id id;
-    wg_index last_index; /* 0, 0 = empty log */
-    wg_term last_term;
-};
 
 struct raft_append_request {
     struct wg_message base;
@@ -35,23 +22,6 @@ struct raft_install_request {
     struct wg_message base;
     struct raft_request_id id;
     struct wg_snapshot_chunk chunk; /* content is referenced */
-};
-
-/* Whom the partition has: the same in every broker's options, so there is nothing to tell. */
-struct raft_configure_request {
-    struct wg_message base;
-    struct raft_request_id id;
-};
-
-/* Every response; poll and vote use `accepted` only. */
-struct raft_response {
-    struct wg_message base;
-    struct raft_request_id id; /* of the request */
-    wg_term term;              /* the responder's */
-    bool failed;               /* status ERROR, as opposed to OK */
-    bool accepted;             /* voted, polled, appended */
-    wg_index last_index;       /* append: counts as matching, or (refused) where to go on */
-    wg_index snapshot_index;   /* append: the responder's latest snapshot */
 };
 
 /* All are returned with one reference, which wg_emit_send passes on. */

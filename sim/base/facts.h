@@ -14,8 +14,8 @@
     X(BROKER_START)      /* node; a=incarnation b=bit per exporter that is not configured c=enum   \
                             wg_zeebe_version d=number of upgrades that the broker has had */       \
     X(BROKER_END)        /* node; a=incarnation b=enum sim_end: kill, stop, power loss */          \
-    X(MESSAGE_SENT)      /* node=from; a=to b=kind c=digest */                                     \
-    X(MESSAGE_DELIVERED) /* node=to; a=from b=kind c=digest */                                     \
+    X(MESSAGE_SENT)      /* node=from; a=to b=kind c=digest; ptr=struct wg_message, len 0 */       \
+    X(MESSAGE_DELIVERED) /* node=to; a=from b=kind c=digest; ptr=the same */                       \
     X(MESSAGE_LOST)      /* node=from; a=to b=kind c=enum sim_loss */                              \
     X(DISK_OPEN)       /* node; a=file number; ptr=path: from now on the number names that path */ \
     X(DISK_WRITE)      /* node; a=file b=offset c=change number of the file; ptr=bytes: in the     \
@@ -190,7 +190,7 @@ struct sim_fact {
      * empty file: bytes that were free before, + 1; MESSAGE_SENT: its bytes; OBJECT: 1 = the store
      * has damaged what it was given, or what it answered; FAULT_BEGIN, FAULT_END: its
      * exporter + 1; DISK_WRITE: a number that only writes of these very bytes have, 0 = none;
-     * PLUGIN_BREACH: enum sim_breach. */
+     * PLUGIN_BREACH: enum sim_breach; BROKER_START: 1 = an older process still runs. */
     uint64_t more;
 };
 

@@ -290,7 +290,8 @@ static void started(struct sim_broker *broker) {
                          .a = broker->incarnation,
                          .b = broker->unconfigured,
                          .c = broker->options.zeebe_version,
-                         .d = broker->upgrades};
+                         .d = broker->upgrades,
+                         .more = broker->twin != NULL && broker->twin->node != NULL};
     sim_cluster_fact(broker->cluster, &f);
 }
 

@@ -64,6 +64,9 @@ bool sim_hold_item(struct sim_cluster *c, const struct sim_item *item) {
     bool clogged = link_is_clogged(c, item);
     if (clogged) {
         sim_net_note_held(c->net);
+        if (item->kind == SIM_ITEM_MESSAGE) {
+            sim_judges_late_message(c->judges, item->ptr, c->now);
+        }
     } else if (process_stands_still(c, item)) {
         c->felt.waited++;
     } else {

@@ -11,6 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define OVERLOADED_MAILBOX 32u
+
 static void disk_list(void *ctx, wg_node_id node, wg_partition_id partition,
                       void (*each)(void *, const char *path, uint64_t size), void *each_ctx) {
     const struct sim_cluster *c = ctx;
@@ -23,6 +25,36 @@ static uint64_t disk_read(void *ctx, wg_node_id node, const char *path, uint64_t
                           uint64_t len) {
     struct sim_cluster *c = ctx;
     return sim_disk_durable_read(c->brokers[node]->disk, path, offset, out, len);
+}
+
+static uint64_t probe_free_bytes(void *ctx, wg_node_id node) {
+    return sim_disk_free_bytes(((const struct sim_cluster *)ctx)->brokers[node]->disk);
+}
+
+static void probe_list(void *ctx, wg_node_id node, void (*each)(void *, const char *, uint64_t),
+                       void *each_ctx) {
+    sim_disk_cached_list(((const struct sim_cluster *)ctx)->brokers[node]->disk, each, each_ctx);
+}
+
+static bool probe_is_stopping(void *ctx, wg_node_id node) {
+    return ((const struct sim_cluster *)ctx)->brokers[node]->stopping;
+}
+
+static bool probe_is_overloaded(void *ctx, wg_node_id node) {
+    const struct sim_broker *broker = ((const struct sim_cluster *)ctx)->brokers[node];
+    for (uint32_t i = 0; i < broker->partition_count * WG_ACTOR_COUNT; i++) {
+        const struct sim_actor *actor = &broker->actors[i];
+        if (actor->kind != WG_ACTOR_EXPORTER && actor->mail_count >= OVERLOADED_MAILBOX) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool probe_waits_for_exporter(void *ctx, wg_node_id node, wg_partition_id partition) {
+    const struct sim_actor *actor =
+        sim_broker_actor(((struct sim_cluster *)ctx)->brokers[node], partition, WG_ACTOR_EXPORTER);
+    return actor != NULL && (actor->waiting || (actor->busy && actor->outbox == NULL));
 }
 
 static bool only_one_task(const struct sim_scenario *scenario) {
@@ -138,6 +170,8 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .restores = restores(c->scenario, c->run->session != NULL),
         .keeps_backups = keeps_backups(c->scenario, c->run->session != NULL),
         .store = {c, c->scenario->cluster.store.on != 0 ? store_look : NULL, store_read},
+        .probe = {c, probe_free_bytes, probe_list, probe_is_stopping, probe_is_overloaded,
+                  probe_waits_for_exporter},
         .budget_exceeded = c->scenario->budget_exceed};
     add_upgrades(c->scenario, inputs);
     sim_general_setup(c, &inputs->setup);

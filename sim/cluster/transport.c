@@ -24,6 +24,9 @@ void sim_transport_send(struct sim_cluster *c, const struct sim_actor *from,
                                : sim_duplicate_receiver(c->brokers[to], from, message);
     uint32_t count = sim_net_send(c->net, message, c->now, out);
     for (uint32_t i = 0; i < count; i++) {
+        if (i > 0 || out[i].at - c->now >= SIM_SLOW_MESSAGE) {
+            sim_judges_late_message(c->judges, out[i].message, out[i].at);
+        }
         sim_cluster_push(c, out[i].at, SIM_ITEM_MESSAGE, to, incarnation, out[i].message);
     }
 }
@@ -56,7 +59,8 @@ void sim_transport_message_arrives(struct sim_cluster *c, const struct sim_item 
                             .at = c->now,
                             .a = message->from,
                             .b = message->kind,
-                            .c = message->digest};
+                            .c = message->digest,
+                            .ptr = message};
     sim_cluster_everyday_fact(c, &fact, SIM_FACT_MESSAGE_DELIVERED);
     struct wg_event event = {.kind = WG_EVENT_MESSAGE, .u.message = message};
     sim_actor_deliver(actor, &event, false);

@@ -153,6 +153,9 @@ void sim_fault_apply(void *ctx, const struct sim_fault_action *action, wg_time n
  * happens to a broker that is up. */
 static void start_again(struct sim_cluster *c, struct sim_broker *broker) {
     if (broker->stopping) {
+        sim_judges_excused(c->judges, "role-transition",
+                           "a graceful stop was cut short when its fault ended",
+                           broker->node != NULL);
         sim_broker_kill(broker, SIM_END_KILL);
     }
     sim_cluster_push(c, c->now, SIM_ITEM_BROKER_START, broker->id, 0, NULL);

@@ -172,6 +172,8 @@ void judge_audience_make(struct judge_audience *audience) {
         hear_facts(audience, judge_rules[i]->on.fact_before, 1);
         hear_claims(audience, judge_rules[i]->on.claim_before, 1);
     }
+    hear_facts(audience, judge_troubles_handlers.fact, 1);
+    hear_claims(audience, judge_troubles_handlers.claim, 1);
     hear_facts(audience, model_facts[0], MOST_MODELS + 1);
     hear_claims(audience, model_claims[0], MOST_MODELS + 1);
     for (uint32_t i = 0; i < RULE_COUNT; i++) {

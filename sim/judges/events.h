@@ -134,6 +134,9 @@ struct judge_attempt {
     /* The cluster was restored from that backup: disks, models and judges have gone back to it.   \
      */                                                                                            \
     X(restored, (struct sim_judges * b, int64_t backup), (b, backup))                              \
+    /* --- time --- */                                                                             \
+    /* Up to a second has passed. Raised only if the setup has a probe. */                         \
+    X(tick, (struct sim_judges * b), (b))                                                          \
     /* --- ends --- */                                                                             \
     /* Records below that position are needed no more: memory only, no verdict. */                 \
     X(forget, (struct sim_judges * b, wg_partition_id p, wg_position below), (b, p, below))        \

@@ -38,6 +38,21 @@ struct sim_store_reader {
     uint64_t (*read)(void *ctx, const char *name, uint64_t offset, void *out, uint64_t len);
 };
 
+/* What the simulator sees of a broker right now. Checkers that need it, or the content of messages,
+ * are idle if `ctx` is NULL. */
+struct sim_broker_probe {
+    void *ctx;
+    uint64_t (*free_bytes)(void *ctx, wg_node_id node);
+    /* All files that a process would find, in path order. */
+    void (*list)(void *ctx, wg_node_id node, void (*each)(void *, const char *path, uint64_t size),
+                 void *each_ctx);
+    bool (*is_stopping)(void *ctx, wg_node_id node);
+    /* Whether events queue up at one of its actors, other than an exporter director. */
+    bool (*is_overloaded)(void *ctx, wg_node_id node);
+    /* Whether the replica's director is in an exporter call, or waits for a thread. */
+    bool (*waits_for_exporter)(void *ctx, wg_node_id node, wg_partition_id partition);
+};
+
 /* What the judges may know of the set-up. Borrowed for the life of the judges. */
 struct sim_judge_setup {
     uint32_t brokers;
@@ -81,6 +96,7 @@ struct sim_judge_setup {
     bool continuous_backups;     /* the log is kept until a completed backup contains it */
     bool keeps_backups;          /* they are deleted for their age, and for nothing else */
     struct sim_store_reader store;
+    struct sim_broker_probe probe;
     bool raft_only;              /* entries hold opaque bytes, not record batches (benchmarks) */
 };
 
@@ -210,6 +226,13 @@ uint64_t sim_judges_abandoned_jobs(const struct sim_judges *judges, wg_partition
 /* A job of that broker begins, and keeps its thread until then. Shorter ones need not be told. */
 #define SIM_LONG_JOB (100 * WG_MS)
 void sim_judges_long_job(struct sim_judges *judges, wg_node_id node, wg_time until);
+/* A copy of the message arrives at `at` or later: it is a duplicate, takes SIM_SLOW_MESSAGE or
+ * more, or is held by a clogged link. */
+#define SIM_SLOW_MESSAGE (400 * WG_MS)
+void sim_judges_late_message(struct sim_judges *judges, const struct wg_message *message,
+                             wg_time at);
+/* Called at least once per virtual second, so that checkers notice when nothing happens. */
+void sim_judges_tick(struct sim_judges *judges, wg_time at);
 /* How many judges there are, what they are called, and how often each had something to judge. */
 uint32_t sim_judge_count(void);
 const char *sim_judge_id(uint32_t judge);

@@ -227,6 +227,7 @@ static void make_models(struct sim_judges *b) {
     b->verify_from = sim_must_zeros(partitions * sizeof *b->verify_from);
     b->backlog_excused = sim_must_zeros(partitions * sizeof *b->backlog_excused);
     judge_calm_init(b);
+    judge_troubles_init(b);
     judge_enabled_init(b);
     judge_kept_init(b);
     make_models_of_logs(b);
@@ -291,6 +292,7 @@ static void free_models(struct sim_judges *b) {
     judge_deque_free(&b->backups);
     free(b->kept);
     judge_calm_free(b);
+    judge_troubles_free(b);
     judge_enabled_free(b);
     judge_heard_free(b);
 }
@@ -310,6 +312,7 @@ void judge_models_go_back(struct sim_judges *b) {
         judge_ledger_goes_back(&b->ledgers[i]);
     }
     judge_calm_restored(b);
+    judge_troubles_restored(b);
 }
 
 void sim_judges_free(struct sim_judges *judges) {
@@ -401,6 +404,24 @@ static void note_exceeded_budget(struct sim_judges *b) {
     }
 }
 
+static void note_shared_directory(struct sim_judges *b) {
+    static const enum judge_rule_number rules[] = {
+        RULE_GIVING_UP,       RULE_ELECTION_PROTOCOL, RULE_REPLICATION_PROTOCOL,
+        RULE_LEADER_STABILITY, RULE_ROLE_TRANSITION,  RULE_FOLLOWER_PROGRESS,
+        RULE_SNAPSHOT_PROGRESS, RULE_DISK_LEAKS};
+    for (size_t i = 0; b->troubles.shared && i < sizeof rules / sizeof rules[0]; i++) {
+        sim_judges_not_checked(b, judge_rules[rules[i]]->id, -1,
+                               "two processes shared a data directory", 1);
+    }
+}
+
+void sim_judges_tick(struct sim_judges *judges, wg_time at) {
+    assert(at >= judges->now && judge_has_probe(judges));
+    judges->now = at;
+    judge_troubles_tick(judges);
+    judge_tell_tick(judges);
+}
+
 void sim_judges_finish(struct sim_judges *judges, wg_time at) {
     if (judges->finished) {
         return;
@@ -412,6 +433,7 @@ void sim_judges_finish(struct sim_judges *judges, wg_time at) {
     tell_unkept(judges);
     judge_missing_finish(judges);
     note_exceeded_budget(judges);
+    note_shared_directory(judges);
 }
 
 /* --- answers --------------------------------------------------------------------------------- */

@@ -78,6 +78,13 @@
     X(EXPORTER_UPGRADE, exporter_upgrade, __VA_ARGS__)                                             \
     X(EXPORTER_FILTER, exporter_filter, __VA_ARGS__)                                               \
     X(EXPORTER_REPLAY, exporter_replay, __VA_ARGS__)                                               \
-    X(EXPORTER_PURGE, exporter_purge, __VA_ARGS__)
+    X(EXPORTER_PURGE, exporter_purge, __VA_ARGS__)                                                 \
+    X(ELECTION_PROTOCOL, election_protocol, __VA_ARGS__)                                           \
+    X(REPLICATION_PROTOCOL, replication_protocol, __VA_ARGS__)                                     \
+    X(LEADER_STABILITY, leader_stability, __VA_ARGS__)                                             \
+    X(ROLE_TRANSITION, role_transition, __VA_ARGS__)                                               \
+    X(FOLLOWER_PROGRESS, follower_progress, __VA_ARGS__)                                           \
+    X(SNAPSHOT_PROGRESS, snapshot_progress, __VA_ARGS__)                                           \
+    X(DISK_LEAKS, disk_leaks, __VA_ARGS__)
 
 #endif

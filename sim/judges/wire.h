@@ -48,6 +48,16 @@ static inline wg_term judge_meta_term(struct wg_bytes bytes) {
     return sound ? judge_number(bytes.ptr + 9, 8) : 0;
 }
 
+/* The broker that they name as voted for; WG_NODE_NONE = nobody, or they are none. */
+static inline wg_node_id judge_meta_vote(struct wg_bytes bytes) {
+    uint64_t digits = judge_meta_term(bytes) == 0 ? 0 : judge_number(bytes.ptr + 25, 4);
+    wg_node_id node = 0;
+    for (uint32_t i = 0; i < digits && i < 10; i++) {
+        node = node * 10 + (wg_node_id)(bytes.ptr[29 + i] - '0');
+    }
+    return digits == 0 ? WG_NODE_NONE : node;
+}
+
 /* The last flushed index that they name; UINT64_MAX = they are none. */
 static inline wg_index judge_meta_flushed(struct wg_bytes bytes) {
     bool sound = bytes.len == JUDGE_META_BYTES &&

@@ -2,7 +2,10 @@
  * files): starts the broker again, which helps when only the error was passing; and if that does
  * not, stops it, empties the directory of the partition and starts it, so that the replica gets
  * everything from the others. Nobody is wiped while the others do not hold what it has: then the
- * run does not converge, and says so. Clocks are put right at once. */
+ * run does not converge, and says so. Clocks are put right at once.
+ *
+ * Every repair is counted in the summary. The checker giving-up demands a cause for each failure,
+ * including one that recurs after a restart, so a repair cannot hide a bug. */
 #include "sim/operator/parts.h"
 #include "sim/faults/active.h"
 
@@ -73,6 +76,9 @@ static bool restart_outdated(struct sim_cluster *c, struct sim_broker *broker) {
     if (!sim_exporter_changes_miss(c, broker)) {
         return false;
     }
+    sim_judges_excused(c->judges, "liveness",
+                       "the operator restarted a broker whose exporter configuration was outdated",
+                       1);
     sim_broker_kill(broker, SIM_END_KILL);
     restart(c, broker);
     return true;
@@ -90,6 +96,10 @@ static void look_after(struct sim_cluster *c, struct sim_broker *broker) {
         return;
     }
     sim_broker_kill(broker, SIM_END_KILL);
+    sim_judges_excused(c->judges, "liveness",
+                       wipes ? "the operator wiped a replica that still failed after a restart"
+                             : "the operator restarted a broker whose replica had failed",
+                       1);
     if (wipes) {
         wipe_partition(broker, partition);
     }

@@ -77,6 +77,7 @@ static bool run_to_check(struct sim_cluster *c, wg_time interval) {
             return false;
         }
     }
+    sim_judges_tick(c->judges, c->now);
     sim_delays_tick(c->delays);
     sim_log_sizes_tick(c->log_sizes);
     sim_usage_tick(c->usage);

@@ -313,6 +313,7 @@ uint32_t sim_net_send(struct sim_net *net, struct wg_message *message, wg_time n
     if (net->fact != NULL) {
         struct sim_fact fact = fact_of(message, SIM_FACT_MESSAGE_SENT, now);
         fact.c = message->digest;
+        fact.ptr = message;
         fact.more = message->wire_bytes;
         net->fact(net->fact_ctx, &fact);
     }

@@ -344,6 +344,7 @@ static inline void write_meta(struct judge_mirror *mirror, struct wg_bytes bytes
     wg_term term = judge_meta_term(bytes);
     mirror->noted = judge_meta_flushed(bytes);
     mirror->term = term;
+    mirror->vote = judge_meta_vote(bytes);
 }
 
 /* Whether it is the frame that stands there already (as after a sync that failed). Then nothing goes:
@@ -552,6 +553,8 @@ static void meta_synced(struct judge_mirror *mirror) {
     if (mirror == NULL) {
         return;
     }
+    mirror->synced_term = mirror->term;
+    mirror->synced_vote = mirror->vote;
     if (!mirror->meta_failed || mirror->noted >= mirror->durable) {
         mirror->promised = mirror->durable;
         mirror->meta_failed = false;

@@ -47,6 +47,9 @@ struct judge_mirror {
                          yet */
     wg_index noted;   /* last flushed index in raft.meta as last written; UINT64_MAX = unknown */
     wg_term term;     /* in raft.meta as last written: it knows of none above; 0 = unknown */
+    wg_node_id vote;  /* as last written, if `term` is known */
+    wg_term synced_term; /* both as they were at the last sync of raft.meta; 0 = unknown */
+    wg_node_id synced_vote;
 };
 
 void judge_mirror_init(struct judge_mirror *mirror);

@@ -81,9 +81,7 @@ static wg_index known_then(const struct sim_judges *b, wg_node_id node, wg_parti
     return commit;
 }
 
-/* The highest command whose results are in the log up to `index`: who has replayed that far has processed it.
- * WG_POSITION_NONE = none, or forgotten: no disk holds an entry that low. */
-static wg_position processed_by(const struct judge_canon *canon, wg_index index) {
+wg_position judge_processed_by(const struct judge_canon *canon, wg_index index) {
     for (; judge_canon_at(canon, index) != NULL; index--) {
         const struct judge_canon_entry *entry = judge_canon_at(canon, index);
         wg_position first = entry->highest - (wg_position)entry->count + 1;
@@ -100,7 +98,7 @@ static wg_index due_on(const struct sim_judges *b, wg_node_id node, wg_partition
     if (room_of(b, node, p)->installed > judge_finished_bound_ago(b)) {
         return 0; /* the period began anew */
     }
-    wg_position processed = processed_by(judge_canon(b, p), known_then(b, node, p));
+    wg_position processed = judge_processed_by(judge_canon(b, p), known_then(b, node, p));
     wg_index own = processed <= 0 ? 0 : judge_finished_entry_before(b, p, processed);
     wg_index due = judge_finished_due_index(b, p);
     wg_index kept = judge_kept_from(b, node, p, judge_finished_bound_ago(b));

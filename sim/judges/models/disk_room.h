@@ -28,6 +28,10 @@ struct judge_room_sample {
 
 void judge_room_init(struct sim_judges *b);
 void judge_room_free(struct sim_judges *b);
+struct judge_canon;
+/* The highest command whose results are in the log up to `index`, which a replay that far has
+ * processed. WG_POSITION_NONE = none, or forgotten because no disk holds an entry that low. */
+wg_position judge_processed_by(const struct judge_canon *canon, wg_index index);
 
 /* Handlers: DISK_REFUSED; COMMIT, TRANSITION, SNAPSHOT and SNAPSHOT_RECEIVED. */
 void judge_room_fact(struct sim_judges *b, const struct sim_fact *fact);

@@ -9,7 +9,8 @@ void judge_kept_init(struct sim_judges *b) {
 wg_index judge_kept_from(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                          wg_time since) {
     const struct judge_kept *kept = &b->kept[judge_replica_number(b, node, p)];
-    return kept->count > 0 || kept->until > since ? kept->lowest : UINT64_MAX;
+    bool was_kept = kept->count > 0 || (kept->until != 0 && kept->until > since);
+    return was_kept ? kept->lowest : UINT64_MAX;
 }
 
 void judge_kept_claim(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {

@@ -21,11 +21,12 @@
 #include "sim/judges/models/quiet_time.h"
 #include "sim/judges/models/replicas.h"
 #include "sim/judges/models/stored_backups.h"
+#include "sim/judges/models/troubles.h"
 #include "sim/judges/models/unannounced_snapshots.h"
 #include "sim/judges/paths.h"
 
 #define JUDGE_BLAMES 5u /* enum sim_blame */
-#define JUDGE_MOST_RULES 80u
+#define JUDGE_MOST_RULES 96u
 
 struct judge_filed {
     uint32_t count;
@@ -48,6 +49,7 @@ struct sim_judges {
     struct judge_ledger *ledgers;   /* judge_stream_number */
     wg_time long_call_at; /* a plugin call that had lasted for 2 s or more returned then; 0 = none did */
     struct judge_calm calm;
+    struct judge_troubles troubles;
     struct judge_link *links;       /* by replica number and member */
     struct judge_pace *paces;       /* by partition - 1 */
     struct judge_enabled enabled;
@@ -112,6 +114,20 @@ static inline struct judge_ledger *judge_ledger(const struct sim_judges *b, wg_p
 static inline const struct wg_partition_options *judge_members(const struct sim_judges *b,
                                                                wg_partition_id p) {
     return &b->setup->partitions[p - 1];
+}
+static inline bool judge_has_probe(const struct sim_judges *b) {
+    return b->setup->probe.ctx != NULL;
+}
+/* Whether facts carry the content of messages, and each replica is one process. */
+static inline bool judge_sees_raft(const struct sim_judges *b) {
+    return judge_has_probe(b) && !b->troubles.shared;
+}
+static inline bool judge_has_quirk(const struct sim_judges *b, enum wg_quirk quirk) {
+    return (b->setup->quirks & wg_quirk_bit(quirk)) != 0;
+}
+static inline struct judge_replica_life *judge_life(const struct sim_judges *b, wg_node_id node,
+                                                    wg_partition_id p) {
+    return &b->troubles.replicas[judge_replica_number(b, node, p)];
 }
 static inline struct judge_path judge_path_of(struct sim_judges *b, const struct sim_fact *fact) {
     return judge_path_recall(&b->last_path, fact->ptr, fact->len);

@@ -109,6 +109,7 @@ static void count_hold_up(struct sim_judges *b, const struct sim_fact *fact) {
 /* A job that is long without a fault is the engine's own doing, and excuses nothing. */
 void sim_judges_long_job(struct sim_judges *judges, wg_node_id node, wg_time until) {
     struct judge_calm_broker *broker = &judges->calm.brokers[node];
+    judge_troubles_long_job(judges, node, until);
     if (broker->held_up > 0 && until > broker->slowed_until) {
         broker->slowed_until = until;
     }
@@ -133,7 +134,7 @@ static void take_admin(struct sim_judges *b, const struct sim_fact *fact) {
     /* Asked for: it may be in force before the answer; ended only when the answer says so. */
     *paused = fact->b == WG_ADMIN_PAUSE_PROCESSING ||
               (*paused && !(fact->b == WG_ADMIN_RESUME_PROCESSING &&
-                            fact->kind == SIM_FACT_ADMIN_DONE));
+                            fact->kind == SIM_FACT_ADMIN_DONE && fact->c == WG_OK));
 }
 
 static void take_broker(struct sim_judges *b, const struct sim_fact *fact) {

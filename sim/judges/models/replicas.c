@@ -52,6 +52,7 @@ void judge_replica_end(struct sim_judges *b, const struct sim_fact *fact) {
         replica->role = WG_ROLE_INACTIVE;
         replica->director = 0;
         replica->commit = 0;
+        replica->processed = WG_POSITION_NONE;
         replica->waiting = 0; /* announced to nobody: void */
         replica->received = false;
         replica->given_up = false;

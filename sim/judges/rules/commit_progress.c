@@ -1,8 +1,8 @@
 /* Judge commit-progress: the rule at the end says what it demands.
  *
  * In detail: a member counts that leader and member have heard from each other for 5 s without a
- * pause or a loss (links.h), and whose disk has neither failed a call nor been short of room since
- * it started: a follower that has stored only some of the entries it was sent says that it failed.
+ * pause or a loss (links.h), and whose disk has neither failed a call nor been short of room for
+ * 10 s: a follower that has stored only some of the entries it was sent says that it failed.
  * Sound: a follower answers each append with the end of what it has stored, heartbeats come every
  * 250 ms, and the leader counts at each answer. Entries of earlier terms wait for one of its own.
  * Evidence: the logs on the disks (disk_mirror.h), messages that arrived, claims ROLE and COMMIT.
@@ -20,27 +20,9 @@ struct waiting {
     bool told;
 };
 
-/* The replica that leads by its own account in the highest term, also before it has services. */
-static wg_node_id leader_of(const struct sim_judges *b, wg_partition_id p) {
-    const struct wg_partition_options *members = judge_members(b, p);
-    wg_node_id leader = WG_NODE_NONE;
-    wg_term term = 0;
-    for (uint32_t i = 0; i < members->member_count; i++) {
-        wg_node_id node = members->members[i];
-        const struct judge_replica *replica =
-            node < b->setup->brokers ? judge_replica(b, node, p) : NULL;
-        if (replica != NULL && b->brokers[node].up && replica->role == WG_ROLE_LEADER &&
-            replica->term > term) {
-            leader = node;
-            term = replica->term;
-        }
-    }
-    return leader;
-}
-
 static bool is_in_touch(const struct sim_judges *b, wg_partition_id p, wg_node_id leader,
                         wg_node_id node) {
-    if (b->brokers[node].call_failed || b->brokers[node].was_short) {
+    if (judge_had_bad_disk(b, node, p) >= b->now - JUDGE_AFTERMATH) {
         return false;
     }
     if (node == leader) {
@@ -85,7 +67,7 @@ static wg_index find_waiting(const struct sim_judges *b, wg_partition_id p, wg_n
 
 __attribute__((noinline))
 static void look(struct sim_judges *b, wg_partition_id p, struct waiting *w) {
-    wg_node_id leader = leader_of(b, p);
+    wg_node_id leader = judge_raft_leader(b, p);
     if (leader == WG_NODE_NONE || !is_in_touch(b, p, leader, leader)) {
         w->index = 0;
         return;

@@ -1,58 +1,39 @@
-/* Judge giving-up: the rule at the end says what it demands.
+/* Checker giving-up: every claim PARTITION_FAILED needs a cause, also if a leader only steps down
+ * for it. That makes the operator's repairs safe: a restart or a wipe follows only such a claim.
  *
- * In detail: every claim PARTITION_FAILED, of an opening, an installation or a service that runs,
- * also where a leader only steps down for it. Not a director that its exporters took down
- * (where=EXPORTER): that is judged by what is not exported.
- * Sound: a call on a disk that did not fail leaves what its caller asked for, so what cannot be
- * read or written needs a cause: a call on this broker's disk that a fault made fail, or that found
- * no room, since its process started; stored bytes that a fault changed or a failed sync lost,
- * until somebody wipes them; two processes that have shared the directory. A power loss is no
- * cause: it takes only what was not synced.
- * Evidence: claim PARTITION_FAILED (a=status, b=where) against facts DISK_ERROR, DISK_DAMAGED,
- * DISK_SPACE, DISK_WIPED, BROKER_START.
- * Memory: a file's name and one byte per replica, two bytes per broker (in struct judge_broker). */
+ * Why a correct engine passes: it gives up in the actor step in which a disk call failed, or a few
+ * steps later. A power loss or a failed sync takes only what was not synced, which recovery must
+ * cope with. Corrupted bytes can be found at any later time, for as long as their file exists.
+ * Evidence: claim PARTITION_FAILED (a=status, b=where) against troubles.h and failed exporter
+ * calls.
+ * Memory: a file's name per replica. */
 #include "sim/judges/rule.h"
-#include "sim/judges/paths.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #define LONGEST_NAME 96u
+#define CULPRIT_BYTES 200u
 
 struct giving_up {
-    bool harmed; /* bytes of its files changed or were lost, and have not been wiped since */
-    char opened[LONGEST_NAME]; /* the file of this replica, or of all of the broker, that was opened
-                                  last */
+    bool exporter_failed;      /* in this process */
+    char opened[LONGEST_NAME]; /* the last file of this replica, or of the whole broker */
 };
 
-static void set_harmed(struct sim_judges *b, wg_node_id node, wg_partition_id p, bool harmed) {
-    for (wg_partition_id q = 1; q <= b->setup->partition_count; q++) {
-        if (p == 0 || p == q) {
-            struct giving_up *state =
-                judge_state(b, RULE_GIVING_UP, judge_replica_number(b, node, q));
-            state->harmed = harmed;
-        }
-    }
+static struct giving_up *state_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    return (struct giving_up *)b->states[RULE_GIVING_UP] + judge_replica_number(b, node, p);
 }
 
-/* Two processes of one broker write the same files. */
 static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->node < b->setup->brokers && b->brokers[fact->node].up) {
-        set_harmed(b, fact->node, 0, true);
+    for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
+        state_of(b, fact->node, p)->exporter_failed = false;
     }
 }
 
-static void on_wiped_disk(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->node < b->setup->brokers) {
-        set_harmed(b, fact->node, fact->partition, false);
-    }
-}
-
-static void on_damage(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->node < b->setup->brokers) {
-        wg_partition_id p = fact->ptr != NULL ? judge_path_read(fact->ptr, fact->len).partition
-                                              : judge_mirror_partition(b, fact->node, fact->a);
-        set_harmed(b, fact->node, p <= b->setup->partition_count ? p : 0, true);
+static void on_exporter(struct sim_judges *b, const struct sim_fact *fact) {
+    if ((fact->kind == SIM_FACT_PLUGIN_BREACH || (fact->c & 0xff) != WG_PLUGIN_OK) &&
+        judge_knows(b, fact->node, fact->partition)) {
+        state_of(b, fact->node, fact->partition)->exporter_failed = true;
     }
 }
 
@@ -61,26 +42,52 @@ static void on_open(struct sim_judges *b, const struct sim_fact *fact) {
     wg_partition_id last = only == 0 ? b->partition_count : only;
     for (wg_partition_id p = only == 0 ? 1 : only; p <= last && judge_knows(b, fact->node, p);
          p++) {
-        struct giving_up *state =
-            judge_state(b, RULE_GIVING_UP, judge_replica_number(b, fact->node, p));
+        struct giving_up *state = state_of(b, fact->node, p);
         size_t len = fact->len < sizeof state->opened ? fact->len : sizeof state->opened - 1;
         memcpy(state->opened, fact->ptr, len);
         state->opened[len] = '\0';
     }
 }
 
-/* What did not get on, for people. */
-static const char *culprit(const struct giving_up *state, const struct wg_claim *claim) {
+/* Recovery opens all segments before it reads any, so the last one opened says nothing. Name the
+ * place at which the log on the disk does not fit raft.meta or the snapshot. */
+static void describe_log(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                         char *text) {
+    const struct judge_mirror *mirror = judge_mirror(b, node, p);
+    const struct judge_snapshot *snapshot = &judge_replica(b, node, p)->snapshot;
+    wg_index covered = snapshot->valid ? snapshot->index : 0, last = judge_mirror_last(mirror);
+    bool too_short = mirror->noted != UINT64_MAX && mirror->noted > last;
+    wg_index index = too_short ? last : mirror->first;
+    snprintf(text, CULPRIT_BYTES, "its log");
+    for (uint32_t i = 0; i < mirror->segments.count && (too_short || index > covered + 1); i++) {
+        const struct judge_mirror_segment *segment = judge_deque_at(&mirror->segments, i);
+        if (segment->first != 0 && segment->first <= index && index <= segment->last) {
+            snprintf(text, CULPRIT_BYTES,
+                     "partitions/%u/raft-%u.log, where the log %s at entry %llu but %s %llu", p,
+                     segment->number, too_short ? "ends" : "begins", (unsigned long long)index,
+                     too_short ? "raft.meta promises entry" : "the snapshot ends at entry",
+                     (unsigned long long)(too_short ? mirror->noted : covered));
+        }
+    }
+}
+
+static const char *culprit(const struct sim_judges *b, wg_node_id node,
+                           const struct wg_claim *claim, char *text) {
     static const char *const names[WG_ACTOR_COUNT] = {
         [WG_ACTOR_RAFT] = "its log",
         [WG_ACTOR_PROCESSOR] = "its stream processor",
         [WG_ACTOR_EXPORTER] = "its exporter director",
         [WG_ACTOR_SNAPSHOT] = "its snapshot director",
         [WG_ACTOR_PARTITION] = "the installation of its services"};
-    if (claim->c == 1 && state->opened[0] != '\0') {
-        return state->opened;
+    const char *opened = state_of(b, node, claim->partition)->opened;
+    if (claim->c != 1 || opened[0] == '\0') {
+        return claim->b < WG_ACTOR_COUNT ? names[claim->b] : "an unknown component";
     }
-    return claim->b < WG_ACTOR_COUNT ? names[claim->b] : "an unknown component";
+    if (judge_path_read(opened, (uint32_t)strlen(opened)).kind != JUDGE_PATH_SEGMENT) {
+        return opened;
+    }
+    describe_log(b, node, claim->partition, text);
+    return text;
 }
 
 static const char *reason(uint64_t status) {
@@ -92,37 +99,61 @@ static const char *reason(uint64_t status) {
     return status < sizeof texts / sizeof texts[0] ? texts[status] : "unknown";
 }
 
+/* NULL = there is none. */
+static const char *find_cause(const struct sim_judges *b, wg_node_id node,
+                              const struct wg_claim *claim) {
+    if (judge_life(b, node, claim->partition)->corrupted_count > 0) {
+        return "a replica with a corrupted file failed";
+    }
+    if (claim->a == (uint64_t)WG_NO_SPACE) {
+        bool full = judge_is_recent(b, node, judge_was_short(b, node));
+        return full ? "a replica failed on a full disk" : NULL;
+    }
+    if (claim->b == WG_ACTOR_EXPORTER && state_of(b, node, claim->partition)->exporter_failed) {
+        return "a failing exporter made its replica fail";
+    }
+    if (claim->b == WG_ACTOR_EXPORTER && claim->a == (uint64_t)WG_GAP && b->setup->quirks != 0) {
+        return "a quirk moved an exporter's position to before the log, so its replica failed";
+    }
+    bool failed = b->brokers[node].call_failed &&
+                  judge_is_recent(b, node, b->troubles.brokers[node].disk_failed);
+    return failed ? "a replica failed after a disk error" : NULL;
+}
+
 static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
-    judge_weigh(b, RULE_GIVING_UP);
-    const struct judge_broker *broker = &b->brokers[node];
-    const struct giving_up *state =
-        judge_state(b, RULE_GIVING_UP, judge_replica_number(b, node, claim->partition));
-    bool no_room = claim->a == (uint64_t)WG_NO_SPACE && broker->was_short;
-    if (state->harmed || broker->call_failed || no_room || claim->b == WG_ACTOR_EXPORTER) {
+    if (b->troubles.shared) {
         return;
     }
+    judge_weigh(b, RULE_GIVING_UP);
+    const char *cause = find_cause(b, node, claim);
+    if (cause != NULL) {
+        judge_excuse(b, RULE_GIVING_UP, cause);
+        return;
+    }
+    char text[CULPRIT_BYTES];
     judge_violate(
         b, RULE_GIVING_UP, sim_reason("gave-up-without-cause"), SIM_BLAME_ENGINE, claim->partition,
         -1,
         "broker %u marked its replica as failed because of %s (%s), although no disk operation has "
-        "failed since it started and no stored data was corrupted",
-        node, culprit(state, claim), reason(claim->a));
+        "failed in the last 10 s and no stored data was corrupted",
+        node, culprit(b, node, claim, text), reason(claim->a));
 }
 
 const struct judge_rule judge_giving_up_rule = {
     .id = "giving-up",
     .demand =
-        "A replica fails only if its disk has failed. It can recover from any state that a kill, a "
-        "stop or a power loss leaves on a healthy disk.",
+        "A replica fails only if its disk or one of its exporters has failed. It can recover from "
+        "any state that a kill, a stop, a power loss or an earlier disk error leaves behind.",
     .scope =
-        "Every replica that reports a failure, unless exporters caused it. Failed disk operations, "
-        "corrupted files, two processes in one directory and, for the status NO_SPACE, a full disk "
-        "are valid reasons.",
+        "Every replica that reports a failure. Valid causes are a corrupted file of that replica, "
+        "a disk operation that failed in the last 10 s, a full disk (for the status NO_SPACE) and "
+        "a failed exporter call (for the exporter director). Not checked once two processes have "
+        "shared a data directory.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct giving_up),
-    .on = {.fact_before[SIM_FACT_BROKER_START] = on_start,
+    .on = {.fact[SIM_FACT_BROKER_START] = on_start,
            .fact[SIM_FACT_DISK_OPEN] = on_open,
-           .fact[SIM_FACT_DISK_DAMAGED] = on_damage,
-           .fact[SIM_FACT_DISK_WIPED] = on_wiped_disk,
+           .fact[SIM_FACT_PLUGIN_RETURN] = on_exporter,
+           .fact[SIM_FACT_PLUGIN_BREACH] = on_exporter,
            .claim[WG_CLAIM_PARTITION_FAILED] = on_claim},
 };

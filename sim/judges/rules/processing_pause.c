@@ -25,6 +25,7 @@ enum told { GOES, PAUSED, EITHER };
 
 struct replica_pause {
     uint32_t told;
+    bool claimed;         /* this process has claimed that an operator pauses it */
     uint64_t asked;       /* id of the last request */
     wg_position stored;   /* PAUSED: highest position on any disk when that was answered */
     wg_time resumed_at;   /* 0 = nothing to be seen through */
@@ -179,9 +180,15 @@ static void on_written(struct sim_judges *b, wg_node_id writer, wg_partition_id 
 
 static void on_claim(struct sim_judges *b, wg_node_id node,
                                 const struct wg_claim *claim) {
-    const struct replica_pause *pause = pause_of(b, node, claim->partition);
-    uint32_t claimed = (claim->a & WG_PAUSED_BY_ADMIN) != 0 ? PAUSED : GOES;
-    if (pause != NULL && pause->told != EITHER && pause->told != claimed) {
+    struct replica_pause *pause = pause_of(b, node, claim->partition);
+    bool director = claim->kind == WG_CLAIM_DIRECTOR;
+    if (pause == NULL || (director && (claim->a == 0 || !judge_has_probe(b)))) {
+        return;
+    }
+    /* A director opens after the stream processor, which must know of a stored pause by then. */
+    pause->claimed = director ? pause->claimed : (claim->a & WG_PAUSED_BY_ADMIN) != 0;
+    uint32_t claimed = pause->claimed ? PAUSED : GOES;
+    if (pause->told != EITHER && pause->told != claimed) {
         judge_violate(b, RULE_PROCESSING_PAUSE, sim_reason("wrong-pause-state"), SIM_BLAME_ENGINE,
                       claim->partition, -1,
                       "processing on broker %u is %s, but after the operator's last request it "
@@ -263,6 +270,7 @@ static void on_end(struct sim_judges *b, const struct sim_fact *fact) {
             continue;
         }
         pause->resumed_at = 0;
+        pause->claimed = pause->claimed && fact->kind != SIM_FACT_BROKER_END;
         pause->asked = wiped ? pause->asked : NO_REQUEST;
         pause->told = shared ? EITHER : pause->told;
         if (wiped && (fact->partition == 0 || fact->partition == p)) {
@@ -297,6 +305,7 @@ const struct judge_rule judge_processing_pause_rule = {
            .fact[SIM_FACT_DISK_WIPED] = on_end,
            .claim[WG_CLAIM_PROCESSED] = on_processed,
            .claim[WG_CLAIM_PROCESSING] = on_claim,
+           .claim[WG_CLAIM_DIRECTOR] = on_claim,
            .written = on_written,
            .progress = on_entry,
            .finish = on_finish},

@@ -1,9 +1,10 @@
 /* Judge replication-progress: the rule at the end says what it demands.
  *
  * In detail: leader and follower have heard from each other for a minute without a pause or a loss
- * (links.h). Not while a disk of one of the two has no room for a segment, after one of its calls
- * has failed, or with a damaged log. Entries that nobody else has, of a leader that was deposed,
- * are gone through from the end, one with each request; over slow links that may take minutes.
+ * (links.h). Not while a disk of one of the two has no room for a segment, for 10 s after one of
+ * its calls has failed, or with a damaged log. Entries that nobody else has, of a leader that was
+ * deposed, are gone through from the end, one with each request; over slow links that may take
+ * minutes.
  * Sound: a leader sends what is missing with every heartbeat, or begins to send a snapshot.
  * Evidence: the logs on the disks (disk_mirror.h), messages that arrived, claims ROLE and COMMIT.
  * Memory: 48 bytes per replica. */
@@ -29,8 +30,7 @@ static struct progress *progress_of(const struct sim_judges *b, wg_node_id node,
 
 /* Whether its disk may keep it from storing, or from reading what others lack. */
 static bool is_excused(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
-    return (b->calm.brokers[node].space & SIM_SPACE_NO_REPLICATION) != 0 ||
-           b->brokers[node].call_failed || b->brokers[node].was_short ||
+    return judge_had_bad_disk(b, node, p) >= b->now - JUDGE_AFTERMATH ||
            judge_mirror(b, node, p)->damaged != 0 || judge_replica(b, node, p)->given_up;
 }
 
@@ -108,8 +108,9 @@ const struct judge_rule judge_replication_progress_rule = {
         "A follower that its leader can reach catches up: its log or its snapshot advances at "
         "least once a minute.",
     .scope =
-        "Every follower in contact with the same leader for that long, even while there are faults "
-        "elsewhere. Not checked on full, failing or corrupted disks.",
+        "Every follower in contact with the same leader for that long, even while there are "
+        "faults elsewhere. Not checked on corrupted disks, nor for 10 s after a disk was full or "
+        "failed.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct progress),
     .on = {.fact[SIM_FACT_MESSAGE_DELIVERED] = on_message},

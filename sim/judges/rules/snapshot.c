@@ -146,18 +146,37 @@ static void check_order(struct sim_judges *b, wg_node_id node, const struct wg_c
     }
 }
 
-static void check_log(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
-    const struct judge_mirror *mirror = judge_mirror(b, node, claim->partition);
+static void check_log(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_index index,
+                      wg_term term) {
+    const struct judge_mirror *mirror = judge_mirror(b, node, p);
+    const struct judge_mirror_frame *frame = judge_mirror_at(mirror, index);
     if (mirror->frames.count == 0) {
         return; /* an empty log begins wherever the snapshot ends */
     }
-    if (mirror->first > claim->a + 1 || judge_mirror_last(mirror) < claim->a) {
-        judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("gap-to-log", claim->a), SIM_BLAME_ENGINE,
-                      claim->partition, -1,
+    if (mirror->first > index + 1 || judge_mirror_last(mirror) < index) {
+        judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("gap-to-log", index), SIM_BLAME_ENGINE, p,
+                      -1,
                       "broker %u persisted a snapshot of entry %llu while its log contains entries "
                       "%llu to %llu, which do not continue from the snapshot",
-                      node, (unsigned long long)claim->a, (unsigned long long)mirror->first,
+                      node, (unsigned long long)index, (unsigned long long)mirror->first,
                       (unsigned long long)judge_mirror_last(mirror));
+    } else if (frame != NULL && frame->term != term) {
+        judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("log-conflicts", index), SIM_BLAME_ENGINE,
+                      p, -1,
+                      "broker %u persisted a snapshot of entry %llu of term %llu while its log has "
+                      "an entry of term %llu at that index",
+                      node, (unsigned long long)index, (unsigned long long)term,
+                      (unsigned long long)frame->term);
+    }
+}
+
+/* A snapshot counts from the moment at which its checksum file gets its name, because the process
+ * can die before it does anything else. */
+static void on_renamed(struct sim_judges *b, const struct sim_fact *fact) {
+    struct judge_path path = judge_path_of(b, fact);
+    if (path.kind == JUDGE_PATH_SNAPSHOT_MARKER && judge_knows(b, fact->node, path.partition) &&
+        !b->troubles.shared) {
+        check_log(b, fact->node, path.partition, path.index, path.term);
     }
 }
 
@@ -215,7 +234,7 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
     judge_weigh(b, RULE_SNAPSHOT);
     if (!judge_is_overtaken(b, node, claim)) {
         check_order(b, node, claim);
-        check_log(b, node, claim);
+        check_log(b, node, claim->partition, claim->a, claim->b);
     }
     if (claim->kind == WG_CLAIM_SNAPSHOT) {
         if (files->has_metadata) {
@@ -232,13 +251,15 @@ const struct judge_rule judge_snapshot_rule = {
     .id = "snapshot",
     .demand =
         "Each snapshot of a replica is newer than the previous one, contains nothing uncommitted, "
-        "leaves no gap before the log, and matches its name and metadata.",
+        "and matches its name and metadata. From the moment it is complete, the log continues from "
+        "it without a gap or a conflicting entry.",
     .scope =
         "Every snapshot taken or received, across restarts. The files are checked on the replica "
         "that took the snapshot.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct files),
-    .on = {.snapshot_metadata = on_metadata,
+    .on = {.fact[SIM_FACT_DISK_RENAMED] = on_renamed,
+           .snapshot_metadata = on_metadata,
            .snapshot_rows = on_rows,
            .claim_before[WG_CLAIM_SNAPSHOT] = on_claim,
            .claim_before[WG_CLAIM_SNAPSHOT_RECEIVED] = on_claim},

@@ -4,8 +4,8 @@
  * was refused because another snapshot was on its way, or if an answer came too late. Five times
  * without any disturbance is no accident. Where the follower's disk has no room for it, each beat
  * of the leader is a new try.
- * Evidence: claim SNAPSHOT_SEND (a=index, b=to, c=chunk); calm from facts; sizes of messages.
- * Memory: 24 bytes per replica and receiver, 8 per replica. */
+ * Evidence: claim SNAPSHOT_SEND (a=index, b=to, c=chunk); troubles.h; sizes of messages.
+ * Memory: 24 bytes per replica and receiver. */
 #include "sim/judges/rule.h"
 
 #define MOST_BEGINNINGS 5u
@@ -20,7 +20,6 @@ struct sending {
 
 struct sendings {
     struct sending to[WG_MAX_REPLICAS]; /* by member number */
-    wg_time had_no_room;                /* this replica, when it was last refused some */
 };
 
 static struct sendings *sendings_of(const struct sim_judges *b, wg_node_id node,
@@ -28,18 +27,25 @@ static struct sendings *sendings_of(const struct sim_judges *b, wg_node_id node,
     return judge_state(b, RULE_SNAPSHOT_INSTALL, judge_replica_number(b, node, p));
 }
 
-static void on_send(struct sim_judges *b, wg_node_id node,
-                               const struct wg_claim *claim) {
+static wg_time last_disturbance(const struct sim_judges *b, wg_partition_id p, wg_node_id from,
+                                wg_node_id to) {
+    /* A transfer must cope with what the network does without a fault. */
+    wg_time link = judge_had_bad_link(b, p, from, to), calm = judge_calm_elections(b, p);
+    wg_time at = judge_later(b->calm.elections[p - 1], link < calm ? link : calm);
+    at = judge_later(at, judge_later(judge_was_slow(b, from), judge_was_slow(b, to)));
+    at = judge_later(at, judge_later(judge_had_bad_disk(b, from, p), judge_had_bad_disk(b, to, p)));
+    return b->troubles.shared || judge_replica(b, to, p)->given_up ? b->now : at;
+}
+
+static void on_send(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     uint32_t to = judge_member(b, claim->partition, (wg_node_id)claim->b);
     if (to == JUDGE_NO_MEMBER || claim->c != 0) {
         return;
     }
     judge_weigh(b, RULE_SNAPSHOT_INSTALL);
     struct sending *sending = &sendings_of(b, node, claim->partition)->to[to];
-    wg_time calm = judge_calm_elections(b, claim->partition);
-    wg_time full = sendings_of(b, (wg_node_id)claim->b, claim->partition)->had_no_room;
-    calm = calm > full ? calm : full;
-    if (sending->index != claim->a || calm > sending->since) {
+    wg_time disturbed = last_disturbance(b, claim->partition, node, (wg_node_id)claim->b);
+    if (sending->index != claim->a || disturbed >= sending->since) {
         *sending = (struct sending){.index = claim->a, .since = b->now};
     }
     if (++sending->count == MOST_BEGINNINGS) {
@@ -49,12 +55,6 @@ static void on_send(struct sim_judges *b, wg_node_id node,
                       "to broker %llu, although no message between them was lost",
                       node, sending->count, (long long)((b->now - sending->since) / WG_SECOND),
                       (unsigned long long)claim->a, (unsigned long long)claim->b);
-    }
-}
-
-static void on_refused(struct sim_judges *b, const struct sim_fact *fact) {
-    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
-        sendings_of(b, fact->node, p)->had_no_room = b->now; /* the disk is one for all */
     }
 }
 
@@ -75,10 +75,10 @@ const struct judge_rule judge_snapshot_install_rule = {
         "A leader that can reach a follower brings it up to date: it does not keep restarting the "
         "transfer of the same snapshot. No snapshot chunk is larger than `snapshotChunkSize`.",
     .scope =
-        "Every transfer of a snapshot. Restarts, elections, lost messages, disk errors and other "
-        "faults reset the count.",
+        "Every transfer of a snapshot. An election resets the count. So do a slow broker, a full "
+        "or failing disk and a lost or late message, if they concern the sender or the receiver.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct sendings),
-    .on = {.fact = {[SIM_FACT_MESSAGE_SENT] = on_message, [SIM_FACT_DISK_REFUSED] = on_refused},
+    .on = {.fact[SIM_FACT_MESSAGE_SENT] = on_message,
            .claim[WG_CLAIM_SNAPSHOT_SEND] = on_send},
 };

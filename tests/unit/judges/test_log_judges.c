@@ -867,10 +867,10 @@ static void judge_giving_up_fires_when_the_disk_did_its_duty(void **state) {
             world_start(w, 2);
         } else if (what == AFTER_A_POWER_LOSS) {
             world_power_loss(w, 2);
-        } else if (what == AFTER_AN_ERROR_BEFORE) { /* a call that failed for the process before this one */
+        } else if (what == AFTER_AN_ERROR_BEFORE) {
             world_fact(w, SIM_FACT_DISK_ERROR, 2, 10, SIM_CALL_READ, (uint64_t)WG_IO, 0);
-            world_end(w, 2, SIM_END_KILL);
-            world_start(w, 2);
+            world_lose(w, 2, w->segments[2][0].used, 100);
+            w->now += 11 * WG_SECOND;
         } else if (what == OTHERS_DISK) {
             world_rot(w, 1, 1, 57 + 40, false);
             world_fact(w, SIM_FACT_DISK_ERROR, 1, 10, SIM_CALL_READ, (uint64_t)WG_IO, 0);
@@ -886,7 +886,7 @@ static void judge_giving_up_fires_when_the_disk_did_its_duty(void **state) {
 
 static void judge_giving_up_stays_silent_when_the_disk_failed_the_replica(void **state) {
     (void)state;
-    enum { ERROR, ROT, LOST_BY_A_SYNC, FULL, TWO_PROCESSES, TAKEN_DOWN, CASES };
+    enum { ERROR, ROT, FULL, TWO_PROCESSES, TAKEN_DOWN, CASES };
     for (uint32_t what = ERROR; what < CASES; what++) {
         struct world *w = world_new();
         world_commands(w, 1, 2);
@@ -898,13 +898,12 @@ static void judge_giving_up_stays_silent_when_the_disk_failed_the_replica(void *
             world_end(w, 2, SIM_END_KILL);
             world_rot(w, 2, 1, 57 + 40, false);
             world_start(w, 2);
-        } else if (what == LOST_BY_A_SYNC) {
-            world_lose(w, 2, 57, 100);
-            world_end(w, 2, SIM_END_KILL);
-            world_start(w, 2);
         } else if (what == FULL) {
-            world_fact(w, SIM_FACT_DISK_SPACE, 2, 0, SIM_SPACE_NO_PROCESSING, 0, 0);
+            world_fact(w, SIM_FACT_DISK_SPACE, 2, 0, SIM_SPACE_NO_REPLICATION, 0, 0);
             status = WG_NO_SPACE;
+        } else if (what == TAKEN_DOWN) {
+            world_fact(w, SIM_FACT_PLUGIN_RETURN, 2, 1, 0, WG_PLUGIN_OPEN << 8 | WG_PLUGIN_FAILED,
+                       0);
         } else if (what == TWO_PROCESSES) {
             world_start(w, 2);
         }

@@ -1,0 +1,233 @@
+/* Checker disk-leaks: files that a replica no longer needs go away, long before they fill a disk
+ * and without the restart that would remove them.
+ *
+ * Why a correct engine passes: the actor step that makes a file obsolete also removes it. What a
+ * failed call leaves of snapshots goes with the next snapshot, and the rest at the next start. A
+ * snapshot that was reserved for a backup goes with the first snapshot after its release.
+ * Evidence: the names on the disk, disk errors, claims SNAPSHOT, BACKUP and BACKUP_HOLD.
+ * Memory: about 450 bytes per replica. */
+#include "sim/judges/rule.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define LOOK_EVERY (5 * WG_SECOND)
+#define RESERVATION_LIMIT (30 * WG_SECOND)
+#define KEPT_ENTRIES 100u
+#define PATH_BYTES 128u
+#define MOST_UPLOADS 16u
+
+enum leak { LEAK_NONE, LEAK_SEGMENT, LEAK_PENDING, LEAK_SNAPSHOT, LEAK_UNCOMPACTED };
+
+struct leaks {
+    wg_time next_look;   /* in broker 0's copy of partition 1 */
+    wg_time snapshot_at; /* when the last snapshot was taken in this process; 0 = none was */
+    wg_time reserved_since; /* without a backup that needs it */
+    uint64_t uploads[MOST_UPLOADS]; /* the backups that it has begun and not ended */
+    uint32_t upload_count;
+    uint32_t found;      /* enum leak: of `path`, in the look that is going on */
+    char path[PATH_BYTES], suspect[PATH_BYTES]; /* `suspect` is what the previous look found */
+    bool reported, excused;
+};
+
+struct look {
+    struct sim_judges *b;
+    wg_node_id node;
+};
+
+static struct leaks *leaks_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    return judge_state(b, RULE_DISK_LEAKS, judge_replica_number(b, node, p));
+}
+
+static bool is_of(const struct judge_path *path, const struct judge_snapshot *snapshot) {
+    return snapshot->valid && snapshot->index == path->index &&
+           snapshot->processed == path->processed && snapshot->exported == path->exported;
+}
+
+/* The last time at which the replica removed the snapshots that it did not need. */
+static wg_time cleaned_at(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    const struct judge_replica_life *life = judge_life(b, node, p);
+    wg_time at = judge_later(leaks_of(b, node, p)->snapshot_at, life->received_at);
+    return judge_later(at, b->brokers[node].started_at);
+}
+
+/* That is the time of a claim, whose actor step began earlier. */
+static wg_time before_cleaning(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    wg_time at = cleaned_at(b, node, p) - WG_SECOND;
+    return judge_was_slow(b, node) >= at ? b->brokers[node].started_at : at;
+}
+
+static enum leak classify(const struct sim_judges *b, wg_node_id node, const char *text,
+                          const struct judge_path *path) {
+    const struct judge_replica *replica = judge_replica(b, node, path->partition);
+    if (path->kind == JUDGE_PATH_DELETED) {
+        return LEAK_SEGMENT;
+    }
+    if (path->kind == JUDGE_PATH_OTHER && strstr(text, "/pending/") != NULL) {
+        return judge_life(b, node, path->partition)->receiving ? LEAK_NONE : LEAK_PENDING;
+    }
+    if (path->kind < JUDGE_PATH_SNAPSHOT || is_of(path, &replica->snapshot)) {
+        return LEAK_NONE;
+    }
+    wg_time since = before_cleaning(b, node, path->partition);
+    return judge_kept_from(b, node, path->partition, since) == UINT64_MAX ? LEAK_SNAPSHOT
+                                                                          : LEAK_NONE;
+}
+
+static void look_at_file(void *ctx, const char *text, uint64_t size) {
+    const struct look *look = ctx;
+    struct judge_path path = judge_path_read(text, (uint32_t)strlen(text));
+    (void)size;
+    if (path.kind == JUDGE_PATH_SEGMENT || !judge_knows(look->b, look->node, path.partition)) {
+        return;
+    }
+    struct leaks *leaks = leaks_of(look->b, look->node, path.partition);
+    if (leaks->found == LEAK_NONE &&
+        (leaks->found = classify(look->b, look->node, text, &path)) != LEAK_NONE) {
+        snprintf(leaks->path, sizeof leaks->path, "%s", text);
+    }
+}
+
+/* A snapshot that this process took allows it to remove the first segment. */
+static void look_at_log(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    const struct judge_mirror *mirror = judge_mirror(b, node, p);
+    const struct judge_snapshot *snapshot = &judge_replica(b, node, p)->snapshot;
+    struct leaks *leaks = leaks_of(b, node, p);
+    if (leaks->snapshot_at == 0 || !snapshot->valid || mirror->segments.count < 2 ||
+        judge_kept_from(b, node, p, before_cleaning(b, node, p)) != UINT64_MAX) {
+        return;
+    }
+    const struct judge_mirror_segment *first = judge_deque_at(&mirror->segments, 0);
+    const struct judge_mirror_segment *second = judge_deque_at(&mirror->segments, 1);
+    if (second->first != 0 && second->first + KEPT_ENTRIES <= snapshot->index) {
+        leaks->found = LEAK_UNCOMPACTED;
+        snprintf(leaks->path, sizeof leaks->path, "partitions/%u/raft-%u.log", p, first->number);
+    }
+}
+
+static bool is_excused(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                       enum leak leak) {
+    if (leak == LEAK_SEGMENT || leak == LEAK_PENDING) {
+        return b->brokers[node].call_failed;
+    }
+    return b->troubles.brokers[node].disk_failed >= before_cleaning(b, node, p) ||
+           judge_life(b, node, p)->corrupted_count > 0;
+}
+
+static void report(struct sim_judges *b, wg_node_id node, wg_partition_id p, struct leaks *leaks) {
+    static const char *const texts[][2] = {
+        [LEAK_SEGMENT] = {"deleted-segment-kept", "a segment that it has deleted from its log"},
+        [LEAK_PENDING] = {"pending-snapshot-kept", "part of a snapshot that it is not receiving"},
+        [LEAK_SNAPSHOT] = {"old-snapshot-kept",
+                           "part of a snapshot that is neither its latest nor reserved"},
+        [LEAK_UNCOMPACTED] = {"segment-not-compacted", "a segment that its snapshot covers"}};
+    if (is_excused(b, node, p, leaks->found)) {
+        if (!leaks->excused) {
+            judge_excuse(b, RULE_DISK_LEAKS, "a failing disk left an obsolete file behind");
+        }
+        leaks->excused = true;
+    } else if (!leaks->reported) {
+        leaks->reported = true;
+        judge_violate(b, RULE_DISK_LEAKS, sim_reason(texts[leaks->found][0]), SIM_BLAME_ENGINE, p,
+                      -1, "broker %u still has the file %s, %s", node, leaks->path,
+                      texts[leaks->found][1]);
+    }
+}
+
+static void check_reservation(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    struct leaks *leaks = leaks_of(b, node, p);
+    if (b->kept[judge_replica_number(b, node, p)].count <= leaks->upload_count ||
+        judge_replica(b, node, p)->given_up) {
+        leaks->reserved_since = b->now;
+        return;
+    }
+    wg_time calm = judge_calm_since(b, p);
+    leaks->reserved_since = judge_later(leaks->reserved_since, calm < b->now ? calm : b->now);
+    if (b->now - leaks->reserved_since > RESERVATION_LIMIT) {
+        leaks->reserved_since = WG_TIME_NEVER;
+        judge_violate(b, RULE_DISK_LEAKS, sim_reason("reservation-kept"), SIM_BLAME_ENGINE, p, -1,
+                      "broker %u has reserved its snapshot and log for 30 s for a backup that it "
+                      "is not taking", node);
+    }
+}
+
+/* A file counts once two looks in a row have found it, so no actor step can still be using it. */
+static void conclude(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    struct leaks *leaks = leaks_of(b, node, p);
+    check_reservation(b, node, p);
+    if (leaks->found == LEAK_NONE) {
+        look_at_log(b, node, p);
+    }
+    if (leaks->found == LEAK_NONE || judge_replica(b, node, p)->role == WG_ROLE_INACTIVE ||
+        judge_was_slow(b, node) >= b->now - LOOK_EVERY) {
+        leaks->path[0] = '\0';
+    } else if (strcmp(leaks->path, leaks->suspect) == 0) {
+        report(b, node, p, leaks);
+    }
+    memcpy(leaks->suspect, leaks->path, sizeof leaks->suspect);
+    leaks->found = LEAK_NONE;
+}
+
+static void on_tick(struct sim_judges *b) {
+    struct leaks *first = leaks_of(b, 0, 1);
+    if (b->now < first->next_look || b->troubles.shared) {
+        return;
+    }
+    first->next_look = b->now + LOOK_EVERY;
+    for (wg_node_id node = 0; node < b->broker_count; node++) {
+        if (!b->brokers[node].up) {
+            continue;
+        }
+        judge_weigh(b, RULE_DISK_LEAKS);
+        b->setup->probe.list(b->setup->probe.ctx, node, look_at_file, &(struct look){b, node});
+        for (wg_partition_id p = 1; p <= b->partition_count; p++) {
+            conclude(b, node, p);
+        }
+    }
+}
+
+static void on_snapshot(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    leaks_of(b, node, claim->partition)->snapshot_at =
+        claim->kind == WG_CLAIM_SNAPSHOT ? b->now : 0;
+}
+
+static void on_backup(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    struct leaks *leaks = leaks_of(b, node, claim->partition);
+    for (uint32_t i = leaks->upload_count; i > 0; i--) {
+        if (claim->kind == WG_CLAIM_TRANSITION || leaks->uploads[i - 1] == claim->a) {
+            leaks->uploads[i - 1] = leaks->uploads[--leaks->upload_count];
+        }
+    }
+    if (claim->kind == WG_CLAIM_BACKUP && claim->b == WG_BACKUP_IN_PROGRESS &&
+        leaks->upload_count < MOST_UPLOADS) {
+        leaks->uploads[leaks->upload_count++] = claim->a;
+    }
+}
+
+static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
+    for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
+        struct leaks *leaks = leaks_of(b, fact->node, p);
+        *leaks = (struct leaks){.next_look = leaks->next_look, .reserved_since = b->now};
+    }
+}
+
+const struct judge_rule judge_disk_leaks_rule = {
+    .id = "disk-leaks",
+    .demand =
+        "Within 10 s, a running replica removes deleted segments, abandoned snapshot transfers, "
+        "every snapshot but its latest, and segments that end 100 entries before a snapshot that "
+        "it takes. It releases a reservation within 30 s after the backup has ended.",
+    .scope =
+        "Every replica, unless its broker is slow. What was reserved for a backup may remain "
+        "until the next snapshot. After a failed disk operation, so may old snapshots and "
+        "segments, and other files until the broker restarts. Reservations are checked while "
+        "there are no faults.",
+    .copies = JUDGE_PER_REPLICA,
+    .bytes = sizeof(struct leaks),
+    .on = {.fact[SIM_FACT_BROKER_START] = on_start,
+           .claim[WG_CLAIM_SNAPSHOT] = on_snapshot,
+           .claim[WG_CLAIM_SNAPSHOT_RECEIVED] = on_snapshot,
+           .claim[WG_CLAIM_BACKUP] = on_backup,
+           .claim[WG_CLAIM_TRANSITION] = on_backup,
+           .tick = on_tick},
+};

@@ -1,0 +1,212 @@
+/* Checker leader-stability: every step-down and every election needs a cause, and a partition that
+ * can have a leader gets one.
+ *
+ * Why a correct engine passes: a leader sends each follower a request at least once per request
+ * timeout, and steps down by itself only after two election timeouts without a majority. Without
+ * lost or late messages (troubles.h), neither side runs into a timeout. A replica whose disk has
+ * failed waits up to two election timeouts per member before it polls. One that is still catching
+ * up does not poll at all, which can block an election while another member is down.
+ * Evidence: messages, disk errors, operator requests, claims ROLE and PARTITION_FAILED.
+ * Memory: 48 bytes per replica. */
+#include "sim/judges/rule.h"
+
+#define ELECTION_LIMIT (20 * WG_SECOND)
+#define ELECTION_LIMIT_PER_MEMBER (5 * WG_SECOND)
+
+struct stability {
+    wg_term heard_term;    /* the highest in any message to this replica */
+    wg_index catch_up_to;  /* what was committed when the last append request arrived */
+    bool caught_up;        /* once in this process */
+    wg_time rebalanced;    /* when an operator last asked it to step down, + 1; 0 = never */
+    uint64_t poll;         /* the number of its last poll */
+    wg_time led_at;        /* in broker 0's copy: when the partition last had or needed no leader */
+};
+
+static struct stability *stability_of(const struct sim_judges *b, wg_node_id node,
+                                      wg_partition_id p) {
+    return (struct stability *)b->states[RULE_LEADER_STABILITY] + judge_replica_number(b, node, p);
+}
+
+static void on_delivered(struct sim_judges *b, const struct sim_fact *fact) {
+    if (!judge_is_raft_message(fact->b) || !judge_sees_raft(b)) {
+        return;
+    }
+    struct stability *own = stability_of(b, fact->node, fact->partition);
+    wg_term term = judge_message_term(fact->ptr);
+    own->heard_term = term > own->heard_term ? term : own->heard_term;
+    if (fact->b == WG_MSG_APPEND_REQUEST && !own->caught_up) {
+        wg_index commit = judge_replica(b, fact->node, fact->partition)->commit;
+        own->caught_up = commit > 0 && commit >= own->catch_up_to;
+        own->catch_up_to = judge_canon_last(judge_canon(b, fact->partition));
+    }
+}
+
+static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
+    for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
+        stability_of(b, fact->node, p)->catch_up_to = 0;
+        stability_of(b, fact->node, p)->caught_up = false;
+    }
+}
+
+static void on_admin(struct sim_judges *b, const struct sim_fact *fact) {
+    if (fact->b == WG_ADMIN_REBALANCE && judge_knows(b, fact->node, fact->partition)) {
+        stability_of(b, fact->node, fact->partition)->rebalanced = b->now + 1;
+    }
+}
+
+/* --- stepping down ---------------------------------------------------------------------------- */
+
+static bool reaches_majority(const struct sim_judges *b, wg_node_id leader, wg_partition_id p) {
+    const struct wg_partition_options *members = judge_members(b, p);
+    uint32_t count = 1;
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        wg_node_id node = members->members[i];
+        count += node != leader && judge_were_apart(b, p, leader, node) < b->now - JUDGE_AFTERMATH;
+    }
+    return count > members->member_count / 2;
+}
+
+/* NULL = there is none. */
+static const char *cause_of_step_down(const struct sim_judges *b, wg_node_id node,
+                                      wg_partition_id p) {
+    const struct stability *own = stability_of(b, node, p);
+    if (own->rebalanced != 0 && judge_is_recent(b, node, own->rebalanced)) {
+        return "a leader stepped down for a rebalance";
+    }
+    if (judge_is_recent(b, node, judge_had_bad_disk(b, node, p))) {
+        return "a leader with a full or failing disk stepped down";
+    }
+    if (judge_is_recent(b, node, judge_life(b, node, p)->failed_at)) {
+        return "a leader whose services had failed stepped down";
+    }
+    return reaches_majority(b, node, p) ? NULL
+                                        : "a leader without a responsive majority stepped down";
+}
+
+/* Becoming inactive is left to role-transition and giving-up. */
+static void on_role(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    wg_partition_id p = claim->partition;
+    const struct judge_replica *replica = judge_replica(b, node, p);
+    if (replica->role != WG_ROLE_LEADER || claim->a == WG_ROLE_INACTIVE || !judge_sees_raft(b)) {
+        return;
+    }
+    judge_weigh(b, RULE_LEADER_STABILITY);
+    if (stability_of(b, node, p)->heard_term > replica->term) {
+        return; /* the election that deposed it was checked */
+    }
+    const char *cause = cause_of_step_down(b, node, p);
+    if (cause != NULL) {
+        judge_excuse(b, RULE_LEADER_STABILITY, cause);
+        return;
+    }
+    judge_violate(b, RULE_LEADER_STABILITY, sim_reason("stepped-down-without-cause"),
+                  SIM_BLAME_ENGINE, p, -1,
+                  "broker %u stepped down as leader of term %llu, although it knew of no later "
+                  "term, reached a majority, had a healthy disk and was not asked to",
+                  node, (unsigned long long)replica->term);
+}
+
+/* --- elections -------------------------------------------------------------------------------- */
+
+__attribute__((noinline))
+static void check_poll(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    wg_node_id leader = judge_raft_leader(b, p);
+    if (leader == WG_NODE_NONE || leader == node) {
+        return;
+    }
+    judge_weigh(b, RULE_LEADER_STABILITY);
+    wg_time since = judge_later(judge_were_apart(b, p, leader, node),
+                                judge_life(b, leader, p)->role_since);
+    if (since < b->now - JUDGE_AFTERMATH) {
+        judge_violate(b, RULE_LEADER_STABILITY, sim_reason("election-without-cause"),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "broker %u started an election, although the leader, broker %u, has been "
+                      "healthy and connected to it for %lld s",
+                      node, leader, (long long)((b->now - since) / WG_SECOND));
+    }
+}
+
+static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
+    if (fact->b != WG_MSG_POLL_REQUEST || !judge_sees_raft(b)) {
+        return;
+    }
+    struct stability *own = stability_of(b, fact->node, fact->partition);
+    uint64_t number = ((const struct raft_vote_request *)fact->ptr)->id.number;
+    if (number != own->poll) {
+        own->poll = number;
+        check_poll(b, fact->node, fact->partition);
+    }
+}
+
+/* Since when the running members have been a majority that nothing keeps from electing. */
+static wg_time able_since(const struct sim_judges *b, wg_partition_id p) {
+    const struct wg_partition_options *members = judge_members(b, p);
+    uint32_t running = 0;
+    bool catching_up = false;
+    wg_time since = 0;
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        wg_node_id node = members->members[i];
+        if (judge_replica(b, node, p)->role == WG_ROLE_INACTIVE) {
+            continue;
+        }
+        running++;
+        const struct stability *own = stability_of(b, node, p);
+        catching_up |= !own->caught_up && judge_replica(b, node, p)->commit < own->catch_up_to;
+        since = judge_later(since, judge_was_unwell(b, node, p));
+        for (uint32_t k = 0; k < i; k++) {
+            if (judge_replica(b, members->members[k], p)->role != WG_ROLE_INACTIVE) {
+                since = judge_later(since, judge_had_bad_link(b, p, node, members->members[k]));
+            }
+        }
+    }
+    bool able = running == members->member_count ||
+                (running > members->member_count / 2 && !catching_up);
+    return able ? since : b->now;
+}
+
+static void check_leaderless(struct sim_judges *b, wg_partition_id p) {
+    struct stability *first = stability_of(b, 0, p);
+    if (judge_raft_leader(b, p) != WG_NODE_NONE) {
+        first->led_at = b->now;
+        return;
+    }
+    judge_weigh(b, RULE_LEADER_STABILITY);
+    first->led_at = judge_later(first->led_at, able_since(b, p));
+    wg_time waited = b->now - first->led_at;
+    if (waited > ELECTION_LIMIT + ELECTION_LIMIT_PER_MEMBER * judge_members(b, p)->member_count) {
+        first->led_at = b->now;
+        judge_violate(b, RULE_LEADER_STABILITY, sim_reason("no-leader-elected"), SIM_BLAME_ENGINE,
+                      p, -1,
+                      "no leader was elected for %lld s, although a majority of the replicas was "
+                      "running, healthy and connected",
+                      (long long)(waited / WG_SECOND));
+    }
+}
+
+static void on_tick(struct sim_judges *b) {
+    for (wg_partition_id p = 1; p <= b->partition_count && judge_sees_raft(b); p++) {
+        check_leaderless(b, p);
+    }
+}
+
+const struct judge_rule judge_leader_stability_rule = {
+    .id = "leader-stability",
+    .demand =
+        "A leader steps down only for a later term, a rebalance, a failure of its disk or "
+        "services, or an unresponsive majority. A follower starts no election while a healthy "
+        "leader reaches it. A healthy, connected majority elects a leader within 20 s plus 5 s "
+        "per replica.",
+    .scope =
+        "Every partition, even while there are faults elsewhere. A cause counts for 10 s: a "
+        "restart, a slow or frozen broker, a full or failing disk, or a Raft message between the "
+        "replicas concerned that was lost, duplicated or took 400 ms. While one replica is down "
+        "and another is catching up, no leader is required.",
+    .copies = JUDGE_PER_REPLICA,
+    .bytes = sizeof(struct stability),
+    .on = {.fact[SIM_FACT_MESSAGE_SENT] = on_sent,
+           .fact[SIM_FACT_MESSAGE_DELIVERED] = on_delivered,
+           .fact[SIM_FACT_BROKER_START] = on_start,
+           .fact[SIM_FACT_ADMIN] = on_admin,
+           .claim_before[WG_CLAIM_ROLE] = on_role,
+           .tick = on_tick},
+};

@@ -1,0 +1,143 @@
+/* Checker replication-protocol: finds the first wrong acknowledgement or commit in the messages,
+ * whether or not a crash follows that would lose an entry because of it.
+ *
+ * Why a correct engine passes: a follower syncs in the actor step that sends its response, and only
+ * that actor changes its log. An acknowledgement counts here from its delivery and for the rest of
+ * the term, so the checker knows of at least as many as the leader. A leader only appends, so its
+ * disk still has the entry that was acknowledged, unless that was compacted.
+ * Evidence: the content of messages, the logs as the disks have them, claims ROLE and COMMIT.
+ * Memory: 8 bytes per replica and member. */
+#include "sim/judges/rule.h"
+
+struct leadership {
+    wg_term term;                   /* the last one in which the replica became leader */
+    wg_index acked[WG_MAX_REPLICAS]; /* by member, in that term */
+};
+
+static struct leadership *leadership_of(const struct sim_judges *b, wg_node_id node,
+                                        wg_partition_id p) {
+    struct leadership *all = b->states[RULE_REPLICATION_PROTOCOL];
+    return all + judge_replica_number(b, node, p);
+}
+
+static void on_role(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    if (claim->a == WG_ROLE_LEADER) {
+        *leadership_of(b, node, claim->partition) = (struct leadership){.term = claim->b};
+    }
+}
+
+static void on_delivered(struct sim_judges *b, const struct sim_fact *fact) {
+    if (fact->b != WG_MSG_APPEND_RESPONSE || !judge_sees_raft(b)) {
+        return;
+    }
+    const struct raft_response *response = fact->ptr;
+    struct leadership *leadership = leadership_of(b, fact->node, fact->partition);
+    if (response->accepted && response->id.term == leadership->term) {
+        wg_index *acked = &leadership->acked[judge_member(b, fact->partition, (wg_node_id)fact->a)];
+        *acked = response->last_index > *acked ? response->last_index : *acked;
+    }
+}
+
+static void on_commit(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    wg_partition_id p = claim->partition;
+    if (judge_replica(b, node, p)->role != WG_ROLE_LEADER || !judge_sees_raft(b)) {
+        return;
+    }
+    judge_weigh(b, RULE_REPLICATION_PROTOCOL);
+    const struct leadership *leadership = leadership_of(b, node, p);
+    const struct judge_mirror_frame *frame = judge_mirror_at(judge_mirror(b, node, p), claim->a);
+    uint32_t members = judge_members(b, p)->member_count, count = 1;
+    for (uint32_t i = 0; i < members; i++) {
+        count += leadership->acked[i] >= claim->a;
+    }
+    if (count <= members / 2) {
+        judge_violate(b, RULE_REPLICATION_PROTOCOL,
+                      sim_reason_entry("commit-without-acknowledgements", claim->a),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "broker %u committed entry %llu as leader of term %llu, although only %u of "
+                      "%u replicas, including itself, had acknowledged it in that term",
+                      node, (unsigned long long)claim->a, (unsigned long long)leadership->term,
+                      count, members);
+    } else if (frame != NULL && frame->term != leadership->term) {
+        judge_violate(b, RULE_REPLICATION_PROTOCOL,
+                      sim_reason_entry("older-term-committed", claim->a), SIM_BLAME_ENGINE, p, -1,
+                      "broker %u committed entry %llu of term %llu as leader of term %llu, without "
+                      "an entry of its own term",
+                      node, (unsigned long long)claim->a, (unsigned long long)frame->term,
+                      (unsigned long long)leadership->term);
+    }
+}
+
+static bool is_in_snapshot(const struct judge_replica *replica, wg_index index) {
+    return (replica->snapshot.valid && replica->snapshot.index >= index) ||
+           (replica->unclaimed.valid && replica->unclaimed.index >= index);
+}
+
+/* What is wrong with the acknowledgement, as a reason and a clause; false = nothing. */
+static bool find_flaw(const struct sim_judges *b, const struct sim_fact *fact, const char **ret_id,
+                      const char **ret_text) {
+    const struct raft_response *response = fact->ptr;
+    wg_partition_id p = fact->partition;
+    wg_index index = response->last_index;
+    const struct judge_mirror *mirror = judge_mirror(b, fact->node, p);
+    const struct judge_mirror_frame *own = judge_mirror_at(mirror, index);
+    if (response->id.term != response->term) {
+        *ret_id = "acknowledged-old-leader";
+        *ret_text = "it knew of a later term";
+        return true;
+    }
+    if (index == 0 || (own == NULL && mirror->frames.count > 0 && index < mirror->first)) {
+        return false;
+    }
+    if (own == NULL || mirror->durable < index) {
+        *ret_id = "acknowledged-not-durable";
+        *ret_text = own == NULL ? "the entry is not on its disk" : "the entry was not synced";
+        return !is_in_snapshot(judge_replica(b, fact->node, p), index);
+    }
+    const struct judge_replica *leader = judge_replica(b, (wg_node_id)fact->a, p);
+    const struct judge_mirror_frame *sent =
+        judge_mirror_at(judge_mirror(b, (wg_node_id)fact->a, p), index);
+    *ret_id = "acknowledged-other-entry";
+    *ret_text = "its own entry at that index is from another term";
+    return sent != NULL && sent->term != own->term && leader->role == WG_ROLE_LEADER &&
+           leader->term == response->term &&
+           judge_mirror(b, (wg_node_id)fact->a, p)->term == response->term;
+}
+
+static void check_acknowledgement(struct sim_judges *b, const struct sim_fact *fact) {
+    const struct raft_response *response = fact->ptr;
+    const char *id, *text;
+    judge_weigh(b, RULE_REPLICATION_PROTOCOL);
+    if (find_flaw(b, fact, &id, &text)) {
+        judge_violate(b, RULE_REPLICATION_PROTOCOL, sim_reason_entry(id, response->last_index),
+                      SIM_BLAME_ENGINE, fact->partition, -1,
+                      "broker %u acknowledged entry %llu to broker %llu, the leader of term %llu, "
+                      "although %s",
+                      fact->node, (unsigned long long)response->last_index,
+                      (unsigned long long)fact->a, (unsigned long long)response->id.term, text);
+    }
+}
+
+static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
+    if (fact->b == WG_MSG_APPEND_RESPONSE && judge_sees_raft(b) &&
+        ((const struct raft_response *)fact->ptr)->accepted) {
+        check_acknowledgement(b, fact);
+    }
+}
+
+const struct judge_rule judge_replication_protocol_rule = {
+    .id = "replication-protocol",
+    .demand =
+        "A follower acknowledges an entry only to the leader of its current term, and only if the "
+        "same entry is synced to its disk or covered by its snapshot. A leader advances its commit "
+        "index only to an entry of its own term that a majority has acknowledged in that term.",
+    .scope =
+        "Every acknowledgement, and every commit by a leader. Not checked once two processes have "
+        "shared a data directory.",
+    .copies = JUDGE_PER_REPLICA,
+    .bytes = sizeof(struct leadership),
+    .on = {.fact[SIM_FACT_MESSAGE_SENT] = on_sent,
+           .fact[SIM_FACT_MESSAGE_DELIVERED] = on_delivered,
+           .claim[WG_CLAIM_ROLE] = on_role,
+           .claim[WG_CLAIM_COMMIT] = on_commit},
+};

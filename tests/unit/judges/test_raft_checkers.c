@@ -1,0 +1,266 @@
+/* The checkers of Raft's messages, leadership, role changes, snapshots and leaked files: each
+ * reports a hand-made history, and accepts it once the missing step or cause is added. */
+#include "judge_world.h"
+
+#include "waggle/raft_messages.h"
+
+#define META_FILE 3u
+
+static const struct world_record COMMAND = {.record_type = WG_COMMAND,
+                                            .value_type = WG_VT_JOB_BATCH};
+
+static const char *extra_file; /* on the disk of broker 0 */
+
+static uint64_t free_bytes(void *ctx, wg_node_id node) {
+    (void)ctx, (void)node;
+    return UINT64_MAX;
+}
+
+static void list(void *ctx, wg_node_id node, void (*each)(void *, const char *, uint64_t),
+                 void *each_ctx) {
+    (void)ctx;
+    if (node == 0 && extra_file != NULL) {
+        each(each_ctx, extra_file, 1);
+    }
+}
+
+static bool never(void *ctx, wg_node_id node) {
+    (void)ctx, (void)node;
+    return false;
+}
+
+static bool never_waits(void *ctx, wg_node_id node, wg_partition_id partition) {
+    (void)partition;
+    return never(ctx, node);
+}
+
+static void install(struct world *w, wg_node_id node, enum wg_role role, wg_term term) {
+    world_claim(w, node, WG_CLAIM_TRANSITION, role, term, 0, 0);
+    world_claim(w, node, WG_CLAIM_DIRECTOR, role == WG_ROLE_LEADER ? 1 : 2, term, 0, 0);
+}
+
+static void store_vote(struct world *w, wg_node_id node, wg_term term, wg_node_id vote) {
+    uint8_t meta[256] = {1, 16, 0, 6, 0, 8, 0, 3, 0, (uint8_t)term};
+    meta[25] = 1;
+    meta[29] = (uint8_t)('0' + vote);
+    struct sim_fact fact = {.kind = SIM_FACT_DISK_WRITE, .node = node, .at = ++w->now,
+                            .a = META_FILE, .ptr = meta, .len = sizeof meta};
+    sim_judges_fact(w->judges, &fact);
+}
+
+/* Three followers with their services, in term 1, which have all voted for broker 0. */
+static struct world *followers(void) {
+    struct world *w = world_new();
+    extra_file = NULL;
+    w->setup.probe = (struct sim_broker_probe){w, free_bytes, list, never, never, never_waits};
+    w->setup.snapshot_period = WG_MINUTE;
+    for (wg_node_id node = 0; node < WORLD_BROKERS; node++) {
+        world_open_file(w, node, META_FILE, "partitions/1/raft.meta");
+        store_vote(w, node, 1, 0);
+        world_fact(w, SIM_FACT_DISK_SYNCED, node, META_FILE, 1, 0, 0);
+        world_claim(w, node, WG_CLAIM_ROLE, WG_ROLE_FOLLOWER, 1, 0, 0);
+        install(w, node, WG_ROLE_FOLLOWER, 1);
+    }
+    return w;
+}
+
+/* Sends and delivers a response that accepts a request of that term. */
+static void grant(struct world *w, enum wg_message_kind kind, wg_node_id from, wg_node_id to,
+                  wg_term term, wg_index index) {
+    struct raft_response response = {.base.kind = (uint16_t)kind, .id = {7, term}, .term = term,
+                                     .accepted = true, .last_index = index};
+    struct sim_fact fact = {.kind = SIM_FACT_MESSAGE_SENT, .node = from, .partition = 1,
+                            .at = ++w->now, .a = to, .b = kind, .ptr = &response};
+    sim_judges_fact(w->judges, &fact);
+    fact.kind = SIM_FACT_MESSAGE_DELIVERED;
+    fact.node = to;
+    fact.a = from;
+    sim_judges_fact(w->judges, &fact);
+}
+
+static struct world *led_by_broker_0(void) {
+    struct world *w = followers();
+    grant(w, WG_MSG_VOTE_RESPONSE, 1, 0, 1, 0);
+    world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 1, 0, 0);
+    return w;
+}
+
+static void wait_seconds(struct world *w, uint32_t seconds) {
+    for (uint32_t i = 0; i < seconds; i++) {
+        sim_judges_tick(w->judges, w->now += WG_SECOND);
+    }
+}
+
+/* Frees the world. NULL = no violation is expected. */
+static void expect(struct world *w, const char *invariant, const char *reason) {
+    if (reason == NULL) {
+        world_expect_silence(w);
+    } else {
+        world_expect_only(w, invariant);
+        assert_string_equal(sim_judges_violation(w->judges, 0)->reason.id, reason);
+    }
+    world_free(w);
+}
+
+/* Stores an entry on all brokers, of which broker 1 acknowledges it and broker 0 commits it. */
+static void commit_on_leader(struct world *w, bool synced, bool acknowledged) {
+    struct world_frame frame = world_frame(w, 1, &COMMAND, 1);
+    for (wg_node_id node = 0; node < WORLD_BROKERS; node++) {
+        world_write(w, node, &frame);
+        if (synced || node != 1) {
+            world_sync(w, node);
+        }
+    }
+    if (acknowledged) {
+        grant(w, WG_MSG_APPEND_RESPONSE, 1, 0, 1, frame.index);
+    }
+    world_claim(w, 0, WG_CLAIM_COMMIT, frame.index, 1, 1, 0);
+}
+
+static void a_leader_needs_votes_of_its_own_term(void **state) {
+    (void)state;
+    for (wg_term term = 1; term <= 2; term++) {
+        struct world *w = followers();
+        grant(w, WG_MSG_VOTE_RESPONSE, 1, 0, 1, 0);
+        world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, term, 0, 0);
+        expect(w, "election-protocol", term == 1 ? NULL : "leader-without-votes");
+    }
+}
+
+static void a_vote_is_synced_before_it_is_sent(void **state) {
+    (void)state;
+    for (int synced = 0; synced < 2; synced++) {
+        struct world *w = followers();
+        store_vote(w, 1, 1, 2);
+        if (synced) {
+            world_fact(w, SIM_FACT_DISK_SYNCED, 1, META_FILE, 2, 0, 0);
+        }
+        grant(w, WG_MSG_VOTE_RESPONSE, 1, 2, 1, 0);
+        expect(w, "election-protocol", synced ? NULL : "vote-not-durable");
+    }
+}
+
+static void a_commit_needs_acknowledgements_of_synced_entries(void **state) {
+    (void)state;
+    static const char *const reasons[] = {NULL, "acknowledged-not-durable",
+                                          "commit-without-acknowledgements"};
+    for (int flaw = 0; flaw < 3; flaw++) {
+        struct world *w = led_by_broker_0();
+        commit_on_leader(w, flaw != 1, flaw != 2);
+        expect(w, "replication-protocol", reasons[flaw]);
+    }
+}
+
+static void a_step_down_needs_a_recent_cause_on_that_broker(void **state) {
+    (void)state;
+    enum { RECENT, OLD, ELSEWHERE, CASES };
+    for (int error = RECENT; error < CASES; error++) {
+        struct world *w = led_by_broker_0();
+        wait_seconds(w, 20);
+        world_fact(w, SIM_FACT_DISK_ERROR, error == ELSEWHERE ? 2 : 0, 10, SIM_CALL_WRITE, WG_IO,
+                   0);
+        wait_seconds(w, error == OLD ? 11 : 1);
+        world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_FOLLOWER, 1, 0, 0);
+        expect(w, "leader-stability", error == RECENT ? NULL : "stepped-down-without-cause");
+    }
+}
+
+static void a_connected_majority_elects_a_leader(void **state) {
+    (void)state;
+    for (int lost = 0; lost < 2; lost++) {
+        struct world *w = followers();
+        wait_seconds(w, 20);
+        if (lost) {
+            world_fact(w, SIM_FACT_MESSAGE_LOST, 0, 1, WG_MSG_POLL_REQUEST, SIM_LOSS_RANDOM, 0);
+        }
+        wait_seconds(w, 20);
+        expect(w, "leader-stability", lost ? NULL : "no-leader-elected");
+    }
+}
+
+static void a_leader_installs_its_services(void **state) {
+    (void)state;
+    for (int installs = 0; installs < 2; installs++) {
+        struct world *w = led_by_broker_0();
+        commit_on_leader(w, true, true);
+        if (installs) {
+            install(w, 0, WG_ROLE_LEADER, 1);
+        }
+        wait_seconds(w, 12);
+        expect(w, "role-transition", installs ? NULL : "services-not-installed");
+    }
+}
+
+static void a_follower_learns_the_commit_index(void **state) {
+    (void)state;
+    for (int learns = 0; learns < 2; learns++) {
+        struct world *w = led_by_broker_0();
+        commit_on_leader(w, true, true);
+        install(w, 0, WG_ROLE_LEADER, 1);
+        for (wg_node_id node = 1; node <= (learns ? 2u : 1u); node++) {
+            world_claim(w, node, WG_CLAIM_COMMIT, 1, 1, 1, 0);
+        }
+        wait_seconds(w, 20);
+        expect(w, "follower-progress", learns ? NULL : "commit-not-learned");
+    }
+}
+
+static void a_replica_takes_snapshots_unless_its_own_disk_fails(void **state) {
+    (void)state;
+    for (wg_node_id failing = 1; failing <= 2; failing++) {
+        struct world *w = led_by_broker_0();
+        world_claim(w, 1, WG_CLAIM_PROCESSED, 1, 5, 1, 0);
+        wait_seconds(w, 60);
+        world_fact(w, SIM_FACT_DISK_ERROR, failing, 10, SIM_CALL_WRITE, WG_IO, 0);
+        wait_seconds(w, 15);
+        expect(w, "snapshot-progress", failing == 1 ? NULL : "snapshot-not-taken");
+    }
+}
+
+static void obsolete_files_are_removed(void **state) {
+    (void)state;
+    static const char *const cases[][2] = {
+        {"partitions/1/raft-7.log", NULL},
+        {"partitions/1/raft-7.log_0-deleted", "deleted-segment-kept"},
+        {"partitions/1/pending/5-1-9-9/state.bin", "pending-snapshot-kept"},
+        {"partitions/1/snapshots/5-1-9-9/state.bin", "old-snapshot-kept"}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct world *w = led_by_broker_0();
+        extra_file = cases[i][0];
+        wait_seconds(w, 12);
+        expect(w, "disk-leaks", cases[i][1]);
+    }
+}
+
+/* The first segment is too short, but the second one was opened last. */
+static void giving_up_names_the_segment_that_does_not_fit(void **state) {
+    (void)state;
+    struct world *w = world_new();
+    world_commands(w, 1, 2);
+    world_open_file(w, 2, META_FILE, "partitions/1/raft.meta");
+    uint8_t meta[256] = {1, 16, 0, 6, 0, 8, 0, 3, 0, 1, [17] = 5};
+    struct sim_fact fact = {.kind = SIM_FACT_DISK_WRITE, .node = 2, .at = ++w->now,
+                            .a = META_FILE, .ptr = meta, .len = sizeof meta};
+    sim_judges_fact(w->judges, &fact);
+    world_roll(w, 2, 3);
+    world_claim(w, 2, WG_CLAIM_PARTITION_FAILED, WG_CORRUPT, WG_ACTOR_PARTITION, 1, 0);
+    assert_non_null(strstr(sim_judges_violation(w->judges, 0)->message,
+                           "raft-1.log, where the log ends at entry 2"));
+    expect(w, "giving-up", "gave-up-without-cause");
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_leader_needs_votes_of_its_own_term),
+        cmocka_unit_test(a_vote_is_synced_before_it_is_sent),
+        cmocka_unit_test(a_commit_needs_acknowledgements_of_synced_entries),
+        cmocka_unit_test(a_step_down_needs_a_recent_cause_on_that_broker),
+        cmocka_unit_test(a_connected_majority_elects_a_leader),
+        cmocka_unit_test(a_leader_installs_its_services),
+        cmocka_unit_test(a_follower_learns_the_commit_index),
+        cmocka_unit_test(a_replica_takes_snapshots_unless_its_own_disk_fails),
+        cmocka_unit_test(obsolete_files_are_removed),
+        cmocka_unit_test(giving_up_names_the_segment_that_does_not_fit),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

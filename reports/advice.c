@@ -66,6 +66,8 @@ static const struct row {
      "Set connect and read timeouts in the exporter's client. If it has timeouts longer than "
      "`sink.stallLimit`, raise that limit.",
      false},
+    {"liveness", "failure-without-cause", ANY,
+     "Look in the exporter's log for the reason of the failed call.", false},
     {"liveness", ANY, "configuration", BACKLOG, false},
     {"liveness", ANY, "sink",
      "The sink did not recover. Check its limits and the faults that target it.", false},

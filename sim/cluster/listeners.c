@@ -107,7 +107,7 @@ static inline void tell_of_export(struct sim_cluster *c, const struct sim_fact *
 }
 
 static inline bool is_wanted_by_more(const struct sim_cluster *c, uint32_t kind) {
-    return (kind == SIM_FACT_PLUGIN_RETURN && c->timeline != NULL) ||
+    return (kind == SIM_FACT_PLUGIN_RETURN && (c->timeline != NULL || c->services != NULL)) ||
            ((kind == SIM_FACT_PLUGIN_CALL || kind == SIM_FACT_PLUGIN_ACK) && c->services != NULL);
 }
 

@@ -105,6 +105,11 @@ static void set_timer(void *ctx, wg_time at, uint32_t what, uint64_t which) {
     sim_cluster_push(c, at > c->now ? at : c->now, SIM_ITEM_SERVICE, what, which, NULL);
 }
 
+static uint64_t injected_errors(void *ctx) {
+    const struct sim_cluster *c = ctx;
+    return sim_plugin_port_counters(c->port).injected_errors;
+}
+
 static bool is_cut(void *ctx, wg_node_id node, bool outwards) {
     const struct sim_cluster *c = ctx;
     return outwards ? sim_net_blocked(c->net, node, c->broker_count)
@@ -147,6 +152,7 @@ void sim_service_line_open(struct sim_cluster *c) {
                                        .document = take_document,
                                        .set_timer = set_timer,
                                        .is_cut = is_cut,
+                                       .injected_errors = injected_errors,
                                        .ask_real = ask_real,
                                        .take_hit = take_hit,
                                        .report_hit = report_hit,

@@ -12,7 +12,8 @@ static const struct sim_invariant found_by_run[] = {
      "The cluster converges within 60 s of virtual time during warm-up, and within 5 min after all "
      "faults have ended: every partition has a leader, all replicas agree, all clients are done, "
      "no job is waiting for a worker, and every exporter has stored all records durably and "
-     "acknowledged them. The message names the component that is not making progress.",
+     "acknowledged them. The message names the component that is not making progress. A "
+     "built-in search exporter fails a call only because of a fault or a limit.",
      NULL,
      "engine; plugin if it received all records or blocks the other exporters; configuration if "
      "exporters are still clearing their backlog, if disks are full and the engine could not have "
@@ -31,11 +32,13 @@ static const struct sim_invariant found_by_run[] = {
      "sink, though the break may be anywhere between the engine and the receiver"},
     {"operator-view",
      "Web applications find each instance, flow node, variable, incident, job, task and process "
-     "exactly once, in the state that the log gives it. An instance is archived completely or not "
-     "at all, and a deleted process never appears as active again.",
-     "The `camunda` exporter on a simulated search engine, within 3 minutes after all records were "
-     "acknowledged. Excluded: documents deleted by retention, instances started before the "
-     "exporter was last enabled, and instances whose records or keys a restore discarded.",
+     "exactly once, in the state that the log gives it. A document only shows states that the log "
+     "has had, never returns to an older one, and is written before its record is acknowledged. "
+     "Incidents are marked, and finished instances are archived completely, in bounded time.",
+     "The `camunda` exporter on a simulated search engine: at each write and acknowledgement, and "
+     "within 3 minutes after the last one. Excluded: documents deleted by retention, instances "
+     "started before the exporter was last enabled, and instances whose records or keys a restore "
+     "discarded while the search engine kept its contents.",
      "plugin; configuration for a wrong index prefix; sink if it has lost documents"},
     {"record-sequence",
      "The `sequence` of records increases by one within a partition and value type.",

@@ -8,6 +8,7 @@
 
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/judges/snapfile.h"
+#include "sim/services/services.h"
 #include "sim/world/sim_store.h"
 
 #include <inttypes.h>
@@ -44,13 +45,20 @@ static struct mark *mark_of(const struct sim_cluster *c, wg_partition_id p, uint
     return &c->operator->dump->marks[(p - 1) * c->scenario->exporter_count + exporter];
 }
 
-/* An exporter with storage of its own, or a service: nobody dumps that, and it stays as it is. */
+static bool has_service(const struct sim_cluster *c, uint32_t exporter) {
+    return c->scenario->exporters[exporter].service != 0;
+}
+
+/* An exporter's own storage, a ring and a receiver are not dumped, and stay as they are. */
 static bool has_sink(const struct sim_cluster *c, uint32_t exporter) {
+    if (has_service(c, exporter)) {
+        return sim_services_can_dump(c->services, exporter);
+    }
     bool used = !c->judge_inputs.exporter_opaque[exporter];
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         used = used || sim_plugin_port_stored(c->port, exporter, p) != WG_POSITION_NONE;
     }
-    return used && c->scenario->exporters[exporter].service == 0;
+    return used;
 }
 
 /* --- taking one ------------------------------------------------------------------------------- */
@@ -67,16 +75,28 @@ static wg_position exported(const struct sim_cluster *c, wg_partition_id p, uint
     return highest;
 }
 
+static struct mark take_mark(const struct sim_cluster *c, wg_partition_id p, uint32_t exporter) {
+    wg_position position = exported(c, p, exporter);
+    wg_position stored = sim_plugin_port_stored(c->port, exporter, p), complete = stored;
+    if (has_service(c, exporter) && has_sink(c, exporter)) {
+        struct sim_dumped_positions dumped = sim_services_dumped(c->services, exporter, p);
+        stored = dumped.written;
+        complete = dumped.acknowledged;
+    }
+    return (struct mark){stored, position > complete ? position : complete};
+}
+
 void sim_dump_call(struct sim_cluster *c, uint32_t step) {
     char text[LIST_BYTES] = "the sinks were dumped";
     size_t used = strlen(text);
     c->operator->dump->taken = true;
+    if (c->services != NULL) {
+        sim_services_dump(c->services);
+    }
     for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
         for (wg_partition_id p = 1; p <= c->partition_count; p++) {
             struct mark *mark = mark_of(c, p, e);
-            wg_position position = exported(c, p, e);
-            mark->stored = sim_plugin_port_stored(c->port, e, p);
-            mark->covered = position > mark->stored ? position : mark->stored;
+            *mark = take_mark(c, p, e);
             if (used < sizeof text) {
                 used += (size_t)snprintf(text + used, sizeof text - used,
                                          "; %s, partition %u: %" PRId64, c->exporters[e].id, p,
@@ -189,7 +209,9 @@ static void put_back(struct sim_cluster *c, wg_partition_id p, uint32_t exporter
                             .partition = p,
                             .a = exporter,
                             .b = (uint64_t)stored};
-    sim_plugin_port_note_stored(c->port, exporter, p, stored);
+    if (!has_service(c, exporter)) {
+        sim_plugin_port_note_stored(c->port, exporter, p, stored);
+    }
     sim_cluster_fact(c, &fact);
 }
 

@@ -13,6 +13,7 @@
 #include "sim/cluster/store_line.h"
 #include "sim/faults/active.h"
 #include "sim/operator/parts.h"
+#include "sim/services/services.h"
 #include "sim/spec/step_table.h"
 #include "sim/world/sim_store.h"
 
@@ -187,8 +188,12 @@ static void begin_anew(struct sim_cluster *c, int64_t backup) {
     for (wg_node_id node = 0; node < c->broker_count; node++) {
         sim_disk_exchange_for_good(c->brokers[node]->disk);
     }
+    bool from_dump = c->scenario->steps[c->operator->restores->step].from_dump != 0;
+    if (from_dump && c->services != NULL) {
+        sim_services_load_dump(c->services);
+    }
     sim_cluster_goes_back(c, backup);
-    sim_dump_restored(c, c->scenario->steps[c->operator->restores->step].from_dump != 0);
+    sim_dump_restored(c, from_dump);
 }
 
 /* `backup`: 0 = none was found. */

@@ -19,6 +19,8 @@
 #include "sim/story/story.h"
 #include "sim/story/usage.h"
 
+#include <string.h>
+
 #define CHECK_EVERY WG_SECOND
 #define WARMUP_CHECK_EVERY (100 * WG_MS)
 #define WARMUP_LIMIT (60 * WG_SECOND)
@@ -168,7 +170,8 @@ static void converge(struct sim_cluster *c) {
     struct sim_wait_reason why = {.exporter = -1};
     struct sim_patience *patience = sim_patience_new(c);
     while (sim_has_not_converged(c, &why)) {
-        if (sim_patience_is_worn_out(c, patience)) {
+        bool limits_itself = strcmp(why.id, "service-unsettled") == 0;
+        if (sim_patience_is_worn_out(c, patience) && !limits_itself) {
             sim_give_up(c, &why, patience);
             break;
         }

@@ -21,6 +21,7 @@ struct sim_exchange {
     struct sim_service *service;
     struct sim_exchange_caller caller; /* ended == NULL: it has heard of the end, or is gone */
     uint32_t period; /* of the calling instance */
+    wg_position acknowledged;
     struct sim_http_request request;
     struct sim_http_response response;
     uint64_t number;
@@ -201,6 +202,9 @@ static void end(struct sim_exchange *x) {
     struct sim_exchange_caller caller = x->caller;
     struct sim_http_response response = x->response;
     if (caller.ended != NULL) {
+        uint32_t status = response.status == 200 && x->failed_items > 0 ? x->item_status
+                                                                        : response.status;
+        sim_failed_calls_note_response(x->service->all, &caller, status, x->hits[0] != NULL);
         report_hits(x);
         x->caller.ended = NULL;
         x->response = (struct sim_http_response){0};
@@ -263,6 +267,7 @@ static void ask_service(struct sim_exchange *x, struct sim_service_answer *answe
                                           .path = *path == '\0' ? "/" : path,
                                           .query = query,
                                           .period = x->period,
+                                          .acknowledged = x->acknowledged,
                                           .headers = x->request.headers,
                                           .body = x->request.body,
                                           .body_bytes = x->request.body_bytes,
@@ -387,7 +392,8 @@ static void arrive(struct sim_exchange *x) {
 }
 
 static void serve(struct sim_exchange *x) {
-    if (x->restarts != x->service->restarts || sim_service_suffers(x->service, SIM_TROUBLE_RESET)) {
+    if (x->restarts != x->service->restarts || x->ordinal <= x->service->loaded_after ||
+        sim_service_suffers(x->service, SIM_TROUBLE_RESET)) {
         turn_back(x, WG_EXPORTER_HTTP_BROKEN, "connection reset");
         return;
     }
@@ -440,8 +446,9 @@ struct sim_exchange *sim_exchange_begin(struct sim_services *services,
     x->service = sim_service_of(services, caller->exporter);
     x->caller = *caller;
     x->request = request;
-    x->period =
-        sim_writer_of(services, caller->exporter, caller->partition)->period_on[caller->node];
+    const struct sim_writer *writer = sim_writer_of(services, caller->exporter, caller->partition);
+    x->period = writer->period_on[caller->node];
+    x->acknowledged = writer->acknowledged;
     x->number = services->first_exchange + services->exchanges.count;
     x->deadline = caller->leaves_at + request.timeout;
     *(struct sim_exchange **)judge_deque_push(&services->exchanges) = x;

@@ -23,21 +23,29 @@ struct sim_service {
     struct sim_stream stream;
     struct sim_troubles troubles;
     uint64_t hit_value[SIM_TROUBLE_COUNT]; /* as it was at the last hit */
+    bool is_damaged; /* a fault has taken indices or templates from it */
     bool has_poison;
     uint64_t poison;
     uint32_t restarts;
+    uint64_t loaded_after; /* requests up to this ordinal were sent before a dump was loaded */
+    bool has_loaded_dump;  /* for the restore that is under way */
     uint64_t requests, failed_requests;
     struct judge_deque figures; /* struct sim_figure */
 };
 
 /* One exporter on one partition. */
 struct sim_writer {
-    wg_position acknowledged;
+    wg_position acknowledged, written; /* the highest positions */
+    wg_position acknowledged_at_dump, written_at_dump;
     /* numbering.c */
     struct judge_deque periods;
     uint32_t *period_on; /* by broker: that of its current instance */
     uint64_t version;    /* of the newest setting under which an instance was opened */
     bool has_one_origin; /* under that setting, the counters have started only once */
+    /* failed_calls.c */
+    uint64_t has_cause; /* bits by broker: a request of the current call met a fault or a limit */
+    char unexplained[SIM_REASON_MAX + 96]; /* the first failure without a cause */
+    bool is_reported;
     wg_time throttle; /* by which its next oversized request is delayed */
     char refusal[SIM_REASON_MAX + 32];
     char not_simulated[SIM_REASON_MAX]; /* on partition 1, for the exporter as a whole */
@@ -51,6 +59,7 @@ struct sim_services {
     const struct sim_exchange_caller *serving; /* NULL = nobody is being served */
     bool is_healed;
     bool is_purging; /* what is deleted now is no loss, so the checkers are not told */
+    uint64_t injected_errors; /* at the last failed call */
     uint64_t felt[SIM_TROUBLE_COUNT];
     struct judge_deque exchanges; /* pointers by number, NULL = over */
     uint64_t first_exchange;
@@ -68,7 +77,17 @@ void sim_numbering_init(struct sim_writer *writer, uint32_t brokers);
 void sim_numbering_done(struct sim_writer *writer);
 void sim_numbering_opened(struct sim_services *services, const struct sim_fact *fact);
 void sim_numbering_acknowledged(struct sim_writer *writer, wg_node_id node, wg_position position);
+/* The service has gone back to when only this position had been acknowledged. */
+void sim_numbering_unacknowledge(struct sim_writer *writer, wg_position acknowledged);
 void sim_numbering_restored(struct sim_writer *writer, wg_position last);
+/* `status`: that of its first failed item if it has one; 0 = there was no response. */
+void sim_failed_calls_note_response(struct sim_services *services,
+                                    const struct sim_exchange_caller *caller, uint32_t status,
+                                    bool was_hit);
+/* Handler of PLUGIN_RETURN. */
+void sim_failed_calls_note_return(struct sim_services *services, const struct sim_fact *fact);
+/* Handler of RESTORED. */
+void sim_services_restored(struct sim_services *services);
 void sim_exchange_due(struct sim_services *services, uint32_t what, uint64_t number);
 /* Whether the current exchange, if any, may be hit by that trouble; and that it has been. */
 bool sim_exchange_is_exposed(const struct sim_service *service, enum sim_trouble trouble);

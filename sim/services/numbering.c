@@ -61,6 +61,14 @@ void sim_numbering_acknowledged(struct sim_writer *writer, wg_node_id node, wg_p
     period->acknowledged = position > period->acknowledged ? position : period->acknowledged;
 }
 
+void sim_numbering_unacknowledge(struct sim_writer *writer, wg_position acknowledged) {
+    for (uint32_t i = 0; i < writer->periods.count; i++) {
+        struct period *period = period_at(writer, i);
+        period->acknowledged =
+            acknowledged < period->acknowledged ? acknowledged : period->acknowledged;
+    }
+}
+
 void sim_numbering_restored(struct sim_writer *writer, wg_position last) {
     for (uint32_t i = 0; i < writer->periods.count; i++) {
         struct period *period = period_at(writer, i);

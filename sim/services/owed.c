@@ -23,3 +23,23 @@ void sim_service_excused(struct sim_service *service, const char *invariant, con
                          uint64_t count) {
     sim_judges_excused(service->all->ports.judges, invariant, reason, count);
 }
+
+wg_position sim_service_last_position(const struct sim_service *service,
+                                      wg_partition_id partition) {
+    return sim_judges_last_position(service->all->ports.judges, partition);
+}
+
+bool sim_service_may_be_restored(const struct sim_service *service) {
+    return service->all->ports.judges->setup->restores;
+}
+
+wg_time sim_service_calm_since(const struct sim_service *service, wg_partition_id partition) {
+    const struct sim_judges *judges = service->all->ports.judges;
+    wg_node_id leader = judge_leader(judges, partition);
+    if (leader == WG_NODE_NONE) {
+        return WG_TIME_NEVER;
+    }
+    wg_time since = judge_calm_since(judges, partition);
+    wg_time stalled_until = sim_judges_stalled_until(judges, leader);
+    return stalled_until > since ? stalled_until : since;
+}

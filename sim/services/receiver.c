@@ -16,6 +16,7 @@ struct incident {
     struct sim_held_record record;
     int64_t raised_ms;
     bool is_heartbeat, has_come;
+    bool is_discarded; /* by a restore, so its position may be that of another incident */
 };
 
 struct receiver {
@@ -142,6 +143,20 @@ static void serve(void *self, const struct sim_service_request *request,
     }
 }
 
+static void restored(void *self, bool from_dump) {
+    struct receiver *receiver = self;
+    (void)from_dump;
+    for (uint32_t i = 0; i < receiver->incidents.count; i++) {
+        struct incident *incident = judge_deque_at(&receiver->incidents, i);
+        const struct sim_held_record *record = &incident->record;
+        wg_position last = sim_service_last_position(receiver->list.service, record->partition);
+        if (!incident->is_discarded && record->position > last) {
+            incident->is_discarded = true;
+            judge_map_remove(&receiver->by_record, sim_record_identity(record));
+        }
+    }
+}
+
 static void finish(void *self) {
     struct receiver *receiver = self;
     struct sim_service *service = receiver->list.service;
@@ -149,7 +164,7 @@ static void finish(void *self) {
     uint64_t lost = 0;
     for (uint32_t i = 0; i < receiver->incidents.count; i++) {
         const struct incident *incident = judge_deque_at(&receiver->incidents, i);
-        if (!incident->has_come && incident->raised_ms < due_ms) {
+        if (!incident->has_come && !incident->is_discarded && incident->raised_ms < due_ms) {
             lost++;
             sim_service_missed_alert(service, &incident->record);
         }
@@ -166,5 +181,6 @@ const struct sim_service_type sim_receiver_service = {.create = create,
                                                       .serve = serve,
                                                       .wake = wake,
                                                       .witness = witness,
+                                                      .restored = restored,
                                                       .finish = finish,
                                                       .start = start};

@@ -15,11 +15,13 @@ void sim_list_init(struct sim_record_list *list, struct sim_service *service,
     *list = (struct sim_record_list){.service = service,
                                      .options = options,
                                      .entries.elem = sizeof(struct sim_list_entry),
+                                     .dumped.elem = sizeof(struct sim_list_entry),
                                      .documents.elem = sizeof(struct sim_document)};
 }
 
 void sim_list_done(struct sim_record_list *list) {
     judge_deque_free(&list->entries);
+    judge_deque_free(&list->dumped);
     judge_deque_free(&list->documents);
 }
 
@@ -171,6 +173,24 @@ bool sim_list_forget(struct sim_record_list *list, uint32_t kept) {
     }
     judge_deque_pop_back(&list->entries, count - kept);
     return kept < count;
+}
+
+void sim_list_dump(void *self) {
+    struct sim_record_list *list = self;
+    judge_deque_pop_back(&list->dumped, list->dumped.count);
+    for (uint32_t i = 0; i < list->entries.count; i++) {
+        *(struct sim_list_entry *)judge_deque_push(&list->dumped) = *sim_list_entry(list, i);
+    }
+}
+
+void sim_list_load_dump(struct sim_record_list *list) {
+    sim_list_forget(list, 0);
+    for (uint32_t i = 0; i < list->dumped.count; i++) {
+        const struct sim_list_entry *entry = judge_deque_at(&list->dumped, i);
+        sim_list_append(list, &entry->record, SIM_HOLD_ADDED);
+        sim_list_entry(list, i)->at = -1; /* synced */
+    }
+    list->copied = list->entries.count;
 }
 
 uint64_t sim_list_count(void *self, uint32_t exporter) {

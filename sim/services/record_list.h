@@ -16,6 +16,7 @@ struct sim_record_list {
     const struct sim_service_options *options;
     struct judge_deque entries;   /* struct sim_list_entry; the index is its offset */
     struct judge_deque documents; /* struct sim_document, of the request being served */
+    struct judge_deque dumped;    /* the entries at the last dump */
     uint32_t copied;              /* entries that the last copy has */
 };
 
@@ -39,7 +40,10 @@ uint32_t sim_list_survivors(struct sim_record_list *list, enum sim_blow blow);
 /* Forgets all behind the first `kept`; whether there were any. */
 bool sim_list_forget(struct sim_record_list *list, uint32_t kept);
 
-/* The service type's `count`, for a `self` that begins with its list. */
+void sim_list_load_dump(struct sim_record_list *list);
+
+/* The service type's `dump` and `count`, for a `self` that begins with its list. */
+void sim_list_dump(void *self);
 uint64_t sim_list_count(void *self, uint32_t exporter);
 /* Deletes the entries of an exporter. */
 void sim_list_clear(struct sim_record_list *list, uint32_t exporter);

@@ -31,7 +31,7 @@ struct sim_services *sim_services_new(const struct sim_services_ports *ports) {
     services->exchanges.elem = sizeof(struct sim_exchange *);
     services->writers = sim_must_zeros((writers + 1) * sizeof *services->writers);
     for (size_t i = 0; i < writers; i++) {
-        services->writers[i].acknowledged = WG_POSITION_NONE;
+        services->writers[i].acknowledged = services->writers[i].written = WG_POSITION_NONE;
         sim_numbering_init(&services->writers[i], scenario->cluster.brokers);
     }
     services->list = sim_must_zeros((scenario->service_count + 1) * sizeof *services->list);
@@ -117,17 +117,16 @@ static void enter_phase(struct sim_services *services, uint64_t phase) {
     }
 }
 
-static void restore_partition(struct sim_services *services, wg_partition_id p) {
-    wg_position last = sim_judges_last_position(services->ports.judges, p);
-    for (uint32_t e = 0; e < services->ports.scenario->exporter_count; e++) {
-        struct sim_writer *writer = sim_writer_of(services, e, p);
-        writer->acknowledged = last < writer->acknowledged ? last : writer->acknowledged;
-        sim_numbering_restored(writer, last);
-    }
-    for (struct sim_service *service = services->list; service->type != NULL; service++) {
-        if (service->type->restored != NULL) {
-            service->type->restored(service->self, p, last);
-        }
+static void note_acknowledgement(struct sim_services *services, const struct sim_fact *fact) {
+    uint32_t exporter = (uint32_t)fact->b;
+    wg_position position = (wg_position)fact->c;
+    const struct sim_service *service = sim_service_of(services, exporter);
+    struct sim_writer *writer = sim_writer_of(services, exporter, fact->partition);
+    writer->acknowledged = position > writer->acknowledged ? position : writer->acknowledged;
+    sim_numbering_acknowledged(writer, fact->node, position);
+    if (service->type != NULL && service->type->acknowledged != NULL) {
+        service->type->acknowledged(service->self, exporter, fact->partition, position,
+                                    (text_view){fact->ptr, fact->len});
     }
 }
 
@@ -136,17 +135,13 @@ void sim_services_fact(struct sim_services *services, const struct sim_fact *fac
     if (fact->kind == SIM_FACT_PHASE) {
         enter_phase(services, fact->a);
     } else if (fact->kind == SIM_FACT_PLUGIN_ACK) {
-        struct sim_writer *writer = sim_writer_of(services, exporter, fact->partition);
-        if ((wg_position)fact->c > writer->acknowledged) {
-            writer->acknowledged = (wg_position)fact->c;
-        }
-        sim_numbering_acknowledged(writer, fact->node, (wg_position)fact->c);
+        note_acknowledgement(services, fact);
     } else if (fact->kind == SIM_FACT_PLUGIN_CALL && fact->c == WG_PLUGIN_OPEN) {
         sim_numbering_opened(services, fact);
+    } else if (fact->kind == SIM_FACT_PLUGIN_RETURN) {
+        sim_failed_calls_note_return(services, fact);
     } else if (fact->kind == SIM_FACT_RESTORED) {
-        for (wg_partition_id p = 1; p <= services->ports.scenario->cluster.partitions; p++) {
-            restore_partition(services, p);
-        }
+        sim_services_restored(services);
     } else if (fact->kind == SIM_FACT_PLUGIN_CALL && fact->c == WG_PLUGIN_EXPORT) {
         const struct sim_service *service = sim_service_of(services, exporter);
         if (service->type != NULL && service->type->witness != NULL) {
@@ -236,6 +231,8 @@ void sim_services_set_troubles(struct sim_services *services, uint32_t service,
 bool sim_services_strike(struct sim_services *services, uint32_t service, enum sim_blow blow) {
     struct sim_service *hit = &services->list[service];
     hit->restarts += blow == SIM_BLOW_RESTART;
+    hit->is_damaged |=
+        blow == SIM_BLOW_RESTORE || blow == SIM_BLOW_TEMPLATE_LOSS || blow == SIM_BLOW_EXPIRE;
     return hit->type != NULL && hit->type->strike != NULL && hit->type->strike(hit->self, blow);
 }
 
@@ -285,6 +282,7 @@ void sim_service_holds(struct sim_service *service, const struct sim_held_record
                             .a = record->exporter,
                             .b = (uint64_t)record->position};
     if (caller != NULL && how <= SIM_HOLD_DROPPED) { /* the exporter has done its part */
+        sim_service_note_written(service, record->exporter, record->partition, record->position);
         fact.kind = SIM_FACT_SINK_PUT;
         ports->fact(ports->ctx, &fact);
         fact.kind = SIM_FACT_SINK_DURABLE;

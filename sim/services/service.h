@@ -31,6 +31,7 @@ struct sim_service_request {
     /* Of sink_flush: the body is the documents of `positions`, each of that size. Else NULL. */
     const size_t *document_bytes;
     uint32_t period; /* of the instance that sent it, for sim_service_origin */
+    wg_position acknowledged; /* sim_service_acknowledged when it was sent */
     const char *records_path; /* where the records are in the body; NULL = not configured */
     bool is_purge;            /* it comes from an exporter's purge */
 };
@@ -115,10 +116,16 @@ struct sim_service_type {
     /* The run is over: the time for sim_service_violate and sim_service_figure. */
     void (*finish)(void *self);
     void (*start)(void *self); /* warm-up is over */
-    /* All else has converged; whether the run is to wait for something that goes on here. */
+    /* All else has converged; whether the run is to wait for something that goes on here. The
+     * service must limit that time itself. */
     bool (*is_settling)(void *self);
-    /* The cluster was restored: the log of that partition continues after `last`. */
-    void (*restored)(void *self, wg_partition_id partition, wg_position last);
+    void (*acknowledged)(void *self, uint32_t exporter, wg_partition_id partition,
+                         wg_position position, text_view metadata);
+    /* For `dumpSinks`, and for a restore that goes back to the last dump. Both or neither. */
+    void (*dump)(void *self);
+    void (*load_dump)(void *self);
+    /* The cluster was restored or purged: each log continues after sim_service_last_position. */
+    void (*restored)(void *self, bool from_dump);
     /* For purges, which are not simulated without the first two: how many documents it holds of an
      * exporter; deleting them; and the news that the cluster begins again with empty logs. */
     uint64_t (*count)(void *self, uint32_t exporter);
@@ -136,6 +143,12 @@ int64_t sim_service_wall_ms(const struct sim_service *service);
 const struct sim_scenario *sim_service_scenario(const struct sim_service *service);
 /* Whether the load and the faults of the scenario are over. */
 bool sim_service_is_healed(const struct sim_service *service);
+/* Since when no fault, operator, election or long call has held up the exporters of that
+ * partition; WG_TIME_NEVER = something does now. */
+wg_time sim_service_calm_since(const struct sim_service *service, wg_partition_id partition);
+/* Of the committed log. */
+wg_position sim_service_last_position(const struct sim_service *service, wg_partition_id partition);
+bool sim_service_may_be_restored(const struct sim_service *service);
 /* One call of `wake` for each call of this. */
 void sim_service_wake_at(struct sim_service *service, wg_time at);
 /* A number in [0, bound) from the service's own stream; 0 is the dullest. */
@@ -188,6 +201,9 @@ struct sim_origin sim_service_origin(const struct sim_service *service,
  * record must have had the same number. */
 bool sim_service_note_numbered(struct sim_service *service, const struct sim_held_record *record,
                                uint32_t period);
+/* A document shows the effect of that record. sim_service_holds implies it. */
+void sim_service_note_written(struct sim_service *service, uint32_t exporter,
+                              wg_partition_id partition, wg_position position);
 /* Tells the judges. Records of partitions that do not exist are passed over. */
 void sim_service_holds(struct sim_service *service, const struct sim_held_record *record,
                        enum sim_holding how);

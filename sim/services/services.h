@@ -49,6 +49,8 @@ struct sim_services_ports {
     /* Call sim_services_due with the same numbers then. */
     void (*set_timer)(void *ctx, wg_time at, uint32_t what, uint64_t which);
     bool (*is_cut)(void *ctx, wg_node_id node, bool outwards);
+    /* How many export calls `exporter.error` has failed so far. */
+    uint64_t (*injected_errors)(void *ctx);
     /* Carries out a request of an exporter whose sink is a real address. */
     void (*ask_real)(void *ctx, uint32_t exporter, const struct sim_http_request *request,
                      struct sim_http_response *ret_response);
@@ -110,6 +112,20 @@ void sim_services_clear(struct sim_services *services, uint32_t exporter);
 bool sim_services_are_busy(const struct sim_services *services);
 /* All exporters have been purged, and the cluster begins again with empty logs. */
 void sim_services_purged(struct sim_services *services);
+
+/* --- dumps ------------------------------------------------------------------------------------ */
+
+/* Whether the exporter writes to a service that is part of a dump. */
+bool sim_services_can_dump(const struct sim_services *services, uint32_t exporter);
+void sim_services_dump(struct sim_services *services);
+/* The highest positions at the last dump; records between the two may be missing from it. */
+struct sim_dumped_positions {
+    wg_position written, acknowledged;
+};
+struct sim_dumped_positions sim_services_dumped(const struct sim_services *services,
+                                                uint32_t exporter, wg_partition_id partition);
+/* Goes back to the last dump, and resets requests that are under way. RESTORED must follow. */
+void sim_services_load_dump(struct sim_services *services);
 
 /* --- faults; `service` is an index, and the one behind the last stands for real addresses ----- */
 

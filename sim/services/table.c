@@ -112,6 +112,16 @@ static bool strike(void *self, enum sim_blow blow) {
     return sim_list_forget(&table->list, kept);
 }
 
+static void load_dump(void *self) {
+    struct table *table = self;
+    sim_list_load_dump(&table->list);
+    judge_map_free(&table->rows);
+    table->rows = (struct judge_map){0};
+    for (uint32_t i = 0; i < table->list.entries.count; i++) {
+        judge_map_put(&table->rows, unique_key(table, &sim_list_entry(&table->list, i)->record), i);
+    }
+}
+
 static void finish(void *self) {
     struct table *table = self;
     sim_service_figure(table->list.service, "conflicts", table->conflicts);
@@ -123,5 +133,7 @@ const struct sim_service_type sim_table_service = {.create = create,
                                                    .strike = strike,
                                                    .witness = witness,
                                                    .finish = finish,
+                                                   .dump = sim_list_dump,
+                                                   .load_dump = load_dump,
                                                    .count = sim_list_count,
                                                    .clear = clear};

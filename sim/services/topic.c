@@ -87,6 +87,18 @@ static bool strike(void *self, enum sim_blow blow) {
     return sim_list_forget(&topic->list, sim_list_survivors(&topic->list, blow));
 }
 
+/* The consumer goes back too. */
+static void load_dump(void *self) {
+    struct topic *topic = self;
+    uint64_t reordered = topic->reordered;
+    sim_list_load_dump(&topic->list);
+    purged(topic);
+    for (uint32_t i = 0; i < topic->list.entries.count; i++) {
+        check_order(topic, &sim_list_entry(&topic->list, i)->record);
+    }
+    topic->reordered = reordered;
+}
+
 static void finish(void *self) {
     struct topic *topic = self;
     sim_service_figure(topic->list.service, "messages", topic->list.entries.count);
@@ -98,6 +110,8 @@ const struct sim_service_type sim_topic_service = {.create = create,
                                                    .serve = serve,
                                                    .strike = strike,
                                                    .finish = finish,
+                                                   .dump = sim_list_dump,
+                                                   .load_dump = load_dump,
                                                    .count = sim_list_count,
                                                    .clear = clear,
                                                    .purged = purged};

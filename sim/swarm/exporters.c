@@ -41,24 +41,59 @@ static const char failure_modes[] =
     "metadata, bytes: 1KiB, mendAfter: 1m";
 
 static const struct swarm_option search_service[] = {
-    {"flavor", 30, "opensearch"}, {"refresh", 40, "0s|200ms|3s"}, {0}};
+    {"flavor", 30, "opensearch"}, {"refresh", 40, "0s|200ms|3s|10s"}, {0}};
 
 static const struct swarm_option any_service[] = {
     {"latency", 40, "100us|20ms|{ base: 5ms, jitter: 20ms }"}, {0}};
 
 static const struct swarm_option elasticsearch_args[] = {
-    {"bulk", 100, "{ size: 5, delay: 1s }|{ size: 30, delay: 1s }|{ size: 1000, delay: 5s }"},
+    {"bulk", 100,
+     "{ size: 5, delay: 1s }|{ size: 30, delay: 1s }|{ size: 1000, delay: 5s }|"
+     "{ size: 1000, delay: 1s, memoryLimit: 16384 }"},
     {"requestTimeoutMs", 70, "2000|5000"},
-    {"index", 40, "{ indexSuffixDatePattern: yyyy-MM-dd-HH-mm }"},
+    {"retention", 15, "{ enabled: true, minimumAge: 90s }|{ enabled: true, minimumAge: 30d }"},
+    {0},
+};
+
+static const struct swarm_option elasticsearch_index[] = {
+    {"indexSuffixDatePattern", 40, "yyyy-MM-dd-HH-mm"},
+    {"numberOfShards", 30, "1|3"},
+    {"command", 15, "true"},
+    {"rejection", 15, "true"},
+    {"variable", 15, "false"},
     {0},
 };
 
 static const struct swarm_option camunda_args[] = {
-    {"bulk", 100, "{ size: 2 }|{ size: 6 }|{ size: 50 }|{ size: 1000 }"},
+    {"bulk", 100, "{ size: 2 }|{ size: 6 }|{ size: 50 }|{ size: 1000 }|{ size: 1000, delay: 5 }"},
     {"connect", 70, "{ socketTimeout: 2000 }|{ socketTimeout: 5000 }"},
-    {"history", 70,
-     "{ waitPeriodBeforeArchiving: 1s, delayBetweenRuns: 6000 }|"
-     "{ waitPeriodBeforeArchiving: 10s, rolloverBatchSize: 2, rolloverInterval: 1m }"},
+    {0},
+};
+
+static const struct swarm_option camunda_index[] = {
+    {"numberOfShards", 60, "2|3|5"}, {"variableSizeThreshold", 25, "4|100"}, {0}};
+
+static const struct swarm_option camunda_incidents[] = {
+    {"batchSize", 40, "2|5|20"},
+    {"delayBetweenRuns", 40, "300|700|5000"},
+    {"maxDelayBetweenRuns", 40, "5000|15000"},
+    {0},
+};
+
+static const struct swarm_option camunda_history[] = {
+    {"waitPeriodBeforeArchiving", 85, "0s|1s|1s|10s|30s"},
+    {"delayBetweenRuns", 50, "500|6000"},
+    {"maxDelayBetweenRuns", 40, "6000|15000"},
+    {"rolloverBatchSize", 40, "2|5|20"},
+    {"rolloverInterval", 40, "1m|1h"},
+    {"retention", 20, "{ enabled: true, minimumAge: 90s }|{ enabled: true, minimumAge: 30d }"},
+    {0},
+};
+
+static const struct swarm_option webhook_args[] = {
+    {"strategy", 100, "until-delivered|until-delivered|until-delivered|retry|once"},
+    {"timeout", 40, "1s|5s"},
+    {"backoff", 40, "100ms|3s"},
     {0},
 };
 
@@ -105,12 +140,20 @@ static void draw_search_exporters(struct swarm_draw *d) {
     d->has_search_exporter = true;
     if ((which & 1) != 0) {
         open_exporter(d, "elasticsearch", "search");
-        swarm_mapping(&d->w, "args", elasticsearch_args);
+        swarm_open_mapping(&d->w, "args");
+        swarm_options(&d->w, elasticsearch_args);
+        swarm_mapping(&d->w, "index", elasticsearch_index);
+        swarm_close(&d->w);
         swarm_close(&d->w);
     }
     if ((which & 2) != 0) {
         open_exporter(d, "camunda", "search");
-        swarm_mapping(&d->w, "args", camunda_args);
+        swarm_open_mapping(&d->w, "args");
+        swarm_options(&d->w, camunda_args);
+        swarm_mapping(&d->w, "index", camunda_index);
+        swarm_mapping(&d->w, "postExport", camunda_incidents);
+        swarm_mapping(&d->w, "history", camunda_history);
+        swarm_close(&d->w);
         swarm_close(&d->w);
     }
 }
@@ -126,6 +169,10 @@ static void draw_service(struct swarm_draw *d, enum sim_service_kind kind, const
     swarm_put(w, "id", "%s", type);
     swarm_put(w, "type", "%s", type);
     swarm_options(w, any_service);
+    if (kind != SIM_SERVICE_RECEIVER && swarm_chance(w, 10)) {
+        swarm_pick(w, "syncEvery", "1s|5s");
+        d->syncs_late = true;
+    }
     if (kind == SIM_SERVICE_SEARCH) {
         swarm_options(w, search_service);
     } else if (kind == SIM_SERVICE_TABLE) {
@@ -162,7 +209,7 @@ void swarm_draw_exporters(struct swarm_draw *d) {
     if (has_service(d, SIM_SERVICE_RECEIVER)) {
         d->cannot_purge = true;
         open_exporter(d, "webhook", "receiver");
-        swarm_put(w, "args", "{ strategy: until-delivered }");
+        swarm_mapping(w, "args", webhook_args);
         swarm_close(w);
     }
     swarm_close(w);

@@ -109,14 +109,36 @@ static void put_nemesis(struct swarm_draw *d, const uint32_t *weights) {
     swarm_close(w);
 }
 
+static void tolerate_data_loss(struct swarm_draw *d, const char *fault, const char *invariant) {
+    swarm_put(&d->w, NULL, "{ invariant: %s, blame: sink, max: 20, reason: \"%s destroys data\" }",
+              invariant, fault);
+}
+
+/* After a rollover, a record that is exported again goes to a second index. */
+static void tolerate_rollover(struct swarm_draw *d) {
+    for (uint32_t i = 0; i < d->exporter_count; i++) {
+        if (d->given != NULL || strstr(d->exporters[i], "elasticsearch") != NULL) {
+            swarm_put(&d->w, NULL,
+                      "{ invariant: sink-duplicates, exporter: \"%s\", max: 20, "
+                      "reason: \"service.rollover stores repeated records twice\" }",
+                      d->exporters[i]);
+        }
+    }
+}
+
 static void put_tolerated(struct swarm_draw *d, const uint32_t *weights) {
     swarm_open_list(&d->w, "tolerate");
     for (size_t i = 0; i < sizeof destructive / sizeof destructive[0]; i++) {
         if (weights[sim_fault_find(destructive[i].fault)] > 0) {
-            swarm_put(&d->w, NULL,
-                      "{ invariant: %s, blame: sink, max: 20, reason: \"%s destroys data\" }",
-                      destructive[i].invariant, destructive[i].fault);
+            tolerate_data_loss(d, destructive[i].fault, destructive[i].invariant);
         }
+    }
+    if (d->syncs_late && weights[sim_fault_find("service.restart")] > 0) {
+        tolerate_data_loss(d, "service.restart", "sink-loss");
+        tolerate_data_loss(d, "service.restart", "operator-view");
+    }
+    if (weights[sim_fault_find("service.rollover")] > 0) {
+        tolerate_rollover(d);
     }
     if (d->given != NULL) {
         swarm_keep_tolerated(d);

@@ -124,9 +124,9 @@ static void dump_sinks(struct step_draw *o) {
     o->has_dump = true;
 }
 
-/* A service that keeps its contents would take the restored log's new records for duplicates. */
+/* A table that keeps its contents would take the restored log's new records for duplicates. */
 static void restore(struct step_draw *o) {
-    bool needs_dump = o->d->service_kinds != 0;
+    bool needs_dump = (o->d->service_kinds >> SIM_SERVICE_TABLE & 1) != 0;
     if (!o->has_dump && (needs_dump || swarm_chance(o->w, 30))) {
         dump_sinks(o);
     } else if (o->last_backup == 0 || o->restores == 2 || o->d->purges) {

@@ -213,6 +213,28 @@ class Search(unittest.TestCase):
         faults = [{"at": "11s", "fault": "service.rollover"}, KILL]
         self.finds(scenario("elasticsearch", faults=faults), "sink-duplicates")
 
+    def test_a_restored_search_engine_is_compared_with_the_log(self):
+        def restored(sinks, kind="camunda", args=None, faults=()):
+            steps = [
+                {"at": "8s", "do": "dumpSinks"},
+                {"at": "9s", "do": "takeBackup", "backup": 1},
+                {"at": "15s", "do": "restoreBackup", "sinks": sinks},
+            ]
+            keys = {"cluster": {"backup": {"store": "simulated"}}, "faults": list(faults)}
+            return scenario(kind, args, steps=steps, workload=[LOAD | {"until": "50s"}], **keys)
+
+        result = run(restored("dump"))
+        counters = result["counters"]
+        self.assertEqual((result["violations"], result.get("not_checked", [])), ([], []))
+        self.assertEqual(
+            counters["service.es.comparedWithLog"], counters["service.es.instances"] + 1
+        )
+        self.assertIn("a restore discarded", str(run(restored("keep"))["not_checked"]))
+        errors = {"at": "25s", "fault": "service.error", "probability": "50%", "for": "25s"}
+        args = {"bulk": {"size": 20}, "quirks": ["counter-after-flush"]}
+        for sinks in "dump", "keep":
+            self.finds(restored(sinks, "elasticsearch", args, [errors]), "record-sequence plugin")
+
     def test_export_grows_with_partitions(self):
         one = exported_per_second(1)
         for partitions in 3, 6:

@@ -52,6 +52,14 @@ void sim_service_holds(struct sim_service *service, const struct sim_held_record
     service->told[how]++;
 }
 
+void sim_service_note_written(struct sim_service *service, uint32_t exporter,
+                              wg_partition_id partition, wg_position position) {
+    (void)service;
+    (void)exporter;
+    (void)partition;
+    (void)position;
+}
+
 void sim_service_show_document(struct sim_service *service, const struct sim_held_record *record,
                                struct wg_exporter_str text, struct wg_exporter_str replaced) {
     (void)service;

@@ -116,6 +116,7 @@ void judge_ledger_sink_restored(struct sim_judges *b, const struct sim_fact *fac
     judge_bits_roll_back(&ledger->passed_over, next);
     judge_bits_roll_back(&ledger->vouched, next);
     judge_tally_sink_restored(&ledger->tally, next);
+    judge_holdings_cut(&ledger->holdings, (wg_position)next - 1);
     if (stored < 0) {
         sim_paged_pop_back(&ledger->stale_rows.positions, ledger->stale_rows.positions.count);
     }

@@ -31,12 +31,18 @@ static void look_for(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
             judge_position_list_add(&lost, (wg_position)i + 1);
         }
     }
+    const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
+    bool is_reused =
+        cause->fate == SIM_HOLD_DROPPED && ledger->went_back && lost.first > ledger->restored;
     if (lost.count > 0) {
         judge_violate(b, RULE_SINK_LOSS, sim_reason_position(cause->reason, lost.first),
                       cause->blame, p, (int32_t)exporter,
-                      "the sink of exporter %s has lost %llu record(s), %s: %s",
+                      "the sink of exporter %s has lost %llu record(s), %s: %s%s",
                       judge_exporter_id(b, exporter), (unsigned long long)lost.count, cause->story,
-                      lost.text);
+                      lost.text,
+                      is_reused ? "; the restored log uses these positions again, but the sink was "
+                                  "not restored"
+                                : "");
     }
 }
 

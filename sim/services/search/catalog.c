@@ -261,7 +261,9 @@ void search_delete_index(struct search_engine *engine, struct search_index *inde
         struct search_version newest = search_index_newest(index, i);
         search_tell_change(engine, &newest, NULL, how);
     }
-    if (engine->copied_at != WG_TIME_NEVER && index->created_at <= engine->copied_at) {
+    index->is_in_copy =
+        engine->copied_at != WG_TIME_NEVER && index->created_at <= engine->copied_at;
+    if (index->is_in_copy || index->is_in_dump) {
         index->next = engine->deleted;
         engine->deleted = index;
     } else {

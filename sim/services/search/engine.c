@@ -126,18 +126,41 @@ static void undo_writes(struct search_engine *engine, wg_time after) {
     search_forget_positions(engine, after);
 }
 
-static void bring_back_deleted(struct search_engine *engine) {
-    while (engine->deleted != NULL) {
-        struct search_index *index = engine->deleted, **place = &engine->indices;
-        while (*place != NULL && (*place)->created_at <= index->created_at) {
-            place = &(*place)->next;
+static void bring_back(struct search_engine *engine, struct search_index *index) {
+    struct search_index **place = &engine->indices;
+    while (*place != NULL && (*place)->created_at <= index->created_at) {
+        place = &(*place)->next;
+    }
+    index->next = *place;
+    *place = index;
+    for (uint32_t i = 0; i < search_index_count(index); i++) {
+        struct search_version newest = search_index_newest(index, i);
+        search_tell_change(engine, NULL, &newest, SIM_HOLD_FORGOTTEN);
+    }
+}
+
+static void bring_back_deleted(struct search_engine *engine, bool of_dump) {
+    for (struct search_index **place = &engine->deleted; *place != NULL;) {
+        struct search_index *index = *place;
+        if (of_dump ? index->is_in_dump : index->is_in_copy) {
+            *place = index->next;
+            bring_back(engine, index);
+        } else {
+            place = &index->next;
         }
-        engine->deleted = index->next;
-        index->next = *place;
-        *place = index;
-        for (uint32_t i = 0; i < search_index_count(index); i++) {
-            struct search_version newest = search_index_newest(index, i);
-            search_tell_change(engine, NULL, &newest, SIM_HOLD_FORGOTTEN);
+    }
+}
+
+/* A new dump or copy replaces the last one: frees the deleted indices that only that one had. */
+static void release_deleted(struct search_engine *engine, bool of_dump) {
+    for (struct search_index **place = &engine->deleted; *place != NULL;) {
+        struct search_index *index = *place;
+        *(of_dump ? &index->is_in_dump : &index->is_in_copy) = false;
+        if (index->is_in_dump || index->is_in_copy) {
+            place = &index->next;
+        } else {
+            *place = index->next;
+            search_index_free(index);
         }
     }
 }
@@ -147,7 +170,7 @@ static bool restore(struct search_engine *engine) {
     if (copy == WG_TIME_NEVER) {
         return false;
     }
-    bring_back_deleted(engine);
+    bring_back_deleted(engine, false);
     undo_writes(engine, copy);
     for (struct search_index *index = engine->indices, *next = NULL; index != NULL; index = next) {
         next = index->next;
@@ -203,7 +226,7 @@ bool search_engine_strike(struct search_engine *engine, enum sim_blow blow) {
         undo_writes(engine, synced_at > engine->flushed_at ? synced_at : engine->flushed_at);
         return true;
     case SIM_BLOW_COPY:
-        free_indices(&engine->deleted);
+        release_deleted(engine, false);
         engine->copied_at = engine->flushed_at = engine->now;
         return true;
     case SIM_BLOW_RESTORE:
@@ -215,4 +238,59 @@ bool search_engine_strike(struct search_engine *engine, enum sim_blow blow) {
     default:
         return roll_over(engine);
     }
+}
+
+void search_engine_make_permanent(struct search_engine *engine) {
+    search_engine_advance(engine);
+    engine->flushed_at = engine->now;
+    if (engine->copied_at != WG_TIME_NEVER) {
+        search_engine_strike(engine, SIM_BLOW_COPY);
+    }
+}
+
+/* --- dumps ------------------------------------------------------------------------------------ */
+
+void search_engine_dump(struct search_engine *engine) {
+    search_engine_advance(engine);
+    release_deleted(engine, true);
+    engine->dumped_at = engine->now;
+    engine->had_lost_at_dump = engine->has_lost;
+    for (struct search_index *index = engine->indices; index != NULL; index = index->next) {
+        index->is_in_dump = true;
+        index->dumped.elem = sizeof(uint32_t);
+        sim_paged_pop_back(&index->dumped, index->dumped.count);
+        for (uint32_t i = 0; i < search_index_count(index); i++) {
+            uint32_t serial = search_id_at(&index->documents, i)->value;
+            *(uint32_t *)sim_paged_push_blank(&index->dumped) = serial;
+        }
+    }
+}
+
+static void load_documents(struct search_engine *engine, struct search_index *index) {
+    for (uint32_t i = 0; i < search_index_count(index); i++) {
+        uint32_t serial =
+            i < index->dumped.count ? *(const uint32_t *)sim_paged_at(&index->dumped, i) : 0;
+        struct search_version newest = search_index_newest(index, i);
+        if (newest.serial != serial) {
+            struct search_version dumped = search_index_version(index, serial);
+            search_tell_change(engine, &newest, &dumped, SIM_HOLD_FORGOTTEN);
+            search_index_revert(index, i, serial);
+        }
+    }
+    index->refreshed = index->versions.count;
+}
+
+void search_engine_load_dump(struct search_engine *engine) {
+    bring_back_deleted(engine, true);
+    for (struct search_index *index = engine->indices, *next = NULL; index != NULL; index = next) {
+        next = index->next;
+        if (index->is_in_dump) {
+            load_documents(engine, index);
+        } else {
+            search_delete_index(engine, index, SIM_HOLD_FORGOTTEN);
+        }
+    }
+    search_forget_positions(engine, engine->dumped_at);
+    engine->has_lost = engine->had_lost_at_dump;
+    search_engine_make_permanent(engine);
 }

@@ -23,6 +23,9 @@ struct search_stream {
     struct sim_paged_deque stored_at; /* wg_time by position; WG_TIME_NEVER = not stored */
 };
 
+struct search_call;
+struct search_write;
+
 struct search_engine {
     struct sim_service *service;
     const struct sim_service_options *options;
@@ -32,11 +35,12 @@ struct search_engine {
     struct search_entry *entries;
     struct search_stream *streams;
     uint32_t exporters, partitions;
-    wg_time now, refreshed_at, flushed_at, copied_at;
+    wg_time now, refreshed_at, flushed_at, copied_at, dumped_at;
     wg_time late_shards_until; /* then other shards become the late ones */
     uint32_t late_shards_seed;
     bool is_full;
     bool has_lost; /* a fault has taken something away that it had answered for */
+    bool had_lost_at_dump;
     uint64_t made_ids, expired_indices;
     struct search_write *items; /* of a bulk */
     size_t item_capacity;
@@ -44,6 +48,9 @@ struct search_engine {
     struct text old_source; /* of the document that is being written or read */
     /* Hears of an index before retention deletes it; may be NULL. */
     void (*expires)(void *ctx, const struct search_index *index);
+    /* Hears of a document before it gets that source, or none; may be NULL. */
+    void (*changes)(void *ctx, const struct search_call *call, const struct search_write *write,
+                    const struct search_version *before, text_view source);
     void *ctx;
 };
 
@@ -68,6 +75,11 @@ void search_engine_done(struct search_engine *engine);
 /* Catches up with the time that has passed: refreshes, and deletes what has come of age. */
 void search_engine_advance(struct search_engine *engine);
 bool search_engine_strike(struct search_engine *engine, enum sim_blow blow);
+/* A dump has the indices with their documents; templates, policies and mappings stay. */
+void search_engine_dump(struct search_engine *engine);
+void search_engine_load_dump(struct search_engine *engine);
+/* No later fault takes the engine back to before this moment. */
+void search_engine_make_permanent(struct search_engine *engine);
 
 /* --- routes.c --- */
 void search_engine_serve(struct search_engine *engine, const struct sim_service_request *request,

@@ -39,6 +39,10 @@ void search_identify(const struct search_call *call, const text_view *marks, tex
         version->record =
             (struct sim_held_record){call->request->exporter, call->request->partition, 0, 0};
     }
+    if (is_entity && partition == call->request->partition) {
+        sim_service_note_written(call->engine->service, call->request->exporter,
+                                 call->request->partition, position);
+    }
     if (is_entity || partition < 1 || partition > call->engine->partitions || position < 1) {
         return;
     }
@@ -142,7 +146,7 @@ uint64_t search_count_exported(struct search_engine *engine, uint32_t exporter) 
 }
 
 void search_delete_exported(struct search_engine *engine, uint32_t exporter) {
-    struct sim_service_request request = {.exporter = exporter, .partition = 1};
+    struct sim_service_request request = {.exporter = exporter, .partition = 1, .is_purge = true};
     struct sim_service_answer answer = {.status = 200};
     struct search_call call = {.engine = engine, .request = &request, .answer = &answer};
     struct search_hit names = {.index = NULL};

@@ -13,6 +13,7 @@ void search_index_free(struct search_index *index) {
     text_free(&index->policy);
     search_id_table_free(&index->documents);
     sim_paged_free(&index->versions);
+    sim_paged_free(&index->dumped);
     sim_paged_bytes_free(&index->sources);
     search_summaries_free(&index->summaries);
     judge_deque_free(&index->shard_states);

@@ -46,6 +46,9 @@ struct search_index {
     struct judge_deque shard_states; /* struct search_shard; may end before the last shard */
     wg_time created_at;
     bool rolled_over, has_records;
+    bool is_in_copy; /* of a deleted one: `service.restore` would bring it back */
+    bool is_in_dump;
+    struct sim_paged_deque dumped;    /* by document: the serial of its version in the dump */
     uint32_t refreshed;               /* searches see at least the versions up to this serial */
     struct search_id_table documents; /* the value is the serial of the newest version, or 0 */
     struct sim_paged_deque versions;  /* by serial - 1 */

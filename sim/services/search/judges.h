@@ -1,4 +1,4 @@
-/* The two judges that look into the search engine at the end of a run. */
+/* The two checkers that look into the search engine. */
 #ifndef SIM_SERVICES_SEARCH_JUDGES_H
 #define SIM_SERVICES_SEARCH_JUDGES_H
 
@@ -13,8 +13,11 @@ struct operator_view *operator_view_new(struct search_engine *engine, uint32_t e
 void operator_view_free(struct operator_view *view);
 void operator_view_witness(struct operator_view *view, uint32_t exporter, wg_partition_id partition,
                            const struct wg_record *record);
-void operator_view_restored(struct operator_view *view, wg_partition_id partition,
-                            wg_position last);
+void operator_view_acknowledged(struct operator_view *view, wg_partition_id partition,
+                                wg_position position, text_view metadata);
+/* Whether its background tasks have stopped; cheap enough for every request. */
+void operator_view_check_tasks(struct operator_view *view);
+void operator_view_restored(struct operator_view *view, bool from_dump);
 /* All else has converged: whether something is wrong that tasks in the background may still mend.
  */
 bool operator_view_is_settling(struct operator_view *view);

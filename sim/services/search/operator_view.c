@@ -1,24 +1,20 @@
-/* Judge operator-view: searches the aliases that web applications search, and compares each
- * document with the log.
+/* Checker operator-view, at the end of the run: searches the aliases that web applications search,
+ * and compares each document with the log. view_writes.c and view_progress.c check during the run.
  *
  * Marks of incidents and the archive follow later than the records, so a case (an instance with all
  * its documents) has some minutes after the last acknowledgement to be right, once and as a whole.
  * Not judged: cases with records that are not acknowledged or not owed, those that a restore has
  * disturbed, and finished instances whose archive retention has deleted. */
 #include "exporters/common/dates.h"
-#include "sim/services/search/judges.h"
 #include "sim/services/search/query.h"
-#include "sim/services/search/truth.h"
+#include "sim/services/search/view.h"
 
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#define INVARIANT "operator-view"
 #define PATIENCE (3 * WG_MINUTE) /* three of the longest pauses between rounds, by default */
 #define LOOK_EVERY (5 * WG_SECOND)
-#define MOST_TOLD 5u
-#define QUOTED(view) (int)((view).len < 60 ? (view).len : 60), (view).ptr
 
 static const char *const index_names[TRUTH_FAMILIES] = {
     "operate-list-view-8.3.0_", "operate-flownode-instance-8.3.1_",
@@ -26,33 +22,22 @@ static const char *const index_names[TRUTH_FAMILIES] = {
     "operate-job-8.6.0_",       "tasklist-task-8.8.0_",
     "operate-process-8.3.0_"};
 
-struct partition_view {
-    wg_position heard;
-    wg_key highest_key;
-    wg_key reused_to; /* documents of a discarded log may have keys up to this one */
-};
-
-struct operator_view {
-    struct search_engine *engine;
-    uint32_t exporter;
-    struct truth truth;
-    struct truth_copy wanted; /* the entity that is being compared, ... */
-    struct search_hit hit;    /* ... and its document */
-    struct text buffer;
-    struct partition_view *partitions;
-    struct text aliases[TRUTH_FAMILIES];
-    wg_time next_look, patient_until; /* 0 = the run has not converged */
-    bool tells, knows_all;
-    uint64_t wrong, instances, archived; /* at the last look */
-};
-
-static bool is_archive(const struct search_index *index) {
-    return index->name.ptr[index->name.len - 1] != '_';
+enum truth_family view_family_of(const struct operator_view *view,
+                                 const struct search_index *index) {
+    enum truth_family family = 0;
+    for (; family < TRUTH_FAMILIES; family++) {
+        size_t len = view->aliases[family].len - strlen("alias");
+        if (index->name.len >= len &&
+            memcmp(index->name.ptr, view->aliases[family].ptr, len) == 0) {
+            break;
+        }
+    }
+    return family;
 }
 
 static void on_expiry(void *ctx, const struct search_index *index) {
     struct operator_view *view = ctx;
-    uint32_t count = is_archive(index) && !index->has_records ? search_index_count(index) : 0;
+    uint32_t count = view_is_archive(index) && !index->has_records ? search_index_count(index) : 0;
     for (uint32_t i = 0; i < count; i++) {
         struct search_version version = search_index_newest(index, i);
         text_view source = search_index_source(index, &version, &view->buffer);
@@ -71,12 +56,14 @@ struct operator_view *operator_view_new(struct search_engine *engine, uint32_t e
     view->engine = engine;
     view->exporter = exporter;
     view->partitions = sim_must_zeros((engine->partitions + 1) * sizeof *view->partitions);
-    truth_init(&view->truth);
+    view->pace = view_pace_of(engine, exporter);
+    truth_init(&view->truth, sim_service_may_be_restored(engine->service));
     for (size_t i = 0; i < TRUTH_FAMILIES; i++) {
         text_format(&view->aliases[i], "%s%s%salias", prefix, prefix[0] == 0 ? "" : "-",
                     index_names[i]);
     }
     engine->expires = on_expiry;
+    engine->changes = view_on_change;
     engine->ctx = view;
     return view;
 }
@@ -84,6 +71,11 @@ struct operator_view *operator_view_new(struct search_engine *engine, uint32_t e
 void operator_view_free(struct operator_view *view) {
     for (size_t i = 0; i < TRUTH_FAMILIES; i++) {
         text_free(&view->aliases[i]);
+    }
+    for (wg_partition_id p = 1; p <= view->engine->partitions; p++) {
+        sim_paged_free(&view->partitions[p].unwritten);
+        sim_paged_free(&view->partitions[p].unmarked);
+        sim_paged_free(&view->partitions[p].unarchived);
     }
     truth_done(&view->truth);
     truth_copy_free(&view->wanted);
@@ -96,7 +88,12 @@ void operator_view_free(struct operator_view *view) {
 void operator_view_witness(struct operator_view *view, uint32_t exporter, wg_partition_id partition,
                            const struct wg_record *record) {
     struct partition_view *own = &view->partitions[partition];
-    if (exporter != view->exporter || record->position <= own->heard) {
+    if (exporter != view->exporter) {
+        return;
+    }
+    if (record->position <= own->heard) {
+        own->redelivered_to =
+            record->position > own->redelivered_to ? record->position : own->redelivered_to;
         return;
     }
     own->heard = record->position;
@@ -105,26 +102,13 @@ void operator_view_witness(struct operator_view *view, uint32_t exporter, wg_par
         own->highest_key = record->key;
     }
     uint32_t whole = truth_hear(&view->truth, partition, record);
-    if (whole != SEARCH_NO_ID && own->reused_to > 0 &&
+    if (whole == SEARCH_NO_ID) {
+        return;
+    }
+    view_add_duties(view, partition, record);
+    if (own->reused_to > 0 &&
         scan_int_or(truth_id(&view->truth, whole, &view->buffer), 0) <= own->reused_to) {
         truth_edit(&view->truth, whole)->is_disturbed = true;
-    }
-}
-
-void operator_view_restored(struct operator_view *view, wg_partition_id partition,
-                            wg_position last) {
-    struct partition_view *own = &view->partitions[partition];
-    if (own->heard <= last) {
-        return; /* nothing that was discarded has reached the exporter */
-    }
-    own->heard = last;
-    own->reused_to = own->highest_key;
-    for (uint32_t i = 0; i < view->truth.entities.count; i++) {
-        const struct truth_entity *whole = truth_at(&view->truth, i);
-        if (whole->family == TRUTH_CASE && whole->partition == partition &&
-            (!whole->has_ended || whole->last_position > last)) {
-            truth_edit(&view->truth, i)->is_disturbed = true;
-        }
     }
 }
 
@@ -148,35 +132,46 @@ complain(struct operator_view *view, const char *reason, const char *format, ...
         return;
     }
     whole->is_wrong = true;
-    if (view->wrong++ < MOST_TOLD && view->tells) {
+    if (view->wrong++ < VIEW_MOST_REPORTED && view->tells) {
         va_list list;
         va_start(list, format);
         vsnprintf(what, sizeof what, format, list);
         va_end(list);
-        sim_service_violate(view->engine->service, INVARIANT, sim_reason(reason), blame_of(view),
-                            whole->partition, (int32_t)view->exporter, "%s %.*s %s", entity->kind,
-                            QUOTED(view->wanted.id), what);
+        sim_service_violate(view->engine->service, VIEW_INVARIANT, sim_reason(reason),
+                            blame_of(view), whole->partition, (int32_t)view->exporter, "%s %.*s %s",
+                            entity->kind, QUOTED(view->wanted.id), what);
     }
 }
 
-static void compare_members(struct operator_view *view, text_view members) {
-    text_view source = view->hit.source;
-    struct scan wanted = {.at = members.ptr,
-                          .end = members.len == 0 ? NULL : members.ptr + members.len,
-                          .closing = '}'};
-    while (scan_next(&wanted)) {
+struct scan view_members(text_view members) {
+    return (struct scan){.at = members.ptr,
+                         .end = members.len == 0 ? NULL : members.ptr + members.len,
+                         .closing = '}'};
+}
+
+bool view_next_difference(text_view source, struct scan *members, struct view_difference *ret) {
+    while (scan_next(members)) {
         bool is_cut =
-            text_is(wanted.name, "value") && text_is(scan_get(source, "isPreview"), "true");
-        text_view found = scan_find(source, is_cut ? text_of("fullValue") : wanted.name);
+            text_is(members->name, "value") && text_is(scan_get(source, "isPreview"), "true");
+        text_view found = scan_find(source, is_cut ? text_of("fullValue") : members->name);
         int64_t ms = 0;
-        found = found.len == 0 ? text_of("missing") : found;
-        if (!text_equal(found, wanted.value) &&
-            !(date_parse(scan_text(found), &ms) && ms == scan_int_or(wanted.value, -1))) {
-            complain(view, "field-differs",
-                     "in %.*s: %.*s is %.*s, but %.*s according to the log",
-                     TEXT_ARG(view->hit.index->name), TEXT_ARG(wanted.name), QUOTED(found),
-                     QUOTED(wanted.value));
+        if (!text_equal(found, members->value) &&
+            !(date_parse(scan_text(found), &ms) && ms == scan_int_or(members->value, -1))) {
+            *ret = (struct view_difference){members->name, found, members->value};
+            return true;
         }
+    }
+    return false;
+}
+
+static void compare_members(struct operator_view *view, text_view members) {
+    struct scan wanted = view_members(members);
+    struct view_difference difference;
+    if (view_next_difference(view->hit.source, &wanted, &difference)) {
+        text_view found = difference.found.len == 0 ? text_of("missing") : difference.found;
+        complain(view, "field-differs", "in %.*s: %.*s is %.*s, but %.*s according to the log",
+                 TEXT_ARG(view->hit.index->name), TEXT_ARG(difference.name), QUOTED(found),
+                 QUOTED(difference.wanted));
     }
 }
 
@@ -193,11 +188,11 @@ static void compare(struct operator_view *view, uint32_t number) {
         complain(view, "document-duplicated", "appears twice, in %.*s and in %.*s",
                  TEXT_ARG(entity->found_in->name), TEXT_ARG(index->name));
     }
-    if (is_archive(index) && !whole.has_ended) {
+    if (view_is_archive(index) && !whole.has_ended) {
         complain(view, "archived-early", "is in the archive %.*s, but its instance has not ended",
                  TEXT_ARG(index->name));
     }
-    if (is_archive(index) != is_archive(whole.found_in)) {
+    if (view_is_archive(index) != view_is_archive(whole.found_in)) {
         complain(view, "archived-apart", "is in %.*s, but its instance is in %.*s",
                  TEXT_ARG(index->name), TEXT_ARG(whole.found_in->name));
     }
@@ -223,8 +218,8 @@ static void look_at(struct operator_view *view, enum truth_family family) {
         search_hit_load(&hits, i, &view->hit);
         uint32_t number = truth_find(&view->truth, family, hit->id);
         if (number == SEARCH_NO_ID) {
-            if (view->tells && view->knows_all && view->wrong++ < MOST_TOLD) {
-                sim_service_violate(view->engine->service, INVARIANT,
+            if (view->tells && view->knows_all && view->wrong++ < VIEW_MOST_REPORTED) {
+                sim_service_violate(view->engine->service, VIEW_INVARIANT,
                                     sim_reason("unknown-document"), blame_of(view),
                                     hit->version.writer, (int32_t)view->exporter,
                                     "%.*s has a document %.*s that corresponds to nothing in the "
@@ -237,7 +232,7 @@ static void look_at(struct operator_view *view, enum truth_family family) {
         bool is_instance = family == TRUTH_LIST_VIEW &&
                            text_equal(hit->id, truth_id(&view->truth, whole, &view->buffer));
         view->instances += is_instance;
-        view->archived += is_instance && is_archive(hit->index);
+        view->archived += is_instance && view_is_archive(hit->index);
         if (is_in_question(truth_at(&view->truth, whole))) {
             compare(view, number);
         }
@@ -271,13 +266,20 @@ static void look(struct operator_view *view) {
     }
 }
 
-/* Why the documents of a case may rightly differ from what was heard of it, or NULL. */
-static const char *why_not_comparable(const struct operator_view *view,
-                                      const struct truth_entity *whole) {
+bool view_knows_all(const struct operator_view *view) {
     const struct sim_service *service = view->engine->service;
-    if (view->knows_all) {
-        return NULL;
+    for (wg_partition_id p = 1; p <= view->engine->partitions; p++) {
+        if (view->partitions[p].reused_to != 0 ||
+            sim_service_owed_after(service, view->exporter, p) != 0) {
+            return false;
+        }
     }
+    return !sim_service_exceeds_budget(service);
+}
+
+const char *view_why_not_comparable(const struct operator_view *view,
+                                    const struct truth_entity *whole) {
+    const struct sim_service *service = view->engine->service;
     if (sim_service_exceeds_budget(service)) {
         return SIM_BUDGET_EXCEEDED;
     }
@@ -285,7 +287,7 @@ static const char *why_not_comparable(const struct operator_view *view,
     if (owed_after > 0 && (!whole->has_start || whole->first_position <= owed_after)) {
         return "the exporter was disabled after the process or instance started";
     }
-    return whole->is_disturbed || !whole->has_start
+    return whole->is_disturbed || (!whole->has_start && !view_knows_all(view))
                ? "the search engine kept documents of records that a restore discarded"
                : NULL;
 }
@@ -293,22 +295,18 @@ static const char *why_not_comparable(const struct operator_view *view,
 static void choose_cases(struct operator_view *view) {
     struct sim_service *service = view->engine->service;
     uint64_t chosen = 0;
-    view->knows_all = !sim_service_exceeds_budget(service);
-    for (wg_partition_id p = 1; p <= view->engine->partitions; p++) {
-        view->knows_all = view->knows_all && view->partitions[p].reused_to == 0 &&
-                          sim_service_owed_after(service, view->exporter, p) == 0;
-    }
+    view->knows_all = view_knows_all(view);
     for (uint32_t i = 0; i < view->truth.entities.count; i++) {
         const struct truth_entity *whole = truth_at(&view->truth, i);
         if (whole->family != TRUTH_CASE) {
             continue;
         }
-        const char *reason = why_not_comparable(view, whole);
+        const char *reason = view_why_not_comparable(view, whole);
         bool is_awaited = reason == NULL &&
                           whole->last_position <=
                               sim_service_acknowledged(service, view->exporter, whole->partition);
         if (reason != NULL) {
-            sim_service_not_checked(service, INVARIANT, view->exporter, reason, 1);
+            sim_service_not_checked(service, VIEW_INVARIANT, view->exporter, reason, 1);
         }
         truth_edit(&view->truth, i)->is_awaited = is_awaited;
         chosen += is_in_question(truth_at(&view->truth, i));
@@ -320,6 +318,7 @@ bool operator_view_is_settling(struct operator_view *view) {
     wg_time now = sim_service_now(view->engine->service);
     if (view->patient_until == 0) {
         view->patient_until = now + PATIENCE;
+        view->converged_ms = sim_service_wall_ms(view->engine->service);
         choose_cases(view);
     }
     if (now >= view->next_look) {
@@ -327,7 +326,8 @@ bool operator_view_is_settling(struct operator_view *view) {
         search_engine_advance(view->engine);
         look(view);
     }
-    return view->wrong > 0 && now < view->patient_until;
+    operator_view_check_tasks(view);
+    return now < view->patient_until && (view->wrong > 0 || view_awaits_archiver(view));
 }
 
 /* --- the verdict ------------------------------------------------------------------------------ */
@@ -346,8 +346,8 @@ static bool has_wrong_prefix(const struct operator_view *view) {
         return false;
     }
     sim_service_violate(
-        view->engine->service, INVARIANT, sim_reason("wrong-index-prefix"), SIM_BLAME_CONFIGURATION,
-        0, (int32_t)view->exporter,
+        view->engine->service, VIEW_INVARIANT, sim_reason("wrong-index-prefix"),
+        SIM_BLAME_CONFIGURATION, 0, (int32_t)view->exporter,
         "web applications search %.*s, which does not exist, while %.*s has %u documents: the "
         "exporter's index.prefix is not the indexPrefix of the service",
         TEXT_ARG(view->aliases[TRUTH_LIST_VIEW]), TEXT_ARG(other->name),
@@ -369,7 +369,7 @@ static bool has_reappeared(struct operator_view *view) {
         if (shows_deleted(view, &version)) {
             until = version.at;
         } else if (shows_deleted(view, &older) && version.at < until) {
-            sim_service_violate(view->engine->service, INVARIANT,
+            sim_service_violate(view->engine->service, VIEW_INVARIANT,
                                 sim_reason("deleted-process-revived"), SIM_BLAME_PLUGIN,
                                 version.writer, (int32_t)view->exporter,
                                 "process %.*s was DELETED according to partition %u, but ACTIVE "
@@ -394,6 +394,12 @@ void operator_view_finish(struct operator_view *view) {
         }
     }
     sim_paged_free(&processes.places);
+    sim_service_not_checked(service, VIEW_INVARIANT, view->exporter,
+                            "the archiver had not caught up when the run ended",
+                            view_awaits_archiver(view));
+    sim_service_not_checked(service, VIEW_INVARIANT, view->exporter,
+                            "an upgrade may change the pace of the background tasks",
+                            !view->pace.is_known);
     sim_service_figure(service, "instances", view->instances);
     sim_service_figure(service, "archivedInstances", view->archived);
     sim_service_figure(service, "differentFromLog", view->wrong);

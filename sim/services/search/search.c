@@ -36,7 +36,11 @@ static void destroy(void *self) {
 
 static void serve(void *self, const struct sim_service_request *request,
                   struct sim_service_answer *answer) {
-    search_engine_serve(&((struct search *)self)->engine, request, answer);
+    struct search *search = self;
+    search_engine_serve(&search->engine, request, answer);
+    if (search->view != NULL) {
+        operator_view_check_tasks(search->view);
+    }
 }
 
 static bool strike(void *self, enum sim_blow blow) {
@@ -51,10 +55,22 @@ static void witness(void *self, uint32_t exporter, wg_partition_id partition,
     }
 }
 
-static void restored(void *self, wg_partition_id partition, wg_position last) {
+static void acknowledged(void *self, uint32_t exporter, wg_partition_id partition,
+                         wg_position position, text_view metadata) {
+    struct search *search = self;
+    if (search->view != NULL && exporter == search->viewed) {
+        operator_view_acknowledged(search->view, partition, position, metadata);
+    }
+}
+
+static void dump(void *self) { search_engine_dump(&((struct search *)self)->engine); }
+
+static void load_dump(void *self) { search_engine_load_dump(&((struct search *)self)->engine); }
+
+static void restored(void *self, bool from_dump) {
     struct search *search = self;
     if (search->view != NULL) {
-        operator_view_restored(search->view, partition, last);
+        operator_view_restored(search->view, from_dump);
     }
 }
 
@@ -70,15 +86,12 @@ static void clear(void *self, uint32_t exporter) {
 static void purged(void *self) {
     struct search *search = self;
     struct search_engine *engine = &search->engine;
-    search_engine_advance(engine);
-    engine->flushed_at = engine->now;
-    if (engine->copied_at != WG_TIME_NEVER) {
-        search_engine_strike(engine, SIM_BLOW_COPY);
-    }
+    search_engine_make_permanent(engine);
     for (uint32_t i = 0; i < engine->exporters * engine->partitions; i++) {
         sim_paged_free(&engine->streams[i].stored_at);
     }
-    if (search->view != NULL) {
+    /* Documents that were not purged are those of a discarded log, as after a restore. */
+    if (search->view != NULL && search_count_exported(engine, search->viewed) == 0) {
         operator_view_free(search->view);
         search->view = operator_view_new(engine, search->viewed);
     }
@@ -120,6 +133,9 @@ const struct sim_service_type sim_search_service = {.create = create,
                                                     .serve = serve,
                                                     .strike = strike,
                                                     .witness = witness,
+                                                    .acknowledged = acknowledged,
+                                                    .dump = dump,
+                                                    .load_dump = load_dump,
                                                     .restored = restored,
                                                     .is_settling = is_settling,
                                                     .finish = finish,

@@ -1,8 +1,25 @@
 /* Follows instances, flow nodes, variables, incidents, jobs, tasks and processes through the log.
- * Memory, paged: about 500 bytes for each, to the end of the run. */
+ * Memory, paged: about 600 bytes for each, to the end of the run, and in a run with a restore the
+ * JSON of their records. */
 #include "sim/services/search/truth.h"
 
 #include <stdlib.h>
+
+struct state {
+    wg_position position;
+    uint64_t text_at;
+    uint32_t fixed_len, changing_len, older;
+    bool has_ended;
+};
+
+struct logged_record {
+    wg_position position;
+    int64_t timestamp_ms;
+    uint64_t json_at;
+    uint32_t json_len;
+    wg_partition_id partition;
+    uint8_t value_type, intent;
+};
 
 struct hearing {
     struct truth *truth;
@@ -22,9 +39,12 @@ static void release(struct wg_env *env, void *memory, size_t bytes) {
     free(memory);
 }
 
-void truth_init(struct truth *truth) {
+void truth_init(struct truth *truth, bool keeps_log) {
     static const struct wg_env_ops memory = {.alloc = allocate, .free = release};
     *truth = (struct truth){.entities = {.elem = sizeof(struct truth_entity)},
+                            .states = {.elem = sizeof(struct state)},
+                            .log = {.elem = sizeof(struct logged_record)},
+                            .keeps_log = keeps_log,
                             .env = {.ops = &memory},
                             .json = {.env = &truth->env}};
 }
@@ -40,6 +60,8 @@ void truth_done(struct truth *truth) {
         search_id_table_free(&truth->ids[i]);
     }
     sim_paged_free(&truth->entities);
+    sim_paged_free(&truth->states);
+    sim_paged_free(&truth->log);
     sim_paged_bytes_free(&truth->texts);
     truth_copy_free(&truth->open);
     wg_text_free(&truth->json);
@@ -74,6 +96,26 @@ void truth_load(const struct truth *truth, uint32_t number, struct truth_copy *c
     truth_id(truth, number, &copy->id);
     sim_paged_text(&truth->texts, entity->text_at + entity->id_len + entity->fixed_len,
                    entity->changing_len, &copy->changing);
+}
+
+static struct state state_of(const struct truth_entity *entity) {
+    return (struct state){entity->position,     entity->text_at, entity->fixed_len,
+                          entity->changing_len, entity->older,   entity->has_ended};
+}
+
+bool truth_load_at(const struct truth *truth, uint32_t number, wg_position position,
+                   struct truth_copy *copy) {
+    copy->number = number;
+    copy->entity = *truth_at(truth, number);
+    struct state state = state_of(&copy->entity);
+    while (state.position > position && state.older != 0) {
+        state = *(const struct state *)sim_paged_at(&truth->states, state.older - 1);
+    }
+    uint64_t fixed_at = state.text_at + copy->entity.id_len;
+    copy->entity.has_ended = state.has_ended;
+    sim_paged_text(&truth->texts, fixed_at, state.fixed_len, &copy->fixed);
+    sim_paged_text(&truth->texts, fixed_at + state.fixed_len, state.changing_len, &copy->changing);
+    return state.position == position;
 }
 
 static void store_open(struct truth *truth) {
@@ -136,6 +178,14 @@ static struct truth_copy *change(const struct hearing *hearing, enum truth_famil
     store_open(truth);
     load_fixed(truth, find_or_add(hearing, family, kind, id), open);
     truth->is_open = true;
+    if (open->entity.position != 0) {
+        *(struct state *)sim_paged_push_blank(&truth->states) = state_of(&open->entity);
+        open->entity.older = truth->states.count;
+    }
+    if (family != TRUTH_CASE) {
+        open->entity.position = hearing->record->position;
+        truth->effects.changed[truth->effects.changed_count++] = open->number;
+    }
     open->id.len = open->changing.len = 0;
     text_put(&open->id, id);
     if (family < TRUTH_PROCESS && open->fixed.len == 0) {
@@ -162,8 +212,10 @@ static void hear_element(const struct hearing *hearing) {
         hear_life(hearing, copy, "state", "CANCELED");
         demand_property(hearing, &copy->changing, "bpmnProcessId", "bpmnProcessId");
         demand_property(hearing, &copy->changing, "processVersion", "version");
-        truth_edit(hearing->truth, hearing->of_case)->has_ended = copy->entity.has_ended;
-        truth_edit(hearing->truth, hearing->of_case)->has_start |= !copy->entity.has_ended;
+        struct truth_entity *whole = truth_edit(hearing->truth, hearing->of_case);
+        whole->has_ended = hearing->truth->effects.ends_instance = copy->entity.has_ended;
+        whole->has_start |= !copy->entity.has_ended;
+        whole->ended_ms = hearing->record->timestamp_ms;
     } else {
         copy = change(hearing, TRUTH_LIST_VIEW, "activity", hearing->key);
         hear_life(hearing, copy, "activityState", "TERMINATED");
@@ -195,7 +247,12 @@ static void count_incident(const struct hearing *hearing, enum truth_family fami
                            bool opens) {
     uint32_t number = truth_find(hearing->truth, family, id);
     if (number != SEARCH_NO_ID) {
-        truth_edit(hearing->truth, number)->open_incidents += opens ? 1 : -1;
+        struct truth_effects *effects = &hearing->truth->effects;
+        struct truth_entity *entity = truth_edit(hearing->truth, number);
+        entity->open_incidents += opens ? 1 : -1;
+        entity->has_resolved_incident |= !opens;
+        entity->incident_position = hearing->record->position;
+        effects->marked[effects->marked_count++] = number;
     }
 }
 
@@ -204,7 +261,10 @@ static void hear_incident(const struct hearing *hearing) {
     text_view element = scan_get(hearing->value, "elementInstanceKey");
     struct truth_copy *copy = change(hearing, TRUTH_INCIDENT, "incident", hearing->key);
     demand_word(&copy->changing, "state", opens ? "ACTIVE" : "RESOLVED");
+    copy->entity.incident_position = hearing->record->position;
     if (opens) {
+        struct truth_effects *effects = &hearing->truth->effects;
+        effects->marked[effects->marked_count++] = copy->number;
         demand_property(hearing, &copy->fixed, "errorType", "errorType");
         text_int(demand(&copy->fixed, "creationTime"), hearing->record->timestamp_ms);
     }
@@ -268,15 +328,19 @@ static listener listener_of(const struct wg_record *record) {
     }
 }
 
-uint32_t truth_hear(struct truth *truth, wg_partition_id partition,
-                    const struct wg_record *record) {
+static uint32_t hear_json(struct truth *truth, wg_partition_id partition,
+                          const struct wg_record *record, text_view json) {
     listener listen = listener_of(record);
-    truth->json.len = 0;
-    if (listen == NULL || wg_record_json(record, partition, &truth->json) != WG_OK) {
-        return SEARCH_NO_ID;
+    if (truth->keeps_log) {
+        uint64_t json_at = sim_paged_append(&truth->texts, json.ptr, json.len);
+        *(struct logged_record *)sim_paged_push(&truth->log) =
+            (struct logged_record){record->position, record->timestamp_ms, json_at,
+                                   (uint32_t)json.len, partition, record->value_type,
+                                   record->intent};
     }
+    truth->effects = (struct truth_effects){.ends_instance = false};
     struct hearing hearing = {.truth = truth, .record = record, .of_case = truth->entities.count};
-    struct scan member = scan_members((text_view){truth->json.ptr, truth->json.len});
+    struct scan member = scan_members(json);
     while ((hearing.key.len == 0 || hearing.value.len == 0) && scan_next(&member)) {
         hearing.key = text_is(member.name, "key") ? member.value : hearing.key;
         hearing.value = text_is(member.name, "value") ? member.value : hearing.value;
@@ -296,4 +360,39 @@ uint32_t truth_hear(struct truth *truth, wg_partition_id partition,
     listen(&hearing);
     store_open(truth);
     return hearing.of_case;
+}
+
+uint32_t truth_hear(struct truth *truth, wg_partition_id partition,
+                    const struct wg_record *record) {
+    truth->json.len = 0;
+    if (listener_of(record) == NULL || wg_record_json(record, partition, &truth->json) != WG_OK) {
+        return SEARCH_NO_ID;
+    }
+    return hear_json(truth, partition, record, (text_view){truth->json.ptr, truth->json.len});
+}
+
+void truth_cut_log(struct truth *truth, wg_partition_id partition, wg_position last) {
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < truth->log.count; i++) {
+        struct logged_record logged = *(const struct logged_record *)sim_paged_at(&truth->log, i);
+        if (logged.partition != partition || logged.position <= last) {
+            *(struct logged_record *)sim_paged_edit(&truth->log, kept++) = logged;
+        }
+    }
+    sim_paged_pop_back(&truth->log, truth->log.count - kept);
+}
+
+wg_partition_id truth_hear_again(struct truth *truth, const struct truth *from, uint32_t i,
+                                 struct wg_record *ret_record) {
+    struct logged_record logged = *(const struct logged_record *)sim_paged_at(&from->log, i);
+    struct text json = {.ptr = NULL};
+    *ret_record = (struct wg_record){.position = logged.position,
+                                     .timestamp_ms = logged.timestamp_ms,
+                                     .record_type = WG_EVENT,
+                                     .value_type = logged.value_type,
+                                     .intent = logged.intent};
+    hear_json(truth, logged.partition, ret_record,
+              sim_paged_text(&from->texts, logged.json_at, logged.json_len, &json));
+    text_free(&json);
+    return logged.partition;
 }

@@ -181,10 +181,14 @@ static bool repeats_source(struct search_engine *engine, const struct search_ind
            text_equal(search_index_source(index, newest, &engine->old_source), source);
 }
 
-static void store(struct search_engine *engine, struct search_write *write, uint32_t document,
+static void store(struct search_call *call, struct search_write *write, uint32_t document,
                   const struct search_version *newest, struct search_version *version,
                   text_view source) {
+    struct search_engine *engine = call->engine;
     bool deletes = write->action == SEARCH_DELETE;
+    if (engine->changes != NULL) {
+        engine->changes(engine->ctx, call, write, newest, source);
+    }
     search_show_document(engine, write->target, newest, version, source);
     version->older = newest->serial;
     version->source_at = newest->source_at;
@@ -245,7 +249,7 @@ bool search_write(struct search_call *call, struct search_write *write) {
         write->result = "noop";
     } else {
         document = document != SEARCH_NO_ID ? document : search_id_add(&index->documents, &key, 0);
-        store(engine, write, document, &newest, &version, source);
+        store(call, write, document, &newest, &version, source);
     }
     write->written_version = version.number;
     write->written_seq_no = search_seq_no(&version);

@@ -186,6 +186,40 @@ static void on_tick(struct sim_judges *b) {
     }
 }
 
+static void look_for_pending(void *ctx, const char *text, uint64_t size) {
+    char *prefix = ctx; /* replaced by the first path that begins with it */
+    (void)size;
+    if (strncmp(text, prefix, strlen(prefix)) == 0) {
+        snprintf(prefix, PATH_BYTES, "%s", text);
+    }
+}
+
+/* The leader starts over after an error, so nothing of the transfer is needed any more. */
+__attribute__((noinline))
+static void check_rejected_transfer(struct sim_judges *b, const struct sim_fact *fact) {
+    const struct raft_response *response = fact->ptr;
+    if (!response->failed || response->id.term != response->term ||
+        b->brokers[fact->node].call_failed) {
+        return;
+    }
+    char path[PATH_BYTES];
+    int length = snprintf(path, sizeof path, "partitions/%u/pending/", fact->partition);
+    judge_weigh(b, RULE_DISK_LEAKS);
+    b->setup->probe.list(b->setup->probe.ctx, fact->node, look_for_pending, path);
+    if (path[length] != '\0') {
+        judge_violate(b, RULE_DISK_LEAKS, sim_reason("rejected-snapshot-kept"), SIM_BLAME_ENGINE,
+                      fact->partition, -1,
+                      "broker %u rejected a snapshot transfer, but kept the file %s", fact->node,
+                      path);
+    }
+}
+
+static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
+    if (fact->b == WG_MSG_INSTALL_RESPONSE && judge_sees_raft(b)) {
+        check_rejected_transfer(b, fact);
+    }
+}
+
 static void on_snapshot(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     leaks_of(b, node, claim->partition)->snapshot_at =
         claim->kind == WG_CLAIM_SNAPSHOT ? b->now : 0;
@@ -216,7 +250,8 @@ const struct judge_rule judge_disk_leaks_rule = {
     .demand =
         "Within 10 s, a running replica removes deleted segments, abandoned snapshot transfers, "
         "every snapshot but its latest, and segments that end 100 entries before a snapshot that "
-        "it takes. It releases a reservation within 30 s after the backup has ended.",
+        "it takes. A transfer that it rejects is removed at once. It releases a reservation "
+        "within 30 s after the backup has ended.",
     .scope =
         "Every replica, unless its broker is slow. What was reserved for a backup may remain "
         "until the next snapshot. After a failed disk operation, so may old snapshots and "
@@ -225,6 +260,7 @@ const struct judge_rule judge_disk_leaks_rule = {
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct leaks),
     .on = {.fact[SIM_FACT_BROKER_START] = on_start,
+           .fact[SIM_FACT_MESSAGE_SENT] = on_sent,
            .claim[WG_CLAIM_SNAPSHOT] = on_snapshot,
            .claim[WG_CLAIM_SNAPSHOT_RECEIVED] = on_snapshot,
            .claim[WG_CLAIM_BACKUP] = on_backup,

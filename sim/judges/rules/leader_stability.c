@@ -7,9 +7,10 @@
  * failed waits up to two election timeouts per member before it polls. One that is still catching
  * up does not poll at all, which can block an election while another member is down.
  * Evidence: messages, disk errors, operator requests, claims ROLE and PARTITION_FAILED.
- * Memory: 48 bytes per replica. */
+ * Memory: 48 bytes per replica, and 8 for each member. */
 #include "sim/judges/rule.h"
 
+#define SILENCE_LIMIT (5 * WG_SECOND) /* two request timeouts */
 #define ELECTION_LIMIT (20 * WG_SECOND)
 #define ELECTION_LIMIT_PER_MEMBER (5 * WG_SECOND)
 
@@ -19,6 +20,7 @@ struct stability {
     bool caught_up;        /* once in this process */
     wg_time rebalanced;    /* when an operator last asked it to step down, + 1; 0 = never */
     uint64_t poll;         /* the number of its last poll */
+    wg_time asked[WG_MAX_REPLICAS]; /* when it last sent each member a leader's request */
     wg_time led_at;        /* in broker 0's copy: when the partition last had or needed no leader */
 };
 
@@ -127,10 +129,16 @@ static void check_poll(struct sim_judges *b, wg_node_id node, wg_partition_id p)
 }
 
 static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->b != WG_MSG_POLL_REQUEST || !judge_sees_raft(b)) {
+    bool of_leader = fact->b == WG_MSG_APPEND_REQUEST || fact->b == WG_MSG_INSTALL_REQUEST ||
+                     fact->b == WG_MSG_CONFIGURE_REQUEST;
+    if ((!of_leader && fact->b != WG_MSG_POLL_REQUEST) || !judge_sees_raft(b)) {
         return;
     }
     struct stability *own = stability_of(b, fact->node, fact->partition);
+    if (of_leader) {
+        own->asked[judge_member(b, fact->partition, (wg_node_id)fact->a)] = b->now;
+        return;
+    }
     uint64_t number = ((const struct raft_vote_request *)fact->ptr)->id.number;
     if (number != own->poll) {
         own->poll = number;
@@ -164,10 +172,28 @@ static wg_time able_since(const struct sim_judges *b, wg_partition_id p) {
     return able ? since : b->now;
 }
 
-static void check_leaderless(struct sim_judges *b, wg_partition_id p) {
+/* Whether or not its messages arrive, and whatever the responses were. */
+static void check_silence(struct sim_judges *b, wg_node_id leader, wg_partition_id p) {
+    const struct wg_partition_options *members = judge_members(b, p);
+    wg_time able = judge_later(judge_was_slow(b, leader), judge_life(b, leader, p)->role_since);
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        wg_time *asked = &stability_of(b, leader, p)->asked[i];
+        if (members->members[i] != leader && b->now - judge_later(able, *asked) > SILENCE_LIMIT) {
+            *asked = WG_TIME_NEVER;
+            judge_violate(b, RULE_LEADER_STABILITY, sim_reason("follower-neglected"),
+                          SIM_BLAME_ENGINE, p, -1,
+                          "broker %u is the leader, but has sent nothing to broker %u for 5 s",
+                          leader, members->members[i]);
+        }
+    }
+}
+
+static void check_leadership(struct sim_judges *b, wg_partition_id p) {
     struct stability *first = stability_of(b, 0, p);
-    if (judge_raft_leader(b, p) != WG_NODE_NONE) {
+    wg_node_id leader = judge_raft_leader(b, p);
+    if (leader != WG_NODE_NONE) {
         first->led_at = b->now;
+        check_silence(b, leader, p);
         return;
     }
     judge_weigh(b, RULE_LEADER_STABILITY);
@@ -185,17 +211,17 @@ static void check_leaderless(struct sim_judges *b, wg_partition_id p) {
 
 static void on_tick(struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->partition_count && judge_sees_raft(b); p++) {
-        check_leaderless(b, p);
+        check_leadership(b, p);
     }
 }
 
 const struct judge_rule judge_leader_stability_rule = {
     .id = "leader-stability",
     .demand =
-        "A leader steps down only for a later term, a rebalance, a failure of its disk or "
-        "services, or an unresponsive majority. A follower starts no election while a healthy "
-        "leader reaches it. A healthy, connected majority elects a leader within 20 s plus 5 s "
-        "per replica.",
+        "A leader sends each follower a request at least every 5 s. It steps down only for a "
+        "later term, a rebalance, a failure of its disk or services, or an unresponsive majority. "
+        "A follower starts no election while a healthy leader reaches it. A healthy, connected "
+        "majority elects a leader within 20 s plus 5 s per replica.",
     .scope =
         "Every partition, even while there are faults elsewhere. A cause counts for 10 s: a "
         "restart, a slow or frozen broker, a full or failing disk, or a Raft message between the "

@@ -6,23 +6,28 @@
  * the term, so the checker knows of at least as many as the leader. A leader only appends, so its
  * disk still has the entry that was acknowledged, unless that was compacted.
  * Evidence: the content of messages, the logs as the disks have them, claims ROLE and COMMIT.
- * Memory: 8 bytes per replica and member. */
+ * Memory: 32 bytes per replica, and 8 for each member. */
 #include "sim/judges/rule.h"
 
-struct leadership {
+struct replication {
     wg_term term;                   /* the last one in which the replica became leader */
     wg_index acked[WG_MAX_REPLICAS]; /* by member, in that term */
+    /* As a follower: the highest entry that it has acknowledged in that term, and the highest
+     * snapshot that was sent to it, for which it may reset its log. */
+    wg_term promised_in;
+    wg_index promised, offered;
 };
 
-static struct leadership *leadership_of(const struct sim_judges *b, wg_node_id node,
+static struct replication *replication_of(const struct sim_judges *b, wg_node_id node,
                                         wg_partition_id p) {
-    struct leadership *all = b->states[RULE_REPLICATION_PROTOCOL];
+    struct replication *all = b->states[RULE_REPLICATION_PROTOCOL];
     return all + judge_replica_number(b, node, p);
 }
 
 static void on_role(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     if (claim->a == WG_ROLE_LEADER) {
-        *leadership_of(b, node, claim->partition) = (struct leadership){.term = claim->b};
+        struct replication *own = replication_of(b, node, claim->partition);
+        *own = (struct replication){.term = claim->b, .offered = own->offered};
     }
 }
 
@@ -31,9 +36,9 @@ static void on_delivered(struct sim_judges *b, const struct sim_fact *fact) {
         return;
     }
     const struct raft_response *response = fact->ptr;
-    struct leadership *leadership = leadership_of(b, fact->node, fact->partition);
-    if (response->accepted && response->id.term == leadership->term) {
-        wg_index *acked = &leadership->acked[judge_member(b, fact->partition, (wg_node_id)fact->a)];
+    struct replication *own = replication_of(b, fact->node, fact->partition);
+    if (response->accepted && response->id.term == own->term) {
+        wg_index *acked = &own->acked[judge_member(b, fact->partition, (wg_node_id)fact->a)];
         *acked = response->last_index > *acked ? response->last_index : *acked;
     }
 }
@@ -44,11 +49,11 @@ static void on_commit(struct sim_judges *b, wg_node_id node, const struct wg_cla
         return;
     }
     judge_weigh(b, RULE_REPLICATION_PROTOCOL);
-    const struct leadership *leadership = leadership_of(b, node, p);
+    const struct replication *own = replication_of(b, node, p);
     const struct judge_mirror_frame *frame = judge_mirror_at(judge_mirror(b, node, p), claim->a);
     uint32_t members = judge_members(b, p)->member_count, count = 1;
     for (uint32_t i = 0; i < members; i++) {
-        count += leadership->acked[i] >= claim->a;
+        count += own->acked[i] >= claim->a;
     }
     if (count <= members / 2) {
         judge_violate(b, RULE_REPLICATION_PROTOCOL,
@@ -56,15 +61,15 @@ static void on_commit(struct sim_judges *b, wg_node_id node, const struct wg_cla
                       SIM_BLAME_ENGINE, p, -1,
                       "broker %u committed entry %llu as leader of term %llu, although only %u of "
                       "%u replicas, including itself, had acknowledged it in that term",
-                      node, (unsigned long long)claim->a, (unsigned long long)leadership->term,
+                      node, (unsigned long long)claim->a, (unsigned long long)own->term,
                       count, members);
-    } else if (frame != NULL && frame->term != leadership->term) {
+    } else if (frame != NULL && frame->term != own->term) {
         judge_violate(b, RULE_REPLICATION_PROTOCOL,
                       sim_reason_entry("older-term-committed", claim->a), SIM_BLAME_ENGINE, p, -1,
                       "broker %u committed entry %llu of term %llu as leader of term %llu, without "
                       "an entry of its own term",
                       node, (unsigned long long)claim->a, (unsigned long long)frame->term,
-                      (unsigned long long)leadership->term);
+                      (unsigned long long)own->term);
     }
 }
 
@@ -106,7 +111,12 @@ static bool find_flaw(const struct sim_judges *b, const struct sim_fact *fact, c
 
 static void check_acknowledgement(struct sim_judges *b, const struct sim_fact *fact) {
     const struct raft_response *response = fact->ptr;
+    struct replication *own = replication_of(b, fact->node, fact->partition);
     const char *id, *text;
+    if (own->promised_in != response->term || own->promised < response->last_index) {
+        own->promised_in = response->term;
+        own->promised = response->last_index;
+    }
     judge_weigh(b, RULE_REPLICATION_PROTOCOL);
     if (find_flaw(b, fact, &id, &text)) {
         judge_violate(b, RULE_REPLICATION_PROTOCOL, sim_reason_entry(id, response->last_index),
@@ -125,19 +135,50 @@ static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
+static void on_snapshot_sent(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    (void)node;
+    if (judge_knows(b, (wg_node_id)claim->b, claim->partition)) {
+        wg_index *offered = &replication_of(b, (wg_node_id)claim->b, claim->partition)->offered;
+        *offered = claim->a > *offered ? claim->a : *offered;
+    }
+}
+
+/* A replica that is opening its log drops what was torn or corrupted (committed-stable). */
+static void on_drop(struct sim_judges *b, const struct judge_drop *drop) {
+    wg_partition_id p = drop->partition;
+    struct replication *own = replication_of(b, drop->node, p);
+    wg_index promised = own->promised;
+    if (promised < drop->from) {
+        return;
+    }
+    own->promised = drop->from - 1;
+    if (judge_sees_raft(b) && judge_replica(b, drop->node, p)->role != WG_ROLE_INACTIVE &&
+        own->promised_in == judge_mirror(b, drop->node, p)->term && promised > own->offered) {
+        judge_violate(
+            b, RULE_REPLICATION_PROTOCOL, sim_reason_entry("acknowledged-entry-removed", promised),
+            SIM_BLAME_ENGINE, p, -1,
+            "broker %u removed entry %llu, which it had acknowledged to the leader of its "
+            "current term %llu",
+            drop->node, (unsigned long long)promised, (unsigned long long)own->promised_in);
+    }
+}
+
 const struct judge_rule judge_replication_protocol_rule = {
     .id = "replication-protocol",
     .demand =
         "A follower acknowledges an entry only to the leader of its current term, and only if the "
-        "same entry is synced to its disk or covered by its snapshot. A leader advances its commit "
-        "index only to an entry of its own term that a majority has acknowledged in that term.",
+        "same entry is synced to its disk or covered by its snapshot. It keeps that entry for the "
+        "rest of the term. A leader advances its commit index only to an entry of its own term "
+        "that a majority has acknowledged in that term.",
     .scope =
         "Every acknowledgement, and every commit by a leader. Not checked once two processes have "
         "shared a data directory.",
     .copies = JUDGE_PER_REPLICA,
-    .bytes = sizeof(struct leadership),
+    .bytes = sizeof(struct replication),
     .on = {.fact[SIM_FACT_MESSAGE_SENT] = on_sent,
            .fact[SIM_FACT_MESSAGE_DELIVERED] = on_delivered,
            .claim[WG_CLAIM_ROLE] = on_role,
-           .claim[WG_CLAIM_COMMIT] = on_commit},
+           .claim[WG_CLAIM_COMMIT] = on_commit,
+           .claim[WG_CLAIM_SNAPSHOT_SEND] = on_snapshot_sent,
+           .drop = on_drop},
 };

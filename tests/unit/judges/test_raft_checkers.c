@@ -85,8 +85,15 @@ static struct world *led_by_broker_0(void) {
     return w;
 }
 
+/* Broker 0 keeps sending requests to the others. */
 static void wait_seconds(struct world *w, uint32_t seconds) {
+    struct raft_configure_request beat = {.base.kind = WG_MSG_CONFIGURE_REQUEST, .id = {1, 1}};
     for (uint32_t i = 0; i < seconds; i++) {
+        for (wg_node_id to = 1; to < WORLD_BROKERS; to++) {
+            struct sim_fact fact = {.kind = SIM_FACT_MESSAGE_SENT, .partition = 1, .at = w->now,
+                                    .a = to, .b = beat.base.kind, .ptr = &beat};
+            sim_judges_fact(w->judges, &fact);
+        }
         sim_judges_tick(w->judges, w->now += WG_SECOND);
     }
 }
@@ -163,6 +170,13 @@ static void a_step_down_needs_a_recent_cause_on_that_broker(void **state) {
         world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_FOLLOWER, 1, 0, 0);
         expect(w, "leader-stability", error == RECENT ? NULL : "stepped-down-without-cause");
     }
+}
+
+static void a_leader_keeps_sending(void **state) {
+    (void)state;
+    struct world *w = led_by_broker_0();
+    sim_judges_tick(w->judges, w->now += 6 * WG_SECOND);
+    expect(w, "leader-stability", "follower-neglected");
 }
 
 static void a_connected_majority_elects_a_leader(void **state) {
@@ -255,6 +269,7 @@ int main(void) {
         cmocka_unit_test(a_vote_is_synced_before_it_is_sent),
         cmocka_unit_test(a_commit_needs_acknowledgements_of_synced_entries),
         cmocka_unit_test(a_step_down_needs_a_recent_cause_on_that_broker),
+        cmocka_unit_test(a_leader_keeps_sending),
         cmocka_unit_test(a_connected_majority_elects_a_leader),
         cmocka_unit_test(a_leader_installs_its_services),
         cmocka_unit_test(a_follower_learns_the_commit_index),

@@ -18,6 +18,7 @@ static const struct {
     {"backup-states", "a backup made an invalid state transition"},
     {"checkpoint-ids", "checkpoint IDs did not increase"},
     {"client-model", "the log contradicts a client's response or the process model"},
+    {"command-results", "a command was skipped, or failed without a cause"},
     {"commit-monotone", "a commit index decreased"},
     {"commit-progress", "a leader did not commit what a majority had stored"},
     {"committed-durable", "an entry was committed before a majority had stored it"},
@@ -31,6 +32,7 @@ static const struct {
     {"durable-log", "a disk did not contain the committed log"},
     {"election-protocol", "a replica broke a rule of Raft's elections"},
     {"election-safety", "a partition had two leaders in one term"},
+    {"error-responses", "a request got an error without a cause"},
     {"expectation", "an expectation of the scenario was not met"},
     {"export-at-least-once", "records were missing from a sink"},
     {"export-committed", "an exported record differs from the committed one"},
@@ -46,6 +48,7 @@ static const struct {
     {"follower-progress", "a follower stopped committing or replaying"},
     {"giving-up", "a replica failed although its disk was healthy"},
     {"heartbeat", "a heartbeat alert did not arrive in time"},
+    {"job-activation", "a job was withheld from workers, or given out wrongly"},
     {"keys", "a key was assigned twice or by the wrong partition"},
     {"leader-append-only", "a leader overwrote its own log"},
     {"leader-stability", "a partition lost or lacked its leader without a cause"},
@@ -88,6 +91,7 @@ static const struct {
     {"snapshot-install", "a snapshot transfer to a follower went wrong"},
     {"snapshot-progress", "a replica stopped taking snapshots"},
     {"snapshot-state", "snapshots of one position differ"},
+    {"state-leaks", "the state kept a row of something that had ended"},
     {"timers", "a timer, timeout or retry triggered early or late"},
 };
 

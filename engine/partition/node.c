@@ -182,3 +182,8 @@ wg_status wg_node_exporter_position(const struct wg_node *node, wg_partition_id 
     return partition == NULL ? WG_NOT_FOUND
                              : wg_partition_exporter_position(partition, exporter, ret_position);
 }
+
+struct wg_buf *wg_node_state_file(const struct wg_node *node, wg_partition_id id) {
+    const struct wg_partition *partition = find(node, id);
+    return partition == NULL ? NULL : wg_partition_state_file(partition);
+}

@@ -357,3 +357,13 @@ wg_status wg_partition_exporter_position(const struct wg_partition *p, uint32_t 
     *ret_position = row.position;
     return WG_OK;
 }
+
+struct wg_buf *wg_partition_state_file(const struct wg_partition *p) {
+    if (p->state == NULL) {
+        return NULL;
+    }
+    struct wg_state_checkpoint *checkpoint = wg_state_checkpoint_take(p->state);
+    struct wg_buf *file = wg_state_checkpoint_encode(checkpoint);
+    wg_state_checkpoint_free(checkpoint);
+    return file;
+}

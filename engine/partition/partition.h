@@ -39,6 +39,7 @@ void wg_partition_glance(const struct wg_partition *p, struct wg_partition_view 
 void wg_partition_add_positions(const struct wg_partition *p, struct wg_partition_view *ret_view);
 const struct wg_exporter_metrics *
 wg_partition_exporter_metrics(const struct wg_partition *partition);
+struct wg_buf *wg_partition_state_file(const struct wg_partition *partition);
 wg_status wg_partition_exporter_position(const struct wg_partition *partition, uint32_t exporter,
                                          wg_position *ret_position);
 

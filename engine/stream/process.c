@@ -25,6 +25,18 @@ static void handle(struct wg_processor *p, const struct wg_record *command, stru
     wg_charge(p->env, p->options->costs.process_command);
 }
 
+/* Checkpoints and the identity setup are spared, because a partition cannot go on without them. */
+static void inject_failure(struct wg_processor *p, const struct wg_record *command,
+                           struct attempt *now) {
+    uint8_t type = command->value_type;
+    bool is_vital = type == WG_VT_CHECKPOINT || type == WG_VT_IDENTITY_SETUP ||
+                    type == WG_VT_ROLE || type == WG_VT_TENANT || type == WG_VT_AUTHORIZATION;
+    if (p->env->command_fails != NULL && !is_vital && p->results.count > 0 &&
+        p->env->command_fails(p->env, p->partition, command->position, now->handled)) {
+        now->status = WG_UNSUPPORTED;
+    }
+}
+
 /* The command and up to `limit` - 1 that follow from it; those beyond stay in the batch without the
  * skip flag and are processed later, as commands of their own. */
 static struct attempt handle_all(struct wg_processor *p, const struct wg_record *command,
@@ -33,6 +45,7 @@ static struct attempt handle_all(struct wg_processor *p, const struct wg_record 
     wg_results_reset(&p->results);
     wg_state_begin(p->state);
     handle(p, command, &now);
+    inject_failure(p, command, &now);
     for (uint32_t i = 0; i < p->results.count; i++) {
         if (now.status != WG_OK || !now.fits || now.handled >= limit) {
             break;
@@ -45,6 +58,7 @@ static struct attempt handle_all(struct wg_processor *p, const struct wg_record 
         follow_up.source_position = command->position;
         follow_up.timestamp_ms = command->timestamp_ms;
         handle(p, &follow_up, &now);
+        inject_failure(p, command, &now);
     }
     return now;
 }

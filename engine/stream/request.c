@@ -130,7 +130,9 @@ void wg_request_handle(struct wg_processor *p, const struct wg_request *request)
 }
 
 void wg_request_release(struct wg_processor *p, const struct wg_record *command) {
-    bool is_own = command->position >= p->first_own && command->request_id != UINT64_MAX;
+    /* A checkpoint may have a request, but takes no place in the limit. */
+    bool is_own = command->position >= p->first_own && command->request_id != UINT64_MAX &&
+                  command->value_type != WG_VT_CHECKPOINT;
     if (is_own) {
         wg_request_limiter_processed(&p->limiter, command->position, p->env->now);
     }

@@ -639,6 +639,17 @@ static bool take_thread(struct sim_actor *actor) {
     return false;
 }
 
+/* A stalled actor takes no thread, so it passes its turn to the next one that waits for a free one.
+ */
+static void __attribute__((noinline)) put_off(struct sim_actor *actor) {
+    struct sim_broker *broker = actor->broker;
+    broker->cluster->felt.stalled++;
+    if (actor->group != SIM_GROUP_OWN && broker->free_threads[actor->group] > 0) {
+        broker->free_threads[actor->group]--;
+        leave_thread(actor);
+    }
+}
+
 void sim_cluster_run_ready(struct sim_cluster *c) {
     while (c->actors.ready_head != NULL) {
         struct sim_actor *actor = c->actors.ready_head;
@@ -648,6 +659,10 @@ void sim_cluster_run_ready(struct sim_cluster *c) {
         }
         actor->in_ready = false;
         struct wg_event event;
+        if ((actor->broker->stalled >> actor->kind & 1) != 0) {
+            put_off(actor);
+            continue;
+        }
         if (actor->broker->node == NULL || actor->broker->paused || actor->busy ||
             actor->mail_count == 0 || !take_thread(actor)) {
             continue;
@@ -658,6 +673,9 @@ void sim_cluster_run_ready(struct sim_cluster *c) {
         }
         actor->busy = true;
         struct wg_env *env = &actor->broker->env;
+        if (event.kind == WG_EVENT_REQUEST && c->brokers[actor->broker->id] == actor->broker) {
+            sim_judges_request_taken(c->judges, actor->broker->id, event.u.request);
+        }
         /* APPEND's task is owned by the step; messages and requests are borrowed. */
         run_job(actor, &event);
         if (event.kind != WG_EVENT_POST) {

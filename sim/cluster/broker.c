@@ -2,6 +2,7 @@
  * disk holds), graceful stop, kill, power loss. A new process is a new incarnation: whatever was on
  * its way to or inside the old one means nothing any more. */
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/command_failures.h"
 #include "sim/cluster/costs.h"
 
 #include "sim/cluster/second_process.h"
@@ -165,6 +166,7 @@ static void init_process(struct sim_broker *broker, uint64_t second) {
                                   .disk_ops = &sim_disk_ops,
                                   .disk = broker->disk,
                                   .write_all = sim_disk_write_all,
+                                  .command_fails = sim_command_fails,
                                   .cold = c->cold,
                                   .node = broker->id,
                                   .flags = c->run->env_flags,
@@ -344,6 +346,7 @@ bool sim_broker_start(struct sim_broker *broker) {
         return true;
     }
     broker->incarnation++;
+    broker->stalled = 0;
     if (!sim_broker_load_exporters(broker)) {
         return false;
     }

@@ -46,6 +46,7 @@ struct sim_broker {
     wg_time notes_late;   /* notes between its actors come up to this much later; 0 = at once */
     bool stopping;        /* a graceful stop is under way */
     bool paused;          /* stands still since paused_at (held_items.c) */
+    uint8_t stalled;      /* a bit for each enum wg_actor that takes no step */
     bool altered;         /* slow, or a clock is off: ask sim_broker_alter_* */
     /* Every job touches what stands above, few what follows. */
     uint32_t unconfigured; /* bit per exporter that the process does not have in its configuration */
@@ -61,6 +62,7 @@ struct sim_broker {
     struct sim_promise *promised; /* by replica: what it may have acknowledged by then */
     wg_index *rejoin_at;  /* the same when it was wiped */
     uint32_t upgrades;    /* how many of the scenario's upgrades its next process has */
+    uint32_t command_failures; /* by processing.error, per million */
     uint32_t tearing;     /* by disk.tornWrites, per mille */
 
     struct wg_node_options options;
@@ -96,6 +98,7 @@ struct sim_conditions;
 void sim_broker_set_tearing(struct sim_broker *broker, const struct sim_conditions *sum);
 void sim_broker_set_pace(struct sim_broker *broker, const struct sim_conditions *sum);
 void sim_broker_stand_still(struct sim_broker *broker, bool still);
+void sim_broker_stall(struct sim_broker *broker, uint8_t actors);
 void sim_broker_init_clock(struct sim_broker *broker);
 int64_t sim_broker_wall_ms(const struct sim_broker *broker);
 /* Its monotonic clock, and the first true time at which that shows `at`. */

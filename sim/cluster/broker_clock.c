@@ -172,6 +172,14 @@ void sim_broker_resume(struct sim_broker *broker) {
     }
 }
 
+void sim_broker_stall(struct sim_broker *broker, uint8_t actors) {
+    bool resumes = (broker->stalled & ~actors) != 0;
+    broker->stalled = actors;
+    if (resumes && broker->node != NULL) {
+        sim_broker_wake(broker);
+    }
+}
+
 void sim_broker_stand_still(struct sim_broker *broker, bool still) {
     if (still && !broker->paused) {
         pause(broker);

@@ -3,6 +3,7 @@
 
 #include "sim/base/epoch.h"
 #include "sim/cluster/client_view.h"
+#include "sim/cluster/command_failures.h"
 #include "sim/cluster/general_processes.h"
 #include "sim/cluster/service_line.h"
 #include "sim/cluster/store_line.h"
@@ -110,6 +111,7 @@ static void make_clients(struct sim_cluster *c) {
                                        .find_incident = sim_client_view_find_incident,
                                        .next_user_task = sim_client_view_next_user_task};
     c->client_view = sim_client_view_new(c->partition_count);
+    c->command_failures = sim_command_failures_new(c);
     c->workload = sim_workload_new(c->scenario->workloads, c->scenario->workload_count,
                                    c->scenario->processes, c->scenario->process_count,
                                    &c->scenario->cluster, c->choices, &ports);
@@ -212,6 +214,7 @@ void sim_cluster_free(struct sim_cluster *c) {
     free_brokers(c);
     sim_workload_free(c->workload);
     sim_client_view_free(c->client_view);
+    sim_command_failures_free(c);
     sim_plugin_port_free(c->port);
     sim_service_line_close(c);
     sim_plugins_done(c);

@@ -70,6 +70,7 @@ struct sim_cluster {
     struct sim_active_fault *active; /* those that hold, in order of beginning */
     uint32_t active_count, active_capacity;
     struct sim_felt felt;
+    struct sim_command_failures *command_failures;
     struct sim_held_items held;
 
     /* who hears of what happens */

@@ -19,6 +19,8 @@ struct sim_conditions {
     wg_time clock_jumped;
     int64_t clock_ppm;
     bool stands_still;
+    uint8_t stalled;           /* a bit for each enum wg_actor */
+    uint32_t command_failures; /* per million */
     bool exporting_paused, exporting_soft_paused, processing_paused;
 
     bool export_fails, sink_down, unconfigured;
@@ -33,6 +35,8 @@ struct sim_felt {
     uint64_t slow_jobs, jumped_jobs, drifted_jobs; /* of processes whose clock or pace is off */
     uint64_t late_notes;   /* between actors of one process */
     uint64_t waited;       /* items for a process that stood still */
+    uint64_t stalled;      /* steps that a stalled thread put off */
+    uint64_t failed_commands;
     uint64_t doubles;      /* processes refused beside an older one, and jobs of the older ones */
     uint64_t unconfigured; /* processes started without an exporter, for each of these */
     uint64_t admin[WG_ADMIN_KIND_COUNT]; /* requests carried out, by replica or coordinator */

@@ -57,12 +57,31 @@ static bool probe_waits_for_exporter(void *ctx, wg_node_id node, wg_partition_id
     return actor != NULL && (actor->waiting || (actor->busy && actor->outbox == NULL));
 }
 
+static struct wg_bytes probe_state_file(void *ctx, wg_node_id node, wg_partition_id partition) {
+    const struct wg_node *process = ((const struct sim_cluster *)ctx)->brokers[node]->node;
+    struct wg_buf *file = process == NULL ? NULL : wg_node_state_file(process, partition);
+    if (file == NULL) {
+        return (struct wg_bytes){NULL, 0};
+    }
+    struct wg_bytes copy = {memcpy(sim_must_alloc(file->len), file->bytes, file->len), file->len};
+    wg_buf_unref(file);
+    return copy;
+}
+
 static bool only_one_task(const struct sim_scenario *scenario) {
     bool only = true;
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
         only = only && scenario->workloads[i].process == SIM_PROCESS_ONE_TASK;
     }
     return only;
+}
+
+static bool poisons(const struct sim_scenario *scenario) {
+    bool any = false;
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        any = any || scenario->workloads[i].poison_per_million > 0;
+    }
+    return any;
 }
 
 /* To the checkers, a purge is a restore of an empty log. A live client may ask for one. */
@@ -160,6 +179,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .snapshot_period = c->scenario->cluster.snapshot_period,
         .distribution_interval = c->scenario->cluster.distribution_interval,
         .has_process_model = c->scenario->workload_count > 0,
+        .poisons = poisons(c->scenario),
         .only_one_task = only_one_task(c->scenario),
         .multis = inputs->multis,
         .multi_count = multi_count,
@@ -171,7 +191,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .keeps_backups = keeps_backups(c->scenario, c->run->session != NULL),
         .store = {c, c->scenario->cluster.store.on != 0 ? store_look : NULL, store_read},
         .probe = {c, probe_free_bytes, probe_list, probe_is_stopping, probe_is_overloaded,
-                  probe_waits_for_exporter},
+                  probe_waits_for_exporter, probe_state_file},
         .budget_exceeded = c->scenario->budget_exceed};
     add_upgrades(c->scenario, inputs);
     sim_general_setup(c, &inputs->setup);

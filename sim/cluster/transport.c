@@ -121,6 +121,9 @@ void sim_transport_request_arrives(struct sim_cluster *c, const struct sim_item 
 void sim_transport_reply(struct sim_cluster *c, const struct sim_broker *from,
                          struct wg_reply *reply) {
     SIM_ASSERT_ON(from->id, from->node != NULL);
+    if (c->brokers[from->id] == from) {
+        sim_judges_response_sent(c->judges, c->now, from->id, reply);
+    }
     uint32_t bytes = 64 + (reply->value == NULL ? 0 : reply->value->len);
     struct sim_route route = sim_net_route(c->net, from->id, c->broker_count, bytes, c->now);
     if (route.count == 0) {

@@ -89,10 +89,14 @@ static void enforce_on_broker(struct sim_cluster *c, struct sim_broker *broker) 
     sim_disk_slow_by_clock(&sum.disk, broker);
     sim_disk_set_faults(broker->disk, &sum.disk);
     sim_broker_stand_still(broker, sum.stands_still);
+    sim_broker_stall(broker, sum.stalled);
+    broker->command_failures = sum.command_failures;
     if (broker->twin != NULL) {
         sim_broker_share_machine(broker, broker->twin);
         sum = sim_conditions_of_broker(c, broker->twin);
         sim_broker_stand_still(broker->twin, sum.stands_still);
+        sim_broker_stall(broker->twin, sum.stalled);
+        broker->twin->command_failures = sum.command_failures;
     }
 }
 

@@ -36,6 +36,17 @@ static void add_pause(struct sim_conditions *sum, const struct sim_active_fault 
 
 static uint64_t felt_pause(const struct sim_cluster *c) { return c->felt.waited; }
 
+/* In the order of enum wg_actor. */
+static const char *const threads[] = {"raft", "processor", "exporter", "snapshot", "partition"};
+
+static void add_stall(struct sim_conditions *sum, const struct sim_active_fault *fault) {
+    if (sum->process->node != NULL && sum->process->incarnation == fault->incarnation) {
+        sum->stalled |= (uint8_t)(1u << fault->action.params[0]);
+    }
+}
+
+static uint64_t felt_stall(const struct sim_cluster *c) { return c->felt.stalled; }
+
 /* --- slowness --------------------------------------------------------------------------------- */
 
 /* The slowest counts. */
@@ -165,4 +176,14 @@ const struct sim_fault_row sim_faults_of_process[] = {
      .begin = hold_notes_up,
      .add = add_lateness,
      .felt = felt_lateness},
+    {.kind = 81,
+     .name = "broker.threadStall",
+     .effect = "One thread of the broker stalls for all its partitions, while the others continue.",
+     .healing = "The thread resumes and handles the messages and timers that have waited.",
+     .targets = SIM_TARGETS_BROKER,
+     .params = {SIM_PARAM_WORD("thread", threads)},
+     .by_name = true,
+     .holds_up = true,
+     .add = add_stall,
+     .felt = felt_stall},
     {.name = NULL}};

@@ -51,6 +51,8 @@ struct sim_broker_probe {
     bool (*is_overloaded)(void *ctx, wg_node_id node);
     /* Whether the replica's director is in an exporter call, or waits for a thread. */
     bool (*waits_for_exporter)(void *ctx, wg_node_id node, wg_partition_id partition);
+    /* That replica's live state as a state file, empty if it has none. The caller frees it. */
+    struct wg_bytes (*state_file)(void *ctx, wg_node_id node, wg_partition_id partition);
 };
 
 /* What the judges may know of the set-up. Borrowed for the life of the judges. */
@@ -75,6 +77,7 @@ struct sim_judge_setup {
     uint32_t append_limit;
     wg_time snapshot_period, distribution_interval;
     bool has_process_model;      /* there is a workload */
+    bool poisons;                /* a workload makes timers fail (`poison`) */
     bool only_one_task;          /* of nothing but the built-in process */
     const struct sim_judge_multi *multis; /* of all processes; none unless one of them collects results */
     uint32_t multi_count;
@@ -215,6 +218,14 @@ void sim_judges_request_doubled(struct sim_judges *judges, wg_partition_id parti
                                 uint64_t client, uint64_t request);
 /* The network lost a request or an answer; no fact tells of those. */
 void sim_judges_request_lost(struct sim_judges *judges);
+/* The stream processor of that broker takes a request, or the broker sends a response. */
+void sim_judges_request_taken(struct sim_judges *judges, wg_node_id node,
+                              const struct wg_request *request);
+void sim_judges_response_sent(struct sim_judges *judges, wg_time at, wg_node_id node,
+                              const struct wg_reply *reply);
+/* A fault makes processing of the command at that position fail. */
+void sim_judges_command_fails(struct sim_judges *judges, wg_partition_id partition,
+                              wg_position position);
 /* A call of an exporter for that replica lasts until then. */
 void sim_judges_exporter_works(struct sim_judges *judges, wg_node_id node,
                                wg_partition_id partition, wg_time until);

@@ -85,6 +85,10 @@
     X(ROLE_TRANSITION, role_transition, __VA_ARGS__)                                               \
     X(FOLLOWER_PROGRESS, follower_progress, __VA_ARGS__)                                           \
     X(SNAPSHOT_PROGRESS, snapshot_progress, __VA_ARGS__)                                           \
-    X(DISK_LEAKS, disk_leaks, __VA_ARGS__)
+    X(DISK_LEAKS, disk_leaks, __VA_ARGS__)                                                         \
+    X(COMMAND_RESULTS, command_results, __VA_ARGS__)                                               \
+    X(ERROR_RESPONSES, error_responses, __VA_ARGS__)                                               \
+    X(JOB_ACTIVATION, job_activation, __VA_ARGS__)                                                 \
+    X(STATE_LEAKS, state_leaks, __VA_ARGS__)
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "sim/judges/wire.h"
 
+#include <stdio.h>
 #include <string.h>
 
 /* --- metadata -------------------------------------------------------------------------------- */
@@ -61,24 +62,29 @@ static void keep_exporter(struct judge_snapshot_state *state, struct wg_bytes id
     }
 }
 
-/* Reads one row and returns its family; 0 = malformed. */
-static uint32_t read_row(struct judge_cursor *cursor, struct judge_snapshot_state *state) {
-    uint32_t family = (uint32_t)judge_read(cursor, 1);
+static bool take_row(struct judge_cursor *cursor, struct judge_state_row *ret_row) {
+    ret_row->family = (uint8_t)judge_read(cursor, 1);
     uint64_t key_len = judge_read(cursor, 1);
     uint64_t value_len = judge_read(cursor, 4);
-    struct wg_bytes key = judge_take(cursor, key_len);
-    struct wg_bytes value = judge_take(cursor, value_len);
-    if (cursor->bad || key_len == 0) {
+    ret_row->key = judge_take(cursor, key_len);
+    ret_row->value = judge_take(cursor, value_len);
+    return !cursor->bad && key_len > 0;
+}
+
+/* Reads one row and returns its family; 0 = malformed. */
+static uint32_t read_row(struct judge_cursor *cursor, struct judge_snapshot_state *state) {
+    struct judge_state_row row;
+    if (!take_row(cursor, &row)) {
         return 0;
     }
-    if (family == META_FAMILY && value.len == 8 && key_len == strlen(PROCESSED_KEY) &&
-        memcmp(key.ptr, PROCESSED_KEY, key_len) == 0) {
-        state->processed = (wg_position)judge_number(value.ptr, 8);
+    if (row.family == META_FAMILY && row.value.len == 8 && row.key.len == strlen(PROCESSED_KEY) &&
+        memcmp(row.key.ptr, PROCESSED_KEY, row.key.len) == 0) {
+        state->processed = (wg_position)judge_number(row.value.ptr, 8);
     }
-    if (family == EXPORTER_FAMILY) {
-        keep_exporter(state, key, value);
+    if (row.family == EXPORTER_FAMILY) {
+        keep_exporter(state, row.key, row.value);
     }
-    return family;
+    return row.family;
 }
 
 bool judge_snapshot_state_read(struct wg_bytes bytes, struct judge_snapshot_state *ret_state) {
@@ -105,7 +111,83 @@ bool judge_snapshot_state_read(struct wg_bytes bytes, struct judge_snapshot_stat
         shared = family >= FIRST_LOCAL_FAMILY && before < FIRST_LOCAL_FAMILY ? start : shared;
         before = family;
     }
+    ret_state->shared = (struct wg_bytes){bytes.ptr + HEAD_BYTES, (uint32_t)(shared - HEAD_BYTES)};
     ret_state->digest = (shared - HEAD_BYTES) << 32 |
                         judge_crc32c(bytes.ptr + HEAD_BYTES, shared - HEAD_BYTES);
     return family != 0 && cursor.at == cursor.len;
+}
+
+/* --- rows ------------------------------------------------------------------------------------ */
+
+#define KEY_BYTES_SHOWN 24u
+
+bool judge_state_row_take(struct wg_bytes *rows, struct judge_state_row *ret_row) {
+    struct judge_cursor cursor = {rows->ptr, rows->len, 0, false};
+    if (!take_row(&cursor, ret_row)) {
+        return false;
+    }
+    *rows = (struct wg_bytes){rows->ptr + cursor.at, rows->len - (uint32_t)cursor.at};
+    return true;
+}
+
+static const char *family_name(uint8_t family) {
+    static const char *const names[UINT8_MAX + 1] = {
+        [1] = "metadata",           [2] = "key counter",       [3] = "processes",
+        [4] = "processes by ID",    [5] = "element instances", [7] = "jobs",
+        [8] = "activatable jobs",   [9] = "job deadlines",     [10] = "variables",
+        [11] = "incidents",         [13] = "banned instances", [14] = "event triggers",
+        [17] = "activatable jobs",  [18] = "job back-offs",    [19] = "timers",
+        [20] = "timer due dates",   [25] = "user tasks",       [40] = "messages",
+        [43] = "message deadlines", [45] = "message subscriptions",
+        [49] = "process message subscriptions",                [51] = "distributions"};
+    return names[family];
+}
+
+const char *judge_state_row_text(const struct judge_state_row *row, char text[JUDGE_ROW_TEXT]) {
+    size_t at = (size_t)snprintf(text, JUDGE_ROW_TEXT, "row 0x");
+    for (uint32_t i = 0; i < row->key.len && i < KEY_BYTES_SHOWN; i++) {
+        at += (size_t)snprintf(text + at, JUDGE_ROW_TEXT - at, "%02x", row->key.ptr[i]);
+    }
+    at += (size_t)snprintf(text + at, JUDGE_ROW_TEXT - at, "%s of column family %u",
+                           row->key.len > KEY_BYTES_SHOWN ? "..." : "", row->family);
+    if (family_name(row->family) != NULL) {
+        snprintf(text + at, JUDGE_ROW_TEXT - at, " (%s)", family_name(row->family));
+    }
+    return text;
+}
+
+static int compare_bytes(struct wg_bytes one, struct wg_bytes other) {
+    int order = memcmp(one.ptr, other.ptr, one.len < other.len ? one.len : other.len);
+    return order != 0 ? order : (one.len > other.len) - (one.len < other.len);
+}
+
+static int compare_rows(const struct judge_state_row *one, const struct judge_state_row *other) {
+    return one->family != other->family ? one->family - other->family
+                                        : compare_bytes(one->key, other->key);
+}
+
+const char *judge_state_difference(struct wg_bytes rows, wg_node_id node,
+                                   struct wg_bytes other_rows, wg_node_id other,
+                                   char text[JUDGE_ROW_TEXT]) {
+    char name[JUDGE_ROW_TEXT];
+    for (;;) {
+        struct judge_state_row one, two;
+        bool has_one = judge_state_row_take(&rows, &one);
+        bool has_two = judge_state_row_take(&other_rows, &two);
+        if (!has_one && !has_two) {
+            text[0] = '\0';
+            return text;
+        }
+        int order = !has_one ? 1 : !has_two ? -1 : compare_rows(&one, &two);
+        if (order != 0) {
+            snprintf(text, JUDGE_ROW_TEXT, ": only broker %u has %.140s", order < 0 ? node : other,
+                     judge_state_row_text(order < 0 ? &one : &two, name));
+            return text;
+        }
+        if (compare_bytes(one.value, two.value) != 0) {
+            snprintf(text, JUDGE_ROW_TEXT, ": %.140s has different values",
+                     judge_state_row_text(&one, name));
+            return text;
+        }
+    }
 }

@@ -23,10 +23,27 @@ struct judge_exporter_row {
 struct judge_snapshot_state {
     uint64_t digest; /* of the rows that are the same on every replica */
     wg_position processed; /* as the state itself says; WG_POSITION_NONE = it does not */
+    struct wg_bytes shared; /* those rows, borrowed from the bytes read */
     uint32_t count;
     struct judge_exporter_row exporters[JUDGE_STATE_EXPORTERS];
 };
 /* False if the bytes are not a whole, sound state. */
 bool judge_snapshot_state_read(struct wg_bytes bytes, struct judge_snapshot_state *ret_state);
+
+struct judge_state_row {
+    uint8_t family;
+    struct wg_bytes key, value;
+};
+/* Takes the first row off `rows`; false = there is none. */
+bool judge_state_row_take(struct wg_bytes *rows, struct judge_state_row *ret_row);
+
+#define JUDGE_ROW_TEXT 200u
+/* "row 0008000000000005 of column family 7". */
+const char *judge_state_row_text(const struct judge_state_row *row, char text[JUDGE_ROW_TEXT]);
+/* Names the first row in which two brokers' states differ, in a clause that begins with a colon;
+ * empty if there is none. */
+const char *judge_state_difference(struct wg_bytes rows, wg_node_id node,
+                                   struct wg_bytes other_rows, wg_node_id other,
+                                   char text[JUDGE_ROW_TEXT]);
 
 #endif

@@ -196,6 +196,43 @@ static void keep_date(const struct wg_record *record, struct judge_record *ret_k
     }
 }
 
+static uint32_t name_hash(struct wg_bytes value, const char *property) {
+    struct wg_bytes text;
+    return judge_map_text(value, property, &text) && text.len > 0
+               ? judge_crc32c(text.ptr, text.len) | UINT32_C(1) << 31
+               : 0;
+}
+
+static uint32_t message_hash(struct wg_bytes value) {
+    uint32_t id = name_hash(value, "messageId");
+    uint32_t all = (id * 31 + name_hash(value, "name")) * 0x9E3779B1u;
+    return id == 0 ? 0 : (all + name_hash(value, "correlationKey")) | UINT32_C(1) << 31;
+}
+
+static void keep_name(const struct wg_record *event, struct judge_record *ret_kept) {
+    if (event->value_type == WG_VT_JOB_BATCH ||
+        (event->value_type == WG_VT_JOB && event->intent == WG_JOB_CREATED)) {
+        ret_kept->name = name_hash(event->value, "type");
+    } else if (event->value_type == WG_VT_PROCESS) {
+        ret_kept->name = name_hash(event->value, "bpmnProcessId");
+    } else if (event->value_type == WG_VT_MESSAGE) {
+        ret_kept->name = message_hash(event->value);
+    }
+}
+
+static void keep_target(const struct wg_record *command, struct judge_record *ret_kept) {
+    if (command->value_type == WG_VT_PROCESS_INSTANCE_CREATION) {
+        judge_map_int(command->value, "processDefinitionKey", &ret_kept->target);
+        ret_kept->name = name_hash(command->value, "bpmnProcessId");
+    } else if (command->value_type == WG_VT_VARIABLE_DOCUMENT) {
+        judge_map_int(command->value, "scopeKey", &ret_kept->target);
+    } else if (command->value_type == WG_VT_RESOURCE_DELETION) {
+        judge_map_int(command->value, "resourceKey", &ret_kept->target);
+    } else if (command->value_type == WG_VT_MESSAGE) {
+        ret_kept->name = message_hash(command->value);
+    }
+}
+
 static void keep(const struct wg_record *record, uint8_t skip, struct judge_record *ret_kept) {
     *ret_kept = (struct judge_record){.position = record->position,
                                       .source = record->source_position,
@@ -217,8 +254,14 @@ static void keep(const struct wg_record *record, uint8_t skip, struct judge_reco
     if (record->value_type == WG_VT_CHECKPOINT) {
         judge_map_int(record->value, "id", &ret_kept->checkpoint);
     }
+    if (record->record_type == WG_COMMAND) {
+        keep_target(record, ret_kept);
+    } else if (judge_response_has_value(record->value_type)) {
+        ret_kept->value_hash = judge_crc32c(record->value.ptr, record->value.len);
+    }
     if (record->record_type == WG_EVENT) {
         keep_date(record, ret_kept);
+        keep_name(record, ret_kept);
         ret_kept->caught = record->value_type == WG_VT_JOB &&
                            record->intent == WG_JOB_ERROR_THROWN && is_caught(record->value);
         if (record->value_type == WG_VT_MESSAGE_SUBSCRIPTION ||

@@ -117,17 +117,30 @@ struct judge_record {
     bool has_retries;  /* JOB FAILED */
     bool caught;         /* JOB ERROR_THROWN: by an event of the process; subscriptions of messages:
                           * the one that comes ends the wait */
+    bool is_full;      /* JOB_BATCH ACTIVATED: it had no room for another job */
+    /* Hash of the job type (JOB CREATED, JOB_BATCH ACTIVATED) or of the process ID (events of
+     * PROCESS, commands that create an instance), or of the ID, name and correlation key of a
+     * message that has an ID; 0 = none. */
+    uint32_t name;
+    uint32_t value_hash; /* if judge_response_has_value */
     int64_t timestamp_ms;
     union {
         int64_t deadline;  /* JOB_BATCH ACTIVATED: of its jobs; TIMER CREATED: when it is due; JOB
                             * FAILED: when it recurs, or not above 0; epoch milliseconds */
         wg_key job;        /* INCIDENT: the one that it is about, or none */
         int64_t checkpoint; /* CHECKPOINT: its id */
+        wg_key target;      /* commands that name a scope, process or resource in their value */
     };
     uint32_t first_job, jobs; /* same: which of the entry's activated jobs (committed_log.c) */
     uint32_t detail;          /* which of the entry's details (detail.h), from 1; 0 = none */
     struct wg_bytes value;    /* valid during the call of judge_batch_read, or see judge_entry */
 };
+/* Whether the response to a client's command of that type has the value of its first result. */
+static inline bool judge_response_has_value(uint8_t value_type) {
+    return value_type == WG_VT_JOB_BATCH || value_type == WG_VT_PROCESS_INSTANCE_CREATION ||
+           value_type == WG_VT_JOB || value_type == WG_VT_INCIDENT || value_type == WG_VT_MESSAGE ||
+           value_type == WG_VT_DEPLOYMENT;
+}
 /* Calls for each record of the batch; false if the bytes are not a whole batch. */
 bool judge_batch_read(struct wg_bytes batch, void (*each)(void *ctx, const struct judge_record *),
                       void *ctx);

@@ -10,6 +10,7 @@
 #include "waggle/backup/restore.h"
 
 #include "sim/cluster/client_view.h"
+#include "sim/cluster/command_failures.h"
 #include "sim/cluster/store_line.h"
 #include "sim/faults/active.h"
 #include "sim/operator/parts.h"
@@ -176,6 +177,7 @@ void sim_cluster_goes_back(struct sim_cluster *c, int64_t backup) {
     struct sim_fact fact = {
         .kind = SIM_FACT_RESTORED, .node = WG_NODE_NONE, .a = (uint64_t)backup};
     sim_cluster_fact(c, &fact);
+    sim_command_failures_restored(c);
     for (wg_node_id node = 0; node < c->broker_count; node++) {
         sim_disk_tell_files(c->brokers[node]->disk, c->now);
     }

@@ -261,7 +261,10 @@ static void answered(struct sim_workload *w, struct request_slot r, const struct
             workload_order_answered(w, r.job, reply, now);
         }
         break;
+    case PURPOSE_UNKNOWN_KEY:
+        break;
     case PURPOSE_POLL:
+        c->newest_key = usable && reply->key > 0 ? reply->key : c->newest_key;
         poll_answered(w, &r, usable ? reply : NULL,
                       reply != NULL && reply->error == WG_ERR_RESOURCE_EXHAUSTED, wait, now);
         break;
@@ -335,7 +338,10 @@ void sim_workload_on_reply(struct sim_workload *w, const struct wg_reply *reply,
     w->counters.replies++;
     w->ports.fact(w->ports.ctx, &fact);
     free_request(w, slot);
-    answered(w, r, reply, now);
+    /* As the gateway does, clients take an unexpected failure for an internal error, and retry. */
+    struct wg_reply seen = *reply;
+    seen.error = fact.more == WG_REJECT_PROCESSING_ERROR ? WG_ERR_INTERNAL : seen.error;
+    answered(w, r, &seen, now);
 }
 
 /* --- after a restore -------------------------------------------------------------------------- */
@@ -468,7 +474,8 @@ bool sim_workload_idle(const struct sim_workload *w) {
 bool sim_workload_lingers(const struct sim_workload *w, wg_time now) {
     wg_time beyond = now - w->last_work - QUIET_FOR(w);
     return w->quiesced && !w->stopped && w->jobs_used == 0 && w->messages_used == 0 &&
-           ((beyond >= 0 && beyond <= w->longest_wait + w->longest_backoff + 2 * LONG_POLL_DELAY) ||
+           (workload_distributes(w, now) ||
+            (beyond >= 0 && beyond <= w->longest_wait + w->longest_backoff + 2 * LONG_POLL_DELAY) ||
             (w->restarted_at > 0 && now < w->restarted_at + QUIET_FOR(w) + 2 * LONG_POLL_DELAY));
 }
 

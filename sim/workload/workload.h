@@ -60,6 +60,9 @@ void sim_workload_message_taken(struct sim_workload *w, struct wg_bytes name,
 /* Every committed event once, in order, if a process is a general one. */
 void sim_workload_committed(struct sim_workload *w, wg_partition_id partition,
                             const struct wg_record *event, wg_time now);
+/* A client sends that partition one command with a key that names nothing of its kind. False if
+ * there are no clients. */
+bool sim_workload_send_unknown_key(struct sim_workload *w, wg_partition_id partition, wg_time now);
 void sim_workload_on_reply(struct sim_workload *w, const struct wg_reply *reply, wg_time now);
 /* The cluster was restored from a backup: nobody answers what is under way, and what clients and
  * workers know of instances and jobs is no longer so. They deploy anew and go on. */
@@ -74,7 +77,8 @@ void sim_workload_thin_trickle(struct sim_workload *w);
 void sim_workload_quiesce(struct sim_workload *w, wg_time now);
 /* Quiesced, and nothing is left to do: no request is under way and none will be sent. */
 bool sim_workload_idle(const struct sim_workload *w);
-/* Workers have long been told that there is no job, and ask on only in case a timer brings one. */
+/* Workers have long been told that there is no job, and ask on only in case a timer brings one
+ * or a deployment is still being distributed. */
 bool sim_workload_lingers(const struct sim_workload *w, wg_time now);
 struct sim_workload_counters sim_workload_counters(const struct sim_workload *w);
 

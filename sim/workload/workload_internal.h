@@ -60,7 +60,8 @@ enum request_purpose {
     PURPOSE_USER_TASK,
     PURPOSE_CANCEL,
     PURPOSE_TIME_OUT, /* a mistake: only brokers may ask for that */
-    PURPOSE_GUIDED    /* what its key stands for says what is sent, see guide.c */
+    PURPOSE_GUIDED,   /* what its key stands for says what is sent, see guide.c */
+    PURPOSE_UNKNOWN_KEY /* sent once, whatever the response */
 };
 
 struct request_slot {
@@ -142,6 +143,7 @@ struct partition_client {
     wg_time heard;    /* when an answer last came that was no error */
     wg_time backoff; /* after RESOURCE_EXHAUSTED; 0 = the last answer was another */
     wg_time deploy_at;
+    wg_key newest_key; /* of the last poll that got a response; 0 = none */
 };
 
 /* One worker at one partition. */
@@ -228,7 +230,7 @@ struct sim_workload {
     wg_key seen[MESSAGES_SEEN]; /* the last messages that were taken, a ring */
     uint32_t seen_count;
     bool mistaken; /* clients are, at some time */
-    struct sim_stream mistakes;
+    struct sim_stream mistakes, unknown_keys;
     struct kept_key kept[KEYS_KEPT]; /* the last ones, a ring */
     uint32_t kept_count;
     wg_time redeployed; /* when a new version was answered last */
@@ -384,7 +386,8 @@ void workload_mistake(struct sim_workload *w, wg_time now);
 /* workload_jobs.c */
 /* Whether its slot is one of a job, as that word is used there. */
 static inline bool workload_is_of_job(enum request_purpose purpose) {
-    return purpose >= PURPOSE_COMPLETE && purpose != PURPOSE_PUBLISH && purpose != PURPOSE_VERSION;
+    return purpose >= PURPOSE_COMPLETE && purpose != PURPOSE_PUBLISH &&
+           purpose != PURPOSE_VERSION && purpose != PURPOSE_UNKNOWN_KEY;
 }
 /* Whatever is being done with jobs ends. */
 void workload_jobs_forget(struct sim_workload *w);

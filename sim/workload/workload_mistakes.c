@@ -33,6 +33,7 @@ static const uint8_t commands[] = {PURPOSE_COMPLETE, PURPOSE_FAIL,      PURPOSE_
 
 void workload_mistakes_init(struct sim_workload *w, struct sim_choices *choices) {
     sim_stream_init(&w->mistakes, choices, SIM_CONCERN_WORKLOAD, 4);
+    sim_stream_init(&w->unknown_keys, choices, SIM_CONCERN_WORKLOAD, 33);
     for (uint32_t i = 0; i < w->generator_count; i++) {
         w->mistaken = w->mistaken || w->generators[i].options->mistake_per_million > 0;
     }

@@ -30,4 +30,7 @@ faults:
   - { at: 215s, fault: exporting.pause, for: 5s }
   - { at: 222s, fault: exporting.softPause, for: 5s }
   - { at: 229s, fault: processing.pause, for: 3s }
+  - { at: 190s, fault: processing.error, target: all, for: 5s }
+  - { at: 190s, fault: client.unknownKeys, target: { broker: 0 }, for: 5s }
+  - { at: 239s, fault: broker.threadStall, target: { leaderOf: 1 }, thread: processor, for: 8s }
   - { at: 233s, fault: broker.lateNotes, target: all, delay: 20ms, for: 5s }

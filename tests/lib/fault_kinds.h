@@ -85,7 +85,10 @@
     X(TCP_LATE_REQUEST, "tcp.lateRequest")                                                         \
     X(TCP_HALF_OPEN, "tcp.halfOpen")                                                               \
     X(SERVICE_PARTIAL_FAILURE, "service.partialFailure")                                           \
-    X(SERVICE_UNEVEN_REFRESH, "service.unevenRefresh")
+    X(SERVICE_UNEVEN_REFRESH, "service.unevenRefresh")                                             \
+    X(BROKER_THREAD_STALL, "broker.threadStall")                                                   \
+    X(PROCESSING_ERROR, "processing.error")                                                        \
+    X(CLIENT_UNKNOWN_KEYS, "client.unknownKeys")
 
 enum {
 #define FAULT_KIND(kind, name) SIM_FAULT_##kind,

@@ -83,6 +83,9 @@ struct wg_env {
     wg_disk_write_all_fn write_all; /* NULL = all goes through disk_ops->write */
     struct wg_cold *cold;           /* NULL = logs stay in memory */
     struct wg_recent_rows *recent_rows; /* NULL = each replica has its own rows */
+    /* Fault injection: whether processing the command at `position` fails after `handled` commands
+     * of its batch, itself included, have had their effects. NULL = never. */
+    bool (*command_fails)(struct wg_env *, wg_partition_id, wg_position position, uint32_t handled);
 };
 
 /* The running job is in that situation. Nothing that it does may depend on it. */

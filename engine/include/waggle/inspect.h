@@ -1,5 +1,5 @@
 /* Read-only view of a running broker, for end-of-run checks, progress texts and tests. Judges use
- * it to say who waits for what, never as evidence. */
+ * it to say who waits for what, and to read the state. */
 #ifndef WAGGLE_INSPECT_H
 #define WAGGLE_INSPECT_H
 
@@ -30,6 +30,9 @@ WG_MUST_USE wg_status wg_node_glance(const struct wg_node *node, wg_partition_id
 /* Stored position of exporter `exporter` in that replica's live state; WG_NOT_FOUND = no row. */
 WG_MUST_USE wg_status wg_node_exporter_position(const struct wg_node *node, wg_partition_id partition,
                                                 uint32_t exporter, wg_position *ret_position);
+/* That replica's live state in the format of a snapshot's state file; NULL = it has none. The
+ * caller owns the reference. */
+struct wg_buf *wg_node_state_file(const struct wg_node *node, wg_partition_id partition);
 
 /* What Zeebe's director publishes (exporters 8), of one replica since its process started. */
 struct wg_exporter_metrics {

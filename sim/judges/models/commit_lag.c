@@ -24,6 +24,24 @@ bool judge_pace_lags(const struct sim_judges *b, wg_partition_id p) {
            b->now - pace->last_commit <= JUDGE_PACE_LATE;
 }
 
+bool judge_pace_kept_up(const struct sim_judges *b, wg_partition_id p, wg_time since) {
+    const struct judge_pace *pace = &b->paces[p - 1];
+    return pace->late_at <= since && pace->backlog_at <= since;
+}
+
+static void watch_queue(struct sim_judges *b, struct judge_pace *pace,
+                        const struct judge_entry *entry) {
+    if (pace->queued != 0 && b->now - pace->queued_since > JUDGE_PACE_LATE) {
+        pace->backlog_at = b->now;
+    }
+    pace->queued = pace->queued > pace->followed ? pace->queued : 0;
+    if (pace->queued == 0 && entry->count > 0 && entry->records[0].record_type == WG_COMMAND &&
+        entry->records[0].request_id != UINT64_MAX) {
+        pace->queued = entry->records[0].position;
+        pace->queued_since = b->now;
+    }
+}
+
 void judge_pace_processed(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     (void)node;
     struct judge_pace *pace = &b->paces[claim->partition - 1];
@@ -46,4 +64,5 @@ void judge_pace_entry(struct sim_judges *b, wg_partition_id p, const struct judg
     if (pace->followed >= pace->watched) {
         pace->watched = 0;
     }
+    watch_queue(b, pace, entry);
 }

@@ -3,7 +3,7 @@
  * judges "within a bounded time" must not blame the engine for what waits behind them. One command at a time is
  * watched, from the claim that it was processed until its follow-ups are committed.
  *
- * Memory: 40 bytes per partition. */
+ * Memory: 64 bytes per partition. */
 #ifndef SIM_JUDGES_MODELS_COMMIT_LAG_H
 #define SIM_JUDGES_MODELS_COMMIT_LAG_H
 
@@ -19,6 +19,9 @@ struct judge_pace {
     wg_position watched;  /* command whose follow-ups are waited for; 0 = none */
     wg_time watched_since;
     wg_time late_at;     /* when commits were last found to be more than JUDGE_PACE_LATE behind; 0 = never */
+    wg_position queued;  /* a client's committed command that is watched until it has results */
+    wg_time queued_since;
+    wg_time backlog_at;  /* when one was last found to wait for more than JUDGE_PACE_LATE */
     wg_time last_commit;   /* 0 = none */
     wg_time last_followup; /* of results of a command, 0 = none */
 };
@@ -31,6 +34,8 @@ void judge_pace_free(struct sim_judges *b);
 wg_time judge_pace_late(const struct sim_judges *b, wg_partition_id p);
 /* Whether commits go on, but late. */
 bool judge_pace_lags(const struct sim_judges *b, wg_partition_id p);
+/* Whether, since that time, commits were not late and no command waited long to be processed. */
+bool judge_pace_kept_up(const struct sim_judges *b, wg_partition_id p, wg_time since);
 
 /* Handlers. */
 void judge_pace_processed(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim);

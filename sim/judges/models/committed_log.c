@@ -80,6 +80,9 @@ static void keep_jobs(struct judge_entry *entry, struct judge_record *record) {
     record->first_job = entry->job_count;
     judge_map_ints(record->value, "jobKeys", keep_job, entry);
     record->jobs = entry->job_count - record->first_job;
+    int64_t most = 0;
+    judge_map_int(record->value, "maxJobsToActivate", &most);
+    record->is_full = record->jobs >= most || judge_map_true(record->value, "truncated");
     if (!judge_map_first_int(record->value, "jobs", "deadline", &record->deadline)) {
         record->jobs = 0; /* without a deadline there is nothing to be late for */
     }

@@ -2,8 +2,7 @@
  *
  * In detail: nothing has disturbed the partition since 5 s before the request was made
  * (quiet_time.h), its leader processes, the disks of all members have room, no message was lost
- * anywhere, and commits keep up (commit_lag.h). Not after the first banned instance: commands of
- * such a one are passed over without a word.
+ * anywhere, and commits keep up (commit_lag.h).
  * Sound: a leader handles commands in the order of its log. Where more are asked for than it can
  * handle it still commits results, and answers none that came later.
  * Evidence: facts REQUEST, REPLY, REQUEST_TIMEOUT, MESSAGE_LOST; lost requests and answers;
@@ -19,7 +18,6 @@ struct answers {
     wg_time latest;             /* of the requests that were answered: when the last one was made */
     wg_time last_answer;
     wg_time last_loss; /* in the first partition's copy: of the run */
-    bool banned;
 };
 
 static void release(void *state) {
@@ -98,8 +96,12 @@ static void on_timeout(struct sim_judges *b, const struct sim_fact *fact) {
     wg_time made = (wg_time)found;
     bool overtaken = answers->latest > made + APART;
     bool silent = answers->last_answer < made && b->paces[fact->partition - 1].last_followup < made;
-    if (b->now - made < SHORTEST || answers->banned || !(overtaken || silent) ||
-        !is_able(b, fact->partition, made)) {
+    const char *cause = b->now - made < SHORTEST ? "the client waited for less than 5 s"
+                        : !is_able(b, fact->partition, made) ? "the partition was disrupted"
+                        : !overtaken && !silent ? "the leader was busy with earlier commands"
+                                                : NULL;
+    if (cause != NULL) {
+        judge_excuse(b, RULE_ANSWERS, cause);
         return;
     }
     judge_violate(
@@ -119,12 +121,6 @@ static void on_loss(struct sim_judges *b, const struct sim_fact *fact) {
     answers_of(b, 1)->last_loss = b->now;
 }
 
-static void on_record(struct sim_judges *b, wg_partition_id p, const struct judge_record *record) {
-    if (record->value_type == WG_VT_ERROR) {
-        answers_of(b, p)->banned = true;
-    }
-}
-
 const struct judge_rule judge_answers_rule = {
     .id = "answers",
     .demand =
@@ -139,6 +135,5 @@ const struct judge_rule judge_answers_rule = {
     .on = {.fact[SIM_FACT_REQUEST] = on_request,
            .fact[SIM_FACT_REPLY] = on_reply,
            .fact[SIM_FACT_REQUEST_TIMEOUT] = on_timeout,
-           .fact[SIM_FACT_MESSAGE_LOST] = on_loss,
-           .record = on_record},
+           .fact[SIM_FACT_MESSAGE_LOST] = on_loss},
 };

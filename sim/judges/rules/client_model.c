@@ -4,9 +4,9 @@
  * the same kind of record, or a rejection of the same type; each process instance is created once
  * and completed or terminated at most once, when none of its jobs, user tasks and timers is open
  * (and, in the one-task process, its job is completed); each job is completed once and each timer
- * triggered once; at the end every open instance has an open job, user task or timer, or, in the
- * one-task process, a job that is not completed; and there are as many created instances as
- * answered creations in the log.
+ * triggered once; whenever no follow-up command waits, every open instance has an open job, user
+ * task or timer, or, in the one-task process, a job that is not completed; and there are as many
+ * created instances as answered creations in the log.
  *
  * What a cancelled instance had open is cancelled before it is terminated. A banned instance (E
  * ERROR CREATED with its key) is stuck by intention: it need not wait for anything.
@@ -14,8 +14,8 @@
  * Scope: requests and replies of all runs; instances when there is a workload. Processes of
  * scenarios are made of steps that always lead on, so an instance waits for a
  * job or a timer or is completed. A request without an answer, or with an error code, is maybe.
- * Keys in replies are not compared: a reply leaves before its follow-ups are committed, and if its
- * leader loses that tail the command is executed again, with other keys perhaps. An answered
+ * Keys and values are compared if command and outcome are of one term. A reply leaves before its
+ * follow-ups are committed, and a later leader may execute the command with other keys. An answered
  * command without an outcome at the end is a violation only if a later command has one: else it was
  * still to come.
  * Sound: a command is committed before it is processed, and what it does depends on the committed
@@ -28,12 +28,20 @@
 
 #define COPIES 4u
 
+struct content {
+    wg_key key;
+    uint32_t value_hash;
+};
+
 struct tracked { /* one request */
     uint64_t key;
     wg_position commands[COPIES]; /* its committed commands, 0 = none */
     uint32_t outcomes[COPIES];    /* rejection type<<24|record type<<16|value type<<8|intent, + 1;
                                    * 0 = none yet */
     uint32_t reply;               /* same; 0 = none yet */
+    struct content told, written; /* of the reply, and of the first copy's outcome */
+    wg_term term;                 /* of the first copy */
+    bool is_same_term;            /* its outcome too */
     uint8_t value_type;
     bool used;
     uint32_t next_free;
@@ -56,6 +64,10 @@ struct client_model {
     uint64_t creations, created;
     uint64_t stuck;             /* open instances that wait for nothing */
     wg_position last_followed; /* highest command with a committed outcome */
+    wg_position last_follow_up; /* highest command that the engine left for a later batch */
+    wg_term term;               /* of the last entry */
+    wg_time next_check;         /* of the open instances */
+    bool has_reported_stuck;
 };
 
 static void release(void *state) {
@@ -159,6 +171,18 @@ static void complain(struct sim_judges *b, wg_partition_id p, const struct track
                   what, got);
 }
 
+static void check_content(struct sim_judges *b, wg_partition_id p, const struct tracked *tracked) {
+    if (!tracked->is_same_term || tracked->commands[1] != 0) {
+        judge_excuse(b, RULE_CLIENT_MODEL, "the command may have been processed twice");
+    } else if (tracked->told.key != tracked->written.key) {
+        complain(b, p, tracked, "response-key-differs", "but the committed record has another key");
+    } else if (judge_response_has_value(tracked->value_type) &&
+               tracked->told.value_hash != tracked->written.value_hash) {
+        complain(b, p, tracked, "response-value-differs",
+                 "but the committed record has another value");
+    }
+}
+
 static void settle(struct sim_judges *b, wg_partition_id p, struct tracked *tracked) {
     if (tracked->reply == 0 || (!agrees(tracked) && may_agree(tracked, 0))) {
         return;
@@ -166,6 +190,8 @@ static void settle(struct sim_judges *b, wg_partition_id p, struct tracked *trac
     judge_weigh(b, RULE_CLIENT_MODEL);
     if (!agrees(tracked)) {
         complain(b, p, tracked, "outcome-differs", "but the committed outcome is different");
+    } else if (tracked->told.key != 0 || tracked->told.value_hash != 0) {
+        check_content(b, p, tracked);
     }
     forget(model_of(b, p), tracked);
 }
@@ -184,6 +210,7 @@ static void on_reply(struct sim_judges *b, const struct sim_fact *fact) {
         return;
     }
     tracked->reply = ((uint32_t)fact->more << 24 | (uint32_t)(fact->c & 0xffffff)) + 1;
+    tracked->told = (struct content){(wg_key)fact->d, judge_crc32c(fact->ptr, fact->len)};
     if (tracked->commands[0] == 0) {
         complain(b, fact->partition, tracked, "command-not-committed",
                  "but no command of that request is committed");
@@ -212,6 +239,7 @@ static void note_command(struct client_model *model, const struct judge_record *
     for (uint32_t i = 0; tracked != NULL && i < COPIES; i++) {
         if (tracked->commands[i] == 0) {
             tracked->commands[i] = record->position;
+            tracked->term = i == 0 ? model->term : tracked->term;
             judge_map_put(&model->by_command, (uint64_t)record->position,
                           number_of(model, tracked));
             return;
@@ -242,6 +270,8 @@ static void note_outcome(struct sim_judges *b, wg_partition_id p, struct client_
             tracked->outcomes[i] = (told_rejection(record) << 24 |
                                     (uint32_t)record->record_type << 16 |
                                     (uint32_t)record->value_type << 8 | record->intent) + 1;
+            tracked->written = (struct content){record->key, record->value_hash};
+            tracked->is_same_term = tracked->term == model->term;
             settle(b, p, tracked);
             return;
         }
@@ -270,6 +300,15 @@ static void bans(struct client_model *model, uint64_t instance) {
         model->stuck -= done < ONE_OPEN ? 1 : 0;
         judge_map_remove(&model->instances, instance);
     }
+}
+
+/* An instance whose first command fails never begins. */
+static void note_failed_start(struct client_model *model, const struct judge_record *rejection) {
+    model->created += rejection->value_type == WG_VT_PROCESS_INSTANCE &&
+                      rejection->intent == WG_PI_ACTIVATE_ELEMENT &&
+                      rejection->key == rejection->instance &&
+                      (rejection->rejection == WG_REJECT_PROCESSING_ERROR ||
+                       rejection->rejection == WG_REJECT_EXCEEDED_BATCH_RECORD_SIZE);
 }
 
 static void instance_event(struct sim_judges *b, wg_partition_id p, struct client_model *model,
@@ -417,6 +456,8 @@ static void on_record(struct sim_judges *b, wg_partition_id p,
     if (record->record_type == WG_COMMAND) {
         if (record->request_id != UINT64_MAX) {
             note_command(model, record);
+        } else if (record->source > 0 && !record->skip) {
+            model->last_follow_up = record->position;
         }
         return;
     }
@@ -427,6 +468,8 @@ static void on_record(struct sim_judges *b, wg_partition_id p,
     }
     if (b->setup->has_process_model && record->record_type == WG_EVENT) {
         process_event(b, p, model, record);
+    } else if (record->record_type == WG_REJECTION) {
+        note_failed_start(model, record);
     }
 }
 
@@ -458,10 +501,39 @@ static void follow_jobs(const struct sim_judges *b, struct client_model *model,
     }
 }
 
+/* General processes have more ways to start and to wait, which process-flow knows. */
+static void check_instances(struct sim_judges *b, wg_partition_id p, const char *when) {
+    struct client_model *model = model_of(b, p);
+    if ((model->stuck == 0 && model->creations == model->created) || model->has_reported_stuck ||
+        b->setup->element_count > 0 || !b->setup->has_process_model) {
+        return;
+    }
+    model->has_reported_stuck = true;
+    if (model->stuck > 0) {
+        judge_violate(b, RULE_CLIENT_MODEL, sim_reason("instances-stuck"), SIM_BLAME_ENGINE, p, -1,
+                      "%s, %llu process instances are open without an open job or timer", when,
+                      (unsigned long long)model->stuck);
+    }
+    if (model->creations != model->created) {
+        judge_violate(b, RULE_CLIENT_MODEL, sim_reason("creations-missing"), SIM_BLAME_ENGINE, p,
+                      -1,
+                      "%llu create requests were confirmed, but %llu process instances were "
+                      "created",
+                      (unsigned long long)model->creations, (unsigned long long)model->created);
+    }
+}
+
+/* Called before the entry's records are taken in. */
 static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+    struct client_model *model = model_of(b, p);
+    model->term = entry->term;
+    if (model->last_follow_up <= model->last_followed && b->now >= model->next_check) {
+        model->next_check = b->now + WG_SECOND;
+        check_instances(b, p, "with no command left to process");
+    }
     for (uint32_t i = 0; i < entry->count; i++) {
         if (entry->records[i].record_type == WG_EVENT) {
-            follow_jobs(b, model_of(b, p), entry, &entry->records[i]);
+            follow_jobs(b, model, entry, &entry->records[i]);
         }
     }
 }
@@ -487,22 +559,7 @@ static void finish_partition(struct sim_judges *b, wg_partition_id p) {
                      "but that command has no committed outcome although later commands do");
         }
     }
-    if (b->setup->element_count > 0) {
-        return; /* there are more ways to start and to wait, which process-flow knows */
-    }
-    if (b->setup->has_process_model && model->stuck > 0) {
-        judge_violate(b, RULE_CLIENT_MODEL, sim_reason("instances-stuck"), SIM_BLAME_ENGINE, p, -1,
-                      "at the end of the run, %llu process instances are open without an open job "
-                      "or timer",
-                      (unsigned long long)model->stuck);
-    }
-    if (b->setup->has_process_model && model->creations != model->created) {
-        judge_violate(b, RULE_CLIENT_MODEL, sim_reason("creations-missing"), SIM_BLAME_ENGINE, p,
-                      -1,
-                      "%llu create requests were confirmed, but %llu process instances were "
-                      "created",
-                      (unsigned long long)model->creations, (unsigned long long)model->created);
-    }
+    check_instances(b, p, "at the end of the run");
 }
 
 static void on_finish(struct sim_judges *b) {
@@ -515,13 +572,14 @@ const struct judge_rule judge_client_model_rule = {
     .id = "client-model",
     .demand =
         "Responses to clients match the log, and process instances follow their model. A command "
-        "that got a response is committed with the outcome in that response. An instance is "
-        "created once and ends at most once, leaving nothing open. Each job completes once and "
-        "each timer triggers once. At the end of the run, every open instance is waiting for a "
-        "job, a user task or a timer.",
+        "that got a response is committed with the outcome, key and value in that response. An "
+        "instance is created once and ends at most once, leaving nothing open. Each job completes "
+        "once and each timer triggers once. Whenever the engine has processed its own commands, "
+        "every open instance is waiting for a job, a user task, a timer or a message.",
     .scope =
         "All requests and responses, and process instances if the scenario has a workload. A "
-        "request that got an error or no response may or may not have been executed. Banned "
+        "request that got an error or no response may or may not have been executed. Keys and "
+        "values are not compared if a command may have been processed twice. Banned "
         "instances need not be waiting. For general BPMN processes, `process-flow` checks starts "
         "and wait states.",
     .copies = JUDGE_PER_PARTITION,

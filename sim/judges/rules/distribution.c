@@ -4,7 +4,7 @@
  *  2. Another partition takes a deployment, and creates a process of partition 1, once; a process
  *     has the same version everywhere.
  *  3. In a cluster that distributes, a deployment of partition 1 is STARTED in its batch.
- *  4. At the end every deployment that was acknowledged is on the partition that did so, and none
+ *  4. Every deployment that was acknowledged is on the partition that did so, and none
  *     is pending any more, once everything has been calm for as long as the pause between two
  *     attempts may be: as old as the distribution is, 5 min at most, and 60 s.
  *
@@ -14,17 +14,23 @@
  * min.
  * Evidence: committed records (facts DISK_WRITE, claim COMMIT), quiet_time.h.
  * Memory: 100 to 200 bytes per deployment and partition, for ever. */
+#include "sim/base/memory.h"
 #include "sim/judges/rule.h"
 #include "sim/judges/detail.h"
+#include "sim/judges/models/write_room.h"
+
+#include <stdlib.h>
 
 #define DEPLOYMENT_PARTITION 1u
 #define LONGEST_PAUSE (5 * WG_MINUTE)
 #define SLACK WG_MINUTE
+#define CHECK_EVERY (10 * WG_SECOND)
 
 struct part {
     wg_key key;
     wg_partition_id partition;
     bool acknowledged;
+    bool is_settled; /* it has arrived, or was reported */
     wg_time since;
 };
 
@@ -35,6 +41,9 @@ struct distribution {
     struct judge_map received;  /* deployment and partition -> 1 */
     struct judge_map processes; /* process and partition -> 1 */
     struct judge_map versions;  /* process -> version */
+    struct judge_write_room *rooms; /* by partition - 1; NULL until it is needed */
+    uint32_t settled;               /* so many of the first parts are */
+    wg_time next_check;
 };
 
 static void release(void *state) {
@@ -45,6 +54,15 @@ static void release(void *state) {
     judge_map_free(&own->received);
     judge_map_free(&own->processes);
     judge_map_free(&own->versions);
+    free(own->rooms);
+}
+
+static struct judge_write_room *room_of(const struct sim_judges *b, wg_partition_id p) {
+    struct distribution *own = judge_state(b, RULE_DISTRIBUTION, 0);
+    if (own->rooms == NULL) {
+        own->rooms = sim_must_zeros(b->setup->partition_count * sizeof *own->rooms);
+    }
+    return &own->rooms[p - 1];
 }
 
 /* Keys of partition 1 have room for a partition above their counter. */
@@ -173,6 +191,7 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
     if (!b->setup->distributes) {
         return;
     }
+    judge_write_room_committed(b, room_of(b, p), entry);
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
         if ((record->value_type == WG_VT_RESOURCE_DELETION || record->value_type == WG_VT_SIGNAL) &&
@@ -193,44 +212,88 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
     }
 }
 
-/* --- the end ---------------------------------------------------------------------------------- */
+/* --- what must happen eventually -------------------------------------------------------------- */
 
-static bool is_overdue(const struct sim_judges *b, const struct part *part) {
+static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                       const struct judge_entry *entry) {
+    if (b->setup->distributes) {
+        judge_write_room_written(b, room_of(b, p), node, p, entry);
+    }
+}
+
+/* When the time began in which it should have arrived; WG_TIME_NEVER = that time has not passed. */
+static wg_time overdue_since(const struct sim_judges *b, const struct part *part) {
     wg_time one = judge_calm_since(b, DEPLOYMENT_PARTITION);
     wg_time other = judge_calm_since(b, part->partition);
     if (one == WG_TIME_NEVER || other == WG_TIME_NEVER) {
-        return false;
+        return WG_TIME_NEVER;
     }
     wg_time calm = one > other ? one : other;
     wg_time age = calm > part->since ? calm - part->since : 0;
     wg_time begin = calm > part->since ? calm : part->since;
-    return b->now >= begin + (age < LONGEST_PAUSE ? age : LONGEST_PAUSE) + SLACK &&
-           judge_leader(b, DEPLOYMENT_PARTITION) != WG_NODE_NONE &&
-           judge_leader(b, part->partition) != WG_NODE_NONE;
+    bool is_over = b->now >= begin + (age < LONGEST_PAUSE ? age : LONGEST_PAUSE) + SLACK &&
+                   judge_is_processing(b, DEPLOYMENT_PARTITION) &&
+                   judge_is_processing(b, part->partition);
+    return is_over ? begin : WG_TIME_NEVER;
 }
 
-static void on_finish(struct sim_judges *b) {
-    struct distribution *own = judge_state(b, RULE_DISTRIBUTION, 0);
+static bool was_free(const struct sim_judges *b, wg_partition_id p, wg_time since) {
+    return judge_is_unhurried(b, p, since) && judge_had_write_room(room_of(b, p), since);
+}
+
+/* At the end of the run, the load has long been light. */
+static void check_part(struct sim_judges *b, const struct distribution *own, struct part *part,
+                       bool is_finishing) {
     uint64_t known;
-    for (uint32_t i = 0; i < own->parts.count; i++) {
-        const struct part *part = judge_deque_at(&own->parts, i);
-        if (!judge_knows(b, 0, part->partition) || !is_overdue(b, part)) {
-            continue;
+    part->is_settled = part->is_settled || !judge_knows(b, 0, part->partition) ||
+                       (part->acknowledged &&
+                        judge_map_get(&own->received, at(part->key, part->partition), &known));
+    if (part->is_settled) {
+        return;
+    }
+    wg_time since = overdue_since(b, part);
+    part->is_settled =
+        since != WG_TIME_NEVER &&
+        ((was_free(b, DEPLOYMENT_PARTITION, since) && was_free(b, part->partition, since)) ||
+         (is_finishing && (part->acknowledged || own->parts.count <= b->setup->append_limit)));
+    if (!part->is_settled) {
+        if (is_finishing) {
+            judge_excuse(b, RULE_DISTRIBUTION,
+                         since == WG_TIME_NEVER ? "the run ended before the next attempt was due"
+                                                : "flow control may have dropped a command");
         }
-        if (!part->acknowledged && own->parts.count <= b->setup->append_limit) {
-            judge_violate(b, RULE_DISTRIBUTION, sim_reason("never-acknowledged"), SIM_BLAME_ENGINE,
-                          DEPLOYMENT_PARTITION, -1,
-                          "deployment %lld was never acknowledged by partition %u",
-                          (long long)part->key, part->partition);
-        } else if (part->acknowledged &&
-                   !judge_map_get(&own->received, at(part->key, part->partition), &known)) {
-            judge_violate(b, RULE_DISTRIBUTION, sim_reason("acknowledged-but-missing"),
-                          SIM_BLAME_ENGINE, part->partition, -1,
-                          "deployment %lld was acknowledged by partition %u but is missing from it",
-                          (long long)part->key, part->partition);
-        }
+    } else if (part->acknowledged) {
+        judge_violate(b, RULE_DISTRIBUTION, sim_reason("acknowledged-but-missing"),
+                      SIM_BLAME_ENGINE, part->partition, -1,
+                      "deployment %lld was acknowledged by partition %u but is missing from it",
+                      (long long)part->key, part->partition);
+    } else {
+        judge_violate(b, RULE_DISTRIBUTION, sim_reason("never-acknowledged"), SIM_BLAME_ENGINE,
+                      DEPLOYMENT_PARTITION, -1,
+                      "deployment %lld was never acknowledged by partition %u",
+                      (long long)part->key, part->partition);
     }
 }
+
+static void check_parts(struct sim_judges *b, bool is_finishing) {
+    struct distribution *own = judge_state(b, RULE_DISTRIBUTION, 0);
+    own->next_check = b->now + CHECK_EVERY;
+    for (uint32_t i = own->settled; i < own->parts.count; i++) {
+        struct part *part = judge_deque_at(&own->parts, i);
+        check_part(b, own, part, is_finishing);
+        own->settled += i == own->settled && part->is_settled;
+    }
+}
+
+static void on_progress(struct sim_judges *b, wg_partition_id p) {
+    const struct distribution *own = judge_state(b, RULE_DISTRIBUTION, 0);
+    (void)p;
+    if (b->now >= own->next_check) {
+        check_parts(b, false);
+    }
+}
+
+static void on_finish(struct sim_judges *b) { check_parts(b, true); }
 
 const struct judge_rule judge_distribution_rule = {
     .id = "distribution",
@@ -239,13 +302,12 @@ const struct judge_rule judge_distribution_rule = {
         "the same version on all partitions. Each partition gets one distribution and acknowledges "
         "it once. The distribution finishes when no partition is pending.",
     .scope =
-        "Clusters with `deployments: distributed`. Pending distributions are checked at the end of "
-        "the run, if the time since the last disruption exceeds the retry interval and "
-        "`flowControl.append` admits all acknowledgements at once (those beyond the limit are "
-        "dropped).",
+        "Clusters with `deployments: distributed`. Pending distributions are checked every 10 s "
+        "and "
+        "at the end of the run, if the time since the last disruption exceeds the retry interval "
+        "and flow control cannot have dropped a command or an acknowledgement.",
     .copies = JUDGE_PER_RUN,
     .bytes = sizeof(struct distribution),
     .release = release,
-    .on = {.entry = on_entry,
-           .finish = on_finish},
+    .on = {.entry = on_entry, .written = on_written, .progress = on_progress, .finish = on_finish},
 };

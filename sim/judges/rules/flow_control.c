@@ -180,7 +180,7 @@ static void __attribute__((noinline)) check_batch(struct sim_judges *b, wg_node_
         check_write_rate(b, node, p, flow, entry);
     }
     if (entry->records[0].record_type == WG_COMMAND && entry->records[0].request_id != UINT64_MAX &&
-        entry->records[0].source <= 0) {
+        entry->records[0].source <= 0 && entry->records[0].value_type != WG_VT_CHECKPOINT) {
         check_request(b, node, p, flow, &entry->records[0]);
     }
 }

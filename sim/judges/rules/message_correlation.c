@@ -26,8 +26,8 @@
  *
  * Scope: committed records. What a leader sent whose batch was never committed is sent again by the
  * next one; its messages then have the same keys, unless time decided otherwise, so 2 compares name
- * and correlation key as well, and 6 counts without keys. "In the end": at the end of the run, once
- * it has been calm for 90 s on both partitions and nothing keeps their leaders from processing.
+ * and correlation key as well, and 6 counts without keys. "In the end": once it has been calm for
+ * 90 s on both partitions and nothing keeps their leaders from processing; checked every 10 s.
  * Sound: the state says what was offered, in the transaction that offers it; a repeated offer is
  * answered again (not with the quirk repeated-correlate-is-refused, which breaks 2). For 4: pending
  * ones are looked at every 30 s and sent again when 10 s old. For 5: a look every 60 s, in the
@@ -41,6 +41,7 @@
 #include "sim/judges/detail.h"
 #include "sim/judges/models/subjects.h"
 #include "sim/judges/models/waits.h"
+#include "sim/judges/models/write_room.h"
 #include "waggle/intents.h"
 
 /* Answers, and the end of messages past their deadline. */
@@ -87,13 +88,15 @@ struct taken {
     struct judge_map banned;    /* instances */
 };
 
-#define COMMITS 64u
+#define CHECK_EVERY (10 * WG_SECOND)
 
 struct message_correlation {
     struct correlation correlation;
     struct taken home;
-    wg_time full_at; /* when its log had no room for one more batch last; 0 = never */
-    wg_time committed_at[COMMITS]; /* of its last entries, by index */
+    struct judge_write_room room;
+    /* In the first partition's copy, of the run: */
+    wg_time next_check;
+    bool is_finishing;
 };
 
 static void release(void *state) {
@@ -509,7 +512,7 @@ static void process_event(struct sim_judges *b, wg_partition_id p,
 static void on_entry(struct sim_judges *b, wg_partition_id p,
                                    const struct judge_entry *entry) {
     struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
-    own->committed_at[entry->index % COMMITS] = b->now;
+    judge_write_room_committed(b, &own->room, entry);
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
         if (record->record_type == WG_COMMAND && record->value_type == WG_VT_MESSAGE_BATCH) {
@@ -538,42 +541,28 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
     }
 }
 
-/* --- the end ---------------------------------------------------------------------------------- */
+/* --- what must happen eventually -------------------------------------------------------------- */
 
-/* A batch reaches the disk when raft has time for it, and those before it may be committed by then,
- * always where there is one replica. Its timestamp tells when it was let in. */
-static bool took_last_place(const struct sim_judges *b, wg_node_id node,
-                            const struct message_correlation *own,
-                            const struct judge_entry *entry) {
-    uint32_t limit = b->setup->append_limit;
-    return entry->count > 0 && limit <= COMMITS &&
-           own->committed_at[(entry->index + 1 - limit) % COMMITS] >
-               judge_dated(b, node, entry->records[0].timestamp_ms);
-}
-
-/* A request of another partition that flow control refuses is dropped, and repeated half a minute
- * later: where the log is full now and then, each one may meet with that. */
 static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                        const struct judge_entry *entry) {
-    const struct judge_replica *replica = judge_replica(b, node, p);
     struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
-    if (replica->role == WG_ROLE_LEADER &&
-        (entry->index >= replica->commit + b->setup->append_limit ||
-         took_last_place(b, node, own, entry))) {
-        own->full_at = b->now;
-    }
+    judge_write_room_written(b, &own->room, node, p, entry);
 }
 
-static bool had_room(const struct sim_judges *b, wg_partition_id p) {
+static bool had_room(struct sim_judges *b, wg_partition_id p) {
     const struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
-    return own->full_at == 0 || own->full_at <= b->now - PATIENCE;
+    bool had = judge_had_write_room(&own->room, b->now - PATIENCE);
+    if (!had) {
+        judge_excuse(b, RULE_MESSAGE_CORRELATION, "flowControl.append may have dropped a command");
+    }
+    return had;
 }
 
-/* Whether the partition has a leader that processes. */
+/* At the end of the run, the load has long been light. */
 static bool is_at_work(const struct sim_judges *b, wg_partition_id p) {
-    wg_node_id leader = judge_leader(b, p);
-    return leader != WG_NODE_NONE && !b->calm.processing_paused[judge_replica_number(b, leader, p)] &&
-           (b->calm.brokers[leader].space & SIM_SPACE_NO_PROCESSING) == 0;
+    const struct message_correlation *run = judge_state(b, RULE_MESSAGE_CORRELATION, 0);
+    return run->is_finishing ? judge_is_processing(b, p)
+                             : judge_is_unhurried(b, p, b->now - PATIENCE);
 }
 
 /* Whether something has been due since `since`, and nothing has disturbed either partition. */
@@ -631,6 +620,7 @@ static void check_open(struct sim_judges *b, wg_partition_id p,
     if (!item->used || !is_overdue(b, item->since, p, item->home)) {
         return;
     }
+    const struct message_correlation *run = judge_state(b, RULE_MESSAGE_CORRELATION, 0);
     const struct judge_wait *wait = other_side(b, item);
     if (item->offered >= 0) {
         if (!had_room(b, item->home) || !had_room(b, p)) {
@@ -642,7 +632,10 @@ static void check_open(struct sim_judges *b, wg_partition_id p,
                       "response",
                       (long long)item->offered, item->home, seconds(b, item->since));
     } else if (may_be_left(b, p, item)) {
-        return;
+        if (run->is_finishing) {
+            judge_excuse(b, RULE_MESSAGE_CORRELATION,
+                         "a fault may have stopped the closing of a stray subscription");
+        }
     } else if (wait == NULL ||
                (wait->state == JUDGE_WAIT_ENDED && wait->since <= b->now - PATIENCE)) {
         judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-orphaned"),
@@ -693,7 +686,7 @@ static void check_owed(struct sim_judges *b) {
     }
 }
 
-static void on_finish(struct sim_judges *b) {
+static void check_all(struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
         const struct judge_subjects *subscriptions = &own->correlation.subscriptions;
@@ -711,6 +704,25 @@ static void on_finish(struct sim_judges *b) {
     check_owed(b);
 }
 
+/* What is overdue stays so; one report of it is enough. */
+static void on_progress(struct sim_judges *b, wg_partition_id p) {
+    struct message_correlation *run = judge_state(b, RULE_MESSAGE_CORRELATION, 0);
+    if (b->now >= run->next_check && judge_calm_since(b, p) <= b->now - PATIENCE) {
+        uint32_t before = sim_judges_violation_count(b);
+        check_all(b);
+        bool reported = sim_judges_violation_count(b) > before;
+        run->next_check = reported ? WG_TIME_NEVER : b->now + CHECK_EVERY;
+    }
+}
+
+static void on_finish(struct sim_judges *b) {
+    struct message_correlation *run = judge_state(b, RULE_MESSAGE_CORRELATION, 0);
+    run->is_finishing = true;
+    if (run->next_check != WG_TIME_NEVER) {
+        check_all(b);
+    }
+}
+
 const struct judge_rule judge_message_correlation_rule = {
     .id = "message-correlation",
     .demand =
@@ -719,14 +731,16 @@ const struct judge_rule judge_message_correlation_rule = {
         "process at a time, and it expires neither before nor long after its deadline. "
         "Subscription requests between partitions get a response, and both sides eventually agree.",
     .scope =
-        "All committed records. Eventual conditions are checked at the end of the run for "
-        "everything at least 90 s old, if neither partition was disrupted in that time. Responses "
-        "are checked if `flowControl.append` had capacity for requests and responses. Banned "
-        "instances may wait forever. Does not hold with the quirk `repeated-correlate-is-refused`.",
+        "All committed records. Eventual conditions are checked for everything at least 90 s old, "
+        "if neither partition was disrupted in that time: every 10 s while both keep up with their "
+        "load without a write limit, and at the end of the run. Responses are checked if "
+        "`flowControl.append` had capacity for requests and responses. Banned instances may wait "
+        "forever. Does not hold with the quirk `repeated-correlate-is-refused`.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct message_correlation),
     .release = release,
     .on = {.entry = on_entry,
            .written = on_written,
+           .progress = on_progress,
            .finish = on_finish},
 };

@@ -1,12 +1,14 @@
 /* Judge process-flow: the rule at the end says what it demands.
  *
- * Sound: events stand in the order in which they changed the state. At the end, a partition counts
- * only if every command that the engine wrote for an instance has had its turn. Evidence: committed
+ * Sound: events stand in the order in which they changed the state. Waiting is checked only when
+ * every command that the engine wrote for an instance has had its turn. Evidence: committed
  * records with their values; flows and joins of the scenario's models. Memory: about 100 bytes per
  * open element instance. */
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
 #include "waggle/intents.h"
+
+#define CHECK_EVERY (10 * WG_SECOND)
 
 struct row {
     struct judge_scope scope;
@@ -24,6 +26,7 @@ struct process_flow {
     struct judge_map wanted; /* process instances that a client or an event has asked for */
     uint32_t wanted_count;
     wg_position asked, answered;
+    wg_time next_check; /* WG_TIME_NEVER once something stuck was reported */
 };
 
 struct seen {
@@ -224,13 +227,29 @@ static void other_event(const struct seen *s) {
     }
 }
 
+/* If a called instance is banned before it begins, its caller waits for ever. */
+static void note_failed_call(const struct seen *s) {
+    const struct judge_record *record = s->record;
+    if (record->value_type == WG_VT_PROCESS_INSTANCE && record->intent == WG_PI_ACTIVATE_ELEMENT &&
+        record->key == record->instance &&
+        (record->rejection == WG_REJECT_PROCESSING_ERROR ||
+         record->rejection == WG_REJECT_EXCEEDED_BATCH_RECORD_SIZE)) {
+        struct row *caller = find(s, judge_key_in(record->value, "parentElementInstanceKey"));
+        if (caller != NULL) {
+            caller->banned = true;
+        }
+    }
+}
+
 static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     for (uint32_t i = 0; entry->values != NULL && i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
         struct seen s = {b, p, judge_state(b, RULE_PROCESS_FLOW, p - 1), record};
         s.own->answered = record->source > s.own->answered ? record->source : s.own->answered;
-        if (record->record_type != WG_EVENT) {
-            bool later = record->record_type == WG_COMMAND && record->source > 0 && !record->skip;
+        if (record->record_type == WG_REJECTION) {
+            note_failed_call(&s);
+        } else if (record->record_type == WG_COMMAND) {
+            bool later = record->source > 0 && !record->skip;
             s.own->asked = later ? record->position : s.own->asked;
         } else if (record->value_type == WG_VT_PROCESS_INSTANCE) {
             element_event(&s);
@@ -246,34 +265,49 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
 static bool is_stuck(const struct process_flow *own, const struct row *row) {
     const struct row *instance = judge_scope_find(&own->scopes, row->instance);
     bool emptied = row->contains && row->state != WG_PI_ELEMENT_COMPLETING;
-    return instance != NULL && !instance->banned && row->children == 0 &&
+    return instance != NULL && !instance->banned && !row->banned && row->children == 0 &&
            (row->waits == 0 || emptied) && (row->parked == 0 || row->interrupted) &&
            !(row->scope.element->body && instance->changed > row->began);
 }
 
+static void check_waiting(struct sim_judges *b, wg_partition_id p, struct process_flow *own) {
+    if (own->asked > own->answered || own->next_check == WG_TIME_NEVER) {
+        return;
+    }
+    own->next_check = b->now + CHECK_EVERY;
+    for (uint32_t i = 0; i < own->scopes.rows.count; i++) {
+        const struct row *row = judge_deque_at(&own->scopes.rows, i);
+        if (row->scope.key != 0 && is_stuck(own, row)) {
+            own->next_check = WG_TIME_NEVER;
+            judge_violate(b, RULE_PROCESS_FLOW, sim_reason("element-stuck"), SIM_BLAME_ENGINE, p,
+                          -1, "`%.*s` (key %lld) is open but is not waiting for anything",
+                          (int)row->scope.element->id.len, (const char *)row->scope.element->id.ptr,
+                          (long long)row->scope.key);
+        }
+    }
+    if (own->wanted_count > 0) {
+        own->next_check = WG_TIME_NEVER;
+        judge_violate(b, RULE_PROCESS_FLOW, sim_reason("instance-never-started"), SIM_BLAME_ENGINE,
+                      p, -1, "%u process instances were requested but never started",
+                      own->wanted_count);
+    }
+}
+
+static void on_progress(struct sim_judges *b, wg_partition_id p) {
+    struct process_flow *own = judge_state(b, RULE_PROCESS_FLOW, p - 1);
+    if (b->setup->element_count > 0 && b->now >= own->next_check) {
+        check_waiting(b, p, own);
+    }
+}
+
 static void on_finish(struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
-        const struct process_flow *own = judge_state(b, RULE_PROCESS_FLOW, p - 1);
+        struct process_flow *own = judge_state(b, RULE_PROCESS_FLOW, p - 1);
         if (own->asked > own->answered) {
-            continue;
+            judge_excuse(b, RULE_PROCESS_FLOW,
+                         "the engine had commands left at the end of the run");
         }
-        for (uint32_t i = 0; i < own->scopes.rows.count; i++) {
-            const struct row *row = judge_deque_at(&own->scopes.rows, i);
-            if (row->scope.key != 0 && is_stuck(own, row)) {
-                judge_violate(b, RULE_PROCESS_FLOW, sim_reason("element-stuck"), SIM_BLAME_ENGINE,
-                              p, -1,
-                              "at the end of the run, `%.*s` (key %lld) is open but is not waiting "
-                              "for anything",
-                              (int)row->scope.element->id.len,
-                              (const char *)row->scope.element->id.ptr, (long long)row->scope.key);
-            }
-        }
-        if (own->wanted_count > 0) {
-            judge_violate(b, RULE_PROCESS_FLOW, sim_reason("instance-never-started"),
-                          SIM_BLAME_ENGINE, p, -1,
-                          "%u process instances were requested but never started",
-                          own->wanted_count);
-        }
+        check_waiting(b, p, own);
     }
 }
 
@@ -283,14 +317,14 @@ const struct judge_rule judge_process_flow_rule = {
         "An instance starts only when a client, an event or a call activity requests it. An "
         "element is activated only in an active scope, after its incoming sequence flows were "
         "taken. It ends after its children and called instances, leaving no job, timer, "
-        "subscription or incident. At the end of the run, every open element is waiting for one of "
-        "those.",
+        "subscription or incident. Whenever the engine has processed its own commands, every open "
+        "element is waiting for one of those.",
     .scope =
         "Scenarios with a general BPMN process. As in Zeebe, three things may remain stuck: a "
-        "banned instance, a scope with a token waiting at a parallel gateway, and a multi-instance "
-        "body whose collection may have changed.",
+        "banned instance and its callers, a scope with a token waiting at a parallel gateway, "
+        "and a multi-instance body whose collection may have changed.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct process_flow),
     .release = release,
-    .on = {.entry = on_entry, .finish = on_finish},
+    .on = {.entry = on_entry, .progress = on_progress, .finish = on_finish},
 };

@@ -10,23 +10,39 @@
  *   RESOLVE           NOT_FOUND   done or INVALID_STATE            -
  *
  * An error may be refused by what would catch it, an incident by its job. Besides, a command may
- * name too few retries, or take more room than a batch has.
+ * name too few retries. Other commands name their target in their value: a scope, a process, or the
+ * ID of a message. Unexpected failures are left to the checker command-results.
  * Sound: commands are handled in the order of the log, and what follows from one stands there whole
  * before what follows from the next. So the log up to the first record that follows from a command
  * is the state that it met. Keys are never used again.
  * Evidence: committed records (key, source, rejection type; retries and recurringTime of a job that
  * failed, jobKey of an incident).
- * Memory: a map entry per open job, instance, user task and incident. */
+ * Memory: a map entry per open job, element, user task, incident, message and process. */
+#include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
+#include "waggle/intents.h"
 
-enum state { GONE, THERE, FAILED, ENDING };
+enum state { GONE, THERE, FAILED, ENDING, CALLED };
 
 struct rejections {
     struct judge_map things; /* key -> value type << 8 | enum state */
+    struct judge_map names;  /* key of a process or message -> hash of its ID */
+    struct judge_map named;  /* value type << 32 | that hash -> how many exist */
+    struct judge_map targets; /* a client's command without a key -> target, or NAMED | hash */
     wg_position answered;    /* highest command that something follows from */
 };
 
-static void release(void *state) { judge_map_free(&((struct rejections *)state)->things); }
+#define NAMED (UINT64_C(1) << 63)
+#define INNER_ELEMENT                                                                              \
+    WG_VT_VARIABLE_DOCUMENT /* as a value type: only those commands may name one */
+
+static void release(void *state) {
+    struct rejections *r = state;
+    judge_map_free(&r->things);
+    judge_map_free(&r->names);
+    judge_map_free(&r->named);
+    judge_map_free(&r->targets);
+}
 
 /* --- what there is ---------------------------------------------------------------------------- */
 
@@ -65,17 +81,52 @@ static void job_event(struct rejections *r, const struct judge_record *record) {
     }
 }
 
-static void instance_event(struct rejections *r, const struct judge_record *record) {
-    if (record->key != record->instance) {
-        return; /* an element in it */
-    }
-    bool over =
-        record->intent == WG_PI_ELEMENT_COMPLETED || record->intent == WG_PI_ELEMENT_TERMINATED;
-    if (record->intent == WG_PI_ELEMENT_ACTIVATING || over) {
-        becomes(r, WG_VT_PROCESS_INSTANCE, record->key, over ? GONE : THERE);
+/* Only general processes have call activities, and only their records keep their values. */
+static bool is_called(const struct sim_judges *b, const struct judge_record *process) {
+    return b->setup->element_count > 0 &&
+           judge_key_in(process->value, "parentProcessInstanceKey") > 0;
+}
+
+static void instance_event(const struct sim_judges *b, struct rejections *r,
+                           const struct judge_record *record) {
+    bool is_process = record->key == record->instance;
+    uint8_t type = is_process ? WG_VT_PROCESS_INSTANCE : INNER_ELEMENT;
+    if (record->intent == WG_PI_ELEMENT_ACTIVATING) {
+        becomes(r, type, record->key, is_process && is_called(b, record) ? CALLED : THERE);
     } else if (record->intent == WG_PI_ELEMENT_TERMINATING) {
-        becomes(r, WG_VT_PROCESS_INSTANCE, record->key, ENDING);
+        becomes(r, type, record->key, ENDING);
+    } else if (record->intent == WG_PI_ELEMENT_COMPLETED ||
+               record->intent == WG_PI_ELEMENT_TERMINATED) {
+        becomes(r, type, record->key, GONE);
     }
+}
+
+static uint64_t count_named(const struct rejections *r, uint8_t value_type, uint32_t name) {
+    uint64_t count = 0;
+    judge_map_get(&r->named, (uint64_t)value_type << 32 | name, &count);
+    return count;
+}
+
+/* A process or a message begins or ceases to exist. */
+static void named_event(struct rejections *r, const struct judge_record *record, bool exists) {
+    uint64_t name = record->name;
+    bool existed = judge_map_get(&r->names, (uint64_t)record->key, &name);
+    if (existed == exists || name == 0) {
+        return;
+    }
+    uint64_t count = count_named(r, record->value_type, (uint32_t)name);
+    name |= (uint64_t)record->value_type << 32;
+    if (exists || count > 1) {
+        judge_map_put(&r->named, name, exists ? count + 1 : count - 1);
+    } else {
+        judge_map_remove(&r->named, name);
+    }
+    if (exists) {
+        judge_map_put(&r->names, (uint64_t)record->key, record->name);
+    } else {
+        judge_map_remove(&r->names, (uint64_t)record->key);
+    }
+    becomes(r, record->value_type, record->key, exists ? THERE : GONE);
 }
 
 static void incident_event(struct rejections *r, const struct judge_record *record) {
@@ -86,11 +137,16 @@ static void incident_event(struct rejections *r, const struct judge_record *reco
     }
 }
 
-static void take_in(struct rejections *r, const struct judge_record *record) {
+static void take_in(const struct sim_judges *b, struct rejections *r,
+                    const struct judge_record *record) {
     if (record->value_type == WG_VT_JOB) {
         job_event(r, record);
     } else if (record->value_type == WG_VT_PROCESS_INSTANCE) {
-        instance_event(r, record);
+        instance_event(b, r, record);
+    } else if (record->value_type == WG_VT_PROCESS) {
+        named_event(r, record, record->intent != WG_PROCESS_DELETED);
+    } else if (record->value_type == WG_VT_MESSAGE) {
+        named_event(r, record, record->intent != WG_MESSAGE_EXPIRED);
     } else if (record->value_type == WG_VT_INCIDENT) {
         incident_event(r, record);
     } else if (record->value_type == WG_VT_USER_TASK) {
@@ -128,7 +184,10 @@ static uint32_t due_to(const struct rejections *r, const struct judge_canon_reco
                    ? due_to_job_command(intent, state)
                    : 0;
     case WG_VT_PROCESS_INSTANCE:
-        return intent != WG_PI_CANCEL ? 0 : state == THERE ? DONE : KIND(WG_REJECT_NOT_FOUND);
+        return intent != WG_PI_CANCEL ? 0
+               : state == THERE       ? DONE
+               : state == CALLED      ? KIND(WG_REJECT_INVALID_STATE)
+                                      : KIND(WG_REJECT_NOT_FOUND);
     case WG_VT_USER_TASK:
         return intent != WG_USER_TASK_COMPLETE ? 0
                : state == THERE                ? DONE
@@ -142,9 +201,56 @@ static uint32_t due_to(const struct rejections *r, const struct judge_canon_reco
     }
 }
 
+static bool is_open_scope(const struct rejections *r, wg_key key) {
+    enum state process = state_of(r, WG_VT_PROCESS_INSTANCE, key);
+    return process == THERE || process == CALLED || state_of(r, INNER_ELEMENT, key) == THERE;
+}
+
+/* A general process may have no start event for clients. */
+static uint32_t due_to_creation(const struct sim_judges *b, const struct rejections *r,
+                                uint64_t target) {
+    if (target == NAMED) {
+        return KIND(WG_REJECT_INVALID_ARGUMENT);
+    }
+    bool exists = (target & NAMED) != 0 ? count_named(r, WG_VT_PROCESS, (uint32_t)target) > 0
+                                        : state_of(r, WG_VT_PROCESS, (wg_key)target) == THERE;
+    return !exists ? KIND(WG_REJECT_NOT_FOUND)
+                   : DONE | (b->setup->element_count > 0 ? KIND(WG_REJECT_INVALID_STATE) : 0);
+}
+
+/* The same for a client's command whose record has no key. */
+static uint32_t due_by_value(const struct sim_judges *b, const struct rejections *r,
+                             uint8_t value_type, uint64_t target) {
+    switch (value_type) {
+    case WG_VT_PROCESS_INSTANCE_CREATION:
+        return due_to_creation(b, r, target);
+    case WG_VT_VARIABLE_DOCUMENT:
+        return is_open_scope(r, (wg_key)target) ? DONE : KIND(WG_REJECT_NOT_FOUND);
+    case WG_VT_RESOURCE_DELETION:
+        return state_of(r, WG_VT_PROCESS, (wg_key)target) == THERE ? DONE
+                                                                   : KIND(WG_REJECT_NOT_FOUND);
+    case WG_VT_MESSAGE:
+        return count_named(r, WG_VT_MESSAGE, (uint32_t)target) > 0 ? KIND(WG_REJECT_ALREADY_EXISTS)
+                                                                   : DONE;
+    default: /* clients send only valid polls, signals and deployments */
+        return DONE;
+    }
+}
+
+static void note_target(struct rejections *r, const struct judge_record *command) {
+    uint8_t type = command->value_type;
+    bool by_key = type == WG_VT_VARIABLE_DOCUMENT || type == WG_VT_RESOURCE_DELETION ||
+                  (type == WG_VT_PROCESS_INSTANCE_CREATION && command->target >= 0);
+    if (command->key < 0 && type != WG_VT_CHECKPOINT) {
+        judge_map_put(&r->targets, (uint64_t)command->position,
+                      by_key ? (uint64_t)command->target : NAMED | command->name);
+    }
+}
+
 static const char *state_name(enum state state) {
     static const char *const names[] = {[GONE] = "absent", [THERE] = "present",
-                                        [FAILED] = "present but failed", [ENDING] = "ending"};
+                                        [FAILED] = "present but failed", [ENDING] = "ending",
+                                        [CALLED] = "an instance that another one called"};
     return names[state];
 }
 
@@ -154,22 +260,43 @@ static uint32_t kind_of(const struct judge_record *record) {
            (uint32_t)record->value_type << 8 | record->intent;
 }
 
+static bool is_allowed(uint32_t due, const struct judge_record *record) {
+    bool rejected = record->record_type == WG_REJECTION;
+    uint32_t got = !rejected ? DONE : record->rejection < 31 ? KIND(record->rejection) : 0;
+    return (got & (due | KIND(WG_REJECT_EXCEEDED_BATCH_RECORD_SIZE) |
+                   KIND(WG_REJECT_PROCESSING_ERROR))) != 0;
+}
+
+static void check_by_value(struct sim_judges *b, wg_partition_id p, const struct rejections *r,
+                           const struct judge_canon_record *command,
+                           const struct judge_record *record, uint64_t target) {
+    judge_weigh(b, RULE_REJECTIONS);
+    uint32_t due = due_by_value(b, r, command->value_type, target);
+    if (!is_allowed(due, record)) {
+        char text[JUDGE_KIND_TEXT];
+        judge_violate(b, RULE_REJECTIONS, judge_reason("wrong-outcome", record), SIM_BLAME_ENGINE,
+                      p, -1, "command %lld resulted in %s, although %s", (long long)record->source,
+                      judge_kind_name(b, kind_of(record), text),
+                      (due & DONE) != 0                        ? "it is valid"
+                      : due == KIND(WG_REJECT_ALREADY_EXISTS) ? "a message with its ID exists"
+                                                              : "its target does not exist");
+    }
+}
+
 /* `record` is the first one that follows from the command. */
 static void judge(struct sim_judges *b, wg_partition_id p, const struct rejections *r,
                   const struct judge_canon_record *command, const struct judge_record *record) {
     uint32_t due = due_to(r, command);
-    if (due == 0 || command->record_type != WG_COMMAND || command->key < 0) {
+    if (due == 0 || command->record_type != WG_COMMAND) {
         return;
     }
     judge_weigh(b, RULE_REJECTIONS);
-    bool refused = record->record_type == WG_REJECTION;
-    uint32_t got = !refused ? DONE : record->rejection < 31 ? KIND(record->rejection) : 0;
     if (record->key != command->key) {
         judge_violate(b, RULE_REJECTIONS, judge_reason("wrong-key", record), SIM_BLAME_ENGINE, p,
                       -1,
                       "command %lld is for key %lld, but its result affects key %lld",
                       (long long)record->source, (long long)command->key, (long long)record->key);
-    } else if ((got & (due | KIND(WG_REJECT_EXCEEDED_BATCH_RECORD_SIZE))) == 0) {
+    } else if (!is_allowed(due, record)) {
         char text[JUDGE_KIND_TEXT];
         judge_violate(b, RULE_REJECTIONS, judge_reason("wrong-outcome", record), SIM_BLAME_ENGINE,
                       p, -1,
@@ -186,23 +313,33 @@ static void on_record(struct sim_judges *b, wg_partition_id p, const struct judg
         const struct judge_canon_record *command = judge_canon_record(judge_canon(b, p),
                                                                       record->source);
         r->answered = record->source;
-        if (command != NULL && b->setup->has_process_model) {
+        uint64_t target = 0;
+        bool has_no_key = judge_map_get(&r->targets, (uint64_t)record->source, &target);
+        judge_map_remove(&r->targets, (uint64_t)record->source);
+        bool is_checked = command != NULL && b->setup->has_process_model;
+        if (is_checked && has_no_key && due_to(r, command) == 0) {
+            check_by_value(b, p, r, command, record, target);
+        } else if (is_checked && (has_no_key || command->key >= 0)) {
             judge(b, p, r, command, record);
         }
     }
     if (record->record_type == WG_EVENT) {
-        take_in(r, record);
+        take_in(b, r, record);
+    } else if (record->record_type == WG_COMMAND && record->request_id != UINT64_MAX) {
+        note_target(r, record);
     }
 }
 
 const struct judge_rule judge_rejections_rule = {
     .id = "rejections",
     .demand = "A command for a job, a process instance, a user task or an incident affects only "
-              "that entity. It is rejected if, and only if, the entity does not exist (NOT_FOUND) "
-              "or is in a state that does not allow the command (INVALID_STATE).",
-    .scope = "All committed client commands that name a key of any partition. Throwing an error "
-             "may also be rejected because of the event that catches it, and resolving an incident "
-             "because of its job.",
+              "that entity. A client's command is rejected if, and only if, its target does not "
+              "exist (NOT_FOUND) or is in a state that does not allow it (INVALID_STATE), or a "
+              "message with its ID exists (ALREADY_EXISTS).",
+    .scope = "All committed client commands, with any key. Throwing an error may also be rejected "
+             "because of the event that catches it, resolving an incident because of its job, and "
+             "creating an instance of a general process because of its start events. "
+             "`command-results` checks unexpected failures.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct rejections),
     .release = release,

@@ -14,6 +14,8 @@
  * Memory: 24 bytes per command above the rollback horizon, 32 per processed and uncommitted one. */
 #include "sim/judges/rule.h"
 
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define RECENT 4u /* commands: a follower is seldom further behind */
@@ -36,6 +38,11 @@ struct ahead { /* what a leader computed and nobody has committed yet */
 struct replays {
     struct sim_paged_deque known; /* struct known, in order of source */
     struct judge_deque ahead; /* struct ahead */
+    bool has_differed;
+    struct {
+        uint32_t violation; /* its number + 1; 0 = none */
+        wg_node_id nodes[2];
+    } unnamed; /* the first difference, until its row is known */
 };
 
 static void release(void *state) {
@@ -73,6 +80,34 @@ static struct known *find_known(struct replays *replays, wg_position source) {
     return known->source == source ? known : NULL;
 }
 
+/* By the time a hash is compared, one of the replicas has often moved on. So the row is looked up
+ * when both have next processed the same commands. */
+static void __attribute__((noinline)) name_row(struct sim_judges *b, wg_partition_id p) {
+    struct replays *replays = replays_of(b, p);
+    const wg_node_id *nodes = replays->unnamed.nodes;
+    if (judge_replica(b, nodes[0], p)->processed != judge_replica(b, nodes[1], p)->processed) {
+        return;
+    }
+    struct wg_bytes files[2];
+    struct judge_snapshot_state states[2];
+    bool readable = true;
+    for (uint32_t i = 0; i < 2; i++) {
+        files[i] = b->setup->probe.state_file(b->setup->probe.ctx, nodes[i], p);
+        readable = judge_snapshot_state_read(files[i], &states[i]) && readable;
+    }
+    if (readable && states[0].processed == states[1].processed) {
+        char row[JUDGE_ROW_TEXT];
+        struct sim_violation *violation = &b->violations[replays->unnamed.violation - 1];
+        size_t len = strlen(violation->message);
+        snprintf(
+            violation->message + len, sizeof violation->message - len, "%s",
+            judge_state_difference(states[0].shared, nodes[0], states[1].shared, nodes[1], row));
+        replays->unnamed.violation = 0;
+    }
+    free((void *)(uintptr_t)files[0].ptr);
+    free((void *)(uintptr_t)files[1].ptr);
+}
+
 static void compare(struct sim_judges *b, wg_partition_id p, struct known *known, wg_node_id node,
                     uint64_t hash, const char *how) {
     if (known->node == WG_NODE_NONE) {
@@ -81,13 +116,28 @@ static void compare(struct sim_judges *b, wg_partition_id p, struct known *known
         return;
     }
     judge_weigh(b, RULE_REPLAY_EQUAL);
-    if (known->hash != hash) {
-        judge_violate(b, RULE_REPLAY_EQUAL, sim_reason_position("state-differs", known->source),
-                      SIM_BLAME_ENGINE, p, -1,
-                      "broker %u has a different state than broker %u after %s command %lld "
-                      "(%016llx and %016llx)",
-                      node, known->node, how, (long long)known->source, (unsigned long long)hash,
-                      (unsigned long long)known->hash);
+    if (known->hash == hash) {
+        return;
+    }
+    struct replays *replays = replays_of(b, p);
+    uint32_t before = b->violation_count;
+    judge_violate(b, RULE_REPLAY_EQUAL, sim_reason_position("state-differs", known->source),
+                  SIM_BLAME_ENGINE, p, -1,
+                  "broker %u has a different state than broker %u after %s command %lld", node,
+                  known->node, how, (long long)known->source);
+    if (!replays->has_differed && b->violation_count > before &&
+        b->setup->probe.state_file != NULL) {
+        replays->has_differed = true;
+        replays->unnamed.violation = b->violation_count;
+        replays->unnamed.nodes[0] = node;
+        replays->unnamed.nodes[1] = known->node;
+    }
+}
+
+static void after_processed(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    (void)node;
+    if (replays_of(b, claim->partition)->unnamed.violation != 0) {
+        name_row(b, claim->partition);
     }
 }
 
@@ -178,6 +228,7 @@ const struct judge_rule judge_replay_equal_rule = {
     .release = release,
     .inherit = inherit,
     .on = {.claim_before[WG_CLAIM_PROCESSED] = on_processed,
+           .claim[WG_CLAIM_PROCESSED] = after_processed,
            .entry = on_entry,
            .forget = on_forget},
 };

@@ -4,11 +4,16 @@
  * position are the fold of one and the same log.
  * Evidence: the bytes of the state file from facts DISK_WRITE, read by snapfile.c; the position
  * from claim SNAPSHOT.
- * Memory: 1.6 KiB per partition and 16 bytes per replica. */
+ * Memory: 1.6 KiB per partition; to name a row, the last state of each replica up to 1 MiB. */
+#include "sim/base/memory.h"
 #include "sim/judges/rule.h"
 #include "sim/judges/snapfile.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 #define REMEMBERED 64u
+#define KEPT_BYTES (1u << 20)
 
 struct taken {
     wg_position processed;
@@ -21,7 +26,35 @@ struct states {
     uint32_t next;
     struct taken taken[REMEMBERED];
     uint64_t written[WG_MAX_REPLICAS]; /* by member: digest of the state file last written, 0 = none */
+    struct kept {
+        uint64_t digest;
+        uint8_t *rows;
+        uint32_t len;
+    } kept[WG_MAX_REPLICAS]; /* by member: the rows of that file, unless they are too large */
 };
+
+static void release(void *state) {
+    for (uint32_t i = 0; i < WG_MAX_REPLICAS; i++) {
+        free(((struct states *)state)->kept[i].rows);
+    }
+}
+
+static void keep_rows(struct kept *kept, const struct judge_snapshot_state *state) {
+    if (state->shared.len > 0 && state->shared.len <= KEPT_BYTES) {
+        kept->digest = state->digest;
+        kept->len = state->shared.len;
+        kept->rows = memcpy(sim_must_realloc(kept->rows, kept->len), state->shared.ptr, kept->len);
+    }
+}
+
+static struct wg_bytes kept_rows(const struct states *states, uint64_t digest) {
+    for (uint32_t i = 0; i < WG_MAX_REPLICAS; i++) {
+        if (states->kept[i].digest == digest) {
+            return (struct wg_bytes){states->kept[i].rows, states->kept[i].len};
+        }
+    }
+    return (struct wg_bytes){NULL, 0};
+}
 
 static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                              const struct judge_snapshot_state *state) {
@@ -29,6 +62,7 @@ static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     uint32_t member = judge_member(b, p, node);
     if (member != JUDGE_NO_MEMBER && state != NULL) {
         states->written[member] = state->digest;
+        keep_rows(&states->kept[member], state);
     }
 }
 
@@ -48,11 +82,17 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
         }
         judge_weigh(b, RULE_SNAPSHOT_STATE);
         if (taken->digest != digest) {
+            struct wg_bytes rows = kept_rows(states, digest);
+            struct wg_bytes others = kept_rows(states, taken->digest);
+            char row[JUDGE_ROW_TEXT] = "";
+            if (rows.len > 0 && others.len > 0) {
+                judge_state_difference(rows, node, others, taken->node, row);
+            }
             judge_violate(b, RULE_SNAPSHOT_STATE, sim_reason("state-differs"), SIM_BLAME_ENGINE,
                           claim->partition, -1,
                           "the snapshot of broker %u, processed up to %lld, has a different state "
-                          "than the snapshot of broker %u at the same position",
-                          node, (long long)processed, taken->node);
+                          "than the snapshot of broker %u at the same position%s",
+                          node, (long long)processed, taken->node, row);
         }
         return;
     }
@@ -69,6 +109,7 @@ const struct judge_rule judge_snapshot_state_rule = {
         "replica and may differ.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct states),
+    .release = release,
     .on = {.snapshot_rows = on_rows,
            .claim_before[WG_CLAIM_SNAPSHOT] = on_claim},
 };

@@ -254,6 +254,18 @@ static void judge_replay_equal_fires_on_two_followers_without_a_leaders_claim(vo
 
 /* --- client model ---------------------------------------------------------------------------- */
 
+/* These histories leave out the deployments and keys that the checker `rejections` requires. */
+static uint32_t violations(const struct world *w) {
+    return sim_judges_violation_count(w->judges) - world_count(w, "rejections");
+}
+
+static void expect_no_violation(const struct world *w) { assert_int_equal(violations(w), 0); }
+
+static void expect_only_client_model(const struct world *w) {
+    assert_int_not_equal(violations(w), 0);
+    assert_int_equal(violations(w), world_count(w, "client-model"));
+}
+
 static void request(struct world *w, uint64_t id, uint8_t value_type, uint8_t intent) {
     world_fact(w, SIM_FACT_REQUEST, WG_NODE_NONE, id, CLIENT, (uint64_t)value_type << 8 | intent,
                0);
@@ -311,7 +323,7 @@ static void judge_client_model_stays_silent_on_a_whole_instance(void **state) {
     complete_job(w, 2, true);
     reply(w, 2, WG_EVENT, WG_VT_JOB, WG_JOB_COMPLETED);
     finish(w);
-    world_expect_silence(w);
+    expect_no_violation(w);
     world_free(w);
 }
 
@@ -323,7 +335,7 @@ static void judge_client_model_stays_silent_when_the_reply_comes_before_the_outc
     reply(w, 1, WG_EVENT, WG_VT_JOB, WG_JOB_FAILED);
     commit_one(w, event(WG_VT_JOB, WG_JOB_FAILED, key(1), source));
     finish(w);
-    world_expect_silence(w);
+    expect_no_violation(w);
     world_free(w);
 }
 
@@ -339,7 +351,7 @@ static void judge_client_model_stays_silent_when_the_network_doubles_a_request(v
     rejection.record_type = WG_REJECTION;
     commit_one(w, rejection);
     finish(w);
-    world_expect_silence(w);
+    expect_no_violation(w);
     world_free(w);
 }
 
@@ -352,7 +364,7 @@ static void judge_client_model_stays_silent_on_timeouts_and_errors(void **state)
     request(w, 2, WG_VT_JOB, WG_JOB_FAIL);
     world_fact(w, SIM_FACT_REPLY, WG_NODE_NONE, 2, CLIENT, SIM_REPLY_ERROR | 8, 0);
     finish(w);
-    world_expect_silence(w);
+    expect_no_violation(w);
     world_free(w);
 }
 
@@ -361,7 +373,7 @@ static void judge_client_model_fires_when_a_reply_has_no_committed_command(void 
     struct world *w = world_new();
     request(w, 1, WG_VT_JOB, WG_JOB_FAIL);
     reply(w, 1, WG_EVENT, WG_VT_JOB, WG_JOB_FAILED);
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     world_free(w);
 }
 
@@ -424,7 +436,7 @@ static void judge_client_model_fires_when_the_outcome_is_another(void **state) {
     struct world_record rejection = event(WG_VT_JOB, WG_JOB_COMPLETE, key(1), source);
     rejection.record_type = WG_REJECTION;
     commit_one(w, rejection);
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     assert_string_equal(sim_judges_violation(w->judges, 0)->message,
                         "a client received the response JOB COMPLETED for command 1, but the "
                         "committed outcome is different "
@@ -442,7 +454,8 @@ static void judge_client_model_fires_when_an_acknowledged_command_has_no_effect(
     wg_position later = commit_one(w, command(WG_VT_JOB, WG_JOB_FAIL));
     commit_one(w, event(WG_VT_JOB, WG_JOB_FAILED, key(1), later));
     finish(w);
-    world_expect_only(w, "client-model");
+    assert_int_equal(world_count(w, "client-model"), 1);
+    assert_int_equal(world_count(w, "command-results"), 1);
     world_free(w);
 }
 
@@ -453,7 +466,7 @@ static void judge_client_model_stays_silent_when_the_run_ends_before_the_outcome
     requested(w, 1, WG_VT_JOB, WG_JOB_FAIL);
     reply(w, 1, WG_EVENT, WG_VT_JOB, WG_JOB_FAILED);
     finish(w);
-    world_expect_silence(w);
+    expect_no_violation(w);
     world_free(w);
 }
 
@@ -463,7 +476,7 @@ static void judge_client_model_fires_when_a_job_is_completed_twice(void **state)
     create_instance(w, 1);
     complete_job(w, 2, true);
     commit_one(w, of_instance(event(WG_VT_JOB, WG_JOB_COMPLETED, key(12), 0), key(10)));
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     world_free(w);
 }
 
@@ -473,7 +486,7 @@ static void judge_client_model_fires_when_an_instance_is_completed_without_its_j
     create_instance(w, 1);
     commit_one(w, of_instance(event(WG_VT_PROCESS_INSTANCE, WG_PI_ELEMENT_COMPLETED, key(10), 0),
                               key(10)));
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     world_free(w);
 }
 
@@ -483,7 +496,7 @@ static void judge_client_model_fires_when_an_instance_hangs_after_its_job(void *
     create_instance(w, 1);
     complete_job(w, 2, false);
     finish(w);
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     world_free(w);
 }
 
@@ -512,7 +525,7 @@ static void judge_client_model_stays_silent_on_an_instance_with_a_timer(void **s
     timer(w, WG_TIMER_TRIGGERED);
     end_instance(w);
     finish(w);
-    world_expect_silence(w);
+    expect_no_violation(w);
     world_free(w);
 }
 
@@ -520,7 +533,7 @@ static void judge_client_model_stays_silent_while_a_timer_is_open(void **state) 
     (void)state;
     struct world *w = world_at_timer();
     finish(w);
-    world_expect_silence(w);
+    expect_no_violation(w);
     world_free(w);
 }
 
@@ -529,7 +542,7 @@ static void judge_client_model_fires_when_a_timer_is_triggered_twice(void **stat
     struct world *w = world_at_timer();
     timer(w, WG_TIMER_TRIGGERED);
     timer(w, WG_TIMER_TRIGGERED);
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     world_free(w);
 }
 
@@ -537,7 +550,7 @@ static void judge_client_model_fires_when_an_instance_is_completed_before_its_ti
     (void)state;
     struct world *w = world_at_timer();
     end_instance(w);
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     world_free(w);
 }
 
@@ -546,7 +559,7 @@ static void judge_client_model_fires_when_an_instance_hangs_after_its_timer(void
     struct world *w = world_at_timer();
     timer(w, WG_TIMER_TRIGGERED);
     finish(w);
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     world_free(w);
 }
 
@@ -567,7 +580,7 @@ static void judge_client_model_stays_silent_on_a_cancelled_instance(void **state
     timer(w, WG_TIMER_CANCELED);
     terminate_instance(w);
     finish(w);
-    world_expect_silence(w);
+    expect_no_violation(w);
     world_free(w);
 }
 
@@ -575,7 +588,7 @@ static void judge_client_model_fires_when_a_cancelled_instance_keeps_its_timer(v
     (void)state;
     struct world *w = world_at_timer();
     terminate_instance(w);
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     world_free(w);
 }
 
@@ -585,7 +598,7 @@ static void judge_client_model_fires_when_an_instance_ends_twice(void **state) {
     timer(w, WG_TIMER_CANCELED);
     terminate_instance(w);
     terminate_instance(w);
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     world_free(w);
 }
 
@@ -595,7 +608,7 @@ static void judge_client_model_fires_when_an_instance_is_completed_before_its_us
     timer(w, WG_TIMER_TRIGGERED);
     user_task(w, WG_USER_TASK_CREATED);
     end_instance(w);
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     world_free(w);
 }
 
@@ -605,7 +618,7 @@ static void judge_client_model_fires_when_a_user_task_is_completed_twice(void **
     user_task(w, WG_USER_TASK_CREATED);
     user_task(w, WG_USER_TASK_COMPLETED);
     user_task(w, WG_USER_TASK_COMPLETED);
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     world_free(w);
 }
 
@@ -620,7 +633,7 @@ static void judge_client_model_knows_banned_instances(void **state) {
             terminate_instance(w);
         }
         finish(w);
-        world_expect_silence(w);
+        expect_no_violation(w);
         world_free(w);
     }
 }
@@ -630,7 +643,7 @@ static void judge_client_model_fires_when_a_creation_makes_no_instance(void **st
     struct world *w = world_new();
     commit_one(w, event(WG_VT_PROCESS_INSTANCE_CREATION, WG_PIC_CREATED, key(9), 0));
     finish(w);
-    world_expect_only(w, "client-model");
+    expect_only_client_model(w);
     world_free(w);
 }
 

@@ -43,7 +43,7 @@ static const struct sim_invariant found_by_run[] = {
     {"record-sequence",
      "The `sequence` of records increases by one within a partition and value type.",
      "Acknowledged records in a simulated search engine. Gaps are checked only if it has lost no "
-     "document and retention has deleted none. Excluded: counters that restart because the "
+     "document and retention has deleted no record. Excluded: counters that restart because the "
      "exporter was enabled again, and records that a restore discarded.",
      "plugin"},
     {"fault-target",

@@ -60,6 +60,9 @@ class PagedHistory(unittest.TestCase):
     def test_search_faults(self):
         self.assertEqual(self.finds(shipped("search/nemesis-search")), set())
 
+    def test_restored_search_engine(self):
+        self.assertEqual(self.finds(shipped("search/nemesis-search-restore")), set())
+
     def test_a_lost_record_is_found(self):
         self.assertIn("export-at-least-once", self.finds(shipped("gallery/loses")))
 

@@ -101,6 +101,7 @@ void search_engine_advance(struct search_engine *engine) {
         if (engine->expires != NULL) {
             engine->expires(engine->ctx, index);
         }
+        engine->has_expired_records = engine->has_expired_records || index->has_records;
         search_delete_index(engine, index, SIM_HOLD_EXPIRED);
         engine->expired_indices++;
     }

@@ -41,6 +41,7 @@ struct search_engine {
     bool is_full;
     bool has_lost; /* a fault has taken something away that it had answered for */
     bool had_lost_at_dump;
+    bool has_expired_records;
     uint64_t made_ids, expired_indices;
     struct search_write *items; /* of a bulk */
     size_t item_capacity;

@@ -64,7 +64,7 @@ static bool check_step(const struct search_engine *engine, const struct stream *
                        struct sim_pair earlier, struct sim_pair later) {
     const struct numbered *before = sim_paged_at(&stream->items, earlier.value);
     const struct numbered *next = sim_paged_at(&stream->items, later.value);
-    bool is_whole = !engine->has_lost && engine->expired_indices == 0;
+    bool is_whole = !engine->has_lost && !engine->has_expired_records;
     int64_t step = next->sequence - before->sequence;
     /* Upstream's numbers begin with the partition; others may count in any way. */
     if (earlier.key == later.key || wg_key_partition(next->sequence) != stream->partition) {

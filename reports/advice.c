@@ -81,6 +81,8 @@ static const struct row {
      "The search engine lost documents. Check its durability settings and the faults that target "
      "it.",
      false},
+    {"operator-view", "task-stalled", ANY,
+     "Schedule a background task again after every round, also after a failed one.", false},
     {"operator-view", ANY, ANY,
      "Make updates and archiving idempotent, so that a late or repeated write cannot undo a newer "
      "one.",

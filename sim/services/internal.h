@@ -39,6 +39,7 @@ struct sim_writer {
     wg_position acknowledged_at_dump, written_at_dump;
     /* numbering.c */
     struct judge_deque periods;
+    wg_position *position_on; /* by broker: where its instance started or has acknowledged since */
     uint32_t *period_on; /* by broker: that of its current instance */
     uint64_t version;    /* of the newest setting under which an instance was opened */
     bool has_one_origin; /* under that setting, the counters have started only once */

@@ -30,6 +30,7 @@ static uint32_t add_period(struct sim_writer *writer, uint32_t numbering) {
 
 void sim_numbering_init(struct sim_writer *writer, uint32_t brokers) {
     writer->period_on = sim_must_zeros(brokers * sizeof *writer->period_on);
+    writer->position_on = sim_must_zeros(brokers * sizeof *writer->position_on);
     writer->has_one_origin = true;
     add_period(writer, 0);
 }
@@ -37,16 +38,18 @@ void sim_numbering_init(struct sim_writer *writer, uint32_t brokers) {
 void sim_numbering_done(struct sim_writer *writer) {
     judge_deque_free(&writer->periods);
     free(writer->period_on);
+    free(writer->position_on);
 }
 
 void sim_numbering_opened(struct sim_services *services, const struct sim_fact *fact) {
     const struct sim_judges *judges = services->ports.judges;
     uint32_t exporter = (uint32_t)fact->b;
     struct sim_writer *writer = sim_writer_of(services, exporter, fact->partition);
+    writer->position_on[fact->node] =
+        judge_ledger(judges, fact->partition, exporter)->slots[fact->node].start;
     if (judge_enabled_changed(judges, fact->partition, exporter)) {
         uint64_t version = judge_enabled_on(judges, fact->node, fact->partition, exporter)->version;
-        bool restarts =
-            judge_ledger(judges, fact->partition, exporter)->slots[fact->node].start < 0;
+        bool restarts = writer->position_on[fact->node] < 0;
         if (restarts || version != writer->version || !writer->has_one_origin) {
             writer->has_one_origin = restarts && version > writer->version;
             writer->version = version > writer->version ? version : writer->version;
@@ -58,6 +61,7 @@ void sim_numbering_opened(struct sim_services *services, const struct sim_fact *
 
 void sim_numbering_acknowledged(struct sim_writer *writer, wg_node_id node, wg_position position) {
     struct period *period = period_at(writer, writer->period_on[node]);
+    writer->position_on[node] = position;
     period->acknowledged = position > period->acknowledged ? position : period->acknowledged;
 }
 

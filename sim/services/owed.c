@@ -43,3 +43,11 @@ wg_time sim_service_calm_since(const struct sim_service *service, wg_partition_i
     wg_time stalled_until = sim_judges_stalled_until(judges, leader);
     return stalled_until > since ? stalled_until : since;
 }
+
+wg_position sim_service_leader_position(const struct sim_service *service, uint32_t exporter,
+                                        wg_partition_id partition) {
+    wg_node_id leader = judge_leader(service->all->ports.judges, partition);
+    return leader == WG_NODE_NONE
+               ? WG_POSITION_NONE
+               : sim_writer_of(service->all, exporter, partition)->position_on[leader];
+}

@@ -183,11 +183,25 @@ void sim_list_dump(void *self) {
     }
 }
 
+static bool is_as_dumped(const struct sim_record_list *list, uint32_t i) {
+    const struct sim_held_record *now = &sim_list_entry(list, i)->record;
+    const struct sim_list_entry *dumped = judge_deque_at(&list->dumped, i);
+    return sim_record_identity(now) == sim_record_identity(&dumped->record) &&
+           now->hash == dumped->record.hash;
+}
+
+/* Unchanged entries are not reported again: they may be of a log that a restore has discarded. */
 void sim_list_load_dump(struct sim_record_list *list) {
-    sim_list_forget(list, 0);
+    uint32_t same = 0;
+    while (same < list->entries.count && same < list->dumped.count && is_as_dumped(list, same)) {
+        same++;
+    }
+    sim_list_forget(list, same);
     for (uint32_t i = 0; i < list->dumped.count; i++) {
         const struct sim_list_entry *entry = judge_deque_at(&list->dumped, i);
-        sim_list_append(list, &entry->record, SIM_HOLD_ADDED);
+        if (i >= same) {
+            sim_list_append(list, &entry->record, SIM_HOLD_ADDED);
+        }
         sim_list_entry(list, i)->at = -1; /* synced */
     }
     list->copied = list->entries.count;

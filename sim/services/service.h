@@ -157,6 +157,9 @@ uint32_t sim_service_choose(struct sim_service *service, uint32_t bound);
  * on their way when the run ends. */
 wg_position sim_service_acknowledged(const struct sim_service *service, uint32_t exporter,
                                      wg_partition_id partition);
+/* The same for the instance on the current leader, which may have started further back. */
+wg_position sim_service_leader_position(const struct sim_service *service, uint32_t exporter,
+                                        wg_partition_id partition);
 /* The exporter must store every record after this position: 0 unless it was disabled,
  * WG_POSITION_MAX while it is. */
 wg_position sim_service_owed_after(const struct sim_service *service, uint32_t exporter,

@@ -147,6 +147,7 @@ static void draw_search_exporters(struct swarm_draw *d) {
         swarm_close(&d->w);
     }
     if ((which & 2) != 0) {
+        d->has_camunda_exporter = true;
         open_exporter(d, "camunda", "search");
         swarm_open_mapping(&d->w, "args");
         swarm_options(&d->w, camunda_args);

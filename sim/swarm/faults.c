@@ -45,6 +45,15 @@ static bool is_possible(const struct swarm_draw *d, const struct sim_fault_row *
     }
 }
 
+/* If an index is lost with its template, the next write creates it with a dynamic mapping. The
+ * `camunda` exporter then cannot open until an operator deletes that index. */
+static bool breaks_schema(const struct swarm_draw *d, const struct sim_fault_row *row,
+                          const uint32_t *weights) {
+    return d->has_camunda_exporter && (strcmp(row->name, "service.restore") == 0 ||
+                                       (strcmp(row->name, "service.expire") == 0 &&
+                                        weights[sim_fault_find("service.templateLoss")] > 0));
+}
+
 /* Faults of the focus family are frequent, so that they overlap on one component. */
 static bool draw_weights(struct swarm_draw *d, uint32_t *ret_weights) {
     struct swarm_writer *w = &d->w;
@@ -65,7 +74,7 @@ static bool draw_weights(struct swarm_draw *d, uint32_t *ret_weights) {
         uint32_t weight = swarm_between(w, 1, 4);
         if (text_is(failover, row->name)) {
             ret_weights[kind] = weight + percent / 4;
-        } else if (is_drawn && is_possible(d, row)) {
+        } else if (is_drawn && is_possible(d, row) && !breaks_schema(d, row, ret_weights)) {
             ret_weights[kind] = weight;
         }
         any = any || ret_weights[kind] > 0;

@@ -80,6 +80,7 @@ static void note_exporters(struct swarm_draw *d) {
         quote_id(exporter->id, d->exporters[d->exporter_count++]);
         d->service_kinds |= exporter->url != NULL ? SIM_FAULT_FITS_URL : 0;
         d->has_user_code |= is_user_code;
+        d->has_camunda_exporter |= exporter->type != NULL && strcmp(exporter->type, "camunda") == 0;
         d->has_proxy |= exporter->proxy != NULL;
         d->cannot_purge |=
             writes_files || (is_user_code && d->given->contract_check != SIM_CHECK_PURGE);

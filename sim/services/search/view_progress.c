@@ -161,7 +161,7 @@ static bool find_unmarked(const struct operator_view *view, wg_partition_id part
                           struct view_duty *ret) {
     const struct sim_paged_deque *duties = &view->partitions[partition].unmarked;
     wg_position acknowledged =
-        sim_service_acknowledged(view->engine->service, view->exporter, partition);
+        sim_service_leader_position(view->engine->service, view->exporter, partition);
     for (uint32_t i = 0; i < duties->count; i++) {
         *ret = *view_duty_at(duties, i);
         if (ret->position > acknowledged) {
@@ -179,7 +179,7 @@ static bool find_unarchived(struct operator_view *view, wg_partition_id partitio
                             struct view_duty *ret) {
     struct sim_paged_deque *duties = &view->partitions[partition].unarchived;
     wg_position acknowledged =
-        sim_service_acknowledged(view->engine->service, view->exporter, partition);
+        sim_service_leader_position(view->engine->service, view->exporter, partition);
     for (; duties->count > 0; sim_paged_pop_front(duties, 1)) {
         *ret = *view_duty_at(duties, 0);
         struct truth_entity instance = *truth_at(&view->truth, ret->entity);

@@ -52,6 +52,16 @@ void judge_unclaimed_removed(struct sim_judges *b, const struct sim_fact *fact) 
     }
 }
 
+/* The next process falls back to an older snapshot that is still there, such as one that was
+ * reserved for a backup, unless that was corrupted `before`. */
+static void find_older(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                       const struct judge_snapshot *before) {
+    struct judge_snapshot *found = &judge_replica(b, node, p)->unclaimed;
+    judge_unclaimed_recheck(b, node, p);
+    bool is_same = before->valid && !is_newer(found, before) && !is_newer(before, found);
+    found->valid = found->valid && !is_same;
+}
+
 void judge_unclaimed_damaged(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->ptr == NULL || fact->node >= b->setup->brokers || b->brokers[fact->node].up) {
         return;
@@ -63,12 +73,17 @@ void judge_unclaimed_damaged(struct sim_judges *b, const struct sim_fact *fact) 
         return;
     }
     struct judge_replica *replica = judge_replica(b, fact->node, path.partition);
+    bool was_latest = replica->snapshot.valid && is_named(&replica->snapshot, &path);
+    struct judge_snapshot before = replica->damaged;
     struct judge_snapshot *hit[] = {&replica->snapshot, &replica->previous, &replica->unclaimed};
     for (size_t i = 0; i < sizeof hit / sizeof *hit; i++) {
         hit[i]->valid = hit[i]->valid && !is_named(hit[i], &path);
     }
     replica->damaged = (struct judge_snapshot){true, path.index, path.term, path.processed,
                                                path.exported, 0};
+    if (was_latest && !replica->unclaimed.valid) {
+        find_older(b, fact->node, path.partition, &before);
+    }
     judge_tell_recount(b, path.partition);
 }
 

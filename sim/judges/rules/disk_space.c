@@ -59,6 +59,13 @@ static bool older_than_it_looks(const struct sim_judges *b, wg_node_id node,
                              taken_at(b, node, entry) > b->now + WG_SECOND);
 }
 
+/* With continuous backups, the log can be compacted only after this record. */
+static bool confirms_backup(const struct judge_entry *entry) {
+    const struct judge_record *record = entry->records;
+    return entry->count == 1 && record->record_type == WG_COMMAND &&
+           record->value_type == WG_VT_CHECKPOINT && record->intent == WG_CHECKPOINT_CONFIRM_BACKUP;
+}
+
 static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                             const struct judge_entry *entry) {
     if (!is_short(b, node)) {
@@ -71,7 +78,7 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     if (entry->kind != JUDGE_APPLICATION || calm->held_up > 0 ||
         judge_replica(b, node, p)->role != WG_ROLE_LEADER || b->now < since + GRACE ||
         calm->clock_since > since || taken_at(b, node, entry) < since + GRACE ||
-        older_than_it_looks(b, node, entry)) {
+        older_than_it_looks(b, node, entry) || confirms_backup(entry)) {
         return;
     }
     judge_violate(b, RULE_DISK_SPACE, sim_reason_position("written-without-space", entry->lowest),

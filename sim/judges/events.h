@@ -65,6 +65,8 @@ struct judge_attempt {
       (struct sim_judges * b, wg_node_id node, wg_partition_id p,                                  \
        const struct judge_entry *entry),                                                           \
       (b, node, p, entry))                                                                         \
+    /* raft.meta was synced with a last flushed index beyond the durable end of the log. */        \
+    X(overpromised, (struct sim_judges * b, wg_node_id node, wg_partition_id p), (b, node, p))     \
     /* A replica's disk was wiped: what it promised is forgotten by design. */                     \
     X(wiped, (struct sim_judges * b, wg_node_id node, wg_partition_id p), (b, node, p))            \
     /* --- snapshots --- */                                                                        \

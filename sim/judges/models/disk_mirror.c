@@ -422,8 +422,9 @@ void judge_mirror_write(struct sim_judges *b, const struct sim_fact *fact) {
     } else if (fact->b == 0 && KIND_OF(packed) == FILE_SNAPSHOT) {
         write_snapshot(b, fact, packed);
     } else if (fact->b == 0 && (uint32_t)packed == JUDGE_PATH_META) {
-        write_meta(judge_mirror(b, fact->node, PARTITION_OF(packed)),
-                   (struct wg_bytes){fact->ptr, fact->len});
+        struct judge_mirror *mirror = judge_mirror(b, fact->node, PARTITION_OF(packed));
+        write_meta(mirror, (struct wg_bytes){fact->ptr, fact->len});
+        mirror->noted_change = fact->c;
     }
 }
 
@@ -591,7 +592,12 @@ void judge_mirror_synced(struct sim_judges *b, const struct sim_fact *fact) {
     if (KIND_OF(packed) == FILE_SEGMENT) {
         segment_synced(b, fact, PARTITION_OF(packed), (uint32_t)packed);
     } else {
-        meta_synced(mirror_of_meta(b, fact->node, fact->a));
+        struct judge_mirror *mirror = mirror_of_meta(b, fact->node, fact->a);
+        meta_synced(mirror);
+        if (mirror != NULL && mirror->noted > mirror->durable && mirror->noted != UINT64_MAX &&
+            fact->b >= mirror->noted_change) {
+            judge_tell_overpromised(b, fact->node, PARTITION_OF(packed));
+        }
     }
 }
 

@@ -46,6 +46,7 @@ struct judge_mirror {
     bool meta_failed; /* since then a call on raft.meta failed, or it was lost: it does not name all
                          yet */
     wg_index noted;   /* last flushed index in raft.meta as last written; UINT64_MAX = unknown */
+    uint64_t noted_change; /* change number of that write */
     wg_term term;     /* in raft.meta as last written: it knows of none above; 0 = unknown */
     wg_node_id vote;  /* as last written, if `term` is known */
     wg_term synced_term; /* both as they were at the last sync of raft.meta; 0 = unknown */

@@ -101,14 +101,42 @@ static void on_finish(struct sim_judges *b) {
     }
 }
 
+/* Recovery takes a log that ends before the last flushed index in raft.meta for corrupt, so a crash
+ * at this moment would make the replica fail. One that is opening only repeats what it found. */
+__attribute__((cold, noinline))
+static void report_promise(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                           wg_index durable) {
+    const struct judge_mirror *mirror = judge_mirror(b, node, p);
+    if (judge_sees_raft(b) && judge_replica(b, node, p)->role != WG_ROLE_INACTIVE) {
+        judge_violate(b, RULE_DURABLE_LOG, sim_reason_entry("flushed-index-ahead", mirror->noted),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "raft.meta on broker %u names entry %llu as flushed, but its log is durable "
+                      "only up to entry %llu",
+                      node, (unsigned long long)mirror->noted, (unsigned long long)durable);
+    }
+}
+
+static void on_overpromised(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    report_promise(b, node, p, judge_mirror(b, node, p)->durable);
+}
+
+/* After a failed write or sync of raft.meta, what was last written need not be what is stored. */
+static void on_drop(struct sim_judges *b, const struct judge_drop *drop) {
+    const struct judge_mirror *mirror = judge_mirror(b, drop->node, drop->partition);
+    if (mirror->noted >= drop->from && mirror->noted != UINT64_MAX && !mirror->meta_failed) {
+        report_promise(b, drop->node, drop->partition, drop->from - 1);
+    }
+}
+
 const struct judge_rule judge_durable_log_rule = {
     .id = "durable-log",
     .demand =
         "At the end of the run, the segment files on every disk contain the committed log: each "
         "committed entry on a replica is identical, there is no gap between snapshot and log, and "
-        "a majority has every entry in its log or covered by a snapshot.",
+        "a majority has every entry in its log or covered by a snapshot. The last flushed index "
+        "in the metadata of a running replica is never beyond its durable log.",
     .scope =
         "All replicas, including those of stopped brokers. Entries after the last committed one "
         "may differ.",
-    .on = {.finish = on_finish},
+    .on = {.overpromised = on_overpromised, .drop = on_drop, .finish = on_finish},
 };

@@ -7,7 +7,7 @@
  * minutes.
  * Sound: a leader sends what is missing with every heartbeat, or begins to send a snapshot.
  * Evidence: the logs on the disks (disk_mirror.h), messages that arrived, claims ROLE and COMMIT.
- * Memory: 48 bytes per replica. */
+ * Memory: 56 bytes per replica. */
 #include "sim/judges/rule.h"
 
 #define LOOK_EVERY (5 * WG_SECOND)
@@ -19,6 +19,7 @@ struct progress {
     wg_index end;      /* of its log */
     uint64_t asked;    /* requests to append that have come since, from this leader */
     wg_time elected;   /* when those of the last one ended */
+    wg_time excused_since; /* it has made no progress since then because of a disk; 0 = no */
     bool told;
 };
 #define ASKED_BESIDES 3u /* before the first entry is looked at, and twice */
@@ -41,14 +42,26 @@ static bool is_going_back(const struct sim_judges *b, wg_partition_id p, wg_node
     return progress->end > common && progress->asked <= progress->end - common + ASKED_BESIDES;
 }
 
+static void count_excuse(struct sim_judges *b, struct progress *progress, bool excused) {
+    if (!excused || progress->excused_since == 0) {
+        progress->excused_since = excused ? b->now : 0;
+    } else if (b->now - progress->excused_since >= LIMIT) {
+        progress->excused_since = WG_TIME_NEVER;
+        judge_excuse(b, RULE_REPLICATION_PROGRESS,
+                     "a full, failing or corrupted disk kept a follower from catching up");
+    }
+}
+
 __attribute__((noinline))
 static void look_at(struct sim_judges *b, wg_partition_id p, wg_node_id leader, wg_node_id node) {
     struct progress *progress = progress_of(b, node, p);
     wg_index end = judge_mirror_last(judge_mirror(b, node, p));
     wg_time touch = judge_in_touch_since(b, p, leader, node);
     bool behind = end < judge_replica(b, leader, p)->commit;
-    if (!behind || end != progress->end || touch == WG_TIME_NEVER || is_excused(b, node, p) ||
-        is_excused(b, leader, p)) {
+    bool stalled = behind && end == progress->end && touch != WG_TIME_NEVER;
+    bool excused = stalled && (is_excused(b, node, p) || is_excused(b, leader, p));
+    count_excuse(b, progress, excused);
+    if (!stalled || excused) {
         progress->moved = b->now;
         progress->end = end;
         progress->told = false;

@@ -23,6 +23,7 @@
 struct retention {
     wg_time looked_at;    /* the sample that was looked at last */
     uint64_t complained;  /* bit per member: told already */
+    uint64_t excused;     /* the same */
     wg_time behind[WG_MAX_REPLICAS]; /* when a member's disk last lacked the entries; 0 = never */
 };
 
@@ -34,9 +35,12 @@ static wg_index second_segment(const struct judge_mirror *mirror) {
     return ((const struct judge_mirror_segment *)judge_deque_at(&mirror->segments, 1))->first;
 }
 
+/* `excuse` is why the log may be too long, or NULL. */
 static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r, uint32_t member,
-                    const struct judge_finished_sample *sample) {
-    judge_weigh(b, RULE_RETENTION);
+                    const struct judge_finished_sample *sample, const char *excuse) {
+    if (excuse == NULL) {
+        judge_weigh(b, RULE_RETENTION);
+    }
     wg_node_id node = judge_members(b, p)->members[member];
     const struct judge_mirror *mirror = judge_mirror(b, node, p);
     wg_index second = second_segment(mirror);
@@ -45,9 +49,15 @@ static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r
     wg_index due = kept < sample->index ? kept : sample->index;
     if (second == 0 || due <= KEPT_ENTRIES || second > due - KEPT_ENTRIES) {
         r->complained &= ~bit;
+        r->excused &= ~bit;
         return;
     }
-    if ((r->complained & bit) == 0) {
+    if (excuse != NULL) {
+        if ((r->excused & bit) == 0) {
+            judge_excuse(b, RULE_RETENTION, excuse);
+        }
+        r->excused |= bit;
+    } else if ((r->complained & bit) == 0) {
         r->complained |= bit;
         judge_violate(b, RULE_RETENTION, sim_reason_entry("log-not-compacted", mirror->first),
                       SIM_BLAME_ENGINE, p, -1,
@@ -94,16 +104,19 @@ static void look(struct sim_judges *b, wg_partition_id p, struct retention *r) {
     wg_time calm = judge_calm_since(b, p), busy_since = b->finished_logs[p - 1].busy_since;
     calm = calm > busy_since ? calm : busy_since;
     calm = calm > judge_pace_late(b, p) ? calm : judge_pace_late(b, p);
-    if (sample == NULL || sample->index == 0 || calm > sample->at ||
-        was_stalled(b, p, sample->at)) {
+    if (sample == NULL || sample->index == 0) {
         return;
     }
+    bool disrupted = calm > sample->at || was_stalled(b, p, sample->at);
     for (uint32_t i = 0; i < judge_members(b, p)->member_count; i++) {
         wg_node_id node = judge_members(b, p)->members[i];
         bool had_it = i >= WG_MAX_REPLICAS || r->behind[i] == 0 || r->behind[i] < sample->at;
-        if (node < b->setup->brokers && had_it && b->brokers[node].up &&
-            !is_kept_from_it(b, node, p)) {
-            look_at(b, p, r, i, sample);
+        if (node < b->setup->brokers && b->brokers[node].up) {
+            look_at(b, p, r, i, sample,
+                    disrupted ? "a fault, an operator or overload delayed compaction"
+                    : !had_it || is_kept_from_it(b, node, p)
+                        ? "a replica that was behind, paused or failed compacted late"
+                        : NULL);
         }
     }
 }

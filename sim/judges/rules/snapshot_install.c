@@ -15,7 +15,7 @@ struct sending {
     wg_index index;
     wg_time since; /* first beginning counted */
     uint32_t count;
-    uint32_t unused;
+    uint32_t chunk; /* the last one sent */
 };
 
 struct sendings {
@@ -37,22 +37,52 @@ static wg_time last_disturbance(const struct sim_judges *b, wg_partition_id p, w
     return b->troubles.shared || judge_replica(b, to, p)->given_up ? b->now : at;
 }
 
+/* By then the leader has heard where the follower's log ends. */
+static void check_need(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    wg_partition_id p = claim->partition;
+    wg_node_id to = (wg_node_id)claim->b;
+    const struct judge_mirror *mirror = judge_mirror(b, to, p);
+    const struct judge_mirror_frame *last = judge_mirror_at(mirror, judge_mirror_last(mirror));
+    wg_time since =
+        judge_later(judge_were_apart(b, p, node, to), judge_life(b, node, p)->role_since);
+    if (judge_sees_raft(b) && since < b->now - JUDGE_AFTERMATH && last != NULL &&
+        last->term == judge_replica(b, node, p)->term && judge_cover(b, to, p) > claim->a) {
+        judge_violate(
+            b, RULE_SNAPSHOT_INSTALL, sim_reason_entry("transfer-not-needed", claim->a),
+            SIM_BLAME_ENGINE, p, -1,
+            "broker %u started to send the snapshot of entry %llu to broker %u, which has "
+            "all entries up to %llu",
+            node, (unsigned long long)claim->a, to, (unsigned long long)judge_cover(b, to, p));
+    }
+}
+
 static void on_send(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     uint32_t to = judge_member(b, claim->partition, (wg_node_id)claim->b);
-    if (to == JUDGE_NO_MEMBER || claim->c != 0) {
+    if (to == JUDGE_NO_MEMBER) {
         return;
     }
     judge_weigh(b, RULE_SNAPSHOT_INSTALL);
     struct sending *sending = &sendings_of(b, node, claim->partition)->to[to];
+    bool advances = claim->c > sending->chunk;
+    sending->chunk = (uint32_t)claim->c;
+    if (advances) {
+        return;
+    }
     wg_time disturbed = last_disturbance(b, claim->partition, node, (wg_node_id)claim->b);
+    if (claim->c == 0) {
+        check_need(b, node, claim);
+    } else {
+        disturbed = judge_later(
+            disturbed, judge_had_bad_link(b, claim->partition, node, (wg_node_id)claim->b));
+    }
     if (sending->index != claim->a || disturbed >= sending->since) {
-        *sending = (struct sending){.index = claim->a, .since = b->now};
+        *sending = (struct sending){claim->a, b->now, 0, sending->chunk};
     }
     if (++sending->count == MOST_BEGINNINGS) {
         judge_violate(b, RULE_SNAPSHOT_INSTALL, sim_reason_entry("transfer-restarted", claim->a),
                       SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u started %u times within %lld s to send the snapshot of entry %llu "
-                      "to broker %llu, although no message between them was lost",
+                      "or a chunk of it to broker %llu, although no message between them was lost",
                       node, sending->count, (long long)((b->now - sending->since) / WG_SECOND),
                       (unsigned long long)claim->a, (unsigned long long)claim->b);
     }
@@ -73,7 +103,8 @@ const struct judge_rule judge_snapshot_install_rule = {
     .id = "snapshot-install",
     .demand =
         "A leader that can reach a follower brings it up to date: it does not keep restarting the "
-        "transfer of the same snapshot. No snapshot chunk is larger than `snapshotChunkSize`.",
+        "transfer of the same snapshot or chunk, and sends no snapshot to a follower that has its "
+        "entries. No snapshot chunk is larger than `snapshotChunkSize`.",
     .scope =
         "Every transfer of a snapshot. An election resets the count. So do a slow broker, a full "
         "or failing disk and a lost or late message, if they concern the sender or the receiver.",

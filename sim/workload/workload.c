@@ -474,7 +474,7 @@ bool sim_workload_idle(const struct sim_workload *w) {
 bool sim_workload_lingers(const struct sim_workload *w, wg_time now) {
     wg_time beyond = now - w->last_work - QUIET_FOR(w);
     return w->quiesced && !w->stopped && w->jobs_used == 0 && w->messages_used == 0 &&
-           (workload_distributes(w, now) ||
+           (workload_distributes(w, now - 2 * LONG_POLL_DELAY) ||
             (beyond >= 0 && beyond <= w->longest_wait + w->longest_backoff + 2 * LONG_POLL_DELAY) ||
             (w->restarted_at > 0 && now < w->restarted_at + QUIET_FOR(w) + 2 * LONG_POLL_DELAY));
 }

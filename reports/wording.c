@@ -68,6 +68,7 @@ static const struct {
     {"positions", "log positions were not consecutive"},
     {"process-flow", "an instance did not follow its process model"},
     {"process-variables", "an instance's variables differ from what its model prescribes"},
+    {"process-versions", "a wrong version of a process was deployed or started"},
     {"processing-pause", "processing did not pause or resume as requested"},
     {"record-sequence", "the sequence numbers of stored records have gaps or repeats"},
     {"recovery", "a replica started from the wrong state"},

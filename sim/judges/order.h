@@ -89,6 +89,7 @@
     X(COMMAND_RESULTS, command_results, __VA_ARGS__)                                               \
     X(ERROR_RESPONSES, error_responses, __VA_ARGS__)                                               \
     X(JOB_ACTIVATION, job_activation, __VA_ARGS__)                                                 \
-    X(STATE_LEAKS, state_leaks, __VA_ARGS__)
+    X(STATE_LEAKS, state_leaks, __VA_ARGS__)                                                       \
+    X(PROCESS_VERSIONS, process_versions, __VA_ARGS__)
 
 #endif

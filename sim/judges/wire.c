@@ -215,6 +215,8 @@ static void keep_name(const struct wg_record *event, struct judge_record *ret_ke
         ret_kept->name = name_hash(event->value, "type");
     } else if (event->value_type == WG_VT_PROCESS) {
         ret_kept->name = name_hash(event->value, "bpmnProcessId");
+    } else if (event->value_type == WG_VT_PROCESS_INSTANCE_CREATION) {
+        judge_map_int(event->value, "processDefinitionKey", &ret_kept->target);
     } else if (event->value_type == WG_VT_MESSAGE) {
         ret_kept->name = message_hash(event->value);
     }

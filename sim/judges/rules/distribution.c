@@ -221,24 +221,26 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     }
 }
 
-/* When the time began in which it should have arrived; WG_TIME_NEVER = that time has not passed. */
-static wg_time overdue_since(const struct sim_judges *b, const struct part *part) {
-    wg_time one = judge_calm_since(b, DEPLOYMENT_PARTITION);
-    wg_time other = judge_calm_since(b, part->partition);
-    if (one == WG_TIME_NEVER || other == WG_TIME_NEVER) {
-        return WG_TIME_NEVER;
+static wg_time later(wg_time one, wg_time other) { return one > other ? one : other; }
+
+/* Whether the next attempt was due some time ago, if nothing has been in its way since `calm`. */
+static bool is_overdue(const struct sim_judges *b, const struct part *part, wg_time calm) {
+    if (calm == WG_TIME_NEVER) {
+        return false;
     }
-    wg_time calm = one > other ? one : other;
-    wg_time age = calm > part->since ? calm - part->since : 0;
-    wg_time begin = calm > part->since ? calm : part->since;
-    bool is_over = b->now >= begin + (age < LONGEST_PAUSE ? age : LONGEST_PAUSE) + SLACK &&
-                   judge_is_processing(b, DEPLOYMENT_PARTITION) &&
-                   judge_is_processing(b, part->partition);
-    return is_over ? begin : WG_TIME_NEVER;
+    wg_time age = later(calm - part->since, 0);
+    wg_time pause = age < LONGEST_PAUSE ? age : LONGEST_PAUSE;
+    return b->now >= later(calm, part->since) + pause + SLACK &&
+           judge_is_processing(b, DEPLOYMENT_PARTITION) && judge_is_processing(b, part->partition);
 }
 
-static bool was_free(const struct sim_judges *b, wg_partition_id p, wg_time since) {
-    return judge_is_unhurried(b, p, since) && judge_had_write_room(room_of(b, p), since);
+/* Since when the partition has been calm and has had room for every command. */
+static wg_time free_since(const struct sim_judges *b, wg_partition_id p) {
+    if (!judge_is_unhurried(b, p, b->now)) {
+        return WG_TIME_NEVER;
+    }
+    wg_time behind = later(b->paces[p - 1].late_at, b->paces[p - 1].backlog_at);
+    return later(judge_calm_since(b, p), later(behind, room_of(b, p)->full_at));
 }
 
 /* At the end of the run, the load has long been light. */
@@ -251,16 +253,17 @@ static void check_part(struct sim_judges *b, const struct distribution *own, str
     if (part->is_settled) {
         return;
     }
-    wg_time since = overdue_since(b, part);
+    wg_partition_id one = DEPLOYMENT_PARTITION, other = part->partition;
+    bool is_due = is_overdue(b, part, later(judge_calm_since(b, one), judge_calm_since(b, other)));
     part->is_settled =
-        since != WG_TIME_NEVER &&
-        ((was_free(b, DEPLOYMENT_PARTITION, since) && was_free(b, part->partition, since)) ||
-         (is_finishing && (part->acknowledged || own->parts.count <= b->setup->append_limit)));
+        is_overdue(b, part, later(free_since(b, one), free_since(b, other))) ||
+        (is_finishing && is_due &&
+         (part->acknowledged || own->parts.count <= b->setup->append_limit));
     if (!part->is_settled) {
         if (is_finishing) {
             judge_excuse(b, RULE_DISTRIBUTION,
-                         since == WG_TIME_NEVER ? "the run ended before the next attempt was due"
-                                                : "flow control may have dropped a command");
+                         is_due ? "flow control may have dropped a command"
+                                : "the run ended before the next attempt was due");
         }
     } else if (part->acknowledged) {
         judge_violate(b, RULE_DISTRIBUTION, sim_reason("acknowledged-but-missing"),

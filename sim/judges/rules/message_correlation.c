@@ -23,6 +23,7 @@
  * once and may be lost. So an instance that waits at the end waits for a message that was not
  * published, or went to another. Not a banned one (E ERROR CREATED): what ends its wait is passed
  * over, but the message that it refuses because of that ends the other side.
+ *  8. Between partitions that have long been calm, the first attempt gets its answer.
  *
  * Scope: committed records. What a leader sent whose batch was never committed is sent again by the
  * next one; its messages then have the same keys, unless time decided otherwise, so 2 compares name
@@ -89,6 +90,8 @@ struct taken {
 };
 
 #define CHECK_EVERY (10 * WG_SECOND)
+#define ANSWER_WITHIN (25 * WG_SECOND) /* two commands and their results, each up to 5 s late */
+#define LEADERS_KNOWN (30 * WG_SECOND) /* after the last disruption */
 
 struct message_correlation {
     struct correlation correlation;
@@ -96,6 +99,7 @@ struct message_correlation {
     struct judge_write_room room;
     /* In the first partition's copy, of the run: */
     wg_time next_check;
+    wg_time last_loss; /* of any message between brokers */
     bool is_finishing;
 };
 
@@ -116,6 +120,43 @@ static void release(void *state) {
 static uint64_t both(uint64_t a, uint64_t b) {
     uint64_t mixed = (a ^ UINT64_C(0x9E3779B97F4A7C15)) * UINT64_C(0xFF51AFD7ED558CCD);
     return (mixed ^ mixed >> 31 ^ b) * UINT64_C(0xC4CEB9FE1A85EC53);
+}
+
+/* --- the first attempt ------------------------------------------------------------------------ */
+
+static void on_loss(struct sim_judges *b, const struct sim_fact *fact) {
+    struct message_correlation *run = judge_state(b, RULE_MESSAGE_CORRELATION, 0);
+    (void)fact;
+    run->last_loss = b->now;
+}
+
+static bool was_undisturbed(const struct sim_judges *b, wg_partition_id p, wg_time since) {
+    const struct message_correlation *run = judge_state(b, RULE_MESSAGE_CORRELATION, 0);
+    if (!judge_knows(b, 0, p)) {
+        return false;
+    }
+    const struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
+    return run->last_loss <= since && judge_calm_since(b, p) <= since &&
+           judge_is_unhurried(b, p, since) && judge_had_write_room(&own->room, since);
+}
+
+/* Rule 8: `record` is the answer to what was asked of partition `other` at `asked`. */
+static void check_prompt(struct sim_judges *b, wg_partition_id p, wg_partition_id other,
+                         const struct judge_record *record, wg_time asked) {
+    if (b->now - asked <= ANSWER_WITHIN) {
+        return;
+    }
+    if (!was_undisturbed(b, p, asked - LEADERS_KNOWN) ||
+        !was_undisturbed(b, other, asked - LEADERS_KNOWN)) {
+        judge_excuse(b, RULE_MESSAGE_CORRELATION,
+                     "a disruption or a limit may have delayed a command between partitions");
+        return;
+    }
+    judge_violate(b, RULE_MESSAGE_CORRELATION, judge_reason("response-late", record),
+                  SIM_BLAME_ENGINE, p, -1,
+                  "record %lld is the response of partition %u to a request that is %lld s old, "
+                  "although nothing disrupted either partition",
+                  (long long)record->position, other, (long long)((b->now - asked) / WG_SECOND));
 }
 
 /* --- the message's partition ------------------------------------------------------------------ */
@@ -310,6 +351,9 @@ static void subscription_event(struct sim_judges *b, wg_partition_id p,
     case WG_MESSAGE_SUBSCRIPTION_CORRELATED:
         count_taken(b, p, record, detail);
         item = judge_subjects_find(&c->subscriptions, (uint64_t)record->key);
+        if (item != NULL && item->offered >= 0) {
+            check_prompt(b, p, item->home, record, item->since);
+        }
         if (item != NULL && !record->caught) {
             item->offered = -1;
             item->taken = detail->message;
@@ -489,6 +533,7 @@ static void process_event(struct sim_judges *b, wg_partition_id p,
     case WG_PROCESS_SUBSCRIPTION_CREATED:
         wait = judge_waits_find(&home->waits, detail->waiter);
         if (wait != NULL && wait->state == JUDGE_WAIT_OPENING) {
+            check_prompt(b, p, wait->message_partition, record, wait->since);
             judge_wait_set(wait, JUDGE_WAIT_OPEN, b->now);
         }
         break;
@@ -502,6 +547,10 @@ static void process_event(struct sim_judges *b, wg_partition_id p,
         }
         break;
     case WG_PROCESS_SUBSCRIPTION_DELETED:
+        wait = judge_waits_find(&home->waits, detail->waiter);
+        if (wait != NULL && wait->state == JUDGE_WAIT_CLOSING) {
+            check_prompt(b, p, wait->message_partition, record, wait->since);
+        }
         judge_waits_end(&home->waits, detail->waiter, b->now);
         break;
     default:
@@ -729,7 +778,8 @@ const struct judge_rule judge_message_correlation_rule = {
         "A message is correlated to the instances that wait for it: once, to one instance per "
         "process. It is offered as soon as a matching subscription exists, to one instance of a "
         "process at a time, and it expires neither before nor long after its deadline. "
-        "Subscription requests between partitions get a response, and both sides eventually agree.",
+        "Subscription requests between partitions get a response, within 25 s if nothing disrupts "
+        "them, and both sides eventually agree.",
     .scope =
         "All committed records. Eventual conditions are checked for everything at least 90 s old, "
         "if neither partition was disrupted in that time: every 10 s while both keep up with their "
@@ -739,7 +789,8 @@ const struct judge_rule judge_message_correlation_rule = {
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct message_correlation),
     .release = release,
-    .on = {.entry = on_entry,
+    .on = {.fact[SIM_FACT_MESSAGE_LOST] = on_loss,
+           .entry = on_entry,
            .written = on_written,
            .progress = on_progress,
            .finish = on_finish},

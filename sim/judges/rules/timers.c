@@ -31,6 +31,8 @@ struct due {
 struct timers {
     struct judge_map deadlines; /* job or timer -> when it is due */
     struct judge_map asked;     /* the same -> position of the command that clock made */
+    struct judge_map pending;   /* the same -> position of the last such command in this term */
+    wg_term term;
     struct judge_map instances; /* timer -> instance */
     struct judge_map banned;    /* instances */
     wg_position processed;      /* highest position that an event names as its source */
@@ -43,6 +45,7 @@ static void release(void *state) {
     struct timers *timers = state;
     judge_map_free(&timers->deadlines);
     judge_map_free(&timers->asked);
+    judge_map_free(&timers->pending);
     judge_map_free(&timers->instances);
     judge_map_free(&timers->banned);
     judge_deque_free(&timers->queue);
@@ -137,6 +140,9 @@ static void check_late(struct sim_judges *b, wg_partition_id p, struct timers *t
             return;
         }
         judge_deque_pop_front(&timers->queue, 1);
+        if (is_of_banned(timers, due.key)) {
+            judge_excuse(b, RULE_TIMERS, "the timer's process instance was banned");
+        }
         if (open) {
             judge_map_remove(&timers->deadlines, (uint64_t)due.key);
             judge_map_remove(&timers->asked, (uint64_t)due.key);
@@ -158,12 +164,36 @@ static void note_asked(struct timers *timers, const struct judge_record *record)
     }
 }
 
+/* A leader writes the result of a command before it looks at the clock again. */
+static void check_repeated(struct sim_judges *b, wg_partition_id p, struct timers *timers,
+                           const struct judge_record *command) {
+    uint64_t earlier;
+    if (judge_map_get(&timers->pending, (uint64_t)command->key, &earlier) &&
+        !is_of_banned(timers, command->key)) {
+        judge_violate(b, RULE_TIMERS, judge_reason("asked-twice", command), SIM_BLAME_ENGINE, p, -1,
+                      "record %lld is a second command for job or timer %lld, although command "
+                      "%lld has not been processed yet",
+                      (long long)command->position, (long long)command->key, (long long)earlier);
+    }
+    judge_map_put(&timers->pending, (uint64_t)command->key, (uint64_t)command->position);
+}
+
 /* Commands that the leader's clock brings. */
 static bool is_due_work(const struct judge_record *record) {
     return record->record_type == WG_COMMAND &&
            ((record->value_type == WG_VT_JOB && (record->intent == WG_JOB_TIME_OUT ||
                                                  record->intent == WG_JOB_RECUR_AFTER_BACKOFF)) ||
             (record->value_type == WG_VT_TIMER && record->intent == WG_TIMER_TRIGGER));
+}
+
+/* Anything else that is so late has been reported. */
+static void count_late(struct sim_judges *b, const struct timers *timers,
+                       const struct judge_record *command) {
+    uint64_t deadline;
+    if (judge_map_get(&timers->deadlines, (uint64_t)command->key, &deadline) &&
+        command->timestamp_ms - (int64_t)deadline > LATEST_MS) {
+        judge_excuse(b, RULE_TIMERS, "the partition was disrupted or overloaded");
+    }
 }
 
 static bool ends_activation(uint8_t intent) {
@@ -190,6 +220,13 @@ static void follow(struct timers *timers, const struct judge_record *record) {
 
 static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     struct timers *timers = judge_state(b, RULE_TIMERS, p - 1);
+    if (entry->term != timers->term) {
+        timers->term = entry->term;
+        judge_map_free(&timers->pending);
+    }
+    if (entry->count > 0 && entry->records[0].source > 0) {
+        judge_map_remove(&timers->pending, (uint64_t)entry->records[0].key);
+    }
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
         timers->log_ms = record->timestamp_ms;
@@ -201,9 +238,16 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
             }
         } else if (is_due_work(record)) {
             check_early(b, p, timers, record);
+            check_repeated(b, p, timers, record);
+            count_late(b, timers, record);
             note_asked(timers, record);
         } else if (record->record_type == WG_EVENT &&
                    (record->value_type == WG_VT_JOB || record->value_type == WG_VT_TIMER)) {
+            if (record->value_type == WG_VT_JOB &&
+                (record->intent == WG_JOB_TIMED_OUT ||
+                 record->intent == WG_JOB_RECURRED_AFTER_BACKOFF)) {
+                check_early(b, p, timers, record); /* its command may be for an earlier deadline */
+            }
             follow(timers, record);
         } else if (record->record_type == WG_EVENT && record->value_type == WG_VT_ERROR &&
                    record->instance > 0) {
@@ -246,8 +290,8 @@ const struct judge_rule judge_timers_rule = {
     .id = "timers",
     .demand =
         "Job timeouts, job back-offs and timers never trigger early, and trigger at most 15 s "
-        "late. An exporter that failed is not called again until its back-off of 2, 4, 8 and then "
-        "10 s has elapsed.",
+        "late. A leader writes no second command for one while the first is waiting. An exporter "
+        "that failed is not called again until its back-off of 2, 4, 8 and then 10 s has elapsed.",
     .scope =
         "Committed jobs and timers, by the clock of the leader. Lateness is checked if nothing has "
         "disrupted the partition for 15 s, its commits keep up, and neither an operator nor a full "

@@ -1,0 +1,179 @@
+/* Checker process-versions: the rule at the end says what it demands.
+ *
+ * Sound: clients create instances by process ID, and redeploy a process with the same start events.
+ * A deployment or deletion renews the subscriptions in its own batch.
+ * Evidence: committed records; with their values for the start events of general processes.
+ * Memory: 32 bytes per version, and a map entry per version and process ID. */
+#include "sim/judges/models/scopes.h"
+#include "sim/judges/rule.h"
+#include "waggle/intents.h"
+
+struct version {
+    wg_key key;
+    int64_t number;
+    uint32_t name;          /* hash of the process ID */
+    uint32_t subscriptions; /* of its message and signal start events */
+    bool is_deleted;
+};
+
+struct process_versions {
+    struct judge_deque versions;   /* struct version */
+    struct judge_map by_key;       /* -> place in `versions` */
+    struct judge_map latest;       /* process ID -> key, 0 if all versions are deleted */
+    struct judge_map start_events; /* process ID -> subscriptions that its first version had */
+};
+
+static void release(void *state) {
+    struct process_versions *own = state;
+    judge_deque_free(&own->versions);
+    judge_map_free(&own->by_key);
+    judge_map_free(&own->latest);
+    judge_map_free(&own->start_events);
+}
+
+static struct version *find(const struct process_versions *own, wg_key key) {
+    uint64_t at;
+    return judge_map_get(&own->by_key, (uint64_t)key, &at)
+               ? judge_deque_at(&own->versions, (uint32_t)at)
+               : NULL;
+}
+
+static wg_key latest_of(const struct process_versions *own, uint32_t name) {
+    uint64_t key = 0;
+    judge_map_get(&own->latest, name, &key);
+    return (wg_key)key;
+}
+
+/* Returns the highest number that a version has had. */
+static int64_t update_latest(struct process_versions *own, uint32_t name) {
+    const struct version *latest = NULL;
+    int64_t highest = 0;
+    for (uint32_t i = 0; i < own->versions.count; i++) {
+        const struct version *each = judge_deque_at(&own->versions, i);
+        if (each->name == name) {
+            highest = each->number > highest ? each->number : highest;
+            bool is_later = latest == NULL || each->number > latest->number;
+            latest = !each->is_deleted && is_later ? each : latest;
+        }
+    }
+    judge_map_put(&own->latest, name, latest == NULL ? 0 : (uint64_t)latest->key);
+    return highest;
+}
+
+static void created(struct sim_judges *b, wg_partition_id p, struct process_versions *own,
+                    const struct judge_record *record, int64_t number) {
+    int64_t highest = update_latest(own, record->name);
+    if (wg_key_partition(record->key) == p && number != highest + 1) {
+        judge_violate(b, RULE_PROCESS_VERSIONS, judge_reason("wrong-number", record),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "record %lld deploys version %lld of a process whose highest version is %lld",
+                      (long long)record->position, (long long)number, (long long)highest);
+    }
+    own->versions.elem = sizeof(struct version);
+    judge_map_put(&own->by_key, (uint64_t)record->key, own->versions.count);
+    *(struct version *)judge_deque_push(&own->versions) =
+        (struct version){.key = record->key, .number = number, .name = record->name};
+    update_latest(own, record->name);
+}
+
+static void check_start(struct sim_judges *b, wg_partition_id p, const struct process_versions *own,
+                        const struct judge_record *record, wg_key process) {
+    const struct version *version = find(own, process);
+    if (version == NULL) {
+        return;
+    }
+    judge_weigh(b, RULE_PROCESS_VERSIONS);
+    if (latest_of(own, version->name) != process) {
+        judge_violate(b, RULE_PROCESS_VERSIONS, judge_reason("old-version-started", record),
+                      SIM_BLAME_ENGINE, p, -1, "record %lld starts version %lld of a process, %s",
+                      (long long)record->position, (long long)version->number,
+                      version->is_deleted ? "which was deleted" : "although there is a later one");
+    }
+}
+
+static void check_subscriptions(struct sim_judges *b, wg_partition_id p,
+                                struct process_versions *own, const struct judge_record *cause) {
+    for (uint32_t i = 0; i < own->versions.count; i++) {
+        const struct version *each = judge_deque_at(&own->versions, i);
+        uint64_t expected = each->subscriptions;
+        if (each->name != cause->name) {
+            continue;
+        }
+        if (!judge_map_get(&own->start_events, each->name, &expected)) {
+            judge_map_put(&own->start_events, each->name, expected);
+        }
+        expected = latest_of(own, each->name) == each->key ? expected : 0;
+        if (each->subscriptions != expected) {
+            judge_violate(b, RULE_PROCESS_VERSIONS, judge_reason("start-events-differ", cause),
+                          SIM_BLAME_ENGINE, p, -1,
+                          "after record %lld, version %lld of a process has %u subscriptions for "
+                          "start events instead of %u",
+                          (long long)cause->position, (long long)each->number, each->subscriptions,
+                          (uint32_t)expected);
+        }
+    }
+}
+
+/* Events that only general processes have. */
+static void start_event(struct sim_judges *b, wg_partition_id p, struct process_versions *own,
+                        const struct judge_record *record) {
+    if (record->value_type == WG_VT_PROCESS_EVENT &&
+        record->intent == WG_PROCESS_EVENT_TRIGGERING) {
+        check_start(b, p, own, record, judge_key_in(record->value, "scopeKey"));
+        return;
+    }
+    bool message = record->value_type == WG_VT_MESSAGE_START_EVENT_SUBSCRIPTION;
+    if (!message && (record->value_type != WG_VT_SIGNAL_SUBSCRIPTION ||
+                     judge_key_in(record->value, "catchEventInstanceKey") >= 0)) {
+        return;
+    }
+    struct version *version = find(own, judge_key_in(record->value, "processDefinitionKey"));
+    if (version != NULL) {
+        version->subscriptions += message ? record->intent == WG_MESSAGE_START_CREATED
+                                          : record->intent == WG_SIGNAL_SUBSCRIPTION_CREATED;
+        version->subscriptions -= message ? record->intent == WG_MESSAGE_START_DELETED
+                                          : record->intent == WG_SIGNAL_SUBSCRIPTION_DELETED;
+    }
+}
+
+static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+    struct process_versions *own = judge_state(b, RULE_PROCESS_VERSIONS, p - 1);
+    const struct judge_record *change = NULL;
+    for (uint32_t i = 0; i < entry->count; i++) {
+        const struct judge_record *record = &entry->records[i];
+        if (record->record_type != WG_EVENT) {
+            continue;
+        }
+        if (record->value_type == WG_VT_PROCESS_INSTANCE_CREATION) {
+            check_start(b, p, own, record, record->target);
+        } else if (record->value_type != WG_VT_PROCESS) {
+            if (entry->values != NULL) {
+                start_event(b, p, own, record);
+            }
+        } else if (record->intent == WG_PROCESS_CREATED && record->name != 0 &&
+                   record->detail > 0) {
+            created(b, p, own, record, judge_entry_detail(entry, record)->version);
+            change = record;
+        } else if (record->intent == WG_PROCESS_DELETED && find(own, record->key) != NULL) {
+            find(own, record->key)->is_deleted = true;
+            update_latest(own, record->name);
+            change = record;
+        }
+    }
+    if (change != NULL && entry->values != NULL) {
+        check_subscriptions(b, p, own, change);
+    }
+}
+
+const struct judge_rule judge_process_versions_rule = {
+    .id = "process-versions",
+    .demand = "A new version of a process gets the next number. Clients and start events start the "
+              "latest version that has not been deleted. Only that version has subscriptions for "
+              "message and signal start events, and it has as many as the first version had.",
+    .scope =
+        "All committed deployments, deletions and new instances, on each partition separately.",
+    .copies = JUDGE_PER_PARTITION,
+    .bytes = sizeof(struct process_versions),
+    .release = release,
+    .on = {.entry = on_entry},
+};

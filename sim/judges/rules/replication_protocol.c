@@ -9,6 +9,8 @@
  * Memory: 32 bytes per replica, and 8 for each member. */
 #include "sim/judges/rule.h"
 
+static const char NOT_SYNCED[] = "the entry was not synced";
+
 struct replication {
     wg_term term;                   /* the last one in which the replica became leader */
     wg_index acked[WG_MAX_REPLICAS]; /* by member, in that term */
@@ -96,7 +98,7 @@ static bool find_flaw(const struct sim_judges *b, const struct sim_fact *fact, c
     }
     if (own == NULL || mirror->durable < index) {
         *ret_id = "acknowledged-not-durable";
-        *ret_text = own == NULL ? "the entry is not on its disk" : "the entry was not synced";
+        *ret_text = own == NULL ? "the entry is not on its disk" : NOT_SYNCED;
         return !is_in_snapshot(judge_replica(b, fact->node, p), index);
     }
     const struct judge_replica *leader = judge_replica(b, (wg_node_id)fact->a, p);
@@ -118,7 +120,13 @@ static void check_acknowledgement(struct sim_judges *b, const struct sim_fact *f
         own->promised = response->last_index;
     }
     judge_weigh(b, RULE_REPLICATION_PROTOCOL);
-    if (find_flaw(b, fact, &id, &text)) {
+    if (!find_flaw(b, fact, &id, &text)) {
+        return;
+    }
+    if (text == NOT_SYNCED && judge_has_quirk(b, WG_QUIRK_UNFLUSHED_HEARTBEAT)) {
+        judge_excuse(b, RULE_REPLICATION_PROTOCOL,
+                     "the quirk heartbeat-acknowledges-unflushed acknowledged an unsynced entry");
+    } else {
         judge_violate(b, RULE_REPLICATION_PROTOCOL, sim_reason_entry(id, response->last_index),
                       SIM_BLAME_ENGINE, fact->partition, -1,
                       "broker %u acknowledged entry %llu to broker %llu, the leader of term %llu, "
@@ -172,7 +180,8 @@ const struct judge_rule judge_replication_protocol_rule = {
         "that a majority has acknowledged in that term.",
     .scope =
         "Every acknowledgement, and every commit by a leader. Not checked once two processes have "
-        "shared a data directory.",
+        "shared a data directory. With the quirk `heartbeat-acknowledges-unflushed`, unsynced "
+        "entries are left to committed-durable.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct replication),
     .on = {.fact[SIM_FACT_MESSAGE_SENT] = on_sent,

@@ -52,7 +52,12 @@ static void store_vote(struct world *w, wg_node_id node, wg_term term, wg_node_i
 static struct world *followers(void) {
     struct world *w = world_new();
     extra_file = NULL;
-    w->setup.probe = (struct sim_broker_probe){w, free_bytes, list, never, never, never_waits};
+    w->setup.probe = (struct sim_broker_probe){.ctx = w,
+                                               .free_bytes = free_bytes,
+                                               .list = list,
+                                               .is_stopping = never,
+                                               .is_overloaded = never,
+                                               .waits_for_exporter = never_waits};
     w->setup.snapshot_period = WG_MINUTE;
     for (wg_node_id node = 0; node < WORLD_BROKERS; node++) {
         world_open_file(w, node, META_FILE, "partitions/1/raft.meta");

@@ -9,7 +9,7 @@
  * Memory: 32 bytes per replica, and 8 for each member. */
 #include "sim/judges/rule.h"
 
-static const char NOT_SYNCED[] = "the entry was not synced";
+static const char not_synced[] = "the entry was not synced";
 
 struct replication {
     wg_term term;                   /* the last one in which the replica became leader */
@@ -98,7 +98,7 @@ static bool find_flaw(const struct sim_judges *b, const struct sim_fact *fact, c
     }
     if (own == NULL || mirror->durable < index) {
         *ret_id = "acknowledged-not-durable";
-        *ret_text = own == NULL ? "the entry is not on its disk" : NOT_SYNCED;
+        *ret_text = own == NULL ? "the entry is not on its disk" : not_synced;
         return !is_in_snapshot(judge_replica(b, fact->node, p), index);
     }
     const struct judge_replica *leader = judge_replica(b, (wg_node_id)fact->a, p);
@@ -123,7 +123,7 @@ static void check_acknowledgement(struct sim_judges *b, const struct sim_fact *f
     if (!find_flaw(b, fact, &id, &text)) {
         return;
     }
-    if (text == NOT_SYNCED && judge_has_quirk(b, WG_QUIRK_UNFLUSHED_HEARTBEAT)) {
+    if (text == not_synced && judge_has_quirk(b, WG_QUIRK_UNFLUSHED_HEARTBEAT)) {
         judge_excuse(b, RULE_REPLICATION_PROTOCOL,
                      "the quirk heartbeat-acknowledges-unflushed acknowledged an unsynced entry");
     } else {

@@ -23,6 +23,15 @@ static const struct swarm_option network[] = {
     {0},
 };
 
+static const struct swarm_option slow_network[] = {
+    {"latency", 100,
+     "{ base: 5ms, jitter: 50ms }|{ base: 20ms, jitter: 200ms }|{ base: 50ms, jitter: 300ms }"},
+    {"loss", 30, "1%|5%"},
+    {"duplicate", 30, "5%|10%"},
+    {"reorder", 30, "5%|10%"},
+    {0},
+};
+
 static const struct swarm_option disk[] = {
     {"sync", 50, "0ms|100us|5ms|10ms"},
     {"writePerKiB", 10, "0us|20us"},
@@ -59,6 +68,12 @@ static void draw_replicas(struct swarm_draw *d) {
     d->brokers = swarm_number(w, "1|2|3|3|3|3|3|3|3|3|3|3|4|5|5|7");
     d->partitions = swarm_number(w, "1|1|1|1|1|1|2|2|2|2|2|3|3|5");
     d->replication = swarm_number(w, "1|2|3|3|3|3|3|3|3|3|4|5|5|5|7");
+    if (swarm_favour(d, SWARM_ELECTIONS, 80, 0)) {
+        d->brokers = d->replication = swarm_number(w, "3|3|4|5|5");
+        d->partitions = 1;
+    } else if (d->focus == SWARM_MESSAGES || swarm_favour(d, SWARM_BACKUPS, 50, 0)) {
+        d->partitions = swarm_between(w, 2, 3);
+    }
     d->replication = d->replication < d->brokers ? d->replication : d->brokers;
     uint32_t most = swarm_chance(w, 5) ? 25 : 9;
     while (d->partitions > 1 && d->partitions * d->replication > most) {
@@ -75,6 +90,9 @@ static void draw_version(struct swarm_draw *d) {
     if (d->has_version) {
         d->version = d->given != NULL ? d->given->cluster.version
                                       : swarm_below(&d->w, WG_ZEEBE_VERSION_COUNT);
+        if (d->given == NULL && swarm_favour(d, SWARM_EXPORTING, 40, 0)) {
+            d->version = WG_ZEEBE_NEWEST;
+        }
         swarm_put(&d->w, "version", "\"%s\"", wg_zeebe_version_names[d->version]);
     }
 }
@@ -83,7 +101,7 @@ static void draw_disk(struct swarm_draw *d) {
     struct swarm_writer *w = &d->w;
     uint32_t replicas = (d->partitions * d->replication + d->brokers - 1) / d->brokers;
     d->segment_kib = swarm_number(w, "64|64|64|64|128|128|256|1024");
-    d->disk_mib = swarm_number(w, d->is_tight ? "8|16|64" : "32|64|1024");
+    d->disk_mib = swarm_number(w, d->focus == SWARM_DISKS ? "4|4|8|16" : "16|32|64|1024");
     while (d->disk_mib * 1024 < 8 * replicas * d->segment_kib) {
         d->disk_mib *= 2;
     }
@@ -112,16 +130,15 @@ static void draw_store(struct swarm_draw *d) {
 
 void swarm_draw_cluster(struct swarm_draw *d) {
     struct swarm_writer *w = &d->w;
-    d->is_tight = swarm_chance(w, 20);
-    d->has_store = swarm_chance(w, 40);
-    d->distributes = swarm_chance(w, 50);
+    d->has_store = swarm_favour(d, SWARM_BACKUPS, 100, 25);
+    d->distributes = swarm_favour(d, SWARM_MESSAGES, 80, 40);
     swarm_open_mapping(w, "cluster");
     draw_replicas(d);
     draw_version(d);
     draw_disk(d);
     swarm_options(w, general);
-    swarm_mapping(w, "network", network);
-    if (d->is_tight || swarm_chance(w, 10)) {
+    swarm_mapping(w, "network", swarm_favour(d, SWARM_ELECTIONS, 60, 2) ? slow_network : network);
+    if (swarm_favour(d, SWARM_LIMITS, 80, 12)) {
         swarm_mapping(w, "flowControl", limits);
     }
     if (d->has_store) {

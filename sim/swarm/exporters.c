@@ -22,7 +22,7 @@ static const struct swarm_option filter[] = {
 };
 
 static const struct swarm_option replays[] = {
-    {"reopen", 40, "true"}, {"rewind", 20, "1|50|300"}, {0}};
+    {"reopen", 50, "true"}, {"rewind", 25, "1|50|300"}, {0}};
 
 static const struct swarm_option sink[] = {
     {"latency", 50, "0us|5ms|20ms|{ base: 1ms, jitter: 10ms }"}, {0}};
@@ -128,7 +128,7 @@ static void draw_recorder(struct swarm_draw *d, const char *type, const char *se
     if (swarm_chance(w, 70)) {
         swarm_mapping(w, "bulk", bulk);
     }
-    if (swarm_chance(w, 30)) {
+    if (swarm_favour(d, SWARM_EXPORTING, 45, 25)) {
         swarm_mapping(w, "filter", filter);
     }
     swarm_close(w);
@@ -162,7 +162,7 @@ static void draw_search_exporters(struct swarm_draw *d) {
 static void draw_service(struct swarm_draw *d, enum sim_service_kind kind, const char *type,
                          uint32_t percent) {
     struct swarm_writer *w = &d->w;
-    if (!swarm_chance(w, percent)) {
+    if (!swarm_favour(d, SWARM_SERVICES, percent, percent / 12)) {
         return;
     }
     d->service_kinds |= 1U << kind;
@@ -186,14 +186,15 @@ static void draw_service(struct swarm_draw *d, enum sim_service_kind kind, const
 void swarm_draw_exporters(struct swarm_draw *d) {
     struct swarm_writer *w = &d->w;
     swarm_open_list(w, "services");
-    draw_service(d, SIM_SERVICE_SEARCH, "search", 20);
-    draw_service(d, SIM_SERVICE_TABLE, "table", 5);
-    draw_service(d, SIM_SERVICE_TOPIC, "topic", 5);
-    draw_service(d, SIM_SERVICE_RECEIVER, "receiver", 4);
+    draw_service(d, SIM_SERVICE_SEARCH, "search", 85);
+    draw_service(d, SIM_SERVICE_TABLE, "table", 20);
+    draw_service(d, SIM_SERVICE_TOPIC, "topic", 20);
+    draw_service(d, SIM_SERVICE_RECEIVER, "receiver", 15);
     swarm_close(w);
     swarm_open_list(w, "exporters");
-    for (uint32_t left = swarm_number(w, d->service_kinds != 0 ? "0|0|1" : "0|1|1|1|2|2|2|2|3|3");
-         left > 0; left--) {
+    const char *counts = d->focus == SWARM_EXPORTING ? "2|3|3" : "0|1|1|1|1|2|2|2|3";
+    for (uint32_t left = swarm_number(w, d->service_kinds != 0 ? "0|0|1" : counts); left > 0;
+         left--) {
         uint32_t kind = swarm_below(w, 40);
         d->cannot_purge |= kind == 0;
         draw_recorder(d, kind == 0 ? "ndjson" : kind <= 12 ? "faulty" : "recorder", NULL);

@@ -24,8 +24,7 @@ static const struct {
 };
 
 static bool is_in_family(const struct sim_fault_row *row, text_view family) {
-    text_view name = text_of(row->name);
-    return text_equal(text_cut(&name, '.'), family);
+    return strncmp(row->name, family.ptr, family.len) == 0;
 }
 
 static bool is_possible(const struct swarm_draw *d, const struct sim_fault_row *row) {
@@ -37,7 +36,7 @@ static bool is_possible(const struct swarm_draw *d, const struct sim_fault_row *
     case SIM_TARGETS_EXPORTER:
         /* An exporter that is not configured during a purge keeps its rows. */
         return d->exporter_count > 0 && (d->has_proxy || !row->needs_proxy) &&
-               (d->has_user_code || !is_in_family(row, text_of("file"))) &&
+               (d->has_user_code || !is_in_family(row, text_of("file."))) &&
                !(d->purges && d->service_kinds != 0 &&
                  strcmp(row->name, "exporter.unconfigure") == 0);
     default:
@@ -54,24 +53,34 @@ static bool breaks_schema(const struct swarm_draw *d, const struct sim_fault_row
                                         weights[sim_fault_find("service.templateLoss")] > 0));
 }
 
-/* Faults of the focus family are frequent, so that they overlap on one component. */
+/* Faults whose names begin with this are frequent, so that they overlap on one component. */
+static text_view draw_family(struct swarm_draw *d) {
+    static const char *const families[SWARM_FOCUS_COUNT] = {
+        [SWARM_ANYTHING] = "none|none|broker.|network.|disk.|clock.|exporter.|exporting.|sink.",
+        [SWARM_ELECTIONS] = "network.|network.|broker.",
+        [SWARM_DISKS] = "disk.|disk.|disk.|sink.",
+        [SWARM_LIMITS] = "none|broker.|disk.|clock.|sink.",
+        [SWARM_MESSAGES] = "network.|network.|network.|broker.",
+        [SWARM_EXPORTING] = "exporter.|exporter.|export|sink.",
+        [SWARM_SERVICES] = "service.",
+        [SWARM_BACKUPS] = "store.|store.|broker.|network."};
+    if (d->has_user_code && swarm_chance(&d->w, 40)) {
+        return swarm_word(&d->w, d->has_proxy ? "tcp." : "file.");
+    }
+    bool has_services = d->service_kinds != 0 && swarm_chance(&d->w, 60);
+    return swarm_word(&d->w, families[has_services ? SWARM_SERVICES : d->focus]);
+}
+
 static bool draw_weights(struct swarm_draw *d, uint32_t *ret_weights) {
     struct swarm_writer *w = &d->w;
     uint32_t percent = swarm_number(w, "3|6|6|12|25|50");
-    text_view focus = swarm_word(w, "none|none|broker|network|disk|exporter|exporting|sink");
-    if (d->service_kinds != 0 && swarm_chance(w, 60)) {
-        focus = text_of("service");
-    } else if (d->has_store && swarm_chance(w, 30)) {
-        focus = text_of("store");
-    } else if (d->has_user_code && swarm_chance(w, 40)) {
-        focus = text_of(d->has_proxy ? "tcp" : "file");
-    }
+    text_view family = draw_family(d);
     text_view failover = swarm_chance(w, 75) ? swarm_word(w, failovers) : text_of("");
     bool any = false;
     for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
         const struct sim_fault_row *row = sim_fault_row(kind);
-        bool is_drawn = swarm_chance(w, is_in_family(row, focus) ? 35 : percent);
-        uint32_t weight = swarm_between(w, 1, 4);
+        bool is_drawn = swarm_chance(w, is_in_family(row, family) ? 45 : percent);
+        uint32_t weight = swarm_between(w, 1, is_in_family(row, family) ? 8 : 4);
         if (text_is(failover, row->name)) {
             ret_weights[kind] = weight + percent / 4;
         } else if (is_drawn && is_possible(d, row) && !breaks_schema(d, row, ret_weights)) {
@@ -128,7 +137,7 @@ static void tolerate_rollover(struct swarm_draw *d) {
     for (uint32_t i = 0; i < d->exporter_count; i++) {
         if (d->given != NULL || strstr(d->exporters[i], "elasticsearch") != NULL) {
             swarm_put(&d->w, NULL,
-                      "{ invariant: sink-duplicates, exporter: \"%s\", max: 20, "
+                      "{ invariant: sink-duplicates, exporter: %s, max: 20, "
                       "reason: \"service.rollover stores repeated records twice\" }",
                       d->exporters[i]);
         }

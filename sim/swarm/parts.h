@@ -14,17 +14,30 @@ struct swarm_process {
     bool has_messages;
 };
 
+/* The area whose features a scenario combines. Drawn independently, they would seldom meet. */
+enum swarm_focus {
+    SWARM_ANYTHING,
+    SWARM_ELECTIONS,
+    SWARM_DISKS,
+    SWARM_LIMITS,
+    SWARM_MESSAGES,
+    SWARM_EXPORTING,
+    SWARM_SERVICES,
+    SWARM_BACKUPS,
+    SWARM_FOCUS_COUNT
+};
+
 struct swarm_draw {
     struct swarm_writer w;
     const struct sim_scenario *given; /* whose exporters and processes are kept, or NULL */
     const char *folder;               /* of the drawn scenario; NULL if it is only printed */
+    enum swarm_focus focus;
     /* times, in seconds */
     uint32_t faults_end, end; /* a calm period lies between them */
     /* cluster */
     uint32_t brokers, partitions, replication, segment_kib, disk_mib;
     uint32_t version; /* enum wg_zeebe_version */
     bool has_version, has_store, is_continuous, distributes;
-    bool is_tight; /* small limits, and bursts that exceed them */
     /* processes */
     struct swarm_process processes[SWARM_LIST_MAX];
     uint32_t process_count;
@@ -40,6 +53,12 @@ struct swarm_draw {
     /* steps */
     bool purges;
 };
+
+/* Makes a choice that is more likely in scenarios with that focus. */
+static inline bool swarm_favour(struct swarm_draw *d, enum swarm_focus focus,
+                                uint32_t focused_percent, uint32_t other_percent) {
+    return swarm_chance(&d->w, d->focus == focus ? focused_percent : other_percent);
+}
 
 void swarm_draw_cluster(struct swarm_draw *d);
 void swarm_draw_processes(struct swarm_draw *d);

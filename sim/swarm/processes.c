@@ -178,12 +178,18 @@ static uint32_t draw_list(struct tree *t, const char *key, struct place place, u
     return records;
 }
 
-static void draw_tree(struct swarm_writer *w, struct swarm_process *process) {
+static void draw_tree(struct swarm_draw *d, struct swarm_process *process) {
+    struct swarm_writer *w = &d->w;
     struct tree t = {.w = w, .process = process};
     t.kinds = swarm_below(w, 1U << STEP_KINDS) | 1U << TASK;
     t.has_loops = swarm_chance(w, 40);
     t.has_events = swarm_chance(w, 50);
     t.steps_left = swarm_number(w, "1|2|2|3|3|5|8");
+    if (swarm_favour(d, SWARM_MESSAGES, 90, 0) || swarm_favour(d, SWARM_BACKUPS, 40, 0)) {
+        t.kinds =
+            1U << MESSAGE | (swarm_chance(w, 50) ? t.kinds & (1U << TASK | 1U << PARALLEL) : 0);
+        t.steps_left = swarm_between(w, 1, 3);
+    }
     t.wait_left_ms = swarm_number(w, "2000|10000|20000|58000");
     swarm_open_mapping(w, NULL);
     swarm_put(w, "id", "%s", process->id);
@@ -216,17 +222,18 @@ static void draw_model(struct swarm_draw *d, struct swarm_process *process) {
 
 void swarm_draw_processes(struct swarm_draw *d) {
     swarm_open_list(&d->w, "processes");
-    if (swarm_chance(&d->w, 20)) {
+    if (swarm_favour(d, SWARM_ANYTHING, 35, 10)) {
         draw_model(d, &d->processes[d->process_count++]);
     }
-    for (uint32_t left = swarm_number(&d->w, d->models != 0 ? "0|0|1" : "0|1|1|1|2"); left > 0;
-         left--) {
+    const char *trees = d->models != 0 ? "0|0|1" : "0|0|1|1|1|2";
+    for (uint32_t left = swarm_number(&d->w, d->focus == SWARM_MESSAGES ? "1|1|2" : trees);
+         left > 0; left--) {
         struct swarm_process *process = &d->processes[d->process_count++];
         snprintf(process->id, sizeof process->id, "process%u", d->process_count);
-        draw_tree(&d->w, process);
+        draw_tree(d, process);
     }
     swarm_close(&d->w);
-    if (d->process_count == 0 || swarm_chance(&d->w, 20)) {
+    if (d->process_count == 0 || swarm_favour(d, SWARM_LIMITS, 50, 10)) {
         d->processes[d->process_count++] =
             (struct swarm_process){.id = "one-task", .records = 35};
     }

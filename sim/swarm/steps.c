@@ -112,8 +112,14 @@ static void manage_backups(struct step_draw *o) {
     }
 }
 
-/* The procedure of the manual: the dump and the backup are taken during a soft pause. */
+/* In the procedure of the manual, the dump and the backup are taken during a soft pause. After any
+ * other dump, a restore must choose a backup that fits or fail. */
 static void dump_sinks(struct step_draw *o) {
+    o->has_dump = true;
+    if (swarm_chance(o->w, 40)) {
+        put_step(o, "dumpSinks");
+        return;
+    }
     put_step(o, "softPauseExporting");
     o->at_ms += swarm_number(o->w, "100|1000|3000");
     put_step(o, "dumpSinks");
@@ -121,7 +127,6 @@ static void dump_sinks(struct step_draw *o) {
     take_backup(o);
     o->at_ms += swarm_number(o->w, "1000|5000");
     put_step(o, "resumeExporting");
-    o->has_dump = true;
 }
 
 /* A table that keeps its contents would take the restored log's new records for duplicates. */
@@ -167,24 +172,26 @@ static uint32_t draw_activities(struct swarm_draw *d, activity *ret_activities) 
     const struct {
         activity act;
         uint32_t percent;
+        enum swarm_focus focus; /* in which it is more likely */
         bool is_possible;
     } all[] = {
-        {take_snapshot, 50, true},
-        {pause_exporting, 25, true},
-        {pause_processing, 15, true},
-        {rebalance, 15, true},
-        {read_status, 15, true},
-        {limit_writes, 5, true},
-        {change_exporter, 30, d->exporter_count > 0},
-        {take_backup, 80, d->has_store},
-        {manage_backups, 60, d->has_store},
-        {restore, 50, d->has_store},
-        {upgrade, 8, d->has_version},
-        {purge, 6, d->version >= WG_ZEEBE_8_8 && !d->cannot_purge},
+        {take_snapshot, 45, SWARM_DISKS, true},
+        {pause_exporting, 25, SWARM_EXPORTING, true},
+        {pause_processing, 15, SWARM_LIMITS, true},
+        {rebalance, 15, SWARM_ELECTIONS, true},
+        {read_status, 15, SWARM_ANYTHING, true},
+        {limit_writes, 5, SWARM_LIMITS, true},
+        {change_exporter, 30, SWARM_EXPORTING, d->exporter_count > 0},
+        {take_backup, 80, SWARM_BACKUPS, d->has_store},
+        {manage_backups, 40, SWARM_BACKUPS, d->has_store},
+        {restore, 35, SWARM_BACKUPS, d->has_store},
+        {upgrade, 6, SWARM_ANYTHING, d->has_version},
+        {purge, 6, SWARM_SERVICES, d->version >= WG_ZEEBE_8_8 && !d->cannot_purge},
     };
     uint32_t count = 0;
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
-        if (swarm_chance(&d->w, all[i].percent) && all[i].is_possible) {
+        if (swarm_favour(d, all[i].focus, 2 * all[i].percent, all[i].percent) &&
+            all[i].is_possible) {
             ret_activities[count++] = all[i].act;
         }
     }

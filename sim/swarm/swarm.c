@@ -9,7 +9,9 @@
 
 #include <stdlib.h>
 
-static void draw_times(struct swarm_draw *d) {
+static void draw_outline(struct swarm_draw *d) {
+    uint32_t focus = swarm_below(&d->w, SWARM_FOCUS_COUNT + 1);
+    d->focus = focus < SWARM_FOCUS_COUNT ? (enum swarm_focus)focus : SWARM_ANYTHING;
     d->faults_end = swarm_number(&d->w, "30|45|60|60|90|90|120|180");
     d->end = d->faults_end + (swarm_chance(&d->w, 20) ? swarm_number(&d->w, "60|120|300") : 0);
     swarm_put(&d->w, "duration", "%us", d->end);
@@ -40,7 +42,7 @@ static bool write_bpmn(const struct swarm_draw *d) {
 
 char *swarm_scenario(const struct swarm_source *source, uint64_t seed, const char *folder) {
     static void (*const parts[])(struct swarm_draw *) = {
-        draw_times,          swarm_draw_cluster, draw_contents,
+        draw_outline,        swarm_draw_cluster, draw_contents,
         swarm_draw_workload, swarm_draw_steps,   swarm_draw_faults};
     struct swarm_draw *d = sim_must_zeros(sizeof *d);
     d->given = source->given;

@@ -27,6 +27,15 @@ static const struct swarm_option messages[] = {
     {0},
 };
 
+/* Many instances compete for the same messages, and some of them are cancelled meanwhile. */
+static const struct swarm_option contention[] = {
+    {"cancels", 90, "15%|30%|60%"},
+    {"messages", 100,
+     "{ shared: 40%, ttl: 40s, repeats: 20% }|{ shared: 80%, ttl: 40s }|"
+     "{ shared: 80%, ttl: 5s, early: 60% }|{ shared: 60%, early: 100% }"},
+    {0},
+};
+
 static const struct swarm_option requests[] = {
     {"timeout", 50, "500ms|2s|5s"}, {"retries", 50, "1|2|4|8"}, {0}};
 
@@ -37,7 +46,7 @@ static uint32_t at_least(uint32_t least, uint32_t value) {
 static void draw_pace(struct swarm_draw *d, uint32_t instances, uint32_t seconds) {
     struct swarm_writer *w = &d->w;
     uint32_t per_minute = at_least(2, instances * 60 / seconds);
-    uint32_t kind = d->is_tight && swarm_chance(w, 70) ? 0 : swarm_below(w, 8);
+    uint32_t kind = swarm_favour(d, SWARM_LIMITS, 70, 0) ? 0 : swarm_below(w, 8);
     if (kind == 0) {
         uint32_t bursts = swarm_between(w, 1, 3);
         swarm_put(w, "burst", "{ size: %u, every: %us }", at_least(1, instances / bursts),
@@ -59,7 +68,9 @@ static void draw_pace(struct swarm_draw *d, uint32_t instances, uint32_t seconds
 
 /* Instances with a quarter of a segment or more are rejected; such a load is rare. */
 static void draw_variables(struct swarm_draw *d, uint32_t instances) {
-    uint32_t bytes = swarm_number(&d->w, "1|100|1024|4096|8192|15000|16384|32768|200000");
+    bool fills_disks = d->focus == SWARM_DISKS;
+    uint32_t bytes = swarm_number(
+        &d->w, fills_disks ? "4096|8192|15000" : "1|100|1024|4096|8192|15000|16384|32768|200000");
     bool is_rejected = bytes >= d->segment_kib * 1024 / 4;
     if (bytes * instances <= VARIABLE_BYTES_MAX && (!is_rejected || swarm_chance(&d->w, 10))) {
         swarm_put(&d->w, "variables", "%uB", bytes);
@@ -79,14 +90,15 @@ static void draw_load(struct swarm_draw *d, const struct swarm_process *process,
         swarm_put(w, "from", "%us", from);
     }
     swarm_put(w, "until", "%us", until);
-    swarm_options(w, deviations);
-    if (swarm_chance(w, 40)) {
+    bool contends = process->has_messages && swarm_favour(d, SWARM_MESSAGES, 70, 10);
+    swarm_options(w, contends ? contention : deviations);
+    if (swarm_favour(d, SWARM_LIMITS, 70, 40)) {
         swarm_mapping(w, "workers", workers);
     }
-    if (swarm_chance(w, 40)) {
+    if (swarm_favour(d, SWARM_DISKS, 90, 30)) {
         draw_variables(d, instances);
     }
-    if (process->has_messages) {
+    if (process->has_messages && !contends) {
         swarm_mapping(w, "messages", messages);
     }
     if (d->distributes && swarm_chance(w, 50)) {
@@ -100,7 +112,10 @@ void swarm_draw_workload(struct swarm_draw *d) {
     /* Records cost more in a search engine, and much more in a program. */
     bool is_costly = d->has_search_exporter || d->has_user_code;
     uint32_t records =
-        swarm_number(&d->w, is_costly ? "300|500|800|1200" : "500|1000|1500|2500|4000|6000");
+        swarm_number(&d->w, is_costly ? "300|500|800|1200" : "500|1000|1500|2000|3000|4000");
+    if (d->focus == SWARM_MESSAGES || d->focus == SWARM_LIMITS) {
+        records *= 2;
+    }
     swarm_open_list(&d->w, "workload");
     for (uint32_t i = 0; i < d->process_count; i++) {
         draw_load(d, &d->processes[i], records / d->process_count);

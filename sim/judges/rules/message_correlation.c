@@ -501,6 +501,22 @@ static void take(struct sim_judges *b, wg_partition_id p, const struct judge_rec
     set_counts(all, detail->waiter, counts_of(all, detail->waiter) + TOOK);
 }
 
+static bool is_banned(const struct sim_judges *b, wg_partition_id p, wg_key instance) {
+    uint64_t known;
+    return judge_map_get(&home_of(b, p)->banned, (uint64_t)instance, &known);
+}
+
+/* The response to opening may be a message. A banned instance that stopped on its way out of the
+ * element rejects it, which closes the other side, so it asks again for as long as there is one. */
+static bool may_keep_opening(struct sim_judges *b, wg_partition_id p,
+                             const struct judge_wait *wait) {
+    bool may = wait->state == JUDGE_WAIT_OPENING && is_banned(b, p, wait->instance);
+    if (may) {
+        judge_excuse(b, RULE_MESSAGE_CORRELATION, "the subscription's process instance was banned");
+    }
+    return may;
+}
+
 /* The instance ends its wait with a message that the subscription does not know to have offered. */
 static void note_unknown_offer(struct sim_judges *b, const struct judge_wait *wait,
                                wg_key message) {
@@ -533,7 +549,9 @@ static void process_event(struct sim_judges *b, wg_partition_id p,
     case WG_PROCESS_SUBSCRIPTION_CREATED:
         wait = judge_waits_find(&home->waits, detail->waiter);
         if (wait != NULL && wait->state == JUDGE_WAIT_OPENING) {
-            check_prompt(b, p, wait->message_partition, record, wait->since);
+            if (!may_keep_opening(b, p, wait)) {
+                check_prompt(b, p, wait->message_partition, record, wait->since);
+            }
             judge_wait_set(wait, JUDGE_WAIT_OPEN, b->now);
         }
         break;
@@ -627,18 +645,14 @@ static long long seconds(const struct sim_judges *b, wg_time since) {
     return (long long)((b->now - since) / WG_SECOND);
 }
 
-static bool is_banned(const struct sim_judges *b, wg_partition_id p, wg_key instance) {
-    uint64_t known;
-    return judge_map_get(&home_of(b, p)->banned, (uint64_t)instance, &known);
-}
-
 static void check_wait(struct sim_judges *b, wg_partition_id p, const struct judge_wait *wait) {
     if (wait->state == JUDGE_WAIT_FREE || wait->state == JUDGE_WAIT_ENDED ||
         !is_overdue(b, wait->since, p, wait->message_partition)) {
         return;
     }
     if (wait->state != JUDGE_WAIT_OPEN) {
-        if (!had_room(b, wait->message_partition) || !had_room(b, p)) {
+        if (may_keep_opening(b, p, wait) || !had_room(b, wait->message_partition) ||
+            !had_room(b, p)) {
             return;
         }
         judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-unanswered"),

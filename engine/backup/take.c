@@ -6,6 +6,7 @@
 #include "backup/work.h"
 
 #include "waggle/base/paths.h"
+#include "waggle/codec/frame.h"
 
 #include <string.h>
 
@@ -58,29 +59,60 @@ static void add_file(void *ctx, const char *path, const char *name) {
     files->count++;
 }
 
-/* The file of the segment that comes next is made ahead of time and holds nothing yet. */
-static bool is_begun(struct wg_env *env, const char *path) {
+#define UNREADABLE UINT64_MAX /* saving it will tell why */
+
+/* The index of the segment's first entry. 0: the file was made ahead of time and is still empty. */
+static wg_index first_index_in(struct wg_env *env, const char *path) {
+    struct wg_segment_descriptor descriptor;
     struct wg_disk_view view;
+    wg_index first = UNREADABLE;
+    uint32_t bytes;
     wg_file file;
     if (env->disk_ops->open(env->disk, path, false, &file) != WG_OK) {
-        return true; /* saving it will tell */
+        return first;
     }
-    wg_status status = env->disk_ops->view(env->disk, file, 0, 1, &view);
-    bool begun = status != WG_OK || (view.len == 1 && view.ptr[0] != 0);
-    if (status == WG_OK) {
+    if (env->disk_ops->view(env->disk, file, 0, WG_SEGMENT_DESCRIPTOR_BYTES, &view) == WG_OK) {
+        if (view.len == 0 || view.ptr[0] == 0) {
+            first = 0;
+        } else if (wg_segment_descriptor_decode(wg_bytes_of(view.ptr, view.len), &descriptor,
+                                                &bytes) == WG_OK) {
+            first = descriptor.index;
+        }
         wg_buf_unref(view.buf);
     }
     env->disk_ops->close(env->disk, file);
-    return begun;
+    return first;
 }
 
-static void list_segments(struct take *t) {
-    const struct wg_backups *backups = t->work.service;
+static bool next_segment(const struct wg_backups *backups, struct wg_path *path) {
     struct wg_path prefix = wg_path_join(backups->env, backups->dir, "/raft-");
+    while (wg_path_next(backups->env, prefix.text, path)) {
+        if (strcmp(path->text + strlen(path->text) - 4, ".log") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The first index of the last segment that begins at or before `index`; 1 if there is none. */
+static wg_index segment_of(const struct wg_backups *backups, wg_index index) {
     struct wg_path path = wg_path_join(backups->env, "", "");
-    while (wg_path_next(backups->env, prefix.text, &path)) {
-        size_t len = strlen(path.text);
-        if (strcmp(path.text + len - 4, ".log") == 0 && is_begun(backups->env, path.text)) {
+    wg_index best = 1;
+    while (index > 1 && next_segment(backups, &path)) {
+        wg_index first = first_index_in(backups->env, path.text);
+        best = first <= index && first > best ? first : best;
+    }
+    return best;
+}
+
+/* Leaves out the segments before the one that holds `needed`: the reservation does not protect
+ * them, and a compaction that was delayed may delete them while they wait to be saved. */
+static void list_segments(struct take *t, wg_index needed) {
+    const struct wg_backups *backups = t->work.service;
+    struct wg_path path = wg_path_join(backups->env, "", "");
+    wg_index from = segment_of(backups, needed);
+    while (next_segment(backups, &path)) {
+        if (first_index_in(backups->env, path.text) >= from) {
             add_file(&t->segments, path.text, path.text + strlen(backups->dir) + 1);
         }
     }
@@ -150,7 +182,7 @@ static struct wg_backup_task *choose_and_save(struct take *t) {
     const char *why;
     bool late = backup_has_quirk(backups, WG_QUIRK_RESERVED_LATE);
     if (late) {
-        list_segments(t);
+        list_segments(t, 0);
     }
     if (!backup_choose(backups, t->id, t->position, &why)) {
         note(t, why);
@@ -158,7 +190,8 @@ static struct wg_backup_task *choose_and_save(struct take *t) {
     }
     list_snapshot(t);
     if (!late) {
-        list_segments(t);
+        const struct backup_hold *hold = backup_held(backups, t->id);
+        list_segments(t, hold->has_snapshot ? hold->snapshot.index : 0);
     }
     wg_claim(backups->env, WG_CLAIM_BACKUP, backups->partition, (uint64_t)t->id,
              WG_BACKUP_IN_PROGRESS, (uint64_t)t->position, t->snapshot.count + t->segments.count);

@@ -101,7 +101,9 @@ static void enable(struct wg_director *director, uint32_t exporter) {
     struct wg_container before = *container;
     wg_container_renew(container, (*director->next_instance)++);
     container->open_failures = before.open_failures;
-    container->owed_behind = before.owed_behind;
+    bool is_first = director->phase == WG_DIRECTOR_IDLE && before.open_failures == 0;
+    container->owed_behind =
+        is_first ? wg_log_position_up_to(director->log, director->commit) : before.owed_behind;
     if (director->mode == WG_DIRECTOR_ACTIVE &&
         director->exporting == WG_EXPORTING_SOFT_PAUSED) {
         wg_container_freeze(container);
@@ -162,6 +164,22 @@ static wg_status find_start(struct wg_director *director, struct wg_container *c
     return WG_OK;
 }
 
+/* The only exporter begins with the next record, too. No position has held the older ones, so a
+ * compaction may delete them while they are read, and followers may have deleted them already. */
+static wg_status begin_alone(struct wg_director *director, struct wg_container *container) {
+    wg_status status = wg_director_go_live(director);
+    if (status != WG_OK || container->position != WG_POSITION_NONE ||
+        begins_as_copy(director, container) || has_quirk(director, WG_QUIRK_ENABLED_AT_MINUS_ONE)) {
+        return status;
+    }
+    /* If that has been compacted during the open call, the reader stays at the log's start. */
+    if (wg_log_reader_seek_after(&director->reader, container->owed_behind) == WG_OK) {
+        director->read_to = container->owed_behind;
+        begin_behind(director, container, director->read_to);
+    }
+    return WG_OK;
+}
+
 static wg_status end_enable(struct wg_director *director) {
     struct wg_container *container = &director->containers[director->changing];
     bool late = container->open_failures > 0;
@@ -172,7 +190,7 @@ static wg_status end_enable(struct wg_director *director) {
         return WG_OK;
     }
     if (director->phase == WG_DIRECTOR_IDLE) {
-        return wg_director_go_live(director);
+        return late ? wg_director_go_live(director) : begin_alone(director, container);
     }
     wg_status status =
         late ? catch_up(director, container) : find_start(director, container);

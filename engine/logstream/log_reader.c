@@ -58,6 +58,16 @@ wg_position wg_log_position_before_first(const struct wg_log *log) {
     return first == NULL ? WG_POSITION_NONE : first->lowest - 1;
 }
 
+wg_position wg_log_position_up_to(const struct wg_log *log, wg_index index) {
+    for (; index > 0 && index >= wg_log_first_index(log); index--) {
+        const struct wg_log_entry *entry = wg_log_entry(log, index);
+        if (entry != NULL && entry->kind == WG_ENTRY_APPLICATION) {
+            return entry->highest;
+        }
+    }
+    return WG_POSITION_NONE;
+}
+
 wg_status wg_log_reader_seek_after(struct wg_log_reader *reader, wg_position position) {
     wg_index before = wg_log_first_index(reader->log) - 1;
     if (position >= 0) {

@@ -32,6 +32,8 @@ void wg_log_reader_set_commit(struct wg_log_reader *reader, wg_index commit);
 WG_MUST_USE wg_status wg_log_reader_seek_after(struct wg_log_reader *reader, wg_position position);
 /* The position before the first record of the log; WG_POSITION_NONE if it holds no record. */
 wg_position wg_log_position_before_first(const struct wg_log *log);
+/* That of the last record in the entries up to `index`; WG_POSITION_NONE if there is none. */
+wg_position wg_log_position_up_to(const struct wg_log *log, wg_index index);
 /* The next committed record, or NULL if none yet. Valid until the next call; its bytes are valid
  * while the caller holds a reference on reader->batch. NULL with WG_OK = nothing
  * to read now, else *ret_status says why not: CORRUPT, the entry is damaged; IO, it cannot be read

@@ -152,6 +152,8 @@ static void conf_E04_idle_director_exports_again(void **state) {
     assert_int_equal(h->log.readers, 1);
     assert_int_equal(h->calls[h->call_count - 1].position, 3);
     assert_int_equal(harness_position(h, "a"), 3);
+    bool from_the_start = (h->options.quirks & wg_quirk_bit(WG_QUIRK_ENABLED_AT_MINUS_ONE)) != 0;
+    assert_int_equal(exports_of(h, 0), from_the_start ? 4 : 2);
     harness_free(h);
 }
 

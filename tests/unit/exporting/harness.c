@@ -89,6 +89,11 @@ wg_position wg_log_position_before_first(const struct wg_log *log) {
     return log->first > 0 ? log->first - 1 : 0;
 }
 
+wg_position wg_log_position_up_to(const struct wg_log *log, wg_index index) {
+    wg_position last = (wg_position)(index < log->count ? index : log->count);
+    return last > 0 && last >= log->first ? last : WG_POSITION_NONE;
+}
+
 wg_status wg_log_reader_seek_after(struct wg_log_reader *reader, wg_position position) {
     wg_position first = reader->log->first;
     if (position >= 0 && position + 1 < first) {

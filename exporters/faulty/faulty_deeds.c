@@ -155,6 +155,10 @@ static void acknowledge_metadata(struct faulty *faulty) {
     char *bytes = malloc((size_t)faulty->bytes);
     if (bytes != NULL) {
         memset(bytes, 'm', (size_t)faulty->bytes);
+        /* It changes with the position, so that outdated metadata can be recognised. */
+        for (int64_t i = 0; i < faulty->bytes && i < 16; i++) {
+            bytes[i] = (char)('a' + (faulty->bulk.last_flushed >> 4 * i & 15));
+        }
         struct wg_exporter_str metadata = {bytes, (uint64_t)faulty->bytes};
         acknowledge(faulty, faulty->bulk.last_flushed, metadata);
     }

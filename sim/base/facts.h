@@ -190,7 +190,8 @@ struct sim_fact {
      * empty file: bytes that were free before, + 1; MESSAGE_SENT: its bytes; OBJECT: 1 = the store
      * has damaged what it was given, or what it answered; FAULT_BEGIN, FAULT_END: its
      * exporter + 1; DISK_WRITE: a number that only writes of these very bytes have, 0 = none;
-     * PLUGIN_BREACH: enum sim_breach; BROKER_START: 1 = an older process still runs. */
+     * PLUGIN_BREACH: enum sim_breach; BROKER_START: 1 = an older process still runs; PLUGIN_ACK:
+     * 1 = with metadata, even if it is empty; ADMIN: the ID of its backup. */
     uint64_t more;
 };
 

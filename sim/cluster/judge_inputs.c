@@ -68,6 +68,11 @@ static struct wg_bytes probe_state_file(void *ctx, wg_node_id node, wg_partition
     return copy;
 }
 
+static wg_time store_troubled_until(void *ctx) {
+    const struct sim_cluster *c = ctx;
+    return c->store == NULL ? 0 : sim_store_troubled_until(c->store);
+}
+
 static bool only_one_task(const struct sim_scenario *scenario) {
     bool only = true;
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
@@ -185,13 +190,17 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .multi_count = multi_count,
         .value_type_name = wg_value_type_name,
         .intent_name = wg_intent_name,
+        .status_text = wg_status_text,
         .distributes = c->scenario->cluster.distribute_deployments,
         .continuous_backups = c->scenario->cluster.store.continuous != 0,
         .restores = restores(c->scenario, c->run->session != NULL),
         .keeps_backups = keeps_backups(c->scenario, c->run->session != NULL),
-        .store = {c, c->scenario->cluster.store.on != 0 ? store_look : NULL, store_read},
         .probe = {c, probe_free_bytes, probe_list, probe_is_stopping, probe_is_overloaded,
                   probe_waits_for_exporter, probe_state_file},
+        .store = {c, c->scenario->cluster.store.on != 0 ? store_look : NULL, store_read,
+                  store_troubled_until,
+                  c->scenario->cluster.store.latency.base +
+                      c->scenario->cluster.store.latency.jitter},
         .budget_exceeded = c->scenario->budget_exceed};
     add_upgrades(c->scenario, inputs);
     sim_general_setup(c, &inputs->setup);

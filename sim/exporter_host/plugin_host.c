@@ -169,8 +169,10 @@ static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
         memcpy(copy, metadata.ptr, metadata.len);
         action->metadata = (struct wg_bytes){copy, (uint32_t)metadata.len};
     }
-    sim_plugin_fact(ctx, SIM_FACT_PLUGIN_ACK, (uint64_t)position, 0, action->metadata.ptr,
-                    action->metadata.len);
+    struct sim_fact fact = fact_of(ctx, SIM_FACT_PLUGIN_ACK, (uint64_t)position, 0,
+                                   action->metadata.ptr, action->metadata.len);
+    fact.more = action->has_metadata;
+    ctx->port->options.fact(ctx->port->options.ctx, &fact);
     if (ctx->process != NULL) {
         sim_crash_contents_note_ack(ctx->port->options.files, ctx);
         ctx->port->acknowledged[ctx->exporter] = true;

@@ -13,6 +13,7 @@
 struct judge_manifest; /* models/stored_backups.h */
 struct judge_entry; /* models/committed_log.h */
 struct sim_judges;
+struct sim_response; /* response.h */
 
 /* Frames from..last are about to leave the cache of that disk from the end of the log.
  * `replacement` is the frame written over the first one, or NULL. `by_file`: a whole file went. */
@@ -125,6 +126,8 @@ struct judge_attempt {
     /* --- backups --- */                                                                         \
     /* A manifest was written or deleted in the store. */                                          \
     X(manifest, (struct sim_judges * b, const struct judge_manifest *manifest), (b, manifest))     \
+    /* --- operators --- */                                                                        \
+    X(response, (struct sim_judges * b, const struct sim_response *response), (b, response))       \
     /* --- the engine --- */                                                                       \
     /* Any claim of a raft actor, but only while judge_set_open() has left something open. */      \
     X(raft_claim, (struct sim_judges * b, wg_node_id node, const struct wg_claim *claim),          \

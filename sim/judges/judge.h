@@ -36,6 +36,9 @@ struct sim_store_reader {
                  void (*each)(void *, const char *name, uint64_t size, bool damaged),
                  void *each_ctx);
     uint64_t (*read)(void *ctx, const char *name, uint64_t offset, void *out, uint64_t len);
+    /* When the last call ends that a fault has affected; 0 = none. May be NULL. */
+    wg_time (*troubled_until)(void *ctx);
+    wg_time latency; /* of a call, on average */
 };
 
 /* What the simulator sees of a broker right now. Checkers that need it, or the content of messages,
@@ -91,6 +94,7 @@ struct sim_judge_setup {
     /* Names for verdicts; NULL, or NULL returned: the number is told. */
     const char *(*value_type_name)(uint8_t value_type);
     const char *(*intent_name)(uint8_t value_type, uint8_t intent);
+    const char *(*status_text)(wg_status status);
     bool restores;               /* the cluster may be restored from a backup */
     const struct wg_zeebe_traits *versions; /* by enum wg_zeebe_version; NULL = only 8.6 */
     bool identity_setup; /* every broker is of a version that begins a partition with one */

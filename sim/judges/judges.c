@@ -230,6 +230,7 @@ static void make_models(struct sim_judges *b) {
     judge_troubles_init(b);
     judge_enabled_init(b);
     judge_kept_init(b);
+    judge_disruptions_init(b);
     make_models_of_logs(b);
     for (uint32_t i = 0; i < b->setup->brokers; i++) {
         b->brokers[i].files.elem = sizeof(uint64_t);
@@ -291,6 +292,7 @@ static void free_models(struct sim_judges *b) {
     free(b->backlog_excused);
     judge_deque_free(&b->backups);
     free(b->kept);
+    judge_disruptions_free(b);
     judge_calm_free(b);
     judge_troubles_free(b);
     judge_enabled_free(b);

@@ -90,6 +90,12 @@
     X(ERROR_RESPONSES, error_responses, __VA_ARGS__)                                               \
     X(JOB_ACTIVATION, job_activation, __VA_ARGS__)                                                 \
     X(STATE_LEAKS, state_leaks, __VA_ARGS__)                                                       \
-    X(PROCESS_VERSIONS, process_versions, __VA_ARGS__)
+    X(PROCESS_VERSIONS, process_versions, __VA_ARGS__)                                             \
+    X(BACKUP_STATUS, backup_status, __VA_ARGS__)                                                   \
+    X(BACKUP_DELETION, backup_deletion, __VA_ARGS__)                                               \
+    X(BACKUP_FAILURE, backup_failure, __VA_ARGS__)                                                 \
+    X(MANAGEMENT_REQUESTS, management_requests, __VA_ARGS__)                                       \
+    X(MANAGEMENT_STATUS, management_status, __VA_ARGS__)                                           \
+    X(POSITION_DISTRIBUTION, position_distribution, __VA_ARGS__)
 
 #endif

@@ -9,6 +9,7 @@
  * Invariants: the requests of a call have consecutive numbers; a call is answered once. */
 #include "sim/operator/parts.h"
 
+#include "sim/judges/response.h"
 #include "sim/spec/step_table.h"
 
 #include "waggle/management.h"
@@ -160,6 +161,14 @@ static void answer(struct sim_cluster *c, const struct call *call, wg_time at,
     body[0] = '\0';
     out = (struct wg_json_out){body, out.len + 1, 0};
     uint32_t http = write_answer(c, call, outcome, status, &out);
+    if (call->what.answer == WG_ANSWER_EXPORTING && !call->what.unknown_operation) {
+        struct sim_response response = {.subject = SIM_OF_EXPORTING,
+                                        .asked = call->asked,
+                                        .status = http,
+                                        .body = body,
+                                        .replicas_succeeded = outcome == WG_OUTCOME_DONE};
+        sim_judges_response(c->judges, c->now, response);
+    }
     keep(c, call, at, http, body);
     free(body);
 }

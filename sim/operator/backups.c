@@ -1,10 +1,14 @@
 /* Steps about backups as calls of the management API: the gateway asks the leader of each
  * partition, again while nobody leads or answers, and makes one answer of all.
  *
+ * After a request to take or delete a backup, the operator polls its status at growing intervals.
+ * Only the checkers see those responses.
+ *
  * Always: a call is answered once, at the latest when the gateway's patience is over; a partition
  * that has answered is not asked again. */
 #include "sim/operator/parts.h"
 
+#include "sim/judges/response.h"
 #include "sim/spec/step_table.h"
 #include "waggle/management.h"
 
@@ -12,6 +16,9 @@
 #include <string.h>
 
 #define LOOK_EVERY (250 * WG_MS)
+#define FIRST_POLL (30 * WG_MS) /* each pause is four times the one before */
+#define POLLS 6u
+#define EARLY_LISTS 64u /* lists grow with the run, so later only one in as many is read */
 
 /* What a partition was asked for last. */
 struct asked {
@@ -37,10 +44,16 @@ struct backup_call {
 struct sim_backup_calls {
     struct backup_call *calls;
     uint32_t count;
+    uint32_t first_open; /* all before it are over */
+    uint32_t lists;      /* polls that were due to read one */
 };
 
 struct sim_backup_calls *sim_backup_calls_new(void) {
     return sim_must_zeros(sizeof(struct sim_backup_calls));
+}
+
+static bool changes_backups(enum wg_admin_kind kind) {
+    return kind == WG_ADMIN_TAKE_BACKUP || kind == WG_ADMIN_DELETE_BACKUP;
 }
 
 static void end_call(const struct sim_cluster *c, struct backup_call *call) {
@@ -84,27 +97,49 @@ static json_t *runtime_body(const struct sim_cluster *c, const struct backup_cal
                                                            : NULL;
 }
 
-static void tell_schedule(struct sim_cluster *c, struct backup_call *call) {
-    struct wg_json_out out = {NULL, 0, 0};
-    uint32_t http = write_answer(c, call, &out);
+static void show_checkers(struct sim_cluster *c, const struct backup_call *call, uint32_t http,
+                          const char *body) {
+    struct sim_response response = {
+        .subject = call->kind == WG_ADMIN_TAKE_BACKUP     ? SIM_OF_TAKE_BACKUP
+                   : call->kind == WG_ADMIN_BACKUP_STATUS ? SIM_OF_BACKUP_STATUS
+                   : call->kind == WG_ADMIN_LIST_BACKUPS  ? SIM_OF_BACKUP_LIST
+                                                          : SIM_OF_DELETE_BACKUP,
+        .asked = call->asked_at,
+        .status = http,
+        .body = body,
+        .replicas_succeeded = true,
+        .backup = call->kind != WG_ADMIN_LIST_BACKUPS || call->form == SIM_BACKUP_RUNTIME ? call->id
+                                                                                          : 0,
+        .documented = call->form == SIM_BACKUP_DOCUMENTED};
+    for (uint32_t i = 0; i < c->partition_count; i++) {
+        response.replicas_succeeded &= call->parts[i].answered && call->parts[i].status == WG_OK;
+    }
+    sim_judges_response(c->judges, c->now, response);
+}
+
+static void tell_schedule(struct sim_cluster *c, struct backup_call *call, uint32_t http) {
     int64_t latest = -1;
     for (uint32_t i = 0; i < c->partition_count; i++) {
         latest = call->parts[i].checkpoint > latest ? call->parts[i].checkpoint : latest;
     }
     end_call(c, call);
-    sim_schedule_answered(c, call->kind, call->id, http, latest);
+    if (changes_backups(call->kind)) {
+        sim_schedule_answered(c, call->kind, call->id, http, latest);
+    }
 }
 
 static void answer(struct sim_cluster *c, struct backup_call *call) {
-    if (call->step == SIM_NO_STEP) {
-        tell_schedule(c, call);
-        return;
-    }
     struct wg_json_out out = {NULL, 0, 0};
     write_answer(c, call, &out);
     char *body = sim_must_zeros(out.len + 1);
     out = (struct wg_json_out){body, out.len + 1, 0};
     uint32_t http = write_answer(c, call, &out);
+    show_checkers(c, call, http, body);
+    if (call->step == SIM_NO_STEP) {
+        free(body);
+        tell_schedule(c, call, http);
+        return;
+    }
     json_t *other = runtime_body(c, call, http);
     if (other != NULL) {
         free(body);
@@ -144,7 +179,7 @@ static bool ask(struct sim_cluster *c, struct backup_call *call) {
     return open;
 }
 
-void sim_operator_look_at_backup(struct sim_cluster *c, uint32_t number) {
+static void look_at(struct sim_cluster *c, uint32_t number) {
     struct backup_call *call = &c->operator->backups->calls[number];
     if (call->over) {
         return;
@@ -153,6 +188,33 @@ void sim_operator_look_at_backup(struct sim_cluster *c, uint32_t number) {
         answer(c, call);
     } else {
         sim_cluster_push(c, c->now + LOOK_EVERY, SIM_ITEM_BACKUP, number, 0, NULL);
+    }
+}
+
+static void poll_later(struct sim_cluster *c, int64_t id, uint32_t round) {
+    if (round < POLLS) {
+        sim_cluster_push(c, c->now + (FIRST_POLL << 2 * round), SIM_ITEM_BACKUP, round,
+                         (uint64_t)id, NULL);
+    }
+}
+
+static void poll_status(struct sim_cluster *c, int64_t id, uint32_t round) {
+    struct sim_backup_calls *calls = c->operator->backups;
+    bool lists =
+        round % 3 == 2 && (++calls->lists < EARLY_LISTS || calls->lists % EARLY_LISTS == 0);
+    if (!c->restoring && !sim_is_purging(c)) {
+        sim_backup_request(c, SIM_NO_STEP, lists ? WG_ADMIN_LIST_BACKUPS : WG_ADMIN_BACKUP_STATUS,
+                           lists ? 0 : id, SIM_BACKUP_PLAIN, "");
+    }
+    poll_later(c, id, round + 1);
+}
+
+/* With an ID in `a`, the target is the round of polling; without, the number of a call. */
+void sim_operator_backup_is_due(struct sim_cluster *c, const struct sim_item *item) {
+    if (item->a != 0) {
+        poll_status(c, (int64_t)item->a, item->target);
+    } else {
+        look_at(c, item->target);
     }
 }
 
@@ -176,7 +238,10 @@ void sim_backup_request(struct sim_cluster *c, uint32_t step, enum wg_admin_kind
     for (uint32_t i = 0; i < c->partition_count; i++) {
         call->parts[i].partition = i + 1;
     }
-    sim_operator_look_at_backup(c, calls->count++);
+    if (changes_backups(kind) && id > 0 && c->store != NULL) {
+        poll_later(c, id, 0);
+    }
+    look_at(c, calls->count++);
 }
 
 void sim_backup_call(struct sim_cluster *c, uint32_t step) {
@@ -198,7 +263,10 @@ void sim_backup_replied(struct sim_cluster *c, const struct wg_effect *effect) {
     struct sim_backup_calls *calls = c->operator->backups;
     uint64_t request = effect->u.admin_reply.request_id;
     uint32_t status = effect->u.admin_reply.status;
-    for (uint32_t i = 0; i < calls->count; i++) {
+    while (calls->first_open < calls->count && calls->calls[calls->first_open].over) {
+        calls->first_open++;
+    }
+    for (uint32_t i = calls->first_open; i < calls->count; i++) {
         struct backup_call *call = &calls->calls[i];
         struct asked *asked = call->over ? NULL : &call->asked[effect->partition - 1];
         if (asked == NULL || (asked->request != request && asked->earlier != request)) {

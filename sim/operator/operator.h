@@ -41,8 +41,10 @@ void sim_operator_change_exporter(struct sim_cluster *c, uint32_t kind, int32_t 
 /* A replica has answered. */
 void sim_operator_replied(struct sim_cluster *c, struct sim_broker *broker,
                           const struct wg_effect *effect);
-/* SIM_ITEM_BACKUP: the call with that number may have to ask again. */
-void sim_operator_look_at_backup(struct sim_cluster *c, uint32_t number);
+/* SIM_ITEM_BACKUP: a call may have to ask again, or the status of a backup is polled. */
+void sim_operator_backup_is_due(struct sim_cluster *c, const struct sim_item *item);
+/* Shows the checkers the status of partitions and exporters, if that is due. */
+void sim_operator_read_status(struct sim_cluster *c);
 
 /* SIM_ITEM_UPGRADE and SIM_ITEM_PURGE */
 void sim_operator_look_at_upgrade(struct sim_cluster *c);

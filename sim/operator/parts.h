@@ -51,6 +51,7 @@ struct sim_operator {
     struct sim_outside *outside;
     int64_t forgotten_backups; /* DELETE /backupRuntime/state has hidden those up to this ID */
     struct sim_stream targets; /* draws of steps with a random target */
+    wg_time next_status_read;
     bool healing;              /* no steps any more */
 };
 

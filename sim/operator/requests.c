@@ -62,13 +62,14 @@ static struct wish *wish_of(const struct sim_cluster *c, wg_node_id node, wg_par
 }
 
 static void tell(struct sim_cluster *c, enum sim_fact_kind what, wg_node_id node,
-                 wg_partition_id partition, uint64_t request, uint64_t status) {
+                 wg_partition_id partition, uint64_t request, uint64_t status, int64_t backup) {
     struct sim_fact fact = {.kind = (uint32_t)what,
                             .node = node,
                             .partition = partition,
                             .a = request,
                             .b = request & 0xff,
-                            .c = status};
+                            .c = status,
+                            .more = (uint64_t)backup};
     sim_cluster_fact(c, &fact);
 }
 
@@ -80,7 +81,7 @@ uint64_t sim_requests_send(struct sim_cluster *c, wg_node_id node, wg_partition_
         return 0;
     }
     uint64_t request = ++c->operator->requests->last_request << 8 | kind;
-    tell(c, SIM_FACT_ADMIN, node, partition, request, 0);
+    tell(c, SIM_FACT_ADMIN, node, partition, request, 0, backup);
     struct wg_event event = {
         .kind = WG_EVENT_ADMIN,
         .u.admin = {.request_id = request, .kind = (uint8_t)kind, .backup = backup}};
@@ -125,7 +126,7 @@ uint64_t sim_requests_last(const struct sim_cluster *c) {
 
 void sim_requests_replied(struct sim_cluster *c, struct sim_broker *broker,
                        wg_partition_id partition, uint64_t request, uint32_t status) {
-    tell(c, SIM_FACT_ADMIN_DONE, broker->id, partition, request, status);
+    tell(c, SIM_FACT_ADMIN_DONE, broker->id, partition, request, status, 0);
     sim_api_replied(c, request >> 8, status);
     note_effect(c, broker, partition, (uint32_t)(request & 0xff), status);
     struct wish *wish = wish_of(c, broker->id, partition, (uint32_t)(request & 0xff));

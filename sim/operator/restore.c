@@ -13,6 +13,7 @@
 #include "sim/cluster/command_failures.h"
 #include "sim/cluster/store_line.h"
 #include "sim/faults/active.h"
+#include "sim/judges/response.h"
 #include "sim/operator/parts.h"
 #include "sim/services/services.h"
 #include "sim/spec/step_table.h"
@@ -41,6 +42,7 @@ struct sim_restores {
     uint32_t step; /* that is under way, while c->restoring */
     int64_t backup;
     wg_time asked_at;
+    uint64_t disk_failures; /* by then */
     uint64_t last_process;
     struct restorer *of; /* by broker */
 };
@@ -214,6 +216,30 @@ static void answer(struct sim_cluster *c, uint32_t step, int64_t id, wg_time ask
                  reason == NULL ? body : reason);
 }
 
+static uint64_t count_disk_failures(const struct sim_cluster *c) {
+    uint64_t count = 0;
+    for (wg_node_id node = 0; node < c->broker_count; node++) {
+        struct sim_disk_counters disk = sim_disk_counters(c->brokers[node]->disk);
+        count += disk.failed_ops + disk.refused + disk.rotten_bits + disk.misdirected;
+        for (uint32_t call = 0; call < SIM_CALL_COUNT; call++) {
+            count += disk.errors[call];
+        }
+    }
+    return count;
+}
+
+static void show_checkers(struct sim_cluster *c, const char *failure) {
+    const struct sim_restores *restores = c->operator->restores;
+    struct sim_response response = {
+        .subject = SIM_OF_RESTORE,
+        .asked = restores->asked_at,
+        .status = failure == NULL ? 200 : 500,
+        .body = failure == NULL ? "" : failure,
+        .backup = restores->backup,
+        .disk_failed = count_disk_failures(c) != restores->disk_failures};
+    sim_judges_response(c->judges, c->now, response);
+}
+
 static void finish(struct sim_cluster *c) {
     struct sim_restores *restores = c->operator->restores;
     const char *reason = NULL;
@@ -224,6 +250,7 @@ static void finish(struct sim_cluster *c) {
         }
         reason = reason == NULL && r->status != WG_OK ? r->reason : reason;
     }
+    show_checkers(c, reason);
     for (wg_node_id node = 0; node < c->broker_count && reason != NULL; node++) {
         sim_disk_exchange_back(c->brokers[node]->disk);
     }
@@ -338,6 +365,7 @@ void sim_restore_call(struct sim_cluster *c, uint32_t step) {
     restores->step = step;
     restores->backup = backup;
     restores->asked_at = c->now;
+    restores->disk_failures = count_disk_failures(c);
     c->restoring = true;
     sim_listeners_hear_all(c);
     for (wg_node_id node = 0; node < c->broker_count; node++) {

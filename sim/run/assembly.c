@@ -85,10 +85,6 @@ static void exporter_change_is_looked_at(struct sim_cluster *c, const struct sim
     sim_operator_look_at_change(c);
 }
 
-static void backup_is_looked_at(struct sim_cluster *c, const struct sim_item *item) {
-    sim_operator_look_at_backup(c, item->target);
-}
-
 static void upgrade_is_looked_at(struct sim_cluster *c, const struct sim_item *item) {
     (void)item;
     sim_operator_look_at_upgrade(c);
@@ -116,7 +112,7 @@ static const struct sim_cluster_hooks hooks = {
               [SIM_ITEM_EXPORTER_CHANGE] = exporter_change_is_looked_at,
               [SIM_ITEM_UPGRADE] = upgrade_is_looked_at,
               [SIM_ITEM_PURGE] = purge_is_looked_at,
-              [SIM_ITEM_BACKUP] = backup_is_looked_at,
+              [SIM_ITEM_BACKUP] = sim_operator_backup_is_due,
               [SIM_ITEM_RESTORE] = sim_operator_restore_goes_on,
               [SIM_ITEM_SCHEDULE] = sim_operator_keeps_schedule},
     .wants_trigger = sim_fault_plan_wants,

@@ -72,6 +72,10 @@ static void keep(struct sim_timeline *timeline, const struct entry *entry) {
 }
 
 void sim_timeline_fact(struct sim_timeline *timeline, const struct sim_fact *fact) {
+    if (fact->kind == SIM_FACT_ADMIN &&
+        (fact->b == WG_ADMIN_BACKUP_STATUS || fact->b == WG_ADMIN_LIST_BACKUPS)) {
+        return; /* the operator polls these, and they change nothing */
+    }
     switch (fact->kind) {
     case SIM_FACT_PHASE:
     case SIM_FACT_BROKER_START:

@@ -53,6 +53,7 @@ struct sim_store {
     struct wg_env *env; /* of a writer; allocates what is read */
     struct wg_cold *cold;
     uint64_t received_bytes;
+    wg_time troubled_until;
 };
 
 struct sim_store *sim_store_new(const struct sim_store_options *options, uint32_t brokers,
@@ -373,6 +374,15 @@ uint64_t sim_store_count(const struct sim_store *store, enum sim_store_mishap mi
     return store->counts[mishap];
 }
 
+wg_time sim_store_troubled_until(const struct sim_store *store) { return store->troubled_until; }
+
+static wg_time note_trouble(struct sim_store *store, bool troubled, wg_time until) {
+    if (troubled && until > store->troubled_until) {
+        store->troubled_until = until;
+    }
+    return until;
+}
+
 /* A call that was carried out has met a fault. Returns whether there was anything to damage. */
 static bool spoil(struct sim_store *store, struct sim_errand *errand) {
     struct wg_buf *read = errand->answer.content;
@@ -415,10 +425,10 @@ static wg_time travel(struct sim_store *store, wg_node_id node, uint64_t bytes, 
     wg_time needed = (wg_time)(bytes * (uint64_t)WG_SECOND / pace);
     latency += store->faults.latency / 2;
     if (bytes <= SMALL_BYTES) {
-        return now + needed + latency; /* on a connection of its own */
+        return note_trouble(store, slow, now + needed + latency); /* on its own connection */
     }
     *line = (*line > now ? *line : now) + needed;
-    return *line + latency;
+    return note_trouble(store, slow, *line + latency);
 }
 
 static const char *copy(char **at, const char *text) {
@@ -491,9 +501,9 @@ wg_time sim_store_do(struct sim_store *store, struct sim_errand *errand, wg_time
     }
     wg_buf_unref(errand->call.content);
     errand->call.content = NULL;
-    return refusal.after + travel(store, errand->node,
-                                  errand->answer.content == NULL ? 0 : errand->answer.content->len,
-                                  now);
+    uint64_t bytes = errand->answer.content == NULL ? 0 : errand->answer.content->len;
+    return note_trouble(store, mishap != SIM_STORE_GOES_WELL,
+                        refusal.after + travel(store, errand->node, bytes, now));
 }
 
 void sim_errand_free(struct sim_errand *errand) {

@@ -22,6 +22,8 @@ void sim_store_free(struct sim_store *store);
 void sim_store_set_faults(struct sim_store *store, const struct sim_store_faults *faults);
 /* How many calls that has happened to. */
 uint64_t sim_store_count(const struct sim_store *store, enum sim_store_mishap mishap);
+/* When the last call ends that a fault has made fail, corrupted or delayed; 0 = there was none. */
+wg_time sim_store_troubled_until(const struct sim_store *store);
 
 /* For judges: objects as the store was given them, before any damage of its own. */
 void sim_store_look(const struct sim_store *store, const char *prefix,

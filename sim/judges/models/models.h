@@ -10,6 +10,7 @@
 #include "sim/judges/models/committed_log.h"
 #include "sim/judges/models/disk_mirror.h"
 #include "sim/judges/models/disk_room.h"
+#include "sim/judges/models/disruptions.h"
 #include "sim/judges/models/export_ledger.h"
 #include "sim/judges/models/exporter_instances.h"
 #include "sim/judges/models/exporter_settings.h"
@@ -49,6 +50,7 @@ struct sim_judges {
     struct judge_ledger *ledgers;   /* judge_stream_number */
     wg_time long_call_at; /* a plugin call that had lasted for 2 s or more returned then; 0 = none did */
     struct judge_calm calm;
+    struct judge_disruptions disruptions;
     struct judge_troubles troubles;
     struct judge_link *links;       /* by replica number and member */
     struct judge_pace *paces;       /* by partition - 1 */

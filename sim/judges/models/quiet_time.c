@@ -122,7 +122,8 @@ bool judge_note_is_late(const struct sim_judges *b, wg_node_id node, wg_time sin
 }
 
 static void take_admin(struct sim_judges *b, const struct sim_fact *fact) {
-    if (!judge_knows(b, fact->node, fact->partition)) {
+    bool only_reads = fact->b == WG_ADMIN_BACKUP_STATUS || fact->b == WG_ADMIN_LIST_BACKUPS;
+    if (only_reads || !judge_knows(b, fact->node, fact->partition)) {
         return;
     }
     b->calm.partitions[fact->partition - 1] = b->now;

@@ -64,6 +64,7 @@ static bool read_manifest(struct wg_bytes text, struct judge_manifest *manifest)
     manifest->position = number_at(behind(text, "\"checkpointPosition\":"));
     manifest->snapshot_files = until(behind(text, "\"snapshot\":{\"files\":["), ']');
     manifest->segments = until(behind(text, "\"segments\":{\"files\":["), ']');
+    manifest->failure = until(behind(text, "\"failureReason\":\""), '"');
     if (snapshot.len > 0) {
         char path[160];
         snprintf(manifest->snapshot_id, sizeof manifest->snapshot_id, "%.*s", (int)snapshot.len,
@@ -128,9 +129,25 @@ const struct judge_backup *judge_backup_of_file(const struct sim_judges *b,
     return read_name(fact, "contents/", &backup, &rest) ? find(b, &backup, &at) : NULL;
 }
 
+bool judge_backup_changed(const struct sim_judges *b, wg_partition_id p, wg_time since) {
+    for (uint32_t i = 0; i < b->backups.count; i++) {
+        const struct judge_backup *backup = judge_deque_at(&b->backups, i);
+        if (backup->partition == p && backup->since >= since) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void note_damage(void *ctx, const char *name, uint64_t size, bool damaged) {
     (void)name, (void)size;
     *(bool *)ctx = damaged;
+}
+
+bool judge_backup_is_slow(const struct sim_judges *b, const struct judge_backup *backup) {
+    return backup->state == WG_BACKUP_IN_PROGRESS &&
+           b->now - backup->since >= JUDGE_BACKUP_PATIENCE &&
+           b->now - b->disruptions.uploaded[backup->node] < WG_MINUTE;
 }
 
 const struct judge_backup *judge_backup_under_way(const struct sim_judges *b) {
@@ -143,7 +160,8 @@ const struct judge_backup *judge_backup_under_way(const struct sim_judges *b) {
         if (backup->state == WG_BACKUP_IN_PROGRESS) {
             b->setup->store.look(b->setup->store.ctx, name, note_damage, &damaged);
         }
-        if (backup->state == WG_BACKUP_IN_PROGRESS && !damaged) {
+        if (backup->state == WG_BACKUP_IN_PROGRESS && !damaged &&
+            !judge_backup_is_slow(b, backup)) {
             return backup;
         }
     }
@@ -224,6 +242,7 @@ void judge_stored_fact(struct sim_judges *b, const struct sim_fact *fact) {
     manifest.backup.damaged = writes ? fact->more != 0 : known != NULL && known->damaged;
     manifest.before = known == NULL ? (uint32_t)WG_BACKUP_DOES_NOT_EXIST : known->state;
     manifest.backup.since = b->now;
+    manifest.backup.begun = known == NULL ? b->now : known->begun;
     if (!writes) {
         judge_tell_manifest(b, &manifest);
         drop(b, &manifest.backup);

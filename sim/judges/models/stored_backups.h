@@ -17,7 +17,7 @@ struct judge_backup {
     wg_partition_id partition;
     wg_node_id node; /* that took it */
     uint32_t state;  /* enum wg_backup_status */
-    wg_time since;
+    wg_time begun, since; /* of its first manifest, and of this state */
     wg_position first_position; /* of the first record after its snapshot; 0 = unknown */
     bool damaged; /* somebody was given another manifest than was written, or will be */
 };
@@ -29,6 +29,7 @@ struct judge_manifest {
     struct judge_path snapshot; /* kind JUDGE_PATH_SNAPSHOT; JUDGE_PATH_OTHER = it has none */
     char snapshot_id[96];
     struct wg_bytes snapshot_files, segments; /* texts that list them, for judge_manifest_files */
+    struct wg_bytes failure;                  /* the reason that it gives */
 };
 
 /* Calls for each name of a list of files; returns how many there are. */
@@ -41,7 +42,12 @@ void judge_backup_folder(const struct judge_backup *backup, char text[JUDGE_FOLD
 const struct judge_backup *judge_backup_of_file(const struct sim_judges *b,
                                                 const struct sim_fact *fact);
 
-/* The first that is in progress and can still be read; NULL = none. */
+/* Whether a manifest of the partition was written at that time or later, and is still there. */
+bool judge_backup_changed(const struct sim_judges *b, wg_partition_id p, wg_time since);
+#define JUDGE_BACKUP_PATIENCE (4 * WG_MINUTE)
+/* Whether it has been in progress for that long, and its broker is still uploading files. */
+bool judge_backup_is_slow(const struct sim_judges *b, const struct judge_backup *backup);
+/* The first that is in progress, can still be read and is not just slow; NULL = none. */
 const struct judge_backup *judge_backup_under_way(const struct sim_judges *b);
 
 /* Handler. Raises `manifest`. */

@@ -5,8 +5,6 @@
  * Evidence: the manifests in the store (models/stored_backups.h), quiet_time.h. */
 #include "sim/judges/rule.h"
 
-#define PATIENCE (4 * WG_MINUTE)
-
 static void on_manifest(struct sim_judges *b, const struct judge_manifest *manifest) {
     if (manifest->backup.state != WG_BACKUP_IN_PROGRESS) {
         judge_weigh(b, RULE_BACKUP_END);
@@ -14,13 +12,19 @@ static void on_manifest(struct sim_judges *b, const struct judge_manifest *manif
 }
 
 static void on_finish(struct sim_judges *b) {
+    for (uint32_t i = 0; i < b->backups.count; i++) {
+        if (judge_backup_is_slow(b, judge_deque_at(&b->backups, i))) {
+            sim_judges_not_checked(b, judge_backup_end_rule.id, -1,
+                                   "a backup was still being uploaded when the run ended", 1);
+        }
+    }
     const struct judge_backup *backup = judge_backup_under_way(b);
     if (backup == NULL) {
         return;
     }
     wg_time calm = judge_calm_since(b, backup->partition);
     wg_time since = backup->since > calm ? backup->since : calm;
-    if (calm != WG_TIME_NEVER && b->now - since >= PATIENCE) {
+    if (calm != WG_TIME_NEVER && b->now - since >= JUDGE_BACKUP_PATIENCE) {
         judge_violate(b, RULE_BACKUP_END, sim_reason("backup-never-ends"), SIM_BLAME_ENGINE,
                       backup->partition, -1,
                       "backup %lld by broker %u is still in progress, %lld s after the last "
@@ -34,5 +38,5 @@ const struct judge_rule judge_backup_end_rule = {
     .id = "backup-end",
     .demand = "Every backup that was started eventually completes or fails.",
     .scope = "Every undamaged manifest in the simulated backup store, 4 min after the last "
-             "disruption of the store and the cluster.",
+             "disruption of the store and the cluster, unless its broker is still uploading.",
     .on = {.manifest = on_manifest, .finish = on_finish}};

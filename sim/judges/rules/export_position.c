@@ -29,11 +29,13 @@ struct row {
     uint64_t snapshot_version;
     bool in_doubt;      /* the latest snapshot is another's, who may not have had the exporter */
     bool in_snapshot, in_previous;
+    bool kept;          /* nothing has happened since its last start that discards the live state */
+    bool follows;       /* that start was on a follower, and no transition has followed */
+    wg_time offered;    /* when a snapshot was last sent to the replica; 0 = never */
     wg_position position;          /* of the live state */
     wg_position snapshot_highest;  /* highest that the latest snapshot can hold */
     wg_position previous_highest;  /* and the one before, if the latest is lost with its job */
-    wg_position acked;             /* highest acknowledgement of the current incarnation */
-    uint64_t incarnation;
+    wg_position acked;             /* highest acknowledgement since its last start */
 };
 
 static struct row *row_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
@@ -92,7 +94,12 @@ static bool justified(const struct sim_judges *b, wg_node_id node, const struct 
 
 static void begin(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim,
                   struct row *row) {
-    if (!justified(b, node, claim, row)) {
+    if (row->kept && row->live && (wg_position)claim->b < row->position &&
+        claim->kind == WG_CLAIM_EXPORTER_START && claim->d == row->version &&
+        (row->offered == 0 || b->now - row->offered > WG_MINUTE)) {
+        complain(b, node, claim, "live-position-discarded", "although its live state had",
+                 row->position);
+    } else if (!justified(b, node, claim, row)) {
         const struct judge_snapshot *snapshot = &judge_replica(b, node, claim->partition)->snapshot;
         judge_violate(b, RULE_EXPORT_POSITION,
                       sim_reason_position("wrong-start-position", (wg_position)claim->b),
@@ -111,6 +118,9 @@ static void begin(struct sim_judges *b, wg_node_id node, const struct wg_claim *
         row->version_since = claim->d != row->version ? b->now : row->version_since;
         row->version = claim->d;
         row->deleted = false;
+        row->acked = WG_POSITION_NONE;
+        row->kept = true;
+        row->follows = judge_replica(b, node, claim->partition)->director == 2;
     }
     row->live = true;
     row->position = (wg_position)claim->b;
@@ -124,6 +134,9 @@ static void move(struct sim_judges *b, wg_node_id node, const struct wg_claim *c
     wg_position highest = highest_anywhere(b, claim->partition, (uint32_t)claim->a);
     if (row->live && to < row->position) {
         complain(b, node, claim, "position-lowered", "below the previous position", row->position);
+    } else if (claim->c == BY_ACK && to == 0 && row->acked < 0 &&
+               (b->setup->quirks & wg_quirk_bit(WG_QUIRK_RESUME_MAKES_ZERO)) != 0) {
+        judge_excuse(b, RULE_EXPORT_POSITION, "the quirk resume-makes-zero moved a position to 0");
     } else if (claim->c == BY_ACK && to > row->acked) {
         complain(b, node, claim, "beyond-acknowledged", "although the exporter acknowledged only",
                  row->acked);
@@ -158,11 +171,29 @@ static void on_claim(struct sim_judges *b, wg_node_id node,
 
 static void on_ack(struct sim_judges *b, const struct sim_fact *fact) {
     struct row *row = row_of(b, fact->node, fact->partition, (uint32_t)fact->b);
-    if (row->incarnation != b->brokers[fact->node].incarnation) {
-        row->incarnation = b->brokers[fact->node].incarnation;
-        row->acked = WG_POSITION_NONE;
-    }
     row->acked = (wg_position)fact->c > row->acked ? (wg_position)fact->c : row->acked;
+}
+
+/* A follower that becomes leader keeps its state. Any other transition may load a snapshot. */
+static void on_change(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    bool promoted = claim->kind == WG_CLAIM_TRANSITION && claim->a == WG_ROLE_LEADER;
+    if (claim->kind == WG_CLAIM_ROLE &&
+        judge_replica(b, node, claim->partition)->role != WG_ROLE_LEADER) {
+        return;
+    }
+    for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
+        struct row *row = row_of(b, node, claim->partition, e);
+        row->kept = row->kept && row->follows && promoted;
+        row->follows = false;
+    }
+}
+
+/* A replica that begins to receive a snapshot drops its state, even if the transfer fails. */
+static void on_send(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    (void)node;
+    for (uint32_t e = 0; e < b->setup->exporter_count && claim->b < b->broker_count; e++) {
+        row_of(b, (wg_node_id)claim->b, claim->partition, e)->offered = b->now;
+    }
 }
 
 /* The highest position that a row can have in a snapshot of the live state. A job of the director
@@ -209,7 +240,7 @@ static void on_started(struct sim_judges *b, const struct sim_fact *fact) {
         for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
             struct row *row = row_of(b, fact->node, p, e);
             row->live = row->live && !judge_enabled_on(b, fact->node, p, e)->dropped;
-            row->deleted = false;
+            row->deleted = row->kept = false;
         }
     }
 }
@@ -235,8 +266,9 @@ const struct judge_rule judge_export_position_rule = {
     .demand =
         "The position that a replica stores for an exporter never decreases. It advances only to a "
         "position that the exporter acknowledged or another replica already stored, and never "
-        "beyond the committed log. A new director starts at the position in the live state or the "
-        "latest snapshot.",
+        "beyond the committed log. A new director starts at the position in the live state, or in "
+        "the latest snapshot if a restart, a lost leadership or a received snapshot has discarded "
+        "that state.",
     .scope =
         "Every exporter on every replica. An exporter that was enabled again starts at -1, or at "
         "the position of the exporter that it copies.",
@@ -249,6 +281,10 @@ const struct judge_rule judge_export_position_rule = {
            .claim[WG_CLAIM_EXPORTER_REMOVED] = on_claim,
            .claim[WG_CLAIM_SNAPSHOT] = on_snapshot,
            .claim[WG_CLAIM_SNAPSHOT_RECEIVED] = on_snapshot,
+           .claim[WG_CLAIM_SNAPSHOT_SEND] = on_send,
+           .claim[WG_CLAIM_TRANSITION] = on_change,
+           .claim_before[WG_CLAIM_ROLE] = on_change,
+           .claim_before[WG_CLAIM_SNAPSHOT_RECEIVED] = on_change,
            .adopted = on_adopted,
            .reverted = on_revert,
            .wiped = on_wiped},

@@ -19,6 +19,8 @@ struct life {
     uint64_t instance, incarnation;
     uint32_t stage; /* enum stage */
     bool known;
+    bool started;      /* by a director, since the replica's services were installed */
+    uint32_t restarts; /* that something has happened to explain */
 };
 
 static bool has_quirk(const struct sim_judges *b, enum wg_quirk quirk) {
@@ -97,7 +99,7 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
     struct life *life = life_of(b, fact);
     uint64_t incarnation = b->brokers[fact->node].incarnation;
     if (!life->known || life->instance != fact->a || life->incarnation != incarnation) {
-        *life = (struct life){fact->a, incarnation, FRESH, true};
+        *life = (struct life){fact->a, incarnation, FRESH, true, life->started, life->restarts};
     }
     uint32_t next;
     bool active = judge_replica(b, fact->node, fact->partition)->director == 1;
@@ -118,7 +120,59 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
     life->stage = next;
 }
 
+static struct life *lives_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    return life_of(b, &(struct sim_fact){.node = node, .partition = p});
+}
+
+/* The director restarts with all its exporters. */
+__attribute__((noinline)) static void allow_restart(struct sim_judges *b,
+                                                    const struct sim_fact *fact) {
+    struct life *lives = lives_of(b, fact->node, fact->partition);
+    for (uint32_t e = 0; e < b->exporter_count; e++) {
+        lives[e].restarts += lives[e].restarts == 0;
+    }
+}
+
+static void on_transition(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    for (uint32_t e = 0; e < b->exporter_count; e++) {
+        lives_of(b, node, claim->partition)[e].started = false;
+    }
+}
+
+static void on_process(struct sim_judges *b, const struct sim_fact *fact) {
+    for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
+        on_transition(b, fact->node, &(struct wg_claim){.partition = p});
+    }
+}
+
+/* A start that was in progress may not have seen the new setting, so another may follow. */
+static void on_setting(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    if (claim->a < b->exporter_count) {
+        lives_of(b, node, claim->partition)[claim->a].restarts = 2;
+    }
+}
+
+static void on_start(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    if (claim->a >= b->exporter_count) {
+        return;
+    }
+    struct life *life = &lives_of(b, node, claim->partition)[claim->a];
+    if (life->started && life->restarts == 0) {
+        judge_violate(b, RULE_EXPORTER_LIFECYCLE, sim_reason("restarted-without-cause"),
+                      SIM_BLAME_ENGINE, claim->partition, (int32_t)claim->a,
+                      "broker %u restarted exporter %s, although its role and the exporter's "
+                      "setting are unchanged and no exporter has failed",
+                      node, judge_exporter_id(b, (uint32_t)claim->a));
+    }
+    life->started = true;
+    life->restarts -= life->restarts > 0;
+}
+
 static void on_return(struct sim_judges *b, const struct sim_fact *fact) {
+    if ((fact->c & 0xff) != WG_PLUGIN_OK && fact->c >> 8 != WG_PLUGIN_EXPORT &&
+        fact->c >> 8 != WG_PLUGIN_CLOSE) {
+        allow_restart(b, fact);
+    }
     if (fact->c >> 8 != WG_PLUGIN_OPEN) {
         return;
     }
@@ -132,6 +186,8 @@ static void on_contract(struct sim_judges *b, const struct sim_fact *fact) {
     struct life *life = life_of(b, fact);
     if (fact->c == SIM_CONTRACT_REOPEN && life->instance == fact->a && life->stage == OPENED) {
         life->stage = TO_CLOSE;
+    } else if (fact->c == SIM_CONTRACT_REPLAY_GRANTED) { /* compaction may overtake it */
+        allow_restart(b, fact);
     }
 }
 
@@ -141,12 +197,17 @@ const struct judge_rule judge_exporter_lifecycle_rule = {
         "Every exporter instance is configured once, before any other call. It is opened at most "
         "once and only by an active director, called only while it is open, and closed before it "
         "is destroyed. An instance that asks to be reopened, and no other, is closed and opened "
-        "again before its next record.",
+        "again before its next record. An instance is replaced only after a change of role or of "
+        "its setting, a failed configure, open or timer call, or a replay.",
     .scope = "Every instance in every broker process. A process that is killed does not close its "
              "instances.",
     .copies = JUDGE_PER_REPLICA_STREAM,
     .bytes = sizeof(struct life),
     .on = {.fact[SIM_FACT_PLUGIN_CALL] = on_call,
            .fact[SIM_FACT_PLUGIN_CONTRACT] = on_contract,
-           .fact[SIM_FACT_PLUGIN_RETURN] = on_return},
+           .fact[SIM_FACT_PLUGIN_RETURN] = on_return,
+           .fact[SIM_FACT_BROKER_START] = on_process,
+           .claim[WG_CLAIM_TRANSITION] = on_transition,
+           .claim[WG_CLAIM_EXPORTER_SETTING] = on_setting,
+           .claim[WG_CLAIM_EXPORTER_START] = on_start},
 };

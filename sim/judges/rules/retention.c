@@ -35,6 +35,18 @@ static wg_index second_segment(const struct judge_mirror *mirror) {
     return ((const struct judge_mirror_segment *)judge_deque_at(&mirror->segments, 1))->first;
 }
 
+/* During a change of the configuration, the leader sends no position for such an exporter. */
+static bool has_exporter_of_its_own(const struct sim_judges *b, wg_node_id node,
+                                    wg_partition_id p) {
+    wg_node_id leader = judge_leader(b, p);
+    for (uint32_t e = 0; e < b->exporter_count && leader != WG_NODE_NONE; e++) {
+        if (judge_enabled_runs(b, node, p, e) && judge_enabled_on(b, leader, p, e)->absent) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* `excuse` is why the log may be too long, or NULL. */
 static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r, uint32_t member,
                     const struct judge_finished_sample *sample, const char *excuse) {
@@ -51,6 +63,9 @@ static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r
         r->complained &= ~bit;
         r->excused &= ~bit;
         return;
+    }
+    if (excuse == NULL && has_exporter_of_its_own(b, node, p)) {
+        excuse = "a follower had an exporter that the leader lacked";
     }
     if (excuse != NULL) {
         if ((r->excused & bit) == 0) {

@@ -446,6 +446,10 @@ void world_director(struct world *w, wg_node_id node, wg_term term) {
     world_claim(w, node, WG_CLAIM_DIRECTOR, 1, term, 0, 0);
 }
 
+void world_reinstall(struct world *w, wg_node_id node) {
+    world_claim(w, node, WG_CLAIM_TRANSITION, WG_ROLE_INACTIVE, 1, 0, 0);
+}
+
 void world_open(struct world *w, wg_node_id node, uint32_t exporter, uint32_t instance,
                 wg_position start) {
     world_claim(w, node, WG_CLAIM_EXPORTER_START, exporter, (uint64_t)start, instance, 0);

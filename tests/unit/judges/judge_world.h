@@ -110,6 +110,8 @@ void world_snapshot(struct world *w, wg_node_id node, wg_index index, wg_positio
 
 /* Exporting: an active director, an instance that opens at `start`, a whole successful delivery. */
 void world_director(struct world *w, wg_node_id node, wg_term term);
+/* Services are installed again, which may discard the state and replaces all exporters. */
+void world_reinstall(struct world *w, wg_node_id node);
 void world_open(struct world *w, wg_node_id node, uint32_t exporter, uint32_t instance,
                 wg_position start);
 void world_export(struct world *w, wg_node_id node, uint32_t exporter, uint32_t instance,

@@ -1,4 +1,5 @@
 /* Judges of checkpoints and backups: hand-made logs of two partitions, and a store in memory. */
+#include "sim/judges/response.h"
 #include "sim/judges/rule.h"
 #include "unit/judges/judge_world.h"
 
@@ -106,7 +107,7 @@ static struct world *with_store(void) {
     w->setup.partitions = partitions;
     w->setup.partition_count = 2;
     w->setup.exporter_count = 0;
-    w->setup.store = (struct sim_store_reader){NULL, look, read_thing};
+    w->setup.store = (struct sim_store_reader){.look = look, .read = read_thing};
     world_judges(w);
     return w;
 }
@@ -127,9 +128,63 @@ static void judge_backup_states_fires_when_a_finished_one_changes(void **unused)
     }
 }
 
+/* ADMIN or ADMIN_DONE of a request to delete backup 7. */
+static void deletion(struct world *w, enum sim_fact_kind kind) {
+    struct sim_fact fact = {.kind = kind,
+                            .at = ++w->now,
+                            .partition = 1,
+                            .a = 1,
+                            .b = WG_ADMIN_DELETE_BACKUP,
+                            .more = 7};
+    sim_judges_fact(w->judges, &fact);
+}
+
+static void a_confirmed_deletion_leaves_no_manifest(void **unused) {
+    (void)unused;
+    for (uint32_t dropped = 0; dropped < 2; dropped++) {
+        struct world *w = with_store();
+        manifest(w, "FAILED", 3, false);
+        deletion(w, SIM_FACT_ADMIN);
+        if (dropped != 0) {
+            drop(w, MANIFEST);
+        }
+        deletion(w, SIM_FACT_ADMIN_DONE);
+        assert_int_equal(world_count(w, "backup-deletion"), !dropped);
+        world_free(w);
+    }
+}
+
+/* How often backup-status objects to a 404 for a request at that time. */
+static uint32_t not_found(struct world *w, wg_time asked) {
+    uint32_t before = world_count(w, "backup-status");
+    struct sim_response response = {.subject = SIM_OF_BACKUP_STATUS,
+                                    .asked = asked,
+                                    .status = 404,
+                                    .body = "",
+                                    .replicas_succeeded = true,
+                                    .backup = 7};
+    sim_judges_response(w->judges, ++w->now, response);
+    return world_count(w, "backup-status") - before;
+}
+
+static void a_status_may_show_any_moment_since_its_request(void **unused) {
+    (void)unused;
+    struct world *w = with_store();
+    wg_time before = w->now;
+    manifest(w, "IN_PROGRESS", 3, false);
+    wg_time after = ++w->now;
+    manifest(w, "FAILED", 3, false);
+    assert_int_equal(not_found(w, before), 0);
+    assert_int_equal(not_found(w, after), 1);
+    drop(w, MANIFEST);
+    assert_int_equal(not_found(w, after), 0);
+    world_free(w);
+}
+
 static void backups_are_deleted_when_they_are_over(void **unused) {
     (void)unused;
     struct world *w = with_store();
+    deletion(w, SIM_FACT_ADMIN);
     manifest(w, "IN_PROGRESS", 3, false);
     manifest(w, "FAILED", 3, false);
     put(w, "contents/1/7/0/segments/raft-1.log", "late", 4); /* nobody minds */
@@ -382,6 +437,8 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(judge_backup_kept_fires_when_the_newest_goes),
         cmocka_unit_test(judge_backup_states_fires_when_a_finished_one_changes),
+        cmocka_unit_test(a_confirmed_deletion_leaves_no_manifest),
+        cmocka_unit_test(a_status_may_show_any_moment_since_its_request),
         cmocka_unit_test(backups_are_deleted_when_they_are_over),
         cmocka_unit_test(files_of_a_completed_one_are_left_alone),
         cmocka_unit_test(judge_backup_end_fires_when_one_is_left),

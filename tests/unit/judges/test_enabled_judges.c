@@ -572,12 +572,13 @@ static void judge_exporter_isolation_lets_a_copy_have_what_its_source_acknowledg
                                .at = ++w->now,
                                .a = 101,
                                .b = OTHER,
-                               .c = 3,
+                               .c = 50,
                                .ptr = "mine",
                                .len = 4};
         sim_judges_fact(w->judges, &ack);
         carried_out(w, 0, true, 1);
         accepted(w, true, source == 0 ? 0 : OTHER + 1);
+        world_claim(w, 0, WG_CLAIM_EXPORTER_START, E, 50, 200, 1);
         opens_with(w, E, 200, "mine");
         assert_int_equal(world_count(w, "exporter-isolation"), source == 0);
         world_free(w);

@@ -666,6 +666,7 @@ static void judge_export_position_fires_when_a_start_forgets_the_snapshot(void *
     deliver(w, 0, 1, 1, 5);
     world_ack(w, 0, E, 1, 3);
     world_snapshot(w, 0, 2, 5, 3);
+    world_reinstall(w, 0);
     world_claim(w, 0, WG_CLAIM_EXPORTER_START, E, (uint64_t)-1, 2, 0);
     world_expect_only(w, "export-position");
     world_free(w);
@@ -688,6 +689,23 @@ static void judge_export_position_stays_silent_when_snapshots_justify_the_start(
     world_claim(w, 2, WG_CLAIM_EXPORTER_START, E, 2, 0, 0);
     world_expect_silence(w);
     world_free(w);
+}
+
+static void a_restart_needs_a_cause_and_keeps_the_live_position(void **state) {
+    (void)state;
+    for (uint32_t reinstalled = 0; reinstalled < 2; reinstalled++) {
+        struct world *w = with_records(5);
+        world_open(w, 0, E, 1, -1);
+        deliver(w, 0, 1, 1, 5);
+        world_ack(w, 0, E, 1, 3);
+        if (reinstalled != 0) {
+            world_reinstall(w, 0);
+        }
+        world_claim(w, 0, WG_CLAIM_EXPORTER_START, E, (uint64_t)-1, 2, 0);
+        assert_int_equal(world_count(w, "export-position"), !reinstalled);
+        assert_int_equal(world_count(w, "exporter-lifecycle"), !reinstalled);
+        world_free(w);
+    }
 }
 
 static void judge_export_position_falls_back_when_a_snapshot_died_with_its_job(void **state) {
@@ -752,6 +770,7 @@ static void judge_export_position_knows_the_snapshot_of_a_killed_job(void **stat
         world_director(w, 0, 1);
         world_claim(w, 0, WG_CLAIM_EXPORTER_START, E, 2, 1, 0); /* it is the live position as well */
         world_ack(w, 0, E, 1, 5);
+        world_reinstall(w, 0);
         world_claim(w, 0, WG_CLAIM_EXPORTER_START, E, 2, 2, 0);
         assert_int_equal(world_count(w, "export-position"), gone == 1 || gone == 2);
         world_free(w);
@@ -795,6 +814,7 @@ static void judge_export_position_keeps_a_snapshot_that_rots_under_a_running_bro
     world_ack(w, 0, E, 1, 3);
     world_snapshot(w, 0, 2, 5, 3);
     rot_snapshot(w, 0);
+    world_reinstall(w, 0);
     world_claim(w, 0, WG_CLAIM_EXPORTER_START, E, (uint64_t)-1, 2, 0);
     world_expect_only(w, "export-position");
     world_free(w);
@@ -840,6 +860,7 @@ static void judge_duplicates_fires_when_a_start_position_is_ignored(void **state
     world_open(w, 0, E, 1, -1);
     deliver(w, 0, 1, 1, 5);
     world_ack(w, 0, E, 1, 3);
+    world_reinstall(w, 0);
     world_open(w, 0, E, 2, 3);
     deliver(w, 0, 2, 3, 5);
     world_expect_only(w, "duplicates");
@@ -872,6 +893,7 @@ static void judge_duplicates_stays_silent_and_counts_causes_and_bursts(void **st
     world_director(w, 1, 3);
     world_open(w, 1, E, 1, -1);
     deliver(w, 1, 1, 1, 6);
+    world_reinstall(w, 1);
     world_open(w, 1, E, 2, -1); /* a director that failed and started anew */
     deliver(w, 1, 2, 1, 1);
     world_expect_silence(w);
@@ -963,6 +985,7 @@ int main(void) {
         cmocka_unit_test(judge_export_position_stays_silent_when_the_snapshot_rotted),
         cmocka_unit_test(judge_export_position_fires_when_a_start_forgets_the_snapshot),
         cmocka_unit_test(judge_export_position_stays_silent_when_snapshots_justify_the_start),
+        cmocka_unit_test(a_restart_needs_a_cause_and_keeps_the_live_position),
         cmocka_unit_test(judge_export_position_falls_back_when_a_snapshot_died_with_its_job),
         cmocka_unit_test(judge_single_director_fires_when_two_are_active_in_a_term),
         cmocka_unit_test(judge_single_director_fires_when_a_closed_director_exports),

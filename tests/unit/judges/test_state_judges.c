@@ -297,17 +297,40 @@ static void judge_exporter_isolation_fires_on_metadata_of_another(void **state) 
     world_free(w);
 }
 
+static void metadata_holds_from_its_position_until_the_next(void **state) {
+    (void)state;
+    static const struct {
+        struct exporter_row row;
+        uint32_t violations;
+    } cases[] = {{{"elastic", 2, "first"}, 0}, {{"elastic", 3, "first"}, 1},
+                 {{"elastic", 2, "second"}, 1}, {{"elastic", 4, "second"}, 0},
+                 {{"elastic", 4, "ignored"}, 1}, {{"elastic", 4, ""}, 1}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct world *w = with_records(5);
+        ack_with(w, 0, 1, "first");
+        ack_with(w, 0, 3, "second");
+        ack_with(w, 0, 3, "ignored");
+        world_fact(w, SIM_FACT_PLUGIN_RETURN, 0, 1, 0, WG_PLUGIN_TIMER << 8 | WG_PLUGIN_OK, 0);
+        write_state(w, 0, 4, 7, &cases[i].row, 1);
+        assert_int_equal(world_count(w, "exporter-isolation"), cases[i].violations);
+        world_free(w);
+    }
+}
+
 static void judge_exporter_isolation_stays_silent_on_ones_own(void **state) {
     (void)state;
     struct world *w = with_records(5);
     ack_with(w, 0, 1, "counter=1");
     ack_with(w, 1, 1, "counter=2");
+    world_claim(w, 0, WG_CLAIM_EXPORTER_POSITION, 1, 1, 1, 0);
     struct exporter_row rows[] = {{"elastic", 1, "counter=1"}, {"mine", 1, "counter=2"}};
     write_state(w, 0, 4, 7, rows, 2);
     struct sim_fact open = {.kind = SIM_FACT_PLUGIN_CALL, .node = 1, .partition = 1,
                             .at = ++w->now, .a = 9, .b = 1, .c = WG_PLUGIN_CONFIGURE};
     sim_judges_fact(w->judges, &open);
     world_director(w, 1, 2);
+    world_claim(w, 1, WG_CLAIM_SNAPSHOT_RECEIVED, 1, 1, 5, 1);
+    world_claim(w, 1, WG_CLAIM_EXPORTER_START, 1, 1, 9, 0);
     open.at = ++w->now;
     open.c = WG_PLUGIN_OPEN;
     open.ptr = "counter=2";
@@ -346,6 +369,7 @@ static void judge_exporter_lifecycle_stays_silent_on_a_whole_life(void **state) 
     world_export(w, 0, 0, 1, 1, true);
     world_fact(w, SIM_FACT_PLUGIN_CALL, 0, 1, 0, WG_PLUGIN_CLOSE, 0);
     world_fact(w, SIM_FACT_PLUGIN_CALL, 0, 1, 0, WG_PLUGIN_DESTROY, 0);
+    world_reinstall(w, 0);
     world_open(w, 0, 0, 2, -1);
     world_end(w, 0, SIM_END_KILL);
     world_expect_silence(w);
@@ -1215,6 +1239,7 @@ int main(void) {
         cmocka_unit_test(judge_configuration_fidelity_stays_silent_before_directors_start),
         cmocka_unit_test(judge_configuration_fidelity_knows_when_a_state_was_copied),
         cmocka_unit_test(judge_exporter_isolation_fires_on_metadata_of_another),
+        cmocka_unit_test(metadata_holds_from_its_position_until_the_next),
         cmocka_unit_test(judge_exporter_isolation_stays_silent_on_ones_own),
         cmocka_unit_test(judge_exporter_lifecycle_fires_when_a_follower_opens),
         cmocka_unit_test(judge_exporter_lifecycle_fires_when_nobody_closes),

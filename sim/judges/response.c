@@ -1,0 +1,17 @@
+/* Parses a response once for all checkers (see response.h). */
+#include "sim/judges/response.h"
+
+#include "sim/judges/models/models.h"
+
+#include <jansson.h>
+
+void sim_judges_response(struct sim_judges *judges, wg_time at, struct sim_response response) {
+    if (judges->finished) {
+        return;
+    }
+    json_t *json = json_loads(response.body, JSON_REJECT_DUPLICATES, NULL);
+    judges->now = at;
+    response.json = json;
+    judge_tell_response(judges, &response);
+    json_decref(json);
+}

@@ -1,0 +1,42 @@
+/* What the management API has told an operator, for the checkers to compare with what they know. */
+#ifndef SIM_JUDGES_RESPONSE_H
+#define SIM_JUDGES_RESPONSE_H
+
+#include "waggle/ids.h"
+
+#include <stdbool.h>
+
+struct json_t;
+struct sim_judges;
+
+enum sim_response_subject {
+    SIM_OF_TAKE_BACKUP,
+    SIM_OF_BACKUP_STATUS,
+    SIM_OF_BACKUP_LIST,
+    SIM_OF_DELETE_BACKUP,
+    SIM_OF_RESTORE,
+    SIM_OF_EXPORTING,  /* pause, soft pause, resume */
+    SIM_OF_PARTITIONS, /* GET /partitions */
+    SIM_OF_EXPORTERS   /* GET /exporters; no broker is in the middle of changing its settings */
+};
+
+struct sim_response {
+    enum sim_response_subject subject;
+    wg_time asked;
+    uint32_t status;
+    const char *body;
+    bool replicas_succeeded; /* every replica that had to be asked has responded with OK */
+    int64_t backup;          /* its ID; for a list, the digits that IDs begin with, 0 = any */
+    bool documented;         /* in the format of Zeebe's old page on backups */
+    bool disk_failed;        /* SIM_OF_RESTORE: a new disk did, of which checkers hear nothing */
+    wg_node_id broker;       /* SIM_OF_PARTITIONS: that was asked */
+    /* SIM_OF_PARTITIONS, by partition - 1: no actor of the replica is in the middle of a step, so
+     * the checkers know everything that it has done. */
+    const bool *at_rest;
+    const struct json_t *json; /* set by sim_judges_response; NULL = the body is not JSON */
+};
+
+/* Not a fact: asking for a status must not change the run's hash. */
+void sim_judges_response(struct sim_judges *judges, wg_time at, struct sim_response response);
+
+#endif

@@ -1,0 +1,374 @@
+/* Checker management-requests: a replica responds to an operator, fails only for a cause, and does
+ * what it has accepted.
+ *
+ * Pauses and changes of exporters are followed by pause-fidelity, processing-pause and
+ * management-status; snapshots and rebalancing are followed here.
+ * Evidence: facts ADMIN and ADMIN_DONE against models/disruptions.h.
+ * Memory: 32 bytes per open request. */
+#include "sim/judges/response.h"
+#include "sim/judges/rule.h"
+
+#include <stdio.h>
+
+#define LIMIT (30 * WG_SECOND)
+#define STORE_CALLS 20 /* in a row, without progress that is seen here */
+#define HEARS_WITHIN (15 * WG_SECOND)
+
+struct request {
+    uint64_t id;
+    wg_time asked;
+    uint32_t kind; /* enum wg_admin_kind */
+    bool has_effect; /* a snapshot or a change of role must follow */
+    bool accepted;   /* and only that is missing */
+    bool was_serving; /* the replica had started when it was asked */
+};
+
+struct requests {
+    struct judge_deque open;
+    wg_time store_called; /* by this replica, last */
+};
+
+static void release(void *state) { judge_deque_free(&((struct requests *)state)->open); }
+
+static struct requests *requests_of(const struct sim_judges *b, wg_node_id node,
+                                    wg_partition_id p) {
+    return judge_state(b, RULE_MANAGEMENT_REQUESTS, judge_replica_number(b, node, p));
+}
+
+static const struct judge_replica_changes *changes_of(const struct sim_judges *b, wg_node_id node,
+                                                        wg_partition_id p) {
+    return &b->disruptions.replicas[judge_replica_number(b, node, p)];
+}
+
+static const char *name_of(uint32_t kind) {
+    static const char *const names[WG_ADMIN_KIND_COUNT] = {
+        [WG_ADMIN_PAUSE_EXPORTING] = "pause exporting",
+        [WG_ADMIN_SOFT_PAUSE_EXPORTING] = "soft-pause exporting",
+        [WG_ADMIN_RESUME_EXPORTING] = "resume exporting",
+        [WG_ADMIN_PAUSE_PROCESSING] = "pause processing",
+        [WG_ADMIN_RESUME_PROCESSING] = "resume processing",
+        [WG_ADMIN_TAKE_SNAPSHOT] = "take a snapshot",
+        [WG_ADMIN_REBALANCE] = "rebalance",
+        [WG_ADMIN_ENABLE_EXPORTER] = "enable an exporter",
+        [WG_ADMIN_DISABLE_EXPORTER] = "disable an exporter",
+        [WG_ADMIN_DELETE_EXPORTER] = "delete an exporter",
+        [WG_ADMIN_TAKE_BACKUP] = "take a backup",
+        [WG_ADMIN_BACKUP_STATUS] = "show a backup",
+        [WG_ADMIN_LIST_BACKUPS] = "list the backups",
+        [WG_ADMIN_DELETE_BACKUP] = "delete a backup"};
+    return names[kind];
+}
+
+static bool uses_store(uint32_t kind) {
+    return kind == WG_ADMIN_BACKUP_STATUS || kind == WG_ADMIN_LIST_BACKUPS ||
+           kind == WG_ADMIN_DELETE_BACKUP;
+}
+
+static bool is_stopping(const struct sim_judges *b, wg_node_id node) {
+    return judge_has_probe(b) && b->setup->probe.is_stopping(b->setup->probe.ctx, node);
+}
+
+static void remove_at(struct judge_deque *open, uint32_t i) {
+    *(struct request *)judge_deque_at(open, i) =
+        *(struct request *)judge_deque_at(open, open->count - 1);
+    judge_deque_pop_back(open, 1);
+}
+
+/* --- errors ----------------------------------------------------------------------------------- */
+
+static bool may_copy(const struct sim_judges *b, const struct sim_fact *done, uint32_t exporter) {
+    uint32_t source = (uint32_t)done->d - 1;
+    const struct wg_exporter_options *all = b->setup->exporters;
+    return source >= b->exporter_count ||
+           (judge_enabled_runs(b, done->node, done->partition, source) &&
+            judge_enabled_wanted(b, done->partition, source) && all[source].type != NULL &&
+            all[exporter].type != NULL && strcmp(all[source].type, all[exporter].type) == 0);
+}
+
+static const char *cause_for_change(const struct sim_judges *b, const struct sim_fact *done) {
+    static const char invalid[] = "a change of exporters was not valid";
+    uint32_t exporter = (uint32_t)(done->d >> 32);
+    const struct judge_setting *setting =
+        judge_enabled_on(b, done->node, done->partition, exporter);
+    const struct judge_stream *stream =
+        &b->enabled.streams[judge_stream_number(b, done->partition, exporter)];
+    bool is_disabled = setting->disabled && stream->unwanted && !stream->in_doubt &&
+                       b->disruptions.data_lost[done->node] == 0;
+    wg_time disturbed = judge_later(
+        judge_later(b->disruptions.process_changed, b->disruptions.settings_lost),
+        b->calm.faults > 0 ? b->now : b->disruptions.fault_ended);
+    switch (done->c) {
+    case WG_NOT_FOUND:
+        return setting->absent ? invalid : NULL;
+    case WG_EXISTS:
+        return done->b == WG_ADMIN_DELETE_EXPORTER ||
+                       (done->b == WG_ADMIN_ENABLE_EXPORTER && !is_disabled)
+                   ? invalid
+                   : NULL;
+    case WG_INVALID:
+        return may_copy(b, done, exporter) ? NULL : invalid;
+    case WG_STALE:
+        return "another change of exporters was in progress";
+    case WG_CLOSED:
+        return b->now - disturbed < HEARS_WITHIN
+                   ? "the coordinator could not reach the other brokers"
+                   : NULL;
+    default:
+        return NULL;
+    }
+}
+
+static const char *cause_for_backup(const struct sim_judges *b, const struct sim_fact *done,
+                                    const struct request *request) {
+    const struct judge_replica_changes *replica = changes_of(b, done->node, done->partition);
+    const struct judge_calm_broker *broker = &b->calm.brokers[done->node];
+    bool takes = request->kind == WG_ADMIN_TAKE_BACKUP;
+    char manifests[JUDGE_FOLDER_TEXT];
+    snprintf(manifests, sizeof manifests, "manifests/%u/", done->partition);
+    if (done->c == WG_UNSUPPORTED && b->setup->store.look == NULL) {
+        return "no backup store is configured";
+    }
+    if ((done->c == WG_NOT_LEADER || takes) &&
+        (replica->processing_since == 0 || replica->processing_since >= request->asked ||
+         is_stopping(b, done->node))) {
+        return "the broker was not the leader, or was starting or stopping";
+    }
+    if (takes && done->c == WG_NO_SPACE &&
+        (broker->space != 0 || judge_is_recent(b, done->node, broker->space_since))) {
+        return "the leader's disk was full";
+    }
+    if (takes && done->c == WG_FULL) {
+        return "a limit on writing to the log was reached";
+    }
+    bool store_failed =
+        judge_store_failed(b, request->asked) || judge_store_corrupted(b, manifests);
+    if (!takes && done->c != WG_NOT_LEADER && store_failed) {
+        return "the backup store failed";
+    }
+    return request->kind == WG_ADMIN_DELETE_BACKUP && done->c == WG_INVALID &&
+                   judge_backup_changed(b, done->partition, request->asked)
+               ? "a backup started while it was being deleted"
+               : NULL;
+}
+
+static const char *cause_of_error(const struct sim_judges *b, const struct sim_fact *done,
+                                  const struct request *request) {
+    const struct judge_replica *replica = judge_replica(b, done->node, done->partition);
+    bool changes = wg_admin_changes_exporter(request->kind);
+    if (!changes && done->c == WG_CLOSED) {
+        return replica->given_up || is_stopping(b, done->node) || !request->was_serving
+                   ? "the replica was starting, stopping or had failed"
+                   : NULL;
+    }
+    if (uses_store(request->kind) || request->kind == WG_ADMIN_TAKE_BACKUP) {
+        return cause_for_backup(b, done, request);
+    }
+    if ((done->c == WG_IO || done->c == WG_NO_SPACE) &&
+        judge_disk_failed(b, done->node) >= request->asked) {
+        return "the broker's disk failed or was full";
+    }
+    return changes ? cause_for_change(b, done) : NULL;
+}
+
+static void check_error(struct sim_judges *b, const struct sim_fact *done,
+                        const struct request *request) {
+    const char *cause = cause_of_error(b, done, request);
+    if (cause != NULL) {
+        judge_excuse(b, RULE_MANAGEMENT_REQUESTS, cause);
+        return;
+    }
+    judge_violate(b, RULE_MANAGEMENT_REQUESTS, sim_reason("failed-without-cause"), SIM_BLAME_ENGINE,
+                  done->partition, -1,
+                  "broker %u responded to a request to %s with the error \"%s\", which no fault or "
+                  "limit explains",
+                  done->node, name_of(request->kind),
+                  b->setup->status_text == NULL ? "?" : b->setup->status_text((wg_status)done->c));
+}
+
+/* --- requests and responses ------------------------------------------------------------------- */
+
+static bool has_effect(const struct sim_judges *b, const struct sim_fact *fact) {
+    const struct judge_replica *replica = judge_replica(b, fact->node, fact->partition);
+    const struct wg_partition_options *members = judge_members(b, fact->partition);
+    uint32_t member = judge_member(b, fact->partition, fact->node);
+    if (fact->b == WG_ADMIN_REBALANCE) {
+        return replica->role == WG_ROLE_LEADER && member != JUDGE_NO_MEMBER &&
+               members->priorities[member] < members->target_priority;
+    }
+    return fact->b == WG_ADMIN_TAKE_SNAPSHOT && replica->director != 0 &&
+           replica->processed > (replica->snapshot.valid ? replica->snapshot.processed : 0);
+}
+
+static void on_request(struct sim_judges *b, const struct sim_fact *fact) {
+    if (!judge_knows(b, fact->node, fact->partition) || !b->brokers[fact->node].up) {
+        return;
+    }
+    struct judge_deque *open = &requests_of(b, fact->node, fact->partition)->open;
+    open->elem = sizeof(struct request);
+    *(struct request *)judge_deque_push(open) = (struct request){
+        .id = fact->a,
+        .asked = b->now,
+        .kind = (uint32_t)fact->b,
+        .has_effect = has_effect(b, fact),
+        .was_serving = judge_replica(b, fact->node, fact->partition)->role != WG_ROLE_INACTIVE};
+}
+
+static void on_done(struct sim_judges *b, const struct sim_fact *fact) {
+    if (!judge_knows(b, fact->node, fact->partition)) {
+        return;
+    }
+    struct judge_deque *open = &requests_of(b, fact->node, fact->partition)->open;
+    for (uint32_t i = 0; i < open->count; i++) {
+        struct request *request = judge_deque_at(open, i);
+        if (request->id != fact->a) {
+            continue;
+        }
+        judge_weigh(b, RULE_MANAGEMENT_REQUESTS);
+        if (fact->c != WG_OK) {
+            check_error(b, fact, request);
+        }
+        request->accepted = fact->c == WG_OK && request->has_effect;
+        if (!request->accepted) {
+            remove_at(open, i);
+        }
+        return;
+    }
+}
+
+static void on_snapshot(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    const struct judge_deque *open = &requests_of(b, node, claim->partition)->open;
+    for (uint32_t i = 0; i < open->count; i++) {
+        struct request *request = judge_deque_at(open, i);
+        request->has_effect &= request->kind != WG_ADMIN_TAKE_SNAPSHOT;
+    }
+}
+
+static void on_object(struct sim_judges *b, const struct sim_fact *fact) {
+    if (judge_knows(b, fact->node, fact->partition)) {
+        requests_of(b, fact->node, fact->partition)->store_called = b->now;
+    }
+}
+
+static void on_end(struct sim_judges *b, const struct sim_fact *fact) {
+    for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
+        struct judge_deque *open = &requests_of(b, fact->node, p)->open;
+        for (; open->count > 0; judge_deque_pop_back(open, 1)) {
+            if (!((struct request *)judge_deque_at(open, open->count - 1))->accepted) {
+                judge_excuse(b, RULE_MANAGEMENT_REQUESTS, "the broker ended before it responded");
+            }
+        }
+    }
+}
+
+/* The gateway's verdict must be that of the replicas. 404 and 409 are results, not errors. */
+static void on_response(struct sim_judges *b, const struct sim_response *response) {
+    uint32_t status = response->status;
+    bool takes_as_documented = response->subject == SIM_OF_TAKE_BACKUP && response->documented;
+    if (response->subject == SIM_OF_RESTORE || response->subject > SIM_OF_EXPORTING ||
+        (takes_as_documented && status == 500)) {
+        return;
+    }
+    bool succeeded = status == 404 || status == 409 ||
+                     (status < 300 && (response->subject != SIM_OF_EXPORTING ||
+                                       strstr(response->body, "\"status\":500") == NULL));
+    if (succeeded != response->replicas_succeeded) {
+        judge_violate(b, RULE_MANAGEMENT_REQUESTS, sim_reason("gateway-contradicts-replicas"),
+                      SIM_BLAME_ENGINE, 0, -1,
+                      "the gateway responded with status %u (%.200s), although %s", status,
+                      response->body,
+                      succeeded ? "not every replica succeeded" : "every replica succeeded");
+    }
+}
+
+/* --- what is overdue -------------------------------------------------------------------------- */
+
+/* Whether nothing more can be expected of the request. */
+static bool has_lapsed(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                       const struct request *request) {
+    bool changed = changes_of(b, node, p)->changed >= request->asked;
+    if (request->accepted) {
+        bool no_disk = judge_disk_failed(b, node) >= request->asked &&
+                       request->kind == WG_ADMIN_TAKE_SNAPSHOT;
+        if (request->has_effect && request->kind == WG_ADMIN_TAKE_SNAPSHOT &&
+            (changed || no_disk)) {
+            judge_excuse(b, RULE_MANAGEMENT_REQUESTS,
+                         "a change of role or a disk error prevented a requested snapshot");
+        }
+        return !request->has_effect || changed || no_disk;
+    }
+    bool deposed = changed && request->kind == WG_ADMIN_TAKE_BACKUP;
+    bool lost =
+        (deposed || judge_replica(b, node, p)->given_up) && b->now - request->asked >= LIMIT;
+    if (lost) {
+        judge_excuse(b, RULE_MANAGEMENT_REQUESTS,
+                     "the replica failed or lost its leadership before it responded");
+    }
+    return lost;
+}
+
+static bool is_overdue(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                       const struct request *request) {
+    wg_time due = b->now - LIMIT;
+    if (request->asked > due || judge_unhindered_since(b, node) > due) {
+        return false;
+    }
+    if (uses_store(request->kind)) {
+        due -= STORE_CALLS * b->setup->store.latency;
+        return requests_of(b, node, p)->store_called <= due && !judge_store_failed(b, due);
+    }
+    if (request->kind == WG_ADMIN_TAKE_BACKUP) { /* it waits its turn in the log */
+        return b->phase == SIM_PHASE_END && judge_calm_since(b, p) <= due &&
+               b->calm.brokers[node].space == 0;
+    }
+    return !request->accepted || request->kind != WG_ADMIN_TAKE_SNAPSHOT ||
+           (judge_pace_late(b, p) <= due && !sim_judges_waits_for_commit(b, node, p));
+}
+
+static void look_at(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    struct judge_deque *open = &requests_of(b, node, p)->open;
+    for (uint32_t i = open->count; i > 0; i--) {
+        const struct request *request = judge_deque_at(open, i - 1);
+        if (has_lapsed(b, node, p, request)) {
+            remove_at(open, i - 1);
+        } else if (is_overdue(b, node, p, request)) {
+            judge_violate(b, RULE_MANAGEMENT_REQUESTS,
+                          sim_reason(request->accepted ? "no-effect" : "no-response"),
+                          SIM_BLAME_ENGINE, p, -1,
+                          "broker %u was asked to %s %lld s ago and %s", node,
+                          name_of(request->kind),
+                          (long long)((b->now - request->asked) / WG_SECOND),
+                          request->accepted ? "accepted, but has not done it"
+                                            : "has not responded");
+            remove_at(open, i - 1);
+        }
+    }
+}
+
+static void look(struct sim_judges *b) {
+    for (wg_partition_id p = 1; p <= b->partition_count; p++) {
+        for (wg_node_id node = 0; node < b->broker_count; node++) {
+            look_at(b, node, p);
+        }
+    }
+}
+
+const struct judge_rule judge_management_requests_rule = {
+    .id = "management-requests",
+    .demand = "A replica responds to every management request within 30 s, and with an error only "
+              "if a fault, a limit or the request itself explains it. It takes a snapshot or gives "
+              "up its leadership within 30 s of accepting to. The gateway reports success exactly "
+              "if all replicas did.",
+    .scope = "Every request. The time does not count while a fault is active or an exporter call "
+             "blocks the broker. A request for a backup waits its turn in the log, and is checked "
+             "at the end of the run.",
+    .copies = JUDGE_PER_REPLICA,
+    .bytes = sizeof(struct requests),
+    .release = release,
+    .on = {.fact[SIM_FACT_ADMIN] = on_request,
+           .fact_before[SIM_FACT_ADMIN_DONE] = on_done,
+           .fact[SIM_FACT_OBJECT] = on_object,
+           .fact[SIM_FACT_BROKER_END] = on_end,
+           .claim[WG_CLAIM_SNAPSHOT] = on_snapshot,
+           .response = on_response,
+           .tick = look,
+           .finish = look}};

@@ -278,7 +278,7 @@ static void on_message(struct wg_director *director, const struct wg_message *me
     const struct wg_buf *payload = ((const struct wg_exporter_state_message *)message)->payload;
     struct wg_bytes bytes = {payload->bytes, payload->len};
     wg_exporter_state_apply(director->env, director->options, director->partition->id,
-                            director->state, bytes);
+                            director->state, wg_log_position_before_first(director->log), bytes);
 }
 
 /* One thing to do while LIVE or IDLE; what an operator has changed comes first. */

@@ -184,6 +184,7 @@ struct apply {
     const struct wg_node_options *options;
     wg_partition_id partition;
     struct wg_state *state;
+    wg_position compacted_to;
 };
 
 /* Whether the row is of an exporter that is enabled here, and of the same enabling. Versions above
@@ -194,6 +195,12 @@ static bool concerns(const struct apply *apply, uint32_t exporter,
                      const struct wg_exporter_row *received, const struct wg_exporter_row *stored) {
     struct wg_exporter_setting setting = wg_setting_of(apply->options, exporter);
     bool has_row = setting.enabled || setting.held;
+    /* A new exporter starts where the leader's log begins, which may be before this one. With that
+     * position, this replica could not lead; with none, it starts where its own log begins. */
+    if (stored->position == WG_POSITION_NONE && received->position < apply->compacted_to &&
+        !wg_has_quirk(apply->options, WG_QUIRK_ENABLED_AT_MINUS_ONE)) {
+        return false;
+    }
     return wg_has_quirk(apply->options, WG_QUIRK_BROADCAST_REVIVES) ||
            (has_row && (received->metadata_version == stored->metadata_version ||
                         received->metadata_version > setting.version ||
@@ -227,7 +234,7 @@ static void apply_row(void *ctx, struct wg_bytes id, const struct wg_exporter_ro
 __attribute__((noinline))
 void wg_exporter_state_apply(struct wg_env *env, const struct wg_node_options *options,
                              wg_partition_id partition, struct wg_state *state,
-                             struct wg_bytes payload) {
-    struct apply apply = {env, options, partition, state};
+                             wg_position compacted_to, struct wg_bytes payload) {
+    struct apply apply = {env, options, partition, state, compacted_to};
     (void)wg_exporter_state_decode(payload, apply_row, &apply);
 }

@@ -26,9 +26,10 @@ void wg_exporter_state_send(struct wg_env *env, const struct wg_node_options *op
                             const struct wg_state *state);
 /* Applies a received payload: rows of exporters that are enabled here, and were enabled as often as the
  * sender's, move up, never down. Others are ignored: a disabled exporter must not come back (under
- * WG_QUIRK_BROADCAST_REVIVES it does). */
+ * WG_QUIRK_BROADCAST_REVIVES it does). `compacted_to` is the position before the first record
+ * of the log. */
 void wg_exporter_state_apply(struct wg_env *env, const struct wg_node_options *options,
                              wg_partition_id partition, struct wg_state *state,
-                             struct wg_bytes payload);
+                             wg_position compacted_to, struct wg_bytes payload);
 
 #endif

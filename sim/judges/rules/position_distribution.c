@@ -18,6 +18,13 @@ static wg_time limit_of(const struct sim_judges *b) {
     return interval + interval / 8 + 5 * WG_SECOND + b->partition_count * JUDGE_LONG_CALL;
 }
 
+/* Of the first record in that replica's log; 0 = it has none. */
+static wg_position first_position(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    const struct judge_canon_entry *entry =
+        judge_canon_at(judge_canon(b, p), judge_mirror(b, node, p)->first);
+    return entry == NULL ? 0 : entry->highest - entry->count + 1;
+}
+
 static void check_follower(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                            uint32_t exporter, const struct sample *sample) {
     const struct judge_replica *replica = judge_replica(b, node, p);
@@ -30,6 +37,11 @@ static void check_follower(struct sim_judges *b, wg_node_id node, wg_partition_i
     }
     judge_weigh(b, RULE_POSITION_DISTRIBUTION);
     if (slot->stored >= sample->position) {
+        return;
+    }
+    if (slot->stored == WG_POSITION_NONE && sample->position < first_position(b, node, p)) {
+        judge_excuse(b, RULE_POSITION_DISTRIBUTION,
+                     "a new exporter had not reached the start of a follower's log");
         return;
     }
     if (judge_unhindered_since(b, node) > sample->at ||

@@ -249,7 +249,7 @@ static void broadcast_counts_for_the_same_enabling_only(void **state) {
         settings[2].enabled = false;
         struct wg_buf *payload = wg_exporter_state_encode(&leader->env, &leader->options,
                                                         leader->state);
-        wg_exporter_state_apply(&h->env, &h->options, 1, h->state,
+        wg_exporter_state_apply(&h->env, &h->options, 1, h->state, 0,
                                 (struct wg_bytes){payload->bytes, payload->len});
         leader->options.quirks = wg_quirk_bit(WG_QUIRK_BROADCAST_REVIVES);
         struct wg_buf *of_zeebe =
@@ -266,6 +266,23 @@ static void broadcast_counts_for_the_same_enabling_only(void **state) {
     harness_free(h);
 }
 
+static void a_first_position_before_the_log_is_ignored(void **state) {
+    (void)state;
+    for (wg_position compacted_to = 20; compacted_to <= 21; compacted_to++) {
+        struct harness *h = with_exporters(1), *leader = with_exporters(1);
+        row_of(h, "a", WG_POSITION_NONE, 0);
+        row_of(leader, "a", 20, 0);
+        struct wg_buf *payload =
+            wg_exporter_state_encode(&leader->env, &leader->options, leader->state);
+        wg_exporter_state_apply(&h->env, &h->options, 1, h->state, compacted_to,
+                                (struct wg_bytes){payload->bytes, payload->len});
+        assert_int_equal(harness_position(h, "a"), compacted_to == 20 ? 20 : WG_POSITION_NONE);
+        wg_buf_unref(payload);
+        harness_free(leader);
+        harness_free(h);
+    }
+}
+
 /* A restore loses the settings, so that versions begin anew. Only the leader's row was made since,
  * or only the follower's. */
 static void broadcast_counts_where_a_row_is_older_than_a_restore(void **state) {
@@ -280,7 +297,7 @@ static void broadcast_counts_where_a_row_is_older_than_a_restore(void **state) {
         row_of(leader, "a", 20, versions[i][2]);
         struct wg_buf *payload =
             wg_exporter_state_encode(&leader->env, &leader->options, leader->state);
-        wg_exporter_state_apply(&h->env, &h->options, 1, h->state,
+        wg_exporter_state_apply(&h->env, &h->options, 1, h->state, 0,
                                 (struct wg_bytes){payload->bytes, payload->len});
         wg_buf_unref(payload);
         harness_free(leader);
@@ -356,6 +373,7 @@ int main(void) {
         cmocka_unit_test(followers_configure_and_never_open),
         cmocka_unit_test(timers_of_a_disabled_exporter_are_gone),
         cmocka_unit_test(quirk_revives_the_row_unless_exporting_is_paused_softly),
+        cmocka_unit_test(a_first_position_before_the_log_is_ignored),
         cmocka_unit_test(broadcast_counts_for_the_same_enabling_only),
         cmocka_unit_test(broadcast_counts_where_a_row_is_older_than_a_restore),
         cmocka_unit_test(an_enabling_that_is_heard_of_again_changes_nothing),

@@ -47,6 +47,19 @@ static bool has_exporter_of_its_own(const struct sim_judges *b, wg_node_id node,
     return false;
 }
 
+/* It started at the beginning of the log, and no snapshot is taken below the latest one. */
+static bool has_new_exporter_behind(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                                    const struct judge_finished_sample *sample) {
+    const struct judge_snapshot *snapshot = &judge_replica(b, node, p)->snapshot;
+    for (uint32_t e = 0; e < b->exporter_count && snapshot->index > sample->index; e++) {
+        if (judge_enabled_runs(b, node, p, e) && judge_enabled_changed(b, p, e) &&
+            judge_ledger(b, p, e)->slots[node].start == WG_POSITION_NONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* `excuse` is why the log may be too long, or NULL. */
 static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r, uint32_t member,
                     const struct judge_finished_sample *sample, const char *excuse) {
@@ -66,6 +79,8 @@ static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r
     }
     if (excuse == NULL && has_exporter_of_its_own(b, node, p)) {
         excuse = "a follower had an exporter that the leader lacked";
+    } else if (excuse == NULL && has_new_exporter_behind(b, node, p, sample)) {
+        excuse = "a new exporter had not reached the latest snapshot";
     }
     if (excuse != NULL) {
         if ((r->excused & bit) == 0) {

@@ -28,6 +28,7 @@ struct files {
     struct judge_snapshot_metadata metadata;
     wg_position lowest; /* exporter position; WG_POSITION_MAX = no row */
     wg_time written;
+    wg_time copied_after; /* a leader copies its state, and writes it once that is committed */
     bool lacks_row;     /* of an exporter that runs there, by its present version */
     wg_position processed;
 };
@@ -66,7 +67,7 @@ static bool lacks_row(const struct sim_judges *b, wg_node_id node, wg_partition_
     return lacks;
 }
 
-/* Whether an exporter's setting has changed there since the state was written: whose rows it had to
+/* Whether an exporter's setting has changed there since the state was copied: whose rows it had to
  * hold is not known then. */
 static bool has_changed(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                         wg_time since) {
@@ -85,6 +86,7 @@ static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     files->rows_sound = state != NULL;
     files->lowest = WG_POSITION_MAX;
     files->processed = state == NULL ? WG_POSITION_NONE : state->processed;
+    files->copied_after = files->written;
     files->written = b->now;
     files->lacks_row = state != NULL && lacks_row(b, node, p, state);
     for (uint32_t i = 0; state != NULL && i < state->count; i++) {
@@ -209,7 +211,7 @@ static void check_rows(struct sim_judges *b, wg_node_id node, const struct wg_cl
                        const struct files *files) {
     wg_position told = files->lowest == WG_POSITION_NONE ? 0 : files->lowest;
     bool counts_more = claim->d == 0 && (files->lacks_row || has_changed(b, node, claim->partition,
-                                                                         files->written));
+                                                                         files->copied_after));
     if (!files->rows_sound || (told != (wg_position)claim->d && !counts_more)) {
         judge_violate(b, RULE_SNAPSHOT,
                       sim_reason_entry(files->rows_sound ? "exported-differs" : "state-unreadable",

@@ -142,10 +142,18 @@ static void check_state(struct operator_view *view, const struct change *change)
 /* --- archives --------------------------------------------------------------------------------- */
 
 static void check_archiving(struct operator_view *view, const struct change *change) {
-    if (!truth_at(&view->truth, change->entity.of_case)->has_ended) {
+    struct truth_entity whole = *truth_at(&view->truth, change->entity.of_case);
+    int64_t waited_ms = sim_service_wall_ms(view->engine->service) - whole.ended_ms;
+    int64_t wait_s = view->pace.archive_after_ms / 1000; /* queries count whole seconds */
+    if (!whole.has_ended) {
         view_report(view, change->number, sim_reason("archived-early"),
                     "is in the archive %.*s, but its instance has not ended",
                     TEXT_ARG(change->index->name));
+    } else if (view->pace.is_known && waited_ms < wait_s * 1000) {
+        view_report(view, change->number, sim_reason("archived-early"),
+                    "was written to the archive %.*s %lld ms after its instance ended, but "
+                    "waitPeriodBeforeArchiving is %lld s",
+                    TEXT_ARG(change->index->name), (long long)waited_ms, (long long)wait_s);
     } else if (change->position < change->entity.position) {
         view_report(view, change->number,
                     sim_reason_position("archived-outdated", change->entity.position),

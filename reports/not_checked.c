@@ -2,6 +2,7 @@
 #include "reports/not_checked.h"
 
 #include "reports/result_json.h"
+#include "reports/summary.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
@@ -12,7 +13,7 @@
 struct sum {
     const char *scenario;
     struct wg_result_not_checked total; /* borrows its strings */
-    uint32_t runs;
+    uint32_t runs, last_run;
 };
 
 struct sums {
@@ -24,7 +25,7 @@ static bool is_same_text(const char *a, const char *b) {
     return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
 }
 
-static void add(struct sums *sums, const char *scenario,
+static void add(struct sums *sums, const char *scenario, uint32_t run,
                 const struct wg_result_not_checked *entry) {
     for (uint32_t i = sums->count; i > 0 && is_same_text(sums->all[i - 1].scenario, scenario);
          i--) {
@@ -33,12 +34,13 @@ static void add(struct sums *sums, const char *scenario,
             is_same_text(sum->total.exporter, entry->exporter) &&
             is_same_text(sum->total.reason, entry->reason)) {
             sum->total.count += entry->count;
-            sum->runs++;
+            sum->runs += sum->last_run != run;
+            sum->last_run = run;
             return;
         }
     }
     struct sum *grown = sim_must_realloc(sums->all, (sums->count + 1) * sizeof *grown);
-    grown[sums->count++] = (struct sum){scenario, *entry, 1};
+    grown[sums->count++] = (struct sum){scenario, *entry, 1, run};
     sums->all = grown;
 }
 
@@ -46,7 +48,9 @@ static struct sums sums_of(const struct wg_run_result *runs, uint32_t count) {
     struct sums sums = {0};
     for (uint32_t r = 0; r < count; r++) {
         for (uint32_t i = 0; i < runs[r].not_checked_count; i++) {
-            add(&sums, runs[r].scenario, &runs[r].not_checked[i]);
+            struct wg_result_not_checked entry = runs[r].not_checked[i];
+            entry.exporter = count > 1 && wg_has_drawn_exporters(&runs[r]) ? NULL : entry.exporter;
+            add(&sums, runs[r].scenario, r, &entry);
         }
     }
     return sums;
@@ -96,7 +100,7 @@ static struct sums excused_in(const struct wg_run_result *runs, uint32_t count) 
     struct sums sums = {0};
     for (uint32_t r = 0; r < count; r++) {
         for (uint32_t i = 0; i < runs[r].excused_count; i++) {
-            add(&sums, NULL, &runs[r].excused[i]);
+            add(&sums, NULL, r, &runs[r].excused[i]);
         }
     }
     sim_sort(sums.all, sums.count, sizeof *sums.all, has_more_runs);

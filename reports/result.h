@@ -7,6 +7,7 @@
 
 #define WG_SHRUNK_FILE "shrunk.yaml"
 #define WG_DRAWN_FILE "scenario.yaml"
+#define WG_SWARM_NAME "swarm" /* of scenarios that are drawn with their exporters */
 
 /* Reasons that more than one module uses. */
 #define WG_REASON_UNLISTED "unlisted"

@@ -78,14 +78,23 @@ static void add_run(struct wg_summary *summary, const struct wg_run_result *run)
             summary->largest_seed = run->seed;
         }
     }
+    if (summary->drawn != NULL) {
+        return;
+    }
     wg_usage_summary_add(&summary->usage, run);
     const struct wg_result_answer *refusal = refused_restore(run);
     summary->refused_runs += refusal != NULL;
     summary->refusal = summary->refusal == NULL ? refusal : summary->refusal;
 }
 
+bool wg_has_drawn_exporters(const struct wg_run_result *run) {
+    return run->drawn && strcmp(run->scenario, WG_SWARM_NAME) == 0;
+}
+
 struct wg_summary wg_summary_of(const struct wg_run_result *runs, uint32_t count) {
     struct wg_summary summary = {.scenario = count == 0 ? NULL : runs[0].scenario,
+                                 .drawn = count > 1 && runs[0].drawn ? runs : NULL,
+                                 .exporters_vary = count > 1 && wg_has_drawn_exporters(runs),
                                  .figures = wg_figures_zero()};
     const struct wg_figures unknown = {0};
     for (uint32_t i = 0; i < count; i++) {
@@ -107,10 +116,16 @@ void wg_summary_done(struct wg_summary *summary) {
 
 /* --- words ------------------------------------------------------------------------------------ */
 
+struct wg_phrase wg_drawn_phrase(const struct wg_run_result *run) {
+    return wg_phrase("each seed drew its own %scluster, load, operator actions and faults",
+                     wg_has_drawn_exporters(run) ? "exporters, processes, " : "");
+}
+
 /* Of many exporters, those with something to report are named first. */
 static bool is_named(const struct wg_summary *summary, struct wg_figure figure, uint32_t named) {
     bool is_zero = figure.known && figure.value == 0;
-    return named < EXPORTERS_NAMED && (summary->exporter_count <= EXPORTERS_NAMED || !is_zero);
+    return !summary->exporters_vary && named < EXPORTERS_NAMED &&
+           (summary->exporter_count <= EXPORTERS_NAMED || !is_zero);
 }
 
 struct wg_phrase wg_summary_by_exporter(const struct wg_summary *summary,
@@ -272,7 +287,13 @@ void wg_summary_lines(const struct wg_summary *summary, void (*put)(const char *
     if (summary->refusal != NULL) {
         put(wg_refusal_phrase(summary).text, out);
     }
+    if (summary->drawn != NULL) {
+        put(wg_drawn_phrase(summary->drawn).text, out);
+    }
     wg_summary_figure_lines(summary, put, out);
+    if (summary->exporters_vary) {
+        return;
+    }
     if (summary->largest != NULL && summary->largest->peak.known) {
         put(log_line(summary->largest).text, out);
     }

@@ -26,6 +26,10 @@ struct wg_summary {
     const char *scenario;
     uint32_t runs;           /* that were not skipped */
     uint32_t uncounted_runs; /* of these: crashed, so that they have no counts */
+    /* The first run, if there are several and each has drawn its cluster. Usage and refusals are
+     * then left out. */
+    const struct wg_run_result *drawn;
+    bool exporters_vary;
     struct wg_exporter_sum *exporters;
     uint32_t exporter_count;
     struct wg_figures figures;
@@ -40,6 +44,10 @@ struct wg_summary {
 struct wg_summary wg_summary_of(const struct wg_run_result *runs, uint32_t count);
 void wg_summary_done(struct wg_summary *summary);
 
+/* Whether the run has drawn its exporters, so that their IDs mean nothing in other runs. */
+bool wg_has_drawn_exporters(const struct wg_run_result *run);
+/* "each seed drew its own cluster, load, operator actions and faults" */
+struct wg_phrase wg_drawn_phrase(const struct wg_run_result *run);
 /* "slow 26,432, prompt unknown" */
 struct wg_phrase wg_summary_by_exporter(const struct wg_summary *summary, enum wg_figure_kind kind);
 /* "lost: mine 239 of 2,393 records", "delivered again: mine 20; all from failover" */

@@ -100,6 +100,10 @@ static void put_verdict(const struct sweep *sweep) {
         wg_html(sweep->out, ", but %s", caveats.text);
     }
     fputs(".</h1>\n", sweep->out);
+    if (sweep->scenarios == 1 && runs.all->drawn) {
+        wg_html(sweep->out, "<p class=\"lead\">%s.</p>\n",
+                wg_sentence(wg_drawn_phrase(runs.all).text).text);
+    }
     wg_put_not_checked(runs.all, runs.count, sweep->out);
     if (sweep->made < runs.count) {
         uint64_t skipped = runs.count - sweep->made;
@@ -185,7 +189,7 @@ static void put_scenario(const struct wg_html_table *table, struct wg_runs runs)
                           wg_sentence(wg_summary_figure_line(&summary, kind).text).text);
         }
     }
-    if (log != NULL && log->peak.known) {
+    if (log != NULL && log->peak.known && !summary.exporters_vary) {
         wg_phrase_add(&note, "Log: %s used, %s. ", wg_size(log->peak.used_bytes).text,
                       wg_holder_phrase(&log->peak).text);
     }
@@ -229,8 +233,8 @@ void wg_sweep_page(const struct wg_page *page, FILE *out) {
     struct sweep sweep = {.page = page, .out = out, .kinds = wg_kinds_of(page)};
     survey(&sweep);
     /* Exporters of different scenarios have nothing in common but their names. */
-    struct wg_summary summary =
-        wg_summary_of(page->runs.all, sweep.scenarios == 1 ? page->runs.count : 0);
+    bool is_uniform = sweep.scenarios == 1 && !wg_has_drawn_exporters(page->runs.all);
+    struct wg_summary summary = wg_summary_of(page->runs.all, is_uniform ? page->runs.count : 0);
     put_verdict(&sweep);
     wg_kinds_news(page, &sweep.kinds, out);
     if (sweep.in_full_count > 0) {
@@ -247,7 +251,7 @@ void wg_sweep_page(const struct wg_page *page, FILE *out) {
     wg_put_repeats(&summary, NULL, out);
     wg_put_latencies(&summary, out);
     wg_put_usage_tables(&summary.usage, out);
-    if (sweep.scenarios > 1) {
+    if (!is_uniform) {
         put_scenarios(&sweep);
     } else {
         wg_put_services(page->runs.all, page->runs.count, out);

@@ -98,7 +98,8 @@ static int sweep(const struct cli *cli, struct cli_run_arguments *arguments,
 
 static int swarm(const struct cli *cli, struct arguments *arguments,
                  const struct sim_scenario *given) {
-    char *name = given == NULL ? sim_must_copy("swarm") : cli_text("%.70s-swarm", given->name);
+    char *name =
+        given == NULL ? sim_must_copy(WG_SWARM_NAME) : cli_text("%.70s-swarm", given->name);
     struct swarm_source source = {name, given};
     int status = arguments->prints ? print(&source, &arguments->run)
                                    : sweep(cli, &arguments->run, &source, name);

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#define TOLERATES_MAX 32
+#define TOLERATES_MAX 64
 /* Judges list that many of one invariant and blame; beyond it nothing can be told apart. */
 #define TOLERATED_MAX 20
 

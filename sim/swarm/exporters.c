@@ -139,6 +139,7 @@ static void draw_search_exporters(struct swarm_draw *d) {
     uint32_t which = swarm_between(&d->w, 1, 3);
     d->has_search_exporter = true;
     if ((which & 1) != 0) {
+        d->record_indexers |= 1U << d->exporter_count;
         open_exporter(d, "elasticsearch", "search");
         swarm_open_mapping(&d->w, "args");
         swarm_options(&d->w, elasticsearch_args);

@@ -135,7 +135,7 @@ static void tolerate_data_loss(struct swarm_draw *d, const char *fault, const ch
 /* After a rollover, a record that is exported again goes to a second index. */
 static void tolerate_rollover(struct swarm_draw *d) {
     for (uint32_t i = 0; i < d->exporter_count; i++) {
-        if (d->given != NULL || strstr(d->exporters[i], "elasticsearch") != NULL) {
+        if ((d->record_indexers >> i & 1) != 0) {
             swarm_put(&d->w, NULL,
                       "{ invariant: sink-duplicates, exporter: %s, max: 20, "
                       "reason: \"service.rollover stores repeated records twice\" }",

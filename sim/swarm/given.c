@@ -72,15 +72,21 @@ static void note_processes(struct swarm_draw *d) {
 static void note_exporters(struct swarm_draw *d) {
     for (uint32_t i = 0; i < d->given->service_count; i++) {
         d->service_kinds |= 1U << d->given->services[i].kind;
+        d->syncs_late |= d->given->services[i].sync_every > 0;
     }
     for (uint32_t i = 0; i < d->given->exporter_count; i++) {
         const struct sim_exporter_options *exporter = &d->given->exporters[i];
         bool is_user_code = exporter->path != NULL || exporter->program_json != NULL;
         bool writes_files = exporter->type != NULL && strcmp(exporter->type, "ndjson") == 0;
+        bool is_camunda = exporter->type != NULL && strcmp(exporter->type, "camunda") == 0;
+        if (!is_camunda && exporter->service != 0 &&
+            d->given->services[exporter->service - 1].kind == SIM_SERVICE_SEARCH) {
+            d->record_indexers |= 1U << i;
+        }
         quote_id(exporter->id, d->exporters[d->exporter_count++]);
         d->service_kinds |= exporter->url != NULL ? SIM_FAULT_FITS_URL : 0;
         d->has_user_code |= is_user_code;
-        d->has_camunda_exporter |= exporter->type != NULL && strcmp(exporter->type, "camunda") == 0;
+        d->has_camunda_exporter |= is_camunda;
         d->has_proxy |= exporter->proxy != NULL;
         d->cannot_purge |=
             writes_files || (is_user_code && d->given->contract_check != SIM_CHECK_PURGE);

@@ -45,6 +45,7 @@ struct swarm_draw {
     /* exporters */
     char exporters[SWARM_LIST_MAX][SWARM_ID_BYTES];
     uint32_t exporter_count;
+    uint32_t record_indexers; /* bits by exporter: it may index records in a search engine */
     uint32_t service_kinds; /* bits by enum sim_service_kind, and SIM_FAULT_FITS_URL */
     bool has_search_exporter, has_camunda_exporter;
     bool syncs_late; /* a service loses confirmed writes when it restarts */

@@ -18,6 +18,10 @@ class Swarm(Case):
     def test_it_needs_no_scenario_and_keeps_nothing_of_passed_runs(self):
         said = self.waggle("swarm --seeds 40 --out o")
         self.assertTrue(said.endswith("40 passed, 0 failed, 0 skipped\n"))
+        self.assertIn("each seed drew its own exporters", said)
+        self.assertNotIn("recorder-1", said)
+        self.waggle("report o")
+        self.assertIn("Each seed drew its own exporters", self.read("o/report.html"))
         self.assertEqual([name for name in self.tree("o") if name.startswith("runs/")], [])
         run = self.runs("o")[7]
         self.shell(f"{run['replay']} --out again")
@@ -73,6 +77,16 @@ class Swarm(Case):
             self.assertGreater(run["records"]["exported"], 0)
             self.assertIn("ELEMENT.BUSINESS_RULE_TASK.ELEMENT_COMPLETED", run["coverage"])
         self.waggle("swarm scenarios/mine.yaml --no-foreign-code", 5)
+
+    def test_only_what_a_fault_can_cause_is_tolerated(self):
+        services = "services: [{ id: es, type: search, syncEvery: 5s }]\n"
+        exporters = "exporters: [{ id: records, type: elasticsearch, sink: { service: es } }, "
+        self.scenario("mine", SMALL + LOAD + services + exporters + "{ id: b, type: recorder }]\n")
+        line = "for s in $(seq 30); do waggle swarm scenarios/mine.yaml --seed $s --print; done"
+        texts = self.shell(line)
+        self.assertIn("service.restart destroys data", texts)
+        self.assertIn('sink-duplicates, exporter: "records"', texts)
+        self.assertNotIn('sink-duplicates, exporter: "b"', texts)
 
     def test_wrong_usage(self):
         self.scenario("one")

@@ -42,9 +42,10 @@ static const struct sim_invariant found_by_run[] = {
      "plugin; configuration for a wrong index prefix; sink if it has lost documents"},
     {"record-sequence",
      "The `sequence` of records increases by one within a partition and value type.",
-     "Acknowledged records in a simulated search engine. Gaps are checked only if it has lost no "
-     "document and retention has deleted no record. Excluded: counters that restart because the "
-     "exporter was enabled again, and records that a restore discarded.",
+     "Acknowledged records in a simulated search engine, at the end and before retention or a "
+     "restore removes any. Gaps are checked only while it has lost no document and retention has "
+     "deleted no record. Excluded: counters that restart because the exporter was enabled again, "
+     "and records that a restore discarded.",
      "plugin"},
     {"fault-target",
      "Every fault in the scenario finds its target, and the event that it waits for occurs.", NULL,

@@ -195,6 +195,14 @@ class Search(unittest.TestCase):
         for kind, args in ("elasticsearch", retention), ("camunda", {"history": history}):
             self.assertGreater(self.clean(scenario(kind, args))["service.es.expiredIndices"], 0)
 
+    def test_retention_hides_no_damage(self):
+        args = {"retention": {"enabled": True, "minimumAge": "90s"}, "bulk": {"size": 5}}
+        faults = [{"at": "11s", "fault": "service.rollover"}, KILL]
+        self.finds(scenario("elasticsearch", args, faults=faults), "sink-duplicates .* until")
+        args = {**args, "bulk": {"size": 5, "delay": 1}, "quirks": ["counter-after-flush"]}
+        faults = [{"at": "2s", "fault": "service.busy", "probability": "20%", "for": "18s"}]
+        self.finds(scenario("elasticsearch", args, faults=faults), "record-sequence plugin")
+
     def test_restart_forgets(self):
         faults = [{"at": "15s", "fault": "service.restart", "for": "2s"}]
         services = [{"id": "es", "type": "search", "syncEvery": "1m"}]

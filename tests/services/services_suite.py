@@ -239,6 +239,23 @@ class Services(Case):
         self.violates(self.play(poster(), restore), "sink-loss", "sink", "had confirmed")
         self.passes(poster(url="?onConflict=ignore"), restore, KILL, service={"type": "table"})
 
+    def restored(self, exporter, service, backup_at, *later_steps, **more):
+        steps = [{"at": backup_at, "do": "takeBackup", "backup": 1}]
+        steps += [{"at": "12s", "do": "restoreBackup"}, *later_steps]
+        cluster = SMALL | {"backup": {"store": "simulated"}}
+        return self.play(exporter, service=service, cluster=cluster, steps=steps, **more)
+
+    def test_a_table_that_is_not_restored_drops_the_new_records(self):
+        run = self.restored(built_in("recorder"), {"type": "table", "onConflict": "ignore"}, "3s")
+        self.violates(run, "sink-loss", "sink", "these positions again, but the sink was not")
+
+    def test_a_restore_does_not_hide_overwritten_records(self):
+        same_id = poster(url="${sink.url}/records/_doc/1")
+        load = [{"process": "one-task", "rate": "2/s", "from": "3s", "until": "8s"}]
+        disable = {"at": "40s", "do": "disableExporter", "exporter": "e"}  # before the last load
+        run = self.restored(same_id, {"type": "search"}, "1s", disable, workload=load)
+        self.violates(run, "sink-loss", "plugin", r"overwrote \d+ acknowledged record")
+
     def test_stored_twice(self):
         once = {"duplicates": "forbidden"}
         self.passes(built_in("recorder"), after("http.sent", "service.refused"), service=once)

@@ -8,11 +8,42 @@
 
 enum { RANGE_ROOM = 50 }; /* of two positions, and the dots that may follow them */
 
+static void note_damage(struct judge_damage *damage, const struct sim_fact *fact) {
+    damage->first = damage->count++ == 0 ? (wg_position)fact->b : damage->first;
+}
+
+static bool is_by_exporter(uint64_t how) {
+    return how == SIM_HOLD_OVERWRITTEN || how == SIM_HOLD_DELETED;
+}
+
+/* An instance may remove what it will receive again. After a restore, documents of the discarded
+ * log have the positions of new records. */
+static void note_removal(struct judge_ledger *ledger, const struct judge_holding *holding,
+                         const struct sim_fact *fact) {
+    ledger->holdings.has_deleted |= fact->d == SIM_HOLD_DELETED;
+    if (holding->copies > 0 || fact->node == WG_NODE_NONE || ledger->went_back) {
+        return;
+    }
+    const struct judge_slot *slot = &ledger->slots[fact->node];
+    wg_position position = (wg_position)fact->b;
+    if (slot->replay_to == 0 && (position <= slot->start || position <= slot->max_ack)) {
+        note_damage(&ledger->holdings.destroyed, fact);
+        ledger->holdings.destroyed_at = fact->at;
+    }
+}
+
 static void note_write(struct judge_holdings *holdings, struct judge_holding *holding,
                        const struct sim_fact *fact) {
     uint32_t digest = fact->c == 0 ? 0 : (uint32_t)(fact->c >> 32) | 1;
     bool comparable = holding->copies > 0 && digest != 0 && holding->digest != 0;
     holdings->has_changed = comparable && digest != holding->digest;
+    if (fact->d == SIM_HOLD_ADDED && holding->copies == 1 && fact->node != WG_NODE_NONE) {
+        note_damage(&holdings->doubled, fact);
+    }
+    if (holding->copies == 0 && is_by_exporter(holding->fate) && holdings->destroyed.count > 0 &&
+        holdings->destroyed_at == fact->at) {
+        holdings->destroyed.count--; /* one request has removed it and stored it again */
+    }
     if (fact->d == SIM_HOLD_ADDED || holding->copies == 0) {
         holding->copies++;
     } else if (comparable) {
@@ -23,8 +54,8 @@ static void note_write(struct judge_holdings *holdings, struct judge_holding *ho
 }
 
 void judge_holdings_note(struct sim_judges *b, const struct sim_fact *fact) {
-    struct judge_holdings *holdings =
-        &judge_ledger(b, fact->partition, (uint32_t)fact->a)->holdings;
+    struct judge_ledger *ledger = judge_ledger(b, fact->partition, (uint32_t)fact->a);
+    struct judge_holdings *holdings = &ledger->holdings;
     holdings->has_changed = false;
     if ((wg_position)fact->b > judge_canon(b, fact->partition)->last_position) {
         return; /* a document may name any number */
@@ -42,6 +73,9 @@ void judge_holdings_note(struct sim_judges *b, const struct sim_fact *fact) {
             return;
         }
         holding->copies--;
+        if (is_by_exporter(fact->d)) {
+            note_removal(ledger, holding, fact);
+        }
     }
     holding->fate = (uint8_t)fact->d;
 }

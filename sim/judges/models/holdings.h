@@ -13,12 +13,22 @@ struct judge_holding {
     uint32_t fate : 8; /* enum sim_holding: what happened to it last */
 };
 
+/* Damage that later events may hide, such as retention, a restore or a repeated delivery. */
+struct judge_damage {
+    uint64_t count;
+    wg_position first;
+};
+
 /* All-zero is empty. */
 struct judge_holdings {
     struct sim_paged_deque records; /* struct judge_holding, from position 1 */
     uint64_t equal, other;      /* times that one was overwritten with such content */
     bool has_changed;           /* by the last fact: a record has other content than before */
     bool forbids_duplicates;
+    bool has_deleted;              /* the exporter has deleted a copy, so it may move documents */
+    struct judge_damage doubled;   /* it stored a second copy */
+    struct judge_damage destroyed; /* it removed the last copy of an acknowledged record, ... */
+    wg_time destroyed_at;          /* ... most recently then */
 };
 
 void judge_holdings_note(struct sim_judges *b, const struct sim_fact *fact);

@@ -1,6 +1,7 @@
 /* Judge sink-duplicates: the rule at the end says what it demands.
  *
- * Sound: judged at the end only, because who moves a document copies it first.
+ * Sound: an exporter that moves a document copies it first, so a second copy that is gone at the
+ * end counts only if the exporter has never deleted one.
  * Evidence: facts SINK_HOLDS. Memory: that of the holdings. */
 #include "sim/judges/rule.h"
 
@@ -22,6 +23,14 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter) 
                       SIM_BLAME_PLUGIN, p, (int32_t)exporter,
                       "the sink of exporter %s contains %llu record(s) more than once: %s",
                       judge_exporter_id(b, exporter), (unsigned long long)twice.count, twice.text);
+    } else if (holdings->doubled.count > 0 && !holdings->has_deleted) {
+        judge_violate(b, RULE_SINK_DUPLICATES,
+                      sim_reason_position("stored-twice", holdings->doubled.first),
+                      SIM_BLAME_PLUGIN, p, (int32_t)exporter,
+                      "the sink of exporter %s contained %llu record(s) more than once, first "
+                      "record %lld, until retention, a fault or a restore removed the copies",
+                      judge_exporter_id(b, exporter), (unsigned long long)holdings->doubled.count,
+                      (long long)holdings->doubled.first);
     }
 }
 
@@ -35,10 +44,10 @@ static void on_finish(struct sim_judges *b) {
 
 const struct judge_rule judge_sink_duplicates_rule = {
     .id = "sink-duplicates",
-    .demand = "At the end of the run, a service contains no record twice, however often the record "
-              "was sent.",
+    .demand = "A service never contains a record twice, however often the record was sent.",
     .scope = "Simulated services with `duplicates: forbidden`; other services only count "
-             "duplicates.",
+             "duplicates. An exporter that deletes documents may be moving them, so only the end "
+             "of its run is checked.",
     .blame = "plugin",
     .on = {.finish = on_finish},
 };

@@ -1,6 +1,7 @@
 /* Judge sink-loss: the rule at the end says what it demands.
  *
- * Sound: judged at the end only, because a record that is gone may still be exported again.
+ * Sound: a record that is gone may still be exported again. That excuses a loss, unless the
+ * exporter itself removed a record that it had acknowledged.
  * Evidence: facts SINK_HOLDS. Memory: that of the holdings. */
 #include "sim/judges/rule.h"
 
@@ -18,7 +19,8 @@ static const struct cause {
      "dropped after the service had confirmed them"},
     {SIM_HOLD_UNREAD, SIM_BLAME_SINK, "overwritten-unread", "overwritten before they were read"}};
 
-static void look_for(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
+/* Returns whether any record is lost for that cause. */
+static bool look_for(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
                      const struct cause *cause) {
     const struct sim_paged_deque *records = &judge_ledger(b, p, exporter)->holdings.records;
     struct judge_position_list lost = {0};
@@ -44,14 +46,29 @@ static void look_for(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
                                   "not restored"
                                 : "");
     }
+    return lost.count > 0;
+}
+
+static void check_exporter(struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+    struct judge_damage destroyed = judge_ledger(b, p, exporter)->holdings.destroyed;
+    bool is_blamed = false;
+    for (size_t i = 0; i < sizeof causes / sizeof causes[0]; i++) {
+        is_blamed |= look_for(b, p, exporter, &causes[i]) && causes[i].blame == SIM_BLAME_PLUGIN;
+    }
+    if (destroyed.count > 0 && !is_blamed) {
+        judge_violate(b, RULE_SINK_LOSS, sim_reason_position("temporarily-lost", destroyed.first),
+                      SIM_BLAME_PLUGIN, p, (int32_t)exporter,
+                      "exporter %s deleted or overwrote %llu acknowledged record(s), first record "
+                      "%lld; a later repeated delivery, restore or purge hid the loss",
+                      judge_exporter_id(b, exporter), (unsigned long long)destroyed.count,
+                      (long long)destroyed.first);
+    }
 }
 
 static void on_finish(struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
-            for (size_t i = 0; i < sizeof causes / sizeof causes[0]; i++) {
-                look_for(b, p, e, &causes[i]);
-            }
+            check_exporter(b, p, e);
         }
     }
 }
@@ -59,7 +76,8 @@ static void on_finish(struct sim_judges *b) {
 const struct judge_rule judge_sink_loss_rule = {
     .id = "sink-loss",
     .demand = "A record that a service has confirmed is still stored at the end of the run, or has "
-              "reached the service's consumer.",
+              "reached the service's consumer. An exporter never removes a record that it has "
+              "acknowledged.",
     .scope = "Simulated services. Records deleted by their configured retention do not count as "
              "lost.",
     .blame = "plugin if it overwrote or deleted the record; otherwise sink",

@@ -88,6 +88,15 @@ static void refresh(struct search_engine *engine) {
         refreshed_at > engine->refreshed_at ? refreshed_at : engine->refreshed_at;
 }
 
+/* One check covers all indices, so the next is needed only for one that was written since. */
+static void check_records_of(struct search_engine *engine, const struct search_index *index) {
+    if (engine->check_records != NULL && index->has_records &&
+        search_index_version(index, index->versions.count).at >= engine->records_checked_at) {
+        engine->records_checked_at = engine->now + 1;
+        engine->check_records(engine);
+    }
+}
+
 void search_engine_advance(struct search_engine *engine) {
     uint64_t bytes = 0;
     engine->now = sim_service_now(engine->service);
@@ -101,6 +110,7 @@ void search_engine_advance(struct search_engine *engine) {
         if (engine->expires != NULL) {
             engine->expires(engine->ctx, index);
         }
+        check_records_of(engine, index);
         engine->has_expired_records = engine->has_expired_records || index->has_records;
         search_delete_index(engine, index, SIM_HOLD_EXPIRED);
         engine->expired_indices++;
@@ -282,6 +292,9 @@ static void load_documents(struct search_engine *engine, struct search_index *in
 }
 
 void search_engine_load_dump(struct search_engine *engine) {
+    if (engine->check_records != NULL) {
+        engine->check_records(engine);
+    }
     bring_back_deleted(engine, true);
     for (struct search_index *index = engine->indices, *next = NULL; index != NULL; index = next) {
         next = index->next;

@@ -53,6 +53,10 @@ struct search_engine {
     void (*changes)(void *ctx, const struct search_call *call, const struct search_write *write,
                     const struct search_version *before, text_view source);
     void *ctx;
+    /* Is called before retention or a restore removes records; may be NULL. */
+    void (*check_records)(struct search_engine *engine);
+    wg_time records_checked_at;
+    bool has_wrong_sequence;
 };
 
 /* A request that is being served. Its answer grows in engine->out. */

@@ -5,7 +5,9 @@
 #include "sim/services/search/engine.h"
 
 /* record-sequence */
-void search_judge_sequences(const struct search_engine *engine);
+void search_judge_sequences(struct search_engine *engine);
+/* Handler of search_engine.check_records. */
+void search_check_sequences_so_far(struct search_engine *engine);
 
 /* operator-view, of what that exporter of the type `camunda` is to write. */
 struct operator_view;

@@ -1,7 +1,8 @@
 /* Judge record-sequence. Importers read each value type by `sequence`: they pass over a record
  * whose number they have had, and wait at a gap. Only acknowledged records are judged, for others
  * may be missing still; and gaps only while nothing has left the search engine.
- * Documents of records that a restore has discarded are left out. */
+ * Documents of records that a restore has discarded are left out. It runs at the end, and before
+ * retention or a restore removes documents. */
 #include "sim/base/sort.h"
 #include "sim/judges/lookup.h"
 #include "sim/services/search/judges.h"
@@ -24,6 +25,7 @@ struct series {
 struct stream {
     uint32_t exporter;
     wg_partition_id partition;
+    bool is_final; /* what cannot be checked is counted only at the end */
     struct sim_paged_deque items; /* struct numbered */
     struct judge_deque series;
     struct judge_map series_by_type;
@@ -73,10 +75,11 @@ static bool check_step(const struct search_engine *engine, const struct stream *
     if (before->origin.numbering != next->origin.numbering) {
         sim_service_not_checked(engine->service, INVARIANT, stream->exporter,
                                 "sequence counters may restart when the exporter is enabled again",
-                                1);
+                                stream->is_final);
     } else if (next->origin.is_acknowledged && step > 1 && !is_whole) {
         sim_service_not_checked(engine->service, INVARIANT, stream->exporter,
-                                "a gap may be caused by documents that were lost or expired", 1);
+                                "a gap may be caused by documents that were lost or expired",
+                                stream->is_final);
     } else if (next->origin.is_acknowledged && step != 1) {
         sim_service_violate(
             engine->service, INVARIANT,
@@ -96,7 +99,7 @@ static bool has_lower_type(const void *one, const void *other) {
     return ((const struct series *)one)->value_type < ((const struct series *)other)->value_type;
 }
 
-static void judge(const struct search_engine *engine, struct stream *stream) {
+static void judge(struct search_engine *engine, struct stream *stream) {
     struct series *all = judge_deque_at(&stream->series, 0);
     sim_sort(all, stream->series.count, sizeof *all, has_lower_type);
     for (uint32_t i = 0; i < stream->series.count; i++) {
@@ -105,6 +108,7 @@ static void judge(const struct search_engine *engine, struct stream *stream) {
         sim_pairs_next(&all[i].by_position, &cursor, &earlier);
         for (; sim_pairs_next(&all[i].by_position, &cursor, &later); earlier = later) {
             if (!check_step(engine, stream, earlier, later)) {
+                engine->has_wrong_sequence = true;
                 return;
             }
         }
@@ -120,12 +124,16 @@ static void free_stream(struct stream *stream) {
     sim_paged_free(&stream->items);
 }
 
-void search_judge_sequences(const struct search_engine *engine) {
+static void check_all(struct search_engine *engine, bool is_final) {
+    if (engine->has_wrong_sequence) {
+        return;
+    }
     uint32_t count = engine->exporters * engine->partitions;
     struct stream *streams = sim_must_zeros((count + 1) * sizeof *streams);
     for (uint32_t i = 0; i < count; i++) {
         streams[i] = (struct stream){.exporter = i / engine->partitions,
                                      .partition = i % engine->partitions + 1,
+                                     .is_final = is_final,
                                      .items = {.elem = sizeof(struct numbered)},
                                      .series = {.elem = sizeof(struct series)}};
     }
@@ -135,7 +143,7 @@ void search_judge_sequences(const struct search_engine *engine) {
     for (struct stream *stream = streams; stream < streams + count; stream++) {
         if (sim_service_exceeds_budget(engine->service)) {
             sim_service_not_checked(engine->service, INVARIANT, stream->exporter,
-                                    SIM_BUDGET_EXCEEDED, stream->items.count);
+                                    SIM_BUDGET_EXCEEDED, is_final ? stream->items.count : 0);
         } else if (stream->items.count > 0) {
             judge(engine, stream);
         }
@@ -143,3 +151,7 @@ void search_judge_sequences(const struct search_engine *engine) {
     }
     free(streams);
 }
+
+void search_check_sequences_so_far(struct search_engine *engine) { check_all(engine, false); }
+
+void search_judge_sequences(struct search_engine *engine) { check_all(engine, true); }

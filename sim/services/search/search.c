@@ -14,6 +14,7 @@ static void *create(struct sim_service *service, const struct sim_service_option
     const struct sim_scenario *scenario = sim_service_scenario(service);
     struct search *search = sim_must_zeros(sizeof *search);
     search_engine_init(&search->engine, service, options);
+    search->engine.check_records = search_check_sequences_so_far;
     for (uint32_t i = 0; i < scenario->exporter_count && search->view == NULL; i++) {
         const struct sim_exporter_options *exporter = &scenario->exporters[i];
         if (exporter->service != 0 && &scenario->services[exporter->service - 1] == options &&

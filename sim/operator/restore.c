@@ -319,6 +319,16 @@ static int64_t find_newest(const struct sim_cluster *c, bool from_dump, char *re
     return id;
 }
 
+static bool is_obsolete(const struct sim_cluster *c, int64_t id) {
+    struct sim_points points = sim_points_look(c);
+    bool found = false;
+    for (uint32_t i = 0; i < points.count; i++) {
+        found = found || (points.list[i].id == id && points.list[i].left);
+    }
+    free(points.list);
+    return found;
+}
+
 /* The backup to restore; 0 = none, and why. One that the step names may still turn out not to be
  * there. */
 static int64_t choose(const struct sim_cluster *c, const struct sim_step_options *step,
@@ -332,6 +342,11 @@ static int64_t choose(const struct sim_cluster *c, const struct sim_step_options
     }
     if (step->backup <= c->operator->purge.last_backup) {
         snprintf(reason, size, "restoring a backup from before a purge is not simulated");
+        return 0;
+    }
+    if (is_obsolete(c, step->backup)) {
+        snprintf(reason, size,
+                 "restoring a backup of a log that an earlier restore discarded is not simulated");
         return 0;
     }
     bool fits = step->from_dump == 0 || sim_dump_fits(c, step->backup, reason, size);

@@ -94,9 +94,17 @@ static bool justified(const struct sim_judges *b, wg_node_id node, const struct 
 
 static void begin(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim,
                   struct row *row) {
-    if (row->kept && row->live && (wg_position)claim->b < row->position &&
-        claim->kind == WG_CLAIM_EXPORTER_START && claim->d == row->version &&
-        (row->offered == 0 || b->now - row->offered > WG_MINUTE)) {
+    bool discarded = row->kept && row->live && (wg_position)claim->b < row->position &&
+                     claim->kind == WG_CLAIM_EXPORTER_START && claim->d == row->version &&
+                     (row->offered == 0 || b->now - row->offered > WG_MINUTE);
+    /* A distribution without versions makes the row look like that of an earlier enabling. */
+    if (discarded && claim->d > 0 &&
+        (b->setup->quirks & wg_quirk_bit(WG_QUIRK_BROADCAST_REVIVES)) != 0) {
+        judge_excuse(b, RULE_EXPORT_POSITION,
+                     "the quirk broadcast-revives-disabled reset an enabled exporter's position");
+        discarded = false;
+    }
+    if (discarded) {
         complain(b, node, claim, "live-position-discarded", "although its live state had",
                  row->position);
     } else if (!justified(b, node, claim, row)) {

@@ -3,6 +3,9 @@
 #include "sim/faults/fault.h"
 #include "sim/swarm/parts.h"
 
+#define RESERVED_MIB 4U /* for the watermarks and the segments in use */
+#define LATER_MIB 4U    /* per partition: the load after healing, and repeating timers */
+
 static const char failovers[] = "broker.kill|broker.kill|broker.stop|broker.powerLoss|"
                                 "network.partition|network.partition|cluster.rebalance";
 
@@ -144,8 +147,25 @@ static void tolerate_rollover(struct swarm_draw *d) {
     }
 }
 
+/* A disk that the load has filled stays full if it has no room for a snapshot, or if continuous
+ * backups hold the log. The blame is `configuration` only if the engine could not free space. */
+static void tolerate_small_disks(struct swarm_draw *d) {
+    static const char *const invariants[] = {"liveness", "export-at-least-once"};
+    uint64_t mib = (d->load_bytes >> 20) + (uint64_t)d->partitions * LATER_MIB;
+    if (mib * (d->is_continuous ? 4 : 1) + RESERVED_MIB < d->disk_mib) {
+        return;
+    }
+    for (size_t i = 0; i < sizeof invariants / sizeof invariants[0]; i++) {
+        swarm_put(&d->w, NULL,
+                  "{ invariant: %s, blame: configuration, max: 20, "
+                  "reason: \"the disks may be too small for the load\" }",
+                  invariants[i]);
+    }
+}
+
 static void put_tolerated(struct swarm_draw *d, const uint32_t *weights) {
     swarm_open_list(&d->w, "tolerate");
+    tolerate_small_disks(d);
     for (size_t i = 0; i < sizeof destructive / sizeof destructive[0]; i++) {
         if (weights[sim_fault_find(destructive[i].fault)] > 0) {
             tolerate_data_loss(d, destructive[i].fault, destructive[i].invariant);

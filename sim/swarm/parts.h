@@ -42,6 +42,8 @@ struct swarm_draw {
     struct swarm_process processes[SWARM_LIST_MAX];
     uint32_t process_count;
     uint32_t models; /* bits by index into swarm_models */
+    /* workload */
+    uint64_t load_bytes; /* a generous estimate of what it writes to the logs */
     /* exporters */
     char exporters[SWARM_LIST_MAX][SWARM_ID_BYTES];
     uint32_t exporter_count;

@@ -2,6 +2,8 @@
 #include "sim/swarm/parts.h"
 
 #define VARIABLE_BYTES_MAX (2U << 20) /* of all instances of a workload together */
+#define RECORD_BYTES 1024U
+#define VARIABLE_COPIES 32U /* every activation of a job writes them again */
 
 static const struct swarm_option deviations[] = {
     {"failures", 40, "5%|20%|50%"}, {"retryBackoff", 30, "1ms|300ms|2s|4s"},
@@ -74,6 +76,7 @@ static void draw_variables(struct swarm_draw *d, uint32_t instances) {
     bool is_rejected = bytes >= d->segment_kib * 1024 / 4;
     if (bytes * instances <= VARIABLE_BYTES_MAX && (!is_rejected || swarm_chance(&d->w, 10))) {
         swarm_put(&d->w, "variables", "%uB", bytes);
+        d->load_bytes += (uint64_t)bytes * instances * VARIABLE_COPIES;
     }
 }
 
@@ -116,6 +119,7 @@ void swarm_draw_workload(struct swarm_draw *d) {
     if (d->focus == SWARM_MESSAGES || d->focus == SWARM_LIMITS) {
         records *= 2;
     }
+    d->load_bytes = (uint64_t)records * RECORD_BYTES;
     swarm_open_list(&d->w, "workload");
     for (uint32_t i = 0; i < d->process_count; i++) {
         draw_load(d, &d->processes[i], records / d->process_count);

@@ -440,6 +440,10 @@ void sim_broker_stop(struct sim_broker *broker) {
         return;
     }
     broker->stopping = true;
+    if (broker->partition_count == 0) {
+        sim_cluster_push(broker->cluster, broker->cluster->now, SIM_ITEM_BROKER_STOPPED, broker->id,
+                         broker->incarnation, NULL);
+    }
     for (uint32_t i = 0; i < broker->partition_count; i++) {
         struct wg_event stop = {.kind = WG_EVENT_POST, .u.post.what = WG_POST_STOP};
         sim_actor_deliver(

@@ -10,7 +10,8 @@
 static const struct sim_invariant found_by_run[] = {
     {"liveness",
      "The cluster converges within 60 s of virtual time during warm-up, and within 5 min after all "
-     "faults have ended: every partition has a leader, all replicas agree, all clients are done, "
+     "faults have ended and after each broker's upgrade: every partition has a leader, all "
+     "replicas agree, all clients are done, "
      "no job is waiting for a worker, and every exporter has stored all records durably and "
      "acknowledged them. The message names the component that is not making progress. A "
      "built-in search exporter fails a call only because of a fault or a limit.",

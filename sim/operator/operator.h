@@ -23,6 +23,8 @@ void sim_operator_heal(struct sim_cluster *c);
 void sim_operator_repair(struct sim_cluster *c);
 /* What is still to be carried out, as a phrase; false = nothing. */
 bool sim_operator_waits(const struct sim_cluster *c, char *text, size_t size);
+/* How many brokers have completed an upgrade, summed over all upgrades. */
+uint32_t sim_operator_upgraded(const struct sim_cluster *c);
 
 /* SIM_ITEM_STEP, SIM_ITEM_REQUESTS and SIM_ITEM_EXPORTER_CHANGE. */
 void sim_operator_step(struct sim_cluster *c, uint32_t index);

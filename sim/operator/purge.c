@@ -36,7 +36,7 @@ static bool stop_brokers(struct sim_cluster *c) {
     for (wg_node_id node = 0; node < c->broker_count; node++) {
         struct sim_broker *broker = c->brokers[node];
         sim_broker_kill_older(broker, SIM_END_KILL);
-        if (is_late || broker->partition_count == 0) {
+        if (is_late) {
             sim_broker_kill(broker, SIM_END_KILL);
         }
         sim_broker_stop(broker);

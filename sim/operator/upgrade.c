@@ -123,6 +123,10 @@ void sim_upgrade_call(struct sim_cluster *c) {
     }
 }
 
+uint32_t sim_operator_upgraded(const struct sim_cluster *c) {
+    return c->operator->rollout.done * c->broker_count + c->operator->rollout.brokers_done;
+}
+
 bool sim_upgrade_waits(const struct sim_cluster *c, char *text, size_t size) {
     const struct sim_rollout *rollout = &c->operator->rollout;
     if (rollout->done == rollout->due) {

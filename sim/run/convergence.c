@@ -265,6 +265,7 @@ struct sim_patience {
     bool shrinks;
     wg_time short_at; /* when a disk was last seen with too little room to process commands */
     bool had_room;    /* a disk had room again shortly before the end: that was waited for once */
+    uint32_t upgraded; /* sim_operator_upgraded at the last look */
     struct owed *partitions;
 };
 
@@ -273,7 +274,8 @@ struct sim_patience *sim_patience_new(const struct sim_cluster *c) {
     *patience = (struct sim_patience){.began = c->now,
                                       .ends = c->now + CONVERGE_LIMIT,
                                       .ends_for_good = c->now + BACKLOG_LIMIT,
-                                      .look_at = c->now + BACKLOG_LOOK};
+                                      .look_at = c->now + BACKLOG_LOOK,
+                                      .upgraded = sim_operator_upgraded(c)};
     patience->partitions = sim_must_alloc(c->partition_count * sizeof *patience->partitions);
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         patience->partitions[p - 1] = (struct owed){backlog(c, p), false};
@@ -312,6 +314,10 @@ static bool is_short_of_room(const struct sim_cluster *c) {
 bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *patience) {
     if (c->now >= patience->look_at) {
         look_at_backlog(c, patience);
+    }
+    if (patience->upgraded != sim_operator_upgraded(c)) { /* each restart disrupts the cluster */
+        patience->upgraded = sim_operator_upgraded(c);
+        patience->ends = c->now + CONVERGE_LIMIT;
     }
     patience->short_at = is_short_of_room(c) ? c->now : patience->short_at;
     bool has_again = patience->short_at != 0 && patience->short_at != c->now &&

@@ -6,7 +6,7 @@
  * Sound: a follower answers each append with the end of what it has stored, heartbeats come every
  * 250 ms, and the leader counts at each answer. Entries of earlier terms wait for one of its own.
  * Evidence: the logs on the disks (disk_mirror.h), messages that arrived, claims ROLE and COMMIT.
- * Memory: 48 bytes per partition. */
+ * Memory: 56 bytes per partition. */
 #include "sim/judges/rule.h"
 
 #define LOOK_EVERY WG_SECOND
@@ -18,6 +18,9 @@ struct waiting {
     wg_index index; /* stored by a majority since then, not committed; 0 = none */
     wg_term term;   /* of its leader */
     bool told;
+    /* The same for an entry whose majority is not in touch. */
+    wg_index delayed;
+    wg_time delayed_since;
 };
 
 static bool is_in_touch(const struct sim_judges *b, wg_partition_id p, wg_node_id leader,
@@ -32,15 +35,16 @@ static bool is_in_touch(const struct sim_judges *b, wg_partition_id p, wg_node_i
     return since != WG_TIME_NEVER && b->now - since >= TOUCH;
 }
 
-/* How many members in touch have the leader's entry `index` durable. */
-static uint32_t holders_of(const struct sim_judges *b, wg_partition_id p, wg_node_id leader,
-                           wg_index index) {
+/* Whether a majority has the leader's entry `index` durable, counting only members that are in
+ * touch if `in_touch` is set. */
+static bool is_stored(const struct sim_judges *b, wg_partition_id p, wg_node_id leader,
+                      wg_index index, bool in_touch) {
     const struct wg_partition_options *members = judge_members(b, p);
     const struct judge_mirror_frame *own = judge_mirror_at(judge_mirror(b, leader, p), index);
     uint32_t count = 0;
     for (uint32_t i = 0; i < members->member_count && own != NULL; i++) {
         wg_node_id node = members->members[i];
-        if (node >= b->setup->brokers || !is_in_touch(b, p, leader, node)) {
+        if (node >= b->setup->brokers || (in_touch && !is_in_touch(b, p, leader, node))) {
             continue;
         }
         const struct judge_mirror *mirror = judge_mirror(b, node, p);
@@ -48,7 +52,7 @@ static uint32_t holders_of(const struct sim_judges *b, wg_partition_id p, wg_nod
         count += frame != NULL && mirror->durable >= index && mirror->damaged == 0 &&
                  frame->term == own->term && frame->checksum == own->checksum;
     }
-    return count;
+    return count > members->member_count / 2;
 }
 
 /* The next entry that the leader could commit, if a majority has it. */
@@ -61,24 +65,35 @@ static wg_index find_waiting(const struct sim_judges *b, wg_partition_id p, wg_n
         frame = judge_mirror_at(mirror, ++index);
     }
     bool own = frame != NULL && frame->term == replica->term && mirror->durable >= index;
-    uint32_t majority = judge_members(b, p)->member_count / 2 + 1;
-    return own && holders_of(b, p, leader, index) >= majority ? index : 0;
+    return own && is_stored(b, p, leader, index, false) ? index : 0;
+}
+
+static void count_delay(struct sim_judges *b, struct waiting *w, wg_index index) {
+    if (index == 0 || index != w->delayed) {
+        w->delayed = index;
+        w->delayed_since = b->now;
+    } else if (b->now - w->delayed_since >= LIMIT) {
+        w->delayed_since = WG_TIME_NEVER;
+        judge_excuse(b, RULE_COMMIT_PROGRESS,
+                     "a bad link, a slow broker or a full or failing disk delayed a commit");
+    }
 }
 
 __attribute__((noinline))
 static void look(struct sim_judges *b, wg_partition_id p, struct waiting *w) {
     wg_node_id leader = judge_raft_leader(b, p);
-    if (leader == WG_NODE_NONE || !is_in_touch(b, p, leader, leader)) {
+    wg_index index = leader == WG_NODE_NONE ? 0 : find_waiting(b, p, leader);
+    bool is_due =
+        index != 0 && is_in_touch(b, p, leader, leader) && is_stored(b, p, leader, index, true);
+    count_delay(b, w, is_due ? 0 : index);
+    if (!is_due) {
         w->index = 0;
         return;
     }
+    judge_weigh(b, RULE_COMMIT_PROGRESS);
     wg_term term = judge_replica(b, leader, p)->term;
-    wg_index index = find_waiting(b, p, leader);
-    if (index != 0) {
-        judge_weigh(b, RULE_COMMIT_PROGRESS);
-    }
-    if (index == 0 || index != w->index || term != w->term) {
-        *w = (struct waiting){w->next_look, b->now, index, term, false};
+    if (index != w->index || term != w->term) {
+        *w = (struct waiting){w->next_look, b->now, index, term, false, 0, 0};
         return;
     }
     if (b->now - w->since >= LIMIT && !w->told) {
@@ -110,7 +125,7 @@ const struct judge_rule judge_commit_progress_rule = {
         "the next write.",
     .scope =
         "Every leader that has been in contact with a majority for that long, even while there are "
-        "faults elsewhere.",
+        "faults elsewhere. A replica does not count for 10 s after its disk was full or failed.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct waiting),
     .on = {.fact[SIM_FACT_MESSAGE_DELIVERED] = on_message},

@@ -134,10 +134,23 @@ static void report(struct sim_judges *b, wg_node_id node, wg_partition_id p, str
     }
 }
 
+/* A backup reserves its snapshot before it begins. In between, it waits for its checkpoint to be
+ * committed and for the store, where a call that a fault has affected can outlast that fault. */
+static bool delays_backups(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    const struct wg_partition_options *members = judge_members(b, p);
+    wg_time since = b->now - LOOK_EVERY;
+    uint32_t full = 0;
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        full += judge_was_short(b, members->members[i]) >= since;
+    }
+    return members->member_count - full <= members->member_count / 2 ||
+           judge_was_slow(b, node) >= since || judge_store_failed(b, since);
+}
+
 static void check_reservation(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     struct leaks *leaks = leaks_of(b, node, p);
     if (b->kept[judge_replica_number(b, node, p)].count <= leaks->upload_count ||
-        judge_replica(b, node, p)->given_up) {
+        judge_replica(b, node, p)->given_up || delays_backups(b, node, p)) {
         leaks->reserved_since = b->now;
         return;
     }
@@ -175,13 +188,17 @@ static void on_tick(struct sim_judges *b) {
     }
     first->next_look = b->now + LOOK_EVERY;
     for (wg_node_id node = 0; node < b->broker_count; node++) {
-        if (!b->brokers[node].up) {
-            continue;
+        if (b->brokers[node].up) {
+            judge_weigh(b, RULE_DISK_LEAKS);
+            b->setup->probe.list(b->setup->probe.ctx, node, look_at_file, &(struct look){b, node});
         }
-        judge_weigh(b, RULE_DISK_LEAKS);
-        b->setup->probe.list(b->setup->probe.ctx, node, look_at_file, &(struct look){b, node});
-        for (wg_partition_id p = 1; p <= b->partition_count; p++) {
-            conclude(b, node, p);
+    }
+    for (wg_partition_id p = 1; p <= b->partition_count; p++) {
+        const struct wg_partition_options *members = judge_members(b, p);
+        for (uint32_t i = 0; i < members->member_count; i++) {
+            if (b->brokers[members->members[i]].up) {
+                conclude(b, members->members[i], p);
+            }
         }
     }
 }
@@ -256,7 +273,7 @@ const struct judge_rule judge_disk_leaks_rule = {
         "Every replica, unless its broker is slow. What was reserved for a backup may remain "
         "until the next snapshot. After a failed disk operation, so may old snapshots and "
         "segments, and other files until the broker restarts. Reservations are checked while "
-        "there are no faults.",
+        "there are no faults, the backup store responds and a majority has disk space.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct leaks),
     .on = {.fact[SIM_FACT_BROKER_START] = on_start,

@@ -4,7 +4,7 @@
  * Why a correct engine passes: once a follower's log ends in an entry of the leader's term, it
  * accepts every heartbeat, and with it the commit index. Each commit wakes its stream processor.
  * Evidence: the logs on the disks, messages, claims COMMIT, PROCESSED and TRANSITION.
- * Memory: 48 bytes per replica. */
+ * Memory: 56 bytes per replica. */
 #include "sim/judges/rule.h"
 
 #define LIMIT (15 * WG_SECOND)
@@ -18,6 +18,8 @@ struct stall {
 struct follower {
     struct stall commit, replay;
     wg_position processed; /* the highest in this process: the state can outlive its services */
+    wg_position goal;      /* what a replay up to the commit index `goal_of` has processed */
+    wg_index goal_of;
 };
 
 static struct follower *follower_of(const struct sim_judges *b, wg_node_id node,
@@ -85,7 +87,11 @@ static void check_replay(struct sim_judges *b, wg_node_id node, wg_partition_id 
     const struct judge_replica *replica = judge_replica(b, node, p);
     struct follower *follower = follower_of(b, node, p);
     note_processed(b, node, p);
-    wg_position goal = judge_processed_by(judge_canon(b, p), replica->commit);
+    if (follower->goal_of != replica->commit) { /* the search passes every waiting command */
+        follower->goal_of = replica->commit;
+        follower->goal = judge_processed_by(judge_canon(b, p), replica->commit);
+    }
+    wg_position goal = follower->goal;
     wg_time hindered = judge_later(judge_was_slow(b, node), judge_life(b, node, p)->services_since);
     if (follower->processed >= goal || !may_replay(b, node, p)) {
         hindered = b->now;
@@ -121,7 +127,7 @@ static void on_transition(struct sim_judges *b, wg_node_id node, const struct wg
 
 static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
-        *follower_of(b, fact->node, p) = (struct follower){{0, b->now}, {0, b->now}, 0};
+        *follower_of(b, fact->node, p) = (struct follower){{0, b->now}, {0, b->now}, 0, 0, 0};
     }
 }
 

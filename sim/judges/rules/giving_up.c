@@ -99,6 +99,14 @@ static const char *reason(uint64_t status) {
     return status < sizeof texts / sizeof texts[0] ? texts[status] : "unknown";
 }
 
+/* Each of these can leave a replica with an exporter position that its log no longer reaches. */
+static bool has_stale_positions(const struct sim_judges *b) {
+    return judge_has_quirk(b, WG_QUIRK_RESUME_MAKES_ZERO) ||
+           judge_has_quirk(b, WG_QUIRK_ENABLED_AT_MINUS_ONE) ||
+           judge_has_quirk(b, WG_QUIRK_BROADCAST_REVIVES) ||
+           judge_has_quirk(b, WG_QUIRK_ZOMBIE_ROW);
+}
+
 /* NULL = there is none. */
 static const char *find_cause(const struct sim_judges *b, wg_node_id node,
                               const struct wg_claim *claim) {
@@ -109,10 +117,12 @@ static const char *find_cause(const struct sim_judges *b, wg_node_id node,
         bool full = judge_is_recent(b, node, judge_was_short(b, node));
         return full ? "a replica failed on a full disk" : NULL;
     }
-    if (claim->b == WG_ACTOR_EXPORTER && state_of(b, node, claim->partition)->exporter_failed) {
+    if (claim->b == WG_ACTOR_EXPORTER && claim->a == (uint64_t)WG_FATAL &&
+        judge_has_quirk(b, WG_QUIRK_DIRECTOR_STAYS_DOWN) &&
+        state_of(b, node, claim->partition)->exporter_failed) {
         return "a failing exporter made its replica fail";
     }
-    if (claim->b == WG_ACTOR_EXPORTER && claim->a == (uint64_t)WG_GAP && b->setup->quirks != 0) {
+    if (claim->b == WG_ACTOR_EXPORTER && claim->a == (uint64_t)WG_GAP && has_stale_positions(b)) {
         return "a quirk moved an exporter's position to before the log, so its replica failed";
     }
     bool failed = b->brokers[node].call_failed &&
@@ -142,13 +152,14 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
 const struct judge_rule judge_giving_up_rule = {
     .id = "giving-up",
     .demand =
-        "A replica fails only if its disk or one of its exporters has failed. It can recover from "
-        "any state that a kill, a stop, a power loss or an earlier disk error leaves behind.",
+        "A replica fails only if its disk has failed. It can recover from any state that a kill, a "
+        "stop, a power loss or an earlier disk error leaves behind.",
     .scope =
         "Every replica that reports a failure. Valid causes are a corrupted file of that replica, "
-        "a disk operation that failed in the last 10 s, a full disk (for the status NO_SPACE) and "
-        "a failed exporter call (for the exporter director). Not checked once two processes have "
-        "shared a data directory.",
+        "a disk operation that failed in the last 10 s and a full disk (for the status NO_SPACE). "
+        "The exporter director may also fail after a failed exporter call with the quirk "
+        "`director-stays-down`, or because a quirk has left an exporter's position before the log. "
+        "Not checked once two processes have shared a data directory.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct giving_up),
     .on = {.fact[SIM_FACT_BROKER_START] = on_start,

@@ -21,7 +21,7 @@ struct replication {
 };
 
 static struct replication *replication_of(const struct sim_judges *b, wg_node_id node,
-                                        wg_partition_id p) {
+                                          wg_partition_id p) {
     struct replication *all = b->states[RULE_REPLICATION_PROTOCOL];
     return all + judge_replica_number(b, node, p);
 }
@@ -152,6 +152,7 @@ static void on_snapshot_sent(struct sim_judges *b, wg_node_id node, const struct
 }
 
 /* A replica that is opening its log drops what was torn or corrupted (committed-stable). */
+__attribute__((noinline))
 static void on_drop(struct sim_judges *b, const struct judge_drop *drop) {
     wg_partition_id p = drop->partition;
     struct replication *own = replication_of(b, drop->node, p);

@@ -904,6 +904,8 @@ static void judge_giving_up_stays_silent_when_the_disk_failed_the_replica(void *
         } else if (what == TAKEN_DOWN) {
             world_fact(w, SIM_FACT_PLUGIN_RETURN, 2, 1, 0, WG_PLUGIN_OPEN << 8 | WG_PLUGIN_FAILED,
                        0);
+            w->setup.quirks = wg_quirk_bit(WG_QUIRK_DIRECTOR_STAYS_DOWN);
+            status = WG_FATAL;
         } else if (what == TWO_PROCESSES) {
             world_start(w, 2);
         }

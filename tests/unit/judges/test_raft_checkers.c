@@ -268,6 +268,17 @@ static void giving_up_names_the_segment_that_does_not_fit(void **state) {
     expect(w, "giving-up", "gave-up-without-cause");
 }
 
+static void a_gap_before_the_log_needs_a_quirk_that_can_cause_it(void **state) {
+    (void)state;
+    for (int can = 0; can < 2; can++) {
+        struct world *w = world_new();
+        w->setup.quirks = wg_quirk_bit(can ? WG_QUIRK_RESUME_MAKES_ZERO : WG_QUIRK_BACKUP_UNSEEN);
+        world_fact(w, SIM_FACT_PLUGIN_RETURN, 2, 1, 0, WG_PLUGIN_OPEN << 8 | WG_PLUGIN_FAILED, 0);
+        world_claim(w, 2, WG_CLAIM_PARTITION_FAILED, WG_GAP, WG_ACTOR_EXPORTER, 0, 0);
+        expect(w, "giving-up", can ? NULL : "gave-up-without-cause");
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_leader_needs_votes_of_its_own_term),
@@ -281,6 +292,7 @@ int main(void) {
         cmocka_unit_test(a_replica_takes_snapshots_unless_its_own_disk_fails),
         cmocka_unit_test(obsolete_files_are_removed),
         cmocka_unit_test(giving_up_names_the_segment_that_does_not_fit),
+        cmocka_unit_test(a_gap_before_the_log_needs_a_quirk_that_can_cause_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -95,8 +95,9 @@ static wg_status check_term(struct wg_raft *raft) {
         return WG_OK;
     }
     raft->meta.term = last->term;
-    raft->meta.last_flushed = last->index;
-    return wg_meta_store(raft->meta_store, &raft->meta);
+    /* The journal must know the stored index, because it lowers it before it removes entries. */
+    wg_status status = wg_log_flush(raft->log);
+    return status == WG_OK ? wg_meta_store(raft->meta_store, &raft->meta) : status;
 }
 
 static wg_status open_storage(struct wg_raft *raft) {

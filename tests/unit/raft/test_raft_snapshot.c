@@ -329,8 +329,9 @@ static void raft_takes_its_term_from_the_log_when_it_was_restored(void **state) 
     (void)state;
     struct cluster *c = cluster_new(3);
     fake_disk_put(&c->nodes[0].disk, &c->nodes[0].env, 12, 1);
-    c->nodes[0].disk.meta.last_flushed = 0;
+    c->nodes[0].disk.flushed = c->nodes[0].disk.meta.last_flushed = 0;
     assert_int_equal(node_open(c, 0), WG_OK);
+    assert_int_equal(c->nodes[0].disk.flushed, c->nodes[0].disk.last);
     assert_int_equal(wg_raft_term(c->nodes[0].raft), 12); /* bug-F06 */
     assert_int_equal(c->nodes[0].disk.meta.term, 12);
     assert_int_equal(c->nodes[0].disk.meta.last_flushed, c->nodes[0].disk.last);

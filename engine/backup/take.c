@@ -94,25 +94,32 @@ static bool next_segment(const struct wg_backups *backups, struct wg_path *path)
     return false;
 }
 
-/* The first index of the last segment that begins at or before `index`; 1 if there is none. */
-static wg_index segment_of(const struct wg_backups *backups, wg_index index) {
+static uint64_t number_of(const struct wg_path *segment) {
+    const char *at = strrchr(segment->text, '-') + 1;
+    uint64_t number;
+    return wg_path_read_number(&at, &number) ? number : 0;
+}
+
+/* The number of the last segment that is known to begin at or before `index`; 0 = there is none. */
+static uint64_t segment_of(const struct wg_backups *backups, wg_index index) {
     struct wg_path path = wg_path_join(backups->env, "", "");
-    wg_index best = 1;
+    uint64_t best = 0;
     while (index > 1 && next_segment(backups, &path)) {
         wg_index first = first_index_in(backups->env, path.text);
-        best = first <= index && first > best ? first : best;
+        best = first != 0 && first <= index && number_of(&path) > best ? number_of(&path) : best;
     }
     return best;
 }
 
 /* Leaves out the segments before the one that holds `needed`: the reservation does not protect
- * them, and a compaction that was delayed may delete them while they wait to be saved. */
+ * them, and a compaction that was delayed may delete them while they wait to be saved. They are
+ * selected by number, so that a read error cannot leave a gap. */
 static void list_segments(struct take *t, wg_index needed) {
     const struct wg_backups *backups = t->work.service;
     struct wg_path path = wg_path_join(backups->env, "", "");
-    wg_index from = segment_of(backups, needed);
+    uint64_t from = segment_of(backups, needed);
     while (next_segment(backups, &path)) {
-        if (first_index_in(backups->env, path.text) >= from) {
+        if (number_of(&path) >= from && first_index_in(backups->env, path.text) != 0) {
             add_file(&t->segments, path.text, path.text + strlen(backups->dir) + 1);
         }
     }

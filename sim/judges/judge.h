@@ -217,6 +217,8 @@ bool sim_judges_is_waste(const struct sim_judges *judges, wg_node_id node, const
 /* Whether some backup is in progress, and which: by the manifests in the store that can be read. */
 bool sim_judges_backup_goes_on(const struct sim_judges *judges, wg_partition_id *ret_partition,
                                int64_t *ret_id);
+/* Whether one is still being uploaded after 4 min. The function above leaves these out. */
+bool sim_judges_backup_is_slow(const struct sim_judges *judges);
 /* The network made another copy of a request that is under way; `client` as in its fact. */
 void sim_judges_request_doubled(struct sim_judges *judges, wg_partition_id partition,
                                 uint64_t client, uint64_t request);

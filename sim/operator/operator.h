@@ -23,6 +23,8 @@ void sim_operator_heal(struct sim_cluster *c);
 void sim_operator_repair(struct sim_cluster *c);
 /* What is still to be carried out, as a phrase; false = nothing. */
 bool sim_operator_waits(const struct sim_cluster *c, char *text, size_t size);
+/* Whether a purge waits for a backup that is slow but advances. */
+bool sim_purge_waits_for_upload(const struct sim_cluster *c);
 /* How many brokers have completed an upgrade, summed over all upgrades. */
 uint32_t sim_operator_upgraded(const struct sim_cluster *c);
 

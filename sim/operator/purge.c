@@ -20,7 +20,8 @@
 static bool is_hindered(const struct sim_cluster *c) {
     wg_partition_id partition;
     int64_t backup;
-    bool hindered = sim_judges_backup_goes_on(c->judges, &partition, &backup);
+    bool hindered = sim_judges_backup_goes_on(c->judges, &partition, &backup) ||
+                    sim_judges_backup_is_slow(c->judges);
     for (wg_node_id node = 0; node < c->broker_count; node++) {
         hindered = hindered || sim_broker_is_held_down(c, node);
     }
@@ -29,6 +30,10 @@ static bool is_hindered(const struct sim_cluster *c) {
                    (c->scenario->exporters[e].isolated != 0 && c->active_count > 0);
     }
     return hindered;
+}
+
+bool sim_purge_waits_for_upload(const struct sim_cluster *c) {
+    return c->operator->purge.phase == SIM_PURGE_WAITS && sim_judges_backup_is_slow(c->judges);
 }
 
 static bool stop_brokers(struct sim_cluster *c) {

@@ -18,6 +18,7 @@
 #define BACKLOG_LOOK WG_MINUTE
 #define BACKLOG_LIMIT (120 * WG_MINUTE)
 #define ROOM_AGAIN (2 * WG_MINUTE) /* to work off what waited for room on a disk */
+#define AFTER_PROGRESS (2 * WG_MINUTE) /* after the last poll or upload, for what waited */
 #define AFTER_REAL_TIME (15 * WG_SECOND) /* longer than a director waits between two tries */
 
 void sim_report_wait(struct sim_cluster *c, const struct sim_wait_reason *why, const char *what) {
@@ -329,8 +330,14 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
     if (c->now >= patience->ends && patience->shrinks && c->now < patience->ends_for_good) {
         patience->ends += BACKLOG_LOOK;
     }
-    /* How long workers stay after their last work is not up to the engine. */
-    if (c->now < patience->ends || sim_workload_lingers(c->workload, c->now)) {
+    /* How long workers stay after their last work is not up to the engine, and their polls write
+     * records. Nor is the bandwidth of the backup store. */
+    bool is_busy = sim_workload_lingers(c->workload, c->now) ||
+                   (sim_purge_waits_for_upload(c) && c->now < patience->ends_for_good);
+    if (is_busy && patience->ends < c->now + AFTER_PROGRESS) {
+        patience->ends = c->now + AFTER_PROGRESS;
+    }
+    if (c->now < patience->ends) {
         return false;
     }
     if (sim_proxies_grant_time(c->port)) {

@@ -4,11 +4,11 @@
 #include "waggle/store.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 void judge_disruptions_init(struct sim_judges *b) {
     struct judge_disruptions *t = &b->disruptions;
     t->leader_changed = sim_must_zeros(b->partition_count * sizeof *t->leader_changed);
+    t->corrupt_manifest_gone = sim_must_zeros(b->partition_count * sizeof(wg_time));
     t->data_lost = sim_must_zeros(b->broker_count * sizeof *t->data_lost);
     t->uploaded = sim_must_zeros(b->broker_count * sizeof *t->uploaded);
     t->replicas =
@@ -17,6 +17,7 @@ void judge_disruptions_init(struct sim_judges *b) {
 
 void judge_disruptions_free(struct sim_judges *b) {
     free(b->disruptions.leader_changed);
+    free(b->disruptions.corrupt_manifest_gone);
     free(b->disruptions.data_lost);
     free(b->disruptions.uploaded);
     free(b->disruptions.replicas);
@@ -70,6 +71,13 @@ static void change_replica(struct sim_judges *b, wg_node_id node, wg_partition_i
     *replica = (struct judge_replica_changes){.leads = leads, .changed = b->now};
 }
 
+/* Uploads of backups that complete quickly do not explain why another one is stuck. */
+static bool is_slow_upload(const struct sim_judges *b, const struct sim_fact *fact) {
+    bool uploads = (fact->a == WG_STORE_PUT || fact->a == WG_STORE_PART) && fact->b == WG_STORE_OK;
+    const struct judge_backup *backup = uploads ? judge_backup_of_file(b, fact) : NULL;
+    return backup != NULL && b->now - backup->begun >= WG_MINUTE;
+}
+
 void judge_disruptions_fact(struct sim_judges *b, const struct sim_fact *fact) {
     struct judge_disruptions *t = &b->disruptions;
     if (fact->kind == SIM_FACT_FAULT_END) {
@@ -81,9 +89,7 @@ void judge_disruptions_fact(struct sim_judges *b, const struct sim_fact *fact) {
     } else if (fact->node >= b->broker_count) {
         return;
     } else if (fact->kind == SIM_FACT_OBJECT) {
-        bool uploads = (fact->a == WG_STORE_PUT || fact->a == WG_STORE_PART) &&
-                       fact->b == WG_STORE_OK && strncmp(fact->ptr, "contents/", 9) == 0;
-        t->uploaded[fact->node] = uploads ? b->now : t->uploaded[fact->node];
+        t->uploaded[fact->node] = is_slow_upload(b, fact) ? b->now : t->uploaded[fact->node];
     } else if (fact->kind == SIM_FACT_DISK_DAMAGED || fact->kind == SIM_FACT_DISK_WIPED) {
         t->data_lost[fact->node] = b->now;
     } else {

@@ -23,8 +23,9 @@ struct judge_disruptions {
     wg_time restored;
     wg_time settings_lost; /* a message with the settings of exporters */
     wg_time *leader_changed; /* by partition - 1 */
+    wg_time *corrupt_manifest_gone; /* by partition - 1: one was replaced or deleted */
     wg_time *data_lost;      /* by broker: a file was corrupted, or the disk was wiped */
-    wg_time *uploaded;       /* by broker: the store accepted data, so others had to wait */
+    wg_time *uploaded;       /* by broker: the store accepted data of a backup that is slow */
     struct judge_replica_changes *replicas; /* judge_replica_number */
 };
 

@@ -178,6 +178,15 @@ bool sim_judges_backup_goes_on(const struct sim_judges *judges, wg_partition_id 
     return backup != NULL;
 }
 
+bool sim_judges_backup_is_slow(const struct sim_judges *judges) {
+    for (uint32_t i = 0; i < judges->backups.count; i++) {
+        if (judge_backup_is_slow(judges, judge_deque_at(&judges->backups, i))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* --- what happens ----------------------------------------------------------------------------- */
 
 /* Known while the broker still keeps the log for the backup. */
@@ -238,6 +247,9 @@ void judge_stored_fact(struct sim_judges *b, const struct sim_fact *fact) {
             known->damaged = known->damaged || fact->more != 0;
         }
         return;
+    }
+    if (known != NULL && known->damaged) {
+        b->disruptions.corrupt_manifest_gone[known->partition - 1] = b->now;
     }
     manifest.backup.damaged = writes ? fact->more != 0 : known != NULL && known->damaged;
     manifest.before = known == NULL ? (uint32_t)WG_BACKUP_DOES_NOT_EXIST : known->state;

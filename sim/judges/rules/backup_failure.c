@@ -147,7 +147,8 @@ static const char *cause_of_failure(const struct sim_judges *b, const struct jud
         return "a backup was deleted while it was taken";
     }
     if (judge_disk_failed(b, backup->node) >= since ||
-        b->disruptions.data_lost[backup->node] != 0) {
+        b->disruptions.data_lost[backup->node] >= since ||
+        judge_life(b, backup->node, backup->partition)->corrupted_count > 0) {
         return "the leader's disk failed during a backup";
     }
     if (attempt != NULL && attempt->overtaken) {

@@ -179,7 +179,10 @@ static void check_backup(struct sim_judges *b, const struct sim_response *respon
         json_object_get(backup, response->documented ? "partitions" : "details");
     uint32_t seen = 0;
     for (wg_partition_id p = 1; p <= b->partition_count; p++) {
-        const json_t *detail = find_by(details, "partitionId", p);
+        const json_t *detail = json_array_get(details, p - 1); /* they are usually in order */
+        if (json_integer_value(json_object_get(detail, "partitionId")) != p) {
+            detail = find_by(details, "partitionId", p);
+        }
         uint32_t state = state_in(response, detail);
         seen |= 1u << state;
         check_partition(b, response, id, p, state,

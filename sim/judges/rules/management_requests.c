@@ -21,6 +21,7 @@ struct request {
     bool has_effect; /* a snapshot or a change of role must follow */
     bool accepted;   /* and only that is missing */
     bool was_serving; /* the replica had started when it was asked */
+    bool too_old;     /* the snapshot would be older than the latest one */
 };
 
 struct requests {
@@ -140,8 +141,9 @@ static const char *cause_for_backup(const struct sim_judges *b, const struct sim
     if (takes && done->c == WG_FULL) {
         return "a limit on writing to the log was reached";
     }
-    bool store_failed =
-        judge_store_failed(b, request->asked) || judge_store_corrupted(b, manifests);
+    bool store_failed = judge_store_failed(b, request->asked) ||
+                        judge_store_corrupted(b, manifests) ||
+                        b->disruptions.corrupt_manifest_gone[done->partition - 1] >= request->asked;
     if (!takes && done->c != WG_NOT_LEADER && store_failed) {
         return "the backup store failed";
     }
@@ -199,6 +201,27 @@ static bool has_effect(const struct sim_judges *b, const struct sim_fact *fact) 
            replica->processed > (replica->snapshot.valid ? replica->snapshot.processed : 0);
 }
 
+/* A new exporter may start before the latest snapshot. */
+static bool snapshot_is_too_old(const struct sim_judges *b, const struct sim_fact *fact) {
+    wg_partition_id p = fact->partition;
+    const struct judge_snapshot *latest = &judge_replica(b, fact->node, p)->snapshot;
+    if (fact->b != WG_ADMIN_TAKE_SNAPSHOT) {
+        return false;
+    }
+    const struct judge_canon_entry *last = judge_canon_at(judge_canon(b, p), latest->index);
+    wg_position covered = !latest->valid || latest->index == 0 ? 0
+                          : last == NULL                       ? latest->processed
+                                                               : last->highest;
+    for (uint32_t e = 0; e < b->exporter_count; e++) {
+        wg_position stored = judge_ledger(b, p, e)->slots[fact->node].stored;
+        if (stored != WG_POSITION_NONE && stored <= covered &&
+            !judge_enabled_on(b, fact->node, p, e)->disabled) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void on_request(struct sim_judges *b, const struct sim_fact *fact) {
     if (!judge_knows(b, fact->node, fact->partition) || !b->brokers[fact->node].up) {
         return;
@@ -210,6 +233,7 @@ static void on_request(struct sim_judges *b, const struct sim_fact *fact) {
         .asked = b->now,
         .kind = (uint32_t)fact->b,
         .has_effect = has_effect(b, fact),
+        .too_old = snapshot_is_too_old(b, fact),
         .was_serving = judge_replica(b, fact->node, fact->partition)->role != WG_ROLE_INACTIVE};
 }
 
@@ -228,6 +252,11 @@ static void on_done(struct sim_judges *b, const struct sim_fact *fact) {
             check_error(b, fact, request);
         }
         request->accepted = fact->c == WG_OK && request->has_effect;
+        if (request->accepted && (request->too_old || snapshot_is_too_old(b, fact))) {
+            judge_excuse(b, RULE_MANAGEMENT_REQUESTS,
+                         "no snapshot was taken while a new exporter was behind the latest one");
+            request->accepted = false;
+        }
         if (!request->accepted) {
             remove_at(open, i);
         }
@@ -346,8 +375,9 @@ static void look_at(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
 
 static void look(struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->partition_count; p++) {
-        for (wg_node_id node = 0; node < b->broker_count; node++) {
-            look_at(b, node, p);
+        const struct wg_partition_options *members = judge_members(b, p);
+        for (uint32_t i = 0; i < members->member_count; i++) {
+            look_at(b, members->members[i], p);
         }
     }
 }

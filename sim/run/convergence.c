@@ -221,7 +221,7 @@ bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *
     }
     if (!sim_workload_idle(c->workload)) {
         why->id = "workload-unfinished";
-        snprintf(why->text, sizeof why->text, "clients and workers still have work to finish");
+        sim_workload_describe_pending(c->workload, c->now, why->text, sizeof why->text);
         return true;
     }
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {

@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/workload/workload_internal.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -121,24 +122,24 @@ static void on_deploy_timer(struct sim_workload *w, wg_partition_id p, wg_time n
     }
 }
 
-/* Whether each partition has told a worker that it has no job of any type, after the last timeout,
- * timer and back-off was due. A worker that was refused for want of room has not heard it. */
-static bool found_no_job(const struct sim_workload *w) {
+/* The first partition that has not told a worker that it has no job of any type, after the last
+ * timeout, timer and back-off was due; 0 = none. A rejected poll does not tell that. */
+static wg_partition_id partition_with_jobs(const struct sim_workload *w) {
     wg_time last_due = w->last_work + w->longest_timeout + w->longest_wait + w->longest_backoff;
     for (wg_partition_id p = 1; p <= w->cluster->partitions; p++) {
         bool is_empty = false;
         for (uint32_t i = 0; i < w->worker_count; i++) {
             const struct poller *poller = workload_poller(w, i, p);
             if (poller->refused) {
-                return false;
+                return p;
             }
             is_empty = is_empty || poller->empty_since >= last_due + 2 * WG_SECOND;
         }
         if (!is_empty) {
-            return false;
+            return p;
         }
     }
-    return true;
+    return 0;
 }
 
 /* Nothing came for longer than a job's timeout: nothing can come any more. */
@@ -146,7 +147,7 @@ static bool all_quiet(const struct sim_workload *w, wg_time now) {
     return w->quiesced && w->jobs_used == 0 && w->messages_used == 0 &&
            !workload_distributes(w, now) &&
            now - w->last_work >= QUIET_FOR(w) + w->longest_wait + w->longest_backoff &&
-           found_no_job(w); /* last: it looks at every worker */
+           partition_with_jobs(w) == 0; /* last: it looks at every worker */
 }
 
 static void on_poll_timer(struct sim_workload *w, uint32_t slot, wg_time now) {
@@ -469,6 +470,40 @@ void sim_workload_quiesce(struct sim_workload *w, wg_time now) {
 
 bool sim_workload_idle(const struct sim_workload *w) {
     return w->stopped && w->requests_used == 0 && w->jobs_used == 0;
+}
+
+static const struct job_slot *first_job(const struct sim_workload *w) {
+    const struct job_slot *job = w->jobs;
+    while (!job->used) {
+        job++;
+    }
+    return job;
+}
+
+void sim_workload_describe_pending(const struct sim_workload *w, wg_time now, char *text,
+                                   size_t size) {
+    wg_time quiet = now - w->last_work;
+    if (w->jobs_used > 0) {
+        snprintf(text, size,
+                 "clients and workers have not finished %u job(s) or other task(s), such as key "
+                 "%lld of partition %u",
+                 w->jobs_used, (long long)first_job(w)->job, first_job(w)->partition);
+    } else if (w->stopped) {
+        snprintf(text, size, "clients are waiting for %u response(s)", w->requests_used);
+    } else if (w->messages_used > 0) {
+        snprintf(text, size, "clients have not finished publishing %u message(s)",
+                 w->messages_used);
+    } else if (!w->quiesced || quiet < QUIET_FOR(w) + w->longest_wait + w->longest_backoff) {
+        snprintf(text, size,
+                 "clients and workers last had work %lld s ago, and a timeout, timer or back-off "
+                 "may bring more",
+                 (long long)(quiet / WG_SECOND));
+    } else if (partition_with_jobs(w) != 0) {
+        snprintf(text, size, "partition %u has not confirmed to its workers that no job is left",
+                 partition_with_jobs(w));
+    } else {
+        snprintf(text, size, "clients are waiting for a deployment to reach all partitions");
+    }
 }
 
 bool sim_workload_lingers(const struct sim_workload *w, wg_time now) {

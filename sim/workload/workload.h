@@ -77,6 +77,9 @@ void sim_workload_thin_trickle(struct sim_workload *w);
 void sim_workload_quiesce(struct sim_workload *w, wg_time now);
 /* Quiesced, and nothing is left to do: no request is under way and none will be sent. */
 bool sim_workload_idle(const struct sim_workload *w);
+/* Says why it is not idle. */
+void sim_workload_describe_pending(const struct sim_workload *w, wg_time now, char *text,
+                                   size_t size);
 /* Workers have long been told that there is no job, and ask on only in case a timer brings one
  * or a deployment is still being distributed. */
 bool sim_workload_lingers(const struct sim_workload *w, wg_time now);

@@ -14,6 +14,7 @@ nemesis:
   until: 3m
   every: { mean: 5s }
   strength: wide
+  after: [role.leader]
   weights:
     broker.threadStall: 12
     broker.kill: 1

@@ -60,7 +60,9 @@ static void a_failure_needs_a_fault_and_bans_its_instance(void **state) {
 static void no_command_is_skipped(void **state) {
     (void)state;
     struct world *w = world_new();
-    trigger(w);
+    struct world_record skipped = timer(WG_COMMAND, WG_TIMER_TRIGGER, 0);
+    skipped.key = key(8);
+    world_entry(w, 1, &skipped, 1);
     reject(w, trigger(w), WG_REJECT_NOT_FOUND, 0);
     expect(w, "command-skipped");
 }

@@ -87,6 +87,7 @@ static const struct {
     {"restored-sinks", "a restored sink was ahead of the backup"},
     {"retention", "the log was not compacted although it was no longer needed"},
     {"role-transition", "a replica did not finish starting, stopping or changing its role"},
+    {"signal-delivery", "a signal did not reach exactly those who waited for it"},
     {"single-director", "a replica exported without being the only active exporter director"},
     {"single-vote", "a replica voted twice in one term"},
     {"sink-content", "a record was stored with the wrong content"},
@@ -99,6 +100,7 @@ static const struct {
     {"snapshot-progress", "a replica stopped taking snapshots"},
     {"snapshot-state", "snapshots of one position differ"},
     {"state-leaks", "the state kept a row of something that had ended"},
+    {"timer-dates", "a timer's due date contradicts its process"},
     {"timers", "a timer, timeout or retry triggered early or late"},
 };
 

@@ -3,6 +3,7 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/general_processes.h"
+#include "sim/cluster/model_timers.h"
 #include "sim/spec/step_table.h"
 #include "sim/spec/upgrades.h"
 #include "sim/world/sim_store.h"
@@ -203,6 +204,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
                       c->scenario->cluster.store.latency.jitter},
         .budget_exceeded = c->scenario->budget_exceed};
     add_upgrades(c->scenario, inputs);
+    sim_model_timers(c->scenario, &inputs->setup);
     sim_general_setup(c, &inputs->setup);
     struct sim_disk_reader disks = {c, disk_list, disk_read};
     return sim_judges_new(&inputs->setup, &disks);
@@ -215,5 +217,6 @@ void sim_judge_inputs_done(struct sim_judge_inputs *inputs) {
     free(inputs->upgraded);
     free(inputs->bodies);
     free(inputs->multis);
+    free(inputs->setup.timers);
     sim_general_setup_done(&inputs->setup);
 }

@@ -28,6 +28,13 @@ struct sim_judge_multi {
     const char *output, *result;   /* what it collects, and of which variable of an instance */
 };
 
+/* A timer event of a process. Its ID is borrowed, and need not be unique among processes. */
+struct sim_judge_timer {
+    struct wg_bytes id;
+    int64_t duration_ms; /* -1 = an expression, a date or a calendar decides */
+    bool is_cycle;
+};
+
 /* Objects of the store of backups as they were given to it, for independent readers; look = NULL:
  * there is none. `damaged`: the store has changed it since. Names come in their order. */
 struct sim_store_reader {
@@ -84,6 +91,11 @@ struct sim_judge_setup {
     bool only_one_task;          /* of nothing but the built-in process */
     const struct sim_judge_multi *multis; /* of all processes; none unless one of them collects results */
     uint32_t multi_count;
+    struct sim_judge_timer *timers; /* of all processes */
+    uint32_t timer_count;
+    /* Whether faults of that kind affect only exporters and what they write to, or the backup
+     * store. NULL = none does. */
+    bool (*is_downstream_fault)(uint32_t kind);
     struct sim_judge_element *elements; /* of general processes (elements.h) */
     uint32_t element_count;             /* if there are any, committed records keep their values */
     /* Told every committed event then, for the clients; may be NULL. */

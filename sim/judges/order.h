@@ -96,6 +96,8 @@
     X(BACKUP_FAILURE, backup_failure, __VA_ARGS__)                                                 \
     X(MANAGEMENT_REQUESTS, management_requests, __VA_ARGS__)                                       \
     X(MANAGEMENT_STATUS, management_status, __VA_ARGS__)                                           \
-    X(POSITION_DISTRIBUTION, position_distribution, __VA_ARGS__)
+    X(POSITION_DISTRIBUTION, position_distribution, __VA_ARGS__)                                   \
+    X(TIMER_DATES, timer_dates, __VA_ARGS__)                                                       \
+    X(SIGNAL_DELIVERY, signal_delivery, __VA_ARGS__)
 
 #endif

@@ -1,6 +1,8 @@
 /* Own readers of frames, entries, batches and MessagePack (see wire.h). */
 #include "sim/judges/wire.h"
 
+#include "sim/judges/detail.h"
+
 #include <string.h>
 
 #define SCHEMA_PROTOCOL 0u
@@ -196,17 +198,27 @@ static void keep_date(const struct wg_record *record, struct judge_record *ret_k
     }
 }
 
-static uint32_t name_hash(struct wg_bytes value, const char *property) {
-    struct wg_bytes text;
-    return judge_map_text(value, property, &text) && text.len > 0
-               ? judge_crc32c(text.ptr, text.len) | UINT32_C(1) << 31
-               : 0;
+uint32_t judge_name_hash(struct wg_bytes text) {
+    return text.len > 0 ? judge_crc32c(text.ptr, text.len) | UINT32_C(1) << 31 : 0;
 }
 
-static uint32_t message_hash(struct wg_bytes value) {
-    uint32_t id = name_hash(value, "messageId");
-    uint32_t all = (id * 31 + name_hash(value, "name")) * 0x9E3779B1u;
-    return id == 0 ? 0 : (all + name_hash(value, "correlationKey")) | UINT32_C(1) << 31;
+static uint32_t name_hash(struct wg_bytes value, const char *property) {
+    struct wg_bytes text;
+    return judge_map_text(value, property, &text) ? judge_name_hash(text) : 0;
+}
+
+/* 54 bits, because a partition holds thousands of messages at a time; 0 if it has no ID. */
+static int64_t message_hash(struct wg_bytes value) {
+    static const char *const parts[] = {"messageId", "name", "correlationKey"};
+    uint64_t all = 0;
+    for (uint32_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        struct wg_bytes text = {NULL, 0};
+        if ((!judge_map_text(value, parts[i], &text) || text.len == 0) && i == 0) {
+            return 0;
+        }
+        all = judge_spread(i, all ^ judge_text_hash(text));
+    }
+    return (int64_t)(all >> 10);
 }
 
 static void keep_name(const struct wg_record *event, struct judge_record *ret_kept) {
@@ -217,8 +229,10 @@ static void keep_name(const struct wg_record *event, struct judge_record *ret_ke
         ret_kept->name = name_hash(event->value, "bpmnProcessId");
     } else if (event->value_type == WG_VT_PROCESS_INSTANCE_CREATION) {
         judge_map_int(event->value, "processDefinitionKey", &ret_kept->target);
+    } else if (event->value_type == WG_VT_TIMER) {
+        ret_kept->name = name_hash(event->value, "targetElementId");
     } else if (event->value_type == WG_VT_MESSAGE) {
-        ret_kept->name = message_hash(event->value);
+        ret_kept->target = message_hash(event->value);
     }
 }
 
@@ -231,7 +245,7 @@ static void keep_target(const struct wg_record *command, struct judge_record *re
     } else if (command->value_type == WG_VT_RESOURCE_DELETION) {
         judge_map_int(command->value, "resourceKey", &ret_kept->target);
     } else if (command->value_type == WG_VT_MESSAGE) {
-        ret_kept->name = message_hash(command->value);
+        ret_kept->target = message_hash(command->value);
     }
 }
 

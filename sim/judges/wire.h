@@ -119,8 +119,8 @@ struct judge_record {
                           * the one that comes ends the wait */
     bool is_full;      /* JOB_BATCH ACTIVATED: it had no room for another job */
     /* Hash of the job type (JOB CREATED, JOB_BATCH ACTIVATED) or of the process ID (events of
-     * PROCESS, commands that create an instance), or of the ID, name and correlation key of a
-     * message that has an ID; 0 = none. */
+     * PROCESS, commands that create an instance), or of the element ID (events of TIMER);
+     * 0 = none. */
     uint32_t name;
     uint32_t value_hash; /* if judge_response_has_value */
     int64_t timestamp_ms;
@@ -129,12 +129,15 @@ struct judge_record {
                             * FAILED: when it recurs, or not above 0; epoch milliseconds */
         wg_key job;        /* INCIDENT: the one that it is about, or none */
         int64_t checkpoint; /* CHECKPOINT: its id */
-        wg_key target;      /* commands that name a scope, process or resource in their value */
+        wg_key target;      /* commands that name a scope, process or resource in their value;
+                             * MESSAGE: hash of its ID, name and correlation key, or 0 */
     };
     uint32_t first_job, jobs; /* same: which of the entry's activated jobs (committed_log.c) */
     uint32_t detail;          /* which of the entry's details (detail.h), from 1; 0 = none */
     struct wg_bytes value;    /* valid during the call of judge_batch_read, or see judge_entry */
 };
+/* What `name` is for a single text. */
+uint32_t judge_name_hash(struct wg_bytes text);
 /* Whether the response to a client's command of that type has the value of its first result. */
 static inline bool judge_response_has_value(uint8_t value_type) {
     return value_type == WG_VT_JOB_BATCH || value_type == WG_VT_PROCESS_INSTANCE_CREATION ||

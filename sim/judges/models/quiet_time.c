@@ -4,6 +4,7 @@
 #include "sim/base/epoch.h"
 #include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
+#include "sim/judges/models/write_room.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -29,9 +30,11 @@ void judge_calm_free(struct sim_judges *b) {
     free(b->calm.processing_paused);
 }
 
+static void disturb(struct sim_judges *b) { b->calm.since = b->calm.processing_since = b->now; }
+
 void judge_calm_restored(struct sim_judges *b) {
     size_t replicas = (size_t)b->setup->brokers * b->setup->partition_count;
-    b->calm.since = b->now;
+    disturb(b);
     memset(b->calm.processing_paused, 0, replicas * sizeof *b->calm.processing_paused);
 }
 
@@ -41,6 +44,17 @@ wg_time judge_calm_since(const struct sim_judges *b, wg_partition_id p) {
     }
     wg_time own = b->calm.partitions[p - 1];
     return own > b->calm.since ? own : b->calm.since;
+}
+
+wg_time judge_processing_calm_since(const struct sim_judges *b, wg_partition_id p) {
+    if (b->calm.processing_faults > 0) {
+        return WG_TIME_NEVER;
+    }
+    wg_node_id leader = judge_leader(b, p);
+    if (leader == WG_NODE_NONE || judge_limits_writes(b, leader)) {
+        return judge_calm_since(b, p);
+    }
+    return judge_later(b->calm.partitions[p - 1], b->calm.processing_since);
 }
 
 wg_time judge_calm_elections(const struct sim_judges *b, wg_partition_id p) {
@@ -79,12 +93,17 @@ wg_node_id judge_leader(const struct sim_judges *b, wg_partition_id p) {
     return WG_NODE_NONE;
 }
 
-static void count_fault(struct sim_judges *b, bool begins) {
+static uint32_t count_after(uint32_t active, const struct sim_fact *fact) {
+    return fact->kind == SIM_FACT_FAULT_BEGIN ? active + 1 : active - (active > 0);
+}
+
+static void count_fault(struct sim_judges *b, const struct sim_fact *fact) {
     b->calm.since = b->now;
-    if (begins) {
-        b->calm.faults++;
-    } else if (b->calm.faults > 0) {
-        b->calm.faults--;
+    b->calm.faults = count_after(b->calm.faults, fact);
+    if (b->setup->is_downstream_fault == NULL ||
+        !b->setup->is_downstream_fault((uint32_t)fact->b)) {
+        b->calm.processing_since = b->now;
+        b->calm.processing_faults = count_after(b->calm.processing_faults, fact);
     }
 }
 
@@ -128,7 +147,7 @@ static void take_admin(struct sim_judges *b, const struct sim_fact *fact) {
     }
     b->calm.partitions[fact->partition - 1] = b->now;
     if (wg_admin_changes_exporter(fact->b)) {
-        b->calm.since = b->now;
+        disturb(b);
         return;
     }
     bool *paused = &b->calm.processing_paused[judge_replica_number(b, fact->node, fact->partition)];
@@ -140,7 +159,7 @@ static void take_admin(struct sim_judges *b, const struct sim_fact *fact) {
 
 static void take_broker(struct sim_judges *b, const struct sim_fact *fact) {
     struct judge_calm_broker *broker = &b->calm.brokers[fact->node];
-    b->calm.since = b->now;
+    disturb(b);
     if (fact->kind == SIM_FACT_DISK_SPACE) {
         broker->space = (uint32_t)fact->b;
         broker->space_since = b->now;
@@ -158,15 +177,19 @@ static void take_broker(struct sim_judges *b, const struct sim_fact *fact) {
 /* Healing ends every fault. The end disturbs nobody: it is when judges ask since when it has been
  * calm. */
 static void take_phase(struct sim_judges *b, uint32_t phase) {
-    b->calm.since = phase == SIM_PHASE_END ? b->calm.since : b->now;
-    b->calm.faults = phase == SIM_PHASE_VERIFY ? 0 : b->calm.faults;
+    if (phase != SIM_PHASE_END) {
+        disturb(b);
+    }
+    if (phase == SIM_PHASE_VERIFY) {
+        b->calm.faults = b->calm.processing_faults = 0;
+    }
 }
 
 void judge_calm_fact(struct sim_judges *b, const struct sim_fact *fact) {
     switch (fact->kind) {
     case SIM_FACT_FAULT_BEGIN:
     case SIM_FACT_FAULT_END:
-        count_fault(b, fact->kind == SIM_FACT_FAULT_BEGIN);
+        count_fault(b, fact);
         count_hold_up(b, fact);
         break;
     case SIM_FACT_ADMIN:

@@ -28,9 +28,16 @@ struct judge_calm_broker {
     wg_time notes_from, notes_until; /* since when there are any, and when the last of them ended */
 };
 
+/* When to repeat a scan of so many entries: every 10 s, and less often if they are very many. */
+static inline wg_time judge_next_scan(wg_time now, uint64_t entries) {
+    return now + 10 * WG_SECOND + (wg_time)entries * WG_MS;
+}
+
 struct judge_calm {
     wg_time since;   /* all partitions */
     uint32_t faults; /* begun and not ended */
+    wg_time processing_since; /* these two leave out downstream faults */
+    uint32_t processing_faults;
     wg_time *partitions;             /* by partition - 1: anything */
     wg_time *elections;              /* same: a change of role, a lost install message */
     struct judge_calm_broker *brokers;
@@ -46,6 +53,9 @@ void judge_calm_free(struct sim_judges *b);
 wg_time judge_calm_since(const struct sim_judges *b, wg_partition_id p);
 /* The same, but services that come and go and lost broadcasts do not count. */
 wg_time judge_calm_elections(const struct sim_judges *b, wg_partition_id p);
+/* As judge_calm_since, for the stream processor and its clients. Faults of sinks, services and the
+ * backup store do not count, unless a write limit lets the exporters' backlog slow down the log. */
+wg_time judge_processing_calm_since(const struct sim_judges *b, wg_partition_id p);
 /* Wall clock of that broker now, in epoch milliseconds. */
 int64_t judge_wall_ms(const struct sim_judges *b, wg_node_id node);
 /* When that clock showed `wall_ms`, to a millisecond, unless it was set since. */

@@ -71,7 +71,7 @@ static bool is_still_closing(const struct sim_judges *b, wg_node_id node, wg_par
 /* Whether the partition could have answered everything that was asked since `made`. */
 static bool is_able(const struct sim_judges *b, wg_partition_id p, wg_time made) {
     wg_node_id leader = judge_leader(b, p);
-    wg_time calm = judge_calm_since(b, p);
+    wg_time calm = judge_processing_calm_since(b, p);
     const struct wg_partition_options *members = judge_members(b, p);
     for (uint32_t i = 0; i < members->member_count; i++) {
         wg_node_id node = members->members[i];

@@ -14,16 +14,18 @@
  * Scope: requests and replies of all runs; instances when there is a workload. Processes of
  * scenarios are made of steps that always lead on, so an instance waits for a
  * job or a timer or is completed. A request without an answer, or with an error code, is maybe.
- * Keys and values are compared if command and outcome are of one term. A reply leaves before its
- * follow-ups are committed, and a later leader may execute the command with other keys. An answered
- * command without an outcome at the end is a violation only if a later command has one: else it was
- * still to come.
+ * Keys and values are compared if command, outcome and reply are of one term. A reply leaves before
+ * its follow-ups are committed, and an earlier or later leader may execute the command with other
+ * keys. An answered command without an outcome at the end is a violation only if a later command
+ * has one: else it was still to come.
  * Sound: a command is committed before it is processed, and what it does depends on the committed
  * log before it, so every leader that executes it decides alike. Commands are executed in order, so
  * none is left out when a later one has its outcome.
  * Evidence: facts REQUEST, REPLY (b=client is the stream id of the record), REQUEST_TIMEOUT;
  * committed records (request id, source, key, processInstanceKey of the value).
  * Memory: about 80 bytes per request under way and 40 per open instance and job. */
+#include "sim/judges/rules/client_model.h"
+
 #include "sim/judges/rule.h"
 
 #define COPIES 4u
@@ -41,7 +43,8 @@ struct tracked { /* one request */
     uint32_t reply;               /* same; 0 = none yet */
     struct content told, written; /* of the reply, and of the first copy's outcome */
     wg_term term;                 /* of the first copy */
-    bool is_same_term;            /* its outcome too */
+    bool has_other_sender;        /* a reply came from the leader of another term */
+    bool is_same_term;            /* the outcome is of that term too */
     uint8_t value_type;
     bool used;
     uint32_t next_free;
@@ -172,7 +175,7 @@ static void complain(struct sim_judges *b, wg_partition_id p, const struct track
 }
 
 static void check_content(struct sim_judges *b, wg_partition_id p, const struct tracked *tracked) {
-    if (!tracked->is_same_term || tracked->commands[1] != 0) {
+    if (!tracked->is_same_term || tracked->has_other_sender || tracked->commands[1] != 0) {
         judge_excuse(b, RULE_CLIENT_MODEL, "the command may have been processed twice");
     } else if (tracked->told.key != tracked->written.key) {
         complain(b, p, tracked, "response-key-differs", "but the committed record has another key");
@@ -194,6 +197,17 @@ static void settle(struct sim_judges *b, wg_partition_id p, struct tracked *trac
         check_content(b, p, tracked);
     }
     forget(model_of(b, p), tracked);
+}
+
+void judge_client_model_response_sent(struct sim_judges *b, wg_node_id node,
+                                      const struct wg_reply *reply) {
+    struct client_model *model = model_of(b, reply->partition);
+    struct tracked *tracked =
+        find(model, &model->by_request, request_key((uint64_t)reply->stream_id, reply->request_id));
+    if (tracked != NULL && reply->error == WG_ERR_NONE &&
+        judge_replica(b, node, reply->partition)->processing_term != tracked->term) {
+        tracked->has_other_sender = true;
+    }
 }
 
 static void on_reply(struct sim_judges *b, const struct sim_fact *fact) {
@@ -559,7 +573,11 @@ static void finish_partition(struct sim_judges *b, wg_partition_id p) {
                      "but that command has no committed outcome although later commands do");
         }
     }
-    check_instances(b, p, "at the end of the run");
+    if (model->last_follow_up <= model->last_followed) {
+        check_instances(b, p, "at the end of the run");
+    } else {
+        judge_excuse(b, RULE_CLIENT_MODEL, "the engine had commands left at the end of the run");
+    }
 }
 
 static void on_finish(struct sim_judges *b) {

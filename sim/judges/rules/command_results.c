@@ -159,7 +159,8 @@ static void on_results(struct sim_judges *b, wg_partition_id p, struct command_r
     }
 }
 
-static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+static void __attribute__((noinline)) on_entry(struct sim_judges *b, wg_partition_id p,
+                                               const struct judge_entry *entry) {
     struct command_results *own = judge_state(b, RULE_COMMAND_RESULTS, p - 1);
     if (entry->count == 0 || !b->setup->has_process_model) {
         return;

@@ -24,7 +24,6 @@
 #define DEPLOYMENT_PARTITION 1u
 #define LONGEST_PAUSE (5 * WG_MINUTE)
 #define SLACK WG_MINUTE
-#define CHECK_EVERY (10 * WG_SECOND)
 
 struct part {
     wg_key key;
@@ -240,7 +239,7 @@ static wg_time free_since(const struct sim_judges *b, wg_partition_id p) {
         return WG_TIME_NEVER;
     }
     wg_time behind = later(b->paces[p - 1].late_at, b->paces[p - 1].backlog_at);
-    return later(judge_calm_since(b, p), later(behind, room_of(b, p)->full_at));
+    return later(judge_processing_calm_since(b, p), later(behind, room_of(b, p)->full_at));
 }
 
 /* At the end of the run, the load has long been light. */
@@ -254,7 +253,8 @@ static void check_part(struct sim_judges *b, const struct distribution *own, str
         return;
     }
     wg_partition_id one = DEPLOYMENT_PARTITION, other = part->partition;
-    bool is_due = is_overdue(b, part, later(judge_calm_since(b, one), judge_calm_since(b, other)));
+    bool is_due = is_overdue(
+        b, part, later(judge_processing_calm_since(b, one), judge_processing_calm_since(b, other)));
     part->is_settled =
         is_overdue(b, part, later(free_since(b, one), free_since(b, other))) ||
         (is_finishing && is_due &&
@@ -278,9 +278,9 @@ static void check_part(struct sim_judges *b, const struct distribution *own, str
     }
 }
 
-static void check_parts(struct sim_judges *b, bool is_finishing) {
+static void __attribute__((noinline)) check_parts(struct sim_judges *b, bool is_finishing) {
     struct distribution *own = judge_state(b, RULE_DISTRIBUTION, 0);
-    own->next_check = b->now + CHECK_EVERY;
+    own->next_check = judge_next_scan(b->now, own->parts.count - own->settled);
     for (uint32_t i = own->settled; i < own->parts.count; i++) {
         struct part *part = judge_deque_at(&own->parts, i);
         check_part(b, own, part, is_finishing);
@@ -305,9 +305,8 @@ const struct judge_rule judge_distribution_rule = {
         "the same version on all partitions. Each partition gets one distribution and acknowledges "
         "it once. The distribution finishes when no partition is pending.",
     .scope =
-        "Clusters with `deployments: distributed`. Pending distributions are checked every 10 s "
-        "and "
-        "at the end of the run, if the time since the last disruption exceeds the retry interval "
+        "Clusters with `deployments: distributed`. Pending distributions are checked during "
+        "the run and at its end, if the time since the last disruption exceeds the retry interval "
         "and flow control cannot have dropped a command or an acknowledgement.",
     .copies = JUDGE_PER_RUN,
     .bytes = sizeof(struct distribution),

@@ -9,6 +9,7 @@
 #include "sim/judges/rule.h"
 
 #include "sim/judges/models/write_room.h"
+#include "sim/judges/rules/client_model.h"
 
 #include <stdio.h>
 
@@ -34,8 +35,8 @@ static struct error_responses *own_of(const struct sim_judges *b, wg_node_id nod
     return judge_state(b, RULE_ERROR_RESPONSES, judge_replica_number(b, node, p));
 }
 
-void sim_judges_request_taken(struct sim_judges *judges, wg_node_id node,
-                              const struct wg_request *request) {
+void __attribute__((noinline)) sim_judges_request_taken(struct sim_judges *judges, wg_node_id node,
+                                                        const struct wg_request *request) {
     struct error_responses *own = own_of(judges, node, request->partition);
     uint64_t copies = 0;
     judge_map_get(&own->unanswered, request->request_id, &copies);
@@ -93,7 +94,7 @@ static void violate(const struct rejected *r, const char *reason, const char *er
 
 static bool is_settled(const struct rejected *r) {
     wg_time since = r->b->now - SETTLED;
-    bool settled = judge_calm_since(r->b, r->p) <= since &&
+    bool settled = judge_processing_calm_since(r->b, r->p) <= since &&
                    r->b->calm.brokers[r->node].slowed_until <= since &&
                    judge_pace_late(r->b, r->p) <= since;
     if (!settled) {
@@ -177,9 +178,11 @@ static void check_leader_mismatch(const struct rejected *r) {
     }
 }
 
-void sim_judges_response_sent(struct sim_judges *judges, wg_time at, wg_node_id node,
-                              const struct wg_reply *reply) {
+void __attribute__((noinline)) sim_judges_response_sent(struct sim_judges *judges, wg_time at,
+                                                        wg_node_id node,
+                                                        const struct wg_reply *reply) {
     struct error_responses *own = own_of(judges, node, reply->partition);
+    judge_client_model_response_sent(judges, node, reply);
     if (!note_answered(own, reply->request_id) || reply->error == WG_ERR_NONE) {
         return;
     }

@@ -116,7 +116,8 @@ static void incident_event(struct sim_judges *b, wg_partition_id p, struct job_a
     }
 }
 
-static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+static void __attribute__((noinline)) on_entry(struct sim_judges *b, wg_partition_id p,
+                                               const struct judge_entry *entry) {
     struct job_activation *own = judge_state(b, RULE_JOB_ACTIVATION, p - 1);
     uint32_t needed_before = own->need_incidents;
     for (uint32_t i = 0; i < entry->count; i++) {

@@ -28,7 +28,7 @@
  * Scope: committed records. What a leader sent whose batch was never committed is sent again by the
  * next one; its messages then have the same keys, unless time decided otherwise, so 2 compares name
  * and correlation key as well, and 6 counts without keys. "In the end": once it has been calm for
- * 90 s on both partitions and nothing keeps their leaders from processing; checked every 10 s.
+ * 90 s on both partitions and nothing keeps their leaders from processing.
  * Sound: the state says what was offered, in the transaction that offers it; a repeated offer is
  * answered again (not with the quirk repeated-correlate-is-refused, which breaks 2). For 4: pending
  * ones are looked at every 30 s and sent again when 10 s old. For 5: a look every 60 s, in the
@@ -89,7 +89,6 @@ struct taken {
     struct judge_map banned;    /* instances */
 };
 
-#define CHECK_EVERY (10 * WG_SECOND)
 #define ANSWER_WITHIN (25 * WG_SECOND) /* two commands and their results, each up to 5 s late */
 #define LEADERS_KNOWN (30 * WG_SECOND) /* after the last disruption */
 
@@ -136,7 +135,7 @@ static bool was_undisturbed(const struct sim_judges *b, wg_partition_id p, wg_ti
         return false;
     }
     const struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
-    return run->last_loss <= since && judge_calm_since(b, p) <= since &&
+    return run->last_loss <= since && judge_processing_calm_since(b, p) <= since &&
            judge_is_unhurried(b, p, since) && judge_had_write_room(&own->room, since);
 }
 
@@ -637,8 +636,9 @@ static bool is_overdue(const struct sim_judges *b, wg_time since, wg_partition_i
                        wg_partition_id other) {
     wg_time until = b->now - PATIENCE;
     return judge_knows(b, 0, one) && judge_knows(b, 0, other) && since <= until &&
-           judge_calm_since(b, one) <= until && judge_calm_since(b, other) <= until &&
-           is_at_work(b, one) && is_at_work(b, other);
+           judge_processing_calm_since(b, one) <= until &&
+           judge_processing_calm_since(b, other) <= until && is_at_work(b, one) &&
+           is_at_work(b, other);
 }
 
 static long long seconds(const struct sim_judges *b, wg_time since) {
@@ -674,8 +674,9 @@ static void check_wait(struct sim_judges *b, wg_partition_id p, const struct jud
 /* The note that closes what was opened for nobody is sent once: anything may have stopped it. */
 static bool may_be_left(const struct sim_judges *b, wg_partition_id p,
                         const struct judge_subject_item *item) {
-    return item->stray_since != 0 && (judge_calm_since(b, p) > item->stray_since ||
-                                      judge_calm_since(b, item->home) > item->stray_since);
+    return item->stray_since != 0 &&
+           (judge_processing_calm_since(b, p) > item->stray_since ||
+            judge_processing_calm_since(b, item->home) > item->stray_since);
 }
 
 static void check_open(struct sim_judges *b, wg_partition_id p,
@@ -749,7 +750,9 @@ static void check_owed(struct sim_judges *b) {
     }
 }
 
-static void check_all(struct sim_judges *b) {
+/* Returns how many entries it has visited. */
+static uint64_t __attribute__((noinline)) check_all(struct sim_judges *b) {
+    uint64_t visited = 0;
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
         const struct judge_subjects *subscriptions = &own->correlation.subscriptions;
@@ -763,18 +766,20 @@ static void check_all(struct sim_judges *b) {
         for (uint32_t i = 0; i < messages->all.count; i++) {
             check_ended(b, p, judge_subjects_at(messages, i));
         }
+        visited += own->home.waits.all.count + subscriptions->all.count + messages->all.count;
     }
     check_owed(b);
+    return visited;
 }
 
 /* What is overdue stays so; one report of it is enough. */
 static void on_progress(struct sim_judges *b, wg_partition_id p) {
     struct message_correlation *run = judge_state(b, RULE_MESSAGE_CORRELATION, 0);
-    if (b->now >= run->next_check && judge_calm_since(b, p) <= b->now - PATIENCE) {
+    if (b->now >= run->next_check && judge_processing_calm_since(b, p) <= b->now - PATIENCE) {
         uint32_t before = sim_judges_violation_count(b);
-        check_all(b);
+        uint64_t visited = check_all(b);
         bool reported = sim_judges_violation_count(b) > before;
-        run->next_check = reported ? WG_TIME_NEVER : b->now + CHECK_EVERY;
+        run->next_check = reported ? WG_TIME_NEVER : judge_next_scan(b->now, visited);
     }
 }
 
@@ -796,10 +801,10 @@ const struct judge_rule judge_message_correlation_rule = {
         "them, and both sides eventually agree.",
     .scope =
         "All committed records. Eventual conditions are checked for everything at least 90 s old, "
-        "if neither partition was disrupted in that time: every 10 s while both keep up with their "
-        "load without a write limit, and at the end of the run. Responses are checked if "
-        "`flowControl.append` had capacity for requests and responses. Banned instances may wait "
-        "forever. Does not hold with the quirk `repeated-correlate-is-refused`.",
+        "if neither partition was disrupted in that time: periodically while both keep up with "
+        "their load without a write limit, and at the end of the run. Responses are checked "
+        "if `flowControl.append` had capacity for requests and responses. Banned instances may "
+        "wait forever. Does not hold with the quirk `repeated-correlate-is-refused`.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct message_correlation),
     .release = release,

@@ -8,8 +8,6 @@
 #include "sim/judges/rule.h"
 #include "waggle/intents.h"
 
-#define CHECK_EVERY (10 * WG_SECOND)
-
 struct row {
     struct judge_scope scope;
     wg_key instance;
@@ -270,11 +268,12 @@ static bool is_stuck(const struct process_flow *own, const struct row *row) {
            !(row->scope.element->body && instance->changed > row->began);
 }
 
-static void check_waiting(struct sim_judges *b, wg_partition_id p, struct process_flow *own) {
+static void __attribute__((noinline)) check_waiting(struct sim_judges *b, wg_partition_id p,
+                                                    struct process_flow *own) {
     if (own->asked > own->answered || own->next_check == WG_TIME_NEVER) {
         return;
     }
-    own->next_check = b->now + CHECK_EVERY;
+    own->next_check = judge_next_scan(b->now, own->scopes.rows.count);
     for (uint32_t i = 0; i < own->scopes.rows.count; i++) {
         const struct row *row = judge_deque_at(&own->scopes.rows, i);
         if (row->scope.key != 0 && is_stuck(own, row)) {

@@ -136,7 +136,8 @@ static void start_event(struct sim_judges *b, wg_partition_id p, struct process_
     }
 }
 
-static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+static void __attribute__((noinline)) on_entry(struct sim_judges *b, wg_partition_id p,
+                                               const struct judge_entry *entry) {
     struct process_versions *own = judge_state(b, RULE_PROCESS_VERSIONS, p - 1);
     const struct judge_record *change = NULL;
     for (uint32_t i = 0; i < entry->count; i++) {

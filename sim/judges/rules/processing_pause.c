@@ -220,7 +220,7 @@ static wg_position waiting(const struct sim_judges *b, wg_node_id node, wg_parti
 /* 10 s have passed in which nothing kept it. */
 static void see_through(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                         struct replica_pause *pause) {
-    wg_time calm = judge_calm_since(b, p);
+    wg_time calm = judge_processing_calm_since(b, p);
     const struct judge_calm_broker *broker = &b->calm.brokers[node];
     bool still = leads(b, node, p) && judge_replica(b, node, p)->term == pause->resumed_term;
     if (still && (calm > b->now - GOES_ON_LIMIT || broker->held_up > 0 ||

@@ -27,11 +27,12 @@ enum state { GONE, THERE, FAILED, ENDING, CALLED };
 struct rejections {
     struct judge_map things; /* key -> value type << 8 | enum state */
     struct judge_map names;  /* key of a process or message -> hash of its ID */
-    struct judge_map named;  /* value type << 32 | that hash -> how many exist */
+    struct judge_map named;  /* value type << 54 | that hash -> how many exist */
     struct judge_map targets; /* a client's command without a key -> target, or NAMED | hash */
     wg_position answered;    /* highest command that something follows from */
 };
 
+#define NAME_BITS 54
 #define NAMED (UINT64_C(1) << 63)
 #define INNER_ELEMENT                                                                              \
     WG_VT_VARIABLE_DOCUMENT /* as a value type: only those commands may name one */
@@ -101,28 +102,32 @@ static void instance_event(const struct sim_judges *b, struct rejections *r,
     }
 }
 
-static uint64_t count_named(const struct rejections *r, uint8_t value_type, uint32_t name) {
+static uint64_t count_named(const struct rejections *r, uint8_t value_type, uint64_t name) {
     uint64_t count = 0;
-    judge_map_get(&r->named, (uint64_t)value_type << 32 | name, &count);
+    judge_map_get(&r->named, (uint64_t)value_type << NAME_BITS | name, &count);
     return count;
+}
+
+static uint64_t name_of(const struct judge_record *record) {
+    return record->value_type == WG_VT_MESSAGE ? (uint64_t)record->target : record->name;
 }
 
 /* A process or a message begins or ceases to exist. */
 static void named_event(struct rejections *r, const struct judge_record *record, bool exists) {
-    uint64_t name = record->name;
+    uint64_t name = name_of(record);
     bool existed = judge_map_get(&r->names, (uint64_t)record->key, &name);
     if (existed == exists || name == 0) {
         return;
     }
-    uint64_t count = count_named(r, record->value_type, (uint32_t)name);
-    name |= (uint64_t)record->value_type << 32;
+    uint64_t count = count_named(r, record->value_type, name);
+    name |= (uint64_t)record->value_type << NAME_BITS;
     if (exists || count > 1) {
         judge_map_put(&r->named, name, exists ? count + 1 : count - 1);
     } else {
         judge_map_remove(&r->named, name);
     }
     if (exists) {
-        judge_map_put(&r->names, (uint64_t)record->key, record->name);
+        judge_map_put(&r->names, (uint64_t)record->key, name_of(record));
     } else {
         judge_map_remove(&r->names, (uint64_t)record->key);
     }
@@ -212,7 +217,7 @@ static uint32_t due_to_creation(const struct sim_judges *b, const struct rejecti
     if (target == NAMED) {
         return KIND(WG_REJECT_INVALID_ARGUMENT);
     }
-    bool exists = (target & NAMED) != 0 ? count_named(r, WG_VT_PROCESS, (uint32_t)target) > 0
+    bool exists = (target & NAMED) != 0 ? count_named(r, WG_VT_PROCESS, target & ~NAMED) > 0
                                         : state_of(r, WG_VT_PROCESS, (wg_key)target) == THERE;
     return !exists ? KIND(WG_REJECT_NOT_FOUND)
                    : DONE | (b->setup->element_count > 0 ? KIND(WG_REJECT_INVALID_STATE) : 0);
@@ -230,8 +235,8 @@ static uint32_t due_by_value(const struct sim_judges *b, const struct rejections
         return state_of(r, WG_VT_PROCESS, (wg_key)target) == THERE ? DONE
                                                                    : KIND(WG_REJECT_NOT_FOUND);
     case WG_VT_MESSAGE:
-        return count_named(r, WG_VT_MESSAGE, (uint32_t)target) > 0 ? KIND(WG_REJECT_ALREADY_EXISTS)
-                                                                   : DONE;
+        return count_named(r, WG_VT_MESSAGE, target & ~NAMED) > 0 ? KIND(WG_REJECT_ALREADY_EXISTS)
+                                                                  : DONE;
     default: /* clients send only valid polls, signals and deployments */
         return DONE;
     }
@@ -243,7 +248,7 @@ static void note_target(struct rejections *r, const struct judge_record *command
                   (type == WG_VT_PROCESS_INSTANCE_CREATION && command->target >= 0);
     if (command->key < 0 && type != WG_VT_CHECKPOINT) {
         judge_map_put(&r->targets, (uint64_t)command->position,
-                      by_key ? (uint64_t)command->target : NAMED | command->name);
+                      by_key ? (uint64_t)command->target : NAMED | name_of(command));
     }
 }
 

@@ -4,7 +4,8 @@
  * position are the fold of one and the same log.
  * Evidence: the bytes of the state file from facts DISK_WRITE, read by snapfile.c; the position
  * from claim SNAPSHOT.
- * Memory: 1.6 KiB per partition; to name a row, the last state of each replica up to 1 MiB. */
+ * Memory: 1.6 KiB per partition; to name a row, the last state of each replica, up to
+ * 1 MiB and to 32 MiB for one replica of all partitions. */
 #include "sim/base/memory.h"
 #include "sim/judges/rule.h"
 #include "sim/judges/snapfile.h"
@@ -14,6 +15,7 @@
 
 #define REMEMBERED 64u
 #define KEPT_BYTES (1u << 20)
+#define KEPT_PARTITIONS 32u /* more than these share the room */
 
 struct taken {
     wg_position processed;
@@ -39,8 +41,10 @@ static void release(void *state) {
     }
 }
 
-static void keep_rows(struct kept *kept, const struct judge_snapshot_state *state) {
-    if (state->shared.len > 0 && state->shared.len <= KEPT_BYTES) {
+static void keep_rows(const struct sim_judges *b, struct kept *kept,
+                      const struct judge_snapshot_state *state) {
+    uint32_t room = KEPT_BYTES / (1 + (b->setup->partition_count - 1) / KEPT_PARTITIONS);
+    if (state->shared.len > 0 && state->shared.len <= room) {
         kept->digest = state->digest;
         kept->len = state->shared.len;
         kept->rows = memcpy(sim_must_realloc(kept->rows, kept->len), state->shared.ptr, kept->len);
@@ -62,7 +66,7 @@ static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     uint32_t member = judge_member(b, p, node);
     if (member != JUDGE_NO_MEMBER && state != NULL) {
         states->written[member] = state->digest;
-        keep_rows(&states->kept[member], state);
+        keep_rows(b, &states->kept[member], state);
     }
 }
 

@@ -121,8 +121,8 @@ static bool had_ended(const struct state_leaks *own, const struct judge_map *lat
            !judge_map_get(later, (uint64_t)key, &known);
 }
 
-static struct leak find_leak(struct sim_judges *b, wg_partition_id p,
-                             const struct judge_snapshot_state *state) {
+static struct leak __attribute__((noinline)) find_leak(struct sim_judges *b, wg_partition_id p,
+                                                       const struct judge_snapshot_state *state) {
     const struct state_leaks *own = judge_state(b, RULE_STATE_LEAKS, p - 1);
     struct leak leak = {.processed = state->processed};
     if (own->recent.count == 0) {
@@ -183,7 +183,8 @@ static void on_finish(struct sim_judges *b) {
     for (wg_partition_id p = 1;
          b->setup->probe.state_file != NULL && p <= b->setup->partition_count; p++) {
         wg_node_id leader = judge_leader(b, p);
-        if (leader == WG_NODE_NONE || judge_calm_since(b, p) == WG_TIME_NEVER) {
+        if (leader == WG_NODE_NONE || judge_processing_calm_since(b, p) == WG_TIME_NEVER) {
+            judge_excuse(b, RULE_STATE_LEAKS, "the run ended while the partition was disrupted");
             continue;
         }
         struct wg_bytes file = b->setup->probe.state_file(b->setup->probe.ctx, leader, p);

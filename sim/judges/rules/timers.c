@@ -37,7 +37,7 @@ struct timers {
     struct judge_map banned;    /* instances */
     wg_position processed;      /* highest position that an event names as its source */
     int64_t log_ms;             /* when the last committed record was written */
-    struct judge_deque queue;   /* struct due, by `from`; finished ones go when they come up */
+    struct judge_deque queue;   /* struct due, a heap by `from`; ended ones go when they come up */
     wg_time next_look;
 };
 
@@ -65,10 +65,24 @@ static void activate(struct timers *timers, wg_key key, int64_t deadline, int64_
     timers->queue.elem = sizeof(struct due);
     judge_deque_push(&timers->queue);
     uint32_t at = timers->queue.count - 1;
-    for (; at > 0 && due_at(timers, at - 1)->from > from; at--) {
-        *due_at(timers, at) = *due_at(timers, at - 1);
+    for (; at > 0 && due_at(timers, (at - 1) / 2)->from > from; at = (at - 1) / 2) {
+        *due_at(timers, at) = *due_at(timers, (at - 1) / 2);
     }
     *due_at(timers, at) = (struct due){from, deadline, key};
+}
+
+static void remove_first(struct timers *timers) {
+    uint32_t count = timers->queue.count - 1, at = 0;
+    struct due last = *due_at(timers, count);
+    for (uint32_t child = 1; child < count; at = child, child = 2 * at + 1) {
+        child += child + 1 < count && due_at(timers, child + 1)->from < due_at(timers, child)->from;
+        if (due_at(timers, child)->from >= last.from) {
+            break;
+        }
+        *due_at(timers, at) = *due_at(timers, child);
+    }
+    *due_at(timers, at) = last;
+    judge_deque_pop_back(&timers->queue, 1);
 }
 
 static void check_early(struct sim_judges *b, wg_partition_id p, struct timers *timers,
@@ -87,7 +101,7 @@ static void check_early(struct sim_judges *b, wg_partition_id p, struct timers *
 
 /* Where commits come late the log takes in no more than they let out, and clients compete for that. */
 static wg_time free_since(const struct sim_judges *b, wg_partition_id p) {
-    wg_time calm = judge_calm_since(b, p), late = judge_pace_late(b, p);
+    wg_time calm = judge_processing_calm_since(b, p), late = judge_pace_late(b, p);
     return late > calm ? late : calm;
 }
 
@@ -139,7 +153,7 @@ static void check_late(struct sim_judges *b, wg_partition_id p, struct timers *t
                      waits_its_turn(timers, due.key))) {
             return;
         }
-        judge_deque_pop_front(&timers->queue, 1);
+        remove_first(timers);
         if (is_of_banned(timers, due.key)) {
             judge_excuse(b, RULE_TIMERS, "the timer's process instance was banned");
         }

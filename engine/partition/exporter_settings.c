@@ -71,6 +71,7 @@ struct wg_exporter_settings {
     struct wg_exporter_setting *in_force; /* the same as soon as it is on disk; directors read it */
     bool *heard; /* by broker: it has said what it knows since this process started */
     bool *left; /* it has left the configuration here and comes back disabled (quirk) */
+    bool unread; /* reading the file has failed, so `document` may be outdated */
     struct held_request held; /* until enough of the others are heard */
 };
 
@@ -486,6 +487,18 @@ static struct document copy_of(const struct wg_exporter_settings *s) {
     return copy;
 }
 
+/* Nothing may be decided or overwritten without knowing what the file says. */
+static wg_status read_if_unread(struct wg_exporter_settings *s) {
+    wg_status status = s->unread ? read_file(s) : WG_OK;
+    if (s->unread && status == WG_OK) {
+        s->unread = false;
+        decide(s);
+        wg_emit_post(env_of(s), s->home, WG_ACTOR_PARTITION, WG_POST_SETTINGS, true, 0, 0, NULL);
+        arm(s);
+    }
+    return status;
+}
+
 /* --- requests --------------------------------------------------------------------------------- */
 
 static bool same_type(const struct wg_exporter_settings *s, uint32_t a, uint32_t b) {
@@ -586,7 +599,10 @@ static void reply(const struct wg_exporter_settings *s, wg_partition_id partitio
 /* One may wait for the others; the next one that comes meanwhile is sent away. */
 static void on_request(struct wg_exporter_settings *s, const struct wg_event *event) {
     bool unheard = false;
-    wg_status status = s->home == 0 ? WG_CLOSED : carry_out(s, &event->u.admin, &unheard);
+    wg_status status = s->home == 0 ? WG_CLOSED : read_if_unread(s);
+    if (status == WG_OK) {
+        status = carry_out(s, &event->u.admin, &unheard);
+    }
     if (unheard && !s->held.waits) {
         s->held = (struct held_request){true, event->partition, event->u.admin};
         send_to_all(s, true);
@@ -617,6 +633,9 @@ static void answer(const struct wg_exporter_settings *s, wg_node_id to) {
 
 static void on_message(struct wg_exporter_settings *s, const struct wg_message *head) {
     const struct settings_message *message = (const struct settings_message *)head;
+    if (read_if_unread(s) != WG_OK) {
+        return; /* the sender repeats it */
+    }
     struct document next = copy_of(s);
     bool sound = s->home != 0 && head->from < broker_count(s) &&
                  decode(s, wg_bytes_of(message->payload->bytes, message->payload->len), &next, NULL);
@@ -672,6 +691,7 @@ static bool note_who_left(struct wg_exporter_settings *s) {
 static void on_start(struct wg_exporter_settings *s, wg_partition_id home) {
     s->home = home;
     wg_status status = read_file(s);
+    s->unread = status != WG_OK;
     if (status == WG_OK && note_who_left(s)) {
         status = store(s, &s->document);
     }

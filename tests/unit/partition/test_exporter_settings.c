@@ -73,10 +73,32 @@ static void first_change_waits_for_the_others(void **state) {
     rig_free(rig);
 }
 
+static void a_change_keeps_settings_that_were_unreadable_at_the_start(void **state) {
+    (void)state;
+    struct rig *rig = rig_new(1, 2);
+    rig_start(rig);
+    rig_run(rig);
+    rig_admin_exporter(rig, WG_ADMIN_DISABLE_EXPORTER, rig->exporters[1].id, NULL);
+    rig_run(rig);
+    rig_start(rig);
+    mem_disk_arm(rig->disk, MEM_DISK_VIEW, 0, 2);
+    rig_run(rig);
+    rig_admin_exporter(rig, WG_ADMIN_DISABLE_EXPORTER, rig->exporters[0].id, NULL);
+    rig_run(rig);
+    assert_int_equal(rig->admin_status, WG_IO);
+    rig_admin_exporter(rig, WG_ADMIN_DISABLE_EXPORTER, rig->exporters[0].id, NULL);
+    rig_run(rig);
+    assert_int_equal(rig->admin_status, WG_OK);
+    assert_false(enabled(rig, 0));
+    assert_false(enabled(rig, 1));
+    rig_free(rig);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(settings_are_in_force_behind_the_job_that_stores_them),
         cmocka_unit_test(stored_settings_are_in_force_from_the_start),
+        cmocka_unit_test(a_change_keeps_settings_that_were_unreadable_at_the_start),
         cmocka_unit_test(first_change_waits_for_the_others)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -298,7 +298,10 @@ static wg_status check_snapshot(struct wg_restore *restore) {
     struct wg_path sums = folder_of(restore, "/snapshots/");
     wg_path_add_bytes(restore->env, &sums, (const char *)id->ptr, id->len);
     wg_path_add(restore->env, &sums, ".checksum");
-    return wg_backup_check_snapshot(restore->env, folder.text, sums.text);
+    wg_status status = wg_backup_check_snapshot(restore->env, folder.text, sums.text);
+    return status == WG_OK && restore->options.check_checksum_file != NULL
+               ? restore->options.check_checksum_file(restore->env, sums.text)
+               : status;
 }
 
 /* The number in "raft-12.log", and in the longer names of Zeebe. */

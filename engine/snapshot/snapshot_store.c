@@ -16,6 +16,8 @@
  * - What begins in pending/ or without a checksum file is worth nothing after a restart (S17). */
 #include "snapshot/snapshot_internal.h"
 
+#include "waggle/seams/snapshot_checksums.h"
+
 wg_status snapshot_view_file(struct wg_env *env, const char *path, struct wg_disk_view *ret_view) {
     const struct wg_disk_ops *ops = env->disk_ops;
     wg_file file;
@@ -54,18 +56,29 @@ void snapshot_remove_all(struct wg_env *env, const char *prefix) {
 
 /* --- open ------------------------------------------------------------------------------------- */
 
+static wg_status read_checksum_file(struct wg_env *env, const char *path,
+                                    struct snapshot_manifest *ret_manifest) {
+    struct wg_disk_view view;
+    wg_status status = snapshot_view_file(env, path, &view);
+    if (status != WG_OK) {
+        return status == WG_NOT_FOUND ? WG_CORRUPT : status;
+    }
+    status = snapshot_manifest_decode(wg_bytes_of(view.ptr, view.len), ret_manifest);
+    wg_buf_unref(view.buf);
+    return status;
+}
+
+wg_status wg_snapshot_check_checksum_file(struct wg_env *env, const char *path) {
+    struct snapshot_manifest manifest;
+    return read_checksum_file(env, path, &manifest);
+}
+
 /* OK and the files of `id`, if all of them fit the checksum file; CORRUPT if not. */
 static wg_status verify(struct wg_snapshots *store, const struct wg_snapshot_id *id,
                         struct snapshot_manifest *ret_manifest) {
     struct snapshot_manifest told, found;
     struct wg_path path = snapshot_path(store, "/snapshots/", id, ".checksum");
-    struct wg_disk_view view;
-    wg_status status = snapshot_view_file(store->env, path.text, &view);
-    if (status != WG_OK) {
-        return status == WG_NOT_FOUND ? WG_CORRUPT : status;
-    }
-    status = snapshot_manifest_decode(wg_bytes_of(view.ptr, view.len), &told);
-    wg_buf_unref(view.buf);
+    wg_status status = read_checksum_file(store->env, path.text, &told);
     if (status != WG_OK) {
         return status;
     }

@@ -18,6 +18,7 @@
 #include "sim/services/services.h"
 #include "sim/spec/step_table.h"
 #include "sim/world/sim_store.h"
+#include "waggle/seams/snapshot_checksums.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -121,7 +122,8 @@ static void start(struct sim_cluster *c, wg_node_id node) {
         .partitions = r->partitions,
         .partition_count = broker->partition_count,
         .cluster_partitions = c->partition_count,
-        .root = "partitions"};
+        .root = "partitions",
+        .check_checksum_file = wg_snapshot_check_checksum_file};
     r->process = ++restores->last_process;
     r->done = r->ended = false;
     sim_disk_attach(broker->disk, &broker->env);

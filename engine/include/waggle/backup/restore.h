@@ -29,6 +29,8 @@ struct wg_restore_options {
      * is damaged. After any error *ret_reason is valid until the next call. */
     wg_status (*check)(void *ctx, const struct wg_backup_manifest *manifest, const char *folder,
                        const char **ret_reason);
+    /* Optional: how the broker that will start on the directory checks that file of a snapshot. */
+    wg_status (*check_checksum_file)(struct wg_env *env, const char *path);
     /* Optional: a copy is damaged, and the next one of its partition is tried. */
     void (*on_damaged)(void *ctx, const struct wg_backup_manifest *manifest, const char *reason);
     void *ctx;

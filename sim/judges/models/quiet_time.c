@@ -46,15 +46,27 @@ wg_time judge_calm_since(const struct sim_judges *b, wg_partition_id p) {
     return own > b->calm.since ? own : b->calm.since;
 }
 
+/* When a member last had no room for another segment, which no watermark has to announce. */
+static wg_time log_was_full(const struct sim_judges *b, wg_partition_id p) {
+    const struct wg_partition_options *members = judge_members(b, p);
+    wg_time last = JUDGE_LONG_AGO;
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        if (members->members[i] < b->setup->brokers) {
+            last = judge_later(last, judge_was_short(b, members->members[i]));
+        }
+    }
+    return last;
+}
+
 wg_time judge_processing_calm_since(const struct sim_judges *b, wg_partition_id p) {
     if (b->calm.processing_faults > 0) {
         return WG_TIME_NEVER;
     }
     wg_node_id leader = judge_leader(b, p);
-    if (leader == WG_NODE_NONE || judge_limits_writes(b, leader)) {
-        return judge_calm_since(b, p);
-    }
-    return judge_later(b->calm.partitions[p - 1], b->calm.processing_since);
+    wg_time since = leader == WG_NODE_NONE || judge_limits_writes(b, leader)
+                        ? judge_calm_since(b, p)
+                        : judge_later(b->calm.partitions[p - 1], b->calm.processing_since);
+    return judge_later(since, log_was_full(b, p));
 }
 
 wg_time judge_calm_elections(const struct sim_judges *b, wg_partition_id p) {

@@ -32,6 +32,11 @@ bool judge_limits_writes(const struct sim_judges *b, wg_node_id node) {
     return b->setup->write_limit.enabled != 0 || b->brokers[node].write_limit.since_ms != 0;
 }
 
+bool judge_role_waits_for_exporter(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    return judge_has_probe(b) && !judge_services_fit(b, node, p) &&
+           b->setup->probe.waits_for_exporter(b->setup->probe.ctx, node, p);
+}
+
 bool judge_is_processing(const struct sim_judges *b, wg_partition_id p) {
     wg_node_id leader = judge_leader(b, p);
     return leader != WG_NODE_NONE &&

@@ -30,6 +30,8 @@ static inline bool judge_had_write_room(const struct judge_write_room *room, wg_
 
 /* Whether a write limit is configured, or an operator has changed that broker's. */
 bool judge_limits_writes(const struct sim_judges *b, wg_node_id node);
+/* Whether its change of role waits for an exporter call, or for a thread that other calls keep. */
+bool judge_role_waits_for_exporter(const struct sim_judges *b, wg_node_id node, wg_partition_id p);
 /* Whether the partition has a leader that neither an operator nor a full disk stops. */
 bool judge_is_processing(const struct sim_judges *b, wg_partition_id p);
 /* Whether it also has no write limit, and has kept up with its load since then. */

@@ -9,6 +9,8 @@
  * committed records. Memory: 34 to 68 bytes per request under way. */
 #include "sim/judges/rule.h"
 
+#include "sim/judges/models/write_room.h"
+
 #define SHORTEST (5 * WG_SECOND)
 #define SETTLED (5 * WG_SECOND) /* after the last disturbance */
 #define APART WG_SECOND         /* requests that close may overtake each other */
@@ -76,6 +78,7 @@ static bool is_able(const struct sim_judges *b, wg_partition_id p, wg_time made)
     for (uint32_t i = 0; i < members->member_count; i++) {
         wg_node_id node = members->members[i];
         if (node >= b->setup->brokers || b->calm.brokers[node].space != 0 ||
+            judge_role_waits_for_exporter(b, node, p) ||
             (node != leader && is_still_closing(b, node, p, made))) {
             return false;
         }

@@ -399,6 +399,31 @@ static void judge_answers_fires_when_nothing_is_processed(void **state) {
     }
 }
 
+static bool is_kind_one(uint32_t kind) { return kind == 1; }
+
+static uint32_t unanswered_during_fault(uint32_t kind, bool limits_writes) {
+    struct world *w = world_new();
+    w->setup.is_downstream_fault = is_kind_one;
+    w->setup.write_limit.enabled = limits_writes;
+    world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 1, 0, 0);
+    world_director(w, 0, 1);
+    w->now += 20 * WG_SECOND;
+    world_fact(w, SIM_FACT_FAULT_BEGIN, WG_NODE_NONE, 1, kind, 0, 0);
+    request(w, 1, WG_VT_JOB, WG_JOB_FAIL);
+    w->now += 10 * WG_SECOND;
+    world_fact(w, SIM_FACT_REQUEST_TIMEOUT, WG_NODE_NONE, 1, CLIENT, 0, 0);
+    uint32_t count = world_count(w, "answers");
+    world_free(w);
+    return count;
+}
+
+static void a_fault_of_a_sink_excuses_no_missing_response(void **state) {
+    (void)state;
+    assert_int_equal(unanswered_during_fault(1, false), 1);
+    assert_int_equal(unanswered_during_fault(1, true), 0);
+    assert_int_equal(unanswered_during_fault(2, false), 0);
+}
+
 static void judge_answers_knows_that_a_new_leader_waits_for_exporters(void **state) {
     (void)state;
     for (uint32_t installed = 0; installed < 2; installed++) {
@@ -776,6 +801,7 @@ int main(void) {
         cmocka_unit_test(judge_refused_requests_fires_when_the_command_follows),
         cmocka_unit_test(judge_refused_requests_fires_when_the_limit_refuses_what_frees),
         cmocka_unit_test(judge_answers_fires_when_nothing_is_processed),
+        cmocka_unit_test(a_fault_of_a_sink_excuses_no_missing_response),
         cmocka_unit_test(judge_answers_knows_that_a_new_leader_waits_for_exporters),
         cmocka_unit_test(judge_client_model_stays_silent_on_a_whole_instance),
         cmocka_unit_test(judge_client_model_stays_silent_when_the_reply_comes_before_the_outcome),

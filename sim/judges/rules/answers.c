@@ -130,8 +130,10 @@ const struct judge_rule judge_answers_rule = {
         "In a healthy cluster no request times out, unless the leader is still busy with earlier "
         "requests.",
     .scope =
-        "Requests with a timeout of 5 s or more, made at least 5 s after the last fault, election "
-        "or operator action.",
+        "Requests with a timeout of 5 s or more, made at least 5 s after the last disruption: a "
+        "fault, an election, an operator action or a full disk. Here and in the other invariants "
+        "about processing, faults of exporters, services and the backup store count only if writes "
+        "are limited.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct answers),
     .release = release,

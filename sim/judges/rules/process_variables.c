@@ -261,6 +261,35 @@ static void element_event(const struct seen *s) {
     }
 }
 
+/* --- incidents -------------------------------------------------------------------------------- */
+
+/* The first variable that an error message calls missing; empty if there is none. */
+static struct wg_bytes missing_name(struct wg_bytes message) {
+    static const char words[] = "No variable found with name '";
+    const uint32_t len = sizeof words - 1;
+    for (uint32_t at = 0; at + len < message.len; at++) {
+        if (memcmp(message.ptr + at, words, len) == 0) {
+            const uint8_t *name = message.ptr + at + len;
+            const uint8_t *end = memchr(name, '\'', message.len - at - len);
+            return (struct wg_bytes){name, end == NULL ? 0 : (uint32_t)(end - name)};
+        }
+    }
+    return (struct wg_bytes){NULL, 0};
+}
+
+/* Some expressions of an element do not see its own variables, but all see those around it. */
+static void incident_created(const struct seen *s) {
+    const struct row *row = find(s, judge_key_in(s->record->value, "elementInstanceKey"));
+    struct wg_bytes message = {NULL, 0};
+    judge_map_text(s->record->value, "errorMessage", &message);
+    struct wg_bytes name = missing_name(message);
+    if (row != NULL && name.len > 0 && s->record->job <= 0) {
+        demand(s, visible(s, find(s, row->scope.around), judge_text_hash(name)) == NULL,
+               "incident-for-visible-variable",
+               "raises an incident for a missing variable that is visible to its element");
+    }
+}
+
 static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     for (uint32_t i = 0; entry->values != NULL && i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
@@ -272,6 +301,9 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
             variable_event(&s);
         } else if (type == WG_VT_INCIDENT) {
             s.own->completing = 0;
+            if (record->intent == WG_INCIDENT_CREATED) {
+                incident_created(&s);
+            }
         } else if (type == WG_VT_JOB_BATCH) {
             judge_map_entries(record->value, check_jobs, &s);
         } else if ((type == WG_VT_JOB && record->intent == WG_JOB_COMPLETED) ||
@@ -287,7 +319,8 @@ const struct judge_rule judge_process_variables_rule = {
         "A worker receives the variables visible to its task, and a called instance receives those "
         "that its call activity passes. Variables returned by a job, a user or a called instance "
         "are set in the nearest scope that defines them. Every mapping sets its target, and an "
-        "element with output mappings propagates only their targets.",
+        "element with output mappings propagates only their targets. No incident reports a "
+        "variable as missing that a scope around its element defines.",
     .scope =
         "Scenarios with a general BPMN process. The checker does not evaluate FEEL: it compares "
         "the value of a mapping only if the mapping copies a variable that holds a short string or "

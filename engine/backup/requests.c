@@ -85,7 +85,8 @@ static struct wg_backup_task *answer(struct request *r, struct wg_backup_task *f
 
 /* --- deleting --------------------------------------------------------------------------------- */
 
-/* Whoever still saves it finds it failed and gives it up. */
+/* A former leader that still saves it finds it failed and gives it up. This leader is stopped: it
+ * could repeat a call that creates the manifest, and complete a backup whose files are deleted. */
 static struct wg_backup_task *next_of_delete(struct request *r, struct wg_backup_task *done) {
     struct wg_backups *backups = r->work.service;
     const char *why;
@@ -102,11 +103,11 @@ static struct wg_backup_task *next_of_delete(struct request *r, struct wg_backup
     while (r->next < count) {
         const struct wg_backup_manifest *manifest = &found[r->next++];
         if (manifest->status == WG_BACKUP_IN_PROGRESS) {
-            return wg_backup_give_up(backups->env, &backups->layout, manifest,
-                                     "the backup was deleted");
+            return wg_backup_give_up(backups->env, &backups->layout, manifest, BACKUP_DELETED);
         }
     }
     r->deletes = true;
+    backup_stop_saving(backups, r->id);
     return wg_backup_delete(backups->env, &backups->layout,
                             backup_any_node(backups, (uint64_t)r->id));
 }
@@ -131,6 +132,16 @@ static void request_close(struct backup_work *work) {
 
 static const struct backup_work_ops request_ops = {request_next, NULL, request_close,
                                                    sizeof(struct request)};
+
+bool backup_is_being_deleted(const struct wg_backups *backups, int64_t id) {
+    for (const struct backup_work *work = backups->works; work != NULL; work = work->following) {
+        const struct request *r = work->ops == &request_ops ? (const struct request *)work : NULL;
+        if (r != NULL && r->deletes && r->id == id) {
+            return true;
+        }
+    }
+    return false;
+}
 
 void wg_backups_ask(struct wg_backups *backups, const struct wg_admin_request *request) {
     struct request *r = (struct request *)backup_work_new(backups, &request_ops);

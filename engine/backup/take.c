@@ -3,6 +3,7 @@
  *
  * Always: what is in the store under this id is never overwritten, and only what others have left
  * unfinished is failed; what is kept on disk for the backup is let go when the outcome is known. */
+#include "backup/task.h"
 #include "backup/work.h"
 
 #include "waggle/base/paths.h"
@@ -188,6 +189,10 @@ static struct wg_backup_task *choose_and_save(struct take *t) {
     struct wg_backups *backups = t->work.service;
     const char *why;
     bool late = backup_has_quirk(backups, WG_QUIRK_RESERVED_LATE);
+    if (backup_is_being_deleted(backups, t->id)) {
+        note(t, BACKUP_DELETED);
+        return fail(t);
+    }
     if (late) {
         list_segments(t, 0);
     }
@@ -311,12 +316,23 @@ static void take_free(struct backup_work *work) {
 
 static const struct backup_work_ops take_ops = {take_next, take_free, NULL, sizeof(struct take)};
 
-bool backup_is_taken(const struct wg_backups *backups, int64_t id) {
-    const struct backup_work *work = backups->works;
+static struct take *take_of(const struct wg_backups *backups, int64_t id) {
+    struct backup_work *work = backups->works;
     while (work != NULL && (work->ops != &take_ops || ((const struct take *)work)->id != id)) {
         work = work->following;
     }
-    return work != NULL;
+    return (struct take *)work;
+}
+
+bool backup_is_taken(const struct wg_backups *backups, int64_t id) {
+    return take_of(backups, id) != NULL;
+}
+
+void backup_stop_saving(struct wg_backups *backups, int64_t id) {
+    struct take *t = take_of(backups, id);
+    if (t != NULL && t->phase == SAVES) {
+        BACKUP_NOTE(t->work.task, WG_NOT_FOUND, BACKUP_DELETED);
+    }
 }
 
 void wg_backups_take(struct wg_backups *backups, int64_t id, wg_position position) {

@@ -35,6 +35,7 @@ struct backup_hold {
 };
 #define BACKUP_HOLDS 16u
 
+#define BACKUP_DELETED "the backup was deleted"
 #define BACKUP_LEADER_CHANGED "the partition's leader changed while the backup was taken"
 
 struct wg_backups {
@@ -68,6 +69,12 @@ static inline bool backup_has_quirk(const struct wg_backups *backups, enum wg_qu
 /* take.c */
 /* Whether this leader is taking the backup now. */
 bool backup_is_taken(const struct wg_backups *backups, int64_t id);
+/* If this leader is saving the backup, it gives up as soon as it can. */
+void backup_stop_saving(struct wg_backups *backups, int64_t id);
+
+/* requests.c */
+/* Whether this leader is removing the backup's manifests or files. */
+bool backup_is_being_deleted(const struct wg_backups *backups, int64_t id);
 
 /* leftovers.c */
 /* One may have been left in progress, because the store could not be told: looks in a minute. */

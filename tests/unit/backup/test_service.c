@@ -690,6 +690,36 @@ static void deleting_spares_a_backup_that_begins(void **unused) {
     broker_free(&b);
 }
 
+static struct wg_effect next_store_call(struct broker *b) {
+    uint32_t count;
+    const struct wg_effect *effects = test_env_effects(b->world.env, &count);
+    assert_true(count > 0 && effects->kind == WG_EFFECT_STORE_CALL); /* a timer may follow */
+    struct wg_effect effect = *effects;
+    test_env_clear_effects(b->world.env);
+    return effect;
+}
+
+/* The response to the call that created its manifest is lost, and times out after the deletion. */
+static void a_deleted_backup_does_not_complete(void **unused) {
+    (void)unused;
+    struct broker b = broker_new(0);
+    lead(&b);
+    begin_taking(&b, 3);
+    struct wg_effect effect = next_store_call(&b);
+    for (; effect.u.store->kind != WG_STORE_PUT; effect = next_store_call(&b)) {
+        carry_out(&b, &effect);
+    }
+    struct wg_store_answer answer;
+    mem_store_call(b.world.store, effect.u.store, &answer);
+    answer = (struct wg_store_answer){.call_id = answer.call_id, .result = WG_STORE_UNKNOWN};
+    wg_free(b.world.env, effect.u.store, sizeof *effect.u.store);
+    assert_int_equal(ask(&b, WG_ADMIN_DELETE_BACKUP, 3), WG_OK);
+    step(&b, &(struct wg_event){.kind = WG_EVENT_STORE_ANSWER, .u.answer = &answer});
+    settle(&b);
+    expect(&b, 3, WG_BACKUP_FAILED, "the backup was deleted");
+    broker_free(&b);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(backup_has_snapshot_and_segments),
@@ -720,6 +750,7 @@ int main(void) {
         cmocka_unit_test(all_backups_are_listed),
         cmocka_unit_test(many_backups_are_listed),
         cmocka_unit_test(all_copies_are_deleted),
+        cmocka_unit_test(a_deleted_backup_does_not_complete),
         cmocka_unit_test(deleting_spares_a_backup_that_begins),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -77,7 +77,9 @@ static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r
         r->excused &= ~bit;
         return;
     }
-    if (excuse == NULL && has_exporter_of_its_own(b, node, p)) {
+    if (excuse == NULL && b->troubles.brokers[node].disk_refused >= sample->at) {
+        excuse = "a disk had no space for the snapshot that precedes compaction";
+    } else if (excuse == NULL && has_exporter_of_its_own(b, node, p)) {
         excuse = "a follower had an exporter that the leader lacked";
     } else if (excuse == NULL && has_new_exporter_behind(b, node, p, sample)) {
         excuse = "a new exporter had not reached the latest snapshot";
@@ -172,10 +174,10 @@ const struct judge_rule judge_retention_rule = {
         "begin, may remain.",
     .scope =
         "Every replica, if nothing has disrupted the partition for that long and commits keep up "
-        "with the load. Disabled exporters do not delay compaction. A backup in progress does, and "
-        "so does an exporter call that lasts 30 s or more. So do an exporter that was removed from "
-        "the configuration (from version 8.8) and records that a continuous backup does not "
-        "contain yet.",
+        "with the load. Disabled exporters do not delay compaction. These do: a backup in "
+        "progress, a full disk, an exporter call that lasts 30 s or more, an exporter that was "
+        "removed from the configuration (from version 8.8), and records that a continuous backup "
+        "does not contain yet.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct retention),
     .on = {.entry = on_entry},

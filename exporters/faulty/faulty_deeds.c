@@ -49,12 +49,18 @@ static bool happens(const struct faulty *faulty) {
            faulty->host->choose(faulty->ctx, name, 100) >= (uint32_t)(100 - faulty->chance);
 }
 
+/* `acks-late` always withholds the usual acknowledgements, so it must send its own even while the
+ * clock is behind the start. */
+static bool has_begun(const struct faulty *faulty) {
+    return since_start(faulty) >= faulty->from_ns ||
+           (faulty->deed == FAULTY_ACKS_LATE && faulty->from_ns == 0);
+}
+
 void faulty_enter(struct faulty *faulty, enum faulty_place place, int64_t position) {
     int64_t call = ++faulty->calls[place];
     faulty->strikes = false;
     if (faulty->deed == FAULTY_NOTHING || faulty->place != (uint32_t)place ||
-        !on_partition(faulty) || since_start(faulty) < faulty->from_ns ||
-        faulty_until_mended(faulty) == 0) {
+        !on_partition(faulty) || !has_begun(faulty) || faulty_until_mended(faulty) == 0) {
         return;
     }
     bool hit = faulty->position > 0 ? position == faulty->position : counts(faulty, call);

@@ -68,6 +68,7 @@ bool sim_memory_watch_leave(struct sim_memory_watch *watch) {
     watch->grown += excess(bytes, watch->bytes);
     if (watch->reckoned) {
         watch->doubtful += excess(bytes, watch->bytes + end - watch->heap_end);
+        watch->grown = excess(watch->grown, excess(watch->heap_end, end));
     } else { /* an exporter may free in one call what it allocated in another */
         watch->grown = excess(watch->grown, excess(watch->bytes, bytes));
     }

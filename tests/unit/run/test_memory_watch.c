@@ -60,6 +60,14 @@ static void buffer_and_flush(int call) {
     buffer = call % 2 == 1 ? malloc(50 * MIB) : NULL;
 }
 
+static void buffer_small_blocks(int call) {
+    static void *volatile blocks[50 * 16];
+    for (size_t i = 0; i < sizeof blocks / sizeof blocks[0]; i++) {
+        free(blocks[i]);
+        blocks[i] = call % 2 == 1 ? malloc(MIB / 16) : NULL;
+    }
+}
+
 static void take_nearly_all(int call) { kept = call == 100 ? malloc(800 * MIB) : NULL; }
 
 static int watch_calls(bool always_asks, deed *host, deed *plugin) {
@@ -117,6 +125,7 @@ static void test_no_plugin_is_blamed_for_our_memory_or_for_what_it_gave_back(voi
     expect_both_ways(take_most, take_some, NEVER);
     expect_both_ways(nothing, borrow, NEVER);
     expect_both_ways(take_nearly_all, buffer_and_flush, NEVER);
+    expect_both_ways(take_late, buffer_small_blocks, NEVER);
 }
 
 int main(void) {

@@ -55,6 +55,7 @@ static void draw_pace(struct swarm_draw *d, uint32_t instances, uint32_t seconds
                   at_least(1, seconds / (bursts + 1) + 1));
     } else if (kind == 1) {
         uint32_t clients = swarm_number(w, "1|2|8|30");
+        clients = clients < instances ? clients : instances;
         swarm_put(w, "clients", "%u", clients);
         swarm_put(w, "think", "%ums", at_least(10, clients * seconds * 1000 / instances));
     } else if (kind == 2) {

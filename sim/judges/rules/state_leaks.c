@@ -87,11 +87,11 @@ static void on_record(struct sim_judges *b, wg_partition_id p, const struct judg
 
 /* --- rows ------------------------------------------------------------------------------------ */
 
-/* Bans and received deployments are kept for good. Subscriptions are stored under their element,
+/* Bans and received deployments are kept for good. Subscriptions are indexed by their element,
  * and outlive it until the other partition has responded or can no longer repeat a message. */
 static bool outlives_its_entity(uint8_t family) {
-    return family == 13 || family == 53 || family == 46 || family == 49 || family == 50 ||
-           (family >= 54 && family <= 56);
+    return family == 13 || family == 53 || family == 46 || family == 47 || family == 49 ||
+           family == 50 || (family >= 54 && family <= 56);
 }
 
 static wg_key key_at(const uint8_t *bytes) {

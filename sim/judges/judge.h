@@ -210,6 +210,8 @@ bool sim_judges_export_stands_still(struct sim_judges *judges, wg_partition_id p
 /* Whether that replica tried to take a snapshot not longer ago, none since, and its disk had no room for it. */
 bool sim_judges_had_no_room(const struct sim_judges *judges, wg_node_id node,
                             wg_partition_id partition);
+/* Whether the broker's disk has rejected a write for lack of space in the last 10 s. */
+bool sim_judges_rejects_writes(const struct sim_judges *judges, wg_node_id node);
 /* The exporter whose position keeps the log of that partition: nothing behind `acknowledged` has
  * been acknowledged for a minute or more, although it has had records up to `had`. false = no
  * exporter is to blame. `blame`: the sink's, if it was given the first of them and has not stored

@@ -65,6 +65,7 @@ static bool unsettled(const struct sim_cluster *c, wg_partition_id p, struct sim
         }
         if (view.failed || !view.services_installed) {
             why->id = view.failed ? "replica-failed" : "replica-not-installed";
+            why->behind = broker;
             snprintf(why->text, sizeof why->text, "broker %u has %s partition %u", broker->id,
                      view.failed ? "a failed replica of" : "not finished installing", p);
             return true;
@@ -106,6 +107,7 @@ static bool replicas_differ(const struct sim_cluster *c, wg_partition_id p,
             view.last_index != leader.last_index || view.commit_index != leader.commit_index ||
             view.last_processed != leader.last_processed) {
             why->id = "replica-lags";
+            why->behind = c->brokers[o->members[m]];
             snprintf(why->text, sizeof why->text,
                      "broker %u lags in partition %u: last index %llu, commit index %llu, "
                      "processed position %lld; the leader has %llu, %llu and %lld",
@@ -357,6 +359,7 @@ struct excuse {
     bool slow;       /* exporters get on, but slower than their load */
     bool unfit;      /* its disks are too small or too slow */
     bool stalled;    /* an exporter call outlasts the wait, or has only just ended */
+    bool stuck;      /* one replica has no space to catch up, which excuses no missing record */
     bool held;       /* a disk is full because of an exporter */
     struct sim_log_holder holder;
 };
@@ -374,10 +377,13 @@ static bool is_stalled(const struct sim_cluster *c, wg_partition_id p, char *sto
     return false;
 }
 
-static struct excuse excuse_of(const struct sim_cluster *c, wg_partition_id p, bool slow) {
+static struct excuse excuse_of(const struct sim_cluster *c, wg_partition_id p, bool slow,
+                               const struct sim_broker *behind) {
     struct excuse excuse = {.slow = slow};
     char *story = excuse.story;
     bool full = sim_overload_is_full(c, p, story, sizeof excuse.story);
+    excuse.stuck =
+        !full && behind != NULL && sim_overload_is_stuck(c, behind, story, sizeof excuse.story);
     excuse.held = full && sim_overload_is_held(c, p, story, sizeof excuse.story, &excuse.holder);
     excuse.unfit = !excuse.held && (full || sim_overload_is_slow(c, p, story, sizeof excuse.story));
     excuse.stalled = !excuse.held && !excuse.unfit && sim_judges_refuser(c->judges, p) < 0 &&
@@ -393,7 +399,8 @@ static void find_excuse(struct sim_cluster *c, struct sim_wait_reason *why,
                         const struct sim_patience *patience) {
     bool found = false;
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
-        struct excuse excuse = excuse_of(c, p, patience->partitions[p - 1].shrinks);
+        struct excuse excuse = excuse_of(c, p, patience->partitions[p - 1].shrinks,
+                                         why->partition == p ? why->behind : NULL);
         if (excuse.slow || excuse.unfit || excuse.stalled || excuse.held) {
             sim_judges_excuse_backlog(c->judges, p,
                                       excuse.held ? excuse.holder.blame : SIM_BLAME_CONFIGURATION);
@@ -410,7 +417,7 @@ static void find_excuse(struct sim_cluster *c, struct sim_wait_reason *why,
             why->exporter = excuse.holder.exporter;
             found = true;
         } else if (((excuse.slow || excuse.stalled) && why->exporter >= 0) ||
-                   ((excuse.unfit || excuse.stalled) && !blameless)) {
+                   ((excuse.unfit || excuse.stalled || excuse.stuck) && !blameless)) {
             why->blame = SIM_BLAME_CONFIGURATION;
             found = true;
         }

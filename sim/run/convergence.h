@@ -11,6 +11,7 @@ struct sim_wait_reason {
     uint32_t blame; /* enum sim_blame */
     wg_partition_id partition; /* 0 = of none */
     int32_t exporter; /* index or -1 */
+    const struct sim_broker *behind; /* whose replica has not caught up, or NULL */
 };
 
 /* Whether a partition has no leader, or a replica that is not up. */

@@ -123,6 +123,18 @@ static bool is_too_small(const struct sim_cluster *c, wg_partition_id p, char *s
     return true;
 }
 
+bool sim_overload_is_stuck(const struct sim_cluster *c, const struct sim_broker *broker,
+                           char *story, size_t size) {
+    bool full = is_full(c, broker) || sim_judges_rejects_writes(c->judges, broker->id);
+    if (!full || !is_kept_full(c, broker, story, size)) {
+        return false;
+    }
+    snprintf(story, size, "the disk of broker %u has no space for the entries or the snapshot that "
+                          "it needs",
+             broker->id);
+    return true;
+}
+
 /* The partition on the broker's disk whose log an exporter keeps; 0 = none. */
 static wg_partition_id held_on(const struct sim_cluster *c, const struct sim_broker *broker,
                                struct sim_log_holder *ret_holder) {

@@ -11,6 +11,10 @@
  * disk is full. */
 bool sim_overload_is_full(const struct sim_cluster *c, wg_partition_id p, char *story, size_t size);
 
+/* The same for one broker, whose replicas cannot catch up although the others may go on. */
+bool sim_overload_is_stuck(const struct sim_cluster *c, const struct sim_broker *broker,
+                           char *story, size_t size);
+
 /* Whether a disk of partition `p` is full because an exporter does not acknowledge what it has had,
  * in this or another partition on that disk. */
 bool sim_overload_is_held(const struct sim_cluster *c, wg_partition_id p, char *story, size_t size,

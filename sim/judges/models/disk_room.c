@@ -131,6 +131,10 @@ bool sim_judges_had_no_room(const struct sim_judges *judges, wg_node_id node,
     return room->was_refused && room->refused >= judge_finished_bound_ago(judges);
 }
 
+bool sim_judges_rejects_writes(const struct sim_judges *judges, wg_node_id node) {
+    return judges->troubles.brokers[node].disk_refused >= judges->now - JUDGE_AFTERMATH;
+}
+
 static bool is_of(const struct judge_path *path, const struct judge_snapshot *snapshot) {
     return snapshot->valid && snapshot->index == path->index && snapshot->processed == path->processed &&
            snapshot->exported == path->exported;

@@ -64,7 +64,7 @@ static void change_exporter(struct step_draw *o) {
     uint32_t exporter = swarm_below(o->w, d->exporter_count);
     uint32_t source = swarm_below(o->w, d->exporter_count);
     bool enables = swarm_chance(o->w, 50);
-    bool deletes = o->version >= WG_ZEEBE_8_8 && swarm_chance(o->w, 20);
+    bool deletes = d->version >= WG_ZEEBE_8_8 && swarm_chance(o->w, 20);
     open_step(o, enables ? "enableExporter" : deletes ? "deleteExporter" : "disableExporter");
     swarm_put(o->w, "exporter", "%s", d->exporters[exporter]);
     if (enables && source != exporter && swarm_chance(o->w, 60)) {

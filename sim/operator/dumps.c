@@ -204,11 +204,13 @@ static void stay(struct sim_cluster *c, wg_partition_id p, uint32_t exporter, wg
 
 static void put_back(struct sim_cluster *c, wg_partition_id p, uint32_t exporter) {
     wg_position stored = mark_of(c, p, exporter)->stored;
+    wg_position covered = mark_of(c, p, exporter)->covered;
     struct sim_fact fact = {.kind = SIM_FACT_SINK_RESTORED,
                             .node = WG_NODE_NONE,
                             .partition = p,
                             .a = exporter,
-                            .b = (uint64_t)stored};
+                            .b = (uint64_t)stored,
+                            .more = covered > 0 ? (uint64_t)covered : 0};
     if (!has_service(c, exporter)) {
         sim_plugin_port_note_stored(c->port, exporter, p, stored);
     }

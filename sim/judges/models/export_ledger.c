@@ -113,7 +113,7 @@ void judge_ledger_sink_restored(struct sim_judges *b, const struct sim_fact *fac
     wg_position stored = (wg_position)fact->b;
     uint64_t next = stored < 0 ? 1 : (uint64_t)stored + 1;
     judge_bits_roll_back(&ledger->durable, next);
-    judge_bits_roll_back(&ledger->passed_over, next);
+    judge_bits_roll_back(&ledger->passed_over, fact->more >= next ? fact->more + 1 : next);
     judge_bits_roll_back(&ledger->vouched, next);
     judge_tally_sink_restored(&ledger->tally, next);
     judge_holdings_cut(&ledger->holdings, (wg_position)next - 1);

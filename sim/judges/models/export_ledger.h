@@ -152,7 +152,8 @@ void judge_ledger_forget(struct judge_ledger *ledger, wg_position below);
  * what it has, and only what it has of the log as it is now counts. */
 void judge_ledger_goes_back(struct judge_ledger *ledger);
 void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t exporter);
-/* After that the sink went back as well: it has the records up to a position, no others. */
+/* After that the sink went back as well: it has the records up to a position, no others. Those up
+ * to fact->more that the exporter had skipped are not delivered again, and stay skipped. */
 void judge_ledger_sink_restored(struct sim_judges *b, const struct sim_fact *fact);
 
 /* Handlers. */

@@ -197,6 +197,27 @@ static void wants_sinks_that_go_back_as_far(void **state) {
     }
 }
 
+/* The exporter resumes after a record that it had skipped, which follows the last stored one. */
+static void keeps_skips_from_before_the_dump(void **state) {
+    (void)state;
+    for (wg_position before = 0; before <= 1; before++) {
+        struct world *w = open_world();
+        struct cut cut = fill(w);
+        world_deliver_all(w, 0, 1, cut.checkpoint - 1);
+        world_fact(w, SIM_FACT_PLUGIN_SKIP, 0, 100, 0, (uint64_t)cut.checkpoint, 0);
+        restore(w, &cut, 0);
+        struct sim_fact fact = {.kind = SIM_FACT_SINK_RESTORED,
+                                .node = WG_NODE_NONE,
+                                .partition = 1,
+                                .at = w->now,
+                                .b = (uint64_t)(cut.checkpoint - 1),
+                                .more = (uint64_t)(cut.checkpoint - 1 + before)};
+        sim_judges_fact(w->judges, &fact);
+        assert_int_equal(sim_judges_all_delivered(w->judges, 1, 0), before);
+        world_free(w);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(goes_on_from_the_checkpoint),
@@ -205,6 +226,7 @@ int main(void) {
         cmocka_unit_test(wants_rising_ids),
         cmocka_unit_test(wants_the_states_of_before),
         cmocka_unit_test(wants_new_records_in_sinks),
+        cmocka_unit_test(keeps_skips_from_before_the_dump),
         cmocka_unit_test(wants_sinks_that_go_back_as_far),
     };
     return cmocka_run_group_tests_name("restore_judges", tests, NULL, NULL);

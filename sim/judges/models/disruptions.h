@@ -22,6 +22,7 @@ struct judge_disruptions {
     wg_time process_changed; /* a broker started or ended */
     wg_time restored;
     wg_time settings_lost; /* a message with the settings of exporters */
+    wg_time settings_late; /* when one that took SIM_SLOW_MESSAGE or more arrives */
     wg_time *leader_changed; /* by partition - 1 */
     wg_time *corrupt_manifest_gone; /* by partition - 1: one was replaced or deleted */
     wg_time *data_lost;      /* by broker: a file was corrupted, or the disk was wiped */

@@ -191,6 +191,9 @@ __attribute__((noinline))
 void sim_judges_late_message(struct sim_judges *judges, const struct wg_message *message,
                              wg_time at) {
     note_bad_link(judges, message->partition, message->kind, message->from, message->to, at);
+    if (message->kind == WG_MSG_SETTINGS && at - judges->now >= SIM_SLOW_MESSAGE) {
+        judges->disruptions.settings_late = judge_later(judges->disruptions.settings_late, at);
+    }
 }
 
 static void on_lost(struct sim_judges *b, const struct sim_fact *fact) {

@@ -86,7 +86,8 @@ static bool may_copy(const struct sim_judges *b, const struct sim_fact *done, ui
             all[exporter].type != NULL && strcmp(all[source].type, all[exporter].type) == 0);
 }
 
-static const char *cause_for_change(const struct sim_judges *b, const struct sim_fact *done) {
+static const char *cause_for_change(const struct sim_judges *b, const struct sim_fact *done,
+                                    wg_time asked) {
     static const char invalid[] = "a change of exporters was not valid";
     uint32_t exporter = (uint32_t)(done->d >> 32);
     const struct judge_setting *setting =
@@ -111,7 +112,7 @@ static const char *cause_for_change(const struct sim_judges *b, const struct sim
     case WG_STALE:
         return "another change of exporters was in progress";
     case WG_CLOSED:
-        return b->now - disturbed < HEARS_WITHIN
+        return b->now - disturbed < HEARS_WITHIN || b->disruptions.settings_late >= asked
                    ? "the coordinator could not reach the other brokers"
                    : NULL;
     default:
@@ -169,7 +170,7 @@ static const char *cause_of_error(const struct sim_judges *b, const struct sim_f
         judge_disk_failed(b, done->node) >= request->asked) {
         return "the broker's disk failed or was full";
     }
-    return changes ? cause_for_change(b, done) : NULL;
+    return changes ? cause_for_change(b, done, request->asked) : NULL;
 }
 
 static void check_error(struct sim_judges *b, const struct sim_fact *done,

@@ -6,7 +6,7 @@
 
 #define META_FILE 3u
 
-static const struct world_record COMMAND = {.record_type = WG_COMMAND,
+static const struct world_record command = {.record_type = WG_COMMAND,
                                             .value_type = WG_VT_JOB_BATCH};
 
 static const char *extra_file; /* on the disk of broker 0 */
@@ -116,7 +116,7 @@ static void expect(struct world *w, const char *invariant, const char *reason) {
 
 /* Stores an entry on all brokers, of which broker 1 acknowledges it and broker 0 commits it. */
 static void commit_on_leader(struct world *w, bool synced, bool acknowledged) {
-    struct world_frame frame = world_frame(w, 1, &COMMAND, 1);
+    struct world_frame frame = world_frame(w, 1, &command, 1);
     for (wg_node_id node = 0; node < WORLD_BROKERS; node++) {
         world_write(w, node, &frame);
         if (synced || node != 1) {

@@ -82,6 +82,7 @@ static void unflushed_after_restart(uint32_t behaviour, wg_index flushed) {
     fake_disk_put(&c->nodes[0].disk, &c->nodes[0].env, 1, 1);
     c->nodes[0].disk.flushed = 0;
     c->nodes[0].disk.meta.last_flushed = 0;
+    c->nodes[0].disk.meta.term = 1; /* with an older term, the log would count as restored */
     node_start(c, 0);
     expect(ask_append(c, 1, 0, 1, 1, 1, 0, NULL, 0), true, 1);
     assert_int_equal(c->nodes[0].disk.flushed, flushed);

@@ -1,7 +1,7 @@
 /* See general_processes.h. */
 #include "sim/cluster/general_processes.h"
 
-#include "sim/judges/elements.h"
+#include "sim/cluster/model_routes.h"
 #include "waggle/codec/process_model.h"
 
 #include <stdlib.h>
@@ -82,6 +82,7 @@ void sim_general_setup(struct sim_cluster *c, struct sim_judge_setup *setup) {
     for (uint32_t i = 0, at = 0; i < c->scenario->process_count; i++) {
         struct wg_model model = model_of(&c->scenario->processes[i]);
         add_elements(&model, setup->elements + at);
+        sim_model_routes(&model, setup->elements + at);
         at += model.count;
     }
     setup->only_one_task = false;

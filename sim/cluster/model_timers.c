@@ -1,10 +1,14 @@
-/* See model_timers.h. Durations are parsed here, so that a mistake of the engine's parser shows. */
+/* See model_timers.h. Timers are parsed here, so that a mistake of the engine's parser shows. */
 #include "sim/cluster/model_timers.h"
 
 #include "sim/base/memory.h"
 #include "waggle/codec/process_model.h"
 
+#include <stdio.h>
+#include <time.h>
+
 #define LARGEST_NUMBER 100000000
+#define TEXT_BYTES 100
 
 static void add(struct sim_judge_setup *setup, struct sim_judge_timer timer) {
     setup->timers = sim_must_realloc(setup->timers, (setup->timer_count + 1) * sizeof timer);
@@ -12,7 +16,9 @@ static void add(struct sim_judge_setup *setup, struct sim_judge_timer timer) {
 }
 
 static void add_wait(struct sim_judge_setup *setup, const char *id, wg_time after) {
-    add(setup, (struct sim_judge_timer){wg_bytes_str(id), after / WG_MS, false});
+    add(setup,
+        (struct sim_judge_timer){
+            .id = wg_bytes_str(id), .date_ms = -1, .duration_ms = after / WG_MS, .rounds = 1});
 }
 
 static void add_step(void *ctx, const struct sim_process_step *step) {
@@ -26,40 +32,114 @@ static void add_step(void *ctx, const struct sim_process_step *step) {
     }
 }
 
-static int64_t seconds_of(uint8_t unit, bool is_time) {
+static bool is_digit(char c) {
+    return c >= '0' && c <= '9';
+}
+
+/* Reads a number with up to three decimals, and returns it multiplied by 1,000. */
+static int64_t take_thousandths(const char **at) {
+    int64_t number = 0;
+    for (; is_digit(**at) && number < LARGEST_NUMBER; (*at)++) {
+        number = number * 10 + (**at - '0');
+    }
+    number *= 1000;
+    if (**at == '.') {
+        (*at)++;
+        for (int64_t unit = 100; unit > 0 && is_digit(**at); unit /= 10, (*at)++) {
+            number += unit * (**at - '0');
+        }
+    }
+    return number;
+}
+
+static int64_t seconds_of(char unit, bool is_time) {
     if (!is_time) {
         return unit == 'D' ? 86400 : 0;
     }
     return unit == 'H' ? 3600 : unit == 'M' ? 60 : unit == 'S' ? 1 : 0;
 }
 
-/* Whole days, hours, minutes and seconds, as in "P1DT2H", from `at` on; -1 for anything else. */
-static int64_t duration_ms(struct wg_bytes text, uint32_t at) {
-    if (at >= text.len || text.ptr[at] != 'P') {
+/* Days, hours, minutes and seconds, as in "P1DT2H"; -1 for anything else. */
+static int64_t duration_ms(const char *at) {
+    if (*at != 'P') {
         return -1;
     }
-    int64_t seconds = 0, number = 0;
+    int64_t ms = 0;
     bool is_time = false;
-    for (at++; at < text.len; at++) {
-        uint8_t c = text.ptr[at];
-        if (c >= '0' && c <= '9' && number < LARGEST_NUMBER) {
-            number = number * 10 + (c - '0');
-        } else if (c == 'T') {
+    for (at++; *at != '\0'; at++) {
+        int64_t number = take_thousandths(&at);
+        if (*at == 'T') {
             is_time = true;
-        } else if (seconds_of(c, is_time) > 0) {
-            seconds += number * seconds_of(c, is_time);
-            number = 0;
+        } else if (seconds_of(*at, is_time) > 0) {
+            ms += number * seconds_of(*at, is_time);
         } else {
             return -1;
         }
     }
-    return seconds * 1000;
+    return ms;
 }
 
-/* The interval of a cycle such as "R3/PT15S". */
-static int64_t interval_ms(struct wg_bytes cycle) {
-    const uint8_t *slash = cycle.ptr[0] == 'R' ? memchr(cycle.ptr, '/', cycle.len) : NULL;
-    return slash == NULL ? -1 : duration_ms(cycle, (uint32_t)(slash - cycle.ptr) + 1);
+/* As in "2024-02-29T12:00:00.5+01:00"; negative for anything else. */
+static int64_t date_ms(const char *text) {
+    struct tm date = {0}, offset = {0};
+    const char *at = strptime(text, "%Y-%m-%dT%H:%M:", &date);
+    if (at == NULL) {
+        return -1;
+    }
+    int64_t ms = (int64_t)timegm(&date) * 1000 + take_thousandths(&at);
+    const char *end = *at == '+' || *at == '-' ? strptime(at + 1, "%H:%M", &offset) : NULL;
+    if (end != NULL && *end == '\0') {
+        return ms + (offset.tm_hour * 60 + offset.tm_min) * (*at == '+' ? -60000 : 60000);
+    }
+    return strcmp(at, "Z") == 0 ? ms : -1;
+}
+
+/* Only a cron expression for every few seconds. */
+static bool read_cron(const char *at, struct sim_judge_timer *timer) {
+    if (strncmp(at, "*/", 2) != 0) {
+        return false;
+    }
+    at += 2;
+    timer->duration_ms = take_thousandths(&at);
+    timer->is_aligned = true;
+    return strcmp(at, " * * * * *") == 0 && timer->duration_ms > 0 &&
+           60000 % timer->duration_ms == 0;
+}
+
+/* As in "R3/PT15S" or "R/2024-02-29T12:00:00Z/P1D". */
+static bool read_cycle(char *text, struct sim_judge_timer *timer) {
+    char *interval = strrchr(text, '/');
+    const char *at = text + 1;
+    timer->rounds = -1;
+    if (*text != 'R' || interval == NULL) {
+        return read_cron(text, timer);
+    }
+    timer->rounds = is_digit(*at) ? take_thousandths(&at) / 1000 : -1;
+    timer->duration_ms = duration_ms(interval + 1);
+    *interval = '\0';
+    timer->date_ms = at == interval ? -1 : date_ms(at + 1);
+    return timer->rounds != 0 && timer->duration_ms >= 0 && (at == interval || timer->date_ms >= 0);
+}
+
+static bool copy_property(const struct wg_model *model, uint32_t element,
+                          enum wg_model_property name, char *text) {
+    struct wg_bytes found = wg_model_property(model, element, name);
+    return found.len > 0 &&
+           snprintf(text, TEXT_BYTES, "%.*s", (int)found.len, (const char *)found.ptr) < TEXT_BYTES;
+}
+
+static bool read_timer(const struct wg_model *model, uint32_t element,
+                       struct sim_judge_timer *timer) {
+    char text[TEXT_BYTES];
+    if (copy_property(model, element, WG_PROP_DURATION, text)) {
+        timer->duration_ms = duration_ms(text);
+        return timer->duration_ms >= 0;
+    }
+    if (copy_property(model, element, WG_PROP_DATE, text)) {
+        timer->date_ms = date_ms(text);
+        return timer->date_ms >= 0;
+    }
+    return copy_property(model, element, WG_PROP_CYCLE, text) && read_cycle(text, timer);
 }
 
 static void add_model(struct sim_judge_setup *setup, struct wg_model model) {
@@ -68,12 +148,12 @@ static void add_model(struct sim_judge_setup *setup, struct wg_model model) {
         if (wg_model_event_of(&element) != WG_ON_TIMER) {
             continue;
         }
-        struct wg_bytes cycle = wg_model_property(&model, i, WG_PROP_CYCLE);
-        struct wg_bytes duration = wg_model_property(&model, i, WG_PROP_DURATION);
-        int64_t ms = !wg_model_is_general(&model) ? element.number
-                     : cycle.len > 0              ? interval_ms(cycle)
-                                                  : duration_ms(duration, 0);
-        add(setup, (struct sim_judge_timer){wg_model_id(&model, i), ms, cycle.len > 0});
+        struct sim_judge_timer timer = {.id = wg_model_id(&model, i),
+                                        .date_ms = -1,
+                                        .duration_ms = element.number,
+                                        .rounds = 1};
+        timer.is_computed = wg_model_is_general(&model) && !read_timer(&model, i, &timer);
+        add(setup, timer);
     }
 }
 

@@ -18,6 +18,41 @@ enum sim_judge_entry {
     SIM_ENTERED_BY_ALL
 };
 
+enum sim_judge_trigger {
+    SIM_ON_NOTHING,
+    SIM_ON_TIMER,
+    SIM_ON_MESSAGE,
+    SIM_ON_SIGNAL,
+    SIM_ON_ERROR,
+    SIM_ON_ESCALATION
+};
+
+struct sim_judge_event {
+    enum sim_judge_trigger on;
+    struct wg_bytes name; /* or code; begins with "=" if it is an expression */
+    bool throws, starts, interrupts;
+};
+
+/* Which of its outgoing flows an element takes. */
+enum sim_judge_exit { SIM_LEFT_BY_ALL, SIM_LEFT_BY_FIRST, SIM_LEFT_BY_MATCHING, SIM_LEFT_BY_NONE };
+
+enum sim_judge_test {
+    SIM_TEST_TRUE,
+    SIM_TEST_FALSE,
+    SIM_TEST_DEFAULT,
+    SIM_TEST_EQUAL, /* this and the next three compare a variable with a number */
+    SIM_TEST_UNEQUAL,
+    SIM_TEST_LESS,
+    SIM_TEST_GREATER,
+    SIM_TEST_OTHER
+};
+
+struct sim_judge_condition {
+    enum sim_judge_test test;
+    struct wg_bytes variable;
+    int64_t number;
+};
+
 struct sim_judge_element {
     struct wg_bytes process, id;
     bool body, calls;
@@ -28,6 +63,16 @@ struct sim_judge_element {
     bool keeps_parent, keeps_child;                     /* of a call: their variables */
     struct sim_judge_mapping *mappings;
     uint32_t mapping_count;
+    const struct sim_judge_element *parent; /* NULL for a process */
+    struct sim_judge_event event;
+    /* An event at a boundary, after an event-based gateway or in an event sub-process has a holder,
+     * which waits for it. */
+    const struct sim_judge_element *holder, *first_event, *next_event;
+    bool is_instant; /* an activity that never waits, so nothing reaches its boundary events */
+    enum sim_judge_exit exit;
+    const struct sim_judge_element *first_out, *source; /* the flows are consecutive */
+    uint32_t out_count;
+    struct sim_judge_condition condition; /* of a flow */
 };
 
 #endif

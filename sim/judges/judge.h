@@ -31,8 +31,11 @@ struct sim_judge_multi {
 /* A timer event of a process. Its ID is borrowed, and need not be unique among processes. */
 struct sim_judge_timer {
     struct wg_bytes id;
-    int64_t duration_ms; /* -1 = an expression, a date or a calendar decides */
-    bool is_cycle;
+    bool is_computed;    /* an expression or a calendar decides, and the rest is unknown */
+    int64_t date_ms;     /* when it is first due; -1 = after its duration */
+    int64_t duration_ms; /* or interval */
+    bool is_aligned;     /* a cron expression: it is due at multiples of the interval */
+    int64_t rounds;      /* -1 = endless */
 };
 
 /* Objects of the store of backups as they were given to it, for independent readers; look = NULL:

@@ -98,6 +98,9 @@
     X(MANAGEMENT_STATUS, management_status, __VA_ARGS__)                                           \
     X(POSITION_DISTRIBUTION, position_distribution, __VA_ARGS__)                                   \
     X(TIMER_DATES, timer_dates, __VA_ARGS__)                                                       \
-    X(SIGNAL_DELIVERY, signal_delivery, __VA_ARGS__)
+    X(SIGNAL_DELIVERY, signal_delivery, __VA_ARGS__)                                               \
+    X(CATCH_EVENTS, catch_events, __VA_ARGS__)                                                     \
+    X(SEQUENCE_FLOWS, sequence_flows, __VA_ARGS__)                                                 \
+    X(MESSAGE_STARTS, message_starts, __VA_ARGS__)
 
 #endif

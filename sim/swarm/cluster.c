@@ -100,7 +100,8 @@ static void draw_version(struct swarm_draw *d) {
 static void draw_disk(struct swarm_draw *d) {
     struct swarm_writer *w = &d->w;
     uint32_t replicas = (d->partitions * d->replication + d->brokers - 1) / d->brokers;
-    d->segment_kib = swarm_number(w, "64|64|64|64|128|128|256|1024");
+    d->segment_kib =
+        swarm_number(w, d->draws_bpmn ? "128|256|256" : "64|64|64|64|128|128|256|1024");
     d->disk_mib = swarm_number(w, d->focus == SWARM_DISKS ? "4|4|8|16" : "16|32|64|1024");
     while (d->disk_mib * 1024 < 8 * replicas * d->segment_kib) {
         d->disk_mib *= 2;

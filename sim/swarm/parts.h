@@ -41,7 +41,8 @@ struct swarm_draw {
     /* processes */
     struct swarm_process processes[SWARM_LIST_MAX];
     uint32_t process_count;
-    uint32_t models; /* bits by index into swarm_models */
+    bool draws_bpmn;
+    struct text bpmn; /* the drawn file */
     /* workload */
     uint64_t load_bytes; /* a generous estimate of what it writes to the logs */
     /* exporters */
@@ -65,6 +66,8 @@ static inline bool swarm_favour(struct swarm_draw *d, enum swarm_focus focus,
 
 void swarm_draw_cluster(struct swarm_draw *d);
 void swarm_draw_processes(struct swarm_draw *d);
+/* Inside `processes`. */
+void swarm_draw_bpmn(struct swarm_draw *d, struct swarm_process *process);
 void swarm_draw_workload(struct swarm_draw *d);
 void swarm_draw_exporters(struct swarm_draw *d);
 void swarm_draw_steps(struct swarm_draw *d);

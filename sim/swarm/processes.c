@@ -1,7 +1,6 @@
-/* Draws processes: random trees of steps within the limits of docs/reference/processes.md, and the
- * built-in BPMN models. Each tree uses a random subset of the kinds of steps. The functions that
- * write steps return the estimated number of records. */
-#include "sim/swarm/models.h"
+/* Draws processes: a BPMN file, and random trees of steps within the limits of
+ * docs/reference/processes.md. Each tree uses a random subset of the kinds of steps. The functions
+ * that write steps return the estimated number of records. */
 #include "sim/swarm/parts.h"
 
 #include <stdio.h>
@@ -9,7 +8,6 @@
 #define DEPTH_MAX 3
 #define ITEMS_MAX 12 /* of a collection */
 #define ITEMS_MEAN 4
-#define MODEL_RECORDS 80
 
 enum step { TASK, USER, SUBPROCESS, TIMER, MESSAGE, PARALLEL, CHOOSE, STEP_KINDS };
 
@@ -197,37 +195,14 @@ static void draw_tree(struct swarm_draw *d, struct swarm_process *process) {
     swarm_close(w);
 }
 
-/* Responses that take each model along all of its paths. */
-static const char *answers_of(const char *process) {
-    if (strcmp(process, "auction") == 0) {
-        return "[{ for: closing, never: true }]";
-    }
-    if (strcmp(process, "review") == 0) {
-        return "[{ for: risk, variables: { risk: high }, weight: 3 }, "
-               "{ for: risk, variables: { risk: none } }, { for: read, weight: 5 }, "
-               "{ for: read, never: true }]";
-    }
-    return "[{ for: shipment, variables: { parcels: [{ weight: 2 }] }, weight: 2 }, "
-           "{ for: shipment, variables: { parcels: [{ weight: 40 }, { weight: 0 }] } }]";
-}
-
-static void draw_model(struct swarm_draw *d, struct swarm_process *process) {
-    uint32_t index = swarm_below(&d->w, (uint32_t)swarm_model_count);
-    const struct swarm_model *model = &swarm_models[index];
-    d->models |= 1U << index;
-    snprintf(process->id, sizeof process->id, "%s", model->process);
-    process->records = MODEL_RECORDS;
-    swarm_put(&d->w, NULL, "{ bpmn: %s, answers: %s }", model->file, answers_of(model->process));
-}
-
 void swarm_draw_processes(struct swarm_draw *d) {
     swarm_open_list(&d->w, "processes");
-    if (swarm_favour(d, SWARM_ANYTHING, 35, 10)) {
-        draw_model(d, &d->processes[d->process_count++]);
+    if (d->draws_bpmn) {
+        swarm_draw_bpmn(d, &d->processes[d->process_count++]);
     }
-    const char *trees = d->models != 0 ? "0|0|1" : "0|0|1|1|1|2";
-    for (uint32_t left = swarm_number(&d->w, d->focus == SWARM_MESSAGES ? "1|1|2" : trees);
-         left > 0; left--) {
+    const char *trees = d->focus == SWARM_MESSAGES ? "1|1|2" : "0|0|1|1|1|2";
+    for (uint32_t left = swarm_number(&d->w, d->draws_bpmn ? "0|0|0|1" : trees); left > 0;
+         left--) {
         struct swarm_process *process = &d->processes[d->process_count++];
         snprintf(process->id, sizeof process->id, "process%u", d->process_count);
         draw_tree(d, process);

@@ -3,8 +3,7 @@
 
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/swarm/models.h"
-#include "sim/swarm/parts.h"
+#include "sim/swarm/bpmn.h"
 #include "sim/sweep/run_dir.h"
 
 #include <stdlib.h>
@@ -16,6 +15,8 @@ static void draw_outline(struct swarm_draw *d) {
     d->end = d->faults_end + (swarm_chance(&d->w, 20) ? swarm_number(&d->w, "60|120|300") : 0);
     swarm_put(&d->w, "duration", "%us", d->end);
     swarm_pick(&d->w, "verify", "sparse|brief");
+    d->draws_bpmn = d->given == NULL &&
+                    swarm_favour(d, SWARM_ANYTHING, 60, d->focus == SWARM_MESSAGES ? 40 : 12);
 }
 
 static void draw_contents(struct swarm_draw *d) {
@@ -29,13 +30,10 @@ static void draw_contents(struct swarm_draw *d) {
 
 static bool write_bpmn(const struct swarm_draw *d) {
     bool good = d->given == NULL || cli_write_bpmn(d->folder, d->given);
-    for (size_t i = 0; good && i < swarm_model_count; i++) {
-        if ((d->models >> i & 1) != 0) {
-            char *path = cli_text("%s/%s", d->folder, swarm_models[i].file);
-            good = cli_replace_unless_input(path, swarm_models[i].text,
-                                            strlen(swarm_models[i].text));
-            free(path);
-        }
+    if (good && d->draws_bpmn) {
+        char *path = cli_text("%s/" SWARM_BPMN_FILE, d->folder);
+        good = cli_replace_unless_input(path, d->bpmn.ptr, d->bpmn.len);
+        free(path);
     }
     return good;
 }
@@ -61,6 +59,7 @@ char *swarm_scenario(const struct swarm_source *source, uint64_t seed, const cha
         free(text);
         text = NULL;
     }
+    free(d->bpmn.ptr);
     free(d);
     return text;
 }

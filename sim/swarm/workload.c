@@ -107,6 +107,7 @@ static void draw_load(struct swarm_draw *d, const struct swarm_process *process,
     }
     if (d->distributes && swarm_chance(w, 50)) {
         swarm_pick(w, "redeploy", "3s|5s|10s|30s");
+        d->load_bytes += d->bpmn.len * 2 * (until - from); /* six copies every 3 s */
         swarm_options(w, (struct swarm_option[]){{"deleteAfter", 30, "10ms|1s|8s"}, {0}});
     }
     swarm_close(w);

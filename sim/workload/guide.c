@@ -17,8 +17,9 @@
 #define SIDE_MESSAGES 250000u
 #define SIDE_SIGNALS 30000u
 #define BEFORE_THE_TIMER 700000u
+#define USUAL_SHARE 50000u /* the default of `shared`, with which every start has its own key */
 
-enum { SITE_SENT = 1, SITE_DELAY, SITE_CANCEL, SITE_START };
+enum { SITE_SENT = 1, SITE_DELAY, SITE_CANCEL, SITE_START, SITE_SHARED };
 
 void workload_guide_init(struct sim_workload *w, struct sim_choices *choices) {
     struct guide *g = w->guide = sim_must_zeros(sizeof *g);
@@ -296,7 +297,9 @@ bool workload_guide_send_start(struct sim_workload *w, wg_partition_id partition
     struct wg_feel feel;
     struct command command;
     char key[32];
-    snprintf(key, sizeof key, "start-%" PRIu64, ++g->serial);
+    uint32_t share = w->processes[process].options->messages.share_per_million;
+    bool is_shared = share > USUAL_SHARE && sim_chance(&g->stream, SITE_SHARED, share);
+    snprintf(key, sizeof key, "start-%" PRIu64, is_shared ? 0 : ++g->serial);
     wg_feel_open(&feel, NULL, g->feel_memory, GUIDE_FEEL_MEMORY);
     bool sent = wg_feel_attribute(&feel, wg_model_text(&g->models[process], start), WG_FEEL_TEXT,
                                   &nothing, &name);

@@ -3,8 +3,10 @@
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/spec/step_table.h"
+#include "sim/swarm/bpmn.h"
 #include "sim/swarm/swarm.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -66,6 +68,9 @@ static int tear_down(void **state) {
 
 static struct sim_scenario *draw(const struct search *search, const struct swarm_source *source,
                                  uint64_t seed) {
+    char *model = cli_text("%s/" SWARM_BPMN_FILE, search->folder);
+    remove(model); /* the last seed's was loaded, so it would not be overwritten */
+    free(model);
     char *text = swarm_scenario(source, seed, search->folder);
     assert_non_null(text);
     struct sim_scenario *scenario = parse(search->path, text);

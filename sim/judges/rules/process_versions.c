@@ -3,7 +3,7 @@
  * Sound: clients create instances by process ID, and redeploy a process with the same start events.
  * A deployment or deletion renews the subscriptions in its own batch.
  * Evidence: committed records; with their values for the start events of general processes.
- * Memory: 32 bytes per version, and a map entry per version and process ID. */
+ * Memory: 40 bytes per version, and a map entry per version and process ID. */
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
 #include "waggle/intents.h"
@@ -13,14 +13,14 @@ struct version {
     int64_t number;
     uint32_t name;          /* hash of the process ID */
     uint32_t subscriptions; /* of its message and signal start events */
-    bool is_deleted;
+    uint32_t timers;        /* created for its start events in the current batch */
+    bool is_deleted, was_latest;
 };
 
 struct process_versions {
     struct judge_deque versions;   /* struct version */
     struct judge_map by_key;       /* -> place in `versions` */
     struct judge_map latest;       /* process ID -> key, 0 if all versions are deleted */
-    struct judge_map start_events; /* process ID -> subscriptions that its first version had */
 };
 
 static void release(void *state) {
@@ -28,7 +28,6 @@ static void release(void *state) {
     judge_deque_free(&own->versions);
     judge_map_free(&own->by_key);
     judge_map_free(&own->latest);
-    judge_map_free(&own->start_events);
 }
 
 static struct version *find(const struct process_versions *own, wg_key key) {
@@ -91,26 +90,47 @@ static void check_start(struct sim_judges *b, wg_partition_id p, const struct pr
     }
 }
 
+static uint32_t start_events(const struct sim_judges *b, uint32_t name, enum sim_judge_trigger on) {
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < b->setup->element_count; i++) {
+        const struct sim_judge_element *e = &b->setup->elements[i];
+        count += e->event.starts && e->event.on == on && e->holder == NULL &&
+                 judge_name_hash(e->process) == name;
+    }
+    return count;
+}
+
 static void check_subscriptions(struct sim_judges *b, wg_partition_id p,
                                 struct process_versions *own, const struct judge_record *cause) {
+    uint32_t subscriptions =
+        start_events(b, cause->name, SIM_ON_MESSAGE) + start_events(b, cause->name, SIM_ON_SIGNAL);
+    uint32_t timers = p == 1 ? start_events(b, cause->name, SIM_ON_TIMER) : 0;
     for (uint32_t i = 0; i < own->versions.count; i++) {
-        const struct version *each = judge_deque_at(&own->versions, i);
-        uint64_t expected = each->subscriptions;
+        struct version *each = judge_deque_at(&own->versions, i);
         if (each->name != cause->name) {
             continue;
         }
-        if (!judge_map_get(&own->start_events, each->name, &expected)) {
-            judge_map_put(&own->start_events, each->name, expected);
-        }
-        expected = latest_of(own, each->name) == each->key ? expected : 0;
-        if (each->subscriptions != expected) {
+        bool is_latest = latest_of(own, each->name) == each->key;
+        uint32_t due = is_latest ? subscriptions : 0;
+        uint32_t due_timers = is_latest && !each->was_latest ? timers : 0;
+        if (each->subscriptions != due || each->timers != due_timers) {
             judge_violate(b, RULE_PROCESS_VERSIONS, judge_reason("start-events-differ", cause),
                           SIM_BLAME_ENGINE, p, -1,
-                          "after record %lld, version %lld of a process has %u subscriptions for "
-                          "start events instead of %u",
+                          "after record %lld, version %lld of a process has %u subscriptions and "
+                          "%u new timers for start events instead of %u and %u",
                           (long long)cause->position, (long long)each->number, each->subscriptions,
-                          (uint32_t)expected);
+                          each->timers, due, due_timers);
         }
+        each->was_latest = is_latest;
+        each->timers = 0;
+    }
+}
+
+static void count_timer(struct process_versions *own, const struct judge_record *record) {
+    struct version *version = find(own, judge_key_in(record->value, "processDefinitionKey"));
+    if (version != NULL && record->value_type == WG_VT_TIMER &&
+        record->intent == WG_TIMER_CREATED) {
+        version->timers++;
     }
 }
 
@@ -151,6 +171,9 @@ static void __attribute__((noinline)) on_entry(struct sim_judges *b, wg_partitio
             if (entry->values != NULL) {
                 start_event(b, p, own, record);
             }
+            if (entry->values != NULL && change != NULL) {
+                count_timer(own, record);
+            }
         } else if (record->intent == WG_PROCESS_CREATED && record->name != 0 &&
                    record->detail > 0) {
             created(b, p, own, record, judge_entry_detail(entry, record)->version);
@@ -170,7 +193,8 @@ const struct judge_rule judge_process_versions_rule = {
     .id = "process-versions",
     .demand = "A new version of a process gets the next number. Clients and start events start the "
               "latest version that has not been deleted. Only that version has subscriptions for "
-              "message and signal start events, and it has as many as the first version had.",
+              "message and signal start events, one for each. When a version becomes the latest, "
+              "partition 1 sets a timer for each of its timer start events.",
     .scope =
         "All committed deployments, deletions and new instances, on each partition separately.",
     .copies = JUDGE_PER_PARTITION,

@@ -1,0 +1,79 @@
+/* See model_routes.h. Simple conditions are parsed here, independently of the engine's FEEL. */
+#include "sim/cluster/model_routes.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define CONDITION_BYTES 100
+
+static struct sim_judge_condition condition_of(struct wg_bytes source) {
+    static const char *const operators[] = {"=", "!=", "<", ">"};
+    char text[CONDITION_BYTES], sign[3], digits[10];
+    int name = 0, name_end = 0, end = 0;
+    if (source.len == 0) {
+        return (struct sim_judge_condition){.test = SIM_TEST_TRUE};
+    }
+    snprintf(text, sizeof text, "%.*s", (int)source.len, (const char *)source.ptr);
+    if (strcmp(text, "=true") == 0 || strcmp(text, "=false") == 0) {
+        return (struct sim_judge_condition){.test =
+                                                text[1] == 't' ? SIM_TEST_TRUE : SIM_TEST_FALSE};
+    }
+    bool compares = sscanf(text, "= %n%*[a-zA-Z0-9_]%n %2[=!<>] %9[0-9] %n", &name, &name_end, sign,
+                           digits, &end) == 2 &&
+                    (uint32_t)end == source.len && text[name] > '9';
+    for (uint32_t i = 0; compares && i < sizeof operators / sizeof operators[0]; i++) {
+        if (strcmp(sign, operators[i]) == 0) {
+            return (struct sim_judge_condition){
+                (enum sim_judge_test)(SIM_TEST_EQUAL + i),
+                wg_bytes_of(source.ptr + name, (size_t)(name_end - name)),
+                strtol(digits, NULL, 10)};
+        }
+    }
+    return (struct sim_judge_condition){.test = SIM_TEST_OTHER};
+}
+
+static struct sim_judge_event event_of(const struct wg_model *model, uint32_t at) {
+    static const enum sim_judge_trigger triggers[WG_ON_COUNT] = {
+        [WG_ON_TIMER] = SIM_ON_TIMER, [WG_ON_MESSAGE] = SIM_ON_MESSAGE,
+        [WG_ON_SIGNAL] = SIM_ON_SIGNAL, [WG_ON_ERROR] = SIM_ON_ERROR,
+        [WG_ON_ESCALATION] = SIM_ON_ESCALATION};
+    struct wg_model_element e = wg_model_at(model, at);
+    return (struct sim_judge_event){
+        .on = e.kind == WG_MODEL_TASK ? SIM_ON_NOTHING : triggers[wg_model_event_of(&e)],
+        .name = wg_model_text(model, at),
+        .throws = e.kind == WG_MODEL_THROW || e.kind == WG_MODEL_END,
+        .starts = e.kind == WG_MODEL_START,
+        .interrupts = (e.flags & WG_MODEL_NON_INTERRUPTING) == 0};
+}
+
+static enum sim_judge_exit exit_of(uint8_t kind) {
+    return kind == WG_MODEL_EXCLUSIVE       ? SIM_LEFT_BY_FIRST
+           : kind == WG_MODEL_INCLUSIVE     ? SIM_LEFT_BY_MATCHING
+           : kind == WG_MODEL_EVENT_GATEWAY ? SIM_LEFT_BY_NONE
+                                            : SIM_LEFT_BY_ALL;
+}
+
+void sim_model_routes(const struct wg_model *model, struct sim_judge_element *rows) {
+    for (uint32_t i = model->count; i-- > 1;) {
+        struct wg_model_element e = wg_model_at(model, i);
+        struct sim_judge_element *row = &rows[i];
+        row->parent = &rows[e.scope];
+        row->event = event_of(model, i);
+        row->is_instant =
+            e.kind == WG_MODEL_PASS || e.kind == WG_MODEL_SCRIPT || e.kind == WG_MODEL_DECISION;
+        row->exit = exit_of(e.kind);
+        row->first_out = &rows[e.first_out];
+        row->out_count = e.out_count;
+        if ((e.flags & WG_MODEL_ATTACHED) != 0) {
+            row->holder = &rows[e.source];
+            row->next_event = row->holder->first_event;
+            rows[e.source].first_event = row;
+        }
+        if (e.kind == WG_MODEL_FLOW) {
+            row->source = &rows[e.source];
+            row->condition = (e.flags & WG_MODEL_DEFAULT) != 0
+                                 ? (struct sim_judge_condition){.test = SIM_TEST_DEFAULT}
+                                 : condition_of(wg_model_property(model, i, WG_PROP_CONDITION));
+        }
+    }
+}

@@ -1,0 +1,235 @@
+/* Checker sequence-flows: the rule at the end says what it demands.
+ *
+ * Sound: an element's flows are taken right after its ELEMENT_COMPLETED, in the same batch.
+ * Evidence: committed records with their values; the scenario's models.
+ * Memory: about 100 bytes per open element instance, 24 per variable. */
+#include "sim/judges/models/scopes.h"
+#include "sim/judges/rule.h"
+#include "waggle/intents.h"
+
+#define FLOWS_MAX 256
+#define NIL 0xC0
+
+enum kind { IS_NULL, IS_INTEGER, IS_OTHER };
+
+struct variable {
+    uint64_t name;
+    int64_t number;
+    enum kind kind;
+};
+
+struct row {
+    struct judge_scope scope;
+    struct judge_deque variables;
+};
+
+enum outcome { NO, YES, FAILS, UNKNOWN };
+
+/* The flows that an element must take. */
+struct choice {
+    const struct judge_record *cause; /* NULL = none is being checked */
+    const struct sim_judge_element *element;
+    enum outcome outcome; /* YES if it takes `flows`, FAILS if it needs an incident */
+    uint32_t count;
+    bool flows[FLOWS_MAX];
+};
+
+struct seen {
+    struct sim_judges *b;
+    wg_partition_id p;
+    struct judge_scopes *scopes;
+    const struct judge_record *record;
+    struct choice choice;
+};
+
+static void release(void *state) {
+    struct judge_scopes *scopes = state;
+    for (uint32_t i = 0; i < scopes->rows.count; i++) {
+        judge_deque_free(&((struct row *)judge_deque_at(&scopes->rows, i))->variables);
+    }
+    judge_scopes_free(scopes);
+}
+
+static void demand(const struct seen *s, const struct judge_record *record, bool holds,
+                   const char *reason, const char *what) {
+    judge_weigh(s->b, RULE_SEQUENCE_FLOWS);
+    if (!holds) {
+        judge_violate(s->b, RULE_SEQUENCE_FLOWS, judge_reason(reason, record), SIM_BLAME_ENGINE,
+                      s->p, -1, "record %lld %s (key %lld)", (long long)record->position, what,
+                      (long long)record->key);
+    }
+}
+
+static struct variable *named(const struct row *row, uint64_t name) {
+    for (uint32_t i = 0; i < row->variables.count; i++) {
+        struct variable *each = judge_deque_at(&row->variables, i);
+        if (each->name == name) {
+            return each;
+        }
+    }
+    return NULL;
+}
+
+/* Those of a process instance come before it does. */
+static void variable_event(const struct seen *s) {
+    struct wg_bytes value = s->record->value, name = {NULL, 0}, content = {NULL, 0};
+    wg_key key = judge_key_in(value, "scopeKey");
+    struct row *row = key == judge_key_in(value, "processInstanceKey")
+                          ? judge_scope_add(s->scopes, key, sizeof *row)
+                          : judge_scope_find(s->scopes, key);
+    if (row == NULL || !judge_map_text(value, "name", &name)) {
+        return;
+    }
+    judge_map_bytes(value, "value", &content);
+    row->variables.elem = sizeof(struct variable);
+    struct variable *variable = named(row, judge_text_hash(name));
+    variable = variable != NULL ? variable : judge_deque_push(&row->variables);
+    variable->name = judge_text_hash(name);
+    variable->kind = judge_int(content, &variable->number)     ? IS_INTEGER
+                     : content.len == 1 && *content.ptr == NIL ? IS_NULL
+                                                               : IS_OTHER;
+}
+
+static struct variable visible(const struct seen *s, const struct row *row, struct wg_bytes name) {
+    const struct variable *found = NULL;
+    for (; row != NULL && found == NULL; row = judge_scope_find(s->scopes, row->scope.around)) {
+        found = named(row, judge_text_hash(name));
+    }
+    return found != NULL ? *found : (struct variable){.kind = IS_NULL};
+}
+
+/* In FEEL, null is unequal to every number, and neither less nor greater. */
+static enum outcome evaluate(const struct seen *s, const struct row *gateway,
+                             const struct sim_judge_condition *condition) {
+    enum sim_judge_test test = condition->test;
+    if (test < SIM_TEST_EQUAL || test == SIM_TEST_OTHER) {
+        return test == SIM_TEST_OTHER ? UNKNOWN : test == SIM_TEST_FALSE ? NO : YES;
+    }
+    struct variable variable = visible(s, gateway, condition->variable);
+    if (variable.kind == IS_OTHER) {
+        return UNKNOWN;
+    }
+    if (variable.kind == IS_NULL) {
+        return test == SIM_TEST_EQUAL ? NO : test == SIM_TEST_UNEQUAL ? YES : FAILS;
+    }
+    bool holds = test == SIM_TEST_LESS      ? variable.number < condition->number
+                 : test == SIM_TEST_GREATER ? variable.number > condition->number
+                 : (variable.number == condition->number) == (test == SIM_TEST_EQUAL);
+    return holds ? YES : NO;
+}
+
+/* The default flow is the last one. */
+static struct choice choose(const struct seen *s, const struct row *row) {
+    const struct sim_judge_element *e = row->scope.element;
+    struct choice choice = {.cause = s->record, .element = e, .outcome = YES};
+    for (uint32_t i = 0; i < e->out_count && e->exit != SIM_LEFT_BY_NONE; i++) {
+        const struct sim_judge_condition *condition = &e->first_out[i].condition;
+        if (choice.count > 0 &&
+            (e->exit == SIM_LEFT_BY_FIRST || condition->test == SIM_TEST_DEFAULT)) {
+            break;
+        }
+        enum outcome outcome = evaluate(s, row, condition);
+        if (outcome == UNKNOWN) {
+            judge_excuse(s->b, RULE_SEQUENCE_FLOWS, "the checker cannot evaluate a condition");
+        }
+        if (outcome >= FAILS) {
+            return (struct choice){.outcome = outcome};
+        }
+        choice.flows[i] = outcome == YES;
+        choice.count += outcome == YES;
+    }
+    bool is_stuck = choice.count == 0 && e->out_count > 0 && e->exit != SIM_LEFT_BY_NONE;
+    return is_stuck ? (struct choice){.outcome = FAILS} : choice;
+}
+
+static void settle(struct seen *s) {
+    if (s->choice.cause != NULL) {
+        demand(s, s->choice.cause, s->choice.count == 0, "flow-not-taken",
+               "completes an element without taking all flows that it must take");
+    }
+    s->choice.cause = NULL;
+}
+
+static void flow_taken(struct seen *s) {
+    const struct sim_judge_element *flow = judge_element_of(s->b, s->scopes, s->record);
+    if (s->choice.cause == NULL) {
+        return;
+    }
+    bool is_due =
+        flow->source == s->choice.element && s->choice.flows[flow - flow->source->first_out];
+    demand(s, s->record, is_due, "wrong-flow", "takes a sequence flow that must not be taken");
+    if (is_due) {
+        s->choice.flows[flow - flow->source->first_out] = false;
+        s->choice.count--;
+    }
+}
+
+static void element_event(struct seen *s) {
+    uint8_t intent = s->record->intent;
+    if (intent == WG_PI_SEQUENCE_FLOW_TAKEN) {
+        flow_taken(s);
+        return;
+    }
+    settle(s);
+    if (intent == WG_PI_ELEMENT_ACTIVATING) {
+        judge_scope_begin(s->b, s->scopes, s->record, sizeof(struct row));
+    }
+    struct row *row = judge_scope_find(s->scopes, s->record->key);
+    if (row == NULL || (intent != WG_PI_ELEMENT_COMPLETED && intent != WG_PI_ELEMENT_TERMINATED)) {
+        return;
+    }
+    if (intent == WG_PI_ELEMENT_COMPLETED && row->scope.element->parent != NULL) {
+        s->choice = choose(s, row);
+        demand(s, s->record, s->choice.outcome != FAILS, "gateway-without-incident",
+               "completes a gateway although a condition fails or none holds");
+    }
+    judge_deque_free(&row->variables);
+    judge_scope_drop(s->scopes, s->record->key);
+}
+
+static void incident_created(const struct seen *s) {
+    const struct row *row =
+        judge_scope_find(s->scopes, judge_key_in(s->record->value, "elementInstanceKey"));
+    enum sim_judge_exit exit = row == NULL ? SIM_LEFT_BY_ALL : row->scope.element->exit;
+    if (exit == SIM_LEFT_BY_FIRST || exit == SIM_LEFT_BY_MATCHING) {
+        demand(s, s->record, choose(s, row).outcome != YES, "incident-without-cause",
+               "raises an incident at a gateway that has a flow to take");
+    }
+}
+
+static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_partition_id p,
+                                                  const struct judge_entry *entry) {
+    struct seen s = {.b = b, .p = p, .scopes = judge_state(b, RULE_SEQUENCE_FLOWS, p - 1)};
+    for (uint32_t i = 0; i < entry->count; i++) {
+        const struct judge_record *record = s.record = &entry->records[i];
+        uint8_t type = record->record_type == WG_EVENT ? record->value_type : (uint8_t)WG_VT_NULL;
+        if (type == WG_VT_PROCESS_INSTANCE) {
+            element_event(&s);
+        } else if (type == WG_VT_VARIABLE) {
+            variable_event(&s);
+        } else if (type == WG_VT_INCIDENT && record->intent == WG_INCIDENT_CREATED) {
+            incident_created(&s);
+        }
+    }
+    settle(&s);
+}
+
+static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+    if (entry->values != NULL) {
+        check_entry(b, p, entry);
+    }
+}
+
+const struct judge_rule judge_sequence_flows_rule = {
+    .id = "sequence-flows",
+    .demand = "An exclusive gateway takes the first flow whose condition holds, and an inclusive "
+              "gateway takes all of them. Either takes its default flow only if there is no other, "
+              "and has an incident if, and only if, a condition fails or no flow remains. Other "
+              "elements take each of their outgoing flows once.",
+    .scope = "General BPMN processes. The checker evaluates `true`, `false`, and comparisons of a "
+             "variable with an integer by `=`, `!=`, `<` or `>`.",
+    .copies = JUDGE_PER_PARTITION,
+    .bytes = sizeof(struct judge_scopes),
+    .release = release,
+    .on = {.entry = on_entry},
+};

@@ -1,0 +1,433 @@
+/* Draws a BPMN file: the process `model`, those that it calls, and one that its events also start.
+ * Each is a tree of blocks. Branches may end early, so joins need not match their splits. */
+#include "sim/swarm/bpmn.h"
+
+#include <stdio.h>
+
+#define DEPTH_MAX 3
+#define IDS_PER_PROCESS 110 /* open blocks may add as many again */
+#define BRANCHES_MAX 3
+#define CONDITIONS "a = 1|a = 2|a > 1|b = 1|b != 1|b &lt; 2|true|false"
+
+/* The end of a path so far. */
+struct tail {
+    uint32_t node; /* 0 = the path has ended */
+    uint32_t flow; /* the ID that its next flow must have, or 0 */
+    text_view condition;
+};
+
+struct place {
+    uint32_t depth;
+    uint32_t times; /* how often an instance gets here, estimated */
+};
+
+static struct tail draw_path(struct bpmn_draw *m, struct tail tail, struct place place,
+                             uint32_t least);
+static uint32_t draw_scope(struct bpmn_draw *m, struct place place);
+
+static struct tail after(uint32_t node) {
+    return (struct tail){.node = node};
+}
+
+static struct place inside(struct place place, uint32_t times) {
+    return (struct place){place.depth + 1, place.times * times};
+}
+
+static void connect(struct bpmn_draw *m, struct tail tail, uint32_t target) {
+    if (tail.node == 0) {
+        return;
+    }
+    text_format(m->xml, "<sequenceFlow id=\"e%u\" sourceRef=\"e%u\" targetRef=\"e%u\">",
+                tail.flow != 0 ? tail.flow : ++m->ids, tail.node, target);
+    if (tail.condition.len > 0) {
+        text_format(m->xml, "<conditionExpression>=%.*s</conditionExpression>",
+                    TEXT_ARG(tail.condition));
+    }
+    text_add(m->xml, "</sequenceFlow>\n");
+}
+
+/* Leaves the start tag open for attributes. */
+static uint32_t begin(struct bpmn_draw *m, struct tail tail, const char *tag, struct place place) {
+    uint32_t id = ++m->ids;
+    connect(m, tail, id);
+    text_format(m->xml, "<%s id=\"e%u\"", tag, id);
+    m->records += 7 * place.times;
+    return id;
+}
+
+static uint32_t add_node(struct bpmn_draw *m, struct tail tail, const char *tag,
+                         struct place place) {
+    uint32_t id = begin(m, tail, tag, place);
+    text_add(m->xml, "/>\n");
+    return id;
+}
+
+static void write_mappings(struct bpmn_draw *m, bool has_inputs) {
+    static const char sources[] = "a|b|c|1|2|[a, b]|assert(c, c != null)";
+    if (!bpmn_uses(m, BPMN_MAPPINGS, 40)) {
+        return;
+    }
+    text_add(m->xml, "<zeebe:ioMapping>");
+    for (uint32_t left = swarm_between(m->w, 1, 2); left > 0; left--) {
+        bool is_input = has_inputs && swarm_chance(m->w, 50);
+        bpmn_pick(m, is_input ? "<zeebe:input source=\"=" : "<zeebe:output source=\"=", sources,
+                  "\"");
+        bpmn_pick(m, " target=\"", "a|b|c|d.x|d.y", "\"/>");
+    }
+    text_add(m->xml, "</zeebe:ioMapping>");
+}
+
+static void finish_event(struct bpmn_draw *m, const char *tag, struct bpmn_event event,
+                         enum bpmn_position position) {
+    text_add(m->xml, "><extensionElements>");
+    write_mappings(m, false);
+    text_add(m->xml, "</extensionElements>");
+    bpmn_write_event(m, event, position);
+    text_format(m->xml, "</%s>\n", tag);
+}
+
+static struct tail draw_catch(struct bpmn_draw *m, struct tail tail, struct place place,
+                              uint32_t *taken) {
+    uint32_t id = begin(m, tail, "intermediateCatchEvent", place);
+    finish_event(m, "intermediateCatchEvent", bpmn_draw_event(m, BPMN_IN_FLOW, taken),
+                 BPMN_IN_FLOW);
+    return after(id);
+}
+
+static struct tail draw_throw(struct bpmn_draw *m, struct tail tail, struct place place,
+                              bool ends) {
+    const char *tag = ends ? "endEvent" : "intermediateThrowEvent";
+    uint32_t id = begin(m, tail, tag, place);
+    text_add(m->xml, ">");
+    bpmn_write_throw(m, ends);
+    text_format(m->xml, "</%s>\n", tag);
+    return after(ends ? 0 : id);
+}
+
+static void draw_end(struct bpmn_draw *m, struct tail tail, struct place place) {
+    if (tail.node != 0 && swarm_chance(m->w, place.depth > 0 ? 60 : 20)) {
+        draw_throw(m, tail, place, true);
+    } else if (tail.node != 0 && swarm_chance(m->w, 70)) {
+        add_node(m, tail, "endEvent", place);
+    }
+}
+
+/* What follows an event that can occur any number of times must not cause further ones. */
+static void draw_handler(struct bpmn_draw *m, struct bpmn_event event, uint32_t id,
+                         struct place place) {
+    uint32_t features = m->features;
+    if (!event.interrupts) {
+        m->features &= ~(1U << BPMN_MESSAGES | 1U << BPMN_SIGNALS | 1U << BPMN_ESCALATIONS |
+                         1U << BPMN_CALLS);
+    }
+    place = inside(place, event.interrupts ? 1 : 2);
+    bool is_frequent = !event.interrupts && event.kind == BPMN_SIGNALS;
+    draw_end(m, is_frequent ? after(id) : draw_path(m, after(id), place, 0), place);
+    m->features = features;
+}
+
+static struct tail draw_boundaries(struct bpmn_draw *m, uint32_t activity, struct place place,
+                                   uint32_t *taken) {
+    struct tail tail = after(activity);
+    for (uint32_t left = swarm_number(m->w, "1|1|2|3"); left > 0; left--) {
+        struct bpmn_event event = bpmn_draw_event(m, BPMN_AT_BOUNDARY, taken);
+        uint32_t id = begin(m, after(0), "boundaryEvent", place);
+        text_format(m->xml, " attachedToRef=\"e%u\" cancelActivity=\"%s\"", activity,
+                    event.interrupts ? "true" : "false");
+        finish_event(m, "boundaryEvent", event, BPMN_AT_BOUNDARY);
+        if (event.interrupts && swarm_chance(m->w, 40)) {
+            tail = after(add_node(m, tail, "exclusiveGateway", place));
+            connect(m, after(id), tail.node);
+        } else {
+            draw_handler(m, event, id, place);
+        }
+    }
+    return tail;
+}
+
+static void write_multi_instance(struct bpmn_draw *m) {
+    bpmn_pick(m, "<multiInstanceLoopCharacteristics isSequential=\"", "true|false", "\">");
+    bpmn_pick(m, "<extensionElements><zeebe:loopCharacteristics inputCollection=\"=",
+              "[]|[1]|[1, 2]|[2, 1, 3]|items|items", "\"");
+    bpmn_pick(m, "", "| inputElement=\"a\"| inputElement=\"item\"", "");
+    bpmn_pick(m, "", "| outputCollection=\"results\" outputElement=\"=c\"",
+              "/></extensionElements>");
+    if (swarm_chance(m->w, 30)) {
+        bpmn_pick(m, "<completionCondition>=", "true|b = 1|numberOfCompletedInstances > 1",
+                  "</completionCondition>");
+    }
+    text_add(m->xml, "</multiInstanceLoopCharacteristics>");
+}
+
+enum activity { SERVICE, USER, SCRIPT, DECISION, MANUAL, RECEIVE, CALL, SUBPROCESS };
+
+static enum activity choose_activity(struct bpmn_draw *m, struct place place) {
+    if (m->called_count > 0 && bpmn_uses(m, BPMN_CALLS, 45)) {
+        return CALL;
+    }
+    if (place.depth < DEPTH_MAX && bpmn_uses(m, BPMN_SUBPROCESSES, 45)) {
+        return SUBPROCESS;
+    }
+    if (bpmn_uses(m, BPMN_MESSAGES, 15)) {
+        return RECEIVE;
+    }
+    return swarm_chance(m->w, 50) ? SERVICE : (enum activity)swarm_below(m->w, RECEIVE);
+}
+
+static void write_details(struct bpmn_draw *m, enum activity kind, uint32_t id, uint32_t times) {
+    if (kind == SERVICE) {
+        bpmn_pick(m, "<zeebe:taskDefinition type=\"", "work|work|mail|=kind", "\"/>");
+        m->records += 6 * times;
+        if (bpmn_uses(m, BPMN_ERRORS, 50)) {
+            text_view code = swarm_word(m->w, "LOST|FRAUD");
+            swarm_put(m->w, NULL, "{ for: e%u, weight: 3 }, { for: e%u, error: %.*s }", id, id,
+                      TEXT_ARG(code));
+        }
+    } else if (kind == USER) {
+        text_add(m->xml, "<zeebe:userTask/>");
+    } else if (kind == SCRIPT) {
+        bpmn_pick(m, "<zeebe:script resultVariable=\"b\" expression=\"=", "1|a|assert(a, a > 0)",
+                  "\"/>");
+    } else if (kind == DECISION) {
+        text_add(m->xml, "<zeebe:calledDecision decisionId=\"risk\" resultVariable=\"a\"/>");
+    } else if (kind == CALL) {
+        uint32_t called = swarm_below(m->w, m->called_count);
+        m->records += m->called_records[called] * times;
+        text_format(m->xml, "<zeebe:calledElement processId=\"called%u\"", called + 1);
+        bpmn_pick(m, " propagateAllChildVariables=\"", "true|false", "\"");
+        bpmn_pick(m, " propagateAllParentVariables=\"", "true|true|false", "\"/>");
+    }
+}
+
+static struct tail draw_activity(struct bpmn_draw *m, struct tail tail, struct place place) {
+    static const char *const tags[] = {"serviceTask", "userTask",    "scriptTask",
+                                       "businessRuleTask", "manualTask", "receiveTask",
+                                       "callActivity", "subProcess"};
+    enum activity kind = choose_activity(m, place);
+    bool repeats = place.times < 4 && bpmn_uses(m, BPMN_MULTI_INSTANCE, 40);
+    struct place inner = inside(place, repeats ? 3 : 1);
+    uint32_t id = begin(m, tail, tags[kind], inner), taken = 0;
+    if (kind == RECEIVE) {
+        text_add(m->xml, " messageRef=\"receipt\"");
+    }
+    text_add(m->xml, "><extensionElements>");
+    write_details(m, kind, id, inner.times);
+    write_mappings(m, true);
+    text_add(m->xml, "</extensionElements>");
+    if (repeats) {
+        write_multi_instance(m);
+    }
+    if (kind == SUBPROCESS) {
+        text_add(m->xml, "\n");
+        taken = draw_scope(m, inner);
+    }
+    text_format(m->xml, "</%s>\n", tags[kind]);
+    bool has_events = m->ids < m->last_id && bpmn_uses(m, BPMN_BOUNDARIES, kind >= CALL ? 80 : 50);
+    return has_events ? draw_boundaries(m, id, place, &taken) : after(id);
+}
+
+enum gateway { EXCLUSIVE, INCLUSIVE, PARALLEL, EVENT_BASED };
+
+static struct tail draw_gateway(struct bpmn_draw *m, struct tail tail, struct place place) {
+    static const char *const tags[] = {"exclusiveGateway", "inclusiveGateway", "parallelGateway",
+                                       "eventBasedGateway"};
+    enum gateway kind = (enum gateway)swarm_below(m->w, EVENT_BASED + 1);
+    uint32_t id = begin(m, tail, tags[kind], place), count = swarm_between(m->w, 2, BRANCHES_MAX);
+    uint32_t default_flow = kind <= INCLUSIVE && swarm_chance(m->w, 70) ? ++m->ids : 0;
+    uint32_t join = ++m->ids, joined = 0, taken = 0;
+    if (default_flow != 0) {
+        text_format(m->xml, " default=\"e%u\"", default_flow);
+    }
+    text_add(m->xml, "/>\n");
+    for (uint32_t i = 0; i < count; i++) {
+        struct tail branch = {.node = id, .flow = i == 0 ? default_flow : 0};
+        if (kind == EVENT_BASED) {
+            branch = draw_catch(m, branch, place, &taken);
+        } else if (kind <= INCLUSIVE && branch.flow == 0) {
+            branch.condition = swarm_word(m->w, CONDITIONS);
+        }
+        branch = draw_path(m, branch, inside(place, 1), 0);
+        if (i > 0 && swarm_chance(m->w, 25)) {
+            draw_throw(m, branch, place, true);
+        } else {
+            connect(m, branch, join);
+            joined++;
+        }
+    }
+    enum gateway merge = kind == EVENT_BASED ? EXCLUSIVE : kind;
+    merge = swarm_chance(m->w, 20) ? (enum gateway)swarm_below(m->w, PARALLEL) : merge;
+    text_format(m->xml, "<%s id=\"e%u\"/>\n", tags[merge], join);
+    m->records += 7 * place.times * joined;
+    return after(join);
+}
+
+/* Its body runs twice, and a flow or a link leads back. */
+static struct tail draw_loop(struct bpmn_draw *m, struct tail tail, struct place place) {
+    struct place body = inside(place, 2);
+    uint32_t head = add_node(m, tail, "exclusiveGateway", body);
+    uint32_t count = begin(m, draw_path(m, after(head), body, 1), "scriptTask", body);
+    text_format(m->xml,
+                "><extensionElements><zeebe:script resultVariable=\"n%u\" expression=\"=if n%u = "
+                "null then 1 else 2\"/></extensionElements></scriptTask>\n",
+                count, count);
+    uint32_t gateway = begin(m, after(count), "exclusiveGateway", body), way_out = ++m->ids;
+    text_format(m->xml, " default=\"e%u\"/>\n", way_out);
+    char condition[24];
+    snprintf(condition, sizeof condition, "n%u = 1", count);
+    struct tail back = {.node = gateway, .condition = text_of(condition)};
+    for (uint32_t i = swarm_number(m->w, "0|2"); i > 0; i--) {
+        const char *tag = i == 2 ? "intermediateThrowEvent" : "intermediateCatchEvent";
+        back = after(begin(m, i == 2 ? back : after(0), tag, place));
+        text_format(m->xml, "><linkEventDefinition name=\"link%u\"/></%s>\n", count, tag);
+    }
+    connect(m, back, head);
+    return after(add_node(m, (struct tail){.node = gateway, .flow = way_out}, "task", place));
+}
+
+static struct tail draw_step(struct bpmn_draw *m, struct tail tail, struct place place) {
+    uint32_t taken = 0;
+    if (place.depth < DEPTH_MAX && bpmn_uses(m, BPMN_GATEWAYS, 40)) {
+        return draw_gateway(m, tail, place);
+    }
+    if (place.depth < DEPTH_MAX && place.times < 3 && bpmn_uses(m, BPMN_LOOPS, 15)) {
+        return draw_loop(m, tail, place);
+    }
+    if (swarm_chance(m->w, 25)) {
+        return draw_catch(m, tail, place, &taken);
+    }
+    return swarm_chance(m->w, 15) ? draw_throw(m, tail, place, false)
+                                  : draw_activity(m, tail, place);
+}
+
+static struct tail draw_path(struct bpmn_draw *m, struct tail tail, struct place place,
+                             uint32_t least) {
+    uint32_t count = swarm_between(m->w, least, place.depth == 0 ? 3 : least + 1);
+    for (; count > 0 && m->steps_left > 0 && m->ids < m->last_id; count--) {
+        m->steps_left--;
+        tail = draw_step(m, tail, place);
+    }
+    return tail;
+}
+
+/* Returns the names that they wait for. */
+static uint32_t draw_event_subprocesses(struct bpmn_draw *m, struct place place) {
+    uint32_t count = bpmn_uses(m, BPMN_EVENT_SUBPROCESSES, 60) ? swarm_number(m->w, "1|1|2|3") : 0;
+    uint32_t taken = 0;
+    for (; count > 0 && m->ids < m->last_id; count--) {
+        struct bpmn_event event = bpmn_draw_event(m, BPMN_IN_SUBPROCESS, &taken);
+        begin(m, after(0), "subProcess", place);
+        text_add(m->xml, " triggeredByEvent=\"true\">\n");
+        uint32_t id = begin(m, after(0), "startEvent", place);
+        text_format(m->xml, " isInterrupting=\"%s\"", event.interrupts ? "true" : "false");
+        finish_event(m, "startEvent", event, BPMN_IN_SUBPROCESS);
+        draw_handler(m, event, id, place);
+        text_add(m->xml, "</subProcess>\n");
+    }
+    return taken;
+}
+
+static uint32_t draw_contents(struct bpmn_draw *m, struct tail tail, struct place place) {
+    draw_end(m, draw_path(m, tail, place, 1), place);
+    return draw_event_subprocesses(m, place);
+}
+
+static uint32_t draw_scope(struct bpmn_draw *m, struct place place) {
+    return draw_contents(m, after(add_node(m, after(0), "startEvent", place)), place);
+}
+
+/* With an answer, a process is a general one whatever its elements are. */
+static void begin_process(struct bpmn_draw *m, const char *id, const char *steps) {
+    m->steps_left = swarm_number(m->w, steps);
+    m->last_id = m->ids + IDS_PER_PROCESS;
+    m->records = 8;
+    m->has_alarm = false;
+    text_format(m->xml, "<process id=\"%s\" isExecutable=\"true\">\n", id);
+    swarm_open_mapping(m->w, NULL);
+    swarm_put(m->w, "bpmn", SWARM_BPMN_FILE);
+    swarm_put(m->w, "process", "%s", id);
+    swarm_open_list(m->w, "answers");
+    swarm_put(m->w, NULL, "{ for: %s, variables: { origin: swarm } }", id);
+}
+
+static uint32_t end_process(struct bpmn_draw *m) {
+    text_add(m->xml, "</process>\n");
+    if (m->has_alarm) {
+        swarm_put(m->w, NULL, "{ for: alarm, never: true }");
+    }
+    swarm_close(m->w);
+    swarm_close(m->w);
+    return m->records;
+}
+
+/* Clients need a start event that is no timer. */
+static struct tail draw_start_events(struct bpmn_draw *m) {
+    const struct place nowhere = {0};
+    uint32_t merge = add_node(m, after(0), "exclusiveGateway", nowhere), taken = 0;
+    bool needs_none = true;
+    for (uint32_t left = swarm_number(m->w, "0|1|1|2|3"); left > 0; left--) {
+        struct bpmn_event event = bpmn_draw_event(m, BPMN_AT_START, &taken);
+        uint32_t id = begin(m, after(0), "startEvent", nowhere);
+        finish_event(m, "startEvent", event, BPMN_AT_START);
+        connect(m, after(id), merge);
+        needs_none = needs_none && event.kind == BPMN_TIMERS;
+    }
+    if (needs_none || swarm_chance(m->w, 50)) {
+        connect(m, after(add_node(m, after(0), "startEvent", nowhere)), merge);
+    }
+    m->records += 14;
+    return after(merge);
+}
+
+static uint32_t draw_listener(struct bpmn_draw *m) {
+    const struct place top = {.times = 1};
+    begin_process(m, "listener", "0");
+    uint32_t id = begin(m, after(0), "startEvent", top);
+    bpmn_pick(m, "><",
+              "messageEventDefinition messageRef=\"order\"|messageEventDefinition "
+              "messageRef=\"reply\"|signalEventDefinition signalRef=\"done\"",
+              "/></startEvent>\n");
+    add_node(m, after(id), "userTask", top);
+    return end_process(m);
+}
+
+/* Returns the estimated number of records for an instance of `model`. */
+static uint32_t draw_processes(struct bpmn_draw *m) {
+    const struct place top = {.times = 1};
+    for (uint32_t left = bpmn_has(m, BPMN_CALLS) ? swarm_between(m->w, 1, SWARM_CALLED_MAX) : 0;
+         left > 0; left--) {
+        char id[24];
+        snprintf(id, sizeof id, "called%u", m->called_count + 1);
+        begin_process(m, id, "1|1|2|3");
+        draw_scope(m, inside(top, 1));
+        m->called_records[m->called_count++] = end_process(m);
+    }
+    begin_process(m, "model", "1|2|3|3|5|7");
+    m->orders_left = 2;
+    draw_contents(m, draw_start_events(m), top);
+    uint32_t records = end_process(m);
+    return records + (bpmn_uses(m, BPMN_MESSAGES, 25) ? draw_listener(m) : 0);
+}
+
+static void draw_file(struct swarm_draw *d, struct swarm_process *process) {
+    struct bpmn_draw m = {.w = &d->w, .xml = &d->bpmn};
+    m.features = swarm_below(m.w, 1U << BPMN_FEATURE_COUNT);
+    m.features |= d->focus == SWARM_MESSAGES ? 1U << BPMN_MESSAGES : 0;
+    text_add(m.xml, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
+                    "<definitions xmlns=\"http://www.omg.org/spec/BPMN/20100524/MODEL\" "
+                    "xmlns:zeebe=\"http://camunda.org/schema/zeebe/1.0\" "
+                    "targetNamespace=\"waggle\">\n");
+    *process = (struct swarm_process){
+        .id = "model", .records = draw_processes(&m), .has_messages = bpmn_has(&m, BPMN_MESSAGES)};
+    bpmn_write_names(&m);
+    text_add(m.xml, "</definitions>\n");
+}
+
+/* A deployment holds the file and its compiled form up to three times, in half a segment. */
+void swarm_draw_bpmn(struct swarm_draw *d, struct swarm_process *process) {
+    size_t before = d->w.out.len;
+    do {
+        d->w.out.len = before;
+        d->bpmn.len = 0;
+        draw_file(d, process);
+    } while ((d->bpmn.len * 2 + 2048) * 3 > d->segment_kib * 512);
+}

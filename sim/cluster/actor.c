@@ -568,6 +568,9 @@ static void run_job(struct sim_actor *actor, struct wg_event *event) {
         drop_actions(actor); /* the step has copied what it keeps; the next call may start now */
     }
     c->steps++;
+    if (__builtin_expect(broker->crashing, 0)) {
+        return;
+    }
     if (actor->outbox->room.claim != actor->outbox->claims) {
         c->hooks->work_begins(actor);
     }

@@ -398,6 +398,7 @@ static void end_process(struct sim_broker *broker, uint32_t how) {
     bool is_newest = c->brokers[broker->id] == broker;
     fact(broker, is_newest ? SIM_FACT_BROKER_END : SIM_FACT_BROKER_OLD_END, how);
     c->ended[how]++;
+    broker->crashing = false;
     note_promises(broker);
     for (uint32_t i = 0; i < broker->partition_count * WG_ACTOR_COUNT; i++) {
         sim_actor_reset(&broker->actors[i]);

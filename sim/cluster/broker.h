@@ -45,6 +45,7 @@ struct sim_broker {
     struct sim_actor *waiting_head[SIM_GROUP_COUNT], *waiting_tail[SIM_GROUP_COUNT];
     wg_time notes_late;   /* notes between its actors come up to this much later; 0 = at once */
     bool stopping;        /* a graceful stop is under way */
+    bool crashing;        /* it ends at this very time; its jobs have no effect (disk_calls.c) */
     bool paused;          /* stands still since paused_at (held_items.c) */
     uint8_t stalled;      /* a bit for each enum wg_actor that takes no step */
     bool altered;         /* slow, or a clock is off: ask sim_broker_alter_* */

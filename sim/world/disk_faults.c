@@ -23,7 +23,7 @@ static void note_disturbed(struct wg_disk *disk) {
     for (uint32_t call = 0; call < SIM_CALL_COUNT; call++) {
         sum += disk->faults.error[call] + (uint64_t)disk->faults.latency[call];
     }
-    disk->disturbed = sum > 0;
+    disk->disturbed = sum > 0 || disk->faults.decide != NULL;
 }
 
 void sim_disk_fail_next(struct wg_disk *disk, enum sim_disk_op op, uint32_t count) {
@@ -39,6 +39,9 @@ void sim_disk_set_faults(struct wg_disk *disk, const struct sim_disk_faults *fau
     }
     if (disk->faults.error[SIM_CALL_READ] != faults->error[SIM_CALL_READ]) {
         disk_doubt(disk);
+    }
+    if (disk->faults.decide == NULL && faults->decide != NULL) {
+        memset(&disk->sites, 0, sizeof disk->sites);
     }
     disk->faults = *faults;
     note_disturbed(disk);
@@ -78,27 +81,6 @@ void disk_error(struct wg_disk *disk, enum sim_disk_call call, uint32_t file, wg
 /* A job that has much to do, such as opening a log, outlasts the slowness that it began in. */
 static bool is_over(const struct wg_disk *disk) {
     return disk->env != NULL && disk->env->now + disk->env->cost >= disk->faults.slow_until;
-}
-
-__attribute__((cold, noinline))
-bool disk_disturb(struct wg_disk *disk, enum sim_disk_op op, enum sim_disk_call call,
-                  uint32_t file) {
-    if (disk->faults.latency[call] > 0 && !is_over(disk)) {
-        disk_charge(disk, disk->faults.latency[call]);
-        disk->counters.slowed++;
-    }
-    if (disk->fail[op] > 0) {
-        disk->fail[op]--;
-        disk->counters.failed_ops++;
-        note_disturbed(disk);
-        return true;
-    }
-    if (!sim_chance(&disk->harm, SITE_CALL_ERROR, disk->faults.error[call])) {
-        return false;
-    }
-    disk->counters.errors[call]++;
-    disk_error(disk, call, file, WG_IO);
-    return true;
 }
 
 /* Some of the changes became durable all the same. Takes them out of what is pending; returns how
@@ -159,7 +141,8 @@ static void finish_earlier_syncs(struct wg_disk *disk, struct disk_inode *inode)
 }
 
 __attribute__((cold, noinline))
-void disk_sync_failed(struct wg_disk *disk, struct disk_inode *inode) {
+/* What a failed sync leaves of the file's changes. */
+static void sync_failed(struct wg_disk *disk, struct disk_inode *inode) {
     disk_inode_spell_out(disk, inode);
     finish_earlier_syncs(disk, inode);
     uint32_t outcome = sim_choose(&disk->crash, SITE_SYNC_ERROR, SYNC_ERRORS);
@@ -171,4 +154,42 @@ void disk_sync_failed(struct wg_disk *disk, struct disk_inode *inode) {
     tell_lost(disk, inode);
     disk_inode_forget(disk, inode);
     disk->device_failed = disk->device_failed || lost > 0;
+}
+
+static bool is_failed(struct wg_disk *disk, enum sim_disk_op op, enum sim_disk_call call,
+                      uint32_t file, enum sim_call_fate fate) {
+    if (disk->fail[op] > 0) {
+        disk->fail[op]--;
+        disk->counters.failed_ops++;
+        note_disturbed(disk);
+        return true;
+    }
+    if (sim_chance(&disk->harm, SITE_CALL_ERROR, disk->faults.error[call])) {
+        disk->counters.errors[call]++;
+    } else if (fate == SIM_CALL_FAILS) {
+        disk->counters.failed_ops++;
+    } else {
+        return false;
+    }
+    disk_error(disk, call, file, WG_IO);
+    return true;
+}
+
+__attribute__((cold, noinline))
+bool disk_disturb(struct wg_disk *disk, enum sim_disk_op op, enum sim_disk_call call,
+                  struct disk_inode *inode, const char *path) {
+    enum sim_call_fate fate =
+        disk_call_fate(disk, call, inode != NULL ? inode->shape : disk_path_shape(path));
+    if (fate == SIM_CALL_NEVER_MADE) {
+        return true;
+    }
+    if (disk->faults.latency[call] > 0 && !is_over(disk)) {
+        disk_charge(disk, disk->faults.latency[call]);
+        disk->counters.slowed++;
+    }
+    bool fails = is_failed(disk, op, call, inode != NULL ? inode->number : 0, fate);
+    if (fails && call == SIM_CALL_SYNC && inode != NULL) {
+        sync_failed(disk, inode);
+    }
+    return fails;
 }

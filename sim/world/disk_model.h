@@ -2,7 +2,7 @@
  * disk_inode.c (one file's bytes), disk_names.c (paths), disk_crash.c (loss of power),
  * disk_faults.c (ordered faults), disk_damage.c (harm to stored bytes), disk_exchange.c (another
  * disk in its place), disk_readers.c (judges), disk_calm.c (writes that cannot fail),
- * disk_cold.c (old content outside memory). */
+ * disk_cold.c (old content outside memory), disk_sites.c (where a call is made). */
 #ifndef SIM_WORLD_DISK_MODEL_H
 #define SIM_WORLD_DISK_MODEL_H
 
@@ -24,6 +24,7 @@ struct disk_inode {
     uint32_t refs;   /* names, pending name changes, handles, syncs in flight */
     uint32_t users;  /* cached name (0 or 1) + handles: while > 0 its size counts as used */
     uint32_t durable_names;
+    uint32_t shape; /* disk_path_shape of its first name */
     uint64_t size, durable_size;
     struct disk_extents cache, durable;
     struct disk_change *pending; /* in order; none of it durable */
@@ -87,6 +88,14 @@ struct disk_aside {
     uint64_t used_bytes;
 };
 
+#define DISK_SITES 2048u
+
+struct disk_sites {
+    uint64_t job;
+    uint32_t steps[3]; /* the last different calls of that job, the latest first */
+    uint16_t visits[DISK_SITES]; /* since `faults.decide` was set */
+};
+
 struct wg_disk {
     struct wg_env own; /* first: allocates the buffers that the disk makes itself */
     struct sim_pool *pool;
@@ -131,6 +140,7 @@ struct wg_disk {
     struct wg_cold *cold;
     uint64_t seal_period, seal_due; /* in written bytes; UINT64_MAX = never */
     uint64_t large_sealed_at;       /* written bytes when large files were last looked for */
+    struct disk_sites sites;
 };
 
 /* Makes room for one more item of `size` in a growing array. */
@@ -238,14 +248,18 @@ static inline void disk_seal_if_due(struct wg_disk *disk) {
 /* A pending write may be sealed, like an extent. Call this before reading or splitting it. */
 void disk_change_thaw(struct disk_change *change);
 
+/* --- disk_sites.c --- */
+/* A hash of the path without its digits. */
+uint32_t disk_path_shape(const char *path);
+enum sim_call_fate disk_call_fate(struct wg_disk *disk, enum sim_disk_call call, uint32_t shape);
+
 /* --- disk_faults.c --- */
-/* Whether the call fails, when disk->disturbed. Charges what makes it slow. `file` = inode or 0. */
+/* Whether the call fails, when disk->disturbed. Charges what makes it slow. The call is on `inode`
+ * or, if that is NULL, on `path`. */
 bool disk_disturb(struct wg_disk *disk, enum sim_disk_op op, enum sim_disk_call call,
-                  uint32_t file);
+                  struct disk_inode *inode, const char *path);
 /* Tells that the call failed. */
 void disk_error(struct wg_disk *disk, enum sim_disk_call call, uint32_t file, wg_status status);
-/* What a failed sync leaves of the file's changes. */
-void disk_sync_failed(struct wg_disk *disk, struct disk_inode *inode);
 void disk_space_crossed(struct wg_disk *disk, uint32_t space);
 /* What the processes have read before may read differently from now on. */
 static inline void disk_doubt(struct wg_disk *disk) {

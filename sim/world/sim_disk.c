@@ -177,8 +177,8 @@ static uint32_t text_bytes(const char *text) { return (uint32_t)strlen(text); }
 
 /* Whether a fault makes this call fail. */
 static bool fails(struct wg_disk *disk, enum sim_disk_op op, enum sim_disk_call call,
-                  uint32_t file) {
-    return __builtin_expect(disk->disturbed, 0) && disk_disturb(disk, op, call, file);
+                  struct disk_inode *inode, const char *path) {
+    return __builtin_expect(disk->disturbed, 0) && disk_disturb(disk, op, call, inode, path);
 }
 
 /* --- handles --- */
@@ -217,7 +217,7 @@ static wg_status disk_open(struct wg_disk *disk, const char *path, bool create, 
     charge(disk, disk->options.metadata);
     struct disk_inode *inode = disk_names_get(&disk->cached, path);
     if (fails(disk, SIM_DISK_OPEN, inode == NULL && create ? SIM_CALL_NAME : SIM_CALL_OPEN,
-              inode == NULL ? 0 : inode->number)) {
+              inode, path)) {
         return WG_IO;
     }
     if (inode == NULL) {
@@ -225,6 +225,7 @@ static wg_status disk_open(struct wg_disk *disk, const char *path, bool create, 
             return WG_NOT_FOUND;
         }
         inode = disk_inode_new(disk);
+        inode->shape = disk_path_shape(path);
         disk_names_set(disk, &disk->cached, path, inode);
         disk_names_note(disk, DISK_NAME_CREATE, path, NULL, inode);
     }
@@ -267,7 +268,7 @@ static wg_status disk_resize(struct wg_disk *disk, wg_file file, uint64_t size) 
         return WG_INVALID;
     }
     charge(disk, disk->options.metadata);
-    if (fails(disk, SIM_DISK_WRITE, SIM_CALL_RESIZE, inode->number)) {
+    if (fails(disk, SIM_DISK_WRITE, SIM_CALL_RESIZE, inode, NULL)) {
         return WG_IO;
     }
     if (!has_room(disk, inode, size)) {
@@ -305,7 +306,7 @@ write_any(struct wg_disk *disk, wg_file file, uint64_t offset, struct wg_buf *bu
         return WG_INVALID;
     }
     charge(disk, disk_per_kib(disk->options.write_per_kib, len));
-    if (fails(disk, SIM_DISK_WRITE, SIM_CALL_WRITE, inode->number)) {
+    if (fails(disk, SIM_DISK_WRITE, SIM_CALL_WRITE, inode, NULL)) {
         return WG_IO;
     }
     if (!has_room(disk, inode, offset + len)) {
@@ -361,7 +362,7 @@ static wg_status disk_view(struct wg_disk *disk, wg_file file, uint64_t offset, 
     uint64_t left = offset < inode->size ? inode->size - offset : 0;
     len = left < len ? (uint32_t)left : len;
     charge(disk, disk_per_kib(disk->options.read_per_kib, len));
-    if (fails(disk, SIM_DISK_VIEW, SIM_CALL_READ, inode->number)) {
+    if (fails(disk, SIM_DISK_VIEW, SIM_CALL_READ, inode, NULL)) {
         return WG_IO;
     }
     disk->counters.views++;
@@ -405,8 +406,7 @@ static wg_status disk_sync(struct wg_disk *disk, wg_file file) {
         return WG_INVALID;
     }
     charge_sync(disk, inode->pending_count + inode->unsynced > 0);
-    if (fails(disk, SIM_DISK_SYNC, SIM_CALL_SYNC, inode->number)) {
-        disk_sync_failed(disk, inode);
+    if (fails(disk, SIM_DISK_SYNC, SIM_CALL_SYNC, inode, NULL)) {
         return WG_IO;
     }
     inode->refs++;
@@ -417,7 +417,7 @@ static wg_status disk_sync(struct wg_disk *disk, wg_file file) {
 
 static wg_status disk_sync_dir(struct wg_disk *disk, const char *dir) {
     charge_sync(disk, disk->change_count > 0);
-    if (fails(disk, SIM_DISK_SYNC, SIM_CALL_SYNC, 0)) {
+    if (fails(disk, SIM_DISK_SYNC, SIM_CALL_SYNC, NULL, dir)) {
         return WG_IO;
     }
     sync_begin(disk, NULL, disk_text_copy(disk->pool, dir), disk->change_number);
@@ -439,7 +439,7 @@ static void emit_renamed(struct wg_disk *disk, const char *from, const char *to)
 
 static wg_status disk_rename(struct wg_disk *disk, const char *from, const char *to) {
     charge(disk, disk->options.metadata);
-    if (fails(disk, SIM_DISK_OPEN, SIM_CALL_NAME, 0)) {
+    if (fails(disk, SIM_DISK_OPEN, SIM_CALL_NAME, NULL, to)) {
         return WG_IO;
     }
     struct disk_inode *inode = disk_names_get(&disk->cached, from);
@@ -459,7 +459,7 @@ static wg_status disk_rename(struct wg_disk *disk, const char *from, const char 
 
 static wg_status disk_remove(struct wg_disk *disk, const char *path) {
     charge(disk, disk->options.metadata);
-    if (fails(disk, SIM_DISK_OPEN, SIM_CALL_NAME, 0)) {
+    if (fails(disk, SIM_DISK_OPEN, SIM_CALL_NAME, NULL, path)) {
         return WG_IO;
     }
     struct disk_inode *inode = disk_names_get(&disk->cached, path);

@@ -80,12 +80,22 @@ void sim_disk_fail_next(struct wg_disk *disk, enum sim_disk_op op, uint32_t coun
 void sim_disk_set_slow(struct wg_disk *disk, uint32_t percent);
 void sim_disk_set_capacity(struct wg_disk *disk, uint64_t capacity);
 
+enum sim_call_fate {
+    SIM_CALL_PROCEEDS,
+    SIM_CALL_FAILS,
+    SIM_CALL_NEVER_MADE /* the process is about to end: the call has no effect and is no fact */
+};
+
 /* Faults that last, as they are together at present; all zero = none. */
 struct sim_disk_faults {
     wg_time latency[SIM_CALL_COUNT]; /* added to each call of that sort ... */
     wg_time slow_until; /* ... that begins before this, by the process's clock */
     uint32_t error[SIM_CALL_COUNT];  /* WG_IO with this probability, per million */
     uint64_t taken;                  /* bytes of the capacity that somebody else occupies */
+    /* Asked before each call. `visit` counts the calls from that site (disk_sites.c), from 1. */
+    enum sim_call_fate (*decide)(void *ctx, wg_node_id node, enum sim_disk_call call,
+                                 uint32_t visit);
+    void *ctx;
 };
 void sim_disk_set_faults(struct wg_disk *disk, const struct sim_disk_faults *faults);
 /* Bytes that are free for whoever writes next. */
@@ -141,7 +151,7 @@ uint64_t sim_disk_cached_read(struct wg_disk *disk, const char *path, uint64_t o
 struct sim_disk_counters {
     uint64_t writes, written_bytes, syncs, views, copied_views;
     uint64_t power_losses, lost_writes, kept_writes, torn_writes; /* of unsynced ones */
-    uint64_t failed_ops; /* by sim_disk_fail_next */
+    uint64_t failed_ops; /* by sim_disk_fail_next or `decide` */
     uint64_t errors[SIM_CALL_COUNT]; /* by sim_disk_set_faults: calls that failed, */
     uint64_t slowed, refused;        /* that took longer, that found no room */
     uint64_t crossings; /* below a watermark while `taken` */

@@ -32,5 +32,7 @@ faults:
   - { at: 229s, fault: processing.pause, for: 3s }
   - { at: 190s, fault: processing.error, target: all, for: 5s }
   - { at: 190s, fault: client.unknownKeys, target: { broker: 0 }, for: 5s }
+  - { at: 207s, fault: disk.callError, target: { broker: 1 }, probability: 50%, for: 3s }
+  - { at: 211s, fault: broker.crashAtCall, target: { broker: 1 }, probability: 100%, for: 1s }
   - { at: 239s, fault: broker.threadStall, target: { leaderOf: 1 }, thread: processor, for: 8s }
   - { at: 233s, fault: broker.lateNotes, target: all, delay: 20ms, for: 5s }

@@ -88,7 +88,9 @@
     X(SERVICE_UNEVEN_REFRESH, "service.unevenRefresh")                                             \
     X(BROKER_THREAD_STALL, "broker.threadStall")                                                   \
     X(PROCESSING_ERROR, "processing.error")                                                        \
-    X(CLIENT_UNKNOWN_KEYS, "client.unknownKeys")
+    X(CLIENT_UNKNOWN_KEYS, "client.unknownKeys")                                                   \
+    X(DISK_CALL_ERROR, "disk.callError")                                                           \
+    X(BROKER_CRASH_AT_CALL, "broker.crashAtCall")
 
 enum {
 #define FAULT_KIND(kind, name) SIM_FAULT_##kind,

@@ -51,6 +51,31 @@ static void test_slow_calls(void **state) {
     disk_fixture_close(&f);
 }
 
+static enum sim_call_fate only_first_visits(void *ctx, wg_node_id node, enum sim_disk_call call,
+                                            uint32_t visit) {
+    (void)node;
+    return call == SIM_CALL_WRITE && visit == 1 ? *(enum sim_call_fate *)ctx : SIM_CALL_PROCEEDS;
+}
+
+static void test_sites_are_counted_by_kind_of_file(void **state) {
+    (void)state;
+    for (enum sim_call_fate fate = SIM_CALL_FAILS; fate <= SIM_CALL_NEVER_MADE; fate++) {
+        struct disk_fixture f;
+        disk_fixture_open(&f, 1, UINT64_MAX);
+        wg_file one = open_file(&f, "log-1"), two = open_file(&f, "log-2");
+        wg_file meta = open_file(&f, "meta");
+        sim_disk_set_faults(f.disk,
+                            &(struct sim_disk_faults){.decide = only_first_visits, .ctx = &fate});
+        assert_int_equal(write_text(&f, one, 0, "x"), WG_IO);
+        assert_int_equal(write_text(&f, two, 0, "x"), WG_OK);
+        assert_int_equal(write_text(&f, meta, 0, "x"), WG_IO);
+        assert_int_equal(write_text(&f, one, 0, "x"), WG_IO); /* after other calls: another site */
+        assert_int_equal(f.facts[SIM_FACT_DISK_WRITE], 1);
+        assert_int_equal(f.facts[SIM_FACT_DISK_ERROR], fate == SIM_CALL_FAILS ? 3 : 0);
+        disk_fixture_close(&f);
+    }
+}
+
 static void test_calls_fail_by_chance(void **state) {
     (void)state;
     struct disk_fixture f;
@@ -334,6 +359,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_slow_calls),
         cmocka_unit_test(test_calls_fail_by_chance),
+        cmocka_unit_test(test_sites_are_counted_by_kind_of_file),
         cmocka_unit_test(test_full_disk_and_watermarks),
         cmocka_unit_test(test_failed_sync),
         cmocka_unit_test(test_failed_sync_spares_earlier_ones),

@@ -302,7 +302,9 @@ static wg_status read_file(struct wg_exporter_settings *s) {
     if (!wg_path_next(env, FILE_NAME, &path) || strcmp(path.text, FILE_NAME) != 0) {
         return WG_OK;
     }
-    wg_status status = env->disk_ops->open(env->disk, FILE_NAME, false, &file);
+    /* A process that was killed may have renamed the file without syncing the directory. */
+    wg_status status = env->disk_ops->sync_dir(env->disk, DIR);
+    status = status == WG_OK ? env->disk_ops->open(env->disk, FILE_NAME, false, &file) : status;
     if (status != WG_OK) {
         return status;
     }

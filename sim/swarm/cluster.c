@@ -79,6 +79,10 @@ static void draw_replicas(struct swarm_draw *d) {
     while (d->partitions > 1 && d->partitions * d->replication > most) {
         d->partitions--;
     }
+    if (d->needs.brokers > 0) {
+        d->brokers = d->replication = d->needs.brokers;
+        d->partitions = d->needs.partitions;
+    }
     swarm_put(w, "brokers", "%u", d->brokers);
     swarm_put(w, "partitions", "%u", d->partitions);
     swarm_put(w, "replicationFactor", "%u", d->replication);
@@ -87,12 +91,14 @@ static void draw_replicas(struct swarm_draw *d) {
 /* A given exporter was written for the API of its scenario's version. */
 static void draw_version(struct swarm_draw *d) {
     d->has_version = d->given != NULL ? d->given->cluster.has_version : swarm_chance(&d->w, 80);
+    d->has_version |= d->needs.version > 0;
     if (d->has_version) {
         d->version = d->given != NULL ? d->given->cluster.version
                                       : swarm_below(&d->w, WG_ZEEBE_VERSION_COUNT);
         if (d->given == NULL && swarm_favour(d, SWARM_EXPORTING, 40, 0)) {
             d->version = WG_ZEEBE_NEWEST;
         }
+        d->version = d->version > d->needs.version ? d->version : d->needs.version;
         swarm_put(&d->w, "version", "\"%s\"", wg_zeebe_version_names[d->version]);
     }
 }
@@ -103,6 +109,10 @@ static void draw_disk(struct swarm_draw *d) {
     d->segment_kib =
         swarm_number(w, d->draws_bpmn ? "128|256|256" : "64|64|64|64|128|128|256|1024");
     d->disk_mib = swarm_number(w, d->focus == SWARM_DISKS ? "4|4|8|16" : "16|32|64|1024");
+    if (d->needs.has_many_segments) {
+        d->segment_kib = 64;
+        d->disk_mib = 1024;
+    }
     while (d->disk_mib * 1024 < 8 * replicas * d->segment_kib) {
         d->disk_mib *= 2;
     }
@@ -115,6 +125,10 @@ static void draw_disk(struct swarm_draw *d) {
 
 static void draw_store(struct swarm_draw *d) {
     struct swarm_writer *w = &d->w;
+    if (d->needs.has_plain_store) {
+        swarm_put(w, "backup", "{ store: simulated }");
+        return;
+    }
     d->is_continuous = d->version >= WG_ZEEBE_8_9 && swarm_chance(w, 40);
     swarm_open_mapping(w, "backup");
     swarm_put(w, "store", "simulated");
@@ -131,8 +145,8 @@ static void draw_store(struct swarm_draw *d) {
 
 void swarm_draw_cluster(struct swarm_draw *d) {
     struct swarm_writer *w = &d->w;
-    d->has_store = swarm_favour(d, SWARM_BACKUPS, 100, 25);
-    d->distributes = swarm_favour(d, SWARM_MESSAGES, 80, 40);
+    d->has_store = swarm_favour(d, SWARM_BACKUPS, 100, 25) || d->needs.has_plain_store;
+    d->distributes = swarm_favour(d, SWARM_MESSAGES, 80, 40) || d->needs.distributes;
     swarm_open_mapping(w, "cluster");
     draw_replicas(d);
     draw_version(d);

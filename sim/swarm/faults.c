@@ -1,12 +1,13 @@
 /* Draws the nemesis: a random subset of all faults that the scenario allows. Small subsets matter,
  * because one fault often hides the effect of another. */
 #include "sim/faults/fault.h"
-#include "sim/swarm/parts.h"
+#include "sim/swarm/plots.h"
 
 #define RESERVED_MIB 4U /* for the watermarks and the segments in use */
 #define LATER_MIB 4U    /* per partition: the load after healing, and repeating timers */
 
 static const char failovers[] = "broker.kill|broker.kill|broker.stop|broker.powerLoss|"
+                                "broker.crashAtCall|"
                                 "network.partition|network.partition|cluster.rebalance";
 
 static const char cluster_events[] =
@@ -186,7 +187,14 @@ static void put_tolerated(struct swarm_draw *d, const uint32_t *weights) {
 
 void swarm_draw_faults(struct swarm_draw *d) {
     uint32_t weights[SIM_FAULT_KINDS_MAX] = {0};
-    if (draw_weights(d, weights)) {
+    if (d->plot->faults != NULL) {
+        swarm_open_list(&d->w, "faults");
+        d->plot->faults(d);
+        swarm_close(&d->w);
+    }
+    /* Half of the plots unfold undisturbed. */
+    bool has_nemesis = d->plot->per_mille == 0 || swarm_chance(&d->w, 50);
+    if (has_nemesis && !d->needs.has_no_nemesis && draw_weights(d, weights)) {
         put_nemesis(d, weights);
     }
     put_tolerated(d, weights);

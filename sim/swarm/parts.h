@@ -27,11 +27,24 @@ enum swarm_focus {
     SWARM_FOCUS_COUNT
 };
 
+/* What a plot needs of the other parts; 0 = anything. */
+struct swarm_needs {
+    uint32_t brokers, partitions; /* each broker has a replica of each partition */
+    uint32_t version;             /* or a later one */
+    bool has_plain_store;         /* only steps take and delete backups */
+    bool has_many_segments;       /* they are small, and the disk is large */
+    bool distributes;             /* deployments */
+    bool has_no_nemesis;
+    bool is_light;                /* little other load */
+};
+
 struct swarm_draw {
     struct swarm_writer w;
     const struct sim_scenario *given; /* whose exporters and processes are kept, or NULL */
     const char *folder;               /* of the drawn scenario; NULL if it is only printed */
     enum swarm_focus focus;
+    const struct swarm_plot *plot;
+    struct swarm_needs needs;
     /* times, in seconds */
     uint32_t faults_end, end; /* a calm period lies between them */
     /* cluster */

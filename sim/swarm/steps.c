@@ -1,6 +1,6 @@
 /* Draws operator actions. A scenario uses a few activities, such as pausing or taking backups, and
  * uses them often. Steps lie in the period of the faults, some of them milliseconds apart. */
-#include "sim/swarm/parts.h"
+#include "sim/swarm/plots.h"
 
 #include "waggle/zeebe_version.h"
 
@@ -12,20 +12,18 @@ struct step_draw {
     uint32_t at_ms;
     uint32_t version; /* after the upgrades so far */
     uint32_t last_backup;
+    uint64_t backup_base; /* added to all backup IDs */
     uint32_t restores;
     bool has_dump;
 };
 
 /* The caller closes the step. */
 static void open_step(struct step_draw *o, const char *actions) {
-    swarm_open_mapping(o->w, NULL);
-    swarm_put(o->w, "at", "%ums", o->at_ms);
-    swarm_pick(o->w, "do", actions);
+    swarm_open_step(o->d, o->at_ms, actions);
 }
 
 static void put_step(struct step_draw *o, const char *actions) {
-    open_step(o, actions);
-    swarm_close(o->w);
+    swarm_put_step(o->d, o->at_ms, actions);
 }
 
 static void put_replica_step(struct step_draw *o, const char *actions) {
@@ -82,10 +80,22 @@ static void limit_writes(struct step_draw *o) {
     swarm_close(o->w);
 }
 
+static void put_backup(struct step_draw *o, uint32_t number) {
+    swarm_put(o->w, "backup", "%llu", (unsigned long long)(o->backup_base + number));
+}
+
+/* IDs cross a power of ten or two, or are timestamps. */
+static uint64_t draw_backup_base(struct swarm_draw *d) {
+    static const uint64_t bases[] = {8,          98,         254,           65534,
+                                     2147483646, 4294967294, 1700000000000, 9007199254740991};
+    uint32_t i = swarm_below(&d->w, 3 * sizeof bases / sizeof bases[0]);
+    return i < sizeof bases / sizeof bases[0] && !d->is_continuous ? bases[i] : 0;
+}
+
 /* Usually a recent one; sometimes one that does not exist yet. */
 static void put_backup_id(struct step_draw *o) {
     uint32_t age = swarm_number(o->w, "0|1|1|1|1|2|2|3");
-    swarm_put(o->w, "backup", "%u", age > o->last_backup ? 1 : o->last_backup + 1 - age);
+    put_backup(o, age > o->last_backup ? 1 : o->last_backup + 1 - age);
 }
 
 static void take_backup(struct step_draw *o) {
@@ -95,7 +105,7 @@ static void take_backup(struct step_draw *o) {
     } else if (o->last_backup > 0 && swarm_chance(o->w, 15)) {
         put_backup_id(o);
     } else {
-        swarm_put(o->w, "backup", "%u", ++o->last_backup);
+        put_backup(o, ++o->last_backup);
     }
     swarm_close(o->w);
 }
@@ -118,6 +128,12 @@ static void dump_sinks(struct step_draw *o) {
     o->has_dump = true;
     if (swarm_chance(o->w, 40)) {
         put_step(o, "dumpSinks");
+        if (swarm_chance(o->w, 60)) { /* a backup whose exporters are ahead of the dump */
+            o->at_ms += swarm_number(o->w, "2000|6000");
+            put_step(o, "takeSnapshot");
+            o->at_ms += 1000;
+            take_backup(o);
+        }
         return;
     }
     put_step(o, "softPauseExporting");
@@ -201,9 +217,13 @@ static uint32_t draw_activities(struct swarm_draw *d, activity *ret_activities) 
 void swarm_draw_steps(struct swarm_draw *d) {
     struct step_draw o = {.d = d, .w = &d->w, .version = d->version};
     activity activities[SWARM_LIST_MAX];
-    uint32_t count = draw_activities(d, activities);
+    uint32_t count = d->plot->has_all_steps ? 0 : draw_activities(d, activities);
+    o.backup_base = draw_backup_base(d);
     uint32_t mean_ms = d->faults_end * 1000 / (count * swarm_between(o.w, 2, 5) + 1);
     swarm_open_list(o.w, "steps");
+    if (d->plot->steps != NULL) {
+        d->plot->steps(d);
+    }
     for (uint32_t i = 0; i < STEPS_MAX && count > 0; i++) {
         o.at_ms += swarm_chance(o.w, 20) ? swarm_number(o.w, "0|1|5|30|200")
                                          : swarm_below(o.w, 2 * mean_ms);

@@ -4,6 +4,7 @@
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/swarm/bpmn.h"
+#include "sim/swarm/plots.h"
 #include "sim/sweep/run_dir.h"
 
 #include <stdlib.h>
@@ -13,6 +14,7 @@ static void draw_outline(struct swarm_draw *d) {
     d->focus = focus < SWARM_FOCUS_COUNT ? (enum swarm_focus)focus : SWARM_ANYTHING;
     d->faults_end = swarm_number(&d->w, "30|45|60|60|90|90|120|180");
     d->end = d->faults_end + (swarm_chance(&d->w, 20) ? swarm_number(&d->w, "60|120|300") : 0);
+    swarm_draw_plot(d);
     swarm_put(&d->w, "duration", "%us", d->end);
     swarm_pick(&d->w, "verify", "sparse|brief");
     d->draws_bpmn = d->given == NULL &&

@@ -1,5 +1,5 @@
 /* Draws the load. Rates follow from a budget of records, so that runs stay short. */
-#include "sim/swarm/parts.h"
+#include "sim/swarm/plots.h"
 
 #define VARIABLE_BYTES_MAX (2U << 20) /* of all instances of a workload together */
 #define RECORD_BYTES 1024U
@@ -121,8 +121,12 @@ void swarm_draw_workload(struct swarm_draw *d) {
     if (d->focus == SWARM_MESSAGES || d->focus == SWARM_LIMITS) {
         records *= 2;
     }
+    records = d->needs.is_light ? 300 : records;
     d->load_bytes = (uint64_t)records * RECORD_BYTES;
     swarm_open_list(&d->w, "workload");
+    if (d->plot->workload != NULL) {
+        d->plot->workload(d);
+    }
     for (uint32_t i = 0; i < d->process_count; i++) {
         draw_load(d, &d->processes[i], records / d->process_count);
     }

@@ -99,6 +99,7 @@ static const struct {
     {"exporter-upgrade", "a new build of an exporter cannot read its old metadata"},
     {"sink-state", "a sink differs from that of a fault-free run"},
     {"snapshot", "a snapshot is inconsistent with its log"},
+    {"snapshot-transfer", "a snapshot's chunks were sent out of order or rejected"},
     {"snapshot-install", "a snapshot transfer to a follower went wrong"},
     {"snapshot-progress", "a replica stopped taking snapshots"},
     {"snapshot-state", "snapshots of one position differ"},

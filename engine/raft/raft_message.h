@@ -18,12 +18,6 @@ struct raft_append_request {
     struct wg_log_entry entries[]; /* frames are referenced */
 };
 
-struct raft_install_request {
-    struct wg_message base;
-    struct raft_request_id id;
-    struct wg_snapshot_chunk chunk; /* content is referenced */
-};
-
 /* All are returned with one reference, which wg_emit_send passes on. */
 struct raft_vote_request *raft_vote_request_new(struct wg_env *env, wg_partition_id partition,
                                                 enum wg_message_kind kind, wg_node_id to,

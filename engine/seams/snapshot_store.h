@@ -5,14 +5,8 @@
 
 #include "seams/state_store.h"
 #include "waggle/base/paths.h"
+#include "waggle/snapshot_messages.h"
 
-/* Order: index, then processed, then exported (the term is not compared). */
-struct wg_snapshot_id {
-    wg_index index; /* 0 is possible: nothing may be compacted */
-    wg_term term;
-    wg_position processed;
-    wg_position exported; /* WG_POSITION_MAX = no exporter, 0 = one has nothing acknowledged */
-};
 int wg_snapshot_id_compare(const struct wg_snapshot_id *a, const struct wg_snapshot_id *b);
 /* All four numbers are the same; the order above leaves the term out. */
 static inline bool wg_snapshot_id_equal(const struct wg_snapshot_id *a,
@@ -79,19 +73,6 @@ WG_MUST_USE wg_status wg_snapshots_persist(struct wg_snapshots *store, const str
 /* State of the latest snapshot, freshly decoded and checked; NOT_FOUND if there is none. */
 WG_MUST_USE wg_status wg_snapshots_load(struct wg_snapshots *store, struct wg_state **ret_state);
 
-/* One piece of a file of the latest snapshot, in the order of sending. */
-struct wg_snapshot_chunk {
-    struct wg_snapshot_id id;
-    uint32_t number;       /* 0.. */
-    uint32_t total_files;
-    uint32_t snapshot_checksum; /* combined value of the checksum file */
-    uint32_t chunk_checksum;
-    uint64_t offset;       /* in that file */
-    uint64_t file_bytes;
-    bool last;             /* the final chunk of the snapshot */
-    char file[48];
-    struct wg_buf *content; /* referenced; drop with wg_buf_unref */
-};
 /* Chunk `number` of the latest snapshot cut at `chunk_bytes`. NOT_FOUND past the end or if `id` is
  * no longer available. CORRUPT: the file is not what was persisted, nobody could install it; IO. */
 WG_MUST_USE wg_status wg_snapshots_chunk(struct wg_snapshots *store, const struct wg_snapshot_id *id,

@@ -410,7 +410,7 @@ static void note_shared_directory(struct sim_judges *b) {
     static const enum judge_rule_number rules[] = {
         RULE_GIVING_UP,       RULE_ELECTION_PROTOCOL, RULE_REPLICATION_PROTOCOL,
         RULE_LEADER_STABILITY, RULE_ROLE_TRANSITION,  RULE_FOLLOWER_PROGRESS,
-        RULE_SNAPSHOT_PROGRESS, RULE_DISK_LEAKS};
+        RULE_SNAPSHOT_PROGRESS, RULE_DISK_LEAKS, RULE_SNAPSHOT_TRANSFER};
     for (size_t i = 0; b->troubles.shared && i < sizeof rules / sizeof rules[0]; i++) {
         sim_judges_not_checked(b, judge_rules[rules[i]]->id, -1,
                                "two processes shared a data directory", 1);

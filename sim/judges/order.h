@@ -81,6 +81,7 @@
     X(EXPORTER_PURGE, exporter_purge, __VA_ARGS__)                                                 \
     X(ELECTION_PROTOCOL, election_protocol, __VA_ARGS__)                                           \
     X(REPLICATION_PROTOCOL, replication_protocol, __VA_ARGS__)                                     \
+    X(SNAPSHOT_TRANSFER, snapshot_transfer, __VA_ARGS__)                                           \
     X(LEADER_STABILITY, leader_stability, __VA_ARGS__)                                             \
     X(ROLE_TRANSITION, role_transition, __VA_ARGS__)                                               \
     X(FOLLOWER_PROGRESS, follower_progress, __VA_ARGS__)                                           \

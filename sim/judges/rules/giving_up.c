@@ -125,7 +125,9 @@ static const char *find_cause(const struct sim_judges *b, wg_node_id node,
     if (claim->b == WG_ACTOR_EXPORTER && claim->a == (uint64_t)WG_GAP && has_stale_positions(b)) {
         return "a quirk moved an exporter's position to before the log, so its replica failed";
     }
-    bool failed = b->brokers[node].call_failed &&
+    bool retries =
+        claim->b == WG_ACTOR_RAFT && !judge_has_quirk(b, WG_QUIRK_STORAGE_ERROR_ENDS_REPLICA);
+    bool failed = claim->a == (uint64_t)WG_IO && !retries && b->brokers[node].call_failed &&
                   judge_is_recent(b, node, b->troubles.brokers[node].disk_failed);
     return failed ? "a replica failed after a disk error" : NULL;
 }
@@ -144,8 +146,8 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
     judge_violate(
         b, RULE_GIVING_UP, sim_reason("gave-up-without-cause"), SIM_BLAME_ENGINE, claim->partition,
         -1,
-        "broker %u marked its replica as failed because of %s (%s), although no disk operation has "
-        "failed in the last 10 s and no stored data was corrupted",
+        "broker %u marked its replica as failed because of %s (%s), although no disk error of the "
+        "last 10 s explains that and no stored data was corrupted",
         node, culprit(b, node, claim, text), reason(claim->a));
 }
 
@@ -156,7 +158,9 @@ const struct judge_rule judge_giving_up_rule = {
         "stop, a power loss or an earlier disk error leaves behind.",
     .scope =
         "Every replica that reports a failure. Valid causes are a corrupted file of that replica, "
-        "a disk operation that failed in the last 10 s and a full disk (for the status NO_SPACE). "
+        "a full disk (for the status NO_SPACE) and a disk operation that failed in the last 10 s "
+        "(for the status IO). A running Raft role must survive the latter, except with the quirk "
+        "`storage-error-ends-replica`. "
         "The exporter director may also fail after a failed exporter call with the quirk "
         "`director-stays-down`, or because a quirk has left an exporter's position before the log. "
         "Not checked once two processes have shared a data directory.",

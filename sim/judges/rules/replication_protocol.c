@@ -45,12 +45,40 @@ static void on_delivered(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
+static bool is_in_snapshot(const struct judge_replica *replica, wg_index index) {
+    return (replica->snapshot.valid && replica->snapshot.index >= index) ||
+           (replica->unclaimed.valid && replica->unclaimed.index >= index);
+}
+
+static void check_own_log(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    wg_partition_id p = claim->partition;
+    const struct judge_mirror *mirror = judge_mirror(b, node, p);
+    if (mirror->durable >= claim->a || judge_mirror_at(mirror, claim->a) == NULL ||
+        is_in_snapshot(judge_replica(b, node, p), claim->a)) {
+        return;
+    }
+    if (judge_has_quirk(b, WG_QUIRK_UNFLUSHED_HEARTBEAT)) {
+        judge_excuse(b, RULE_REPLICATION_PROTOCOL,
+                     "the quirk heartbeat-acknowledges-unflushed committed an unsynced entry");
+    } else {
+        judge_violate(b, RULE_REPLICATION_PROTOCOL, sim_reason_entry("commit-not-synced", claim->a),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "broker %u raised its commit index to %llu, although its log was synced "
+                      "only up to entry %llu",
+                      node, (unsigned long long)claim->a, (unsigned long long)mirror->durable);
+    }
+}
+
 static void on_commit(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     wg_partition_id p = claim->partition;
-    if (judge_replica(b, node, p)->role != WG_ROLE_LEADER || !judge_sees_raft(b)) {
+    if (!judge_sees_raft(b)) {
         return;
     }
     judge_weigh(b, RULE_REPLICATION_PROTOCOL);
+    check_own_log(b, node, claim);
+    if (judge_replica(b, node, p)->role != WG_ROLE_LEADER) {
+        return;
+    }
     const struct replication *own = replication_of(b, node, p);
     const struct judge_mirror_frame *frame = judge_mirror_at(judge_mirror(b, node, p), claim->a);
     uint32_t members = judge_members(b, p)->member_count, count = 1;
@@ -73,11 +101,6 @@ static void on_commit(struct sim_judges *b, wg_node_id node, const struct wg_cla
                       node, (unsigned long long)claim->a, (unsigned long long)frame->term,
                       (unsigned long long)own->term);
     }
-}
-
-static bool is_in_snapshot(const struct judge_replica *replica, wg_index index) {
-    return (replica->snapshot.valid && replica->snapshot.index >= index) ||
-           (replica->unclaimed.valid && replica->unclaimed.index >= index);
 }
 
 /* What is wrong with the acknowledgement, as a reason and a clause; false = nothing. */
@@ -178,9 +201,10 @@ const struct judge_rule judge_replication_protocol_rule = {
         "A follower acknowledges an entry only to the leader of its current term, and only if the "
         "same entry is synced to its disk or covered by its snapshot. It keeps that entry for the "
         "rest of the term. A leader advances its commit index only to an entry of its own term "
-        "that a majority has acknowledged in that term.",
+        "that a majority has acknowledged in that term. No replica advances it beyond what it "
+        "has synced itself.",
     .scope =
-        "Every acknowledgement, and every commit by a leader. Not checked once two processes have "
+        "Every acknowledgement, and every commit. Not checked once two processes have "
         "shared a data directory. With the quirk `heartbeat-acknowledges-unflushed`, unsynced "
         "entries are left to committed-durable.",
     .copies = JUDGE_PER_REPLICA,

@@ -25,7 +25,7 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter) 
                       judge_exporter_id(b, exporter), (unsigned long long)twice.count, twice.text);
     } else if (holdings->doubled.count > 0 && !holdings->has_deleted) {
         judge_violate(b, RULE_SINK_DUPLICATES,
-                      sim_reason_position("stored-twice", holdings->doubled.first),
+                      sim_reason_position("was-stored-twice", holdings->doubled.first),
                       SIM_BLAME_PLUGIN, p, (int32_t)exporter,
                       "the sink of exporter %s contained %llu record(s) more than once, first "
                       "record %lld, until retention, a fault or a restore removed the copies",

@@ -61,6 +61,7 @@ static const struct {
     {"log-matching", "the logs of two replicas disagree"},
     {"message-correlation", "a message did not reach its instance exactly once"},
     {"message-starts", "a message did not start exactly the instances that it should"},
+    {"multi-instance", "a multi-instance activity had wrong instances or results"},
     {"once", "a command took effect twice or out of order"},
     {"operator-view", "the search indices differ from the log"},
     {"output-collections", "a multi-instance body had the wrong items or results"},

@@ -53,6 +53,43 @@ static enum sim_judge_exit exit_of(uint8_t kind) {
                                             : SIM_LEFT_BY_ALL;
 }
 
+/* As in "=[1, 2]". */
+static int32_t read_literal(struct wg_bytes text, uint8_t *digits) {
+    int32_t count = 0;
+    if (text.len < 3 || memcmp(text.ptr, "=[", 2) != 0 || text.ptr[text.len - 1] != ']') {
+        return -1;
+    }
+    for (uint32_t at = 2; at + 1 < text.len; at += 3) {
+        bool is_item = text.ptr[at] >= '0' && text.ptr[at] <= '9' &&
+                       (at + 2 == text.len || memcmp(text.ptr + at + 1, ", ", 2) == 0);
+        if (!is_item || count == SIM_LITERAL_MAX) {
+            return -1;
+        }
+        digits[count++] = text.ptr[at] - '0';
+    }
+    return count;
+}
+
+static struct sim_judge_loop loop_of(const struct wg_model *model, uint32_t at) {
+    struct wg_bytes input = wg_model_property(model, at, WG_PROP_COLLECTION);
+    struct wg_bytes until = wg_model_property(model, at, WG_PROP_CONDITION);
+    struct sim_judge_condition condition = condition_of(until);
+    bool counts = condition.test == SIM_TEST_GREATER &&
+                  wg_bytes_equal(condition.variable, wg_bytes_str("numberOfCompletedInstances"));
+    struct sim_judge_loop loop = {
+        .is_sequential = (wg_model_at(model, at).flags & WG_MODEL_SEQUENTIAL) != 0,
+        .collection = wg_model_variable_in(input, false),
+        .item = wg_model_property(model, at, WG_PROP_ITEM),
+        .output = wg_model_property(model, at, WG_PROP_RESULT_VARIABLE),
+        .result = wg_model_variable_in(wg_model_property(model, at, WG_PROP_RESULT), false),
+        .stops_after = until.len == 0                    ? 0
+                       : condition.test == SIM_TEST_TRUE ? 1
+                       : counts                          ? condition.number + 1
+                                                         : -1};
+    loop.literal_count = read_literal(input, loop.literal);
+    return loop;
+}
+
 void sim_model_routes(const struct wg_model *model, struct sim_judge_element *rows) {
     for (uint32_t i = model->count; i-- > 1;) {
         struct wg_model_element e = wg_model_at(model, i);
@@ -69,7 +106,9 @@ void sim_model_routes(const struct wg_model *model, struct sim_judge_element *ro
             row->next_event = row->holder->first_event;
             rows[e.source].first_event = row;
         }
-        if (e.kind == WG_MODEL_FLOW) {
+        if (e.kind == WG_MODEL_MULTI) {
+            row->loop = loop_of(model, i);
+        } else if (e.kind == WG_MODEL_FLOW) {
             row->source = &rows[e.source];
             row->condition = (e.flags & WG_MODEL_DEFAULT) != 0
                                  ? (struct sim_judge_condition){.test = SIM_TEST_DEFAULT}

@@ -1,4 +1,4 @@
-/* Tells the checkers which events and sequence flows the elements of a general process have. */
+/* Tells the checkers which events, sequence flows and loops a general process has. */
 #ifndef SIM_CLUSTER_MODEL_ROUTES_H
 #define SIM_CLUSTER_MODEL_ROUTES_H
 

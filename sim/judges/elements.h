@@ -53,6 +53,17 @@ struct sim_judge_condition {
     int64_t number;
 };
 
+#define SIM_LITERAL_MAX 8
+
+/* Of a multi-instance body. Variables are empty where it has none, or an expression instead. */
+struct sim_judge_loop {
+    bool is_sequential;
+    struct wg_bytes collection, item, output, result;
+    int32_t literal_count; /* -1 = the collection is no list of digits */
+    uint8_t literal[SIM_LITERAL_MAX];
+    int64_t stops_after; /* that many completed instances; 0 = no condition, -1 = unknown */
+};
+
 struct sim_judge_element {
     struct wg_bytes process, id;
     bool body, calls;
@@ -73,6 +84,7 @@ struct sim_judge_element {
     const struct sim_judge_element *first_out, *source; /* the flows are consecutive */
     uint32_t out_count;
     struct sim_judge_condition condition; /* of a flow */
+    struct sim_judge_loop loop;
 };
 
 #endif

@@ -102,6 +102,7 @@
     X(SIGNAL_DELIVERY, signal_delivery, __VA_ARGS__)                                               \
     X(CATCH_EVENTS, catch_events, __VA_ARGS__)                                                     \
     X(SEQUENCE_FLOWS, sequence_flows, __VA_ARGS__)                                                 \
-    X(MESSAGE_STARTS, message_starts, __VA_ARGS__)
+    X(MESSAGE_STARTS, message_starts, __VA_ARGS__)                                                 \
+    X(MULTI_INSTANCE, multi_instance, __VA_ARGS__)
 
 #endif

@@ -150,8 +150,11 @@ static void write_multi_instance(struct bpmn_draw *m) {
     bpmn_pick(m, "<extensionElements><zeebe:loopCharacteristics inputCollection=\"=",
               "[]|[1]|[1, 2]|[2, 1, 3]|items|items", "\"");
     bpmn_pick(m, "", "| inputElement=\"a\"| inputElement=\"item\"", "");
-    bpmn_pick(m, "", "| outputCollection=\"results\" outputElement=\"=c\"",
-              "/></extensionElements>");
+    if (swarm_chance(m->w, 60)) {
+        text_format(m->xml, " outputCollection=\"results%u\"", ++m->ids);
+        bpmn_pick(m, " outputElement=\"=", "a|b|c|loopCounter", "\"");
+    }
+    text_add(m->xml, "/></extensionElements>");
     if (swarm_chance(m->w, 30)) {
         bpmn_pick(m, "<completionCondition>=", "true|b = 1|numberOfCompletedInstances > 1",
                   "</completionCondition>");

@@ -246,6 +246,13 @@ static bool count_pending(const struct seen *s, struct row *scope,
     return true;
 }
 
+/* An empty document has one byte, or none. */
+static struct wg_bytes variables_of(const struct judge_record *record) {
+    struct wg_bytes document = {NULL, 0};
+    judge_map_bytes(record->value, "variables", &document);
+    return document.len > 1 ? document : (struct wg_bytes){NULL, 0};
+}
+
 static void triggering(struct seen *s) {
     struct row *row = find(s, judge_key_in(s->record->value, "scopeKey"));
     const struct sim_judge_element *e = row == NULL ? NULL : event_named(s, row, "targetElementId");
@@ -253,6 +260,8 @@ static void triggering(struct seen *s) {
         demand(s, s->target.cause,
                row != NULL && row->scope.key == s->target.holder && e == s->target.event,
                "wrong-catch-event", "triggers an event other than the one that must catch it");
+        demand(s, s->target.cause, same(variables_of(s->target.cause), variables_of(s->record)),
+               "wrong-event-variables", "triggers its event with other variables than it has");
         s->target.cause = NULL;
     }
     if (e == NULL) {
@@ -347,7 +356,8 @@ const struct judge_rule judge_catch_events_rule = {
     .id = "catch-events",
     .demand =
         "An active element has one timer or subscription for each of its events. A timer or "
-        "message triggers its own event. An error or escalation triggers the nearest event that "
+        "message triggers its own event, with its variables. "
+        "An error or escalation triggers the nearest event that "
         "catches it: an event sub-process before a boundary event, and an exact code before any "
         "code. An error raises an incident only if there is none. A boundary event, an event "
         "sub-process or an event after a gateway is activated once for each trigger.",

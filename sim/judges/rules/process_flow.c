@@ -54,10 +54,15 @@ static struct row *find(const struct seen *s, wg_key key) {
     return judge_scope_find(&s->own->scopes, key);
 }
 
+static uint64_t token_of(const struct seen *s, const struct row *scope,
+                         const struct sim_judge_element *flow) {
+    return judge_spread(flow - s->b->setup->elements, judge_spread(scope->scope.key, 0));
+}
+
 /* Adds 1 or -1; false: there was none to take. */
 static bool move_token(const struct seen *s, struct row *scope,
                        const struct sim_judge_element *flow, int32_t change) {
-    uint64_t key = judge_spread(flow - s->b->setup->elements, judge_spread(scope->scope.key, 0));
+    uint64_t key = token_of(s, scope, flow);
     uint64_t count = 0;
     if (!judge_map_get(&s->own->tokens, key, &count) && change < 0) {
         return false;
@@ -73,8 +78,66 @@ static bool move_token(const struct seen *s, struct row *scope,
     return true;
 }
 
+static bool has_token(const struct seen *s, const struct row *scope,
+                      const struct sim_judge_element *flow) {
+    uint64_t count;
+    return judge_map_get(&s->own->tokens, token_of(s, scope, flow), &count);
+}
+
+enum { TO_EMPTY_FLOW = 1, TO_TAKEN_FLOW = 2, MARKS = 256 }; /* a process has fewer elements */
+
+/* Which incoming flows of a gateway can be reached from each element. */
+struct upstream {
+    const struct sim_judge_element *gateway, *elements[MARKS];
+    uint8_t marks[MARKS];
+};
+
+static size_t place_of(const struct seen *s, const struct sim_judge_element *e) {
+    return (size_t)(e - s->b->setup->elements) % MARKS;
+}
+
+static void mark_upstream(const struct seen *s, struct upstream *up,
+                          const struct sim_judge_element *e, uint8_t mark) {
+    if (e == NULL || e == up->gateway || (up->marks[place_of(s, e)] & mark) != 0) {
+        return;
+    }
+    up->marks[place_of(s, e)] |= mark;
+    up->elements[place_of(s, e)] = e;
+    mark_upstream(s, up, e->source != NULL ? e->source : e->holder, mark);
+    for (const struct sim_judge_element *flow = e->first_in; flow != NULL; flow = flow->next_in) {
+        mark_upstream(s, up, flow, mark);
+    }
+}
+
+/* As BPMN defines it: a path that can also reach a taken flow belongs to the next round. */
+static bool __attribute__((noinline)) must_wait(const struct seen *s, const struct row *scope,
+                                                const struct sim_judge_element *gateway) {
+    struct upstream up = {.gateway = gateway};
+    bool has_candidates = false;
+    for (const struct sim_judge_element *in = gateway->first_in; in != NULL; in = in->next_in) {
+        mark_upstream(s, &up, in, has_token(s, scope, in) ? TO_TAKEN_FLOW : TO_EMPTY_FLOW);
+    }
+    for (uint32_t i = 0; i < MARKS; i++) {
+        has_candidates |= up.marks[i] == TO_EMPTY_FLOW;
+        if (up.marks[i] == TO_EMPTY_FLOW && has_token(s, scope, up.elements[i])) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; has_candidates && scope->children > 0 && i < s->own->scopes.rows.count;
+         i++) {
+        const struct row *row = judge_deque_at(&s->own->scopes.rows, i);
+        if (row->scope.around == scope->scope.key &&
+            up.marks[place_of(s, row->scope.element)] == TO_EMPTY_FLOW) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void use_flows(const struct seen *s, struct row *scope, const struct sim_judge_element *e) {
     uint32_t all = 0, come = 0;
+    demand(s, e->entry != SIM_ENTERED_BY_SOME || !must_wait(s, scope, e), "joined-too-early",
+           "activates an inclusive gateway while another path may still reach it");
     for (const struct sim_judge_element *flow = e->first_in; flow != NULL; flow = flow->next_in) {
         all++;
         come += (come == 0 || e->entry != SIM_ENTERED_BY_ONE) && move_token(s, scope, flow, -1);
@@ -315,7 +378,8 @@ const struct judge_rule judge_process_flow_rule = {
     .demand =
         "An instance starts only when a client, an event or a call activity requests it. An "
         "element is activated only in an active scope, after its incoming sequence flows were "
-        "taken. It ends after its children and called instances, leaving no job, timer, "
+        "taken; an inclusive gateway waits for every path that can still reach it. An element "
+        "ends after its children and called instances, leaving no job, timer, "
         "subscription or incident. Whenever the engine has processed its own commands, every open "
         "element is waiting for one of those.",
     .scope =

@@ -18,11 +18,13 @@ struct row {
     struct judge_deque variables;
     struct judge_deque given; /* by its job, user or child, and not set yet */
     uint64_t for_child;       /* digest */
+    bool is_triggered;        /* an event, whose variables are local at first */
 };
 
 struct process_variables {
     struct judge_scopes scopes;
     wg_key completing;
+    wg_key trigger; /* whose element is activated next; its row holds the variables until then */
 };
 
 struct seen {
@@ -142,6 +144,36 @@ static void answered(const struct seen *s) {
     }
 }
 
+static void drop(const struct seen *s, wg_key key) {
+    free_row(find(s, key));
+    judge_scope_drop(&s->own->scopes, key);
+}
+
+/* The variables of a message, a signal, an error, a script or a decision. */
+static void triggering(const struct seen *s) {
+    struct row *row = find(s, judge_key_in(s->record->value, "scopeKey"));
+    struct wg_bytes document = {NULL, 0}, target = {NULL, 0};
+    judge_map_bytes(s->record->value, "variables", &document);
+    judge_map_text(s->record->value, "targetElementId", &target);
+    if (document.len <= 1 || (row != NULL && row->scope.element->process.len == 0)) {
+        return;
+    }
+    if (row == NULL || judge_text_hash(target) != judge_text_hash(row->scope.element->id)) {
+        row = judge_scope_add(&s->own->scopes, s->record->key, sizeof *row);
+    }
+    judge_map_entries(document, add_given, &row->given);
+}
+
+static void take_trigger(const struct seen *s, struct row *event) {
+    struct row *trigger = find(s, s->own->trigger);
+    if (trigger != NULL) {
+        event->is_triggered = true;
+        event->given = trigger->given;
+        trigger->given = (struct judge_deque){0};
+        drop(s, s->own->trigger);
+    }
+}
+
 /* --- variables and elements ------------------------------------------------------------------- */
 
 static bool has_outputs(const struct sim_judge_element *e) {
@@ -239,6 +271,9 @@ static void element_event(const struct seen *s) {
         return;
     }
     const struct row *call = find(s, row->scope.caller);
+    if (intent == WG_PI_ELEMENT_ACTIVATING) {
+        take_trigger(s, row);
+    }
     if (intent == WG_PI_ELEMENT_ACTIVATING && call != NULL) {
         demand(s, call->for_child == digest(s, row, true), "wrong-call-variables",
                "starts an instance with variables that differ from those its call activity passes");
@@ -248,16 +283,17 @@ static void element_event(const struct seen *s) {
             row->for_child = digest(s, row, row->scope.element->keeps_parent);
         }
     } else if (intent == WG_PI_ELEMENT_COMPLETING) {
+        bool propagates = row->is_triggered && !has_outputs(row->scope.element);
+        const struct row *from = propagates ? find(s, row->scope.around) : row;
         for (uint32_t i = row->given.count; i-- > 0;) { /* what does not change makes no event */
             const struct variable *given = judge_deque_at(&row->given, i);
-            has_arrived(row, visible(s, row, given->name));
+            has_arrived(row, visible(s, from, given->name));
         }
     } else if (intent == WG_PI_ELEMENT_COMPLETED) {
         completed(s, row);
     }
     if (intent == WG_PI_ELEMENT_COMPLETED || intent == WG_PI_ELEMENT_TERMINATED) {
-        free_row(row);
-        judge_scope_drop(&s->own->scopes, s->record->key);
+        drop(s, s->record->key);
     }
 }
 
@@ -304,6 +340,10 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
             if (record->intent == WG_INCIDENT_CREATED) {
                 incident_created(&s);
             }
+        } else if (type == WG_VT_PROCESS_EVENT && record->intent == WG_PROCESS_EVENT_TRIGGERING) {
+            triggering(&s);
+        } else if (type == WG_VT_PROCESS_EVENT) {
+            s.own->trigger = record->key;
         } else if (type == WG_VT_JOB_BATCH) {
             judge_map_entries(record->value, check_jobs, &s);
         } else if ((type == WG_VT_JOB && record->intent == WG_JOB_COMPLETED) ||
@@ -317,7 +357,7 @@ const struct judge_rule judge_process_variables_rule = {
     .id = "process-variables",
     .demand =
         "A worker receives the variables visible to its task, and a called instance receives those "
-        "that its call activity passes. Variables returned by a job, a user or a called instance "
+        "that its call activity passes. Variables of a job, a user, an event or a called instance "
         "are set in the nearest scope that defines them. Every mapping sets its target, and an "
         "element with output mappings propagates only their targets. No incident reports a "
         "variable as missing that a scope around its element defines.",

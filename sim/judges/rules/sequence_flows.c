@@ -2,26 +2,12 @@
  *
  * Sound: an element's flows are taken right after its ELEMENT_COMPLETED, in the same batch.
  * Evidence: committed records with their values; the scenario's models.
- * Memory: about 100 bytes per open element instance, 24 per variable. */
-#include "sim/judges/models/scopes.h"
+ * Memory: about 100 bytes per open element instance, 40 per variable. */
+#include "sim/judges/models/scope_values.h"
 #include "sim/judges/rule.h"
 #include "waggle/intents.h"
 
 #define FLOWS_MAX 256
-#define NIL 0xC0
-
-enum kind { IS_NULL, IS_INTEGER, IS_OTHER };
-
-struct variable {
-    uint64_t name;
-    int64_t number;
-    enum kind kind;
-};
-
-struct row {
-    struct judge_scope scope;
-    struct judge_deque variables;
-};
 
 enum outcome { NO, YES, FAILS, UNKNOWN };
 
@@ -42,14 +28,6 @@ struct seen {
     struct choice choice;
 };
 
-static void release(void *state) {
-    struct judge_scopes *scopes = state;
-    for (uint32_t i = 0; i < scopes->rows.count; i++) {
-        judge_deque_free(&((struct row *)judge_deque_at(&scopes->rows, i))->variables);
-    }
-    judge_scopes_free(scopes);
-}
-
 static void demand(const struct seen *s, const struct judge_record *record, bool holds,
                    const char *reason, const char *what) {
     judge_weigh(s->b, RULE_SEQUENCE_FLOWS);
@@ -60,56 +38,18 @@ static void demand(const struct seen *s, const struct judge_record *record, bool
     }
 }
 
-static struct variable *named(const struct row *row, uint64_t name) {
-    for (uint32_t i = 0; i < row->variables.count; i++) {
-        struct variable *each = judge_deque_at(&row->variables, i);
-        if (each->name == name) {
-            return each;
-        }
-    }
-    return NULL;
-}
-
-/* Those of a process instance come before it does. */
-static void variable_event(const struct seen *s) {
-    struct wg_bytes value = s->record->value, name = {NULL, 0}, content = {NULL, 0};
-    wg_key key = judge_key_in(value, "scopeKey");
-    struct row *row = key == judge_key_in(value, "processInstanceKey")
-                          ? judge_scope_add(s->scopes, key, sizeof *row)
-                          : judge_scope_find(s->scopes, key);
-    if (row == NULL || !judge_map_text(value, "name", &name)) {
-        return;
-    }
-    judge_map_bytes(value, "value", &content);
-    row->variables.elem = sizeof(struct variable);
-    struct variable *variable = named(row, judge_text_hash(name));
-    variable = variable != NULL ? variable : judge_deque_push(&row->variables);
-    variable->name = judge_text_hash(name);
-    variable->kind = judge_int(content, &variable->number)     ? IS_INTEGER
-                     : content.len == 1 && *content.ptr == NIL ? IS_NULL
-                                                               : IS_OTHER;
-}
-
-static struct variable visible(const struct seen *s, const struct row *row, struct wg_bytes name) {
-    const struct variable *found = NULL;
-    for (; row != NULL && found == NULL; row = judge_scope_find(s->scopes, row->scope.around)) {
-        found = named(row, judge_text_hash(name));
-    }
-    return found != NULL ? *found : (struct variable){.kind = IS_NULL};
-}
-
 /* In FEEL, null is unequal to every number, and neither less nor greater. */
-static enum outcome evaluate(const struct seen *s, const struct row *gateway,
+static enum outcome evaluate(const struct seen *s, const struct judge_scope *gateway,
                              const struct sim_judge_condition *condition) {
     enum sim_judge_test test = condition->test;
     if (test < SIM_TEST_EQUAL || test == SIM_TEST_OTHER) {
         return test == SIM_TEST_OTHER ? UNKNOWN : test == SIM_TEST_FALSE ? NO : YES;
     }
-    struct variable variable = visible(s, gateway, condition->variable);
-    if (variable.kind == IS_OTHER) {
+    struct judge_value variable = judge_value_visible(s->scopes, gateway->key, condition->variable);
+    if (variable.kind > JUDGE_IS_INTEGER) {
         return UNKNOWN;
     }
-    if (variable.kind == IS_NULL) {
+    if (variable.kind == JUDGE_IS_NULL) {
         return test == SIM_TEST_EQUAL ? NO : test == SIM_TEST_UNEQUAL ? YES : FAILS;
     }
     bool holds = test == SIM_TEST_LESS      ? variable.number < condition->number
@@ -119,8 +59,8 @@ static enum outcome evaluate(const struct seen *s, const struct row *gateway,
 }
 
 /* The default flow is the last one. */
-static struct choice choose(const struct seen *s, const struct row *row) {
-    const struct sim_judge_element *e = row->scope.element;
+static struct choice choose(const struct seen *s, const struct judge_scope *row) {
+    const struct sim_judge_element *e = row->element;
     struct choice choice = {.cause = s->record, .element = e, .outcome = YES};
     for (uint32_t i = 0; i < e->out_count && e->exit != SIM_LEFT_BY_NONE; i++) {
         const struct sim_judge_condition *condition = &e->first_out[i].condition;
@@ -172,25 +112,24 @@ static void element_event(struct seen *s) {
     }
     settle(s);
     if (intent == WG_PI_ELEMENT_ACTIVATING) {
-        judge_scope_begin(s->b, s->scopes, s->record, sizeof(struct row));
+        judge_scope_begin(s->b, s->scopes, s->record, sizeof(struct judge_valued_scope));
     }
-    struct row *row = judge_scope_find(s->scopes, s->record->key);
+    struct judge_scope *row = judge_scope_find(s->scopes, s->record->key);
     if (row == NULL || (intent != WG_PI_ELEMENT_COMPLETED && intent != WG_PI_ELEMENT_TERMINATED)) {
         return;
     }
-    if (intent == WG_PI_ELEMENT_COMPLETED && row->scope.element->parent != NULL) {
+    if (intent == WG_PI_ELEMENT_COMPLETED && row->element->parent != NULL) {
         s->choice = choose(s, row);
         demand(s, s->record, s->choice.outcome != FAILS, "gateway-without-incident",
                "completes a gateway although a condition fails or none holds");
     }
-    judge_deque_free(&row->variables);
-    judge_scope_drop(s->scopes, s->record->key);
+    judge_valued_scope_drop(s->scopes, s->record->key);
 }
 
 static void incident_created(const struct seen *s) {
-    const struct row *row =
+    const struct judge_scope *row =
         judge_scope_find(s->scopes, judge_key_in(s->record->value, "elementInstanceKey"));
-    enum sim_judge_exit exit = row == NULL ? SIM_LEFT_BY_ALL : row->scope.element->exit;
+    enum sim_judge_exit exit = row == NULL ? SIM_LEFT_BY_ALL : row->element->exit;
     if (exit == SIM_LEFT_BY_FIRST || exit == SIM_LEFT_BY_MATCHING) {
         demand(s, s->record, choose(s, row).outcome != YES, "incident-without-cause",
                "raises an incident at a gateway that has a flow to take");
@@ -206,7 +145,7 @@ static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_parti
         if (type == WG_VT_PROCESS_INSTANCE) {
             element_event(&s);
         } else if (type == WG_VT_VARIABLE) {
-            variable_event(&s);
+            judge_value_set(s.scopes, record, sizeof(struct judge_valued_scope));
         } else if (type == WG_VT_INCIDENT && record->intent == WG_INCIDENT_CREATED) {
             incident_created(&s);
         }
@@ -230,6 +169,6 @@ const struct judge_rule judge_sequence_flows_rule = {
              "variable with an integer by `=`, `!=`, `<` or `>`.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct judge_scopes),
-    .release = release,
+    .release = judge_valued_scopes_free,
     .on = {.entry = on_entry},
 };

@@ -1,0 +1,81 @@
+/* See scope_values.h. */
+#include "sim/judges/models/scope_values.h"
+
+#define NIL 0xC0
+
+static struct judge_value *named(const struct judge_valued_scope *row, uint64_t name) {
+    for (uint32_t i = 0; i < row->values.count; i++) {
+        struct judge_value *each = judge_deque_at(&row->values, i);
+        if (each->name == name) {
+            return each;
+        }
+    }
+    return NULL;
+}
+
+static void add_item(void *ctx, uint64_t index, struct wg_bytes item) {
+    int64_t number;
+    if (judge_int(item, &number)) {
+        *(uint64_t *)ctx += judge_spread((int64_t)index + 1, (uint64_t)number);
+    }
+}
+
+static struct judge_value value_of(struct wg_bytes content) {
+    struct judge_value value = {.kind = JUDGE_IS_INTEGER};
+    if (content.len == 1 && *content.ptr == NIL) {
+        value.kind = JUDGE_IS_NULL;
+    } else if (!judge_int(content, &value.number)) {
+        value.number = judge_array_items(content, add_item, &value.integers);
+        value.kind = value.number >= 0 ? JUDGE_IS_LIST : JUDGE_IS_OTHER;
+    }
+    return value;
+}
+
+/* The variables of a process instance come before it does. */
+void judge_value_set(struct judge_scopes *scopes, const struct judge_record *record,
+                     uint32_t row_bytes) {
+    struct wg_bytes name = {NULL, 0}, content = {NULL, 0};
+    wg_key key = judge_key_in(record->value, "scopeKey");
+    struct judge_valued_scope *row = key == judge_key_in(record->value, "processInstanceKey")
+                                         ? judge_scope_add(scopes, key, row_bytes)
+                                         : judge_scope_find(scopes, key);
+    if (row == NULL || !judge_map_text(record->value, "name", &name)) {
+        return;
+    }
+    judge_map_bytes(record->value, "value", &content);
+    struct judge_value value = value_of(content);
+    value.name = judge_text_hash(name);
+    value.changed = record->position;
+    row->values.elem = sizeof value;
+    struct judge_value *known = named(row, value.name);
+    *(known != NULL ? known : (struct judge_value *)judge_deque_push(&row->values)) = value;
+}
+
+struct judge_value judge_value_visible(const struct judge_scopes *scopes, wg_key scope,
+                                       struct wg_bytes name) {
+    uint64_t hash = judge_text_hash(name);
+    for (const struct judge_valued_scope *row; (row = judge_scope_find(scopes, scope)) != NULL;
+         scope = row->scope.around) {
+        const struct judge_value *found = named(row, hash);
+        if (found != NULL) {
+            return *found;
+        }
+    }
+    return (struct judge_value){.kind = JUDGE_IS_NULL};
+}
+
+void judge_valued_scope_drop(struct judge_scopes *scopes, wg_key key) {
+    struct judge_valued_scope *row = judge_scope_find(scopes, key);
+    if (row != NULL) {
+        judge_deque_free(&row->values);
+        judge_scope_drop(scopes, key);
+    }
+}
+
+void judge_valued_scopes_free(void *scopes) {
+    const struct judge_deque *rows = &((struct judge_scopes *)scopes)->rows;
+    for (uint32_t i = 0; i < rows->count; i++) {
+        judge_deque_free(&((struct judge_valued_scope *)judge_deque_at(rows, i))->values);
+    }
+    judge_scopes_free(scopes);
+}

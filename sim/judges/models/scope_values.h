@@ -1,0 +1,33 @@
+/* Open element instances with the values of their variables, for checkers that evaluate simple
+ * expressions. Each has a table of its own, whose rows begin with struct judge_valued_scope. */
+#ifndef SIM_JUDGES_MODELS_SCOPE_VALUES_H
+#define SIM_JUDGES_MODELS_SCOPE_VALUES_H
+
+#include "sim/judges/models/scopes.h"
+
+enum judge_value_kind { JUDGE_IS_NULL, JUDGE_IS_INTEGER, JUDGE_IS_LIST, JUDGE_IS_OTHER };
+
+struct judge_value {
+    uint64_t name;
+    enum judge_value_kind kind;
+    int64_t number;      /* an integer, or the length of a list */
+    uint64_t integers;   /* of a list: the sum of judge_spread(place, item) over its integers */
+    wg_position changed; /* 0 for a variable that does not exist */
+};
+
+struct judge_valued_scope {
+    struct judge_scope scope;
+    struct judge_deque values;
+};
+
+/* Takes note of a VARIABLE event. */
+void judge_value_set(struct judge_scopes *scopes, const struct judge_record *record,
+                     uint32_t row_bytes);
+/* In that scope or the nearest one around it; null if there is none. */
+struct judge_value judge_value_visible(const struct judge_scopes *scopes, wg_key scope,
+                                       struct wg_bytes name);
+void judge_valued_scope_drop(struct judge_scopes *scopes, wg_key key);
+/* A `release` for a checker whose state is the table. */
+void judge_valued_scopes_free(void *scopes);
+
+#endif

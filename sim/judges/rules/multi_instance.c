@@ -1,0 +1,190 @@
+/* Checker multi-instance: the rule at the end says what it demands.
+ *
+ * Sound: an inner instance gets its item and counter right after ELEMENT_ACTIVATING, before its
+ * input mappings. Lists are compared by their length and their integers.
+ * Evidence: committed records with their values; the scenario's models.
+ * Memory: about 150 bytes per open element instance, 40 per variable. */
+#include "sim/judges/models/scope_values.h"
+#include "sim/judges/rule.h"
+#include "waggle/intents.h"
+
+struct row {
+    struct judge_valued_scope at;
+    int64_t counter; /* of an inner instance, from 1 */
+    bool has_counter;
+    /* Of a body: */
+    struct judge_value input; /* when it was activated; no list if it is unknown or has changed */
+    int64_t begun, active, completed;
+    uint64_t items, results; /* as `integers` of a list */
+    bool may_stop;           /* its completion condition has held, or may have */
+    bool must_stop;
+};
+
+struct seen {
+    struct sim_judges *b;
+    wg_partition_id p;
+    struct judge_scopes *scopes;
+    const struct judge_record *record;
+};
+
+static void demand(const struct seen *s, bool holds, const char *reason, const char *what) {
+    judge_weigh(s->b, RULE_MULTI_INSTANCE);
+    if (!holds) {
+        judge_violate(s->b, RULE_MULTI_INSTANCE, judge_reason(reason, s->record), SIM_BLAME_ENGINE,
+                      s->p, -1, "record %lld %s (key %lld)", (long long)s->record->position, what,
+                      (long long)s->record->key);
+    }
+}
+
+static struct row *body_of(const struct seen *s, const struct row *row) {
+    struct row *body = row == NULL ? NULL : judge_scope_find(s->scopes, row->at.scope.around);
+    return body != NULL && body->at.scope.element->body ? body : NULL;
+}
+
+static const struct sim_judge_loop *loop_of(const struct row *body) {
+    return &body->at.scope.element->loop;
+}
+
+static struct judge_value value_at(const struct seen *s, const struct row *row,
+                                   struct wg_bytes name) {
+    return name.len == 0 ? (struct judge_value){.kind = JUDGE_IS_OTHER}
+                         : judge_value_visible(s->scopes, row->at.scope.key, name);
+}
+
+static uint64_t share_of(const struct row *inner, struct judge_value value) {
+    return value.kind == JUDGE_IS_INTEGER ? judge_spread(inner->counter, (uint64_t)value.number)
+                                          : 0;
+}
+
+static struct judge_value input_of(const struct seen *s, const struct row *body) {
+    const struct sim_judge_loop *loop = loop_of(body);
+    struct judge_value literal = {.kind = JUDGE_IS_LIST, .number = loop->literal_count};
+    for (int32_t i = 0; i < loop->literal_count; i++) {
+        literal.integers += judge_spread(i + 1, loop->literal[i]);
+    }
+    return loop->literal_count >= 0 ? literal : value_at(s, body, loop->collection);
+}
+
+static bool knows_input(const struct seen *s, const struct row *body) {
+    return body->input.kind == JUDGE_IS_LIST && input_of(s, body).changed == body->input.changed;
+}
+
+static void begins(const struct seen *s) {
+    struct row *row = judge_scope_begin(s->b, s->scopes, s->record, sizeof *row);
+    struct row *body = body_of(s, row);
+    if (body == NULL) {
+        return;
+    }
+    row->counter = ++body->begun;
+    demand(s, body->active++ == 0 || !loop_of(body)->is_sequential, "not-sequential",
+           "starts an instance of a sequential activity while another one is active");
+    demand(s, !body->must_stop && (!knows_input(s, body) || body->begun <= body->input.number),
+           "too-many-instances", "starts an instance after the last one");
+}
+
+/* The counter is the last variable that the body gives to an instance. */
+static void variable_event(const struct seen *s) {
+    static const uint8_t counter[] = "loopCounter";
+    judge_value_set(s->scopes, s->record, sizeof(struct row));
+    struct row *row = judge_scope_find(s->scopes, judge_key_in(s->record->value, "scopeKey"));
+    struct row *body = body_of(s, row);
+    if (body == NULL || row->has_counter) {
+        return;
+    }
+    struct judge_value value = value_at(s, row, (struct wg_bytes){counter, sizeof counter - 1});
+    if (value.changed == s->record->position) {
+        row->has_counter = true;
+        body->items += share_of(row, value_at(s, row, loop_of(body)->item));
+        demand(s, value.number == row->counter, "wrong-counter",
+               "sets a loop counter that is not the number of its instance");
+    }
+}
+
+static void inner_completed(const struct seen *s, const struct row *row, struct row *body) {
+    const struct sim_judge_loop *loop = loop_of(body);
+    body->completed++;
+    body->results += share_of(row, value_at(s, row, loop->result));
+    body->must_stop |= loop->stops_after > 0 && body->completed >= loop->stops_after;
+    body->may_stop |= body->must_stop || loop->stops_after < 0;
+    demand(s, row->has_counter, "no-counter", "completes an instance that has no loop counter");
+}
+
+static void body_completed(const struct seen *s, const struct row *body) {
+    const struct sim_judge_loop *loop = loop_of(body);
+    if (!knows_input(s, body)) {
+        judge_excuse(s->b, RULE_MULTI_INSTANCE, "the input collection is computed or has changed");
+        return;
+    }
+    if (!body->may_stop) {
+        demand(s, body->completed == body->input.number, "too-few-instances",
+               "completes a body before an instance has completed for each item");
+        demand(s, loop->item.len == 0 || body->items == body->input.integers, "wrong-items",
+               "completes a body whose instances did not get the items of its collection");
+    }
+    if (loop->result.len > 0) {
+        struct judge_value output =
+            judge_value_visible(s->scopes, body->at.scope.around, loop->output);
+        demand(s,
+               output.kind == JUDGE_IS_LIST && output.number == body->input.number &&
+                   output.integers == body->results,
+               "wrong-output", "completes a body whose output is not the results of its instances");
+    }
+}
+
+static void element_event(const struct seen *s) {
+    uint8_t intent = s->record->intent;
+    struct row *row = judge_scope_find(s->scopes, s->record->key);
+    if (intent == WG_PI_ELEMENT_ACTIVATING) {
+        begins(s);
+    }
+    if (row == NULL) {
+        return;
+    }
+    struct row *body = body_of(s, row);
+    if (intent == WG_PI_ELEMENT_ACTIVATED && row->at.scope.element->body) {
+        row->input = input_of(s, row);
+    } else if (intent == WG_PI_ELEMENT_COMPLETED && row->at.scope.element->body) {
+        body_completed(s, row);
+    } else if (intent == WG_PI_ELEMENT_COMPLETED && body != NULL) {
+        inner_completed(s, row, body);
+    }
+    if (intent == WG_PI_ELEMENT_COMPLETED || intent == WG_PI_ELEMENT_TERMINATED) {
+        if (body != NULL) {
+            body->active--;
+        }
+        judge_valued_scope_drop(s->scopes, s->record->key);
+    }
+}
+
+static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_partition_id p,
+                                                  const struct judge_entry *entry) {
+    struct seen s = {b, p, judge_state(b, RULE_MULTI_INSTANCE, p - 1), NULL};
+    for (uint32_t i = 0; i < entry->count; i++) {
+        s.record = &entry->records[i];
+        if (s.record->record_type == WG_EVENT && s.record->value_type == WG_VT_PROCESS_INSTANCE) {
+            element_event(&s);
+        } else if (s.record->record_type == WG_EVENT && s.record->value_type == WG_VT_VARIABLE) {
+            variable_event(&s);
+        }
+    }
+}
+
+static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+    if (entry->values != NULL) {
+        check_entry(b, p, entry);
+    }
+}
+
+const struct judge_rule judge_multi_instance_rule = {
+    .id = "multi-instance",
+    .demand = "A multi-instance activity runs once for each item of its collection, with that item "
+              "and its number, until its completion condition holds. A sequential one has one "
+              "instance at a time. Its output collection has each result at the place of its item.",
+    .scope = "General BPMN processes. The input must be a variable that does not change, or a list "
+             "of up to 8 digits. Of items and results, only integers are compared. The checker "
+             "evaluates the conditions `true` and `numberOfCompletedInstances > N`.",
+    .copies = JUDGE_PER_PARTITION,
+    .bytes = sizeof(struct judge_scopes),
+    .release = judge_valued_scopes_free,
+    .on = {.entry = on_entry},
+};

@@ -121,6 +121,8 @@ static const struct row {
      "Advance a sequence counter once per record, also on retries, and save the counters with "
      "each acknowledgement.",
      false},
+    {"search-layout", ANY, ANY,
+     "Compare the exporter's templates, policies and requests with its arguments.", false},
     {"sink-content", ANY, ANY,
      "Store each value as it is in the record, also when the record is delivered again. If you "
      "change a property on purpose, name it in `sink.contentIgnore` (--content-ignore).",

@@ -90,6 +90,7 @@ static const struct {
     {"restored-sinks", "a restored sink was ahead of the backup"},
     {"retention", "the log was not compacted although it was no longer needed"},
     {"role-transition", "a replica did not finish starting, stopping or changing its role"},
+    {"search-layout", "the search indices differ from the exporter's arguments"},
     {"sequence-flows", "an element took the wrong sequence flows"},
     {"signal-delivery", "a signal did not reach exactly those who waited for it"},
     {"single-director", "a replica exported without being the only active exporter director"},

@@ -43,6 +43,22 @@ static void begin_copy(struct camunda *self) {
 }
 
 static enum camunda_progress delete_originals(struct camunda *self) {
+    begin_deletion(self);
+    return camunda_ask(&self->archiver.task, next_family);
+}
+
+/* Retention may have deleted the archive just before the copy, which then created it without a
+ * policy. In OpenSearch the policy claims new indices itself. */
+static enum camunda_progress apply_policy(struct camunda *self) {
+    struct text archive = {.ptr = NULL};
+    text_format(&archive, "%s%.*s", self->indices.names[self->archiver.family],
+                TEXT_ARG(self->archiver.date));
+    schema_begin_policy_setting(&self->client, &self->options.retention, text_terminate(&archive));
+    text_free(&archive);
+    return camunda_ask(&self->archiver.task, delete_originals);
+}
+
+static enum camunda_progress finish_copy(struct camunda *self) {
     int64_t found = scan_int_or(scan_get(self->client.answer, "total"), -1);
     if (found < 0) {
         client_fail(&self->client, "the response does not say what was copied");
@@ -51,16 +67,16 @@ static enum camunda_progress delete_originals(struct camunda *self) {
     if (found == 0) {
         return next_family(self);
     }
-    begin_deletion(self);
-    return camunda_ask(&self->archiver.task, next_family);
+    bool needs_policy = self->options.retention.enabled && !self->client.is_opensearch;
+    return needs_policy ? apply_policy(self) : delete_originals(self);
 }
 
 static enum camunda_progress copy_documents(struct camunda *self) {
     begin_copy(self);
-    return camunda_ask(&self->archiver.task, delete_originals);
+    return camunda_ask(&self->archiver.task, finish_copy);
 }
 
-/* Each time: retention may have deleted it, and one that makes itself would have no policy. */
+/* Each time: retention may have deleted it, and its template may have been lost. */
 static enum camunda_progress make_archive(struct camunda *self) {
     struct camunda_archiver *archiver = &self->archiver;
     camunda_begin_index(&self->indices, &self->options, &self->client, archiver->family,

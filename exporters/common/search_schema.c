@@ -196,6 +196,14 @@ static bool remove_ism_policy(struct search_client *client, const struct retenti
     return client_send(client) || client->status == 404;
 }
 
+void schema_begin_policy_setting(struct search_client *client, const struct retention *retention,
+                                 const char *indices) {
+    const char *quote = retention->enabled ? "\"" : "";
+    text_format(client_begin(client, "PUT", "/%s/_settings?allow_no_indices=true", indices),
+                "{\"index\":{\"lifecycle\":{\"name\":%s%s%s}}}", quote,
+                retention->enabled ? retention->policy : "null", quote);
+}
+
 bool schema_apply_policy(struct search_client *client, const struct retention *retention,
                          const char *indices) {
     if (client->is_opensearch && !retention->enabled) {
@@ -205,10 +213,7 @@ bool schema_apply_policy(struct search_client *client, const struct retention *r
         text_format(client_begin(client, "POST", "/_plugins/_ism/add/%s", indices),
                     "{\"policy_id\":\"%s\"}", retention->policy);
     } else {
-        const char *quote = retention->enabled ? "\"" : "";
-        text_format(client_begin(client, "PUT", "/%s/_settings?allow_no_indices=true", indices),
-                    "{\"index\":{\"lifecycle\":{\"name\":%s%s%s}}}", quote,
-                    retention->enabled ? retention->policy : "null", quote);
+        schema_begin_policy_setting(client, retention, indices);
     }
     return schema_send(client);
 }

@@ -36,5 +36,8 @@ bool schema_put_policy(struct search_client *client, const struct retention *ret
 /* Puts the indices that there are under the policy, or frees them of it. */
 bool schema_apply_policy(struct search_client *client, const struct retention *retention,
                          const char *indices);
+/* Its request for Elasticsearch, which the caller sends. */
+void schema_begin_policy_setting(struct search_client *client, const struct retention *retention,
+                                 const char *indices);
 
 #endif

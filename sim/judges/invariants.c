@@ -48,6 +48,14 @@ static const struct sim_invariant found_by_run[] = {
      "deleted no record. Excluded: counters that restart because the exporter was enabled again, "
      "and records that a restore discarded.",
      "plugin"},
+    {"search-layout",
+     "An exporter's indices have the names, aliases, shards, replicas, mappings and retention that "
+     "its arguments ask for. Each document has the right index, ID and routing, filters and batch "
+     "limits apply, and other indices are left alone.",
+     "The built-in `elasticsearch` and `camunda` exporters on a simulated search engine. Settings "
+     "and retention are not checked if another exporter shares the schema, or if another build or "
+     "a fault may have changed it since the exporter was opened.",
+     "plugin"},
     {"fault-target",
      "Every fault in the scenario finds its target, and the event that it waits for occurs.", NULL,
      "configuration"},

@@ -21,6 +21,8 @@ struct sim_exchange {
     struct sim_service *service;
     struct sim_exchange_caller caller; /* ended == NULL: it has heard of the end, or is gone */
     uint32_t period; /* of the calling instance */
+    const struct sim_exporter_options *build;
+    wg_time opened_at;
     wg_position acknowledged;
     struct sim_http_request request;
     struct sim_http_response response;
@@ -267,6 +269,8 @@ static void ask_service(struct sim_exchange *x, struct sim_service_answer *answe
                                           .path = *path == '\0' ? "/" : path,
                                           .query = query,
                                           .period = x->period,
+                                          .build = x->build,
+                                          .opened_at = x->opened_at,
                                           .acknowledged = x->acknowledged,
                                           .headers = x->request.headers,
                                           .body = x->request.body,
@@ -448,6 +452,8 @@ struct sim_exchange *sim_exchange_begin(struct sim_services *services,
     x->request = request;
     const struct sim_writer *writer = sim_writer_of(services, caller->exporter, caller->partition);
     x->period = writer->period_on[caller->node];
+    x->build = sim_services_build_on(services, caller->node, caller->exporter);
+    x->opened_at = writer->opened_on[caller->node];
     x->acknowledged = writer->acknowledged;
     x->number = services->first_exchange + services->exchanges.count;
     x->deadline = caller->leaves_at + request.timeout;

@@ -41,6 +41,7 @@ struct sim_writer {
     struct judge_deque periods;
     wg_position *position_on; /* by broker: where its instance started or has acknowledged since */
     uint32_t *period_on; /* by broker: that of its current instance */
+    wg_time *opened_on;  /* by broker: when the latest `open` began */
     uint64_t version;    /* of the newest setting under which an instance was opened */
     bool has_one_origin; /* under that setting, the counters have started only once */
     /* failed_calls.c */
@@ -72,6 +73,9 @@ struct sim_services {
 struct sim_service *sim_service_of(const struct sim_services *services, uint32_t exporter);
 struct sim_writer *sim_writer_of(const struct sim_services *services, uint32_t exporter,
                                  wg_partition_id partition);
+/* The build of that exporter which the broker runs. */
+const struct sim_exporter_options *sim_services_build_on(const struct sim_services *services,
+                                                         wg_node_id node, uint32_t exporter);
 void sim_service_note_not_simulated(struct sim_service *service, uint32_t exporter,
                                     const char *what);
 void sim_numbering_init(struct sim_writer *writer, uint32_t brokers);

@@ -31,6 +31,7 @@ static uint32_t add_period(struct sim_writer *writer, uint32_t numbering) {
 void sim_numbering_init(struct sim_writer *writer, uint32_t brokers) {
     writer->period_on = sim_must_zeros(brokers * sizeof *writer->period_on);
     writer->position_on = sim_must_zeros(brokers * sizeof *writer->position_on);
+    writer->opened_on = sim_must_zeros(brokers * sizeof *writer->opened_on);
     writer->has_one_origin = true;
     add_period(writer, 0);
 }
@@ -39,12 +40,14 @@ void sim_numbering_done(struct sim_writer *writer) {
     judge_deque_free(&writer->periods);
     free(writer->period_on);
     free(writer->position_on);
+    free(writer->opened_on);
 }
 
 void sim_numbering_opened(struct sim_services *services, const struct sim_fact *fact) {
     const struct sim_judges *judges = services->ports.judges;
     uint32_t exporter = (uint32_t)fact->b;
     struct sim_writer *writer = sim_writer_of(services, exporter, fact->partition);
+    writer->opened_on[fact->node] = *services->ports.now;
     writer->position_on[fact->node] =
         judge_ledger(judges, fact->partition, exporter)->slots[fact->node].start;
     if (judge_enabled_changed(judges, fact->partition, exporter)) {

@@ -1,6 +1,13 @@
 /* What a service may know of the judges' account of an exporter. */
 #include "sim/judges/models/models.h"
 #include "sim/services/internal.h"
+#include "sim/spec/upgrades.h"
+
+const struct sim_exporter_options *sim_services_build_on(const struct sim_services *services,
+                                                         wg_node_id node, uint32_t exporter) {
+    return sim_build_after(services->ports.scenario, services->ports.judges->brokers[node].upgrades,
+                           exporter);
+}
 
 wg_position sim_service_owed_after(const struct sim_service *service, uint32_t exporter,
                                    wg_partition_id partition) {

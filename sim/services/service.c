@@ -130,6 +130,16 @@ static void note_acknowledgement(struct sim_services *services, const struct sim
     }
 }
 
+static void note_filter(struct sim_services *services, const struct sim_fact *fact) {
+    uint32_t exporter = (uint32_t)fact->b;
+    const struct sim_service *service = sim_service_of(services, exporter);
+    if (service->type != NULL && service->type->filters != NULL && fact->ptr != NULL &&
+        fact->node < services->ports.scenario->cluster.brokers) {
+        service->type->filters(service->self, exporter,
+                               sim_services_build_on(services, fact->node, exporter), fact->ptr);
+    }
+}
+
 void sim_services_fact(struct sim_services *services, const struct sim_fact *fact) {
     uint32_t exporter = (uint32_t)fact->b;
     if (fact->kind == SIM_FACT_PHASE) {
@@ -140,6 +150,8 @@ void sim_services_fact(struct sim_services *services, const struct sim_fact *fac
         sim_numbering_opened(services, fact);
     } else if (fact->kind == SIM_FACT_PLUGIN_RETURN) {
         sim_failed_calls_note_return(services, fact);
+    } else if (fact->kind == SIM_FACT_PLUGIN_FILTER) {
+        note_filter(services, fact);
     } else if (fact->kind == SIM_FACT_RESTORED) {
         sim_services_restored(services);
     } else if (fact->kind == SIM_FACT_PLUGIN_CALL && fact->c == WG_PLUGIN_EXPORT) {

@@ -15,6 +15,7 @@
 #include <stddef.h>
 
 struct sim_service;
+struct wg_record_filter;
 
 /* All of it is valid during `serve` only; texts end with NUL, also the body. */
 struct sim_service_request {
@@ -31,6 +32,8 @@ struct sim_service_request {
     /* Of sink_flush: the body is the documents of `positions`, each of that size. Else NULL. */
     const size_t *document_bytes;
     uint32_t period; /* of the instance that sent it, for sim_service_origin */
+    const struct sim_exporter_options *build; /* of that instance; NULL in a purge */
+    wg_time opened_at;                        /* when its latest `open` began */
     wg_position acknowledged; /* sim_service_acknowledged when it was sent */
     const char *records_path; /* where the records are in the body; NULL = not configured */
     bool is_purge;            /* it comes from an exporter's purge */
@@ -113,6 +116,9 @@ struct sim_service_type {
      * first time or again. */
     void (*witness)(void *self, uint32_t exporter, wg_partition_id partition,
                     const struct wg_record *record);
+    /* That build of an exporter of this service has set its filter. */
+    void (*filters)(void *self, uint32_t exporter, const struct sim_exporter_options *build,
+                    const struct wg_record_filter *filter);
     /* The run is over: the time for sim_service_violate and sim_service_figure. */
     void (*finish)(void *self);
     void (*start)(void *self); /* warm-up is over */

@@ -46,50 +46,6 @@ static const struct swarm_option search_service[] = {
 static const struct swarm_option any_service[] = {
     {"latency", 40, "100us|20ms|{ base: 5ms, jitter: 20ms }"}, {0}};
 
-static const struct swarm_option elasticsearch_args[] = {
-    {"bulk", 100,
-     "{ size: 5, delay: 1s }|{ size: 30, delay: 1s }|{ size: 1000, delay: 5s }|"
-     "{ size: 1000, delay: 1s, memoryLimit: 16384 }"},
-    {"requestTimeoutMs", 70, "2000|5000"},
-    {"retention", 15, "{ enabled: true, minimumAge: 90s }|{ enabled: true, minimumAge: 30d }"},
-    {0},
-};
-
-static const struct swarm_option elasticsearch_index[] = {
-    {"indexSuffixDatePattern", 40, "yyyy-MM-dd-HH-mm"},
-    {"numberOfShards", 30, "1|3"},
-    {"command", 15, "true"},
-    {"rejection", 15, "true"},
-    {"variable", 15, "false"},
-    {0},
-};
-
-static const struct swarm_option camunda_args[] = {
-    {"bulk", 100, "{ size: 2 }|{ size: 6 }|{ size: 50 }|{ size: 1000 }|{ size: 1000, delay: 5 }"},
-    {"connect", 70, "{ socketTimeout: 2000 }|{ socketTimeout: 5000 }"},
-    {0},
-};
-
-static const struct swarm_option camunda_index[] = {
-    {"numberOfShards", 60, "2|3|5"}, {"variableSizeThreshold", 25, "4|100"}, {0}};
-
-static const struct swarm_option camunda_incidents[] = {
-    {"batchSize", 40, "2|5|20"},
-    {"delayBetweenRuns", 40, "300|700|5000"},
-    {"maxDelayBetweenRuns", 40, "5000|15000"},
-    {0},
-};
-
-static const struct swarm_option camunda_history[] = {
-    {"waitPeriodBeforeArchiving", 85, "0s|1s|1s|10s|30s"},
-    {"delayBetweenRuns", 50, "500|6000"},
-    {"maxDelayBetweenRuns", 40, "6000|15000"},
-    {"rolloverBatchSize", 40, "2|5|20"},
-    {"rolloverInterval", 40, "1m|1h"},
-    {"retention", 20, "{ enabled: true, minimumAge: 90s }|{ enabled: true, minimumAge: 30d }"},
-    {0},
-};
-
 static const struct swarm_option webhook_args[] = {
     {"strategy", 100, "until-delivered|until-delivered|until-delivered|retry|once"},
     {"timeout", 40, "1s|5s"},
@@ -101,8 +57,7 @@ static bool has_service(const struct swarm_draw *d, enum sim_service_kind kind) 
     return (d->service_kinds >> kind & 1) != 0;
 }
 
-/* The caller closes the entry. */
-static void open_exporter(struct swarm_draw *d, const char *type, const char *service) {
+void swarm_open_exporter(struct swarm_draw *d, const char *type, const char *service) {
     char *id = d->exporters[d->exporter_count++];
     snprintf(id, SWARM_ID_BYTES, "%s-%u", type, d->exporter_count);
     swarm_open_mapping(&d->w, NULL);
@@ -115,7 +70,7 @@ static void open_exporter(struct swarm_draw *d, const char *type, const char *se
 
 static void draw_recorder(struct swarm_draw *d, const char *type, const char *service) {
     struct swarm_writer *w = &d->w;
-    open_exporter(d, type, service);
+    swarm_open_exporter(d, type, service);
     if (service == NULL && strcmp(type, "ndjson") != 0) {
         swarm_mapping(w, "sink", sink);
     }
@@ -135,31 +90,6 @@ static void draw_recorder(struct swarm_draw *d, const char *type, const char *se
     swarm_close(w);
 }
 
-static void draw_search_exporters(struct swarm_draw *d) {
-    uint32_t which = swarm_between(&d->w, 1, 3);
-    d->has_search_exporter = true;
-    if ((which & 1) != 0) {
-        d->record_indexers |= 1U << d->exporter_count;
-        open_exporter(d, "elasticsearch", "search");
-        swarm_open_mapping(&d->w, "args");
-        swarm_options(&d->w, elasticsearch_args);
-        swarm_mapping(&d->w, "index", elasticsearch_index);
-        swarm_close(&d->w);
-        swarm_close(&d->w);
-    }
-    if ((which & 2) != 0) {
-        d->has_camunda_exporter = true;
-        open_exporter(d, "camunda", "search");
-        swarm_open_mapping(&d->w, "args");
-        swarm_options(&d->w, camunda_args);
-        swarm_mapping(&d->w, "index", camunda_index);
-        swarm_mapping(&d->w, "postExport", camunda_incidents);
-        swarm_mapping(&d->w, "history", camunda_history);
-        swarm_close(&d->w);
-        swarm_close(&d->w);
-    }
-}
-
 static void draw_service(struct swarm_draw *d, enum sim_service_kind kind, const char *type,
                          uint32_t percent) {
     struct swarm_writer *w = &d->w;
@@ -177,6 +107,10 @@ static void draw_service(struct swarm_draw *d, enum sim_service_kind kind, const
     }
     if (kind == SIM_SERVICE_SEARCH) {
         swarm_options(w, search_service);
+        d->webapps_prefix = swarm_word(w, "|||zeebe-record|zeebe-record|prod");
+        if (d->webapps_prefix.len > 0) {
+            swarm_put(w, "indexPrefix", "%.*s", TEXT_ARG(d->webapps_prefix));
+        }
     } else if (kind == SIM_SERVICE_TABLE) {
         swarm_put(w, "onConflict", "ignore");
         swarm_put(w, "duplicates", "forbidden");
@@ -201,7 +135,7 @@ void swarm_draw_exporters(struct swarm_draw *d) {
         draw_recorder(d, kind == 0 ? "ndjson" : kind <= 12 ? "faulty" : "recorder", NULL);
     }
     if (has_service(d, SIM_SERVICE_SEARCH)) {
-        draw_search_exporters(d);
+        swarm_draw_search_exporters(d);
     }
     if (has_service(d, SIM_SERVICE_TABLE)) {
         draw_recorder(d, "recorder", "table");
@@ -211,7 +145,7 @@ void swarm_draw_exporters(struct swarm_draw *d) {
     }
     if (has_service(d, SIM_SERVICE_RECEIVER)) {
         d->cannot_purge = true;
-        open_exporter(d, "webhook", "receiver");
+        swarm_open_exporter(d, "webhook", "receiver");
         swarm_mapping(w, "args", webhook_args);
         swarm_close(w);
     }

@@ -14,6 +14,16 @@ struct swarm_process {
     bool has_messages;
 };
 
+#define SWARM_SEARCH_EXPORTERS_MAX 2
+#define SWARM_KEPT_BYTES 400
+
+/* A built-in search exporter. The texts are the members of its arguments that upgrades keep. */
+struct swarm_search_exporter {
+    uint32_t number;
+    bool is_camunda;
+    char args[SWARM_KEPT_BYTES], index[SWARM_KEPT_BYTES], history[SWARM_KEPT_BYTES];
+};
+
 /* The area whose features a scenario combines. Drawn independently, they would seldom meet. */
 enum swarm_focus {
     SWARM_ANYTHING,
@@ -64,6 +74,9 @@ struct swarm_draw {
     uint32_t record_indexers; /* bits by exporter: it may index records in a search engine */
     uint32_t service_kinds; /* bits by enum sim_service_kind, and SIM_FAULT_FITS_URL */
     bool has_search_exporter, has_camunda_exporter;
+    struct swarm_search_exporter search_exporters[SWARM_SEARCH_EXPORTERS_MAX];
+    uint32_t search_exporter_count;
+    text_view webapps_prefix; /* of the indices that web applications search */
     bool syncs_late; /* a service loses confirmed writes when it restarts */
     bool has_user_code, has_proxy;
     bool cannot_purge; /* some exporter or its sink */
@@ -83,6 +96,11 @@ void swarm_draw_processes(struct swarm_draw *d);
 void swarm_draw_bpmn(struct swarm_draw *d, struct swarm_process *process);
 void swarm_draw_workload(struct swarm_draw *d);
 void swarm_draw_exporters(struct swarm_draw *d);
+/* The caller closes the entry. */
+void swarm_open_exporter(struct swarm_draw *d, const char *type, const char *service);
+void swarm_draw_search_exporters(struct swarm_draw *d);
+/* Inside an `upgrade` step: other arguments for one of those exporters. */
+void swarm_draw_search_build(struct swarm_draw *d);
 void swarm_draw_steps(struct swarm_draw *d);
 void swarm_draw_faults(struct swarm_draw *d);
 /* In place of the processes and exporters: those of `given`. */

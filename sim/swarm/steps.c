@@ -5,6 +5,7 @@
 #include "waggle/zeebe_version.h"
 
 #define STEPS_MAX 30
+#define BUILDS_MAX 2 /* each restarts all brokers */
 
 struct step_draw {
     struct swarm_draw *d;
@@ -13,7 +14,7 @@ struct step_draw {
     uint32_t version; /* after the upgrades so far */
     uint32_t last_backup;
     uint64_t backup_base; /* added to all backup IDs */
-    uint32_t restores;
+    uint32_t restores, builds;
     bool has_dump;
 };
 
@@ -177,6 +178,17 @@ static void upgrade(struct step_draw *o) {
     swarm_close(o->w);
 }
 
+static void reconfigure(struct step_draw *o) {
+    if (o->builds == BUILDS_MAX) {
+        take_snapshot(o);
+        return;
+    }
+    o->builds++;
+    open_step(o, "upgrade");
+    swarm_draw_search_build(o->d);
+    swarm_close(o->w);
+}
+
 static void purge(struct step_draw *o) {
     put_step(o, o->d->purges ? "partitionStatus" : "purge");
     o->d->purges = true;
@@ -201,7 +213,8 @@ static uint32_t draw_activities(struct swarm_draw *d, activity *ret_activities) 
         {take_backup, 80, SWARM_BACKUPS, d->has_store},
         {manage_backups, 40, SWARM_BACKUPS, d->has_store},
         {restore, 35, SWARM_BACKUPS, d->has_store},
-        {upgrade, 6, SWARM_ANYTHING, d->has_version},
+        {upgrade, d->search_exporter_count > 0 ? 15 : 6, SWARM_ANYTHING, d->has_version},
+        {reconfigure, 20, SWARM_SERVICES, d->search_exporter_count > 0},
         {purge, 6, SWARM_SERVICES, d->version >= WG_ZEEBE_8_8 && !d->cannot_purge},
     };
     uint32_t count = 0;

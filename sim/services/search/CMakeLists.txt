@@ -6,5 +6,6 @@ add_library(sim_search_engine OBJECT
             settings.c shards.c source_filter.c summary.c)
 target_link_libraries(sim_search_engine PUBLIC wg_exporter_common)
 target_sources(sim_services PRIVATE search.c truth.c operator_view.c record_sequence.c
+               layout.c layout_documents.c layout_indices.c layout_plan.c
                view_progress.c view_restore.c view_writes.c)
 target_link_libraries(sim_services PUBLIC sim_search_engine)

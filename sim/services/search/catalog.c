@@ -245,6 +245,9 @@ struct search_index *search_create_index(struct search_engine *engine, text_view
         return NULL;
     }
     *last = index;
+    if (engine->watcher != NULL) {
+        engine->watcher->created(engine->watcher_ctx, index);
+    }
     return index;
 }
 

@@ -26,6 +26,26 @@ struct search_stream {
 struct search_call;
 struct search_write;
 
+enum search_change {
+    SEARCH_DROP,
+    SEARCH_REFRESH,
+    SEARCH_FLUSH,
+    SEARCH_SETTINGS,
+    SEARCH_MAPPING,
+    SEARCH_ALIAS,
+    SEARCH_UNALIAS,
+    SEARCH_MANAGE,
+    SEARCH_UNMANAGE
+};
+
+/* Is told what requests do to indices. */
+struct search_watcher {
+    void (*created)(void *ctx, struct search_index *index);
+    void (*will_change)(void *ctx, const struct search_index *index, enum search_change change);
+    /* `source` is empty for a deletion. */
+    void (*will_write)(void *ctx, const struct search_write *write, text_view source);
+};
+
 struct search_engine {
     struct sim_service *service;
     const struct sim_service_options *options;
@@ -53,6 +73,8 @@ struct search_engine {
     void (*changes)(void *ctx, const struct search_call *call, const struct search_write *write,
                     const struct search_version *before, text_view source);
     void *ctx;
+    const struct search_watcher *watcher; /* may be NULL */
+    void *watcher_ctx;
     /* Is called before retention or a restore removes records; may be NULL. */
     void (*check_records)(struct search_engine *engine);
     wg_time records_checked_at;
@@ -212,17 +234,6 @@ enum search_part { SEARCH_ALL_PARTS, SEARCH_ITS_MAPPING, SEARCH_ITS_SETTINGS };
 bool search_serve_describe(struct search_call *call); /* variant: the part */
 bool search_serve_get_aliases(struct search_call *call); /* variant: which name is the alias */
 bool search_serve_aliases(struct search_call *call);
-enum search_change {
-    SEARCH_DROP,
-    SEARCH_REFRESH,
-    SEARCH_FLUSH,
-    SEARCH_SETTINGS,
-    SEARCH_MAPPING,
-    SEARCH_ALIAS,
-    SEARCH_UNALIAS,
-    SEARCH_MANAGE,
-    SEARCH_UNMANAGE
-};
 bool search_serve_change(struct search_call *call); /* variant: what is done to indices */
 /* "true", or "false" under a fault. */
 const char *search_acknowledged(struct search_call *call);

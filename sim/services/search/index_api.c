@@ -112,6 +112,10 @@ static bool change_settings(struct search_call *call, struct search_index *index
 static bool change(struct search_call *call, struct search_index *index) {
     text_view policy =
         scan_get(call->variant == SEARCH_MANAGE ? call->body : TEXT_NONE, "policy_id");
+    if (call->engine->watcher != NULL) {
+        call->engine->watcher->will_change(call->engine->watcher_ctx, index,
+                                           (enum search_change)call->variant);
+    }
     switch (call->variant) {
     case SEARCH_DROP:
         search_delete_index(call->engine, index, SIM_HOLD_DELETED);

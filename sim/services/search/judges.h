@@ -1,4 +1,4 @@
-/* The two checkers that look into the search engine. */
+/* The checkers that look into the search engine. */
 #ifndef SIM_SERVICES_SEARCH_JUDGES_H
 #define SIM_SERVICES_SEARCH_JUDGES_H
 
@@ -8,6 +8,19 @@
 void search_judge_sequences(struct search_engine *engine);
 /* Handler of search_engine.check_records. */
 void search_check_sequences_so_far(struct search_engine *engine);
+
+/* search-layout */
+struct search_layout;
+struct search_layout *search_layout_new(struct search_engine *engine);
+void search_layout_free(struct search_layout *layout);
+/* Before and after each request. */
+void search_layout_begin(struct search_layout *layout, const struct sim_service_request *request);
+void search_layout_end(struct search_layout *layout, const struct sim_service_answer *answer);
+/* A fault or a restore has taken indices, templates or policies away. */
+void search_layout_damaged(struct search_layout *layout);
+void search_layout_filter(struct search_layout *layout, uint32_t exporter,
+                          const struct sim_exporter_options *build,
+                          const struct wg_record_filter *filter);
 
 /* operator-view, of what that exporter of the type `camunda` is to write. */
 struct operator_view;

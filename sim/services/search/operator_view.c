@@ -8,6 +8,7 @@
 #include "exporters/common/dates.h"
 #include "sim/services/search/query.h"
 #include "sim/services/search/view.h"
+#include "sim/spec/upgrades.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -50,6 +51,20 @@ static void on_expiry(void *ctx, const struct search_index *index) {
     }
 }
 
+/* 0 if it differs between the builds of the exporter. */
+static int64_t preview_bytes_of(const struct search_engine *engine, uint32_t exporter) {
+    const struct sim_scenario *scenario = sim_service_scenario(engine->service);
+    struct layout_plan first, later;
+    layout_plan_of(&scenario->exporters[exporter], &first);
+    for (uint32_t n = 1; n <= sim_upgrade_count(scenario); n++) {
+        layout_plan_of(sim_build_after(scenario, n, exporter), &later);
+        if (later.preview_bytes != first.preview_bytes) {
+            return 0;
+        }
+    }
+    return first.preview_bytes;
+}
+
 struct operator_view *operator_view_new(struct search_engine *engine, uint32_t exporter) {
     struct operator_view *view = sim_must_zeros(sizeof *view);
     const char *prefix = engine->options->index_prefix == NULL ? "" : engine->options->index_prefix;
@@ -57,7 +72,8 @@ struct operator_view *operator_view_new(struct search_engine *engine, uint32_t e
     view->exporter = exporter;
     view->partitions = sim_must_zeros((engine->partitions + 1) * sizeof *view->partitions);
     view->pace = view_pace_of(engine, exporter);
-    truth_init(&view->truth, sim_service_may_be_restored(engine->service));
+    truth_init(&view->truth, sim_service_may_be_restored(engine->service),
+               preview_bytes_of(engine, exporter));
     for (size_t i = 0; i < TRUTH_FAMILIES; i++) {
         text_format(&view->aliases[i], "%s%s%salias", prefix, prefix[0] == 0 ? "" : "-",
                     index_names[i]);
@@ -81,6 +97,7 @@ void operator_view_free(struct operator_view *view) {
     truth_copy_free(&view->wanted);
     text_free(&view->hit.buffer);
     text_free(&view->buffer);
+    text_free(&view->archive);
     free(view->partitions);
     free(view);
 }
@@ -151,11 +168,13 @@ struct scan view_members(text_view members) {
 
 bool view_next_difference(text_view source, struct scan *members, struct view_difference *ret) {
     while (scan_next(members)) {
-        bool is_cut =
-            text_is(members->name, "value") && text_is(scan_get(source, "isPreview"), "true");
-        text_view found = scan_find(source, is_cut ? text_of("fullValue") : members->name);
+        text_view found = scan_find(source, members->name);
+        if (text_is(members->name, TRUTH_WHOLE_VALUE)) {
+            bool is_cut = text_is(scan_get(source, "isPreview"), "true");
+            found = scan_get(source, is_cut ? "fullValue" : "value");
+        }
         int64_t ms = 0;
-        if (!text_equal(found, members->value) &&
+        if (!text_equal(found.len > 0 ? found : text_of("null"), members->value) &&
             !(date_parse(scan_text(found), &ms) && ms == scan_int_or(members->value, -1))) {
             *ret = (struct view_difference){members->name, found, members->value};
             return true;

@@ -6,6 +6,7 @@
 
 struct search {
     struct search_engine engine;
+    struct search_layout *layout;
     struct operator_view *view; /* NULL = nobody writes for web applications */
     uint32_t viewed;            /* the exporter that does */
 };
@@ -15,6 +16,7 @@ static void *create(struct sim_service *service, const struct sim_service_option
     struct search *search = sim_must_zeros(sizeof *search);
     search_engine_init(&search->engine, service, options);
     search->engine.check_records = search_check_sequences_so_far;
+    search->layout = search_layout_new(&search->engine);
     for (uint32_t i = 0; i < scenario->exporter_count && search->view == NULL; i++) {
         const struct sim_exporter_options *exporter = &scenario->exporters[i];
         if (exporter->service != 0 && &scenario->services[exporter->service - 1] == options &&
@@ -31,6 +33,7 @@ static void destroy(void *self) {
     if (search->view != NULL) {
         operator_view_free(search->view);
     }
+    search_layout_free(search->layout);
     search_engine_done(&search->engine);
     free(search);
 }
@@ -38,14 +41,25 @@ static void destroy(void *self) {
 static void serve(void *self, const struct sim_service_request *request,
                   struct sim_service_answer *answer) {
     struct search *search = self;
+    search_layout_begin(search->layout, request);
     search_engine_serve(&search->engine, request, answer);
+    search_layout_end(search->layout, answer);
     if (search->view != NULL) {
         operator_view_check_tasks(search->view);
     }
 }
 
 static bool strike(void *self, enum sim_blow blow) {
-    return search_engine_strike(&((struct search *)self)->engine, blow);
+    struct search *search = self;
+    if (blow == SIM_BLOW_RESTORE || blow == SIM_BLOW_TEMPLATE_LOSS) {
+        search_layout_damaged(search->layout);
+    }
+    return search_engine_strike(&search->engine, blow);
+}
+
+static void filters(void *self, uint32_t exporter, const struct sim_exporter_options *build,
+                    const struct wg_record_filter *filter) {
+    search_layout_filter(((struct search *)self)->layout, exporter, build, filter);
 }
 
 static void witness(void *self, uint32_t exporter, wg_partition_id partition,
@@ -66,7 +80,11 @@ static void acknowledged(void *self, uint32_t exporter, wg_partition_id partitio
 
 static void dump(void *self) { search_engine_dump(&((struct search *)self)->engine); }
 
-static void load_dump(void *self) { search_engine_load_dump(&((struct search *)self)->engine); }
+static void load_dump(void *self) {
+    struct search *search = self;
+    search_layout_damaged(search->layout);
+    search_engine_load_dump(&search->engine);
+}
 
 static void restored(void *self, bool from_dump) {
     struct search *search = self;
@@ -134,6 +152,7 @@ const struct sim_service_type sim_search_service = {.create = create,
                                                     .serve = serve,
                                                     .strike = strike,
                                                     .witness = witness,
+                                                    .filters = filters,
                                                     .acknowledged = acknowledged,
                                                     .dump = dump,
                                                     .load_dump = load_dump,

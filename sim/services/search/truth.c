@@ -5,6 +5,8 @@
 
 #include <stdlib.h>
 
+#define OF_PROCESS "tenantId bpmnProcessId processDefinitionKey "
+
 struct state {
     wg_position position;
     uint64_t text_at;
@@ -39,12 +41,13 @@ static void release(struct wg_env *env, void *memory, size_t bytes) {
     free(memory);
 }
 
-void truth_init(struct truth *truth, bool keeps_log) {
+void truth_init(struct truth *truth, bool keeps_log, int64_t preview_bytes) {
     static const struct wg_env_ops memory = {.alloc = allocate, .free = release};
     *truth = (struct truth){.entities = {.elem = sizeof(struct truth_entity)},
                             .states = {.elem = sizeof(struct state)},
                             .log = {.elem = sizeof(struct logged_record)},
                             .keeps_log = keeps_log,
+                            .preview_bytes = preview_bytes,
                             .env = {.ops = &memory},
                             .json = {.env = &truth->env}};
 }
@@ -147,11 +150,27 @@ static void demand_word(struct text *members, const char *name, const char *word
     text_add(members, "\"");
 }
 
-static void demand_property(const struct hearing *hearing, struct text *members, const char *name,
-                            const char *property) {
-    text_view value = scan_get(hearing->value, property);
-    if (value.len > 0 && !text_is(value, "-1") && !text_is(value, "\"\"")) {
-        text_put(demand(members, name), value);
+/* `names` has words such as "worker" or "flowNodeId=elementId". */
+static void demand_properties(const struct hearing *hearing, struct text *members,
+                              const char *names) {
+    for (text_view rest = text_of(names); rest.len > 0;) {
+        text_view property = text_cut(&rest, ' '), name = text_cut(&property, '=');
+        text_view value = scan_find(hearing->value, property.len > 0 ? property : name);
+        bool is_set = value.len > 0 && !text_is(value, "-1") && !text_is(value, "\"\"");
+        text_comma(members);
+        text_add(members, "\"");
+        text_put(members, name);
+        text_add(members, "\":");
+        text_put(members, is_set ? value : text_of("null"));
+    }
+}
+
+static void demand_end(const struct hearing *hearing, struct text *members, const char *name,
+                       bool has_ended) {
+    if (has_ended) {
+        text_int(demand(members, name), hearing->record->timestamp_ms);
+    } else {
+        text_add(demand(members, name), "null");
     }
 }
 
@@ -190,6 +209,7 @@ static struct truth_copy *change(const struct hearing *hearing, enum truth_famil
     text_put(&open->id, id);
     if (family < TRUTH_PROCESS && open->fixed.len == 0) {
         text_put(demand(&open->fixed, "processInstanceKey"), hearing->instance);
+        text_put(demand(&open->fixed, "key"), hearing->key);
     }
     return open;
 }
@@ -210,8 +230,9 @@ static void hear_element(const struct hearing *hearing) {
     if (text_equal(hearing->key, hearing->instance)) {
         copy = change(hearing, TRUTH_LIST_VIEW, "process instance", hearing->key);
         hear_life(hearing, copy, "state", "CANCELED");
-        demand_property(hearing, &copy->changing, "bpmnProcessId", "bpmnProcessId");
-        demand_property(hearing, &copy->changing, "processVersion", "version");
+        demand_properties(hearing, &copy->changing,
+                          OF_PROCESS "processVersion=version parentProcessInstanceKey "
+                                     "parentFlowNodeInstanceKey=parentElementInstanceKey");
         struct truth_entity *whole = truth_edit(hearing->truth, hearing->of_case);
         whole->has_ended = hearing->truth->effects.ends_instance = copy->entity.has_ended;
         whole->has_start |= !copy->entity.has_ended;
@@ -219,28 +240,58 @@ static void hear_element(const struct hearing *hearing) {
     } else {
         copy = change(hearing, TRUTH_LIST_VIEW, "activity", hearing->key);
         hear_life(hearing, copy, "activityState", "TERMINATED");
-        demand_property(hearing, &copy->changing, "activityId", "elementId");
+        demand_properties(hearing, &copy->changing,
+                          "tenantId activityId=elementId activityType=bpmnElementType");
         copy = change(hearing, TRUTH_FLOW_NODE, "flow node instance", hearing->key);
         hear_life(hearing, copy, "state", "TERMINATED");
-        demand_property(hearing, &copy->changing, "flowNodeId", "elementId");
-        demand_property(hearing, &copy->changing, "type", "bpmnElementType");
+        demand_properties(hearing, &copy->changing,
+                          OF_PROCESS "flowNodeId=elementId type=bpmnElementType "
+                                     "scopeKey=flowScopeKey");
     }
     text_int(demand(&copy->fixed, copy->entity.has_ended ? "endDate" : "startDate"),
              hearing->record->timestamp_ms);
 }
 
+/* The characters of a JSON string that fit completely into that many bytes, escapes resolved. */
+static text_view first_bytes(text_view text, int64_t bytes) {
+    size_t end = 0;
+    for (; end < text.len && bytes > 0; bytes--) {
+        end += text.ptr[end] != '\\' ? 1 : text.ptr[end + 1] == 'u' ? 6 : 2;
+    }
+    while (end > 0 && end < text.len && (text.ptr[end] & 0xC0) == 0x80) {
+        end--;
+    }
+    return (text_view){text.ptr, end};
+}
+
+/* Returns whether the value is cut. */
+static bool demand_preview(const struct hearing *hearing, struct text *members, const char *name) {
+    text_view whole = scan_text(scan_get(hearing->value, "value"));
+    text_view preview = first_bytes(whole, hearing->truth->preview_bytes);
+    text_format(demand(members, name), "\"%.*s\"", TEXT_ARG(preview));
+    return preview.len < whole.len;
+}
+
 static void hear_variable(const struct hearing *hearing) {
+    bool knows_preview = hearing->truth->preview_bytes > 0;
     struct text *id = &hearing->truth->id;
     id->len = 0;
     text_put(id, scan_get(hearing->value, "scopeKey"));
     text_add(id, "-");
     text_put(id, scan_text(scan_get(hearing->value, "name")));
     struct text *members = &change(hearing, TRUTH_LIST_VIEW, "variable", text_all(id))->changing;
-    demand_property(hearing, members, "varName", "name");
+    demand_properties(hearing, members, "tenantId scopeKey varName=name");
+    if (knows_preview) {
+        demand_preview(hearing, members, "varValue");
+    }
     text_int(demand(members, "position"), hearing->record->position);
     members = &change(hearing, TRUTH_VARIABLE, "variable", text_all(id))->changing;
-    demand_property(hearing, members, "name", "name");
-    demand_property(hearing, members, "value", "value");
+    demand_properties(hearing, members, OF_PROCESS "scopeKey name");
+    text_put(demand(members, TRUTH_WHOLE_VALUE), scan_get(hearing->value, "value"));
+    if (knows_preview) {
+        bool is_cut = demand_preview(hearing, members, "value");
+        text_add(demand(members, "isPreview"), is_cut ? "true" : "false,\"fullValue\":null");
+    }
 }
 
 static void count_incident(const struct hearing *hearing, enum truth_family family, text_view id,
@@ -265,7 +316,9 @@ static void hear_incident(const struct hearing *hearing) {
     if (opens) {
         struct truth_effects *effects = &hearing->truth->effects;
         effects->marked[effects->marked_count++] = copy->number;
-        demand_property(hearing, &copy->fixed, "errorType", "errorType");
+        demand_properties(hearing, &copy->fixed,
+                          OF_PROCESS "errorType errorMessage jobKey flowNodeId=elementId "
+                                     "flowNodeInstanceKey=elementInstanceKey");
         text_int(demand(&copy->fixed, "creationTime"), hearing->record->timestamp_ms);
     }
     count_incident(hearing, TRUTH_LIST_VIEW, hearing->instance, opens);
@@ -275,9 +328,18 @@ static void hear_incident(const struct hearing *hearing) {
 
 static void hear_job(const struct hearing *hearing) {
     struct text *members = &change(hearing, TRUTH_JOB, "job", hearing->key)->changing;
-    demand_word(members, "state", wg_intent_name(WG_VT_JOB, hearing->record->intent));
-    demand_property(hearing, members, "retries", "retries");
-    demand_property(hearing, members, "type", "type");
+    uint8_t intent = hearing->record->intent;
+    bool will_retry =
+        intent == WG_JOB_FAILED && scan_int_or(scan_get(hearing->value, "retries"), 0) > 0;
+    demand_word(members, "state", wg_intent_name(WG_VT_JOB, intent));
+    demand_properties(hearing, members,
+                      OF_PROCESS "retries type worker errorMessage errorCode deadline jobKind "
+                                 "customHeaders flowNodeId=elementId "
+                                 "flowNodeInstanceId=elementInstanceKey "
+                                 "listenerEventType=jobListenerEventType");
+    demand_end(hearing, members, "endTime",
+               intent == WG_JOB_COMPLETED || intent == WG_JOB_CANCELED);
+    text_add(demand(members, "jobFailedWithRetriesLeft"), will_retry ? "true" : "false");
 }
 
 static void hear_task(const struct hearing *hearing) {
@@ -285,10 +347,15 @@ static void hear_task(const struct hearing *hearing) {
     struct text *members =
         &change(hearing, TRUTH_TASK, "user task", scan_get(hearing->value, "elementInstanceKey"))
              ->changing;
-    demand_property(hearing, members, "flowNodeBpmnId", "elementId");
-    demand_property(hearing, members, "assignee", "assignee");
-    if (intent == WG_USER_TASK_CREATED || intent == WG_USER_TASK_COMPLETED ||
-        intent == WG_USER_TASK_CANCELED) {
+    bool has_ended = intent == WG_USER_TASK_COMPLETED || intent == WG_USER_TASK_CANCELED;
+    demand_properties(hearing, members,
+                      OF_PROCESS "flowNodeBpmnId=elementId assignee processDefinitionVersion "
+                                 "formKey externalFormReference customHeaders priority action "
+                                 "changedAttributes candidateGroups=candidateGroupsList "
+                                 "candidateUsers=candidateUsersList "
+                                 "creationTime=creationTimestamp");
+    demand_end(hearing, members, "completionTime", has_ended);
+    if (has_ended || intent == WG_USER_TASK_CREATED) {
         demand_word(members, "state", wg_intent_name(WG_VT_USER_TASK, intent));
     }
 }
@@ -299,8 +366,10 @@ static void hear_process(const struct hearing *hearing) {
     copy->entity.has_ended =
         copy->entity.has_ended || hearing->record->intent == WG_PROCESS_DELETED;
     demand_word(&copy->changing, "state", copy->entity.has_ended ? "DELETED" : "ACTIVE");
-    demand_property(hearing, &copy->changing, "bpmnProcessId", "bpmnProcessId");
-    demand_property(hearing, &copy->changing, "version", "version");
+    demand_properties(hearing, &copy->changing, "tenantId bpmnProcessId version");
+    if (!copy->entity.has_ended) {
+        demand_properties(hearing, &copy->changing, "resourceName versionTag name=bpmnProcessId");
+    }
 }
 
 typedef void (*listener)(const struct hearing *hearing);

@@ -6,6 +6,9 @@
 #include "sim/services/search/index.h"
 #include "waggle/codec/record_json.h"
 
+/* Stands for `value`, or for `fullValue` if that is only a preview. */
+#define TRUTH_WHOLE_VALUE "whole value"
+
 enum truth_family {
     TRUTH_LIST_VIEW,
     TRUTH_FLOW_NODE,
@@ -49,7 +52,8 @@ struct truth_copy {
     uint32_t number;
     struct truth_entity entity;
     struct text id;
-    /* Members that its document must have, without braces; dates as epoch milliseconds. */
+    /* Members that its document must have, without braces; dates as epoch milliseconds, and
+     * null for one that it must not have. */
     struct text fixed, changing;
 };
 
@@ -65,6 +69,7 @@ struct truth {
     struct sim_paged_deque states; /* earlier ones of entities */
     struct sim_paged_deque log;    /* the records that were heard, if they are kept */
     bool keeps_log;
+    int64_t preview_bytes; /* to which the values of variables are cut; 0 = unknown */
     struct sim_paged_bytes texts;
     struct truth_effects effects;
     struct truth_copy open; /* the entity that a record is changing */
@@ -75,7 +80,7 @@ struct truth {
 };
 
 /* `keeps_log`: for truth_hear_again. */
-void truth_init(struct truth *truth, bool keeps_log);
+void truth_init(struct truth *truth, bool keeps_log, int64_t preview_bytes);
 void truth_done(struct truth *truth);
 /* Each committed record once, in the order of its partition. Returns the number of its case, or
  * SEARCH_NO_ID. */

@@ -2,7 +2,7 @@
 #ifndef SIM_SERVICES_SEARCH_VIEW_H
 #define SIM_SERVICES_SEARCH_VIEW_H
 
-#include "sim/services/search/judges.h"
+#include "sim/services/search/layout.h"
 #include "sim/services/search/truth.h"
 
 #define VIEW_INVARIANT "operator-view"
@@ -45,6 +45,8 @@ struct operator_view {
     struct partition_view *partitions;
     struct text aliases[TRUTH_FAMILIES];
     struct view_pace pace;
+    struct layout_plan plan; /* of the build that archived last, ... */
+    struct text archive;     /* ... and where it should have */
     wg_time next_task_check;
     wg_time next_look, patient_until; /* 0 = the run has not converged */
     int64_t converged_ms;

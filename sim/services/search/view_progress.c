@@ -2,6 +2,7 @@
  * background tasks do not stop while work is due and nothing disturbs them. */
 #include "exporters/common/dates.h"
 #include "sim/services/search/view.h"
+#include "sim/spec/upgrades.h"
 
 #define CHECK_EVERY (5 * WG_SECOND)
 #define MARGIN (30 * WG_SECOND)
@@ -11,7 +12,8 @@ static int64_t argument(text_view args, const char *path, int64_t otherwise) {
     return scan_int_or(scan_text(scan_path(args, text_of(path))), otherwise);
 }
 
-struct view_pace view_pace_of(const struct search_engine *engine, uint32_t exporter) {
+static struct view_pace pace_of_build(const struct search_engine *engine,
+                                      const struct sim_exporter_options *build) {
     static const struct {
         const char *path;
         int64_t default_ms;
@@ -19,8 +21,7 @@ struct view_pace view_pace_of(const struct search_engine *engine, uint32_t expor
                   {"history.maxDelayBetweenRuns", 60000},
                   {"postExport.delayBetweenRuns", 2000},
                   {"postExport.maxDelayBetweenRuns", 60000}};
-    const struct sim_scenario *scenario = sim_service_scenario(engine->service);
-    text_view args = text_of(scenario->exporters[exporter].args_json);
+    text_view args = text_of(build->args_json == NULL ? "{}" : build->args_json);
     text_view wait = scan_path(args, text_of("history.waitPeriodBeforeArchiving"));
     struct view_pace pace = {.archive_after_ms = 3600000};
     int64_t longest_ms = 10000; /* after a failed round */
@@ -35,12 +36,17 @@ struct view_pace view_pace_of(const struct search_engine *engine, uint32_t expor
     timeout_ms = timeout_ms > 0 && timeout_ms < INT32_MAX ? timeout_ms : INT32_MAX;
     pace.longest_pause = (longest_ms + timeout_ms) * WG_MS + MARGIN +
                          REQUESTS_PER_ROUND * (latency.base + latency.jitter);
-    for (uint32_t i = 0; i < scenario->step_count; i++) {
-        const struct sim_step_options *step = &scenario->steps[i];
-        if (step->build != NULL && step->exporter == (int32_t)exporter &&
-            (step->build->args_json == NULL || !text_is(args, step->build->args_json))) {
-            pace.is_known = false;
-        }
+    return pace;
+}
+
+struct view_pace view_pace_of(const struct search_engine *engine, uint32_t exporter) {
+    const struct sim_scenario *scenario = sim_service_scenario(engine->service);
+    struct view_pace pace = pace_of_build(engine, &scenario->exporters[exporter]);
+    for (uint32_t n = 1; n <= sim_upgrade_count(scenario); n++) {
+        struct view_pace later = pace_of_build(engine, sim_build_after(scenario, n, exporter));
+        pace.is_known = pace.is_known && later.is_known &&
+                        later.archive_after_ms == pace.archive_after_ms &&
+                        later.longest_pause == pace.longest_pause;
     }
     return pace;
 }

@@ -141,6 +141,23 @@ static void check_state(struct operator_view *view, const struct change *change)
 
 /* --- archives --------------------------------------------------------------------------------- */
 
+static void check_archive_date(struct operator_view *view, const struct change *change,
+                               int64_t ended_ms) {
+    const struct sim_service_request *request = change->call->request;
+    const struct text *alias = &view->aliases[change->entity.family];
+    if (view->plan.build != request->build) {
+        layout_plan_of(request->build, &view->plan);
+    }
+    view->archive.len = 0;
+    text_put(&view->archive, (text_view){alias->ptr, alias->len - strlen("alias")});
+    layout_put_archive_date(&view->archive, &view->plan, ended_ms);
+    if (!text_equal(text_all(&view->archive), text_all(&change->index->name))) {
+        view_report(view, change->number, sim_reason("wrong-archive"),
+                    "was written to %.*s, but the end of its instance belongs in %.*s",
+                    TEXT_ARG(change->index->name), TEXT_ARG(view->archive));
+    }
+}
+
 static void check_archiving(struct operator_view *view, const struct change *change) {
     struct truth_entity whole = *truth_at(&view->truth, change->entity.of_case);
     int64_t waited_ms = sim_service_wall_ms(view->engine->service) - whole.ended_ms;
@@ -161,6 +178,8 @@ static void check_archiving(struct operator_view *view, const struct change *cha
                     "has changed it",
                     TEXT_ARG(change->index->name), (long long)change->position,
                     (long long)change->entity.position);
+    } else {
+        check_archive_date(view, change, whole.ended_ms);
     }
 }
 

@@ -186,6 +186,9 @@ static void store(struct search_call *call, struct search_write *write, uint32_t
                   text_view source) {
     struct search_engine *engine = call->engine;
     bool deletes = write->action == SEARCH_DELETE;
+    if (engine->watcher != NULL) {
+        engine->watcher->will_write(engine->watcher_ctx, write, source);
+    }
     if (engine->changes != NULL) {
         engine->changes(engine->ctx, call, write, newest, source);
     }

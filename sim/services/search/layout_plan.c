@@ -1,0 +1,197 @@
+/* Checker search-layout: what the arguments of `elasticsearch` and `camunda` ask for, with the
+ * defaults that their documentation gives. */
+#include "exporters/common/dates.h"
+#include "sim/base/units.h"
+#include "sim/services/search/layout.h"
+
+#define DAY_MS INT64_C(86400000)
+
+static text_view word(text_view args, const char *path, const char *otherwise) {
+    text_view value = scan_path(args, text_of(path));
+    return value.len > 0 ? scan_text(value) : text_of(otherwise);
+}
+
+static int64_t number(text_view args, const char *path, int64_t otherwise) {
+    return scan_int_or(scan_path(args, text_of(path)), otherwise);
+}
+
+static bool is_on(text_view object, const char *path, bool otherwise) {
+    return text_is(word(object, path, otherwise ? "true" : "false"), "true");
+}
+
+static int64_t bytes(text_view args, const char *path, int64_t otherwise) {
+    struct text copy = {.ptr = NULL};
+    text_put(&copy, word(args, path, ""));
+    int64_t size = sim_quantity_value(&sim_sizes, text_terminate(&copy));
+    text_free(&copy);
+    return number(args, path, size > 0 ? size : otherwise);
+}
+
+/* For `camunda`, each key of `retention` overrides that of `history.retention`. */
+static text_view retention_word(text_view args, const char *key, const char *otherwise) {
+    text_view value = scan_get(scan_get(args, "retention"), key);
+    return value.len > 0 ? scan_text(value)
+                         : word(scan_path(args, text_of("history.retention")), key, otherwise);
+}
+
+static void read_camunda(struct layout_plan *plan) {
+    text_view args = plan->args;
+    bool has_prefix = scan_path(args, text_of("index.prefix")).len > 0;
+    plan->prefix = word(args, has_prefix ? "index.prefix" : "connect.indexPrefix", "");
+    plan->creates_schema = is_on(args, "createSchema", true);
+    plan->policy = retention_word(args, "policyName", "camunda-retention-policy");
+    plan->shards = number(args, "index.numberOfShards", 1);
+    plan->archive_batch = number(args, "history.rolloverBatchSize", 100);
+    plan->preview_bytes = number(args, "index.variableSizeThreshold", 8191);
+    if (!date_parse_age(word(args, "history.rolloverInterval", "1d"), &plan->rollover_ms) ||
+        plan->rollover_ms < 1) {
+        plan->rollover_ms = DAY_MS; /* the exporter rejects its arguments */
+    }
+}
+
+static void read_elasticsearch(struct layout_plan *plan) {
+    text_view args = plan->args;
+    plan->prefix = word(args, "index.prefix", "zeebe-record");
+    plan->creates_schema = is_on(args, "index.createTemplate", true);
+    plan->policy = retention_word(args, "policyName", "zeebe-record-retention-policy");
+    plan->shards = number(args, "index.numberOfShards", 0);
+    plan->date_pattern = word(args, "index.indexSuffixDatePattern", "yyyy-MM-dd");
+    plan->bulk_bytes = bytes(args, "bulk.memoryLimit", 10 << 20);
+}
+
+bool layout_plan_of(const struct sim_exporter_options *build, struct layout_plan *ret_plan) {
+    text_view type = text_of(build->type == NULL ? "" : build->type);
+    text_view args = text_of(build->args_json == NULL ? "{}" : build->args_json);
+    *ret_plan = (struct layout_plan){.build = build,
+                                     .is_camunda = text_is(type, "camunda"),
+                                     .args = args,
+                                     .age_ms = -1,
+                                     .replicas = number(args, "index.numberOfReplicas", 0),
+                                     .bulk_size = number(args, "bulk.size", 1000)};
+    if (text_is(retention_word(args, "enabled", "false"), "true")) {
+        date_parse_age(retention_word(args, "minimumAge", "30d"), &ret_plan->age_ms);
+    }
+    if (ret_plan->is_camunda) {
+        read_camunda(ret_plan);
+    } else {
+        read_elasticsearch(ret_plan);
+    }
+    return ret_plan->is_camunda || text_is(type, "elasticsearch");
+}
+
+/* --- filters ---------------------------------------------------------------------------------- */
+
+bool layout_wants_record_type(const struct layout_plan *plan, uint8_t record_type) {
+    const char *path = record_type == WG_EVENT     ? "index.event"
+                       : record_type == WG_COMMAND ? "index.command"
+                                                   : "index.rejection";
+    return is_on(plan->args, "index.optimizeModeEnabled", false)
+               ? record_type == WG_EVENT
+               : is_on(plan->args, path, record_type == WG_EVENT);
+}
+
+bool layout_wants_value_type(const struct layout_plan *plan, const char *name) {
+    text_view type = text_of(name);
+    bool is_for_optimize = search_name_fits(
+        text_of("DEPLOYMENT,PROCESS,PROCESS_INSTANCE,VARIABLE,INCIDENT,USER_TASK"), type);
+    if (is_on(plan->args, "index.optimizeModeEnabled", false)) {
+        return is_for_optimize;
+    }
+    if (text_is(type, "PROCESS_INSTANCE_RESULT") ||
+        (!is_on(plan->args, "includeEnabledRecords", true) && !is_for_optimize &&
+         !text_is(type, "JOB"))) {
+        return false;
+    }
+    struct text path = {.ptr = NULL};
+    text_add(&path, "index.");
+    for (const char *at = name; *at != '\0'; at++) {
+        text_format(&path, "%c", *at == '_' ? at[1] : *at | ' ');
+        at += *at == '_';
+    }
+    bool is_usual = !search_name_fits(text_of("*_BATCH,PROCESS_EVENT,CHECKPOINT"), type);
+    bool is_wanted = is_on(plan->args, text_terminate(&path), is_usual);
+    text_free(&path);
+    return is_wanted;
+}
+
+/* --- names ------------------------------------------------------------------------------------ */
+
+struct calendar_day {
+    int64_t year, month, day, day_of_year; /* the last from 0 */
+};
+
+static int64_t days_in_year(int64_t year) {
+    return 365 + (year % 4 == 0 && (year % 100 != 0 || year % 400 == 0));
+}
+
+static struct calendar_day calendar_day_of(int64_t days_since_1970) {
+    static const uint8_t lengths[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
+    struct calendar_day date = {1970, 1, 0, days_since_1970};
+    for (; date.day_of_year >= days_in_year(date.year); date.year++) {
+        date.day_of_year -= days_in_year(date.year);
+    }
+    for (date.day = date.day_of_year + 1;; date.month++) {
+        int64_t length =
+            lengths[date.month - 1] + (date.month == 2) * (days_in_year(date.year) - 365);
+        if (date.day <= length) {
+            return date;
+        }
+        date.day -= length;
+    }
+}
+
+void layout_put_date(struct text *out, text_view pattern, int64_t ms) {
+    static const char letters[] = "yMdHmsSYw";
+    int64_t days = ms / DAY_MS;
+    struct calendar_day date = calendar_day_of(days);
+    /* An ISO week belongs to the year of its Thursday, and 1970 began on a Thursday. */
+    struct calendar_day thursday = calendar_day_of((days + 3) / 7 * 7);
+    const int64_t parts[] = {date.year,         date.month,      date.day,
+                             ms / 3600000 % 24, ms / 60000 % 60, ms / 1000 % 60,
+                             ms % 1000,         thursday.year,   thursday.day_of_year / 7 + 1};
+    bool is_quoted = false;
+    for (size_t i = 0, width = 1; i < pattern.len; i += width) {
+        const char *letter = is_quoted ? NULL : strchr(letters, pattern.ptr[i]);
+        for (width = 1; letter != NULL && i + width < pattern.len;) {
+            if (pattern.ptr[i + width] != *letter) {
+                break;
+            }
+            width++;
+        }
+        if (letter != NULL) {
+            int64_t part = parts[letter - letters];
+            text_format(out, "%0*lld", (int)width, (long long)(width == 2 ? part % 100 : part));
+        } else if (pattern.ptr[i] == '\'') {
+            is_quoted = !is_quoted;
+        } else {
+            text_put(out, (text_view){pattern.ptr + i, 1});
+        }
+    }
+}
+
+void layout_put_archive_date(struct text *out, const struct layout_plan *plan, int64_t ended_ms) {
+    const char *pattern = plan->rollover_ms % DAY_MS == 0 ? "yyyy-MM-dd" : "yyyy-MM-dd-HH-mm";
+    layout_put_date(out, text_of(pattern), ended_ms - ended_ms % plan->rollover_ms);
+}
+
+static bool take_start(text_view *text, text_view start) {
+    if (text->len < start.len || !text_equal((text_view){text->ptr, start.len}, start)) {
+        return false;
+    }
+    *text = (text_view){text->ptr + start.len, text->len - start.len};
+    return true;
+}
+
+bool layout_parse_name(const struct layout_plan *plan, text_view name, struct layout_name *ret) {
+    const char *separator = !plan->is_camunda ? "_" : plan->prefix.len > 0 ? "-" : "";
+    if (!take_start(&name, plan->prefix) || !take_start(&name, text_of(separator))) {
+        return false;
+    }
+    text_view rest = name, family = text_cut(&rest, '_');
+    if (family.len == name.len) {
+        return false;
+    }
+    *ret = (struct layout_name){{family.ptr, family.len + plan->is_camunda}, rest.len > 0};
+    return !plan->is_camunda || take_start(&family, text_of("operate-")) ||
+           take_start(&family, text_of("tasklist-"));
+}

@@ -63,6 +63,18 @@ void wg_director_tell_exported(struct wg_director *director, wg_position *export
     director->exported = exported;
 }
 
+void wg_director_report_new_exporters(struct wg_director *director, bool *flag) {
+    director->has_new_exporter = flag;
+}
+
+__attribute__((noinline))
+void wg_director_note_new_exporters(struct wg_director *director) {
+    if (director->has_new_exporter != NULL &&
+        wg_exporter_rows_lowest(director->state) == WG_POSITION_NONE) {
+        *director->has_new_exporter = true;
+    }
+}
+
 void wg_director_free(struct wg_director *director) {
     if (director == NULL) {
         return;
@@ -277,6 +289,7 @@ static void on_message(struct wg_director *director, const struct wg_message *me
     }
     const struct wg_buf *payload = ((const struct wg_exporter_state_message *)message)->payload;
     struct wg_bytes bytes = {payload->bytes, payload->len};
+    wg_director_note_new_exporters(director);
     wg_exporter_state_apply(director->env, director->options, director->partition->id,
                             director->state, wg_log_position_before_first(director->log), bytes);
 }

@@ -26,6 +26,8 @@ void wg_director_set_metrics(struct wg_director *director, struct wg_exporter_me
 /* Where it keeps the position of the last record that every exporter has handled, if writes are
  * throttled; borrowed. */
 void wg_director_tell_exported(struct wg_director *director, wg_position *exported);
+/* It sets *flag when an exporter without a position may start at the beginning of the log. */
+void wg_director_report_new_exporters(struct wg_director *director, bool *flag);
 void wg_director_free(struct wg_director *director); /* frees memory; calls no plugin */
 
 /* Handles an event of actor EXPORTER: posts COMMIT, WAKE (also the first one, which starts

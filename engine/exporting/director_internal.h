@@ -85,6 +85,7 @@ struct wg_director {
 
     struct wg_exporter_metrics *metrics; /* NULL = nobody asks */
     wg_position *exported;               /* the same */
+    bool *has_new_exporter;              /* the same */
     struct wg_exporter_timers timers;
     wg_time next_distribution;
     wg_time armed_at; /* what the one timer slot is set to */
@@ -126,6 +127,9 @@ void wg_director_update_held_rows(struct wg_director *director);
 bool wg_director_is_held(const struct wg_director *director, const char *id);
 /* Like wg_exporter_rows_lowest, without the held rows. */
 wg_position wg_director_lowest_running(const struct wg_director *director);
+
+/* director.c: see wg_director_report_new_exporters. */
+void wg_director_note_new_exporters(struct wg_director *director);
 
 /* opening.c: opens who is not open yet, one call each time; *ret_more = there may be another. */
 WG_MUST_USE wg_status wg_director_open_step(struct wg_director *director, bool *ret_more);

@@ -183,6 +183,7 @@ wg_status wg_director_go_live(struct wg_director *director) {
     WG_ASSERT(director->env, !director->reader_open && !director->in_record);
     wg_log_reader_init(&director->reader, director->env, director->log, director->commit);
     director->reader_open = true;
+    wg_director_note_new_exporters(director);
     wg_status status =
         wg_log_reader_seek_after(&director->reader, wg_director_lowest_running(director));
     if (status != WG_OK) {

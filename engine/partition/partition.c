@@ -261,6 +261,9 @@ static void step_exporter(struct wg_partition *p, const struct wg_event *event) 
     } else if (p->director != NULL) {
         check_service(p, wg_director_step(p->director, event), WG_ACTOR_EXPORTER);
     }
+    if (p->has_new_exporter && p->director != NULL) {
+        wg_partition_protect_new_exporters(p);
+    }
 }
 
 __attribute__((noinline))

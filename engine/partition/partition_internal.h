@@ -51,6 +51,7 @@ struct wg_partition {
     enum wg_role target; /* being installed */
     wg_term target_term;
     wg_position exported; /* the last record that every exporter has handled, for throttling */
+    bool has_new_exporter; /* one has started without a position, see new_exporters.c */
     bool state_failed;    /* the snapshot could not be loaded */
     bool director_failed; /* it did not close in order: no transition succeeds any more */
     bool stopping;
@@ -78,6 +79,9 @@ void wg_partition_fail(struct wg_partition *p, wg_status status, enum wg_actor w
 void wg_partition_suspect(struct wg_partition *p, wg_status status, enum wg_actor where);
 void wg_partition_on_suspect(struct wg_partition *p, uint64_t what, wg_status status);
 void wg_partition_stop(struct wg_partition *p);
+
+/* new_exporters.c: to be called after each step of the director while `has_new_exporter` is set. */
+void wg_partition_protect_new_exporters(struct wg_partition *p);
 
 /* partition_admin.c */
 /* Reads what an operator had paused. */

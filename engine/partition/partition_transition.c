@@ -117,6 +117,7 @@ static void install_director(struct wg_partition *p, bool leader) {
                                   &s->next_call);
     wg_director_set_metrics(p->director, &p->metrics);
     wg_director_tell_exported(p->director, &p->exported);
+    wg_director_report_new_exporters(p->director, &p->has_new_exporter);
     post_self(p, WG_ACTOR_EXPORTER, WG_POST_WAKE);
 }
 

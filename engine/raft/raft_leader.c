@@ -16,6 +16,10 @@ bool raft_compact(struct wg_raft *raft, bool keep_threshold) {
         uint32_t threshold = raft->options.prefer_snapshot_threshold;
         bound = bound > threshold ? bound - threshold : 0;
     }
+    struct wg_exporter_hold hold = wg_snapshots_exporter_hold(raft->snapshots);
+    if (hold.keeps_log && hold.from < bound) {
+        bound = hold.from;
+    }
     wg_index first = wg_log_first_index(raft->log);
     wg_index last = wg_log_last_index(raft->log);
     if (bound > last) {

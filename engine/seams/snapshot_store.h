@@ -44,6 +44,13 @@ WG_MUST_USE wg_status wg_snapshots_reserve(struct wg_snapshots *store,
 /* Nothing may be cut from the log until it is let go as often: for who needs it from its start. */
 void wg_snapshots_hold_log(struct wg_snapshots *store);
 void wg_snapshots_let_go_log(struct wg_snapshots *store);
+/* What a new exporter needs while it is behind the latest snapshot; all zero = nothing. */
+struct wg_exporter_hold {
+    bool keeps_log, blocks_snapshots;
+    wg_index from; /* the first entry that is kept */
+};
+void wg_snapshots_set_exporter_hold(struct wg_snapshots *store, struct wg_exporter_hold hold);
+struct wg_exporter_hold wg_snapshots_exporter_hold(const struct wg_snapshots *store);
 /* NOT_FOUND: nobody has reserved it. */
 WG_MUST_USE wg_status wg_snapshots_release(struct wg_snapshots *store,
                                            const struct wg_snapshot_id *id);

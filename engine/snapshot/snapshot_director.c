@@ -245,7 +245,8 @@ static void run(struct wg_snapshot_director *director) {
         wg_met(director->env, WG_MET_SNAPSHOT_BUSY);
         return;
     }
-    if (!next_id(director, &id)) {
+    if (wg_snapshots_exporter_hold(director->snapshots).blocks_snapshots ||
+        !next_id(director, &id)) {
         return;
     }
     if (is_known(director, &id)) {

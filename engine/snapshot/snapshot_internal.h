@@ -54,6 +54,7 @@ struct wg_snapshots {
     struct snapshot_reservation reserved[SNAPSHOT_MAX_RESERVED];
     uint32_t reserved_count;
     uint32_t log_held; /* how often */
+    struct wg_exporter_hold exporter_hold;
 };
 
 /* snapshot_names.c */

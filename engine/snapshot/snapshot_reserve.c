@@ -64,3 +64,11 @@ wg_index wg_snapshots_compaction_bound(const struct wg_snapshots *store) {
     }
     return store->log_held > 0 ? 0 : bound;
 }
+
+void wg_snapshots_set_exporter_hold(struct wg_snapshots *store, struct wg_exporter_hold hold) {
+    store->exporter_hold = hold;
+}
+
+struct wg_exporter_hold wg_snapshots_exporter_hold(const struct wg_snapshots *store) {
+    return store->exporter_hold;
+}

@@ -46,6 +46,11 @@ wg_index wg_snapshots_compaction_bound(const struct wg_snapshots *store) {
     return store->disk->has_snapshot ? store->disk->snapshot.index : 0;
 }
 
+struct wg_exporter_hold wg_snapshots_exporter_hold(const struct wg_snapshots *store) {
+    (void)store;
+    return (struct wg_exporter_hold){0};
+}
+
 wg_index wg_snapshots_damaged_index(const struct wg_snapshots *store) {
     return store->disk->damaged_snapshot;
 }

@@ -23,6 +23,7 @@ struct leaks {
     wg_time next_look;   /* in broker 0's copy of partition 1 */
     wg_time snapshot_at; /* when the last snapshot was taken in this process; 0 = none was */
     wg_time reserved_since; /* without a backup that needs it */
+    wg_time unneeded_since; /* the same, including the time that does not count */
     uint64_t uploads[MOST_UPLOADS]; /* the backups that it has begun and not ended */
     uint32_t upload_count;
     uint32_t found;      /* enum leak: of `path`, in the look that is going on */
@@ -121,9 +122,13 @@ static void report(struct sim_judges *b, wg_node_id node, wg_partition_id p, str
         [LEAK_SNAPSHOT] = {"old-snapshot-kept",
                            "part of a snapshot that is neither its latest nor reserved"},
         [LEAK_UNCOMPACTED] = {"segment-not-compacted", "a segment that its snapshot covers"}};
-    if (is_excused(b, node, p, leaks->found)) {
+    bool is_held =
+        leaks->found == LEAK_UNCOMPACTED && judge_replica(b, node, p)->snapshot.exported == 0;
+    if (is_held || is_excused(b, node, p, leaks->found)) {
         if (!leaks->excused) {
-            judge_excuse(b, RULE_DISK_LEAKS, "a failing disk left an obsolete file behind");
+            judge_excuse(b, RULE_DISK_LEAKS,
+                         is_held ? "an exporter without a position held the log"
+                                 : "a failing disk left an obsolete file behind");
         }
         leaks->excused = true;
     } else if (!leaks->reported) {
@@ -150,17 +155,20 @@ static bool delays_backups(const struct sim_judges *b, wg_node_id node, wg_parti
 static void check_reservation(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     struct leaks *leaks = leaks_of(b, node, p);
     if (b->kept[judge_replica_number(b, node, p)].count <= leaks->upload_count ||
-        judge_replica(b, node, p)->given_up || delays_backups(b, node, p)) {
-        leaks->reserved_since = b->now;
+        judge_replica(b, node, p)->given_up) {
+        leaks->reserved_since = leaks->unneeded_since = b->now;
         return;
     }
-    wg_time calm = judge_calm_since(b, p);
+    wg_time calm = delays_backups(b, node, p) ? b->now : judge_calm_since(b, p);
     leaks->reserved_since = judge_later(leaks->reserved_since, calm < b->now ? calm : b->now);
     if (b->now - leaks->reserved_since > RESERVATION_LIMIT) {
-        leaks->reserved_since = WG_TIME_NEVER;
+        leaks->reserved_since = leaks->unneeded_since = WG_TIME_NEVER;
         judge_violate(b, RULE_DISK_LEAKS, sim_reason("reservation-kept"), SIM_BLAME_ENGINE, p, -1,
                       "broker %u has reserved its snapshot and log for 30 s for a backup that it "
                       "is not taking", node);
+    } else if (b->now - leaks->unneeded_since > RESERVATION_LIMIT) {
+        leaks->unneeded_since = WG_TIME_NEVER;
+        judge_excuse(b, RULE_DISK_LEAKS, "a disruption prolonged the reservation for a backup");
     }
 }
 
@@ -258,7 +266,8 @@ static void on_backup(struct sim_judges *b, wg_node_id node, const struct wg_cla
 static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
         struct leaks *leaks = leaks_of(b, fact->node, p);
-        *leaks = (struct leaks){.next_look = leaks->next_look, .reserved_since = b->now};
+        *leaks = (struct leaks){
+            .next_look = leaks->next_look, .reserved_since = b->now, .unneeded_since = b->now};
     }
 }
 
@@ -272,7 +281,8 @@ const struct judge_rule judge_disk_leaks_rule = {
     .scope =
         "Every replica, unless its broker is slow. What was reserved for a backup may remain "
         "until the next snapshot. After a failed disk operation, so may old snapshots and "
-        "segments, and other files until the broker restarts. Reservations are checked while "
+        "segments, and other files until the broker restarts. Segments may also remain while an "
+        "exporter has no position. Reservations are checked while "
         "there are no faults, the backup store responds and a majority has disk space.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct leaks),

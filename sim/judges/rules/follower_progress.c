@@ -4,7 +4,7 @@
  * Why a correct engine passes: once a follower's log ends in an entry of the leader's term, it
  * accepts every heartbeat, and with it the commit index. Each commit wakes its stream processor.
  * Evidence: the logs on the disks, messages, claims COMMIT, PROCESSED and TRANSITION.
- * Memory: 56 bytes per replica. */
+ * Memory: 72 bytes per replica. */
 #include "sim/judges/rule.h"
 
 #define LIMIT (15 * WG_SECOND)
@@ -13,6 +13,7 @@
 struct stall {
     int64_t value;
     wg_time since;
+    wg_time began; /* the same, including the time in which no progress could be expected */
 };
 
 struct follower {
@@ -29,16 +30,20 @@ static struct follower *follower_of(const struct sim_judges *b, wg_node_id node,
 
 /* True once per stall. `hindered` is the last time at which no progress could be expected. */
 static bool has_stalled(struct sim_judges *b, struct stall *stall, int64_t value, int64_t goal,
-                        wg_time hindered) {
+                        wg_time hindered, const char *excuse) {
     judge_weigh(b, RULE_FOLLOWER_PROGRESS);
     if (value >= goal || value != stall->value) {
-        *stall = (struct stall){value, b->now};
+        *stall = (struct stall){value, b->now, b->now};
     }
     stall->since = judge_later(stall->since, hindered);
     if (b->now - stall->since <= LIMIT) {
+        if (b->now - stall->began > LIMIT) {
+            stall->began = WG_TIME_NEVER;
+            judge_excuse(b, RULE_FOLLOWER_PROGRESS, excuse);
+        }
         return false;
     }
-    stall->since = WG_TIME_NEVER;
+    stall->since = stall->began = WG_TIME_NEVER;
     return true;
 }
 
@@ -55,7 +60,7 @@ static void check_commit(struct sim_judges *b, wg_node_id node, wg_partition_id 
         hindered = judge_were_apart(b, p, leader, node);
     }
     if (has_stalled(b, &follower_of(b, node, p)->commit, (int64_t)commit, (int64_t)goal,
-                    hindered)) {
+                    hindered, "a bad link or a slow broker delayed a follower's commit index")) {
         judge_violate(
             b, RULE_FOLLOWER_PROGRESS, sim_reason_entry("commit-not-learned", goal),
             SIM_BLAME_ENGINE, p, -1,
@@ -91,12 +96,13 @@ static void check_replay(struct sim_judges *b, wg_node_id node, wg_partition_id 
         follower->goal_of = replica->commit;
         follower->goal = judge_processed_by(judge_canon(b, p), replica->commit);
     }
-    wg_position goal = follower->goal;
+    wg_position goal = follower->processed < follower->goal ? follower->goal : WG_POSITION_NONE;
     wg_time hindered = judge_later(judge_was_slow(b, node), judge_life(b, node, p)->services_since);
-    if (follower->processed >= goal || !may_replay(b, node, p)) {
+    if (goal == WG_POSITION_NONE || !may_replay(b, node, p)) {
         hindered = b->now;
     }
-    if (has_stalled(b, &follower->replay, replica->processed, goal, hindered)) {
+    if (has_stalled(b, &follower->replay, replica->processed, goal, hindered,
+                    "a pause, a slow broker, a full disk or a change of role delayed replay")) {
         judge_violate(b, RULE_FOLLOWER_PROGRESS, sim_reason_position("replay-stalled", goal),
                       SIM_BLAME_ENGINE, p, -1,
                       "broker %u has replayed nothing after command %lld for 15 s, although it "
@@ -116,6 +122,7 @@ static void on_tick(struct sim_judges *b) {
             } else {
                 struct follower *follower = follower_of(b, node, p);
                 follower->commit.since = follower->replay.since = b->now;
+                follower->commit.began = follower->replay.began = b->now;
             }
         }
     }
@@ -127,7 +134,8 @@ static void on_transition(struct sim_judges *b, wg_node_id node, const struct wg
 
 static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
-        *follower_of(b, fact->node, p) = (struct follower){{0, b->now}, {0, b->now}, 0, 0, 0};
+        struct stall none = {0, b->now, b->now};
+        *follower_of(b, fact->node, p) = (struct follower){.commit = none, .replay = none};
     }
 }
 

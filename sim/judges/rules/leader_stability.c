@@ -7,7 +7,7 @@
  * failed waits up to two election timeouts per member before it polls. One that is still catching
  * up does not poll at all, which can block an election while another member is down.
  * Evidence: messages, disk errors, operator requests, claims ROLE and PARTITION_FAILED.
- * Memory: 48 bytes per replica, and 8 for each member. */
+ * Memory: 56 bytes per replica, and 8 for each member. */
 #include "sim/judges/rule.h"
 
 #define SILENCE_LIMIT (5 * WG_SECOND) /* two request timeouts */
@@ -22,6 +22,7 @@ struct stability {
     uint64_t poll;         /* the number of its last poll */
     wg_time asked[WG_MAX_REPLICAS]; /* when it last sent each member a leader's request */
     wg_time led_at;        /* in broker 0's copy: when the partition last had or needed no leader */
+    wg_time leaderless_since; /* in the same copy; WG_TIME_NEVER once that has been counted */
 };
 
 static struct stability *stability_of(const struct sim_judges *b, wg_node_id node,
@@ -47,6 +48,10 @@ static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
         stability_of(b, fact->node, p)->catch_up_to = 0;
         stability_of(b, fact->node, p)->caught_up = false;
+        struct stability *first = stability_of(b, 0, p);
+        if (first->leaderless_since == 0) { /* the start of the run, or a restore */
+            first->leaderless_since = b->now;
+        }
     }
 }
 
@@ -192,20 +197,25 @@ static void check_leadership(struct sim_judges *b, wg_partition_id p) {
     struct stability *first = stability_of(b, 0, p);
     wg_node_id leader = judge_raft_leader(b, p);
     if (leader != WG_NODE_NONE) {
-        first->led_at = b->now;
+        first->led_at = first->leaderless_since = b->now;
         check_silence(b, leader, p);
         return;
     }
     judge_weigh(b, RULE_LEADER_STABILITY);
     first->led_at = judge_later(first->led_at, able_since(b, p));
     wg_time waited = b->now - first->led_at;
-    if (waited > ELECTION_LIMIT + ELECTION_LIMIT_PER_MEMBER * judge_members(b, p)->member_count) {
-        first->led_at = b->now;
+    wg_time limit = ELECTION_LIMIT + ELECTION_LIMIT_PER_MEMBER * judge_members(b, p)->member_count;
+    if (waited > limit) {
+        first->led_at = first->leaderless_since = b->now;
         judge_violate(b, RULE_LEADER_STABILITY, sim_reason("no-leader-elected"), SIM_BLAME_ENGINE,
                       p, -1,
                       "no leader was elected for %lld s, although a majority of the replicas was "
                       "running, healthy and connected",
                       (long long)(waited / WG_SECOND));
+    } else if (b->now - first->leaderless_since > limit) {
+        first->leaderless_since = WG_TIME_NEVER;
+        judge_excuse(b, RULE_LEADER_STABILITY,
+                     "a partition without a healthy, connected majority had no leader");
     }
 }
 

@@ -414,6 +414,15 @@ class Upgrade(Case):
         self.assertEqual((first["invariant"], first["blame"]), ("exporter-upgrade", "plugin"))
         self.assertIn("the metadata that its predecessor stored (`one`)", first["message"])
 
+    def test_a_build_fails_even_if_it_opens_once_the_old_metadata_is_lost(self):
+        document = self.counter(["one"], ["two"], verdict=None)
+        document["steps"] += [
+            {"at": "60s", "do": "disableExporter", "exporter": "c"},
+            {"at": "65s", "do": "enableExporter", "exporter": "c"},
+        ]
+        violations = self.run_one(document, "failed")["violations"]
+        self.assertEqual([each["invariant"] for each in violations], ["exporter-upgrade"])
+
     def shared_object(self, args, verdict="passed"):
         old, new = (str(FIXTURES / f"libfixture_format_{name}.so") for name in ("one", "two"))
         build = {"path": new, "args": args}

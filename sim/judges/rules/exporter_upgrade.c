@@ -3,25 +3,29 @@
  * Builds are numbered by the upgrade that brought them; the first is 0. Metadata is old for a build
  * until that build, or a later one, has stored some in the partition.
  * Sound: an open call may fail for a while because the sink is away, so only a build that has not
- * opened since is reported, and only at the end. A build that also fails without old metadata has
- * another problem, which liveness reports.
+ * opened with old metadata since is reported, and only at the end. If that metadata is lost, the
+ * build cannot try again; it is then reported only if it failed twice without a fault of a sink. A
+ * build that also fails without old metadata has another problem, which liveness reports.
  * Evidence: facts BROKER_START, PLUGIN_CALL (open, with its metadata), PLUGIN_RETURN, PLUGIN_ACK.
- * Memory: 72 bytes per partition and exporter. */
+ * Memory: 80 bytes per partition and exporter. */
 #include "sim/judges/rule.h"
 
 #include <string.h>
 
 #define SHOWN_BYTES 40u
+#define CONCLUSIVE_FAILURES 2u
 
 struct handover {
     uint32_t writer;   /* the newest build that has stored metadata */
     bool has_metadata; /* some build has */
     bool fails_anyway; /* a new build last failed to open without old metadata too */
     bool reported;
+    bool lost;         /* since the last failure, the old metadata is gone */
     uint32_t reader;   /* the newest build that has opened with old metadata */
     uint32_t opening;  /* bit per member: its open call has old metadata */
     uint32_t failing;  /* the build whose last `failures` open calls had old metadata and failed */
     uint32_t failures;
+    uint32_t unexplained; /* those of the failures that no fault of a sink explains */
     wg_node_id node;
     char shown[SHOWN_BYTES + 4];
 };
@@ -81,6 +85,11 @@ static void note_open(struct sim_judges *b, const struct sim_fact *fact) {
     strcpy(own->shown + len, len < fact->len ? "..." : "");
 }
 
+static bool has_sink_fault(const struct sim_judges *b) {
+    return b->calm.faults > b->calm.processing_faults ||
+           (b->calm.since > b->calm.processing_since && b->now - b->calm.since < JUDGE_AFTERMATH);
+}
+
 __attribute__((cold, noinline))
 static void note_opened(struct sim_judges *b, const struct sim_fact *fact) {
     struct handover *own = handover_of(b, fact->partition, fact->b);
@@ -94,10 +103,13 @@ static void note_opened(struct sim_judges *b, const struct sim_fact *fact) {
     }
     if ((fact->c & 0xff) == WG_PLUGIN_OK) {
         own->reader = is_old && build > own->reader ? build : own->reader;
-        own->failures = 0;
+        own->failures = is_old || build > own->failing ? 0 : own->failures;
+        own->lost = true;
         own->fails_anyway = false;
     } else if (is_old) {
         own->failures = build == own->failing ? own->failures + 1 : 1;
+        own->unexplained = (own->failures > 1 ? own->unexplained : 0) + !has_sink_fault(b);
+        own->lost = false;
         own->failing = build;
         own->node = fact->node;
     } else {
@@ -123,9 +135,14 @@ static void on_return(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
+static bool has_only_failed(const struct handover *own) {
+    return own->failures > 0 && own->reader < own->failing;
+}
+
 static void report(struct sim_judges *b, wg_partition_id p, uint32_t e) {
     struct handover *own = handover_of(b, p, e);
-    if (own->failures == 0 || own->fails_anyway || own->reader >= own->failing || own->reported) {
+    if (!has_only_failed(own) || own->fails_anyway || own->reported ||
+        (own->lost && own->unexplained < CONCLUSIVE_FAILURES)) {
         return;
     }
     own->reported = true;
@@ -148,15 +165,16 @@ static void on_finish(struct sim_judges *b) {
     sim_judges_report_failed_upgrades(b);
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
         uint32_t newest = build_after(b, b->setup->upgrade_count, e);
-        bool has_metadata = false, was_given = false;
+        bool has_metadata = false, was_given = false, is_undecided = false;
         for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
             const struct handover *own = handover_of(b, p, e);
             has_metadata |= own->has_metadata;
             was_given |= own->reader == newest || own->reported;
+            is_undecided |= has_only_failed(own) && !own->reported;
         }
         sim_judges_not_checked(b, judge_exporter_upgrade_rule.id, (int32_t)e,
                                "the new build never opened with its predecessor's metadata",
-                               newest > 0 && has_metadata && !was_given);
+                               newest > 0 && has_metadata && (!was_given || is_undecided));
     }
 }
 
@@ -164,7 +182,7 @@ static void on_finish(struct sim_judges *b) {
 static void inherit(void *state, void *old) {
     struct handover *own = state;
     *own = *(const struct handover *)old;
-    own->failures = 0;
+    own->lost = true;
 }
 
 const struct judge_rule judge_exporter_upgrade_rule = {

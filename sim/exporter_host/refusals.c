@@ -30,13 +30,14 @@ struct stream {
 };
 
 struct sim_refusals {
-    uint32_t partitions;
+    uint32_t exporters, partitions;
     struct stream streams[];
 };
 
 struct sim_refusals *sim_refusals_new(uint32_t exporters, uint32_t partitions) {
     size_t bytes = (size_t)exporters * partitions * sizeof(struct stream);
     struct sim_refusals *refusals = sim_must_zeros(sizeof *refusals + bytes);
+    refusals->exporters = exporters;
     refusals->partitions = partitions;
     return refusals;
 }
@@ -90,6 +91,14 @@ void sim_refusals_log(struct sim_refusals *refusals, const struct sim_log_line *
     }
     struct stream *stream = &refusals->streams[index_of(refusals, line->exporter, line->partition)];
     memcpy(stream->said[line->level], line->text, sizeof line->text);
+}
+
+void sim_refusals_restored(struct sim_refusals *refusals) {
+    for (size_t i = 0; i < (size_t)refusals->exporters * refusals->partitions; i++) {
+        struct stream *stream = &refusals->streams[i];
+        *stream = (struct stream){.accepted = stream->accepted,
+                                  .has_acknowledged = stream->has_acknowledged};
+    }
 }
 
 static bool never_acknowledges(const struct stream *stream) {

@@ -13,6 +13,8 @@ struct sim_violation;
 struct sim_refusals *sim_refusals_new(uint32_t exporters, uint32_t partitions);
 void sim_refusals_fact(struct sim_refusals *refusals, const struct sim_fact *fact);
 void sim_refusals_log(struct sim_refusals *refusals, const struct sim_log_line *line);
+/* Forgets failed calls and log lines: after a restore or a purge, positions mean other records. */
+void sim_refusals_restored(struct sim_refusals *refusals);
 /* Why the exporter makes no progress in the partition; `otherwise` if its calls do not show it. */
 struct sim_reason sim_refusals_reason(const struct sim_refusals *refusals, uint32_t exporter,
                                       uint32_t partition, const char *otherwise);

@@ -14,6 +14,7 @@
 #include "sim/cluster/store_line.h"
 #include "sim/faults/active.h"
 #include "sim/judges/response.h"
+#include "sim/exporter_host/refusals.h"
 #include "sim/operator/parts.h"
 #include "sim/services/services.h"
 #include "sim/spec/step_table.h"
@@ -182,6 +183,7 @@ void sim_cluster_goes_back(struct sim_cluster *c, int64_t backup) {
         .kind = SIM_FACT_RESTORED, .node = WG_NODE_NONE, .a = (uint64_t)backup};
     sim_cluster_fact(c, &fact);
     sim_command_failures_restored(c);
+    sim_refusals_restored(c->plugins.refusals);
     for (wg_node_id node = 0; node < c->broker_count; node++) {
         sim_disk_tell_files(c->brokers[node]->disk, c->now);
     }

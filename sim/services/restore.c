@@ -57,6 +57,7 @@ static void restore_writer(struct sim_services *services, uint32_t exporter, wg_
     }
     writer->acknowledged = last < writer->acknowledged ? last : writer->acknowledged;
     writer->written = last < writer->written ? last : writer->written;
+    writer->refusal[0] = '\0';
     sim_numbering_restored(writer, last);
 }
 

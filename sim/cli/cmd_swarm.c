@@ -2,6 +2,7 @@
 #include "reports/text.h"
 #include "sim/base/memory.h"
 #include "sim/cli/cmd_run.h"
+#include "sim/os/bpmn_version.h"
 #include "sim/os/files.h"
 #include "sim/cluster/run_folder.h"
 #include "sim/scenario/scenario_load.h"
@@ -100,7 +101,12 @@ static int swarm(const struct cli *cli, struct arguments *arguments,
                  const struct sim_scenario *given) {
     char *name =
         given == NULL ? sim_must_copy(WG_SWARM_NAME) : cli_text("%.70s-swarm", given->name);
-    struct swarm_source source = {name, given};
+    struct swarm_source source = {.name = name, .given = given};
+    int version = sim_bpmn_version() == NULL ? -1 : cli_find_zeebe_version(sim_bpmn_version());
+    if (version >= 0) {
+        source.has_version = true;
+        source.version = (uint32_t)version;
+    }
     int status = arguments->prints ? print(&source, &arguments->run)
                                    : sweep(cli, &arguments->run, &source, name);
     free(name);

@@ -191,6 +191,8 @@ void sim_judges_export_stats(const struct sim_judges *judges, uint32_t exporter,
  * a plugin said that it was. */
 void sim_judges_excuse_backlog(struct sim_judges *judges, wg_partition_id partition,
                                uint32_t blame);
+/* The cause of that is disks which the engine could not have kept from filling. */
+void sim_judges_note_full_disks(struct sim_judges *judges, wg_partition_id partition);
 
 /* Whether commits of that partition go on, but more than 5 s after what they commit was written: its disks or
  * links are slower than its load. */

@@ -226,6 +226,7 @@ static void make_models(struct sim_judges *b) {
     b->ledgers = sim_must_zeros(streams * sizeof *b->ledgers);
     b->verify_from = sim_must_zeros(partitions * sizeof *b->verify_from);
     b->backlog_excused = sim_must_zeros(partitions * sizeof *b->backlog_excused);
+    b->disks_full = sim_must_zeros(partitions * sizeof *b->disks_full);
     judge_calm_init(b);
     judge_troubles_init(b);
     judge_enabled_init(b);
@@ -290,6 +291,7 @@ static void free_models(struct sim_judges *b) {
     free(b->ledgers);
     free(b->verify_from);
     free(b->backlog_excused);
+    free(b->disks_full);
     judge_deque_free(&b->backups);
     free(b->kept);
     judge_disruptions_free(b);
@@ -511,6 +513,11 @@ void sim_judges_excuse_backlog(struct sim_judges *judges, wg_partition_id partit
                                uint32_t blame) {
     assert(has_partition(judges, partition));
     judges->backlog_excused[partition - 1] = (uint8_t)(blame + 1);
+}
+
+void sim_judges_note_full_disks(struct sim_judges *judges, wg_partition_id partition) {
+    assert(has_partition(judges, partition));
+    judges->disks_full[partition - 1] = true;
 }
 
 int32_t sim_judges_refuser(const struct sim_judges *judges, wg_partition_id partition) {

@@ -5,6 +5,9 @@
 
 #include "waggle/record.h"
 
+/* Of liveness and export-at-least-once, if the blame is the configuration's for that reason. */
+#define SIM_REASON_DISKS_FULL "disks-full"
+
 struct sim_reason {
     const char *id;       /* a literal in kebab case, unique within its invariant; never renamed */
     wg_position position; /* of the record; 0 or less = none */

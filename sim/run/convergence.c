@@ -39,7 +39,7 @@ void sim_report_wait(struct sim_cluster *c, const struct sim_wait_reason *why, c
                  refusal);
     }
     struct sim_reason reason = sim_reason(why->id);
-    if (why->exporter >= 0 && why->partition != 0) {
+    if (why->exporter >= 0 && why->partition != 0 && strcmp(why->id, SIM_REASON_DISKS_FULL) != 0) {
         reason = sim_refusals_reason(c->plugins.refusals, (uint32_t)why->exporter, why->partition,
                                      why->id);
     }
@@ -357,7 +357,8 @@ static void add_story(struct sim_wait_reason *why, const char *story) {
 struct excuse {
     char story[240]; /* empty = nothing */
     bool slow;       /* exporters get on, but slower than their load */
-    bool unfit;      /* its disks are too small or too slow */
+    bool full;       /* its disks are too small */
+    bool unfit;      /* they are too small or too slow */
     bool stalled;    /* an exporter call outlasts the wait, or has only just ended */
     bool stuck;      /* one replica has no space to catch up, which excuses no missing record */
     bool held;       /* a disk is full because of an exporter */
@@ -385,6 +386,7 @@ static struct excuse excuse_of(const struct sim_cluster *c, wg_partition_id p, b
     excuse.stuck =
         !full && behind != NULL && sim_overload_is_stuck(c, behind, story, sizeof excuse.story);
     excuse.held = full && sim_overload_is_held(c, p, story, sizeof excuse.story, &excuse.holder);
+    excuse.full = full && !excuse.held;
     excuse.unfit = !excuse.held && (full || sim_overload_is_slow(c, p, story, sizeof excuse.story));
     excuse.stalled = !excuse.held && !excuse.unfit && sim_judges_refuser(c->judges, p) < 0 &&
                      (c->services == NULL || !sim_services_throttle(c->services, p)) &&
@@ -397,7 +399,7 @@ static struct excuse excuse_of(const struct sim_cluster *c, wg_partition_id p, b
  * what concerns none of them (clients that are not done) is excused by any. */
 static void find_excuse(struct sim_cluster *c, struct sim_wait_reason *why,
                         const struct sim_patience *patience) {
-    bool found = false;
+    bool found = false, full = false;
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         struct excuse excuse = excuse_of(c, p, patience->partitions[p - 1].shrinks,
                                          why->partition == p ? why->behind : NULL);
@@ -405,7 +407,12 @@ static void find_excuse(struct sim_cluster *c, struct sim_wait_reason *why,
             sim_judges_excuse_backlog(c->judges, p,
                                       excuse.held ? excuse.holder.blame : SIM_BLAME_CONFIGURATION);
         }
-        if (found || (why->partition != 0 && why->partition != p)) {
+        if (excuse.full) {
+            sim_judges_note_full_disks(c->judges, p);
+        }
+        bool concerns = why->partition == 0 || why->partition == p;
+        full = full || (concerns && (excuse.full || excuse.stuck));
+        if (found || !concerns) {
             continue;
         }
         if (excuse.story[0] != 0) {
@@ -421,6 +428,9 @@ static void find_excuse(struct sim_cluster *c, struct sim_wait_reason *why,
             why->blame = SIM_BLAME_CONFIGURATION;
             found = true;
         }
+    }
+    if (full && why->blame == SIM_BLAME_CONFIGURATION) {
+        why->id = SIM_REASON_DISKS_FULL;
     }
 }
 

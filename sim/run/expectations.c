@@ -112,7 +112,8 @@ static void expect_log_bytes(struct wg_run_result *r, const struct sim_expect_op
 }
 
 static struct sim_seen_violation seen_of(const struct wg_result_violation *v) {
-    return (struct sim_seen_violation){v->invariant, v->blame, v->exporter, v->partition};
+    return (struct sim_seen_violation){v->invariant, v->blame, v->exporter, v->partition,
+                                       v->reason};
 }
 
 static void expect_violation(const struct sim_cluster *c, struct wg_run_result *r,

@@ -832,6 +832,10 @@ static void put_tolerate(const struct sim_scenario *scenario,
     if (tolerate->blame != UINT32_MAX) {
         fprintf(out, "\n    blame: %s", sim_blame_text(tolerate->blame));
     }
+    if (tolerate->reason_id != NULL) {
+        fputs("\n    reasonId: ", out);
+        put_text(tolerate->reason_id, out);
+    }
     fprintf(out, "\n    max: %u\n    reason: ", tolerate->max);
     put_text(tolerate->reason, out);
     fputc('\n', out);

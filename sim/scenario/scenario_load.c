@@ -176,6 +176,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->tolerate_count; i++) {
         free(scenario->tolerates[i].invariant);
         free(scenario->tolerates[i].reason);
+        free(scenario->tolerates[i].reason_id);
     }
     free(scenario->tolerates);
     for (uint32_t i = 0; i < scenario->step_count; i++) {

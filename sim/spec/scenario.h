@@ -292,6 +292,7 @@ struct sim_tolerate_options {
     uint32_t blame;         /* enum sim_blame, or UINT32_MAX = any */
     uint32_t max;           /* more than this many in a run are not tolerated */
     char *reason;
+    char *reason_id;        /* of the violation, or NULL = any */
     uint32_t line;
 };
 

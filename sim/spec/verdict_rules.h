@@ -10,6 +10,7 @@ struct sim_seen_violation {
     const char *invariant, *blame;
     const char *exporter; /* id or NULL */
     uint32_t partition;   /* 0 = none */
+    const char *reason;   /* its stable id */
 };
 
 /* Name of an enum sim_blame. */

@@ -88,17 +88,17 @@ static void draw_replicas(struct swarm_draw *d) {
     swarm_put(w, "replicationFactor", "%u", d->replication);
 }
 
-/* A given exporter was written for the API of its scenario's version. */
+/* Unless the user has chosen one. A given exporter was written for its scenario's version. */
 static void draw_version(struct swarm_draw *d) {
-    d->has_version = d->given != NULL ? d->given->cluster.has_version : swarm_chance(&d->w, 80);
-    d->has_version |= d->needs.version > 0;
-    if (d->has_version) {
-        d->version = d->given != NULL ? d->given->cluster.version
-                                      : swarm_below(&d->w, WG_ZEEBE_VERSION_COUNT);
-        if (d->given == NULL && swarm_favour(d, SWARM_EXPORTING, 40, 0)) {
+    if (d->given == NULL && !d->has_version && (swarm_chance(&d->w, 80) || d->needs.version > 0)) {
+        d->has_version = true;
+        d->version = swarm_below(&d->w, WG_ZEEBE_VERSION_COUNT);
+        if (swarm_favour(d, SWARM_EXPORTING, 40, 0)) {
             d->version = WG_ZEEBE_NEWEST;
         }
         d->version = d->version > d->needs.version ? d->version : d->needs.version;
+    }
+    if (d->has_version) {
         swarm_put(&d->w, "version", "\"%s\"", wg_zeebe_version_names[d->version]);
     }
 }

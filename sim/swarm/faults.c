@@ -158,7 +158,7 @@ static void tolerate_small_disks(struct swarm_draw *d) {
     }
     for (size_t i = 0; i < sizeof invariants / sizeof invariants[0]; i++) {
         swarm_put(&d->w, NULL,
-                  "{ invariant: %s, blame: configuration, max: 20, "
+                  "{ invariant: %s, blame: configuration, reasonId: disks-full, max: 20, "
                   "reason: \"the disks may be too small for the load\" }",
                   invariants[i]);
     }

@@ -3,8 +3,9 @@
 
 #define INSTANCE_BYTES (32U << 10) /* of `one-task` in the log, generously */
 
+static const struct swarm_plot none = {0};
+
 static const struct swarm_plot *choose(struct swarm_draw *d) {
-    static const struct swarm_plot none = {0};
     static const struct swarm_plot *const tables[] = {swarm_absence_plots, swarm_quantity_plots};
     uint32_t point = swarm_below(&d->w, 1000);
     for (size_t i = 0; i < sizeof tables / sizeof tables[0] && d->given == NULL; i++) {
@@ -25,6 +26,10 @@ void swarm_draw_plot(struct swarm_draw *d) {
         d->focus = SWARM_ANYTHING;
         d->plot->outline(d);
         d->end = d->faults_end + calm;
+    }
+    if (d->has_version && d->version < d->needs.version) { /* the user has chosen it */
+        d->plot = &none;
+        d->needs = (struct swarm_needs){0};
     }
 }
 

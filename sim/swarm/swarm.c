@@ -47,6 +47,10 @@ char *swarm_scenario(const struct swarm_source *source, uint64_t seed, const cha
     struct swarm_draw *d = sim_must_zeros(sizeof *d);
     d->given = source->given;
     d->folder = folder;
+    d->has_version = d->given != NULL ? d->given->cluster.has_version : source->has_version;
+    if (d->has_version) {
+        d->version = d->given != NULL ? d->given->cluster.version : source->version;
+    }
     /* The run uses `seed` itself, and its choices must be independent of these. */
     struct sim_choices *choices = sim_choices_new(sim_scenario_seed("drawn", seed));
     swarm_put(&d->w, "apiVersion", SIM_SCENARIO_API);

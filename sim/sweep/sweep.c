@@ -292,7 +292,7 @@ static void blame_engine(struct wg_run_result *result, const struct sim_black_bo
 static void weigh_expected(struct cli_job *job) {
     const struct sim_scenario *scenario = job->scenario;
     struct wg_result_violation *v = &job->result.violations[0];
-    struct sim_seen_violation seen = {v->invariant, v->blame, v->exporter, v->partition};
+    struct sim_seen_violation seen = {v->invariant, v->blame, v->exporter, v->partition, v->reason};
     bool met = scenario->expect_count > 0;
     for (uint32_t i = 0; i < scenario->expect_count && met; i++) {
         met = sim_expects_violation(scenario, &scenario->expects[i], &seen);

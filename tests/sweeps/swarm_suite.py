@@ -88,6 +88,11 @@ class Swarm(Case):
         self.assertIn('sink-duplicates, exporter: "records"', texts)
         self.assertNotIn('sink-duplicates, exporter: "b"', texts)
 
+    def test_the_version_can_be_chosen(self):
+        line = "for s in $(seq 30); do waggle swarm --zeebe-version 8.7 --seed $s --print; done"
+        clusters = [each for each in self.shell(line).splitlines() if each.startswith("cluster:")]
+        self.assertEqual(['version: "8.7"' in each for each in clusters], [True] * 30)
+
     def test_wrong_usage(self):
         self.scenario("one")
         self.scenario("two")

@@ -111,7 +111,8 @@ static bool mentions(const struct swarm_source *source, uint64_t seed, uint32_t 
 
 static void every_action_can_occur_during_every_fault(void **state) {
     struct search *search = *state;
-    const struct swarm_source sources[] = {{"swarm", NULL}, {"mine-swarm", search->given}};
+    const struct swarm_source sources[] = {{.name = "swarm"},
+                                           {.name = "mine-swarm", .given = search->given}};
     uint32_t kind = 0, action = 0;
     bool is_missing = true;
     for (uint64_t seed = 0; seed < SEEDS_MAX && (is_missing || seed < SEEDS_LOADED); seed++) {
@@ -133,7 +134,8 @@ static void a_given_scenario_keeps_its_exporters_and_processes(void **state) {
     const struct sim_scenario *given = search->given;
     uint32_t sizes = 0;
     for (uint64_t seed = 0; seed < 50; seed++) {
-        struct sim_scenario *drawn = draw(search, &(struct swarm_source){"drawn", given}, seed);
+        struct sim_scenario *drawn =
+            draw(search, &(struct swarm_source){.name = "drawn", .given = given}, seed);
         assert_int_equal(drawn->exporter_count, 1);
         assert_string_equal(drawn->exporters[0].program_json, given->exporters[0].program_json);
         assert_string_equal(drawn->exporters[0].proxy, "localhost:1");

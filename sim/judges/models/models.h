@@ -71,6 +71,7 @@ struct sim_judges {
     uint32_t violation_count, violation_cap;
     struct judge_deque not_checked; /* struct sim_not_checked */
     uint8_t *backlog_excused; /* by partition - 1: who else is to blame, + 1; 0 = nobody */
+    bool *disks_full;         /* by partition - 1: see sim_judges_note_full_disks */
     struct judge_missing *missing; /* by exporter; NULL = no capability was missing */
     bool finished;
     struct sim_paged_deque heard;       /* struct judge_heard (restored.h) */

@@ -191,9 +191,12 @@ static void tell_missing(struct sim_judges *b, wg_partition_id p, uint32_t expor
                                          : 0;
     }
     const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
+    uint32_t blame = blame_at_end(b, p, exporter, missing);
+    bool full = blame == SIM_BLAME_CONFIGURATION && b->disks_full[p - 1];
     judge_violate(
-        b, RULE_EXPORT_AT_LEAST_ONCE, sim_reason_position("missing-at-end", missing),
-        blame_at_end(b, p, exporter, missing), p, culprit_of(b, p, exporter, alone, missing),
+        b, RULE_EXPORT_AT_LEAST_ONCE,
+        sim_reason_position(full ? SIM_REASON_DISKS_FULL : "missing-at-end", missing),
+        blame, p, culprit_of(b, p, exporter, alone, missing),
         "record %lld was not durable in the sink%s of exporter%s %s at the end of the run (%s)",
         (long long)missing, alone ? "" : "s", alone ? "" : "s", names,
         fate_of(b, p, ledger, missing).text);

@@ -131,17 +131,21 @@ static void tolerance_is_about_its_scope_only(void **state) {
     (void)state;
     struct sim_scenario *scenario = parse(
         SCENARIO "tolerate:\n"
-                 "  - { invariant: liveness, exporter: mine, partition: 2, max: 1, reason: x }\n");
+                 "  - { invariant: liveness, exporter: mine, partition: 2, max: 1, reason: x }\n"
+                 "  - { invariant: liveness, blame: plugin, reasonId: b, max: 1, reason: x }\n");
     const struct sim_tolerate_options *tolerate = &scenario->tolerates[0];
-    struct sim_seen_violation seen = {"liveness", "plugin", "mine", 2};
+    struct sim_seen_violation seen = {"liveness", "plugin", "mine", 2, "a"};
     assert_true(sim_tolerates_violation(scenario, tolerate, &seen));
+    assert_false(sim_tolerates_violation(scenario, &scenario->tolerates[1], &seen));
+    seen.reason = "b";
+    assert_true(sim_tolerates_violation(scenario, &scenario->tolerates[1], &seen));
     seen.partition = 1;
     assert_false(sim_tolerates_violation(scenario, tolerate, &seen));
-    seen = (struct sim_seen_violation){"liveness", "plugin", "other", 2};
+    seen = (struct sim_seen_violation){"liveness", "plugin", "other", 2, "a"};
     assert_false(sim_tolerates_violation(scenario, tolerate, &seen));
     seen.exporter = NULL;
     assert_false(sim_tolerates_violation(scenario, tolerate, &seen));
-    seen = (struct sim_seen_violation){"keys", "plugin", "mine", 2};
+    seen = (struct sim_seen_violation){"keys", "plugin", "mine", 2, "a"};
     assert_false(sim_tolerates_violation(scenario, tolerate, &seen));
     sim_scenario_free(scenario);
 }

@@ -893,6 +893,7 @@ static void judge_giving_up_stays_silent_when_the_disk_failed_the_replica(void *
         wg_status status = WG_CORRUPT;
         if (what == ERROR) {
             world_fact(w, SIM_FACT_DISK_ERROR, 2, 10, SIM_CALL_READ, (uint64_t)WG_IO, 0);
+            w->setup.quirks = wg_quirk_bit(WG_QUIRK_STORAGE_ERROR_ENDS_REPLICA);
             status = WG_IO;
         } else if (what == ROT) {
             world_end(w, 2, SIM_END_KILL);

@@ -35,6 +35,7 @@ struct bpmn_draw {
     uint32_t records;     /* of the current process, estimated */
     uint32_t orders_left; /* catch events for the message that may also start this process */
     bool has_alarm;       /* some event uses that signal */
+    enum bpmn_feature last_kind; /* of an event */
 };
 
 /* Where an event stands. */

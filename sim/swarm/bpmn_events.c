@@ -20,7 +20,7 @@ static const struct bpmn_event names[] = {
     {BPMN_ESCALATIONS, "HEAVY", true}, {BPMN_TIMERS, "", true},
     {BPMN_TIMERS, "", true}};
 
-enum { ORDER = 0, ALARM = 3, NAME_COUNT = sizeof names / sizeof names[0], ATTEMPTS = 12 };
+enum { ORDER = 0, ALARM = 3, NAME_COUNT = sizeof names / sizeof names[0], ATTEMPTS = 32 };
 
 static const char *const words[] = {"timer", "message", "signal", "error", "escalation"};
 
@@ -41,12 +41,14 @@ static bool fits(const struct bpmn_draw *m, uint32_t name, enum bpmn_position po
 struct bpmn_event bpmn_draw_event(struct bpmn_draw *m, enum bpmn_position position,
                                   uint32_t *taken) {
     struct bpmn_event event = names[NAME_COUNT - 1];
+    bool competes = *taken != 0 && swarm_chance(m->w, 50); /* with the last one, if it can */
     for (uint32_t i = 0; i < ATTEMPTS; i++) {
         uint32_t name = swarm_below(m->w, NAME_COUNT);
         /* An event sub-process and a boundary event of its scope may catch the same code. */
         bool is_apart = position == BPMN_IN_SUBPROCESS && names[name].kind >= BPMN_ERRORS;
         uint32_t bit = 1U << (is_apart ? name + NAME_COUNT : name);
-        if (fits(m, name, position) && (*taken & bit) == 0) {
+        bool is_wanted = !competes || i >= ATTEMPTS / 2 || names[name].kind == m->last_kind;
+        if (is_wanted && fits(m, name, position) && (*taken & bit) == 0) {
             *taken |= bit;
             m->orders_left -= name == ORDER && position != BPMN_AT_START;
             m->has_alarm |= name == ALARM;
@@ -58,6 +60,7 @@ struct bpmn_event bpmn_draw_event(struct bpmn_draw *m, enum bpmn_position positi
         (position == BPMN_AT_BOUNDARY || position == BPMN_IN_SUBPROCESS)) {
         event.interrupts = swarm_chance(m->w, 50);
     }
+    m->last_kind = event.kind;
     return event;
 }
 

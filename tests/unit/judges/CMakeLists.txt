@@ -13,4 +13,5 @@ wg_test(invariants_backup_judges SOURCES judge_world.c test_backup_judges.c DEPS
 wg_test(invariants_restore_judges SOURCES judge_world.c test_restore_judges.c DEPS sim_judges)
 wg_test(invariants_pause_judges SOURCES judge_world.c test_pause_judges.c DEPS sim_judges)
 wg_test(invariants_output_judges SOURCES test_output_judges.c DEPS sim_judges)
+wg_test(invariants_process_checkers SOURCES test_process_checkers.c DEPS sim_judges)
 wg_test(invariants_old_process SOURCES judge_world.c test_old_process.c DEPS sim_judges)

@@ -176,6 +176,20 @@ class Search(unittest.TestCase):
             counters["service.es.comparedWithLog"], counters["service.es.instances"] + 1
         )
 
+    def test_retention_is_not_checked_if_two_exporters_share_a_policy(self):
+        for policy, is_excused in (("zeebe-record-retention-policy", True), ("other", False)):
+            first = {"retention": {"enabled": True, "minimumAge": "1h"}}
+            second = {"retention": {"enabled": True, "policyName": policy}}
+            second["index"] = {"prefix": "zeebe-record-b"}
+            exporters = [
+                {"id": name, "type": "elasticsearch", "args": args, "sink": {"service": "es"}}
+                for name, args in (("first", first), ("second", second))
+            ]
+            result = run(scenario("elasticsearch", exporters=exporters))
+            self.assertEqual(result["violations"], [])
+            checks = {entry["check"] for entry in result.get("excused", [])}
+            self.assertEqual("search-layout" in checks, is_excused)
+
     def test_a_full_disk_is_not_blamed_on_the_exporter(self):
         for kind in ("elasticsearch", "camunda"):
             services = [{"id": "es", "type": "search", "diskSize": "100KiB"}]

@@ -199,10 +199,11 @@ wg_index wg_log_index_of_position(const struct wg_log *log, wg_position position
 /* --- flush ------------------------------------------------------------------------------------ */
 
 static wg_status store_last_flushed(struct wg_log *log, wg_index index) {
-    if (index == log->last_flushed) {
+    if (index == log->last_flushed && !log->store_failed) {
         return WG_OK;
     }
     wg_status status = log->options.store_last_flushed(log->options.ctx, index);
+    log->store_failed = status != WG_OK;
     if (status == WG_OK) {
         log->last_flushed = index;
     }
@@ -273,6 +274,8 @@ wg_status wg_log_truncate_after(struct wg_log *log, wg_index index) {
     wg_status status = WG_OK;
     if (log->last_flushed > index) {
         status = store_last_flushed(log, index);
+    } else if (log->store_failed) {
+        status = store_last_flushed(log, log->last_flushed);
     }
     if (log->segment_count > 1 && log_tail(log)->first_index > index) {
         wg_met(log->env, WG_MET_CUT_OVER_SEGMENTS);

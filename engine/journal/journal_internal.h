@@ -30,6 +30,7 @@ struct wg_log {
     wg_index first, last;      /* empty: first == last + 1 */
     wg_index hot;              /* first <= hot <= last + 1; entries below it are in `cold` */
     wg_index last_flushed;     /* as stored; 0 = nothing */
+    bool store_failed;         /* so a higher index than that may be stored */
     wg_position last_lowest;   /* lowest position of the last application entry ever kept */
     wg_position compacted_lowest; /* the same of those compacted */
 

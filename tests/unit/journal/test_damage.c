@@ -383,6 +383,22 @@ static void journal_does_not_begin_when_an_operation_fails(void **state) {
     assert_true(failures > 8);
 }
 
+/* The write of the higher index may have reached the disk although its sync failed. */
+static void journal_opens_when_entries_are_dropped_after_a_failed_flush(void **state) {
+    (void)state;
+    for (uint32_t i = 0; i < 4; i++) {
+        struct bench b;
+        bench_new(&b);
+        assert_int_equal(bench_open(&b), WG_OK);
+        assert_int_equal(bench_append(&b, 1, 50), WG_OK);
+        mem_disk_arm(b.disk, MEM_DISK_SYNC, i / 2, 1); /* of the segment, or of the meta file */
+        assert_int_equal(wg_log_flush(b.log), WG_IO);
+        assert_int_equal(i % 2 ? wg_log_reset(b.log, 1) : wg_log_truncate_after(b.log, 0), WG_OK);
+        assert_int_equal(bench_crash(&b, MEM_DISK_KEEP_ALL, 0), WG_OK);
+        bench_free(&b);
+    }
+}
+
 static void journal_keeps_what_is_flushed_when_the_meta_file_cannot_be_written(void **state) {
     struct bench *b = *state;
     fill(b);
@@ -716,6 +732,7 @@ int main(void) {
         cmocka_unit_test(journal_does_not_open_when_a_read_fails),
         cmocka_unit_test(journal_does_not_open_when_a_write_or_sync_fails),
         cmocka_unit_test(journal_does_not_begin_when_an_operation_fails),
+        cmocka_unit_test(journal_opens_when_entries_are_dropped_after_a_failed_flush),
         WITH_BENCH(journal_keeps_what_is_flushed_when_the_meta_file_cannot_be_written),
         WITH_BENCH(journal_tells_earlier_segments_flushed_when_a_later_sync_fails),
         WITH_BENCH(journal_appends_again_when_space_is_free_again),

@@ -214,6 +214,11 @@ static wg_status flush_log(struct wg_snapshot_director *director) {
     return flushed ? WG_OK : wg_log_flush(director->log);
 }
 
+static void allow_compaction(struct wg_snapshot_director *director) {
+    wg_emit_post(director->env, director->partition, WG_ACTOR_RAFT, WG_POST_SNAPSHOT_PERSISTED,
+                 true, wg_snapshots_compaction_bound(director->snapshots), 0, NULL);
+}
+
 static void persist(struct wg_snapshot_director *director) {
     struct wg_env *env = director->env;
     wg_time per_kib = director->options->costs.snapshot_per_kib;
@@ -227,8 +232,7 @@ static void persist(struct wg_snapshot_director *director) {
     if (status != WG_OK) {
         wg_met(env, WG_MET_SNAPSHOT_FAILED);
     } else {
-        wg_emit_post(env, director->partition, WG_ACTOR_RAFT, WG_POST_SNAPSHOT_PERSISTED, true,
-                     wg_snapshots_compaction_bound(director->snapshots), 0, NULL);
+        allow_compaction(director);
     }
 }
 
@@ -251,6 +255,9 @@ static void run(struct wg_snapshot_director *director) {
     }
     if (is_known(director, &id)) {
         wg_met(director->env, WG_MET_SNAPSHOT_NO_NEWS);
+        /* A disk error or a backup may have stopped the last compaction, and a replica with a full
+         * disk has nothing new until it has compacted. */
+        allow_compaction(director);
         return;
     }
     wg_charge(director->env, director->options->costs.snapshot_base);

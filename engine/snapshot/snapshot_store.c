@@ -130,8 +130,11 @@ static void remove_partial(struct wg_snapshots *store) {
         bool known = snapshot_read_id(&at, &id);
         if (known && (strcmp(at, ".checksum") == 0 || *at == '/')) {
             struct wg_path marker = snapshot_path(store, "/snapshots/", &id, ".checksum");
-            if (env->disk_ops->open(env->disk, marker.text, false, &file) != WG_NOT_FOUND) {
+            wg_status status = env->disk_ops->open(env->disk, marker.text, false, &file);
+            if (status == WG_OK) {
                 env->disk_ops->close(env->disk, file);
+            }
+            if (status != WG_NOT_FOUND) {
                 continue;
             }
         }

@@ -242,6 +242,26 @@ static void snapshot_falls_back_when_the_highest_is_damaged(void **state) {
     replica_free(&r);
 }
 
+static void snapshot_closes_no_other_file_when_an_open_fails(void **state) {
+    (void)state;
+    for (uint32_t nth = 0; nth < 2; nth++) {
+        struct replica r;
+        wg_file other, partial;
+        replica_new(&r);
+        close_store(&r);
+        const struct wg_disk_ops *ops = r.env->disk_ops;
+        assert_int_equal(ops->open(r.disk, "other", true, &other), WG_OK);
+        assert_int_equal(ops->open(r.disk, DIR "/snapshots/5-3-50-45/state.bin", true, &partial),
+                         WG_OK);
+        ops->close(r.disk, partial);
+        mem_disk_arm(r.disk, MEM_DISK_OPEN, nth, 1);
+        assert_int_equal(open_store(&r), WG_OK);
+        assert_int_equal(mem_disk_handles(r.disk), 1);
+        ops->close(r.disk, other);
+        replica_free(&r);
+    }
+}
+
 static void snapshot_is_ignored_but_kept_when_the_only_one_is_damaged(void **state) {
     (void)state;
     static const struct {
@@ -611,6 +631,7 @@ int main(void) {
         cmocka_unit_test(snapshot_survives_when_crashed_at_any_operation),
         cmocka_unit_test(snapshot_is_retried_when_any_operation_fails_once),
         cmocka_unit_test(snapshot_falls_back_when_the_highest_is_damaged),
+        cmocka_unit_test(snapshot_closes_no_other_file_when_an_open_fails),
         cmocka_unit_test(snapshot_is_ignored_but_kept_when_the_only_one_is_damaged),
         cmocka_unit_test(snapshot_is_not_loaded_when_damaged_while_open),
         cmocka_unit_test(snapshot_is_not_sent_when_a_file_is_missing_or_cannot_be_read),

@@ -4,7 +4,6 @@
 #include "waggle/zeebe_version.h"
 
 static const struct swarm_option general[] = {
-    {"snapshotChunkSize", 50, "1KiB|4KiB|16KiB|1MiB"},
     {"snapshotPeriod", 10, "70s|90s"},
     {"distributionInterval", 70, "1s|2s|5s|5s|60s"},
     {"costs", 15, "none|production"},
@@ -151,6 +150,10 @@ void swarm_draw_cluster(struct swarm_draw *d) {
     draw_replicas(d);
     draw_version(d);
     draw_disk(d);
+    if (d->needs.has_small_chunks || swarm_chance(w, 50)) {
+        swarm_pick(w, "snapshotChunkSize",
+                   d->needs.has_small_chunks ? "1KiB" : "1KiB|4KiB|16KiB|1MiB");
+    }
     swarm_options(w, general);
     swarm_mapping(w, "network", swarm_favour(d, SWARM_ELECTIONS, 60, 2) ? slow_network : network);
     if (swarm_favour(d, SWARM_LIMITS, 80, 12)) {

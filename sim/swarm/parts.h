@@ -44,6 +44,7 @@ struct swarm_needs {
     bool has_plain_store;         /* only steps take and delete backups */
     bool has_many_segments;       /* they are small, and the disk is large */
     bool distributes;             /* deployments */
+    bool has_small_chunks;        /* of snapshots */
     bool has_no_nemesis;
     bool is_light;                /* little other load */
 };
@@ -80,6 +81,7 @@ struct swarm_draw {
     bool syncs_late; /* a service loses confirmed writes when it restarts */
     bool has_user_code, has_proxy;
     bool cannot_purge; /* some exporter or its sink */
+    bool strands_leader; /* a burst goes to the first leader just after it is cut off */
     /* steps */
     bool purges;
 };

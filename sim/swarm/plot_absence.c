@@ -13,15 +13,15 @@
 #define RETURNS_S 16U
 
 static const char absences[] = "network.partition|network.partition|broker.kill, budget: keep|"
-                               "broker.powerLoss, budget: keep|broker.pause";
+                               "broker.powerLoss, budget: keep|broker.pause|"
+                               "broker.wipe, budget: keep";
 
 static const char return_faults[] =
     "broker.crashAtCall, probability: 4%|broker.crashAtCall, probability: 10%|"
     "broker.crashAtCall, probability: 4%, by: powerLoss|"
     "broker.crashAtCall, probability: 10%, by: powerLoss|"
     "disk.callError, probability: 5%|disk.callError, probability: 20%|"
-    "disk.syncError, probability: 40%|disk.slow, latency: 300ms|network.loss, probability: 15%|"
-    "network.duplicate, probability: 50%|network.reorder, probability: 30%, delay: 4s";
+    "disk.syncError, probability: 40%|disk.slow, latency: 300ms|network.loss, probability: 15%";
 
 static uint32_t rounds(const struct swarm_draw *d) {
     return d->faults_end / ROUND_S;
@@ -29,16 +29,18 @@ static uint32_t rounds(const struct swarm_draw *d) {
 
 static void outline_catching_up(struct swarm_draw *d) {
     d->faults_end = ROUND_S * swarm_between(&d->w, 1, 3);
-    d->needs = (struct swarm_needs){.brokers = swarm_number(&d->w, "3|3|3|3|5"),
-                                    .partitions = swarm_number(&d->w, "1|1|1|2"),
-                                    .is_light = true};
+    d->needs.brokers = swarm_number(&d->w, "3|3|3|3|5");
+    d->needs.partitions = swarm_number(&d->w, "1|1|1|2");
+    d->needs.has_small_chunks = swarm_chance(&d->w, 50);
+    d->needs.is_light = true;
 }
 
 /* A leader prefers a snapshot from 100 missing entries. Broker 0 usually leads at first, so a burst
  * when it leaves gives it a long log that the others do not have. */
 static void load_absences(struct swarm_draw *d) {
-    if (swarm_chance(&d->w, 25)) {
-        swarm_open_load(d, LEAVES_S, 2, 200);
+    d->strands_leader = d->partitions == 1 && swarm_chance(&d->w, 25);
+    if (d->strands_leader) {
+        swarm_open_load(d, LEAVES_S, 1, 400);
         swarm_close(&d->w);
     }
     for (uint32_t round = 0; round < rounds(d); round++) {
@@ -49,6 +51,8 @@ static void load_absences(struct swarm_draw *d) {
             swarm_put(&d->w, "failures", "100%%");
             d->load_bytes += (uint64_t)instances << 18;
         }
+        swarm_close(&d->w);
+        swarm_open_load(d, round * ROUND_S + RETURNS_S, 5, 5); /* for newer snapshots */
         swarm_close(&d->w);
     }
 }
@@ -63,12 +67,12 @@ static void act_in_absence(struct swarm_draw *d) {
     for (uint32_t round = 0; round < rounds(d); round++) {
         uint32_t start_ms = round * ROUND_S * 1000;
         if (d->exporter_count > 0 && swarm_chance(&d->w, 30)) {
-            put_exporter_step(d, start_ms + swarm_number(&d->w, "1990|3000|7000"),
-                              "disableExporter");
-            put_exporter_step(d, start_ms + swarm_number(&d->w, "8000|12000"), "enableExporter");
+            uint32_t at_ms = start_ms + swarm_number(&d->w, "0|0|1990|7000");
+            put_exporter_step(d, at_ms, "disableExporter");
+            put_exporter_step(d, at_ms + swarm_number(&d->w, "1000|1000|5000"), "enableExporter");
         }
         swarm_put_step(d, start_ms + RETURNS_S * 1000 - 500, "takeSnapshot");
-        if (swarm_chance(&d->w, 30)) {
+        for (uint32_t left = swarm_number(&d->w, "0|0|1|3"); left > 0; left--) {
             swarm_put_step(d, start_ms + RETURNS_S * 1000 + swarm_below(&d->w, 5000),
                            "takeSnapshot");
         }
@@ -95,20 +99,32 @@ static void cut_from_brokers(struct swarm_draw *d, uint32_t at_s, wg_node_id bro
     swarm_close(w);
 }
 
+static void disturb_return(struct swarm_draw *d, uint32_t at_s, wg_node_id broker) {
+    uint32_t from_ms = (at_s - 1) * 1000, for_ms = (ROUND_S - RETURNS_S) * 1000;
+    if (swarm_chance(&d->w, 30)) { /* copies of chunks arrive during a later attempt */
+        swarm_put_fault(d, from_ms, for_ms, broker, "network.duplicate, probability: 70%");
+        swarm_put_fault(d, from_ms, for_ms, broker,
+                        "network.reorder, probability: 30%, delay: 300ms|"
+                        "network.reorder, probability: 20%, delay: 800ms|"
+                        "network.reorder, probability: 20%, delay: 4s");
+    }
+    for (uint32_t left = swarm_number(&d->w, "0|1|1|2|2|3"); left > 0; left--) {
+        swarm_put_fault(d, from_ms, for_ms, broker, return_faults);
+    }
+}
+
 static void leave_and_return(struct swarm_draw *d) {
     for (uint32_t round = 0; round < rounds(d); round++) {
         uint32_t start = round * ROUND_S;
-        wg_node_id broker = swarm_chance(&d->w, 40) ? 0 : swarm_below(&d->w, d->brokers);
-        if (swarm_chance(&d->w, 40)) {
+        bool strands = round == 0 && d->strands_leader;
+        wg_node_id broker = strands ? 0 : swarm_below(&d->w, d->brokers);
+        if (strands || swarm_chance(&d->w, 20)) {
             cut_from_brokers(d, start + LEAVES_S, broker);
         } else {
             swarm_put_fault(d, (start + LEAVES_S) * 1000, (RETURNS_S - LEAVES_S) * 1000, broker,
                             absences);
         }
-        for (uint32_t left = swarm_number(&d->w, "0|1|1|2|2|3"); left > 0; left--) {
-            swarm_put_fault(d, (start + RETURNS_S - 1) * 1000, (ROUND_S - RETURNS_S) * 1000, broker,
-                            return_faults);
-        }
+        disturb_return(d, start + RETURNS_S, broker);
     }
 }
 

@@ -6,7 +6,7 @@
  *    message sent before it on that link (equal times leave the event queue in order of sending).
  * 3. A message may be lost (a broken connection that the sender does not notice), delivered twice
  *    (the copy comes later and out of order), or reordered: it takes an extra delay and those sent
- *    after it do not wait for it.
+ *    after it do not wait for it. Between brokers, a copy may be reordered by itself too.
  * 4. A cut link loses what is sent into it at once, and what is on its way at the moment of
  *    delivery: the driver asks sim_net_blocked then. After the cut nothing is repeated.
  *    A clogged link loses nothing and delivers nothing: what would arrive meanwhile waits, as in the
@@ -222,12 +222,17 @@ static inline wg_time in_order(struct link *link, wg_time at) {
 }
 
 /* Time of arrival of the message itself, in order unless it is one that others pass. */
+/* Returns the extra delay. */
+static wg_time reorder(struct sim_net *net, struct link *link) {
+    wg_time mean = link->now.reorder_delay;
+    net->counters.reordered++;
+    return mean + sim_exponential(&link->stream, SITE_REORDER_DELAY, mean);
+}
+
 static wg_time arrival(struct sim_net *net, struct link *link, uint32_t bytes, wg_time now) {
     wg_time at = now + travel_time(net, link, bytes);
     if (sim_chance(&link->stream, SITE_REORDER, link->now.reorder)) {
-        net->counters.reordered++;
-        wg_time mean = link->now.reorder_delay;
-        return at + mean + sim_exponential(&link->stream, SITE_REORDER_DELAY, mean);
+        return at + reorder(net, link);
     }
     return in_order(link, at);
 }
@@ -286,6 +291,12 @@ static bool loses_kind(struct sim_net *net, const struct wg_message *message) {
     return false;
 }
 
+__attribute__((noinline))
+static wg_time delay_of_copy(struct sim_net *net, const struct wg_message *message) {
+    struct link *link = link_for_use(net, message->from, message->to);
+    return sim_chance(&link->stream, SITE_REORDER, link->now.reorder) ? reorder(net, link) : 0;
+}
+
 static struct sim_fact fact_of(const struct wg_message *message, enum sim_fact_kind kind,
                                wg_time now) {
     return (struct sim_fact){.kind = (uint32_t)kind,
@@ -332,7 +343,7 @@ uint32_t sim_net_send(struct sim_net *net, struct wg_message *message, wg_time n
         return 0;
     }
     for (uint32_t i = 0; i < route.count; i++) {
-        out[i].at = route.at[i];
+        out[i].at = route.at[i] + (i == 0 ? 0 : delay_of_copy(net, message));
         out[i].message = i == 0 ? message : wg_message_ref(message);
     }
     return route.count;

@@ -65,6 +65,7 @@ void wg_peers_send(struct wg_processor *p) {
                                    out->key, out->value);
         wg_command_message_stamp(message, p->checkpoint);
         wg_charge(p->env, p->options->costs.process_record);
+        message->source = p->partition;
         wg_emit_send(p->env, &message->head);
     }
     p->results.outgoing_count = 0;

@@ -3,17 +3,7 @@
 #ifndef WG_STREAM_PEER_H
 #define WG_STREAM_PEER_H
 
-#include "waggle/buf.h"
-#include "waggle/node.h"
-
-/* WG_MSG_COMMAND. */
-struct wg_command_message {
-    struct wg_message head; /* partition: the receiver's */
-    uint8_t value_type, intent;
-    wg_key key;           /* WG_KEY_NONE = none */
-    struct wg_buf *value; /* MessagePack */
-    int64_t checkpoint;   /* the sender's latest, -1 = none */
-};
+#include "waggle/command_message.h"
 
 /* A message with one reference; `to` may be the broker itself. */
 struct wg_command_message *wg_command_message_new(struct wg_env *env, wg_node_id to,

@@ -91,8 +91,10 @@ static bool goes_on_later(struct sim_cluster *c, const struct sim_item *item) {
     if (item->kind != SIM_ITEM_JOB_END) {
         return false;
     }
-    wg_time left = item->at - c->actors.all[item->target]->broker->paused_at;
+    const struct sim_broker *broker = c->actors.all[item->target]->broker;
+    wg_time left = item->at - broker->paused_at;
     if (left > 0) {
+        sim_judges_long_job(c->judges, broker->id, c->now + left);
         sim_cluster_push(c, c->now + left, SIM_ITEM_JOB_END, item->target, item->a, NULL);
     }
     return left > 0;

@@ -93,6 +93,17 @@ wg_position judge_processed_by(const struct judge_canon *canon, wg_index index) 
     return WG_POSITION_NONE;
 }
 
+static bool confirms_backup_after(const struct judge_canon *canon, wg_position position) {
+    for (wg_position at = canon->last_position; at > position; at--) {
+        const struct judge_canon_record *record = judge_canon_record(canon, at);
+        if (record != NULL && record->value_type == WG_VT_CHECKPOINT &&
+            record->record_type == WG_EVENT && record->intent == WG_CHECKPOINT_CONFIRMED_BACKUP) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The entry that a snapshot of that replica stands for by now, if there was room for it; 0 = none. */
 static wg_index due_on(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     if (room_of(b, node, p)->installed > judge_finished_bound_ago(b)) {
@@ -100,6 +111,12 @@ static wg_index due_on(const struct sim_judges *b, wg_node_id node, wg_partition
     }
     wg_position processed = judge_processed_by(judge_canon(b, p), known_then(b, node, p));
     wg_index own = processed <= 0 ? 0 : judge_finished_entry_before(b, p, processed);
+    /* A follower that could not store the latest confirmation keeps the log for that backup. */
+    if (own > 0 && b->setup->continuous_backups &&
+        confirms_backup_after(judge_canon(b, p), processed)) {
+        const struct judge_snapshot *snapshot = &judge_replica(b, node, p)->snapshot;
+        own = snapshot->valid ? snapshot->index : 0;
+    }
     wg_index due = judge_finished_due_index(b, p);
     wg_index kept = judge_kept_from(b, node, p, judge_finished_bound_ago(b));
     due = own < due ? own : due;

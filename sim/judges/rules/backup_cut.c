@@ -6,10 +6,13 @@
  * what follows from it in the same batch was done with the knowledge of that moment.
  * Sound: a message that follows from a command behind the checkpoint says so, and whoever receives
  * it makes the checkpoint first. What is sent again has the same cause, and only the first counts.
- * Evidence: committed records (facts DISK_WRITE, claim COMMIT), compared at the end of the run.
+ * Evidence: committed records (facts DISK_WRITE, claim COMMIT), compared at the end of the run;
+ * the checkpoint ID in each message, against what was committed when its sender was elected.
  * Memory: 80 bytes and two rows of a map per message, in runs with a store of backups only. */
 #include "sim/judges/detail.h"
 #include "sim/judges/rule.h"
+
+#include "waggle/command_message.h"
 
 enum matter { OPENING, OPENED, OFFER, TAKEN, CLOSING, CLOSED, DISTRIBUTION, RECEIVED };
 
@@ -33,6 +36,9 @@ struct cuts {
     struct judge_deque messages; /* struct message */
     struct judge_map numbers;    /* of messages, by what they are about */
     struct judge_deque cuts;     /* struct cut */
+    /* By replica: the latest committed checkpoint at its last election, and at the election for
+     * which it last started a stream processor. */
+    struct judge_map elected_with, must_know;
 };
 
 static void release(void *state) {
@@ -40,6 +46,8 @@ static void release(void *state) {
     judge_deque_free(&own->messages);
     judge_map_free(&own->numbers);
     judge_deque_free(&own->cuts);
+    judge_map_free(&own->elected_with);
+    judge_map_free(&own->must_know);
 }
 
 static uint64_t mix(uint64_t a, uint64_t b) {
@@ -170,6 +178,60 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
     }
 }
 
+/* --- what a message says ---------------------------------------------------------------------- */
+
+static uint64_t replica_key(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    return judge_replica_number(b, node, p) + 1u;
+}
+
+static void on_role(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    struct cuts *own = judge_state(b, RULE_BACKUP_CUT, 0);
+    for (uint32_t i = own->cuts.count; i > 0 && claim->a == WG_ROLE_LEADER; i--) {
+        const struct cut *cut = judge_deque_at(&own->cuts, i - 1);
+        if (cut->partition == claim->partition) {
+            judge_map_put(&own->elected_with, replica_key(b, node, cut->partition),
+                          (uint64_t)cut->id);
+            return;
+        }
+    }
+}
+
+/* Services may start for a term that is already over. */
+static void on_transition(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    struct cuts *own = judge_state(b, RULE_BACKUP_CUT, 0);
+    uint64_t key = replica_key(b, node, claim->partition), id;
+    if (claim->a == WG_ROLE_LEADER && claim->b == judge_replica(b, node, claim->partition)->term &&
+        judge_map_get(&own->elected_with, key, &id)) {
+        judge_map_put(&own->must_know, key, id);
+    }
+}
+
+__attribute__((noinline))
+static void check_stamp(struct sim_judges *b, const struct sim_fact *fact) {
+    const struct wg_command_message *message = fact->ptr;
+    struct cuts *own = judge_state(b, RULE_BACKUP_CUT, 0);
+    uint64_t id;
+    if (own->cuts.count == 0 || !judge_sees_raft(b) ||
+        !judge_map_get(&own->must_know, replica_key(b, fact->node, message->source), &id)) {
+        return;
+    }
+    judge_weigh(b, RULE_BACKUP_CUT);
+    if (message->checkpoint < (int64_t)id && !b->setup->budget_exceeded) {
+        judge_violate(b, RULE_BACKUP_CUT, sim_reason("checkpoint-not-passed-on"), SIM_BLAME_ENGINE,
+                      message->source, -1,
+                      "broker %u sent a command with checkpoint ID %lld to partition %u, although "
+                      "checkpoint %llu was committed before it became leader",
+                      fact->node, (long long)message->checkpoint, fact->partition,
+                      (unsigned long long)id);
+    }
+}
+
+static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
+    if (fact->b == WG_MSG_COMMAND) {
+        check_stamp(b, fact);
+    }
+}
+
 /* --- the comparison --------------------------------------------------------------------------- */
 
 static void compare(struct sim_judges *b, const struct cuts *own, const struct cut *from,
@@ -208,9 +270,14 @@ static void on_finish(struct sim_judges *b) {
 const struct judge_rule judge_backup_cut_rule = {
     .id = "backup-cut",
     .demand = "A checkpoint is consistent across all partitions: nothing that one partition does "
-              "before the checkpoint is caused by something that another partition does after it.",
+              "before the checkpoint is caused by something that another partition does after it. "
+              "Commands between partitions carry the checkpoint ID, also after a change of leader.",
     .scope = "Subscriptions, correlated messages, distributed deployments and their responses, in "
              "clusters with a backup store.",
     .bytes = sizeof(struct cuts),
     .release = release,
-    .on = {.entry = on_entry, .finish = on_finish}};
+    .on = {.fact[SIM_FACT_MESSAGE_SENT] = on_sent,
+           .claim[WG_CLAIM_ROLE] = on_role,
+           .claim[WG_CLAIM_TRANSITION] = on_transition,
+           .entry = on_entry,
+           .finish = on_finish}};

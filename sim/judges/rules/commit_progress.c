@@ -49,7 +49,8 @@ static bool is_stored(const struct sim_judges *b, wg_partition_id p, wg_node_id 
         }
         const struct judge_mirror *mirror = judge_mirror(b, node, p);
         const struct judge_mirror_frame *frame = judge_mirror_at(mirror, index);
-        count += frame != NULL && mirror->durable >= index && mirror->damaged == 0 &&
+        bool stored = node == leader || mirror->durable >= index; /* a leader syncs to commit */
+        count += frame != NULL && stored && mirror->damaged == 0 &&
                  frame->term == own->term && frame->checksum == own->checksum;
     }
     return count > members->member_count / 2;
@@ -64,7 +65,7 @@ static wg_index find_waiting(const struct sim_judges *b, wg_partition_id p, wg_n
     while (frame != NULL && frame->term < replica->term) {
         frame = judge_mirror_at(mirror, ++index);
     }
-    bool own = frame != NULL && frame->term == replica->term && mirror->durable >= index;
+    bool own = frame != NULL && frame->term == replica->term;
     return own && is_stored(b, p, leader, index, false) ? index : 0;
 }
 

@@ -11,6 +11,7 @@ FEATURES = [
     *("mistakes: ", "redeploy: ", "flowControl: ", "continuous: ", "initializeFrom: "),
     *("sinks: dump", "type: faulty", "type: camunda", "type: elasticsearch", "type: table"),
     *('version: "8.10"', "replicationFactor: 5", "after: [", "strength: wide"),
+    *("build: ", "minimumAge: ", "indexPrefix: "),
 ]
 
 

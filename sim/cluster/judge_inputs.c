@@ -164,6 +164,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
             c->scenario->exporters[i].contents != NULL || c->scenario->exporters[i].state != NULL;
     }
     inputs->setup = (struct sim_judge_setup){
+        .is_downstream_fault = inputs->setup.is_downstream_fault, /* set with the fault ports */
         .brokers = c->broker_count,
         .partition_count = c->partition_count,
         .partitions = c->partitions,

@@ -36,6 +36,7 @@ class Swarm(Case):
         self.assertEqual([word for word in FEATURES if word not in everything], [])
         seed = next(seed for seed, text in texts.items() if "bpmn: " in text)
         self.waggle(f"swarm --seed {seed} --print", says="--out DIR writes them")
+        self.waggle(f"swarm --seed {seed} --print --out p")  # later seeds replaced its BPMN files
         self.waggle(f"run p/{seed}.yaml --seed {seed} --out printed")
         self.waggle(f"swarm --seed {seed} --out drawn")
         self.assertEqual(self.runs("printed")[0]["hash"], self.runs("drawn")[0]["hash"])

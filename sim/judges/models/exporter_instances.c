@@ -25,6 +25,11 @@ bool judge_instance_has_row(const struct sim_judges *b, wg_node_id node, wg_part
     return instance->configured != 0 && b->now >= instance->configured + ROW_WITHIN;
 }
 
+bool judge_instance_may_be_newer(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                                 uint32_t exporter, wg_position processed) {
+    return processed <= instance_of(b, node, p, exporter)->processed_when_configured;
+}
+
 bool judge_instance_was_gone(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                              uint32_t exporter, wg_position processed) {
     const struct judge_instance *instance = instance_of(b, node, p, exporter);
@@ -44,7 +49,9 @@ void judge_instance_call(struct sim_judges *b, const struct sim_fact *fact) {
 void judge_instance_return(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->c == (WG_PLUGIN_CONFIGURE << 8 | WG_PLUGIN_OK) &&
         judge_knows(b, fact->node, fact->partition) && fact->b < b->setup->exporter_count) {
-        instance_of(b, fact->node, fact->partition, (uint32_t)fact->b)->configured = b->now;
+        struct judge_instance *one = instance_of(b, fact->node, fact->partition, (uint32_t)fact->b);
+        one->configured = b->now;
+        one->processed_when_configured = judge_replica(b, fact->node, fact->partition)->processed;
     }
 }
 

@@ -12,7 +12,7 @@ struct sim_judges;
 struct judge_instance {
     wg_time configured; /* since services were installed last; 0 = not */
     wg_time gone;       /* it was destroyed then */
-    wg_position processed_when_gone;
+    wg_position processed_when_configured, processed_when_gone;
 };
 
 void judge_instances_init(struct sim_judges *b);
@@ -21,6 +21,9 @@ void judge_instances_free(struct sim_judges *b);
  * services were installed last: by then there is a row for it. */
 bool judge_instance_has_row(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                             uint32_t exporter);
+/* Whether a state that had processed up to there may have been copied before it was configured. */
+bool judge_instance_may_be_newer(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                                 uint32_t exporter, wg_position processed);
 /* No instance of it for 10 s, nor when the state was copied that had processed up to there: a snapshot
  * waits for the commit of what its leader wrote. */
 bool judge_instance_was_gone(const struct sim_judges *b, wg_node_id node, wg_partition_id p,

@@ -79,7 +79,11 @@ static void check_wanted(struct sim_judges *b, wg_node_id node, wg_partition_id 
 static void check_row(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                       const struct judge_snapshot_state *state, uint32_t e) {
     bool row = has_row(b, state, e);
-    if (!row && judge_enabled_runs(b, node, p, e)) {
+    bool is_missing = !row && judge_enabled_runs(b, node, p, e);
+    if (is_missing && judge_instance_may_be_newer(b, node, p, e, state->processed)) {
+        judge_excuse(b, RULE_CONFIGURATION_FIDELITY,
+                     "the snapshot's state may have been copied before the exporter started");
+    } else if (is_missing) {
         judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("snapshot-row-missing"),
                       SIM_BLAME_ENGINE, p, (int32_t)e,
                       "broker %u took a snapshot without a position for exporter %s, which is "
@@ -220,7 +224,8 @@ const struct judge_rule judge_configuration_fidelity_rule = {
     .scope =
         "Every snapshot, every export call, and every leader 30 s after the last disruption. An "
         "exporter that was just disabled may still receive the few records in flight, and its "
-        "position may remain for 10 s.",
+        "position may remain for 10 s. A new exporter needs a position only in snapshots that "
+        "include a command processed after it started.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct fidelity),
     .on = {.fact[SIM_FACT_PLUGIN_CALL] = on_call,

@@ -231,6 +231,25 @@ static void judge_configuration_fidelity_fires_when_a_row_is_missing(void **stat
     world_free(w);
 }
 
+/* A leader stores a snapshot only when its contents are committed, which can take any time. */
+static void a_state_copied_before_an_exporter_started_needs_no_row(void **state) {
+    (void)state;
+    for (wg_position processed = 1; processed <= 2; processed++) {
+        struct world *w = with_records(5);
+        struct exporter_row row = {"elastic", 1, ""};
+        world_claim(w, 0, WG_CLAIM_TRANSITION, WG_ROLE_LEADER, 1, 0, 0);
+        world_claim(w, 0, WG_CLAIM_PROCESSED, 1, 0, 0, 0);
+        configure_both(w, 0);
+        write_state(w, 0, processed, 7, &row, 1);
+        if (processed == 1) {
+            world_expect_silence(w);
+        } else {
+            world_expect_only(w, "configuration-fidelity");
+        }
+        world_free(w);
+    }
+}
+
 static void judge_configuration_fidelity_fires_when_a_stranger_has_a_row(void **state) {
     (void)state;
     struct world *w = with_records(5);
@@ -1235,6 +1254,7 @@ int main(void) {
         cmocka_unit_test(judge_snapshot_state_fires_when_two_replicas_differ),
         cmocka_unit_test(judge_snapshot_state_stays_silent_on_what_belongs_to_a_replica),
         cmocka_unit_test(judge_configuration_fidelity_fires_when_a_row_is_missing),
+        cmocka_unit_test(a_state_copied_before_an_exporter_started_needs_no_row),
         cmocka_unit_test(judge_configuration_fidelity_fires_when_a_stranger_has_a_row),
         cmocka_unit_test(judge_configuration_fidelity_stays_silent_before_directors_start),
         cmocka_unit_test(judge_configuration_fidelity_knows_when_a_state_was_copied),

@@ -1,7 +1,10 @@
 /* See scope_values.h. */
 #include "sim/judges/models/scope_values.h"
 
+#include "sim/base/memory.h"
+
 #define NIL 0xC0
+#define FIRST_VALUES 2 /* most scopes have few, and a deque would begin with room for 16 */
 
 static struct judge_value *named(const struct judge_valued_scope *row, uint64_t name) {
     for (uint32_t i = 0; i < row->values.count; i++) {
@@ -16,7 +19,7 @@ static struct judge_value *named(const struct judge_valued_scope *row, uint64_t 
 static void add_item(void *ctx, uint64_t index, struct wg_bytes item) {
     int64_t number;
     if (judge_int(item, &number)) {
-        *(uint64_t *)ctx += judge_spread((int64_t)index + 1, (uint64_t)number);
+        *(uint64_t *)ctx += judge_integer_share((int64_t)index + 1, number);
     }
 }
 
@@ -46,7 +49,11 @@ void judge_value_set(struct judge_scopes *scopes, const struct judge_record *rec
     struct judge_value value = value_of(content);
     value.name = judge_text_hash(name);
     value.changed = record->position;
-    row->values.elem = sizeof value;
+    if (row->values.cap == 0) {
+        row->values = (struct judge_deque){.data = sim_must_zeros(FIRST_VALUES * sizeof value),
+                                           .elem = sizeof value,
+                                           .cap = FIRST_VALUES};
+    }
     struct judge_value *known = named(row, value.name);
     *(known != NULL ? known : (struct judge_value *)judge_deque_push(&row->values)) = value;
 }

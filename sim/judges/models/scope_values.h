@@ -11,7 +11,7 @@ struct judge_value {
     uint64_t name;
     enum judge_value_kind kind;
     int64_t number;      /* an integer, or the length of a list */
-    uint64_t integers;   /* of a list: the sum of judge_spread(place, item) over its integers */
+    uint64_t integers;   /* of a list: the sum of judge_integer_share over its integers */
     wg_position changed; /* 0 for a variable that does not exist */
 };
 
@@ -19,6 +19,11 @@ struct judge_valued_scope {
     struct judge_scope scope;
     struct judge_deque values;
 };
+
+/* Hashed twice, because judge_spread is 0 for a number that equals its place. */
+static inline uint64_t judge_integer_share(int64_t place, int64_t number) {
+    return judge_spread(place, judge_spread(0, (uint64_t)number));
+}
 
 /* Takes note of a VARIABLE event. */
 void judge_value_set(struct judge_scopes *scopes, const struct judge_record *record,

@@ -270,8 +270,9 @@ static void triggering(struct seen *s) {
     bool is_own = e == row->scope.element;
     row->is_leaving |= is_own || (e->event.interrupts && !e->event.starts);
     row->is_cleared |= e->event.interrupts && e->event.starts;
-    if (!is_own) {
-        count_pending(s, e->event.starts ? row : find(s, row->scope.around), e, 1);
+    struct row *scope = e->event.starts ? row : find(s, row->scope.around);
+    if (!is_own && scope != NULL) {
+        count_pending(s, scope, e, 1);
     }
 }
 

@@ -18,7 +18,11 @@ struct row {
     uint64_t items, results; /* as `integers` of a list */
     bool may_stop;           /* its completion condition has held, or may have */
     bool must_stop;
+    uint32_t writes;     /* of its output collection, since an instance last completed */
+    bool is_overwritten; /* the model itself has set that collection or a loop counter */
 };
+
+static const struct wg_bytes counter_name = {(const uint8_t *)"loopCounter", 11};
 
 struct seen {
     struct sim_judges *b;
@@ -52,15 +56,14 @@ static struct judge_value value_at(const struct seen *s, const struct row *row,
 }
 
 static uint64_t share_of(const struct row *inner, struct judge_value value) {
-    return value.kind == JUDGE_IS_INTEGER ? judge_spread(inner->counter, (uint64_t)value.number)
-                                          : 0;
+    return value.kind == JUDGE_IS_INTEGER ? judge_integer_share(inner->counter, value.number) : 0;
 }
 
 static struct judge_value input_of(const struct seen *s, const struct row *body) {
     const struct sim_judge_loop *loop = loop_of(body);
     struct judge_value literal = {.kind = JUDGE_IS_LIST, .number = loop->literal_count};
     for (int32_t i = 0; i < loop->literal_count; i++) {
-        literal.integers += judge_spread(i + 1, loop->literal[i]);
+        literal.integers += judge_integer_share(i + 1, loop->literal[i]);
     }
     return loop->literal_count >= 0 ? literal : value_at(s, body, loop->collection);
 }
@@ -82,28 +85,47 @@ static void begins(const struct seen *s) {
            "too-many-instances", "starts an instance after the last one");
 }
 
+static bool is_set_now(const struct seen *s, const struct row *row, struct wg_bytes name) {
+    return value_at(s, row, name).changed == s->record->position;
+}
+
 /* The counter is the last variable that the body gives to an instance. */
+static void counter_set(const struct seen *s, struct row *row, struct row *body) {
+    if (row->has_counter || is_set_now(s, row, loop_of(body)->item)) {
+        body->is_overwritten = true;
+    } else {
+        body->items += share_of(row, value_at(s, row, loop_of(body)->item));
+        demand(s, value_at(s, row, counter_name).number == row->counter, "wrong-counter",
+               "sets a loop counter that is not the number of its instance");
+    }
+    row->has_counter = true;
+}
+
+/* The body itself only replaces one item, when an instance completes with a result. */
+static void output_set(const struct seen *s, struct row *body) {
+    struct judge_value output = value_at(s, body, loop_of(body)->output);
+    body->writes++;
+    body->is_overwritten |= output.kind != JUDGE_IS_LIST || output.number != body->input.number;
+}
+
 static void variable_event(const struct seen *s) {
-    static const uint8_t counter[] = "loopCounter";
     judge_value_set(s->scopes, s->record, sizeof(struct row));
     struct row *row = judge_scope_find(s->scopes, judge_key_in(s->record->value, "scopeKey"));
     struct row *body = body_of(s, row);
-    if (body == NULL || row->has_counter) {
-        return;
-    }
-    struct judge_value value = value_at(s, row, (struct wg_bytes){counter, sizeof counter - 1});
-    if (value.changed == s->record->position) {
-        row->has_counter = true;
-        body->items += share_of(row, value_at(s, row, loop_of(body)->item));
-        demand(s, value.number == row->counter, "wrong-counter",
-               "sets a loop counter that is not the number of its instance");
+    if (body != NULL && is_set_now(s, row, counter_name)) {
+        counter_set(s, row, body);
+    } else if (row != NULL && row->begun > 0 && is_set_now(s, row, loop_of(row)->output)) {
+        output_set(s, row);
     }
 }
 
 static void inner_completed(const struct seen *s, const struct row *row, struct row *body) {
     const struct sim_judge_loop *loop = loop_of(body);
+    struct judge_value result = value_at(s, row, loop->result);
     body->completed++;
-    body->results += share_of(row, value_at(s, row, loop->result));
+    body->results += share_of(row, result);
+    body->is_overwritten |= body->writes > (result.kind == JUDGE_IS_NULL ? 0U : 1U);
+    body->writes = 0;
     body->must_stop |= loop->stops_after > 0 && body->completed >= loop->stops_after;
     body->may_stop |= body->must_stop || loop->stops_after < 0;
     demand(s, row->has_counter, "no-counter", "completes an instance that has no loop counter");
@@ -115,9 +137,14 @@ static void body_completed(const struct seen *s, const struct row *body) {
         judge_excuse(s->b, RULE_MULTI_INSTANCE, "the input collection is computed or has changed");
         return;
     }
+    demand(s, body->may_stop || body->completed == body->input.number, "too-few-instances",
+           "completes a body before an instance has completed for each item");
+    if (body->is_overwritten || body->writes > 0) {
+        judge_excuse(s->b, RULE_MULTI_INSTANCE,
+                     "an instance has overwritten its loop counter or the output collection");
+        return;
+    }
     if (!body->may_stop) {
-        demand(s, body->completed == body->input.number, "too-few-instances",
-               "completes a body before an instance has completed for each item");
         demand(s, loop->item.len == 0 || body->items == body->input.integers, "wrong-items",
                "completes a body whose instances did not get the items of its collection");
     }
@@ -181,7 +208,8 @@ const struct judge_rule judge_multi_instance_rule = {
               "and its number, until its completion condition holds. A sequential one has one "
               "instance at a time. Its output collection has each result at the place of its item.",
     .scope = "General BPMN processes. The input must be a variable that does not change, or a list "
-             "of up to 8 digits. Of items and results, only integers are compared. The checker "
+             "of up to 8 digits. Of items and results, only integers are compared, and only if no "
+             "instance overwrites `loopCounter` or the output collection. The checker "
              "evaluates the conditions `true` and `numberOfCompletedInstances > N`.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct judge_scopes),

@@ -21,6 +21,7 @@ struct row {
 struct process_flow {
     struct judge_scopes scopes;
     struct judge_map tokens; /* scope and flow -> count */
+    struct judge_map open;   /* scope and element -> count of its open instances */
     struct judge_map wanted; /* process instances that a client or an event has asked for */
     uint32_t wanted_count;
     wg_position asked, answered;
@@ -38,6 +39,7 @@ static void release(void *state) {
     struct process_flow *own = state;
     judge_scopes_free(&own->scopes);
     judge_map_free(&own->tokens);
+    judge_map_free(&own->open);
     judge_map_free(&own->wanted);
 }
 
@@ -84,6 +86,23 @@ static bool has_token(const struct seen *s, const struct row *scope,
     return judge_map_get(&s->own->tokens, token_of(s, scope, flow), &count);
 }
 
+/* Adds 1, -1 or 0, and returns the sum. Only elements of general processes are counted. */
+static uint64_t count_open(const struct seen *s, const struct row *scope,
+                           const struct sim_judge_element *e, int32_t change) {
+    if (e->parent == NULL) {
+        return 0;
+    }
+    uint64_t key = token_of(s, scope, e), count = 0;
+    judge_map_get(&s->own->open, key, &count);
+    count += (uint64_t)change;
+    if (count == 0) {
+        judge_map_remove(&s->own->open, key);
+    } else {
+        judge_map_put(&s->own->open, key, count);
+    }
+    return count;
+}
+
 enum { TO_EMPTY_FLOW = 1, TO_TAKEN_FLOW = 2, MARKS = 256 }; /* a process has fewer elements */
 
 /* Which incoming flows of a gateway can be reached from each element. */
@@ -113,21 +132,12 @@ static void mark_upstream(const struct seen *s, struct upstream *up,
 static bool __attribute__((noinline)) must_wait(const struct seen *s, const struct row *scope,
                                                 const struct sim_judge_element *gateway) {
     struct upstream up = {.gateway = gateway};
-    bool has_candidates = false;
     for (const struct sim_judge_element *in = gateway->first_in; in != NULL; in = in->next_in) {
         mark_upstream(s, &up, in, has_token(s, scope, in) ? TO_TAKEN_FLOW : TO_EMPTY_FLOW);
     }
     for (uint32_t i = 0; i < MARKS; i++) {
-        has_candidates |= up.marks[i] == TO_EMPTY_FLOW;
-        if (up.marks[i] == TO_EMPTY_FLOW && has_token(s, scope, up.elements[i])) {
-            return true;
-        }
-    }
-    for (uint32_t i = 0; has_candidates && scope->children > 0 && i < s->own->scopes.rows.count;
-         i++) {
-        const struct row *row = judge_deque_at(&s->own->scopes.rows, i);
-        if (row->scope.around == scope->scope.key &&
-            up.marks[place_of(s, row->scope.element)] == TO_EMPTY_FLOW) {
+        if (up.marks[i] == TO_EMPTY_FLOW &&
+            (has_token(s, scope, up.elements[i]) || count_open(s, scope, up.elements[i], 0) > 0)) {
             return true;
         }
     }
@@ -179,6 +189,7 @@ static void begins(const struct seen *s) {
         outer->interrupted = true;
     }
     outer->children++;
+    count_open(s, outer, e, 1);
     outer->contains = true;
 }
 
@@ -195,6 +206,7 @@ static void ends(const struct seen *s, const struct row *row) {
            "completes a scope in which a sequence flow is still pending");
     if (outer != NULL) {
         outer->children--;
+        count_open(s, outer, e, -1);
         outer->interrupted |= completes && e->interrupts;
         if (completes && e->leads_to != NULL) {
             move_token(s, outer, e, 1);

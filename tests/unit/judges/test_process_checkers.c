@@ -179,6 +179,63 @@ static void a_loop_runs_once_for_each_item(void **state) {
     assert_int_not_equal(run_loop(3), 0);
 }
 
+/* Sets a list of two digits, in which "-" stands for null. */
+static void list(struct history *h, int scope, const char *items) {
+    add(h, WG_VT_VARIABLE, WG_VARIABLE_UPDATED, 99,
+        "scopeKey#%d processInstanceKey#%d name=results value:0", scope, INSTANCE);
+    struct wg_bytes *value = &h->records[h->count - 1].value;
+    uint8_t *at = h->values[h->count - 1] + value->len - 2;
+    *at++ = 3;
+    *at++ = 0x92;
+    for (int i = 0; i < 2; i++) {
+        *at++ = items[i] == '-' ? 0xC0 : (uint8_t)(items[i] - '0');
+    }
+    value->len += 2;
+}
+
+enum interference { NONE, SETS_LIST, SETS_NUMBER, SETS_COUNTER };
+
+/* The result of each instance is its number. `output` is what the body hands on. */
+static uint32_t collect(const char *output, enum interference interference) {
+    struct history h = {0};
+    struct sim_judge_loop before = model[BODY].loop;
+    model[BODY].loop.output = (struct wg_bytes)TEXT("results");
+    model[BODY].loop.result = (struct wg_bytes)TEXT("result");
+    activate(&h, INSTANCE, -1, PROCESS);
+    activate(&h, ELEMENT, INSTANCE, BODY);
+    for (int i = 1; i <= 2; i++) {
+        activate(&h, ELEMENT + i, ELEMENT, INNER);
+        variable(&h, ELEMENT + i, "loopCounter", i);
+        variable(&h, ELEMENT + i, "result", i);
+        if (interference == SETS_COUNTER) {
+            variable(&h, ELEMENT + i, "loopCounter", 9);
+        } else if (interference == SETS_LIST) {
+            list(&h, ELEMENT, "--");
+        }
+        if (interference == SETS_NUMBER) {
+            variable(&h, ELEMENT, "results", i);
+        } else {
+            list(&h, ELEMENT, i == 1 ? "1-" : output);
+        }
+        element(&h, WG_PI_ELEMENT_COMPLETED, ELEMENT + i, ELEMENT, INNER);
+    }
+    list(&h, INSTANCE, output);
+    element(&h, WG_PI_ELEMENT_COMPLETED, ELEMENT, INSTANCE, BODY);
+    uint32_t violations = check(&h, &judge_multi_instance_rule);
+    model[BODY].loop = before;
+    return violations;
+}
+
+static void an_output_is_compared_unless_the_model_overwrites_it(void **state) {
+    (void)state;
+    assert_int_equal(collect("12", NONE), 0);
+    assert_int_equal(collect("21", NONE), 1);
+    assert_int_equal(collect("-2", NONE), 1);
+    assert_int_equal(collect("-2", SETS_LIST), 0);
+    assert_int_equal(collect("--", SETS_NUMBER), 0);
+    assert_int_equal(collect("--", SETS_COUNTER), 0);
+}
+
 /* In `script`, P publishes a message, S starts an instance with the last one, and E ends the first
  * instance. All messages have one correlation key. */
 static uint32_t start_instances(const char *script) {
@@ -216,6 +273,7 @@ int main(void) {
         cmocka_unit_test(an_error_goes_to_the_event_with_its_code),
         cmocka_unit_test(a_gateway_follows_its_conditions),
         cmocka_unit_test(a_loop_runs_once_for_each_item),
+        cmocka_unit_test(an_output_is_compared_unless_the_model_overwrites_it),
         cmocka_unit_test(one_instance_at_a_time_has_a_correlation_key)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -37,7 +37,7 @@ wg_index wg_snapshots_damaged_index(const struct wg_snapshots *store);
 /* Lowest index over all available snapshots (the latest and reserved ones), 0 if none (engine 6). */
 wg_index wg_snapshots_compaction_bound(const struct wg_snapshots *store);
 /* Keeps an available snapshot, and the log behind it, until it is released as often as it was
- * reserved; it then goes with the next new snapshot. Reservations live in memory only: after a
+ * reserved; it then goes when a snapshot is next due. Reservations live in memory only: after a
  * restart just the latest is left (backup reads snapshots so). NOT_FOUND: not available; FULL. */
 WG_MUST_USE wg_status wg_snapshots_reserve(struct wg_snapshots *store,
                                            const struct wg_snapshot_id *id);
@@ -54,6 +54,8 @@ struct wg_exporter_hold wg_snapshots_exporter_hold(const struct wg_snapshots *st
 /* NOT_FOUND: nobody has reserved it. */
 WG_MUST_USE wg_status wg_snapshots_release(struct wg_snapshots *store,
                                            const struct wg_snapshot_id *id);
+/* Removes the released snapshots other than the latest, as a new snapshot would. */
+void wg_snapshots_remove_released(struct wg_snapshots *store);
 
 /* Those that are on disk, the newest first; how many. */
 #define WG_SNAPSHOTS_MAX 9u

@@ -257,6 +257,7 @@ static void run(struct wg_snapshot_director *director) {
         wg_met(director->env, WG_MET_SNAPSHOT_NO_NEWS);
         /* A disk error or a backup may have stopped the last compaction, and a replica with a full
          * disk has nothing new until it has compacted. */
+        wg_snapshots_remove_released(director->snapshots);
         allow_compaction(director);
         return;
     }

@@ -39,7 +39,7 @@ struct snapshot_pending {
 #define SNAPSHOT_MAX_RESERVED (WG_SNAPSHOTS_MAX - 1)
 struct snapshot_reservation {
     struct wg_snapshot_id id;
-    uint32_t count; /* 0 = released; goes with the next new snapshot */
+    uint32_t count; /* 0 = released; goes when a snapshot is next due */
 };
 
 struct wg_snapshots {

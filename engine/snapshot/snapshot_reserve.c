@@ -56,6 +56,14 @@ void snapshot_drop_released(struct wg_snapshots *store) {
     store->reserved_count = kept;
 }
 
+void wg_snapshots_remove_released(struct wg_snapshots *store) {
+    uint32_t before = store->reserved_count;
+    snapshot_drop_released(store);
+    if (store->reserved_count < before) {
+        snapshot_remove_others(store);
+    }
+}
+
 wg_index wg_snapshots_compaction_bound(const struct wg_snapshots *store) {
     wg_index bound = store->has_latest ? store->latest.index : 0;
     for (uint32_t i = 0; i < store->reserved_count; i++) {

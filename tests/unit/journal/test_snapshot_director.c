@@ -325,6 +325,25 @@ static void director_tells_raft_again_when_nothing_is_new(void **state) {
     assert_int_equal(effects[count - 2].u.post.value, 4);
 }
 
+static void director_removes_released_snapshots_when_nothing_is_new(void **state) {
+    struct fixture *f = *state;
+    f->state->lowest_exported = 50;
+    tick(f);
+    struct wg_snapshot_id old = *wg_snapshots_latest(f->snapshots);
+    assert_int_equal(wg_snapshots_reserve(f->snapshots, &old), WG_OK);
+    f->state->lowest_exported = 70;
+    tick(f);
+    tick(f);
+    assert_int_equal(wg_snapshots_compaction_bound(f->snapshots), 4);
+    assert_int_equal(wg_snapshots_release(f->snapshots, &old), WG_OK);
+    tick(f);
+    uint32_t count;
+    struct wg_effect *effects = test_env_effects(f->bench.env, &count);
+    assert_int_equal(effects[count - 2].u.post.what, WG_POST_SNAPSHOT_PERSISTED);
+    assert_int_equal(effects[count - 2].u.post.value, 6);
+    assert_int_equal(wg_snapshots_reserve(f->snapshots, &old), WG_NOT_FOUND);
+}
+
 static void director_waits_for_commit_when_leading(void **state) {
     struct fixture *f = *state;
     new_director(f, true);
@@ -424,6 +443,7 @@ int main(void) {
         TEST(director_takes_nothing_when_id_is_the_same),
         TEST(director_flushes_charges_and_tells_raft_when_persisting),
         TEST(director_tells_raft_again_when_nothing_is_new),
+        TEST(director_removes_released_snapshots_when_nothing_is_new),
         TEST(director_waits_for_commit_when_leading),
         TEST(director_waits_when_last_written_is_not_in_the_log_yet),
         TEST(director_keeps_nothing_when_another_leader_overwrote_its_results),

@@ -140,8 +140,8 @@ static void finish_earlier_syncs(struct wg_disk *disk, struct disk_inode *inode)
     }
 }
 
-__attribute__((cold, noinline))
 /* What a failed sync leaves of the file's changes. */
+__attribute__((cold, noinline))
 static void sync_failed(struct wg_disk *disk, struct disk_inode *inode) {
     disk_inode_spell_out(disk, inode);
     finish_earlier_syncs(disk, inode);

@@ -221,7 +221,6 @@ static inline wg_time in_order(struct link *link, wg_time at) {
     return link->last_arrival;
 }
 
-/* Time of arrival of the message itself, in order unless it is one that others pass. */
 /* Returns the extra delay. */
 static wg_time reorder(struct sim_net *net, struct link *link) {
     wg_time mean = link->now.reorder_delay;
@@ -229,6 +228,7 @@ static wg_time reorder(struct sim_net *net, struct link *link) {
     return mean + sim_exponential(&link->stream, SITE_REORDER_DELAY, mean);
 }
 
+/* Time of arrival of the message itself, in order unless it is one that others pass. */
 static wg_time arrival(struct sim_net *net, struct link *link, uint32_t bytes, wg_time now) {
     wg_time at = now + travel_time(net, link, bytes);
     if (sim_chance(&link->stream, SITE_REORDER, link->now.reorder)) {

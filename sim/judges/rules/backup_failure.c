@@ -19,6 +19,7 @@ struct attempt {
     wg_time created;   /* the event that follows; 0 = not yet */
     bool settled;      /* it has a manifest, or was reported or excused without one */
     bool overtaken;    /* by a snapshot */
+    bool contested;    /* a former leader has worked on it */
 };
 
 struct attempts {
@@ -82,7 +83,30 @@ static void on_snapshot(struct sim_judges *b, wg_node_id node, const struct wg_c
     }
 }
 
+/* Whether the replica still runs the services of a leader whose term is over. */
+static bool is_former_leader(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    const struct judge_replica_life *life = judge_life(b, node, p);
+    const struct wg_partition_options *members = judge_members(b, p);
+    for (uint32_t i = 0; i < members->member_count && life->services == WG_ROLE_LEADER; i++) {
+        if (judge_replica(b, members->members[i], p)->term > life->services_term) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Until those services close, they read the next leader's checkpoints from the log. Each of the two
+ * then takes the other's backup for an abandoned one. */
+__attribute__((noinline))
+static void on_work(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    struct attempt *attempt = find(attempts_of(b, claim->partition), (int64_t)claim->a);
+    if (attempt != NULL && is_former_leader(b, node, claim->partition)) {
+        attempt->contested = true;
+    }
+}
+
 static void on_hold(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    on_work(b, node, claim);
     struct attempts *attempts = attempts_of(b, claim->partition);
     struct attempt *attempt = find(attempts, (int64_t)claim->a);
     const struct judge_snapshot *latest = &judge_replica(b, node, claim->partition)->snapshot;
@@ -150,6 +174,9 @@ static const char *cause_of_failure(const struct sim_judges *b, const struct jud
         b->disruptions.data_lost[backup->node] >= since ||
         judge_life(b, backup->node, backup->partition)->corrupted_count > 0) {
         return "the leader's disk failed during a backup";
+    }
+    if (attempt != NULL && attempt->contested) {
+        return "a former leader worked on a backup before its services closed";
     }
     if (attempt != NULL && attempt->overtaken) {
         return "a newer snapshot replaced the one that a backup needed";
@@ -308,15 +335,16 @@ const struct judge_rule judge_backup_failure_rule = {
     .id = "backup-failure",
     .demand = "Every checkpoint starts a backup within 20 s. A backup fails, or does not start, "
               "only for a cause, and so does the restore of a completed backup.",
-    .scope = "The causes for a backup, after its checkpoint: a change of leader, a fault of the "
-             "store or of the leader's disk, its deletion, a snapshot just before it was "
-             "processed, or 15 backups at once. For a restore: a fault of the store or of a "
-             "disk.",
+    .scope = "The causes for a backup, after its checkpoint: a change of leader, a former leader "
+             "that works on it too, a fault of the store or of the leader's disk, its deletion, a "
+             "snapshot just before it was processed, or 15 backups at once. For a restore: a fault "
+             "of the store or of a disk.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct attempts),
     .release = release,
     .on = {.fact[SIM_FACT_ADMIN] = on_deletion,
            .claim[WG_CLAIM_SNAPSHOT] = on_snapshot,
+           .claim[WG_CLAIM_BACKUP] = on_work,
            .claim[WG_CLAIM_BACKUP_HOLD] = on_hold,
            .claim[WG_CLAIM_TRANSITION] = on_transition,
            .entry = on_entry,

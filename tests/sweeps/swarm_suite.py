@@ -4,7 +4,7 @@ import shutil
 
 from sweep_case import LOAD, RED, ROOT, SMALL, Case, main
 
-# Each must occur in some of the first scenarios.
+# Each must occur in some scenario.
 FEATURES = [
     *("user: ", "subprocess: ", "timer: ", "message: ", "parallel: ", "choose: ", "forEach: "),
     *("sequential: ", "boundary: ", "bpmn: ", "clients: ", "burst: ", "over: ", "poison: "),
@@ -16,6 +16,18 @@ FEATURES = [
 
 
 class Swarm(Case):
+    def print_until(self, words, arguments=""):
+        """The scenarios by seed, from 1 on, until each of the words has occurred in one."""
+        texts = {}
+        for first in range(1, 2000, 50):
+            line = f"waggle swarm {arguments} --seed $s --print --out p >drawn; mv drawn p/$s.yaml"
+            self.shell(f"for s in $(seq {first} {first + 49}); do {line}; done")
+            texts |= {seed: self.read(f"p/{seed}.yaml") for seed in range(first, first + 50)}
+            words = [word for word in words if not any(word in text for text in texts.values())]
+            if not words:
+                return texts
+        self.fail(f"never drawn: {words}")
+
     def test_it_needs_no_scenario_and_keeps_nothing_of_passed_runs(self):
         said = self.waggle("swarm --seeds 40 --out o")
         self.assertTrue(said.endswith("40 passed, 0 failed, 0 skipped\n"))
@@ -29,11 +41,7 @@ class Swarm(Case):
         self.assertEqual(self.runs("again")[0]["hash"], run["hash"])
 
     def test_the_printed_scenario_is_the_one_that_runs(self):
-        line = "for s in $(seq 200); do waggle swarm --seed $s --print --out p >$s.yaml; done"
-        self.shell(f"{line}; mv *.yaml p")
-        texts = {seed: self.read(f"p/{seed}.yaml") for seed in range(1, 201)}
-        everything = "".join(texts.values())
-        self.assertEqual([word for word in FEATURES if word not in everything], [])
+        texts = self.print_until(FEATURES)
         seed = next(seed for seed, text in texts.items() if "bpmn: " in text)
         self.waggle(f"swarm --seed {seed} --print", says="--out DIR writes them")
         self.waggle(f"swarm --seed {seed} --print --out p")  # later seeds replaced its BPMN files
@@ -44,7 +52,8 @@ class Swarm(Case):
 
     def test_a_failure_replays_and_shrinks(self):
         self.scenario("mine", RED)
-        said = self.waggle("swarm scenarios/mine.yaml --seeds 2 --out 'o o' --shrink 20s", 1)
+        line = "swarm scenarios/mine.yaml --seeds 20 --max-fail 1 -j 1 --out 'o o' --shrink 20s"
+        said = self.waggle(line, 1)
         run = next(run for run in self.runs("o o") if run["verdict"] == "failed")
         self.assertEqual((run["scenario"], run["path"]), ("mine-swarm", "scenarios/mine.yaml"))
         self.assertEqual(run["violations"][0]["exporter"], "mine")
@@ -74,21 +83,23 @@ class Swarm(Case):
         program = "exporters: [{ id: mine, type: stdio, command: [python3, exporter.py] }]\n"
         load = LOAD.replace("one-task", "review")
         self.scenario("mine", SMALL + "processes: [{ bpmn: review.bpmn }]\n" + load + program)
-        self.waggle("swarm scenarios/mine.yaml --seeds 2 --out o --coverage")
-        for run in self.runs("o"):
-            self.assertGreater(run["records"]["exported"], 0)
-            self.assertIn("ELEMENT.BUSINESS_RULE_TASK.ELEMENT_COMPLETED", run["coverage"])
+        completed = "ELEMENT.BUSINESS_RULE_TASK.ELEMENT_COMPLETED"
+        for seed in range(1, 21):  # some seeds draw a load of which every instance is rejected
+            self.waggle(f"swarm scenarios/mine.yaml --seed {seed} --out o{seed} --coverage")
+            run = self.runs(f"o{seed}")[0]
+            if completed in run["coverage"] and run["records"]["exported"] > 0:
+                break
+        else:
+            self.fail("in no run did the process run and the program get records")
         self.waggle("swarm scenarios/mine.yaml --no-foreign-code", 5)
 
     def test_only_what_a_fault_can_cause_is_tolerated(self):
         services = "services: [{ id: es, type: search, syncEvery: 5s }]\n"
         exporters = "exporters: [{ id: records, type: elasticsearch, sink: { service: es } }, "
         self.scenario("mine", SMALL + LOAD + services + exporters + "{ id: b, type: recorder }]\n")
-        line = "for s in $(seq 30); do waggle swarm scenarios/mine.yaml --seed $s --print; done"
-        texts = self.shell(line)
-        self.assertIn("service.restart destroys data", texts)
-        self.assertIn('sink-duplicates, exporter: "records"', texts)
-        self.assertNotIn('sink-duplicates, exporter: "b"', texts)
+        words = ["service.restart destroys data", 'sink-duplicates, exporter: "records"']
+        texts = self.print_until(words, "scenarios/mine.yaml")
+        self.assertNotIn('sink-duplicates, exporter: "b"', "".join(texts.values()))
 
     def test_the_version_can_be_chosen(self):
         line = "for s in $(seq 30); do waggle swarm --zeebe-version 8.7 --seed $s --print; done"

@@ -4,7 +4,8 @@
  * Why a correct engine passes: the actor step that makes a file obsolete also removes it. What a
  * failed call leaves of snapshots goes with the next snapshot, and the rest at the next start. A
  * snapshot that was reserved for a backup goes with the first snapshot after its release.
- * Evidence: the names on the disk, disk errors, claims SNAPSHOT, BACKUP and BACKUP_HOLD.
+ * Evidence: the names on the disk, disk errors, claims SNAPSHOT, EXPORTER_START, BACKUP and
+ * BACKUP_HOLD.
  * Memory: about 450 bytes per replica. */
 #include "sim/judges/rule.h"
 
@@ -29,6 +30,7 @@ struct leaks {
     uint32_t found;      /* enum leak: of `path`, in the look that is going on */
     char path[PATH_BYTES], suspect[PATH_BYTES]; /* `suspect` is what the previous look found */
     bool reported, excused;
+    bool was_overtaken; /* an exporter without a position started before the last compaction */
 };
 
 struct look {
@@ -122,8 +124,8 @@ static void report(struct sim_judges *b, wg_node_id node, wg_partition_id p, str
         [LEAK_SNAPSHOT] = {"old-snapshot-kept",
                            "part of a snapshot that is neither its latest nor reserved"},
         [LEAK_UNCOMPACTED] = {"segment-not-compacted", "a segment that its snapshot covers"}};
-    bool is_held =
-        leaks->found == LEAK_UNCOMPACTED && judge_replica(b, node, p)->snapshot.exported == 0;
+    bool is_held = leaks->found == LEAK_UNCOMPACTED &&
+                   (leaks->was_overtaken || judge_replica(b, node, p)->snapshot.exported == 0);
     if (is_held || is_excused(b, node, p, leaks->found)) {
         if (!leaks->excused) {
             judge_excuse(b, RULE_DISK_LEAKS,
@@ -246,8 +248,16 @@ static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
 }
 
 static void on_snapshot(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
-    leaks_of(b, node, claim->partition)->snapshot_at =
-        claim->kind == WG_CLAIM_SNAPSHOT ? b->now : 0;
+    struct leaks *leaks = leaks_of(b, node, claim->partition);
+    leaks->snapshot_at = claim->kind == WG_CLAIM_SNAPSHOT ? b->now : 0;
+    leaks->was_overtaken = false;
+}
+
+/* Raft compacts in a step of its own after the snapshot, which a slow broker delays. */
+static void on_exporter_start(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    struct leaks *leaks = leaks_of(b, node, claim->partition);
+    wg_time compacts_at = judge_later(leaks->snapshot_at, judge_was_slow(b, node)) + WG_SECOND;
+    leaks->was_overtaken |= (wg_position)claim->b == WG_POSITION_NONE && b->now < compacts_at;
 }
 
 static void on_backup(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
@@ -290,6 +300,7 @@ const struct judge_rule judge_disk_leaks_rule = {
            .fact[SIM_FACT_MESSAGE_SENT] = on_sent,
            .claim[WG_CLAIM_SNAPSHOT] = on_snapshot,
            .claim[WG_CLAIM_SNAPSHOT_RECEIVED] = on_snapshot,
+           .claim[WG_CLAIM_EXPORTER_START] = on_exporter_start,
            .claim[WG_CLAIM_BACKUP] = on_backup,
            .claim[WG_CLAIM_TRANSITION] = on_backup,
            .tick = on_tick},

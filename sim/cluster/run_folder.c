@@ -3,6 +3,7 @@
 
 #include "sim/cluster/run_options.h"
 #include "sim/os/scratch.h"
+#include "sim/spec/storage.h"
 #include "sim/storage_checks/sink_lock.h"
 
 #include <errno.h>

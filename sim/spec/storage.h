@@ -9,6 +9,8 @@
 #define SIM_RUN_FOLDER "${run.folder}"
 #define SIM_RUN_ID "${run.id}"
 #define SIM_RUN_ID_VARIABLE "WAGGLE_RUN_ID"
+/* For runs in which the id could only reach simulated services, and through them the run hash. */
+#define SIM_FIXED_RUN_ID "w000000000000000"
 
 /* How the reasons of some `not_checked` entries begin; the report card depends on them. */
 #define SIM_FILES_NOT_TESTED "file faults not tested: "

@@ -3,8 +3,6 @@
 #define SIM_STORAGE_CHECKS_RUN_ID_H
 
 #define SIM_RUN_ID_BYTES 17
-/* For runs in which the id could only reach simulated services, and through them the run hash. */
-#define SIM_FIXED_RUN_ID "w000000000000000"
 
 /* A new random id: a lower-case letter, then lower-case letters and digits. */
 void sim_run_id_make(char ret_id[SIM_RUN_ID_BYTES]);

@@ -6,13 +6,15 @@
 #include "sim/services/search/judges.h"
 
 #define LAYOUT_INVARIANT "search-layout"
+#define LAYOUT_NAME_BYTES 128 /* the exporters reject longer names */
 
-/* What the arguments of one build of an exporter ask for. */
+/* What the arguments of one build of an exporter ask for. It points into itself: do not copy it. */
 struct layout_plan {
     const struct sim_exporter_options *build;
     bool is_camunda, creates_schema;
     text_view args, prefix, date_pattern;
     text_view policy;
+    char prefix_chars[LAYOUT_NAME_BYTES], policy_chars[LAYOUT_NAME_BYTES];
     int64_t age_ms; /* at which retention deletes an index; -1 = never */
     int64_t shards; /* 0 = by value type */
     int64_t replicas, bulk_size, bulk_bytes;

@@ -59,7 +59,7 @@ static void check_record(struct search_layout *layout, const struct search_write
                       TEXT_ARG(write->routing));
     }
     if (layout->bulk_bytes >= plan->bulk_bytes) {
-        layout_report(layout, "batch-too-large",
+        layout_report(layout, "bulk-exceeds-memory-limit",
                       "added record %.*s to a bulk of %lld bytes, but bulk.memoryLimit is %lld",
                       TEXT_ARG(head.position), (long long)layout->bulk_bytes,
                       (long long)plan->bulk_bytes);
@@ -76,7 +76,7 @@ static void check_entity(struct search_layout *layout, const struct search_write
     bool is_routed = search_name_fits(text_of("*-list-view-*,tasklist-task-*"), name->family);
     text_view routing = is_routed ? scan_get(source, "processInstanceKey") : TEXT_NONE;
     if (source.len > 0 && !text_equal(write->routing, routing)) {
-        layout_report(layout, "wrong-id",
+        layout_report(layout, "wrong-routing",
                       "wrote document %.*s to %.*s with the routing \"%.*s\" instead of \"%.*s\"",
                       TEXT_ARG(write->id), TEXT_ARG(write->index), TEXT_ARG(write->routing),
                       TEXT_ARG(routing));
@@ -92,7 +92,7 @@ void layout_on_write(void *ctx, const struct search_write *write, text_view sour
     if (!layout_parse_name(&layout->sender->plan, text_all(&write->target->name), &name)) {
         /* A purge runs outside any build, and an upgrade may have changed the prefix. */
         if (!layout->request->is_purge || !layout->sender->has_upgrades) {
-            layout_report(layout, "foreign-index",
+            layout_report(layout, "foreign-document-changed",
                           "changed a document in %.*s, which is not its own",
                           TEXT_ARG(write->target->name));
         }
@@ -111,7 +111,7 @@ static void check_archive_batch(struct search_layout *layout) {
         count++;
     }
     if (count > layout->sender->plan.archive_batch) {
-        layout_report(layout, "batch-too-large",
+        layout_report(layout, "archive-batch-too-large",
                       "archived %lld instances at once, but history.rolloverBatchSize is %lld",
                       (long long)count, (long long)layout->sender->plan.archive_batch);
     }
@@ -125,7 +125,7 @@ void layout_check_batch(struct search_layout *layout, const struct sim_service_a
         check_archive_batch(layout);
     } else if ((!plan->is_camunda || layout->request->position_count > 0) &&
                (int64_t)answer->documents - plan->is_camunda > plan->bulk_size) {
-        layout_report(layout, "batch-too-large",
+        layout_report(layout, "bulk-exceeds-size",
                       "sent a bulk of %u documents, but bulk.size is %lld", answer->documents,
                       (long long)plan->bulk_size);
     }

@@ -172,7 +172,7 @@ void layout_on_creation(void *ctx, struct search_index *index) {
         return;
     }
     if (!layout_parse_name(&layout->sender->plan, text_all(&index->name), &name)) {
-        layout_report(layout, "foreign-index", "created %.*s, which is outside its prefix",
+        layout_report(layout, "foreign-index-created", "created %.*s, which is outside its prefix",
                       TEXT_ARG(index->name));
         return;
     }
@@ -199,12 +199,13 @@ void layout_on_change(void *ctx, const struct search_index *index, enum search_c
     if (layout->request == NULL) {
         layout->has_foreign_schema = true;
     } else if (!layout_parse_name(&layout->sender->plan, text_all(&index->name), &name)) {
-        layout_report(layout, "foreign-index", "changed %.*s, which is not its own, with %s %s",
-                      TEXT_ARG(index->name), layout->request->method, layout->request->path);
+        layout_report(layout, "foreign-index-changed",
+                      "changed %.*s, which is not its own, with %s %s", TEXT_ARG(index->name),
+                      layout->request->method, layout->request->path);
     } else if (change == SEARCH_DROP && !layout->request->is_purge) {
         layout_report(layout, "index-deleted", "deleted %.*s outside a purge",
                       TEXT_ARG(index->name));
     } else if (change == SEARCH_UNALIAS) {
-        layout_report(layout, "wrong-alias", "removed an alias from %.*s", TEXT_ARG(index->name));
+        layout_report(layout, "alias-removed", "removed an alias from %.*s", TEXT_ARG(index->name));
     }
 }

@@ -1,8 +1,13 @@
 /* Checker search-layout: what the arguments of `elasticsearch` and `camunda` ask for, with the
  * defaults that their documentation gives. */
 #include "exporters/common/dates.h"
+#include "sim/base/references.h"
 #include "sim/base/units.h"
 #include "sim/services/search/layout.h"
+#include "sim/spec/storage.h"
+
+#include <stdio.h>
+#include <stdlib.h>
 
 #define DAY_MS INT64_C(86400000)
 
@@ -59,6 +64,15 @@ static void read_elasticsearch(struct layout_plan *plan) {
     plan->bulk_bytes = bytes(args, "bulk.memoryLimit", 10 << 20);
 }
 
+/* An exporter on a simulated service gets the same ${run.id} in every run. */
+static text_view with_run_id(text_view name, char room[LAYOUT_NAME_BYTES]) {
+    snprintf(room, LAYOUT_NAME_BYTES, "%.*s", TEXT_ARG(name));
+    char *expanded = wg_references_replace(room, SIM_RUN_ID, SIM_FIXED_RUN_ID);
+    snprintf(room, LAYOUT_NAME_BYTES, "%s", expanded);
+    free(expanded);
+    return text_of(room);
+}
+
 bool layout_plan_of(const struct sim_exporter_options *build, struct layout_plan *ret_plan) {
     text_view type = text_of(build->type == NULL ? "" : build->type);
     text_view args = text_of(build->args_json == NULL ? "{}" : build->args_json);
@@ -76,6 +90,8 @@ bool layout_plan_of(const struct sim_exporter_options *build, struct layout_plan
     } else {
         read_elasticsearch(ret_plan);
     }
+    ret_plan->prefix = with_run_id(ret_plan->prefix, ret_plan->prefix_chars);
+    ret_plan->policy = with_run_id(ret_plan->policy, ret_plan->policy_chars);
     return ret_plan->is_camunda || text_is(type, "elasticsearch");
 }
 

@@ -190,6 +190,26 @@ class Search(unittest.TestCase):
             checks = {entry["check"] for entry in result.get("excused", [])}
             self.assertEqual("search-layout" in checks, is_excused)
 
+    def test_names_may_contain_the_run_id(self):
+        retention = {"enabled": True, "policyName": "keep-${run.id}"}
+        args = {"index": {"prefix": "${run.id}-zeebe"}, "retention": retention}
+        self.clean(scenario("elasticsearch", args))
+
+    def test_a_build_is_not_blamed_for_opens_that_fail_while_the_sink_is_down(self):
+        """The run must tell the checkers which faults are those of a sink."""
+        down = {"at": "14s", "fault": "sink.down", "exporter": "mine", "for": "50s"}
+        steps = [
+            {"at": "10s", "do": "takeSnapshot"},
+            {"at": "15s", "do": "upgrade", "exporter": "mine", "build": {"args": {}}},
+            {"at": "55s", "do": "disableExporter", "exporter": "mine"},
+        ]
+        keys = {"workload": [LOAD | {"poison": "50%"}], "faults": [down], "verify": "brief"}
+        for later in ([], [{"at": "70s", "do": "enableExporter", "exporter": "mine"}]):
+            result = run(scenario("camunda", steps=steps + later, **keys))
+            self.assertEqual(result["violations"], [])
+            self.assertGreater(result["counters"]["metric.mine.failedOpens"], 1)
+            self.assertIn("exporter-upgrade", json.dumps(result["not_checked"]))
+
     def test_a_full_disk_is_not_blamed_on_the_exporter(self):
         for kind in ("elasticsearch", "camunda"):
             services = [{"id": "es", "type": "search", "diskSize": "100KiB"}]

@@ -3,11 +3,13 @@
  * Builds are numbered by the upgrade that brought them; the first is 0. Metadata is old for a build
  * until that build, or a later one, has stored some in the partition.
  * Sound: an open call may fail for a while because the sink is away, so only a build that has not
- * opened with old metadata since is reported, and only at the end. If that metadata is lost, the
- * build cannot try again; it is then reported only if it failed twice without a fault of a sink. A
- * build that also fails without old metadata has another problem, which liveness reports.
- * Evidence: facts BROKER_START, PLUGIN_CALL (open, with its metadata), PLUGIN_RETURN, PLUGIN_ACK.
- * Memory: 80 bytes per partition and exporter. */
+ * opened with old metadata since is reported, and only at the end. It must have failed without a
+ * fault of a sink, because an exporter that is disabled during such a fault never tries again; and
+ * twice, if it opened after the metadata was lost. A build that also fails without old metadata has
+ * another problem, which liveness reports.
+ * Evidence: facts BROKER_START, PLUGIN_CALL (open, with its metadata), PLUGIN_RETURN, PLUGIN_ACK,
+ * FAULT_END.
+ * Memory: 96 bytes per partition and exporter. */
 #include "sim/judges/rule.h"
 
 #include <string.h>
@@ -16,6 +18,8 @@
 #define CONCLUSIVE_FAILURES 2u
 
 struct handover {
+    wg_time called_at;       /* the last open call with old metadata began */
+    wg_time explained_until; /* calls that began before may have met a fault of a sink */
     uint32_t writer;   /* the newest build that has stored metadata */
     bool has_metadata; /* some build has */
     bool fails_anyway; /* a new build last failed to open without old metadata too */
@@ -77,6 +81,7 @@ static void note_open(struct sim_judges *b, const struct sim_fact *fact) {
         return;
     }
     own->opening |= member_bit(b, fact);
+    own->called_at = b->now;
     const unsigned char *bytes = fact->ptr;
     uint32_t len = fact->len < SHOWN_BYTES ? fact->len : SHOWN_BYTES;
     for (uint32_t i = 0; i < len; i++) {
@@ -85,9 +90,21 @@ static void note_open(struct sim_judges *b, const struct sim_fact *fact) {
     strcpy(own->shown + len, len < fact->len ? "..." : "");
 }
 
-static bool has_sink_fault(const struct sim_judges *b) {
-    return b->calm.faults > b->calm.processing_faults ||
-           (b->calm.since > b->calm.processing_since && b->now - b->calm.since < JUDGE_AFTERMATH);
+__attribute__((cold, noinline))
+static void on_fault_end(struct sim_judges *b, const struct sim_fact *fact) {
+    if (b->setup->is_downstream_fault == NULL ||
+        !b->setup->is_downstream_fault((uint32_t)fact->b)) {
+        return;
+    }
+    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+        for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
+            handover_of(b, p, e)->explained_until = b->now + JUDGE_AFTERMATH;
+        }
+    }
+}
+
+static bool met_sink_fault(const struct sim_judges *b, const struct handover *own) {
+    return b->calm.faults > b->calm.processing_faults || own->called_at < own->explained_until;
 }
 
 __attribute__((cold, noinline))
@@ -108,7 +125,7 @@ static void note_opened(struct sim_judges *b, const struct sim_fact *fact) {
         own->fails_anyway = false;
     } else if (is_old) {
         own->failures = build == own->failing ? own->failures + 1 : 1;
-        own->unexplained = (own->failures > 1 ? own->unexplained : 0) + !has_sink_fault(b);
+        own->unexplained = (own->failures > 1 ? own->unexplained : 0) + !met_sink_fault(b, own);
         own->lost = false;
         own->failing = build;
         own->node = fact->node;
@@ -142,7 +159,7 @@ static bool has_only_failed(const struct handover *own) {
 static void report(struct sim_judges *b, wg_partition_id p, uint32_t e) {
     struct handover *own = handover_of(b, p, e);
     if (!has_only_failed(own) || own->fails_anyway || own->reported ||
-        (own->lost && own->unexplained < CONCLUSIVE_FAILURES)) {
+        own->unexplained < (own->lost ? CONCLUSIVE_FAILURES : 1)) {
         return;
     }
     own->reported = true;
@@ -195,6 +212,7 @@ const struct judge_rule judge_exporter_upgrade_rule = {
     .bytes = sizeof(struct handover),
     .inherit = inherit,
     .on = {.fact[SIM_FACT_BROKER_START] = on_started,
+           .fact[SIM_FACT_FAULT_END] = on_fault_end,
            .fact[SIM_FACT_PLUGIN_ACK] = on_ack,
            .fact[SIM_FACT_PLUGIN_CALL] = on_call,
            .fact[SIM_FACT_PLUGIN_RETURN] = on_return,

@@ -27,7 +27,7 @@ struct sim_service {
     bool has_poison;
     uint64_t poison;
     uint32_t restarts;
-    uint64_t loaded_after; /* requests up to this ordinal were sent before a dump was loaded */
+    uint64_t loaded_after; /* requests up to this ordinal were sent before a restore or purge */
     bool has_loaded_dump;  /* for the restore that is under way */
     uint64_t requests, failed_requests;
     struct judge_deque figures; /* struct sim_figure */

@@ -41,7 +41,6 @@ void sim_services_load_dump(struct sim_services *services) {
     for (struct sim_service *service = services->list; service->type != NULL; service++) {
         if (service->type->load_dump != NULL) {
             service->type->load_dump(service->self);
-            service->loaded_after = services->sent;
             service->has_loaded_dump = true;
         }
     }
@@ -71,6 +70,9 @@ void sim_services_restored(struct sim_services *services) {
     for (struct sim_service *service = services->list; service->type != NULL; service++) {
         if (service->type->restored != NULL) {
             service->type->restored(service->self, service->has_loaded_dump);
+        }
+        if (service->type->load_dump != NULL) {
+            service->loaded_after = services->sent; /* they would overwrite the new log's records */
         }
         service->has_loaded_dump = false;
     }

@@ -124,7 +124,7 @@ struct sim_dumped_positions {
 };
 struct sim_dumped_positions sim_services_dumped(const struct sim_services *services,
                                                 uint32_t exporter, wg_partition_id partition);
-/* Goes back to the last dump, and resets requests that are under way. RESTORED must follow. */
+/* Goes back to the last dump. RESTORED must follow, which resets requests that are under way. */
 void sim_services_load_dump(struct sim_services *services);
 
 /* --- faults; `service` is an index, and the one behind the last stands for real addresses ----- */

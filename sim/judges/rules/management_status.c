@@ -15,6 +15,7 @@
 struct replica {
     uint32_t paused;  /* bits of enum wg_pause_reason */
     bool processes;   /* its stream processor has finished replaying */
+    bool next_processes; /* so has the one of a transition whose step has not ended yet */
     bool loaded;      /* its director has decided which exporters have a position */
     uint64_t has_row; /* a bit per exporter */
 };
@@ -31,10 +32,14 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
         replica->paused = (uint32_t)claim->a;
         break;
     case WG_CLAIM_REPLAY_DONE:
+        replica->next_processes =
+            replica->processes || judge_life(b, node, claim->partition)->services != WG_ROLE_LEADER;
         replica->processes = true;
         break;
     case WG_CLAIM_TRANSITION:
-        *replica = (struct replica){.paused = replica->paused};
+        *replica = (struct replica){
+            .paused = replica->paused,
+            .processes = replica->next_processes && claim->a == WG_ROLE_LEADER};
         break;
     case WG_CLAIM_EXPORTER_START:
         replica->loaded = true;

@@ -429,6 +429,10 @@ static void check_message(struct sim_judges *b, wg_partition_id p,
     struct correlation *c = correlation_of(b, p);
     for (struct judge_subject_item *item = judge_subjects_first(&c->subscriptions, subject);
          item != NULL; item = judge_subjects_next(&c->subscriptions, item)) {
+        /* One that opens later in the batch needs a buffered message: see check_subscription. */
+        if (process == 0 && item->key > key) {
+            continue;
+        }
         if (item->offered < 0 && item->taken < key && (process == 0 || item->process == process) &&
             !is_offered(c, key, item->process)) {
             violate(b, p, record, "waiting-instance-missed",

@@ -215,6 +215,22 @@ static void expired_message_is_no_more(void **unused) {
     rig_free(r);
 }
 
+/* The batch of a message goes on until another process waits for the same name and key. */
+static void later_subscription_gets_a_message_only_if_it_is_buffered(void **unused) {
+    (void)unused;
+    for (uint32_t is_buffered = 0; is_buffered <= 1; is_buffered++) {
+        struct rig *r = rig_new();
+        publish(r, 50, is_buffered ? LONG_MS : r->now / WG_MS);
+        if (!is_buffered) {
+            record(r, WG_VT_MESSAGE, WG_MESSAGE_EXPIRED, 50, (struct judge_detail){.message = -1});
+        }
+        subscription(r, WG_MESSAGE_SUBSCRIPTION_CREATED, 51, 1, -1);
+        commit(r, MESSAGES);
+        assert_int_equal(violations(r, "message-correlation"), is_buffered);
+        rig_free(r);
+    }
+}
+
 /* The command that ends messages past their deadline. */
 static void look(struct rig *r, int64_t at_ms) {
     record(r, WG_VT_MESSAGE_BATCH, WG_MESSAGE_BATCH_EXPIRE, -1, (struct judge_detail){0});
@@ -633,6 +649,7 @@ int main(void) {
         cmocka_unit_test(refused_message_may_go_to_another),
         cmocka_unit_test(message_and_waiter_have_to_meet),
         cmocka_unit_test(expired_message_is_no_more),
+        cmocka_unit_test(later_subscription_gets_a_message_only_if_it_is_buffered),
         cmocka_unit_test(message_lives_until_its_deadline),
         cmocka_unit_test(questions_are_answered_in_the_end),
         cmocka_unit_test(questions_that_found_no_room_are_no_fault),

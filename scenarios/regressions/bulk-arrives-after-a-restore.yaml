@@ -2,7 +2,7 @@
 # records. A real restore takes longer than any request, so the bulk must not be served afterwards.
 apiVersion: waggle/v1alpha1
 name: bulk-arrives-after-a-restore
-question: Does a restore break off a delayed bulk, also if the search engine keeps its contents?
+question: Does a restore abort a delayed bulk, even if the search engine keeps its contents?
 duration: 60s
 verify: brief
 cluster: { brokers: 1, replicationFactor: 1, backup: { store: simulated } }

@@ -3,7 +3,7 @@
  *
  * Why a correct engine passes: the actor step that makes a file obsolete also removes it. What a
  * failed call leaves of snapshots goes with the next snapshot, and the rest at the next start. A
- * snapshot that was reserved for a backup goes with the first snapshot after its release.
+ * snapshot that was reserved for a backup goes at the latest with the next snapshot.
  * Evidence: the names on the disk, disk errors, claims SNAPSHOT, EXPORTER_START, BACKUP and
  * BACKUP_HOLD.
  * Memory: about 450 bytes per replica. */

@@ -65,12 +65,12 @@ static void read_elasticsearch(struct layout_plan *plan) {
 }
 
 /* An exporter on a simulated service gets the same ${run.id} in every run. */
-static text_view with_run_id(text_view name, char room[LAYOUT_NAME_BYTES]) {
-    snprintf(room, LAYOUT_NAME_BYTES, "%.*s", TEXT_ARG(name));
-    char *expanded = wg_references_replace(room, SIM_RUN_ID, SIM_FIXED_RUN_ID);
-    snprintf(room, LAYOUT_NAME_BYTES, "%s", expanded);
+static text_view with_run_id(text_view name, char buffer[LAYOUT_NAME_BYTES]) {
+    snprintf(buffer, LAYOUT_NAME_BYTES, "%.*s", TEXT_ARG(name));
+    char *expanded = wg_references_replace(buffer, SIM_RUN_ID, SIM_FIXED_RUN_ID);
+    snprintf(buffer, LAYOUT_NAME_BYTES, "%s", expanded);
     free(expanded);
-    return text_of(room);
+    return text_of(buffer);
 }
 
 bool layout_plan_of(const struct sim_exporter_options *build, struct layout_plan *ret_plan) {

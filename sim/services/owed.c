@@ -5,8 +5,9 @@
 
 const struct sim_exporter_options *sim_services_build_on(const struct sim_services *services,
                                                          wg_node_id node, uint32_t exporter) {
-    return sim_build_after(services->ports.scenario, services->ports.judges->brokers[node].upgrades,
-                           exporter);
+    const struct sim_judges *judges = services->ports.judges; /* a reference run has none */
+    uint32_t upgrades = judges == NULL ? 0 : judges->brokers[node].upgrades;
+    return sim_build_after(services->ports.scenario, upgrades, exporter);
 }
 
 wg_position sim_service_owed_after(const struct sim_service *service, uint32_t exporter,

@@ -4,6 +4,8 @@
 
 #include "waggle/zeebe_version.h"
 
+#include <inttypes.h>
+
 #define STEPS_MAX 30
 #define BUILDS_MAX 2 /* each restarts all brokers */
 
@@ -82,7 +84,7 @@ static void limit_writes(struct step_draw *o) {
 }
 
 static void put_backup(struct step_draw *o, uint32_t number) {
-    swarm_put(o->w, "backup", "%llu", (unsigned long long)(o->backup_base + number));
+    swarm_put(o->w, "backup", "%" PRIu64, o->backup_base + number);
 }
 
 /* IDs cross a power of ten or two, or are timestamps. */

@@ -25,8 +25,9 @@ class Swarm(Case):
             texts |= {seed: self.read(f"p/{seed}.yaml") for seed in range(first, first + 50)}
             words = [word for word in words if not any(word in text for text in texts.values())]
             if not words:
-                return texts
-        self.fail(f"never drawn: {words}")
+                break
+        self.assertEqual(words, [], "never drawn")
+        return texts
 
     def test_it_needs_no_scenario_and_keeps_nothing_of_passed_runs(self):
         said = self.waggle("swarm --seeds 40 --out o")

@@ -113,7 +113,7 @@ static void check_mark(struct operator_view *view, const struct change *change, 
     } else if (!is_marked && !has_ended && !entity->has_resolved_incident &&
                shows_incident(change->before)) {
         view_report(view, change->number,
-                    sim_reason_position("incident-mark-wrong", entity->incident_position),
+                    sim_reason_position("incident-mark-lost", entity->incident_position),
                     "lost its incident mark in %.*s, although none of its incidents was resolved",
                     TEXT_ARG(change->index->name));
     }
@@ -167,7 +167,7 @@ static void check_archiving(struct operator_view *view, const struct change *cha
                     "is in the archive %.*s, but its instance has not ended",
                     TEXT_ARG(change->index->name));
     } else if (view->pace.is_known && waited_ms < wait_s * 1000) {
-        view_report(view, change->number, sim_reason("archived-early"),
+        view_report(view, change->number, sim_reason("archived-before-due"),
                     "was written to the archive %.*s %lld ms after its instance ended, but "
                     "waitPeriodBeforeArchiving is %lld s",
                     TEXT_ARG(change->index->name), (long long)waited_ms, (long long)wait_s);
@@ -215,7 +215,7 @@ static void check(struct operator_view *view, const struct change *change) {
         }
         check_state(view, change);
     } else if (!change->entity.has_ended && has_state(change->after, "\"DELETED\"")) {
-        view_report(view, change->number, sim_reason("state-not-in-log"),
+        view_report(view, change->number, sim_reason("deletion-not-in-log"),
                     "was written to %.*s as DELETED, but no record deletes it",
                     TEXT_ARG(change->index->name));
     }

@@ -451,7 +451,9 @@ static struct sim_scenario nemesis_scenario(void) {
 
 static void check_action(const struct sim_fault_action *action) {
     const struct sim_fault_row *row = sim_fault_row(action->kind);
-    bool waits = action->kind == SIM_FAULT_BROKER_POWER_LOSS_AT_WORK;
+    bool waits = action->kind == SIM_FAULT_BROKER_POWER_LOSS_AT_WORK ||
+                 action->kind == SIM_FAULT_DISK_CALL_ERROR ||
+                 action->kind == SIM_FAULT_BROKER_CRASH_AT_CALL;
     assert_in_range(action->end - action->begin, WG_SECOND, (waits ? 60 : 30) * WG_SECOND);
     for (uint32_t i = 0; i < SIM_FAULT_PARAMS && row->params[i].name != NULL; i++) {
         bool negative = (int64_t)action->params[i] < 0;

@@ -6,7 +6,6 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/second_process.h"
 #include "sim/cluster/service_line.h"
-#include "sim/cluster/guide.h"
 #include "sim/cluster/triggers.h"
 #include "sim/observers/trace_text.h"
 #include "sim/world/fact_hash.h"
@@ -75,7 +74,6 @@ static void __attribute__((noinline)) tell_all(struct sim_cluster *c, const stru
     }
     sim_triggers_fact(c, fact);
     sim_situations_fact(c->situations, fact);
-    sim_guide_fact(c, fact);
     if (c->services != NULL) {
         sim_service_line_fact(c, fact);
     }
@@ -192,7 +190,6 @@ tell_all_of_claim(struct sim_cluster *c, const struct sim_broker *from,
         c->hooks->timeline_claim(c, node, claim);
     }
     sim_triggers_claim(c, node, claim);
-    sim_guide_claim(c, node, claim);
 }
 
 /* Whether it is of that kind, and was told. */

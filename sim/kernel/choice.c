@@ -41,7 +41,7 @@ struct choice {
 };
 
 struct sim_choices {
-    uint64_t seed, salt;
+    uint64_t seed;
     uint32_t mode;
     struct key *keys;
     uint32_t key_count;
@@ -140,7 +140,7 @@ void sim_stream_init(struct sim_stream *stream, struct sim_choices *choices,
 }
 
 static inline uint32_t draw(struct sim_stream *stream, uint32_t bound) {
-    uint64_t z = (stream->state += 0x9E3779B97F4A7C15u) ^ stream->choices->salt;
+    uint64_t z = (stream->state += 0x9E3779B97F4A7C15u);
     z = (z ^ (z >> 30)) * 0xBF58476D1CE4E5B9u;
     z = (z ^ (z >> 27)) * 0x94D049BB133111EBu;
     return (uint32_t)(((z >> 32) * bound) >> 32);
@@ -235,9 +235,6 @@ int64_t sim_exponential(struct sim_stream *stream, uint32_t site, int64_t mean) 
     }
     return (int64_t)((unsigned __int128)(uint64_t)mean * factor >> 16);
 }
-
-void sim_choices_branch(struct sim_choices *choices, uint64_t salt);
-void sim_choices_branch(struct sim_choices *choices, uint64_t salt) { choices->salt = salt; }
 
 void sim_choices_record(struct sim_choices *choices) { choices->mode |= MODE_RECORD; }
 

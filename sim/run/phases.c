@@ -9,7 +9,6 @@
 #include "sim/cluster/contract_checks.h"
 #include "sim/run/phases.h"
 
-#include "sim/cluster/guide.h"
 #include "sim/faults/active.h"
 #include "sim/operator/operator.h"
 #include "sim/run/convergence.h"
@@ -40,11 +39,9 @@ static void enter(struct sim_cluster *c, enum sim_phase phase) {
 }
 
 void sim_phases_run(struct sim_cluster *c) {
-    sim_guide_begin();
     if (warm_up(c) && chaos(c) && heal(c)) {
         verify(c);
     }
-    sim_guide_end();
     if (sim_until_is_reached(c)) {
         return;
     }

@@ -187,8 +187,8 @@ static bool held_by_others(const struct sim_judges *b, wg_partition_id p, wg_nod
     const struct wg_partition_options *members = judge_members(b, p);
     for (uint32_t i = 0; i < members->member_count; i++) {
         const struct judge_calm_broker *broker = &b->calm.brokers[members->members[i]];
-        bool full = (broker->space & SIM_SPACE_NO_REPLICATION) != 0;
-        if (members->members[i] != leader && (full || broker->space_since > since)) {
+        bool full = judge_was_short(b, members->members[i]) > since + GRACE;
+        if (full || (members->members[i] != leader && broker->space_since > since)) {
             return true;
         }
     }

@@ -5,7 +5,7 @@
  * without any disturbance is no accident. Where the follower's disk has no room for it, each beat
  * of the leader is a new try.
  * Evidence: claim SNAPSHOT_SEND (a=index, b=to, c=chunk); troubles.h; sizes of messages.
- * Memory: 24 bytes per replica and receiver. */
+ * Memory: 40 bytes per replica and receiver. */
 #include "sim/judges/rule.h"
 
 #define MOST_BEGINNINGS 5u
@@ -13,6 +13,7 @@
 
 struct sending {
     wg_index index;
+    wg_position processed, exported; /* tell snapshots of the same entry apart */
     wg_time since; /* first beginning counted */
     uint32_t count;
     uint32_t chunk; /* the last one sent */
@@ -75,8 +76,12 @@ static void on_send(struct sim_judges *b, wg_node_id node, const struct wg_claim
         disturbed = judge_later(
             disturbed, judge_had_bad_link(b, claim->partition, node, (wg_node_id)claim->b));
     }
-    if (sending->index != claim->a || disturbed >= sending->since) {
-        *sending = (struct sending){claim->a, b->now, 0, sending->chunk};
+    const struct judge_snapshot *latest = &judge_replica(b, node, claim->partition)->snapshot;
+    bool same = sending->index == claim->a && sending->processed == latest->processed &&
+                sending->exported == latest->exported;
+    if (!same || disturbed >= sending->since) {
+        *sending = (struct sending){claim->a, latest->processed, latest->exported, b->now, 0,
+                                    sending->chunk};
     }
     if (++sending->count == MOST_BEGINNINGS) {
         judge_violate(b, RULE_SNAPSHOT_INSTALL, sim_reason_entry("transfer-restarted", claim->a),
@@ -106,8 +111,9 @@ const struct judge_rule judge_snapshot_install_rule = {
         "transfer of the same snapshot or chunk, and sends no snapshot to a follower that has its "
         "entries. No snapshot chunk is larger than `snapshotChunkSize`.",
     .scope =
-        "Every transfer of a snapshot. An election resets the count. So do a slow broker, a full "
-        "or failing disk and a lost or late message, if they concern the sender or the receiver.",
+        "Every transfer of a snapshot. An election or a newer snapshot resets the count. So do a "
+        "slow broker, a full or failing disk and a lost or late message, if they concern the "
+        "sender or the receiver.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct sendings),
     .on = {.fact[SIM_FACT_MESSAGE_SENT] = on_message,

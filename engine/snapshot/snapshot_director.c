@@ -231,9 +231,10 @@ static void persist(struct wg_snapshot_director *director) {
     end_run(director);
     if (status != WG_OK) {
         wg_met(env, WG_MET_SNAPSHOT_FAILED);
-    } else {
-        allow_compaction(director);
+        /* What a finished backup has released may be the space that this snapshot needed. */
+        wg_snapshots_remove_released(director->snapshots);
     }
+    allow_compaction(director);
 }
 
 static void persist_when_committed(struct wg_snapshot_director *director) {

@@ -344,6 +344,22 @@ static void director_removes_released_snapshots_when_nothing_is_new(void **state
     assert_int_equal(wg_snapshots_reserve(f->snapshots, &old), WG_NOT_FOUND);
 }
 
+static void director_removes_released_snapshots_when_persist_fails(void **state) {
+    struct fixture *f = *state;
+    f->state->lowest_exported = 50;
+    tick(f);
+    struct wg_snapshot_id old = *wg_snapshots_latest(f->snapshots);
+    assert_int_equal(wg_snapshots_reserve(f->snapshots, &old), WG_OK);
+    f->state->lowest_exported = 70;
+    tick(f);
+    assert_int_equal(wg_snapshots_release(f->snapshots, &old), WG_OK);
+    f->state->lowest_exported = 90;
+    mem_disk_arm(f->bench.disk, MEM_DISK_SYNC, 0, 1);
+    tick(f);
+    assert_int_equal(wg_snapshots_latest(f->snapshots)->exported, 70);
+    assert_int_equal(wg_snapshots_compaction_bound(f->snapshots), 6);
+}
+
 static void director_waits_for_commit_when_leading(void **state) {
     struct fixture *f = *state;
     new_director(f, true);
@@ -444,6 +460,7 @@ int main(void) {
         TEST(director_flushes_charges_and_tells_raft_when_persisting),
         TEST(director_tells_raft_again_when_nothing_is_new),
         TEST(director_removes_released_snapshots_when_nothing_is_new),
+        TEST(director_removes_released_snapshots_when_persist_fails),
         TEST(director_waits_for_commit_when_leading),
         TEST(director_waits_when_last_written_is_not_in_the_log_yet),
         TEST(director_keeps_nothing_when_another_leader_overwrote_its_results),

@@ -203,7 +203,7 @@ bool sim_judges_commits_lag(const struct sim_judges *judges, wg_partition_id par
 /* Segments at the start of that replica's log that nobody needs: for a snapshot period, a distribution
  * interval and 15 s all that is in them has been acknowledged by every exporter, and the replica has known
  * the results of their commands to be committed, and its services have run. */
-uint32_t sim_judges_cuttable(const struct sim_judges *judges, wg_node_id node,
+uint32_t sim_judges_cuttable(struct sim_judges *judges, wg_node_id node,
                              wg_partition_id partition);
 /* Whether that replica leads and has written entries that are not committed: until they are, its state
  * holds what may be lost, so it can take no snapshot and cut nothing. */

@@ -22,15 +22,21 @@ static bool is_full(const struct sim_cluster *c, const struct sim_broker *broker
     return free_bytes < options->segment_bytes || free_bytes < options->min_free_replication;
 }
 
+static bool has_failed(const struct sim_broker *broker, wg_partition_id p) {
+    struct wg_partition_view view;
+    return broker->node != NULL && wg_node_glance(broker->node, p, &view) == WG_OK && view.failed;
+}
+
 /* Whether nothing can be committed in the partition for want of room, whoever is to blame for
  * that. */
 static bool lacks_a_majority(const struct sim_cluster *c, wg_partition_id p) {
     const struct wg_partition_options *o = &c->partitions[p - 1];
-    uint32_t full = 0;
+    uint32_t able = 0;
     for (uint32_t m = 0; m < o->member_count; m++) {
-        full += is_full(c, c->brokers[o->members[m]]);
+        const struct sim_broker *broker = c->brokers[o->members[m]];
+        able += !is_full(c, broker) && !has_failed(broker, p);
     }
-    return o->member_count - full < o->member_count / 2 + 1;
+    return able < o->member_count / 2 + 1;
 }
 
 /* The partition whose log the broker could have cut; 0 = none. A leader cannot while what it has
@@ -135,6 +141,22 @@ bool sim_overload_is_stuck(const struct sim_cluster *c, const struct sim_broker 
     return true;
 }
 
+/* The operator wipes a failed replica only when a majority of the others is up to date, which those
+ * without space cannot become. The checker giving-up demands a cause for the failure itself. */
+static bool cannot_be_repaired(const struct sim_cluster *c, wg_partition_id p, char *story,
+                               size_t size) {
+    const struct wg_partition_options *o = &c->partitions[p - 1];
+    uint32_t failed = 0, stuck = 0;
+    for (uint32_t m = 0; m < o->member_count; m++) {
+        failed += has_failed(c->brokers[o->members[m]], p);
+    }
+    for (uint32_t m = 0; m < o->member_count && failed > 0; m++) {
+        const struct sim_broker *broker = c->brokers[o->members[m]];
+        stuck += !has_failed(broker, p) && sim_overload_is_stuck(c, broker, story, size);
+    }
+    return stuck > 0 && o->member_count - failed - stuck < o->member_count / 2 + 1;
+}
+
 /* The partition on the broker's disk whose log an exporter keeps; 0 = none. */
 static wg_partition_id held_on(const struct sim_cluster *c, const struct sim_broker *broker,
                                struct sim_log_holder *ret_holder) {
@@ -184,7 +206,8 @@ bool sim_overload_is_held(const struct sim_cluster *c, wg_partition_id p, char *
 
 bool sim_overload_is_full(const struct sim_cluster *c, wg_partition_id p, char *story,
                           size_t size) {
-    bool full = has_no_room(c, p, story, size) || is_too_small(c, p, story, size);
+    bool full = has_no_room(c, p, story, size) || is_too_small(c, p, story, size) ||
+                cannot_be_repaired(c, p, story, size);
     if (full && c->scenario->cluster.store.continuous != 0) {
         size_t used = strlen(story);
         snprintf(story + used, size - used,

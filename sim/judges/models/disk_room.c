@@ -105,7 +105,7 @@ static bool confirms_backup_after(const struct judge_canon *canon, wg_position p
 }
 
 /* The entry that a snapshot of that replica stands for by now, if there was room for it; 0 = none. */
-static wg_index due_on(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+static wg_index due_on(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     if (room_of(b, node, p)->installed > judge_finished_bound_ago(b)) {
         return 0; /* the period began anew */
     }
@@ -116,6 +116,8 @@ static wg_index due_on(const struct sim_judges *b, wg_node_id node, wg_partition
         confirms_backup_after(judge_canon(b, p), processed)) {
         const struct judge_snapshot *snapshot = &judge_replica(b, node, p)->snapshot;
         own = snapshot->valid ? snapshot->index : 0;
+        sim_judges_excused(b, "liveness",
+                           "a replica with a full disk had missed the confirmation of a backup", 1);
     }
     wg_index due = judge_finished_due_index(b, p);
     wg_index kept = judge_kept_from(b, node, p, judge_finished_bound_ago(b));
@@ -123,7 +125,7 @@ static wg_index due_on(const struct sim_judges *b, wg_node_id node, wg_partition
     return kept < due ? kept : due;
 }
 
-uint32_t sim_judges_cuttable(const struct sim_judges *judges, wg_node_id node,
+uint32_t sim_judges_cuttable(struct sim_judges *judges, wg_node_id node,
                              wg_partition_id partition) {
     assert(judge_knows(judges, node, partition));
     const struct judge_mirror *mirror = judge_mirror(judges, node, partition);

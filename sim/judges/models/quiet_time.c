@@ -18,6 +18,8 @@ void judge_calm_init(struct sim_judges *b) {
     b->calm.brokers = sim_must_zeros(brokers * sizeof *b->calm.brokers);
     b->calm.processing_paused =
         sim_must_zeros((size_t)brokers * partitions * sizeof *b->calm.processing_paused);
+    b->calm.last_pause_request =
+        sim_must_zeros((size_t)brokers * partitions * sizeof *b->calm.last_pause_request);
     for (uint32_t i = 0; i < brokers; i++) {
         b->calm.brokers[i].put_back = -1;
     }
@@ -28,6 +30,7 @@ void judge_calm_free(struct sim_judges *b) {
     free(b->calm.elections);
     free(b->calm.brokers);
     free(b->calm.processing_paused);
+    free(b->calm.last_pause_request);
 }
 
 static void disturb(struct sim_judges *b) { b->calm.since = b->calm.processing_since = b->now; }
@@ -46,8 +49,28 @@ wg_time judge_calm_since(const struct sim_judges *b, wg_partition_id p) {
     return own > b->calm.since ? own : b->calm.since;
 }
 
-/* When a member last had no room for another segment, which no watermark has to announce. */
-static wg_time log_was_full(const struct sim_judges *b, wg_partition_id p) {
+/* Since when the leader has been in contact with a majority that has space. */
+__attribute__((noinline))
+static wg_time had_majority_since(const struct sim_judges *b, wg_partition_id p,
+                                  wg_node_id leader) {
+    const struct wg_partition_options *members = judge_members(b, p);
+    wg_time apart[WG_MAX_REPLICAS], since = b->now;
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        apart[i] = judge_were_apart(b, p, leader, members->members[i]);
+    }
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        uint32_t count = 0;
+        for (uint32_t k = 0; k < members->member_count; k++) {
+            count += apart[k] <= apart[i];
+        }
+        since = count > members->member_count / 2 && apart[i] < since ? apart[i] : since;
+    }
+    return since;
+}
+
+/* When a member that was needed for commits last had no room for another segment, which no
+ * watermark has to announce. */
+static wg_time log_was_full(const struct sim_judges *b, wg_partition_id p, wg_node_id leader) {
     const struct wg_partition_options *members = judge_members(b, p);
     wg_time last = JUDGE_LONG_AGO;
     for (uint32_t i = 0; i < members->member_count; i++) {
@@ -55,7 +78,11 @@ static wg_time log_was_full(const struct sim_judges *b, wg_partition_id p) {
             last = judge_later(last, judge_was_short(b, members->members[i]));
         }
     }
-    return last;
+    if (last == JUDGE_LONG_AGO || leader == WG_NODE_NONE || !judge_sees_raft(b)) {
+        return last;
+    }
+    wg_time needed = had_majority_since(b, p, leader);
+    return needed < last ? needed : last;
 }
 
 wg_time judge_processing_calm_since(const struct sim_judges *b, wg_partition_id p) {
@@ -66,7 +93,7 @@ wg_time judge_processing_calm_since(const struct sim_judges *b, wg_partition_id 
     wg_time since = leader == WG_NODE_NONE || judge_limits_writes(b, leader)
                         ? judge_calm_since(b, p)
                         : judge_later(b->calm.partitions[p - 1], b->calm.processing_since);
-    return judge_later(since, log_was_full(b, p));
+    return judge_later(since, log_was_full(b, p, leader));
 }
 
 wg_time judge_calm_elections(const struct sim_judges *b, wg_partition_id p) {
@@ -152,6 +179,18 @@ bool judge_note_is_late(const struct sim_judges *b, wg_node_id node, wg_time sin
            (broker->late_notes > 0 || broker->notes_until > since);
 }
 
+/* A pause may take effect before its response. It ends with the response to a resume, unless
+ * another request has been made since. */
+static void take_pause(struct sim_judges *b, const struct sim_fact *fact) {
+    uint32_t replica = judge_replica_number(b, fact->node, fact->partition);
+    if (fact->kind == SIM_FACT_ADMIN) {
+        b->calm.last_pause_request[replica] = fact->a;
+        b->calm.processing_paused[replica] |= fact->b == WG_ADMIN_PAUSE_PROCESSING;
+    } else if (fact->a == b->calm.last_pause_request[replica] && fact->c == WG_OK) {
+        b->calm.processing_paused[replica] = fact->b == WG_ADMIN_PAUSE_PROCESSING;
+    }
+}
+
 static void take_admin(struct sim_judges *b, const struct sim_fact *fact) {
     bool only_reads = fact->b == WG_ADMIN_BACKUP_STATUS || fact->b == WG_ADMIN_LIST_BACKUPS;
     if (only_reads || !judge_knows(b, fact->node, fact->partition)) {
@@ -162,11 +201,9 @@ static void take_admin(struct sim_judges *b, const struct sim_fact *fact) {
         disturb(b);
         return;
     }
-    bool *paused = &b->calm.processing_paused[judge_replica_number(b, fact->node, fact->partition)];
-    /* Asked for: it may be in force before the answer; ended only when the answer says so. */
-    *paused = fact->b == WG_ADMIN_PAUSE_PROCESSING ||
-              (*paused && !(fact->b == WG_ADMIN_RESUME_PROCESSING &&
-                            fact->kind == SIM_FACT_ADMIN_DONE && fact->c == WG_OK));
+    if (fact->b == WG_ADMIN_PAUSE_PROCESSING || fact->b == WG_ADMIN_RESUME_PROCESSING) {
+        take_pause(b, fact);
+    }
 }
 
 static void take_broker(struct sim_judges *b, const struct sim_fact *fact) {

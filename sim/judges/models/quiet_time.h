@@ -42,6 +42,7 @@ struct judge_calm {
     wg_time *elections;              /* same: a change of role, a lost install message */
     struct judge_calm_broker *brokers;
     bool *processing_paused;         /* by replica number: an operator's doing */
+    uint64_t *last_pause_request;    /* same: the last request to pause or resume processing */
 };
 
 /* Whether something that a thread of the broker told another one at `since` may still be under way.

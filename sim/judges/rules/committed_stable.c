@@ -13,12 +13,31 @@
  * that made it, and raft lets a leader of a term in between, heard late over a slow link, replace
  * it. The majority is counted anew after every removal, and has to hold the entry without this
  * replica.
- * Evidence: disk facts through the mirrors, claims COMMIT, SNAPSHOT, SNAPSHOT_RECEIVED.
- * Memory: none of its own. */
+ * Evidence: disk facts through the mirrors, append responses, claims COMMIT, SNAPSHOT,
+ * SNAPSHOT_RECEIVED.
+ * Memory: 8 bytes per replica. */
 #include "sim/judges/rule.h"
+
+/* The highest entry in the replica's log that it has acknowledged or announced as committed. */
+static wg_index *confirmed_by(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    return (wg_index *)b->states[RULE_COMMITTED_STABLE] + judge_replica_number(b, node, p);
+}
+
+static void confirm(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_index index) {
+    wg_index *confirmed = confirmed_by(b, node, p);
+    *confirmed = index > *confirmed ? index : *confirmed;
+}
+
+static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
+    const struct raft_response *response = fact->ptr;
+    if (fact->b == WG_MSG_APPEND_RESPONSE && judge_has_probe(b) && response->accepted) {
+        confirm(b, fact->node, fact->partition, response->last_index);
+    }
+}
 
 static void on_claim(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                                 wg_index index) {
+    confirm(b, node, p, index);
     const struct judge_canon_entry *entry = judge_canon_at(judge_canon(b, p), index);
     const struct judge_mirror_frame *frame = judge_mirror_at(judge_mirror(b, node, p), index);
     if (entry == NULL || frame == NULL) {
@@ -57,12 +76,14 @@ static bool removes_committed(const struct sim_judges *b, const struct judge_dro
 }
 
 /* Whether the process that opens its log found damage there and takes it for a torn write: that is
- * right as long as this replica has not promised the entry to anybody, because no sync of it was done
- * or what was synced could not be noted in raft.meta. */
+ * right as long as this replica has not promised the entry to anybody, because it was not synced,
+ * the sync could not be noted in raft.meta, or the process ended before it responded. */
 static bool was_torn(const struct sim_judges *b, const struct judge_drop *drop) {
     const struct judge_mirror *mirror = judge_mirror(b, drop->node, drop->partition);
     bool opening = judge_replica(b, drop->node, drop->partition)->role == WG_ROLE_INACTIVE;
-    bool promised = mirror->durable >= drop->from &&
+    bool confirmed =
+        !judge_has_probe(b) || *confirmed_by(b, drop->node, drop->partition) >= drop->from;
+    bool promised = confirmed && mirror->durable >= drop->from &&
                     (!mirror->meta_failed || mirror->promised >= drop->from);
     return opening && mirror->damaged != 0 && mirror->damaged <= drop->from && !promised;
 }
@@ -77,7 +98,7 @@ static bool has_not_heard(const struct sim_judges *b, const struct judge_drop *d
            own < judge_canon_committed_in(judge_canon(b, drop->partition), drop->from);
 }
 
-static void on_drop(struct sim_judges *b, const struct judge_drop *drop) {
+static void check_drop(struct sim_judges *b, const struct judge_drop *drop) {
     wg_index index;
     if (drop->by_file || !b->brokers[drop->node].up || !removes_committed(b, drop, &index) ||
         was_torn(b, drop) || has_not_heard(b, drop)) {
@@ -90,6 +111,12 @@ static void on_drop(struct sim_judges *b, const struct judge_drop *drop) {
                       "broker %u removed the committed entry %llu from the end of its log",
                       drop->node, (unsigned long long)index);
     }
+}
+
+static void on_drop(struct sim_judges *b, const struct judge_drop *drop) {
+    check_drop(b, drop);
+    wg_index *confirmed = confirmed_by(b, drop->node, drop->partition);
+    *confirmed = *confirmed < drop->from ? *confirmed : drop->from - 1;
 }
 
 static void on_recount(struct sim_judges *b, wg_partition_id p) {
@@ -112,8 +139,11 @@ const struct judge_rule judge_committed_stable_rule = {
     .scope =
         "All committed entries, across crashes and power losses. A replica that never learned of "
         "the term in which the entry was committed may truncate it, as long as a majority keeps "
-        "it.",
-    .on = {.drop = on_drop,
+        "it. So may one that finds it corrupted at startup and has never acknowledged it.",
+    .copies = JUDGE_PER_REPLICA,
+    .bytes = sizeof(wg_index),
+    .on = {.fact[SIM_FACT_MESSAGE_SENT] = on_sent,
+           .drop = on_drop,
            .recount = on_recount,
            .announced = on_claim},
 };

@@ -224,6 +224,49 @@ static void a_follower_learns_the_commit_index(void **state) {
     }
 }
 
+/* Broker 2 has synced the entry, and a fault corrupts it while that broker is down. */
+static void a_corrupted_entry_may_go_unless_it_was_acknowledged(void **state) {
+    (void)state;
+    for (int acknowledged = 0; acknowledged < 2; acknowledged++) {
+        struct world *w = led_by_broker_0();
+        uint32_t offset = w->segments[2][0].used;
+        commit_on_leader(w, true, true);
+        if (acknowledged) {
+            grant(w, WG_MSG_APPEND_RESPONSE, 2, 0, 1, 1);
+        }
+        world_end(w, 2, SIM_END_KILL);
+        world_rot(w, 2, 1, offset + 40, false);
+        world_start(w, 2);
+        world_truncate(w, 2, offset);
+        expect(w, "committed-stable", acknowledged ? "entry-truncated" : NULL);
+    }
+}
+
+static void admin(struct world *w, enum sim_fact_kind kind, uint64_t id, enum wg_admin_kind what) {
+    struct sim_fact fact = {.kind = kind, .node = 1, .partition = 1, .at = ++w->now, .a = id,
+                            .b = what, .c = WG_OK};
+    sim_judges_fact(w->judges, &fact);
+}
+
+static void the_response_to_a_resume_does_not_end_a_later_pause(void **state) {
+    (void)state;
+    for (int paused = 0; paused < 2; paused++) {
+        struct world *w = led_by_broker_0();
+        struct world_record result = {.record_type = WG_EVENT, .value_type = WG_VT_JOB_BATCH,
+                                      .source = world_entry(w, 1, &command, 1)};
+        world_entry(w, 1, &result, 1);
+        admin(w, SIM_FACT_ADMIN, 1, WG_ADMIN_RESUME_PROCESSING);
+        if (paused) {
+            admin(w, SIM_FACT_ADMIN, 2, WG_ADMIN_PAUSE_PROCESSING);
+        }
+        admin(w, SIM_FACT_ADMIN_DONE, 1, WG_ADMIN_RESUME_PROCESSING);
+        world_claim(w, 2, WG_CLAIM_PROCESSED, 1, 5, 1, 0);
+        wait_seconds(w, 20);
+        assert_int_equal(world_count(w, "follower-progress"), !paused);
+        world_free(w);
+    }
+}
+
 static void a_replica_takes_snapshots_unless_its_own_disk_fails(void **state) {
     (void)state;
     for (wg_node_id failing = 1; failing <= 2; failing++) {
@@ -289,6 +332,8 @@ int main(void) {
         cmocka_unit_test(a_connected_majority_elects_a_leader),
         cmocka_unit_test(a_leader_installs_its_services),
         cmocka_unit_test(a_follower_learns_the_commit_index),
+        cmocka_unit_test(a_corrupted_entry_may_go_unless_it_was_acknowledged),
+        cmocka_unit_test(the_response_to_a_resume_does_not_end_a_later_pause),
         cmocka_unit_test(a_replica_takes_snapshots_unless_its_own_disk_fails),
         cmocka_unit_test(obsolete_files_are_removed),
         cmocka_unit_test(giving_up_names_the_segment_that_does_not_fit),

@@ -316,6 +316,14 @@ wg_status wg_element_resume(struct wg_step *step, const struct wg_element *eleme
                                   &element->value);
 }
 
+/* An interrupting boundary event was triggered, and the command that terminates the activity is
+ * still waiting. Completing the activity would lose the event. */
+static bool is_interrupted(struct wg_step *step, const struct wg_element *element) {
+    struct wg_boundary_trigger trigger;
+    return wg_element_of(element).kind != WG_MODEL_EVENT_GATEWAY &&
+           wg_boundary_triggered(step, element, &trigger);
+}
+
 wg_status wg_handle_complete_element(struct wg_step *step) {
     struct wg_element element;
     wg_status status = wg_element_load(step, step->command->key, &element);
@@ -333,6 +341,11 @@ wg_status wg_handle_complete_element(struct wg_step *step) {
         return wg_step_refuse(step, WG_REJECT_INVALID_STATE,
                               "Expected to complete element instance with key '",
                               "', but it is not in state 'ELEMENT_ACTIVATED'");
+    }
+    if (is_interrupted(step, &element)) {
+        return wg_step_refuse(step, WG_REJECT_INVALID_STATE,
+                              "Expected to complete element instance with key '",
+                              "', but a boundary event has interrupted it");
     }
     WG_TRY(wg_element_event(step, element.key, WG_PI_ELEMENT_COMPLETING, &element.value));
     if (wg_model_is_general(&element.model)) {

@@ -142,6 +142,7 @@ static void init_options(struct sim_broker *broker) {
     o->skip_record_count = from->skip_record_count;
     o->segment_bytes = from->segment_bytes;
     o->snapshot_chunk_bytes = from->snapshot_chunk_bytes;
+    o->max_commands_in_batch = from->max_commands_in_batch;
     o->snapshot_period = from->snapshot_period;
     o->distribution_interval = from->distribution_interval;
     if (from->peers) {

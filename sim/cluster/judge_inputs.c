@@ -179,6 +179,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .segment_bytes = c->scenario->cluster.segment_bytes,
         .max_message_bytes = sim_max_message_bytes(&c->scenario->cluster),
         .snapshot_chunk_bytes = c->scenario->cluster.snapshot_chunk_bytes,
+        .max_commands_in_batch = c->scenario->cluster.max_commands_in_batch,
         .min_free_replication = c->scenario->cluster.min_free_replication,
         .request_limit = c->scenario->cluster.request_limit,
         .write_limit = c->scenario->cluster.write_limit,

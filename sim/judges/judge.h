@@ -84,6 +84,7 @@ struct sim_judge_setup {
     uint64_t quirks;             /* bits of wg_quirk_bit that are on */
     uint32_t segment_bytes;
     uint32_t max_message_bytes, snapshot_chunk_bytes;
+    uint32_t max_commands_in_batch; /* 0 = not checked */
     uint64_t min_free_replication;
     struct wg_limit_options request_limit;
     struct wg_write_limit_options write_limit;

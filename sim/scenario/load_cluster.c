@@ -39,6 +39,7 @@ void sim_cluster_preset(struct sim_cluster_options *cluster, bool zeebe) {
         .behaviour = WG_BEHAVIOUR_DOCUMENTED,
         .segment_bytes = (uint32_t)(zeebe ? 128 * MIB : MIB),
         .snapshot_chunk_bytes = (uint32_t)(zeebe ? GIB : 64 * KIB),
+        .max_commands_in_batch = SIM_COMMANDS_IN_BATCH,
         .disk_bytes = zeebe ? 100 * GIB : 64 * MIB,
         .snapshot_period = zeebe ? 5 * WG_MINUTE : WG_MINUTE,
         .distribution_interval = 15 * WG_SECOND,
@@ -359,6 +360,10 @@ static const struct sim_field cluster_rows[] = {
      "[]", NULL, SIM_SHAPE_NAMES},
     {"logSegmentSize", sim_read_size32, CLUSTER(segment_bytes), 64 * KIB, GIB, false, NULL,
      "Size of a segment file of the log.", "1MiB (zeebe: 128MiB)", NULL, 0},
+    {"maxCommandsInBatch", sim_read_count, CLUSTER(max_commands_in_batch), 1, 10000, false, NULL,
+     "Number of commands, including follow-up commands, that are processed in one batch. The rest "
+     "wait in the log, where commands of clients can come between them.",
+     "100", NULL, 0},
     {"snapshotChunkSize", sim_read_size32, CLUSTER(snapshot_chunk_bytes), KIB, GIB, false, NULL,
      "Size of the chunks in which a snapshot is sent.", "64KiB (zeebe: 1GiB)", NULL, 0},
     {"snapshotPeriod", sim_read_duration, CLUSTER(snapshot_period), NS(WG_MINUTE), NS(DAY), false,

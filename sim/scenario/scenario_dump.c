@@ -145,6 +145,9 @@ static void put_cluster(const struct sim_cluster_options *cluster, FILE *out) {
             behaviour_name(cluster->behaviour));
     put_quirks(cluster->quirks, out);
     fputs(cluster->distribute_deployments ? "  deployments: distributed\n" : "", out);
+    if (cluster->max_commands_in_batch != SIM_COMMANDS_IN_BATCH) {
+        fprintf(out, "  maxCommandsInBatch: %u\n", cluster->max_commands_in_batch);
+    }
     fputs("  logSegmentSize: ", out);
     put_size(cluster->segment_bytes, out);
     fputs("\n  snapshotChunkSize: ", out);

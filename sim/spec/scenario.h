@@ -30,6 +30,8 @@ struct sim_store_options {
     uint32_t continuous; /* the log is kept until a completed backup contains it */
 };
 
+#define SIM_COMMANDS_IN_BATCH 100u /* the default */
+
 struct sim_cluster_options {
     uint32_t brokers, partitions, replication_factor;
     uint32_t version;   /* enum wg_zeebe_version, at the start of the run */
@@ -38,6 +40,7 @@ struct sim_cluster_options {
     uint64_t quirks;    /* bits of wg_quirk_bit that are on besides */
     uint32_t segment_bytes;
     uint32_t snapshot_chunk_bytes;
+    uint32_t max_commands_in_batch;
     uint64_t disk_bytes; /* capacity per broker */
     uint64_t min_free_processing, min_free_replication; /* watermarks */
     struct wg_limit_options request_limit;

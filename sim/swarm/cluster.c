@@ -155,6 +155,9 @@ void swarm_draw_cluster(struct swarm_draw *d) {
                    d->needs.has_small_chunks ? "1KiB" : "1KiB|4KiB|16KiB|1MiB");
     }
     swarm_options(w, general);
+    if (swarm_chance(w, d->draws_bpmn ? 50 : 15)) {
+        swarm_pick(w, "maxCommandsInBatch", "1|1|2|3|5|10");
+    }
     swarm_mapping(w, "network", swarm_favour(d, SWARM_ELECTIONS, 60, 2) ? slow_network : network);
     if (swarm_favour(d, SWARM_LIMITS, 80, 12)) {
         swarm_mapping(w, "flowControl", limits);

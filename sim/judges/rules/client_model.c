@@ -464,6 +464,18 @@ static void process_event(struct sim_judges *b, wg_partition_id p, struct client
     }
 }
 
+/* A cancellation is answered at once, although the termination may wait for a later batch. */
+static void note_deferred_cancel(struct sim_judges *b, wg_partition_id p,
+                                 struct client_model *model, const struct judge_record *command) {
+    if (command->value_type == WG_VT_PROCESS_INSTANCE &&
+        command->intent == WG_PI_TERMINATE_ELEMENT) {
+        struct judge_record promised = *command;
+        promised.record_type = WG_EVENT;
+        promised.intent = WG_PI_ELEMENT_TERMINATING;
+        note_outcome(b, p, model, &promised);
+    }
+}
+
 static void on_record(struct sim_judges *b, wg_partition_id p,
                              const struct judge_record *record) {
     struct client_model *model = model_of(b, p);
@@ -472,6 +484,7 @@ static void on_record(struct sim_judges *b, wg_partition_id p,
             note_command(model, record);
         } else if (record->source > 0 && !record->skip) {
             model->last_follow_up = record->position;
+            note_deferred_cancel(b, p, model, record);
         }
         return;
     }

@@ -164,11 +164,12 @@ static void start_event(const struct seen *s) {
 }
 
 /* A waiting instance takes the message from its process's start event, unless it gives it back. */
-static void subscription_event(const struct seen *s) {
+static void subscription_event(struct seen *s) {
     uint8_t intent = s->record->intent;
     uint64_t message = (uint64_t)judge_key_in(s->record->value, "messageKey");
     uint64_t use = pair(message, hash_in(s, "bpmnProcessId"));
     if (intent == WG_MESSAGE_SUBSCRIPTION_REJECTED || intent == WG_MESSAGE_SUBSCRIPTION_DELETED) {
+        settle(s); /* a later command of the batch gives it back, when the starts are over */
         judge_map_remove(&s->own->used, use);
     } else if (intent == WG_MESSAGE_SUBSCRIPTION_CORRELATING &&
                judge_subjects_find(&s->own->messages, message) != NULL) {

@@ -54,6 +54,22 @@ static void check_identity(struct sim_judges *b, wg_partition_id p, struct once 
     }
 }
 
+/* Follow-up commands that were processed in the batch are marked to be skipped. */
+static void check_batch_size(struct sim_judges *b, wg_partition_id p,
+                             const struct judge_entry *entry) {
+    uint32_t processed = 1, most = b->setup->max_commands_in_batch;
+    for (uint32_t i = 0; most > 0 && entry->count >= most && i < entry->count; i++) {
+        processed += entry->records[i].record_type == WG_COMMAND && entry->records[i].skip;
+    }
+    if (most > 0 && processed > most) {
+        judge_violate(b, RULE_ONCE, sim_reason_entry("too-many-commands", entry->index),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "committed entry %llu contains the results of %u commands, but "
+                      "maxCommandsInBatch is %u",
+                      (unsigned long long)entry->index, processed, most);
+    }
+}
+
 static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     struct once *once = judge_state(b, RULE_ONCE, p - 1);
     wg_position source = WG_POSITION_NONE;
@@ -75,6 +91,7 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
         return;
     }
     judge_weigh(b, RULE_ONCE);
+    check_batch_size(b, p, entry);
     if (source <= once->last) {
         judge_violate(b, RULE_ONCE, sim_reason_entry("command-applied-again", entry->index),
                       SIM_BLAME_ENGINE, p, -1,
@@ -92,7 +109,8 @@ const struct judge_rule judge_once_rule = {
     .id = "once",
     .demand =
         "The effects of each command are applied once and in order: a command results in at most "
-        "one committed entry, which comes after the entries of all earlier commands. Since 8.8, "
+        "one committed entry, which comes after the entries of all earlier commands. An entry "
+        "has the results of at most `maxCommandsInBatch` commands. Since 8.8, "
         "a new partition writes the identity records once, before any event of a process.",
     .scope = "All committed entries that result from a command.",
     .copies = JUDGE_PER_PARTITION,

@@ -59,5 +59,5 @@ static wg_time heard_since(const struct sim_judges *b, wg_partition_id p, wg_nod
 wg_time judge_in_touch_since(const struct sim_judges *b, wg_partition_id p, wg_node_id one,
                              wg_node_id other) {
     wg_time there = heard_since(b, p, other, one), back = heard_since(b, p, one, other);
-    return there > back ? there : back;
+    return judge_later(judge_later(there, back), judge_had_bad_link(b, p, one, other));
 }

@@ -1,6 +1,6 @@
 /* Since when two members of a partition have heard each other, by the messages that arrived: a link
- * that is cut, clogged or loses something, and a broker that stands still, begin it anew. It tells
- * what a replica can know of another one while faults go on elsewhere.
+ * that is cut, clogged, late or loses something, and a broker that stands still, reset that time.
+ * It tells what a replica can know of another one while faults go on elsewhere.
  *
  * Memory: 16 bytes per replica and member. */
 #ifndef SIM_JUDGES_MODELS_LINKS_H

@@ -74,6 +74,7 @@ void judge_unclaimed_damaged(struct sim_judges *b, const struct sim_fact *fact) 
     }
     struct judge_replica *replica = judge_replica(b, fact->node, path.partition);
     bool was_latest = replica->snapshot.valid && is_named(&replica->snapshot, &path);
+    bool was_unclaimed = replica->unclaimed.valid && is_named(&replica->unclaimed, &path);
     struct judge_snapshot before = replica->damaged;
     struct judge_snapshot *hit[] = {&replica->snapshot, &replica->previous, &replica->unclaimed};
     for (size_t i = 0; i < sizeof hit / sizeof *hit; i++) {
@@ -81,8 +82,11 @@ void judge_unclaimed_damaged(struct sim_judges *b, const struct sim_fact *fact) 
     }
     replica->damaged = (struct judge_snapshot){true, path.index, path.term, path.processed,
                                                path.exported, 0};
-    if (was_latest && !replica->unclaimed.valid) {
+    if ((was_latest || was_unclaimed) && !replica->unclaimed.valid) {
         find_older(b, fact->node, path.partition, &before);
+    }
+    if (was_unclaimed && is_newer(&replica->snapshot, &replica->unclaimed)) {
+        replica->snapshot.valid = replica->previous.valid = false; /* it had replaced them */
     }
     judge_tell_recount(b, path.partition);
 }
@@ -143,11 +147,21 @@ static void look_for_parts(void *ctx, const char *text, uint64_t size) {
                      is_named(&search->newest, &path);
 }
 
+/* After a kill, the next process does not find a removed file even if that is still durable. */
+static void list_files(const struct sim_judges *b, wg_node_id node,
+                       void (*each)(void *, const char *, uint64_t), struct search *search) {
+    if (judge_has_probe(b)) {
+        b->setup->probe.list(b->setup->probe.ctx, node, each, search);
+    } else {
+        b->disks.list(b->disks.ctx, node, search->partition, each, search);
+    }
+}
+
 void judge_unclaimed_recheck(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     struct search search = {.partition = p, .damaged = &judge_replica(b, node, p)->damaged};
-    b->disks.list(b->disks.ctx, node, p, look_for_newest, &search);
+    list_files(b, node, look_for_newest, &search);
     if (search.newest.valid) {
-        b->disks.list(b->disks.ctx, node, p, look_for_parts, &search);
+        list_files(b, node, look_for_parts, &search);
     }
     search.newest.valid = search.newest.valid && search.parts == 2;
     judge_replica(b, node, p)->unclaimed = search.newest;

@@ -1,8 +1,9 @@
 /* Judge commit-progress: the rule at the end says what it demands.
  *
  * In detail: a member counts that leader and member have heard from each other for 5 s without a
- * pause or a loss (links.h), and whose disk has neither failed a call nor been short of room for
- * 10 s: a follower that has stored only some of the entries it was sent says that it failed.
+ * pause, a loss or a late message (a leader ignores responses after their timeout), and whose disk
+ * has neither failed a call nor been short of room for 10 s: a follower that has stored only some
+ * of the entries it was sent says that it failed.
  * Sound: a follower answers each append with the end of what it has stored, heartbeats come every
  * 250 ms, and the leader counts at each answer. Entries of earlier terms wait for one of its own.
  * Evidence: the logs on the disks (disk_mirror.h), messages that arrived, claims ROLE and COMMIT.

@@ -191,7 +191,8 @@ struct sim_fact {
      * has damaged what it was given, or what it answered; FAULT_BEGIN, FAULT_END: its
      * exporter + 1; DISK_WRITE: a number that only writes of these very bytes have, 0 = none;
      * PLUGIN_BREACH: enum sim_breach; BROKER_START: 1 = an older process still runs; PLUGIN_ACK:
-     * 1 = with metadata, even if it is empty; ADMIN: the ID of its backup. */
+     * 1 = with metadata, even if it is empty; ADMIN: the ID of its backup; WRITE_LIMIT: 1 = with a
+     * ramp or throttling. */
     uint64_t more;
 };
 

@@ -37,6 +37,10 @@ static void probe_list(void *ctx, wg_node_id node, void (*each)(void *, const ch
     sim_disk_cached_list(((const struct sim_cluster *)ctx)->brokers[node]->disk, each, each_ctx);
 }
 
+static uint64_t probe_unnamed_bytes(void *ctx, wg_node_id node) {
+    return sim_disk_unnamed_bytes(((const struct sim_cluster *)ctx)->brokers[node]->disk);
+}
+
 static bool probe_is_stopping(void *ctx, wg_node_id node) {
     return ((const struct sim_cluster *)ctx)->brokers[node]->stopping;
 }
@@ -199,7 +203,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .restores = restores(c->scenario, c->run->session != NULL),
         .keeps_backups = keeps_backups(c->scenario, c->run->session != NULL),
         .probe = {c, probe_free_bytes, probe_list, probe_is_stopping, probe_is_overloaded,
-                  probe_waits_for_exporter, probe_state_file},
+                  probe_waits_for_exporter, probe_state_file, probe_unnamed_bytes},
         .store = {c, c->scenario->cluster.store.on != 0 ? store_look : NULL, store_read,
                   store_troubled_until,
                   c->scenario->cluster.store.latency.base +

@@ -66,6 +66,8 @@ struct sim_broker_probe {
     bool (*waits_for_exporter)(void *ctx, wg_node_id node, wg_partition_id partition);
     /* That replica's live state as a state file, empty if it has none. The caller frees it. */
     struct wg_bytes (*state_file)(void *ctx, wg_node_id node, wg_partition_id partition);
+    /* The size of the files that have been removed, but are still open. May be NULL. */
+    uint64_t (*unnamed_bytes)(void *ctx, wg_node_id node);
 };
 
 /* What the judges may know of the set-up. Borrowed for the life of the judges. */

@@ -164,7 +164,8 @@ static void apply(struct sim_cluster *c, const struct wg_write_limit_options *li
         struct sim_fact fact = {.kind = SIM_FACT_WRITE_LIMIT,
                                 .node = node,
                                 .a = limit->enabled != 0 ? limit->limit : 0,
-                                .b = (uint64_t)sim_broker_wall_ms(broker)};
+                                .b = (uint64_t)sim_broker_wall_ms(broker),
+                                .more = limit->ramp_up != 0 || limit->throttled != 0};
         sim_cluster_fact(c, &fact);
         broker->env.now = sim_broker_now(broker);
         wg_node_set_write_limit(broker->node, limit);

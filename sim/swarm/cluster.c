@@ -51,7 +51,9 @@ static const struct swarm_option limits[] = {
     {"write", 35,
      "{ enabled: true, limit: 200 }|{ enabled: true, limit: 500, rampUp: 10s }|"
      "{ enabled: true, limit: 400, throttling: { enabled: true, acceptableBacklog: 200, "
-     "minimumLimit: 100, resolution: 5s } }"},
+     "minimumLimit: 100, resolution: 5s } }|"
+     "{ enabled: true, limit: 300, throttling: { enabled: true, acceptableBacklog: 1000, "
+     "minimumLimit: 100, resolution: 1s } }"},
     {0},
 };
 

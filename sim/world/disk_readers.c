@@ -21,6 +21,14 @@ void sim_disk_cached_list(struct wg_disk *disk, void (*each)(void *ctx, const ch
     }
 }
 
+uint64_t sim_disk_unnamed_bytes(const struct wg_disk *disk) {
+    uint64_t bytes = disk->counters.used_bytes;
+    for (uint32_t i = 0; i < disk->cached.count; i++) {
+        bytes -= disk->cached.items[i].inode->size;
+    }
+    return bytes;
+}
+
 bool sim_disk_durable_size(struct wg_disk *disk, const char *path, uint64_t *ret_size) {
     const struct disk_inode *inode = disk_names_get(&disk->durable, path);
     if (inode != NULL) {

@@ -144,6 +144,8 @@ uint64_t sim_disk_durable_read(struct wg_disk *disk, const char *path, uint64_t 
 /* The same for what a process would read now. */
 void sim_disk_cached_list(struct wg_disk *disk, void (*each)(void *ctx, const char *path, uint64_t size),
                           void *ctx);
+/* The size of the files that have been removed, but are still open. */
+uint64_t sim_disk_unnamed_bytes(const struct wg_disk *disk);
 bool sim_disk_cached_size(struct wg_disk *disk, const char *path, uint64_t *ret_size);
 uint64_t sim_disk_cached_read(struct wg_disk *disk, const char *path, uint64_t offset, void *out,
                               uint64_t len);

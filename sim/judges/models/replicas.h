@@ -64,6 +64,7 @@ struct judge_broker {
         uint64_t incarnation;
         uint32_t rate;    /* records per second, 0 = no limit */
         int64_t since_ms; /* by its wall clock; 0 = never */
+        bool varies;      /* with a ramp or throttling */
     } write_limit; /* the last one that an operator has set */
 };
 

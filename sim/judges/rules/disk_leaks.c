@@ -30,6 +30,8 @@ struct leaks {
     uint32_t found;      /* enum leak: of `path`, in the look that is going on */
     char path[PATH_BYTES], suspect[PATH_BYTES]; /* `suspect` is what the previous look found */
     bool reported, excused;
+    uint32_t open_looks; /* in partition 1's copy: looks in a row that found removed files open */
+    bool was_wiped;      /* in the same copy: since the process started */
     bool was_overtaken; /* an exporter without a position started before the last compaction */
 };
 
@@ -191,6 +193,27 @@ static void conclude(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     leaks->found = LEAK_NONE;
 }
 
+/* A removed file takes up its space until it is closed. */
+static void look_at_open_files(struct sim_judges *b, wg_node_id node) {
+    const struct sim_broker_probe *probe = &b->setup->probe;
+    uint64_t bytes = probe->unnamed_bytes == NULL ? 0 : probe->unnamed_bytes(probe->ctx, node);
+    uint32_t *looks = &leaks_of(b, node, 1)->open_looks;
+    *looks = bytes > 0 ? *looks + 1 : 0;
+    if (*looks == 2 && leaks_of(b, node, 1)->was_wiped) {
+        judge_excuse(b, RULE_DISK_LEAKS, "a running broker's files were wiped");
+    } else if (*looks == 2) {
+        judge_violate(b, RULE_DISK_LEAKS, sim_reason("removed-file-open"), SIM_BLAME_ENGINE, 0, -1,
+                      "broker %u keeps %llu bytes of removed files open", node,
+                      (unsigned long long)bytes);
+    }
+}
+
+static void on_wiped(struct sim_judges *b, const struct sim_fact *fact) {
+    if (judge_knows(b, fact->node, 1)) {
+        leaks_of(b, fact->node, 1)->was_wiped = true;
+    }
+}
+
 static void on_tick(struct sim_judges *b) {
     struct leaks *first = leaks_of(b, 0, 1);
     if (b->now < first->next_look || b->troubles.shared) {
@@ -201,6 +224,7 @@ static void on_tick(struct sim_judges *b) {
         if (b->brokers[node].up) {
             judge_weigh(b, RULE_DISK_LEAKS);
             b->setup->probe.list(b->setup->probe.ctx, node, look_at_file, &(struct look){b, node});
+            look_at_open_files(b, node);
         }
     }
     for (wg_partition_id p = 1; p <= b->partition_count; p++) {
@@ -287,7 +311,7 @@ const struct judge_rule judge_disk_leaks_rule = {
         "Within 10 s, a running replica removes deleted segments, abandoned snapshot transfers, "
         "every snapshot but its latest, and segments that end 100 entries before a snapshot that "
         "it takes. A transfer that it rejects is removed at once. It releases a reservation "
-        "within 30 s after the backup has ended.",
+        "within 30 s after the backup has ended. It closes the files that it removes.",
     .scope =
         "Every replica, unless its broker is slow. What was reserved for a backup may remain "
         "until the next snapshot. After a failed disk operation, so may old snapshots and "
@@ -297,6 +321,7 @@ const struct judge_rule judge_disk_leaks_rule = {
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct leaks),
     .on = {.fact[SIM_FACT_BROKER_START] = on_start,
+           .fact[SIM_FACT_DISK_WIPED] = on_wiped,
            .fact[SIM_FACT_MESSAGE_SENT] = on_sent,
            .claim[WG_CLAIM_SNAPSHOT] = on_snapshot,
            .claim[WG_CLAIM_SNAPSHOT_RECEIVED] = on_snapshot,

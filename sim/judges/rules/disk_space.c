@@ -20,6 +20,7 @@
 #include <assert.h>
 
 #define GRACE (2 * WG_SECOND)
+#define NOTICED (4 * WG_SECOND)
 #define LONG_SHORTAGE (30 * WG_SECOND)
 #define LONGEST_WAIT (30 * WG_SECOND) /* of 1,024 batches, for a disk that no fault slows down */
 #define LIMIT (12 * WG_SECOND)
@@ -35,6 +36,7 @@ struct space {
     /* What was committed when, looked at no more often than every LONG_SHORTAGE. */
     wg_position newer, older; /* `older`: that long ago or longer */
     wg_time newer_at;
+    uint32_t paused, reported; /* bits by member: its process says that a full disk pauses it */
 };
 
 static struct space *space_of(const struct sim_judges *b, wg_partition_id p) {
@@ -234,6 +236,54 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
     }
 }
 
+/* --- every replica knows ---------------------------------------------------------------------- */
+
+static uint32_t bit_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    uint32_t member = judge_member(b, p, node);
+    return member == JUDGE_NO_MEMBER ? 0 : 1u << member;
+}
+
+static void on_processing(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    struct space *space = space_of(b, claim->partition);
+    uint32_t bit = bit_of(b, node, claim->partition);
+    space->paused = (space->paused & ~bit) | ((claim->a & WG_PAUSED_BY_DISK) != 0 ? bit : 0);
+}
+
+static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
+    for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
+        space_of(b, p)->paused &= ~bit_of(b, fact->node, p);
+    }
+}
+
+/* A follower that is wrong about this shows nothing until it leads. */
+static void check_pause(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    struct space *space = space_of(b, p);
+    uint32_t bit = bit_of(b, node, p);
+    bool is_paused = (space->paused & bit) != 0;
+    if (is_paused == is_short(b, node) || (space->reported & bit) != 0 ||
+        !judge_services_fit(b, node, p) || b->setup->probe.is_stopping(b->setup->probe.ctx, node)) {
+        return;
+    }
+    wg_time since = judge_later(b->calm.brokers[node].space_since, judge_was_slow(b, node));
+    if (judge_later(since, judge_life(b, node, p)->services_since) < b->now - NOTICED) {
+        space->reported |= bit;
+        judge_violate(b, RULE_DISK_SPACE,
+                      sim_reason(is_paused ? "paused-with-space" : "shortage-not-noticed"),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "the free disk space of broker %u has been %s the processing watermark for "
+                      "4 s, but its replica is %s",
+                      node, is_paused ? "above" : "below", is_paused ? "paused" : "not paused");
+    }
+}
+
+static void on_tick(struct sim_judges *b) {
+    for (wg_partition_id p = 1; p <= b->partition_count && judge_sees_raft(b); p++) {
+        for (uint32_t i = 0; i < judge_members(b, p)->member_count; i++) {
+            check_pause(b, judge_members(b, p)->members[i], p);
+        }
+    }
+}
+
 static void on_finish(struct sim_judges *b) {
     for (wg_node_id node = 0; node < b->setup->brokers; node++) {
         for (wg_partition_id p = 1; p <= b->setup->partition_count && is_short(b, node); p++) {
@@ -247,9 +297,10 @@ const struct judge_rule judge_disk_space_rule = {
     .demand =
         "Within 2 s after its free disk space falls below the processing watermark, a leader stops "
         "writing client commands, results and due timers to its log. Exporting continues. Once "
-        "space is available again, the leader accepts commands within 12 s, without a restart.",
+        "space is available again, the leader accepts commands within 12 s, without a restart. "
+        "Every replica notices either change within 4 s.",
     .scope =
-        "Leaders that no other fault blocks. Recovery is checked after 20 requests. Exporting is "
+        "Replicas that no other fault blocks. Recovery is checked after 20 requests. Exporting is "
         "checked if disk space was low for 30 s or more.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct space),
@@ -257,6 +308,9 @@ const struct judge_rule judge_disk_space_rule = {
            .fact[SIM_FACT_PLUGIN_CALL] = on_call,
            .fact[SIM_FACT_PLUGIN_RETURN] = on_return,
            .fact[SIM_FACT_REQUEST] = on_request,
+           .fact[SIM_FACT_BROKER_START] = on_start,
+           .claim[WG_CLAIM_PROCESSING] = on_processing,
+           .tick = on_tick,
            .written = on_written,
            .entry = on_entry,
            .finish = on_finish},

@@ -120,9 +120,22 @@ static void on_overpromised(struct sim_judges *b, wg_node_id node, wg_partition_
     report_promise(b, node, p, judge_mirror(b, node, p)->durable);
 }
 
+/* If the new entry is as long as the old one, recovery takes those behind it for its successors. */
+static void check_overwrite(struct sim_judges *b, const struct judge_drop *drop) {
+    if (drop->replacement != NULL && drop->last > drop->from && judge_sees_raft(b) &&
+        judge_replica(b, drop->node, drop->partition)->role != WG_ROLE_INACTIVE) {
+        judge_violate(b, RULE_DURABLE_LOG, sim_reason_entry("truncated-entries-remain", drop->last),
+                      SIM_BLAME_ENGINE, drop->partition, -1,
+                      "broker %u overwrote entry %llu, but left the entries after it, up to %llu, "
+                      "on its disk",
+                      drop->node, (unsigned long long)drop->from, (unsigned long long)drop->last);
+    }
+}
+
 /* After a failed write or sync of raft.meta, what was last written need not be what is stored. */
 static void on_drop(struct sim_judges *b, const struct judge_drop *drop) {
     const struct judge_mirror *mirror = judge_mirror(b, drop->node, drop->partition);
+    check_overwrite(b, drop);
     if (mirror->noted >= drop->from && mirror->noted != UINT64_MAX && !mirror->meta_failed) {
         report_promise(b, drop->node, drop->partition, drop->from - 1);
     }
@@ -134,7 +147,8 @@ const struct judge_rule judge_durable_log_rule = {
         "At the end of the run, the segment files on every disk contain the committed log: each "
         "committed entry on a replica is identical, there is no gap between snapshot and log, and "
         "a majority has every entry in its log or covered by a snapshot. The last flushed index "
-        "in the metadata of a running replica is never beyond its durable log.",
+        "in the metadata of a running replica is never beyond its durable log. Truncated entries "
+        "leave the disk before new ones are written.",
     .scope =
         "All replicas, including those of stopped brokers. Entries after the last committed one "
         "may differ.",

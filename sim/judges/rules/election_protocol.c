@@ -26,7 +26,7 @@ struct elector {
     struct {
         uint64_t number;
         struct log_end end;
-    } asked[WG_MAX_REPLICAS]; /* the latest vote request from each member */
+    } asked[WG_MAX_REPLICAS]; /* the latest request for a vote or pre-vote from each member */
 };
 
 static struct elector *elector_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
@@ -44,7 +44,7 @@ __attribute__((noinline))
 static void note_delivered(struct sim_judges *b, const struct sim_fact *fact) {
     struct elector *elector = elector_of(b, fact->node, fact->partition);
     uint32_t member = judge_member(b, fact->partition, (wg_node_id)fact->a);
-    if (fact->b == WG_MSG_VOTE_REQUEST) {
+    if (fact->b == WG_MSG_VOTE_REQUEST || fact->b == WG_MSG_POLL_REQUEST) {
         const struct raft_vote_request *request = fact->ptr;
         elector->asked[member].number = request->id.number;
         elector->asked[member].end = (struct log_end){request->last_term, request->last_index};
@@ -111,9 +111,10 @@ static void check_logs(struct sim_judges *b, const struct sim_fact *fact, struct
     }
     judge_violate(b, RULE_ELECTION_PROTOCOL, sim_reason_entry("voted-for-older-log", own.index),
                   SIM_BLAME_ENGINE, fact->partition, -1,
-                  "broker %u voted for broker %llu, whose log ends at entry %llu of term %llu, "
-                  "although its own ends at entry %llu of term %llu",
-                  fact->node, (unsigned long long)fact->a, (unsigned long long)theirs.index,
+                  "broker %u gave its %s to broker %llu, whose log ends at entry %llu of term "
+                  "%llu, although its own ends at entry %llu of term %llu",
+                  fact->node, fact->b == WG_MSG_POLL_RESPONSE ? "pre-vote" : "vote",
+                  (unsigned long long)fact->a, (unsigned long long)theirs.index,
                   (unsigned long long)theirs.term, (unsigned long long)own.index,
                   (unsigned long long)own.term);
 }
@@ -140,9 +141,11 @@ static void check_election_message(struct sim_judges *b, const struct sim_fact *
         elector->polls = (struct grants){request->id.number, 0};
     } else if (fact->b == WG_MSG_VOTE_REQUEST) {
         check_vote(b, fact, request->id.term, fact->node);
-    } else if (fact->b == WG_MSG_VOTE_RESPONSE && response->accepted) {
+    } else if (fact->b != WG_MSG_POLL_REQUEST && response->accepted) {
         uint32_t member = judge_member(b, fact->partition, (wg_node_id)fact->a);
-        check_vote(b, fact, response->term, (wg_node_id)fact->a);
+        if (fact->b == WG_MSG_VOTE_RESPONSE) {
+            check_vote(b, fact, response->term, (wg_node_id)fact->a);
+        }
         if (elector->asked[member].number == response->id.number) {
             check_logs(b, fact, elector->asked[member].end);
         }
@@ -186,9 +189,9 @@ const struct judge_rule judge_election_protocol_rule = {
     .id = "election-protocol",
     .demand =
         "A replica becomes a candidate only after a majority has granted its pre-vote, and leader "
-        "only with a majority of votes from that term. It votes only for a log that is at least as "
-        "up to date as its own. Its term and vote are synced before a message reveals them, and "
-        "its term never decreases.",
+        "only with a majority of votes from that term. It gives either only to a log that is at "
+        "least as up to date as its own. Its term and vote are synced before a message reveals "
+        "them, and its term never decreases.",
     .scope =
         "Every election and Raft message, across restarts, until the replica is wiped. Not checked "
         "once two processes have shared a data directory.",

@@ -10,6 +10,7 @@
 
 #include "sim/judges/models/write_room.h"
 #include "sim/judges/rules/client_model.h"
+#include "sim/judges/rules/flow_control.h"
 
 #include <stdio.h>
 
@@ -114,10 +115,8 @@ static bool disks_have_room(const struct rejected *r) {
 }
 
 static void check_requests(const struct rejected *r) {
-    const struct wg_limit_options *options = &r->b->setup->request_limit;
-    uint32_t lowest = options->least < options->initial ? options->least : options->initial;
-    lowest = options->algorithm == WG_LIMIT_FIXED ? options->fixed : lowest;
-    if (options->enabled == 0 || r->own->count < lowest) {
+    if (r->b->setup->request_limit.enabled == 0 ||
+        r->own->count < judge_lowest_request_limit(r->b, r->node, r->p)) {
         char although[96];
         snprintf(although, sizeof although,
                  "only %u requests were in progress, which flowControl.request allows",
@@ -145,10 +144,10 @@ static void check_exhausted(const struct rejected *r, uint8_t what) {
     if (what == WG_EXHAUSTED_REQUESTS) {
         check_requests(r);
     } else if (what == WG_EXHAUSTED_WRITES) {
-        if (judge_limits_writes(b, r->node)) {
-            judge_excuse(r->b, RULE_ERROR_RESPONSES, "the write rate was limited");
-        } else {
+        if (!judge_limits_writes(b, r->node)) {
             violate(r, "write-limit-not-set", "RESOURCE_EXHAUSTED", "it has no write limit");
+        } else if (!judge_note_write_rejection(r->b, r->node, r->p)) {
+            judge_excuse(r->b, RULE_ERROR_RESPONSES, "the write rate may have been at its limit");
         }
     } else if (what != WG_EXHAUSTED_DISK) {
         check_appends(r);
@@ -212,8 +211,9 @@ const struct judge_rule judge_error_responses_rule = {
               "INTERNAL_ERROR after a disruption.",
     .scope =
         "Every error response. The request limit is compared with the requests in progress, "
-        "using `minLimit` for `aimd`. The append limit is accepted as a cause unless the log is "
-        "idle, and the write limit whenever one is set. Leadership, disk space and internal "
+        "using the lowest value that `aimd` can have reached with the observed latencies. The "
+        "append limit is accepted as a cause unless the log is idle; the write limit is checked by "
+        "flow-control. Leadership, disk space and internal "
         "errors are checked from 15 s after the last disruption.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct error_responses),

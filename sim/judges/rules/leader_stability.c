@@ -7,10 +7,13 @@
  * failed waits up to two election timeouts per member before it polls. One that is still catching
  * up does not poll at all, which can block an election while another member is down.
  * Evidence: messages, disk errors, operator requests, claims ROLE and PARTITION_FAILED.
- * Memory: 56 bytes per replica, and 8 for each member. */
+ * Memory: 72 bytes per replica, and 16 for each member. */
 #include "sim/judges/rule.h"
 
 #define SILENCE_LIMIT (5 * WG_SECOND) /* two request timeouts */
+#define ISOLATION_LIMIT (12 * WG_SECOND) /* three requests in a row time out within 9 s */
+#define ELECTION_TIMEOUT (2500 * WG_MS)
+#define STEP_SLACK (500 * WG_MS) /* a message leaves when its actor step ends */
 #define ELECTION_LIMIT (20 * WG_SECOND)
 #define ELECTION_LIMIT_PER_MEMBER (5 * WG_SECOND)
 
@@ -21,6 +24,8 @@ struct stability {
     wg_time rebalanced;    /* when an operator last asked it to step down, + 1; 0 = never */
     uint64_t poll;         /* the number of its last poll */
     wg_time asked[WG_MAX_REPLICAS]; /* when it last sent each member a leader's request */
+    wg_time heard[WG_MAX_REPLICAS]; /* when it last got a message from each member */
+    wg_time waits_since;   /* its election timer began again then, or later */
     wg_time led_at;        /* in broker 0's copy: when the partition last had or needed no leader */
     wg_time leaderless_since; /* in the same copy; WG_TIME_NEVER once that has been counted */
 };
@@ -30,12 +35,26 @@ static struct stability *stability_of(const struct sim_judges *b, wg_node_id nod
     return (struct stability *)b->states[RULE_LEADER_STABILITY] + judge_replica_number(b, node, p);
 }
 
+/* How many priorities are above that of the replica; 0 for the primary. */
+static uint32_t rank_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    const struct wg_partition_options *members = judge_members(b, p);
+    uint32_t member = judge_member(b, p, node), target = members->target_priority;
+    return member == JUDGE_NO_MEMBER || members->priorities[member] > target
+               ? 0
+               : target - members->priorities[member];
+}
+
+static void restart_timer(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    stability_of(b, node, p)->waits_since = b->now;
+}
+
 static void on_delivered(struct sim_judges *b, const struct sim_fact *fact) {
     if (!judge_is_raft_message(fact->b) || !judge_sees_raft(b)) {
         return;
     }
     struct stability *own = stability_of(b, fact->node, fact->partition);
     wg_term term = judge_message_term(fact->ptr);
+    own->heard[judge_member(b, fact->partition, (wg_node_id)fact->a)] = b->now;
     own->heard_term = term > own->heard_term ? term : own->heard_term;
     if (fact->b == WG_MSG_APPEND_REQUEST && !own->caught_up) {
         wg_index commit = judge_replica(b, fact->node, fact->partition)->commit;
@@ -56,7 +75,8 @@ static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
 }
 
 static void on_admin(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->b == WG_ADMIN_REBALANCE && judge_knows(b, fact->node, fact->partition)) {
+    if (fact->b == WG_ADMIN_REBALANCE && judge_knows(b, fact->node, fact->partition) &&
+        rank_of(b, fact->node, fact->partition) > 0) {
         stability_of(b, fact->node, fact->partition)->rebalanced = b->now + 1;
     }
 }
@@ -94,6 +114,7 @@ static const char *cause_of_step_down(const struct sim_judges *b, wg_node_id nod
 static void on_role(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     wg_partition_id p = claim->partition;
     const struct judge_replica *replica = judge_replica(b, node, p);
+    restart_timer(b, node, p);
     if (replica->role != WG_ROLE_LEADER || claim->a == WG_ROLE_INACTIVE || !judge_sees_raft(b)) {
         return;
     }
@@ -115,8 +136,28 @@ static void on_role(struct sim_judges *b, wg_node_id node, const struct wg_claim
 
 /* --- elections -------------------------------------------------------------------------------- */
 
+static void check_priority(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    wg_time since = stability_of(b, node, p)->waits_since;
+    wg_time least = (1 + rank_of(b, node, p)) * ELECTION_TIMEOUT;
+    restart_timer(b, node, p);
+    judge_weigh(b, RULE_LEADER_STABILITY);
+    if (b->now - since >= least - STEP_SLACK) {
+        return;
+    }
+    if (judge_was_slow(b, node) >= since - STEP_SLACK) {
+        judge_excuse(b, RULE_LEADER_STABILITY, "a slow broker began an election early");
+        return;
+    }
+    judge_violate(b, RULE_LEADER_STABILITY, sim_reason("election-too-early"), SIM_BLAME_ENGINE, p,
+                  -1,
+                  "broker %u started an election after waiting for %lld ms, but its priority "
+                  "requires %lld ms",
+                  node, (long long)((b->now - since) / WG_MS), (long long)(least / WG_MS));
+}
+
 __attribute__((noinline))
 static void check_poll(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    check_priority(b, node, p);
     wg_node_id leader = judge_raft_leader(b, p);
     if (leader == WG_NODE_NONE || leader == node) {
         return;
@@ -133,7 +174,19 @@ static void check_poll(struct sim_judges *b, wg_node_id node, wg_partition_id p)
     }
 }
 
+/* A response to the leader of its term, or a vote. */
+static bool restarts_timer(const struct sim_fact *fact) {
+    const struct raft_response *response = fact->ptr;
+    bool to_leader = fact->b == WG_MSG_APPEND_RESPONSE || fact->b == WG_MSG_INSTALL_RESPONSE ||
+                     fact->b == WG_MSG_CONFIGURE_RESPONSE;
+    return to_leader ? response->id.term == response->term
+                     : fact->b == WG_MSG_VOTE_RESPONSE && response->accepted;
+}
+
 static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
+    if (judge_sees_raft(b) && restarts_timer(fact)) {
+        restart_timer(b, fact->node, fact->partition);
+    }
     bool of_leader = fact->b == WG_MSG_APPEND_REQUEST || fact->b == WG_MSG_INSTALL_REQUEST ||
                      fact->b == WG_MSG_CONFIGURE_REQUEST;
     if ((!of_leader && fact->b != WG_MSG_POLL_REQUEST) || !judge_sees_raft(b)) {
@@ -193,6 +246,31 @@ static void check_silence(struct sim_judges *b, wg_node_id leader, wg_partition_
     }
 }
 
+/* Clients keep sending to a leader that cannot commit, until it steps down. */
+static void check_isolation(struct sim_judges *b, wg_node_id leader, wg_partition_id p) {
+    const struct wg_partition_options *members = judge_members(b, p);
+    wg_time *heard = stability_of(b, leader, p)->heard, since = b->now - ISOLATION_LIMIT;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        count += members->members[i] == leader || heard[i] >= since;
+    }
+    if (count > members->member_count / 2 || judge_life(b, leader, p)->role_since >= since) {
+        return;
+    }
+    if (judge_was_slow(b, leader) >= since) {
+        judge_excuse(b, RULE_LEADER_STABILITY, "a slow leader stayed without a majority");
+    } else {
+        judge_violate(b, RULE_LEADER_STABILITY, sim_reason("isolated-leader-stays"),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "broker %u is still the leader, although it has not heard from a majority "
+                      "for 12 s",
+                      leader);
+    }
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        heard[i] = b->now;
+    }
+}
+
 static void check_leadership(struct sim_judges *b, wg_partition_id p) {
     struct stability *first = stability_of(b, 0, p);
     wg_node_id leader = judge_raft_leader(b, p);
@@ -221,6 +299,12 @@ static void check_leadership(struct sim_judges *b, wg_partition_id p) {
 
 static void on_tick(struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->partition_count && judge_sees_raft(b); p++) {
+        const struct wg_partition_options *members = judge_members(b, p);
+        for (uint32_t i = 0; i < members->member_count; i++) {
+            if (judge_replica(b, members->members[i], p)->role == WG_ROLE_LEADER) {
+                check_isolation(b, members->members[i], p);
+            }
+        }
         check_leadership(b, p);
     }
 }
@@ -229,8 +313,10 @@ const struct judge_rule judge_leader_stability_rule = {
     .id = "leader-stability",
     .demand =
         "A leader sends each follower a request at least every 5 s. It steps down only for a "
-        "later term, a rebalance, a failure of its disk or services, or an unresponsive majority. "
-        "A follower starts no election while a healthy leader reaches it. A healthy, connected "
+        "later term, a rebalance unless it is the primary, a failure of its disk or services, or "
+        "an unresponsive majority; after 12 s without a majority it must. A follower starts no "
+        "election while a healthy leader reaches it. After a leader's request, a vote or its own "
+        "attempt, it waits 2.5 s, and as long again for each higher priority. A healthy, connected "
         "majority elects a leader within 20 s plus 5 s per replica.",
     .scope =
         "Every partition, even while there are faults elsewhere. A cause counts for 10 s: a "

@@ -22,6 +22,8 @@
 #include "sim/judges/rule.h"
 #include "sim/judges/snapfile.h"
 
+#include <string.h>
+
 /* What was written for the snapshot to come. */
 struct files {
     bool has_metadata, metadata_sound, has_rows, rows_sound;
@@ -31,6 +33,7 @@ struct files {
     wg_time copied_after; /* a leader copies its state, and writes it once that is committed */
     bool lacks_row;     /* of an exporter that runs there, by its present version */
     wg_position processed;
+    wg_time persisted; /* when the latest one was; 0 = its files have been checked since */
 };
 
 static struct files *files_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
@@ -231,9 +234,50 @@ static void check_rows(struct sim_judges *b, wg_node_id node, const struct wg_cl
     }
 }
 
+struct look {
+    struct sim_judges *b;
+    wg_node_id node;
+    wg_partition_id partition;
+};
+
+static void check_durable(void *ctx, const char *text, uint64_t size) {
+    const struct look *look = ctx;
+    struct sim_judges *b = look->b;
+    const struct judge_snapshot *latest = &judge_replica(b, look->node, look->partition)->snapshot;
+    struct judge_path path = judge_path_read(text, (uint32_t)strlen(text));
+    bool counts = path.kind == JUDGE_PATH_SNAPSHOT || path.kind == JUDGE_PATH_SNAPSHOT_STATE ||
+                  path.kind == JUDGE_PATH_SNAPSHOT_METADATA;
+    uint8_t last;
+    if (counts && size > 0 && path.partition == look->partition && path.index == latest->index &&
+        path.processed == latest->processed && path.exported == latest->exported &&
+        b->disks.read(b->disks.ctx, look->node, text, size - 1, &last, 1) == 0) {
+        judge_violate(b, RULE_SNAPSHOT, sim_reason_entry("file-not-durable", latest->index),
+                      SIM_BLAME_ENGINE, look->partition, -1,
+                      "broker %u relies on a snapshot whose file %s would not survive a power loss",
+                      look->node, text);
+    }
+}
+
+/* Not at the claim, which a process that ends can make before its syncs are complete. */
+static void on_tick(struct sim_judges *b) {
+    for (wg_partition_id p = 1; p <= b->partition_count && judge_sees_raft(b); p++) {
+        for (uint32_t i = 0; i < judge_members(b, p)->member_count; i++) {
+            wg_node_id node = judge_members(b, p)->members[i];
+            struct files *files = files_of(b, node, p);
+            if (files->persisted != 0 && files->persisted < b->now - WG_SECOND &&
+                judge_was_unwell(b, node, p) < b->now - WG_SECOND) {
+                files->persisted = 0;
+                b->setup->probe.list(b->setup->probe.ctx, node, check_durable,
+                                     &(struct look){b, node, p});
+            }
+        }
+    }
+}
+
 static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     struct files *files = files_of(b, node, claim->partition);
     judge_weigh(b, RULE_SNAPSHOT);
+    files->persisted = b->now;
     if (!judge_is_overtaken(b, node, claim)) {
         check_order(b, node, claim);
         check_log(b, node, claim->partition, claim->a, claim->b);
@@ -254,15 +298,16 @@ const struct judge_rule judge_snapshot_rule = {
     .demand =
         "Each snapshot of a replica is newer than the previous one, contains nothing uncommitted, "
         "and matches its name and metadata. From the moment it is complete, the log continues from "
-        "it without a gap or a conflicting entry.",
+        "it without a gap or a conflicting entry. All its files are durable.",
     .scope =
-        "Every snapshot taken or received, across restarts. The files are checked on the replica "
+        "Every snapshot taken or received, across restarts. Its content is checked on the replica "
         "that took the snapshot.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct files),
     .on = {.fact[SIM_FACT_DISK_RENAMED] = on_renamed,
            .snapshot_metadata = on_metadata,
            .snapshot_rows = on_rows,
+           .tick = on_tick,
            .claim_before[WG_CLAIM_SNAPSHOT] = on_claim,
            .claim_before[WG_CLAIM_SNAPSHOT_RECEIVED] = on_claim},
 };

@@ -91,7 +91,7 @@ static struct world *led_by_broker_0(void) {
 }
 
 /* Broker 0 keeps sending requests to the others. */
-static void wait_seconds(struct world *w, uint32_t seconds) {
+static void send_unanswered(struct world *w, uint32_t seconds) {
     struct raft_configure_request beat = {.base.kind = WG_MSG_CONFIGURE_REQUEST, .id = {1, 1}};
     for (uint32_t i = 0; i < seconds; i++) {
         for (wg_node_id to = 1; to < WORLD_BROKERS; to++) {
@@ -100,6 +100,18 @@ static void wait_seconds(struct world *w, uint32_t seconds) {
             sim_judges_fact(w->judges, &fact);
         }
         sim_judges_tick(w->judges, w->now += WG_SECOND);
+    }
+}
+
+/* The same, and broker 1 responds. */
+static void wait_seconds(struct world *w, uint32_t seconds) {
+    struct raft_response response = {.base.kind = WG_MSG_CONFIGURE_RESPONSE, .id = {1, 1},
+                                     .term = 1};
+    for (uint32_t i = 0; i < seconds; i++) {
+        struct sim_fact fact = {.kind = SIM_FACT_MESSAGE_DELIVERED, .partition = 1, .at = w->now,
+                                .a = 1, .b = response.base.kind, .ptr = &response};
+        sim_judges_fact(w->judges, &fact);
+        send_unanswered(w, 1);
     }
 }
 
@@ -182,6 +194,34 @@ static void a_leader_keeps_sending(void **state) {
     struct world *w = led_by_broker_0();
     sim_judges_tick(w->judges, w->now += 6 * WG_SECOND);
     expect(w, "leader-stability", "follower-neglected");
+}
+
+static void an_isolated_leader_steps_down(void **state) {
+    (void)state;
+    for (int hears = 0; hears < 2; hears++) {
+        struct world *w = led_by_broker_0();
+        install(w, 0, WG_ROLE_LEADER, 1);
+        send_unanswered(w, 8);
+        if (hears) {
+            grant(w, WG_MSG_CONFIGURE_RESPONSE, 1, 0, 1, 0);
+        }
+        send_unanswered(w, 8);
+        expect(w, "leader-stability", hears ? NULL : "isolated-leader-stays");
+    }
+}
+
+static void a_follower_waits_for_higher_priorities(void **state) {
+    (void)state;
+    for (uint32_t priority = 2; priority <= 3; priority++) {
+        struct world *w = followers();
+        w->partition.target_priority = 3;
+        w->partition.priorities[1] = priority;
+        struct raft_vote_request poll = {.base.kind = WG_MSG_POLL_REQUEST, .id = {1, 1}};
+        struct sim_fact fact = {.kind = SIM_FACT_MESSAGE_SENT, .node = 1, .partition = 1,
+                                .at = w->now += 2500 * WG_MS, .b = poll.base.kind, .ptr = &poll};
+        sim_judges_fact(w->judges, &fact);
+        expect(w, "leader-stability", priority == 3 ? NULL : "election-too-early");
+    }
 }
 
 static void a_connected_majority_elects_a_leader(void **state) {
@@ -329,6 +369,8 @@ int main(void) {
         cmocka_unit_test(a_commit_needs_acknowledgements_of_synced_entries),
         cmocka_unit_test(a_step_down_needs_a_recent_cause_on_that_broker),
         cmocka_unit_test(a_leader_keeps_sending),
+        cmocka_unit_test(an_isolated_leader_steps_down),
+        cmocka_unit_test(a_follower_waits_for_higher_priorities),
         cmocka_unit_test(a_connected_majority_elects_a_leader),
         cmocka_unit_test(a_leader_installs_its_services),
         cmocka_unit_test(a_follower_learns_the_commit_index),

@@ -102,16 +102,6 @@ static wg_status create_job(struct wg_step *step, wg_key element_key, const stru
     return wg_step_event(step, wg_step_next_key(step), WG_VT_JOB, WG_JOB_CREATED, &job);
 }
 
-static wg_status complete_gateway(struct wg_step *step, const struct wg_model *model,
-                                  uint32_t element, wg_key key,
-                                  const struct wg_value_process_instance *value) {
-    wg_status status = wg_element_event(step, key, WG_PI_ELEMENT_COMPLETING, value);
-    if (status == WG_OK) {
-        status = wg_element_event(step, key, WG_PI_ELEMENT_COMPLETED, value);
-    }
-    return status == WG_OK ? wg_flows_follow(step, model, element, value) : status;
-}
-
 wg_status wg_element_activated(struct wg_step *step, const struct wg_model *model, uint32_t element,
                                wg_key key, const struct wg_value_process_instance *value) {
     WG_TRY(wg_element_event(step, key, WG_PI_ELEMENT_ACTIVATED, value));
@@ -140,7 +130,7 @@ wg_status wg_element_activated(struct wg_step *step, const struct wg_model *mode
     case WG_MODEL_INCLUSIVE:
     case WG_MODEL_EXCLUSIVE:
     case WG_MODEL_PARALLEL:
-        return complete_gateway(step, model, element, key, value);
+        return wg_gateway_complete(step, model, element, key, value);
     default:
         return wg_element_command(step, key, WG_PI_COMPLETE_ELEMENT, value);
     }

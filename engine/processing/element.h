@@ -65,6 +65,10 @@ WG_MUST_USE wg_status wg_scope_clear(struct wg_step *step, const struct wg_eleme
 WG_MUST_USE wg_status wg_scope_emptied(struct wg_step *step, const struct wg_element *scope);
 
 /* sequence_flow.c */
+/* Completes an exclusive, inclusive or parallel gateway, and takes its flows. */
+WG_MUST_USE wg_status wg_gateway_complete(struct wg_step *step, const struct wg_model *model,
+                                          uint32_t element, wg_key key,
+                                          const struct wg_value_process_instance *value);
 /* What follows E ELEMENT_COMPLETED: the flows out of the element, or the end of its path. */
 WG_MUST_USE wg_status wg_flows_follow(struct wg_step *step, const struct wg_model *model,
                                       uint32_t element,

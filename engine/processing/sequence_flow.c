@@ -35,9 +35,10 @@ struct choice {
     uint32_t count;
 };
 
-/* A default flow stands last. */
+/* A default flow stands last. Conditions see the variables of `scope`. */
 static wg_status choose(struct wg_step *step, const struct wg_model *model, uint32_t element,
-                        const struct wg_value_process_instance *value, struct choice *ret_choice) {
+                        wg_key scope, const struct wg_value_process_instance *value,
+                        struct choice *ret_choice) {
     struct wg_model_element e = wg_model_at(model, element);
     bool decides = e.kind == WG_MODEL_EXCLUSIVE || e.kind == WG_MODEL_INCLUSIVE;
     ret_choice->count = 0;
@@ -46,7 +47,7 @@ static wg_status choose(struct wg_step *step, const struct wg_model *model, uint
         if (decides) {
             struct wg_site site = {.model = model,
                                    .element = flow,
-                                   .scope = wg_element_scope(value->flow_scope_key, value)};
+                                   .scope = wg_element_scope(scope, value)};
             bool is_default = (wg_model_at(model, flow).flags & WG_MODEL_DEFAULT) != 0;
             if (ret_choice->count > 0 && (e.kind == WG_MODEL_EXCLUSIVE || is_default)) {
                 break;
@@ -67,7 +68,8 @@ static wg_status choose(struct wg_step *step, const struct wg_model *model, uint
 
 wg_status wg_flows_check(struct wg_step *step, const struct wg_element *gateway) {
     struct choice choice;
-    return choose(step, &gateway->model, gateway->row.element, &gateway->value, &choice);
+    return choose(step, &gateway->model, gateway->row.element, gateway->key, &gateway->value,
+                  &choice);
 }
 
 /* Adds all from where a way leads to what is marked, other than through the gateway. */
@@ -165,6 +167,19 @@ static wg_status path_ended(struct wg_step *step, wg_key scope_key) {
                : wg_element_command(step, scope_key, WG_PI_COMPLETE_ELEMENT, &scope.value);
 }
 
+static wg_status take_flows(struct wg_step *step, const struct wg_model *model,
+                            const struct choice *choice,
+                            const struct wg_value_process_instance *value) {
+    /* Real logs begin with the flow that stands last in the file. */
+    for (uint32_t i = choice->count; i-- > 0;) {
+        WG_TRY(take_flow(step, model, choice->flows[i], value));
+    }
+    if ((wg_model_at(model, 0).flags & WG_MODEL_INCLUSIVE_JOINS) != 0) {
+        WG_TRY(release_joins(step, model, choice, value));
+    }
+    return choice->count > 0 ? WG_OK : path_ended(step, value->flow_scope_key);
+}
+
 wg_status wg_flows_follow(struct wg_step *step, const struct wg_model *model, uint32_t element,
                           const struct wg_value_process_instance *value) {
     struct wg_model_element e = wg_model_at(model, element);
@@ -173,13 +188,16 @@ wg_status wg_flows_follow(struct wg_step *step, const struct wg_model *model, ui
         struct wg_element_row row = wg_element_row_of(value);
         return activate(step, model, e.target, &row);
     }
-    WG_TRY(choose(step, model, element, value, &choice));
-    /* Real logs begin with the flow that stands last in the file. */
-    for (uint32_t i = choice.count; i-- > 0;) {
-        WG_TRY(take_flow(step, model, choice.flows[i], value));
-    }
-    if ((wg_model_at(model, 0).flags & WG_MODEL_INCLUSIVE_JOINS) != 0) {
-        WG_TRY(release_joins(step, model, &choice, value));
-    }
-    return choice.count > 0 ? WG_OK : path_ended(step, value->flow_scope_key);
+    WG_TRY(choose(step, model, element, value->flow_scope_key, value, &choice));
+    return take_flows(step, model, &choice, value);
+}
+
+/* It chooses first, because its own variables end with it. */
+wg_status wg_gateway_complete(struct wg_step *step, const struct wg_model *model, uint32_t element,
+                              wg_key key, const struct wg_value_process_instance *value) {
+    struct choice choice;
+    WG_TRY(choose(step, model, element, key, value, &choice));
+    WG_TRY(wg_element_event(step, key, WG_PI_ELEMENT_COMPLETING, value));
+    WG_TRY(wg_element_event(step, key, WG_PI_ELEMENT_COMPLETED, value));
+    return take_flows(step, model, &choice, value);
 }

@@ -32,6 +32,36 @@ static void add_mappings(const struct wg_model *model, uint32_t at, bool output,
     }
 }
 
+static struct sim_judge_text text_of_property(const struct wg_model *model, uint32_t at,
+                                              enum wg_model_property name) {
+    struct wg_bytes text = wg_model_property(model, at, name);
+    if (wg_model_is_expression(text)) {
+        return (struct sim_judge_text){.variable = wg_model_variable_in(text, false)};
+    }
+    /* The engine trims the items of a list, and writes a number in its shortest form. */
+    bool is_plain = text.len > 0 && memchr(text.ptr, ' ', text.len) == NULL &&
+                    text.ptr[0] != '+' && (text.ptr[0] != '0' || text.len == 1);
+    return (struct sim_judge_text){.literal = is_plain ? text : wg_bytes_of(NULL, 0)};
+}
+
+static struct sim_judge_properties properties_of(const struct wg_model *model, uint32_t at) {
+    struct sim_judge_properties p = {
+        .name = text_of_property(model, at, WG_PROP_NAME),
+        .retries = text_of_property(model, at, WG_PROP_RETRIES),
+        .assignee = text_of_property(model, at, WG_PROP_ASSIGNEE),
+        .groups = text_of_property(model, at, WG_PROP_CANDIDATE_GROUPS),
+        .users = text_of_property(model, at, WG_PROP_CANDIDATE_USERS),
+        .priority = text_of_property(model, at, WG_PROP_PRIORITY),
+        .correlation_key = text_of_property(model, at, WG_PROP_CORRELATION_KEY)};
+    struct wg_bytes name;
+    for (uint32_t i = 0; (name = wg_model_nth(model, at, WG_PROP_HEADER_KEY, i)).len > 0; i++) {
+        p.headers = sim_must_realloc(p.headers, (i + 1) * sizeof *p.headers);
+        p.headers[p.header_count++] =
+            (struct sim_judge_header){name, wg_model_nth(model, at, WG_PROP_HEADER_VALUE, i)};
+    }
+    return p;
+}
+
 static void add_elements(const struct wg_model *model, struct sim_judge_element *rows) {
     for (uint32_t i = 0; i < model->count; i++) {
         struct wg_model_element e = wg_model_at(model, i);
@@ -46,6 +76,7 @@ static void add_elements(const struct wg_model *model, struct sim_judge_element 
         row->interrupts = e.event == WG_ON_TERMINATE ||
                           (e.kind == WG_MODEL_EVENT_SUBPROCESS &&
                            (wg_model_at(model, e.target).flags & WG_MODEL_NON_INTERRUPTING) == 0);
+        row->properties = properties_of(model, i);
         row->calls = e.kind == WG_MODEL_CALL;
         row->keeps_parent = row->calls && (e.flags & WG_MODEL_KEEPS_PARENT) != 0;
         row->keeps_child = row->calls && (e.flags & WG_MODEL_KEEPS_CHILD) != 0;
@@ -93,6 +124,7 @@ void sim_general_setup(struct sim_cluster *c, struct sim_judge_setup *setup) {
 void sim_general_setup_done(struct sim_judge_setup *setup) {
     for (uint32_t i = 0; i < setup->element_count; i++) {
         free(setup->elements[i].mappings);
+        free(setup->elements[i].properties.headers);
     }
     free(setup->elements);
 }

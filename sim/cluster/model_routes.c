@@ -73,19 +73,14 @@ static int32_t read_literal(struct wg_bytes text, uint8_t *digits) {
 static struct sim_judge_loop loop_of(const struct wg_model *model, uint32_t at) {
     struct wg_bytes input = wg_model_property(model, at, WG_PROP_COLLECTION);
     struct wg_bytes until = wg_model_property(model, at, WG_PROP_CONDITION);
-    struct sim_judge_condition condition = condition_of(until);
-    bool counts = condition.test == SIM_TEST_GREATER &&
-                  wg_bytes_equal(condition.variable, wg_bytes_str("numberOfCompletedInstances"));
     struct sim_judge_loop loop = {
         .is_sequential = (wg_model_at(model, at).flags & WG_MODEL_SEQUENTIAL) != 0,
         .collection = wg_model_variable_in(input, false),
         .item = wg_model_property(model, at, WG_PROP_ITEM),
         .output = wg_model_property(model, at, WG_PROP_RESULT_VARIABLE),
         .result = wg_model_variable_in(wg_model_property(model, at, WG_PROP_RESULT), false),
-        .stops_after = until.len == 0                    ? 0
-                       : condition.test == SIM_TEST_TRUE ? 1
-                       : counts                          ? condition.number + 1
-                                                         : -1};
+        .has_condition = until.len > 0,
+        .condition = condition_of(until)};
     loop.literal_count = read_literal(input, loop.literal);
     return loop;
 }

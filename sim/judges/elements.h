@@ -61,7 +61,24 @@ struct sim_judge_loop {
     struct wg_bytes collection, item, output, result;
     int32_t literal_count; /* -1 = the collection is no list of digits */
     uint8_t literal[SIM_LITERAL_MAX];
-    int64_t stops_after; /* that many completed instances; 0 = no condition, -1 = unknown */
+    bool has_condition;
+    struct sim_judge_condition condition; /* for its completion */
+};
+
+/* A property of an element. Both are empty if it has none, or a less simple one. */
+struct sim_judge_text {
+    struct wg_bytes literal, variable;
+};
+
+struct sim_judge_header {
+    struct wg_bytes name, value;
+};
+
+struct sim_judge_properties {
+    struct sim_judge_text name; /* a job type, or a called process */
+    struct sim_judge_text retries, assignee, groups, users, priority, correlation_key;
+    struct sim_judge_header *headers;
+    uint32_t header_count;
 };
 
 struct sim_judge_element {
@@ -85,6 +102,7 @@ struct sim_judge_element {
     uint32_t out_count;
     struct sim_judge_condition condition; /* of a flow */
     struct sim_judge_loop loop;
+    struct sim_judge_properties properties;
 };
 
 #endif

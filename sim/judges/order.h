@@ -103,6 +103,9 @@
     X(CATCH_EVENTS, catch_events, __VA_ARGS__)                                                     \
     X(SEQUENCE_FLOWS, sequence_flows, __VA_ARGS__)                                                 \
     X(MESSAGE_STARTS, message_starts, __VA_ARGS__)                                                 \
-    X(MULTI_INSTANCE, multi_instance, __VA_ARGS__)
+    X(MULTI_INSTANCE, multi_instance, __VA_ARGS__)                                                 \
+    X(RECORD_FIELDS, record_fields, __VA_ARGS__)                                                   \
+    X(COMMAND_EFFECTS, command_effects, __VA_ARGS__)                                               \
+    X(ELEMENT_PROPERTIES, element_properties, __VA_ARGS__)
 
 #endif

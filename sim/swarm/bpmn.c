@@ -74,6 +74,9 @@ static void write_mappings(struct bpmn_draw *m, bool has_inputs) {
                   "\"");
         bpmn_pick(m, " target=\"", "a|b|c|d.x|d.y", "\"/>");
     }
+    if (has_inputs && bpmn_uses(m, BPMN_MESSAGES, 30)) { /* hides a correlation key */
+        text_add(m->xml, "<zeebe:input source='=\"inner\"' target=\"key\"/>");
+    }
     text_add(m->xml, "</zeebe:ioMapping>");
 }
 
@@ -156,7 +159,9 @@ static void write_multi_instance(struct bpmn_draw *m) {
     }
     text_add(m->xml, "/></extensionElements>");
     if (swarm_chance(m->w, 30)) {
-        bpmn_pick(m, "<completionCondition>=", "true|b = 1|numberOfCompletedInstances > 1",
+        bpmn_pick(m, "<completionCondition>=",
+                  "true|b = 1|numberOfCompletedInstances > 1|numberOfActiveInstances = 1|"
+                  "numberOfInstances > 1|loopCounter = 2",
                   "</completionCondition>");
     }
     text_add(m->xml, "</multiInstanceLoopCharacteristics>");
@@ -177,9 +182,26 @@ static enum activity choose_activity(struct bpmn_draw *m, struct place place) {
     return swarm_chance(m->w, 50) ? SERVICE : (enum activity)swarm_below(m->w, RECEIVE);
 }
 
+static void write_headers(struct bpmn_draw *m) {
+    if (swarm_chance(m->w, 30)) {
+        text_add(m->xml, "<zeebe:taskHeaders><zeebe:header key=\"team\" value=\"blue\"/>"
+                         "<zeebe:header key=\"size\" value=\"2\"/></zeebe:taskHeaders>");
+    }
+}
+
+static void write_assignment(struct bpmn_draw *m) {
+    if (swarm_chance(m->w, 60)) {
+        bpmn_pick(m, "<zeebe:assignmentDefinition", "| assignee=\"ada\"| assignee=\"=owner\"", "");
+        bpmn_pick(m, " candidateGroups=\"", "sales|sales,legal", "\" candidateUsers=\"bo,cy\"/>");
+        bpmn_pick(m, "<zeebe:priorityDefinition priority=\"", "0|30|100", "\"/>");
+    }
+}
+
 static void write_details(struct bpmn_draw *m, enum activity kind, uint32_t id, uint32_t times) {
     if (kind == SERVICE) {
-        bpmn_pick(m, "<zeebe:taskDefinition type=\"", "work|work|mail|=kind", "\"/>");
+        bpmn_pick(m, "<zeebe:taskDefinition type=\"", "work|work|mail|=kind", "\"");
+        bpmn_pick(m, "", "|| retries=\"1\"| retries=\"7\"", "/>");
+        write_headers(m);
         m->records += 6 * times;
         if (bpmn_uses(m, BPMN_ERRORS, 50)) {
             text_view code = swarm_word(m->w, "LOST|FRAUD");
@@ -188,6 +210,8 @@ static void write_details(struct bpmn_draw *m, enum activity kind, uint32_t id, 
         }
     } else if (kind == USER) {
         text_add(m->xml, "<zeebe:userTask/>");
+        write_assignment(m);
+        write_headers(m);
     } else if (kind == SCRIPT) {
         bpmn_pick(m, "<zeebe:script resultVariable=\"b\" expression=\"=", "1|a|assert(a, a > 0)",
                   "\"/>");
@@ -229,12 +253,24 @@ static struct tail draw_activity(struct bpmn_draw *m, struct tail tail, struct p
     return has_events ? draw_boundaries(m, id, place, &taken) : after(id);
 }
 
+/* A path that waits, and then may end instead of reaching its join. */
+static struct tail draw_exit(struct bpmn_draw *m, struct tail tail, struct place place) {
+    uint32_t timer = begin(m, tail, "intermediateCatchEvent", place);
+    text_add(m->xml, "><timerEventDefinition><timeDuration>PT3S</timeDuration>"
+                     "</timerEventDefinition></intermediateCatchEvent>\n");
+    uint32_t gateway = begin(m, after(timer), "exclusiveGateway", place), onward = ++m->ids;
+    text_format(m->xml, " default=\"e%u\"/>\n", onward);
+    add_node(m, (struct tail){.node = gateway, .condition = swarm_word(m->w, "true|a = 1|b != 1")},
+             "endEvent", place);
+    return (struct tail){.node = gateway, .flow = onward};
+}
+
 enum gateway { EXCLUSIVE, INCLUSIVE, PARALLEL, EVENT_BASED };
 
 static struct tail draw_gateway(struct bpmn_draw *m, struct tail tail, struct place place) {
     static const char *const tags[] = {"exclusiveGateway", "inclusiveGateway", "parallelGateway",
                                        "eventBasedGateway"};
-    enum gateway kind = (enum gateway)swarm_below(m->w, EVENT_BASED + 1);
+    enum gateway kind = (enum gateway)swarm_number(m->w, "0|1|1|2|3");
     uint32_t id = begin(m, tail, tags[kind], place), count = swarm_between(m->w, 2, BRANCHES_MAX);
     uint32_t default_flow = kind <= INCLUSIVE && swarm_chance(m->w, 70) ? ++m->ids : 0;
     uint32_t join = ++m->ids, joined = 0, taken = 0;
@@ -250,6 +286,9 @@ static struct tail draw_gateway(struct bpmn_draw *m, struct tail tail, struct pl
             branch.condition = swarm_word(m->w, CONDITIONS);
         }
         branch = draw_path(m, branch, inside(place, 1), 0);
+        if (kind == INCLUSIVE && m->ids < m->last_id && swarm_chance(m->w, 30)) {
+            branch = draw_exit(m, branch, place);
+        }
         if (i > 0 && swarm_chance(m->w, 25)) {
             draw_throw(m, branch, place, true);
         } else {

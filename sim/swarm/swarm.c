@@ -18,7 +18,7 @@ static void draw_outline(struct swarm_draw *d) {
     swarm_put(&d->w, "duration", "%us", d->end);
     swarm_pick(&d->w, "verify", "sparse|brief");
     d->draws_bpmn = d->given == NULL &&
-                    swarm_favour(d, SWARM_ANYTHING, 60, d->focus == SWARM_MESSAGES ? 40 : 12);
+                    swarm_favour(d, SWARM_ANYTHING, 60, d->focus == SWARM_MESSAGES ? 50 : 18);
 }
 
 static void draw_contents(struct swarm_draw *d) {

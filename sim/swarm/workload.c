@@ -12,7 +12,8 @@ static const struct swarm_option deviations[] = {
     {0},
 };
 
-/* For `camunda`, which has a rule for each state of a job, an incident and an instance. */
+/* For `camunda`, which has a rule for each state of a job, an incident and an instance, and for
+ * BPMN files, whose records are checked most closely. */
 static const struct swarm_option many_deviations[] = {
     {"failures", 75, "20%|50%"}, {"retryBackoff", 50, "300ms|2s|4s"},
     {"cancels", 60, "5%|30%"},   {"errors", 40, "5%|30%"},
@@ -103,7 +104,8 @@ static void draw_load(struct swarm_draw *d, const struct swarm_process *process,
     }
     swarm_put(w, "until", "%us", until);
     bool contends = process->has_messages && swarm_favour(d, SWARM_MESSAGES, 70, 10);
-    const struct swarm_option *usual = d->has_camunda_exporter ? many_deviations : deviations;
+    bool deviates = d->has_camunda_exporter || (d->draws_bpmn && swarm_chance(w, 40));
+    const struct swarm_option *usual = deviates ? many_deviations : deviations;
     swarm_options(w, contends ? contention : usual);
     if (swarm_favour(d, SWARM_LIMITS, 70, 40)) {
         swarm_mapping(w, "workers", workers);

@@ -100,6 +100,9 @@ void guide_attend(struct sim_workload *w, struct thing *thing, wg_time now) {
     wg_partition_id partition = wg_key_partition(thing->key);
     switch (thing->value_type) {
     case WG_VT_PROCESS_INSTANCE:
+        if (thing->key != thing->root && thing->holder < 0) { /* it must not be cancelled */
+            workload_keep_key(w, PURPOSE_CANCEL, partition, thing->key);
+        }
         if (thing->key == thing->root &&
             sim_chance(&g->stream, SITE_CANCEL, workload_options_now(w, now)->cancel_per_million)) {
             guide_cancel(w, thing->key,
@@ -257,7 +260,8 @@ bool workload_guide_send(struct sim_workload *w, uint32_t slot, wg_time now) {
     } else if (thing->value_type == WG_VT_INCIDENT) {
         begin(&command, WG_VT_VARIABLE_DOCUMENT, WG_VARIABLE_DOCUMENT_UPDATE);
         command.value.variable_document.scope_key = thing->holder;
-        command.value.variable_document.update_semantics = wg_bytes_str("PROPAGATE");
+        command.value.variable_document.update_semantics =
+            wg_bytes_str(workload_is_erratic(w) && thing->key % 2 == 0 ? "LOCAL" : "PROPAGATE");
         command.value.variable_document.variables = guide_variables(w, thing, false);
     } else {
         make_event(w, thing, thing->value_type == WG_VT_SIGNAL_SUBSCRIPTION,

@@ -251,6 +251,9 @@ static void hear_incident(const struct heard *h) {
     if (job != NULL && h->intent == WG_INCIDENT_CREATED) {
         job->incidents++;
         job->incident = h->key;
+        if (h->w->mistaken && wg_bytes_equal(value->error_type, wg_bytes_str("JOB_NO_RETRIES"))) {
+            workload_resolve_early(h->w, h->key, h->now);
+        }
     } else if (job != NULL) {
         job->incident = 0;
         offer(h, job->key);

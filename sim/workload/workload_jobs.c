@@ -178,7 +178,8 @@ static void go_on(struct sim_workload *w, uint32_t slot, enum request_purpose ne
     struct job_slot *j = &w->jobs[slot];
     j->purpose = (uint8_t)next;
     j->attempts = 0;
-    wake_at(w, slot, now + (next == PURPOSE_RESOLVE ? INCIDENT_ASK_EVERY : WG_MS));
+    wg_time pause = workload_is_erratic(w) ? RETRY_AFTER : WG_MS;
+    wake_at(w, slot, now + (next == PURPOSE_RESOLVE ? INCIDENT_ASK_EVERY : pause));
 }
 
 static void wake_or_end(struct sim_workload *w, uint32_t slot, wg_time at) {

@@ -5,7 +5,8 @@
  * effect, and whoever is at work on it finds it gone.
  *
  * Always: such a command leaves nothing stuck. It fails a job with a retry left, and names no
- * incident that somebody else is about to resolve. It is sent until it is answered, like all
+ * incident that somebody else is about to resolve, except in general processes, whose incidents are
+ * followed in the log. It is sent until it is answered, like all
  * others. */
 #include "sim/workload/workload_internal.h"
 
@@ -76,6 +77,20 @@ static uint32_t share_now(const struct sim_workload *w, wg_time now) {
         share = works && o->mistake_per_million > share ? o->mistake_per_million : share;
     }
     return share;
+}
+
+bool workload_is_erratic(const struct sim_workload *w) {
+    return w->mistaken && w->guide != NULL;
+}
+
+void workload_resolve_early(struct sim_workload *w, wg_key incident, wg_time now) {
+    if (sim_chance(&w->mistakes, SITE_WHETHER, share_now(w, now) / 2)) {
+        uint32_t slot =
+            workload_job_add(w, PURPOSE_RESOLVE, wg_key_partition(incident), incident, now + WG_MS);
+        w->jobs[slot].mistaken = true;
+        w->jobs[slot].incident = incident;
+        w->counters.mistakes++;
+    }
 }
 
 void workload_mistake(struct sim_workload *w, wg_time now) {

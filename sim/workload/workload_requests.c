@@ -213,6 +213,10 @@ bool workload_send_poll(struct sim_workload *w, uint32_t worker, wg_partition_id
         value.type = workload_guide_job_type(w, partition);
     }
     value.worker = wg_bytes_str("worker");
+    if (workload_is_erratic(w) && w->next_request % 2 == 0) {
+        value.worker = wg_bytes_str("selective-worker");
+        value.variables = wg_bytes_str("\x93\xa6origin\xa4item\xab" "loopCounter");
+    }
     value.timeout = options->timeout / WG_MS;
     value.max_jobs_to_activate = options->jobs_per_request;
     return workload_send(w, now, PURPOSE_POLL, partition, worker, WG_VT_JOB_BATCH,
@@ -245,6 +249,10 @@ static bool send_job_command(struct sim_workload *w, uint32_t slot, uint8_t inte
     }
     if (intent == WG_JOB_FAIL) {
         value.error_message = wg_bytes_str("failed on purpose");
+    }
+    if (intent == WG_JOB_FAIL && workload_is_erratic(w)) {
+        value.retries *= 1 + j->job % 3;
+        value.variables = wg_bytes_str("\x81\xa7problem\xa4late");
     }
     uint8_t results[RESULTS_MAX * (WG_MODEL_NAME_MAX + 8) + 8];
     if (intent == WG_JOB_COMPLETE && w->result_count > 0) {

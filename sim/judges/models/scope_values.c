@@ -2,6 +2,7 @@
 #include "sim/judges/models/scope_values.h"
 
 #include "sim/base/memory.h"
+#include "sim/judges/models/fields.h"
 
 #define NIL 0xC0
 #define FIRST_VALUES 2 /* most scopes have few, and a deque would begin with room for 16 */
@@ -30,6 +31,8 @@ static struct judge_value value_of(struct wg_bytes content) {
     } else if (!judge_int(content, &value.number)) {
         value.number = judge_array_items(content, add_item, &value.integers);
         value.kind = value.number >= 0 ? JUDGE_IS_LIST : JUDGE_IS_OTHER;
+        struct wg_bytes text = judge_content_of(content);
+        value.text = text.len > 0 ? judge_text_hash(text) : 0;
     }
     return value;
 }
@@ -69,6 +72,27 @@ struct judge_value judge_value_visible(const struct judge_scopes *scopes, wg_key
         }
     }
     return (struct judge_value){.kind = JUDGE_IS_NULL};
+}
+
+/* In FEEL, null is unequal to every number, and neither less nor greater. */
+enum judge_outcome judge_condition_outcome(const struct sim_judge_condition *condition,
+                                           struct judge_value variable) {
+    enum sim_judge_test test = condition->test;
+    if (test < SIM_TEST_EQUAL) {
+        return test == SIM_TEST_FALSE ? JUDGE_NO : JUDGE_YES;
+    }
+    if (test == SIM_TEST_OTHER || variable.kind > JUDGE_IS_INTEGER) {
+        return JUDGE_UNKNOWN;
+    }
+    if (variable.kind == JUDGE_IS_NULL) {
+        return test == SIM_TEST_EQUAL     ? JUDGE_NO
+               : test == SIM_TEST_UNEQUAL ? JUDGE_YES
+                                          : JUDGE_FAILS;
+    }
+    bool holds = test == SIM_TEST_LESS      ? variable.number < condition->number
+                 : test == SIM_TEST_GREATER ? variable.number > condition->number
+                 : (variable.number == condition->number) == (test == SIM_TEST_EQUAL);
+    return holds ? JUDGE_YES : JUDGE_NO;
 }
 
 void judge_valued_scope_drop(struct judge_scopes *scopes, wg_key key) {

@@ -12,6 +12,7 @@ struct judge_value {
     enum judge_value_kind kind;
     int64_t number;      /* an integer, or the length of a list */
     uint64_t integers;   /* of a list: the sum of judge_integer_share over its integers */
+    uint64_t text;       /* of a string that is not empty: its hash; else 0 */
     wg_position changed; /* 0 for a variable that does not exist */
 };
 
@@ -31,6 +32,12 @@ void judge_value_set(struct judge_scopes *scopes, const struct judge_record *rec
 /* In that scope or the nearest one around it; null if there is none. */
 struct judge_value judge_value_visible(const struct judge_scopes *scopes, wg_key scope,
                                        struct wg_bytes name);
+
+enum judge_outcome { JUDGE_NO, JUDGE_YES, JUDGE_FAILS, JUDGE_UNKNOWN };
+/* `variable` is the value that the condition compares, if it does. */
+enum judge_outcome judge_condition_outcome(const struct sim_judge_condition *condition,
+                                           struct judge_value variable);
+
 void judge_valued_scope_drop(struct judge_scopes *scopes, wg_key key);
 /* A `release` for a checker whose state is the table. */
 void judge_valued_scopes_free(void *scopes);

@@ -35,6 +35,7 @@ struct seen {
     struct catch_events *own;
     const struct judge_record *record;
     struct target target;
+    struct wg_bytes escalated_to; /* by the throw event whose ESCALATION event is to come */
 };
 
 static void release(void *state) {
@@ -267,6 +268,9 @@ static void triggering(struct seen *s) {
     if (e == NULL) {
         return;
     }
+    if (e->event.on == SIM_ON_ESCALATION) {
+        s->escalated_to = e->id;
+    }
     bool is_own = e == row->scope.element;
     row->is_leaving |= is_own || (e->event.interrupts && !e->event.starts);
     row->is_cleared |= e->event.interrupts && e->event.starts;
@@ -274,6 +278,15 @@ static void triggering(struct seen *s) {
     if (!is_own && scope != NULL) {
         count_pending(s, scope, e, 1);
     }
+}
+
+static void escalation_event(struct seen *s) {
+    settle(s);
+    demand(s, s->record,
+           (s->record->intent == WG_ESCALATED) == (s->escalated_to.len > 0) &&
+               same(s->escalated_to, text_in(s->record, "catchElementId")),
+           "wrong-escalation", "does not name the event that caught the escalation");
+    s->escalated_to.len = 0;
 }
 
 static void begins(const struct seen *s) {
@@ -341,7 +354,7 @@ static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_parti
         } else if (type == WG_VT_INCIDENT && record->intent == WG_INCIDENT_CREATED) {
             incident_created(&s);
         } else if (type == WG_VT_ESCALATION) {
-            settle(&s);
+            escalation_event(&s);
         }
     }
     settle(&s);

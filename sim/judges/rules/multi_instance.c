@@ -19,7 +19,8 @@ struct row {
     bool may_stop;           /* its completion condition has held, or may have */
     bool must_stop;
     uint32_t writes;     /* of its output collection, since an instance last completed */
-    bool is_overwritten; /* the model itself has set that collection or a loop counter */
+    bool is_overwritten; /* that collection or a loop counter was set out of turn */
+    bool has_rival;      /* something other than the body may have done so */
 };
 
 static const struct wg_bytes counter_name = {(const uint8_t *)"loopCounter", 11};
@@ -28,7 +29,7 @@ struct seen {
     struct sim_judges *b;
     wg_partition_id p;
     struct judge_scopes *scopes;
-    const struct judge_record *record;
+    const struct judge_record *record, *next; /* `next` is NULL at the end of the entry */
 };
 
 static void demand(const struct seen *s, bool holds, const char *reason, const char *what) {
@@ -72,9 +73,71 @@ static bool knows_input(const struct seen *s, const struct row *body) {
     return body->input.kind == JUDGE_IS_LIST && input_of(s, body).changed == body->input.changed;
 }
 
+/* --- what else may write a body's variables --------------------------------------------------- */
+
+static bool is_written_by_body(const struct row *body, struct wg_bytes name) {
+    uint64_t hash = judge_text_hash(name);
+    return name.len > 0 && (hash == judge_text_hash(counter_name) ||
+                            hash == judge_text_hash(loop_of(body)->output));
+}
+
+/* Tells the bodies around and at `scope` that a variable is set there; any, if `name` is NULL. */
+static void note_rival(const struct seen *s, wg_key scope, const struct wg_bytes *name) {
+    for (struct row *row; (row = judge_scope_find(s->scopes, scope)) != NULL;
+         scope = row->at.scope.around) {
+        row->has_rival |= row->at.scope.element->body && (!name || is_written_by_body(row, *name));
+    }
+}
+
+/* A called instance may return any variable, also those that it was given. */
+static void note_element(const struct seen *s, const struct judge_scope *row) {
+    const struct sim_judge_element *e = row->element;
+    if (e->calls && !e->keeps_child) {
+        note_rival(s, row->around, NULL);
+    }
+    for (uint32_t i = 0; i < e->mapping_count; i++) {
+        note_rival(s, row->around, &e->mappings[i].target);
+    }
+    if (e->body) {
+        note_rival(s, row->around, &e->loop.output);
+        note_rival(s, row->key, &e->loop.item);
+    }
+}
+
+struct document {
+    const struct seen *s;
+    wg_key scope;
+};
+
+static void note_variable(void *ctx, struct wg_bytes name, struct wg_bytes value) {
+    const struct document *document = ctx;
+    (void)value;
+    note_rival(document->s, document->scope, &name);
+}
+
+static void note_document(const struct seen *s) {
+    struct document document = {s, judge_key_in(s->record->value, "scopeKey")};
+    struct wg_bytes variables;
+    if (judge_map_bytes(s->record->value, "variables", &variables)) {
+        judge_map_entries(variables, note_variable, &document);
+    }
+}
+
+/* An instance whose completion condition fails has collected its result, but may never complete. */
+static void note_incident(const struct seen *s) {
+    struct row *body = body_of(
+        s, judge_scope_find(s->scopes, judge_key_in(s->record->value, "elementInstanceKey")));
+    if (body != NULL && loop_of(body)->has_condition) {
+        body->has_rival = true;
+    }
+}
+
+/* --- instances -------------------------------------------------------------------------------- */
+
 static void begins(const struct seen *s) {
     struct row *row = judge_scope_begin(s->b, s->scopes, s->record, sizeof *row);
     struct row *body = body_of(s, row);
+    note_element(s, &row->at.scope);
     if (body == NULL) {
         return;
     }
@@ -119,6 +182,35 @@ static void variable_event(const struct seen *s) {
     }
 }
 
+/* The instance that completes no longer counts as active. */
+static enum judge_outcome completion(const struct seen *s, const struct row *row,
+                                     const struct row *body) {
+    static const char *const names[] = {"numberOfInstances", "numberOfActiveInstances",
+                                        "numberOfCompletedInstances",
+                                        "numberOfTerminatedInstances"};
+    const int64_t numbers[] = {body->begun, body->active - 1, body->completed, 0};
+    const struct sim_judge_condition *condition = &loop_of(body)->condition;
+    struct wg_bytes name = condition->variable;
+    struct judge_value value = value_at(s, row, name);
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (name.len == strlen(names[i]) && memcmp(name.ptr, names[i], name.len) == 0) {
+            value = (struct judge_value){.kind = JUDGE_IS_INTEGER, .number = numbers[i]};
+        }
+    }
+    return loop_of(body)->has_condition ? judge_condition_outcome(condition, value) : JUDGE_NO;
+}
+
+static void check_completion(const struct seen *s, const struct row *row, struct row *body) {
+    enum judge_outcome outcome = completion(s, row, body);
+    bool stops_others = s->next != NULL && s->next->value_type == WG_VT_PROCESS_INSTANCE_BATCH;
+    body->must_stop |= outcome == JUDGE_YES;
+    body->may_stop |= outcome != JUDGE_NO;
+    demand(s, outcome == JUDGE_UNKNOWN || body->active == 1 ||
+                  stops_others == (outcome == JUDGE_YES),
+           "wrong-completion",
+           "completes an instance, and ends or keeps the others against the completion condition");
+}
+
 static void inner_completed(const struct seen *s, const struct row *row, struct row *body) {
     const struct sim_judge_loop *loop = loop_of(body);
     struct judge_value result = value_at(s, row, loop->result);
@@ -126,8 +218,7 @@ static void inner_completed(const struct seen *s, const struct row *row, struct 
     body->results += share_of(row, result);
     body->is_overwritten |= body->writes > (result.kind == JUDGE_IS_NULL ? 0U : 1U);
     body->writes = 0;
-    body->must_stop |= loop->stops_after > 0 && body->completed >= loop->stops_after;
-    body->may_stop |= body->must_stop || loop->stops_after < 0;
+    check_completion(s, row, body);
     demand(s, row->has_counter, "no-counter", "completes an instance that has no loop counter");
 }
 
@@ -139,7 +230,7 @@ static void body_completed(const struct seen *s, const struct row *body) {
     }
     demand(s, body->may_stop || body->completed == body->input.number, "too-few-instances",
            "completes a body before an instance has completed for each item");
-    if (body->is_overwritten || body->writes > 0) {
+    if (body->has_rival && (body->is_overwritten || body->writes > 0)) {
         judge_excuse(s->b, RULE_MULTI_INSTANCE,
                      "an instance has overwritten its loop counter or the output collection");
         return;
@@ -185,13 +276,20 @@ static void element_event(const struct seen *s) {
 
 static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_partition_id p,
                                                   const struct judge_entry *entry) {
-    struct seen s = {b, p, judge_state(b, RULE_MULTI_INSTANCE, p - 1), NULL};
+    struct seen s = {b, p, judge_state(b, RULE_MULTI_INSTANCE, p - 1), NULL, NULL};
     for (uint32_t i = 0; i < entry->count; i++) {
         s.record = &entry->records[i];
-        if (s.record->record_type == WG_EVENT && s.record->value_type == WG_VT_PROCESS_INSTANCE) {
+        s.next = i + 1 < entry->count ? s.record + 1 : NULL;
+        uint8_t type =
+            s.record->record_type == WG_EVENT ? s.record->value_type : (uint8_t)WG_VT_NULL;
+        if (type == WG_VT_PROCESS_INSTANCE) {
             element_event(&s);
-        } else if (s.record->record_type == WG_EVENT && s.record->value_type == WG_VT_VARIABLE) {
+        } else if (type == WG_VT_VARIABLE) {
             variable_event(&s);
+        } else if (type == WG_VT_PROCESS_EVENT || type == WG_VT_VARIABLE_DOCUMENT) {
+            note_document(&s);
+        } else if (type == WG_VT_INCIDENT) {
+            note_incident(&s);
         }
     }
 }
@@ -209,8 +307,8 @@ const struct judge_rule judge_multi_instance_rule = {
               "instance at a time. Its output collection has each result at the place of its item.",
     .scope = "General BPMN processes. The input must be a variable that does not change, or a list "
              "of up to 8 digits. Of items and results, only integers are compared, and only if no "
-             "instance overwrites `loopCounter` or the output collection. The checker "
-             "evaluates the conditions `true` and `numberOfCompletedInstances > N`.",
+             "mapping, event or called instance overwrites `loopCounter` or the output collection. "
+             "The checker evaluates the same conditions as `sequence-flows`.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct judge_scopes),
     .release = judge_valued_scopes_free,

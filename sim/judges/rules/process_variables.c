@@ -5,12 +5,14 @@
  * numbers, whose bytes an expression leaves as they are. Evidence: committed records with their
  * values; mappings and calls of the scenario's models. Memory: about 100 bytes per open element
  * instance, 24 per variable. */
+#include "sim/judges/models/fields.h"
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
 
 struct variable {
     uint64_t name, content;
     bool simple;
+    wg_key key;
 };
 
 struct row {
@@ -24,6 +26,7 @@ struct row {
 struct process_variables {
     struct judge_scopes scopes;
     wg_key completing;
+    wg_position created_locally; /* the last variable of a scope other than a process instance */
     wg_key trigger; /* whose element is activated next; its row holds the variables until then */
 };
 
@@ -79,7 +82,7 @@ static void set(struct judge_deque *variables, struct variable variable) {
 
 static struct variable variable_of(struct wg_bytes name, struct wg_bytes value) {
     bool simple = value.len > 0 && (value.ptr[0] < 0x80 || value.ptr[0] >> 5 == 5);
-    return (struct variable){judge_text_hash(name), judge_text_hash(value), simple};
+    return (struct variable){judge_text_hash(name), judge_text_hash(value), simple, 0};
 }
 
 static const struct variable *visible(const struct seen *s, const struct row *from, uint64_t name) {
@@ -114,6 +117,30 @@ static void add_to_digest(void *ctx, struct wg_bytes name, struct wg_bytes value
     *(uint64_t *)ctx += share_of(variable_of(name, value));
 }
 
+struct selection {
+    const struct seen *s;
+    const struct row *task;
+    uint64_t sum;
+};
+
+static void select_variable(void *ctx, uint64_t number, struct wg_bytes name) {
+    struct selection *selection = ctx;
+    const struct variable *variable =
+        visible(selection->s, selection->task, judge_text_hash(judge_content_of(name)));
+    (void)number;
+    selection->sum += variable == NULL ? 0 : share_of(*variable);
+}
+
+/* A worker that names no variables gets all of them. */
+static uint64_t fetched(const struct seen *s, const struct row *task) {
+    struct selection selection = {s, task, 0};
+    struct judge_fields poll;
+    judge_fields_read(s->record->value, &poll);
+    bool selects = judge_field_is_present(&poll, FIELD_VARIABLES) &&
+                   judge_array_items(poll.raw[FIELD_VARIABLES], select_variable, &selection) > 0;
+    return selects ? selection.sum : digest(s, task, false);
+}
+
 static void check_job(void *ctx, uint64_t number, struct wg_bytes job) {
     (void)number;
     const struct seen *s = ctx;
@@ -121,7 +148,7 @@ static void check_job(void *ctx, uint64_t number, struct wg_bytes job) {
     uint64_t sum = 0;
     judge_map_bytes(job, "variables", &document);
     judge_map_entries(document, add_to_digest, &sum);
-    demand(s, sum == digest(s, find(s, judge_key_in(job, "elementInstanceKey")), false),
+    demand(s, sum == fetched(s, find(s, judge_key_in(job, "elementInstanceKey"))),
            "wrong-job-variables",
            "gives a worker variables that differ from those visible to its task");
 }
@@ -214,6 +241,13 @@ static void variable_event(const struct seen *s) {
                 "exist")) {
         return;
     }
+    const struct variable *before = named(&scope->variables, variable.name);
+    variable.key = s->record->key;
+    demand(s, creates || (before->key == variable.key && before->content != variable.content),
+           "invalid-update", "updates a variable under another key, or without changing it");
+    if (creates && key != judge_key_in(value, "processInstanceKey")) {
+        s->own->created_locally = s->record->position;
+    }
     struct row *by = find(s, s->own->completing);
     if (by != NULL && by != scope && !scope->scope.element->body) {
         const struct variable *nearest = visible(s, find(s, by->scope.around), variable.name);
@@ -297,6 +331,52 @@ static void element_event(const struct seen *s) {
     }
 }
 
+/* --- variables that clients set --------------------------------------------------------------- */
+
+struct assignment {
+    const struct seen *s;
+    const struct row *scope;
+    bool is_local;
+};
+
+static void check_assigned(void *ctx, struct wg_bytes name, struct wg_bytes value) {
+    const struct assignment *a = ctx;
+    struct variable given = variable_of(name, value);
+    const struct variable *found = a->is_local && a->scope != NULL
+                                       ? named(&a->scope->variables, given.name)
+                                       : visible(a->s, a->scope, given.name);
+    demand(a->s, found != NULL && found->content == given.content, "variables-not-set",
+           "has a variable that was not set in the scope that it is meant for");
+}
+
+static void check_assignment(const struct seen *s, const char *scope, bool is_local) {
+    struct assignment a = {s, find(s, judge_key_in(s->record->value, scope)), is_local};
+    struct wg_bytes document;
+    if (judge_map_bytes(s->record->value, "variables", &document)) {
+        judge_map_entries(document, check_assigned, &a);
+    }
+}
+
+/* Its variable events precede it, and are the only ones in the entry. */
+static void document_updated(const struct seen *s, const struct judge_entry *entry) {
+    struct wg_bytes semantics = {NULL, 0};
+    judge_map_text(s->record->value, "updateSemantics", &semantics);
+    bool is_local = semantics.len == 5 && memcmp(semantics.ptr, "LOCAL", 5) == 0;
+    check_assignment(s, "scopeKey", is_local);
+    demand(s, is_local || s->own->created_locally < entry->records[0].position, "wrong-scope",
+           "creates a local variable, although the update is to be propagated");
+}
+
+/* The variable events of a failure follow it, and no command does. */
+static void check_failure(struct sim_judges *b, wg_partition_id p,
+                          const struct judge_record *first) {
+    if (first->record_type == WG_EVENT && first->value_type == WG_VT_JOB &&
+        first->intent == WG_JOB_FAILED) {
+        struct seen s = {b, p, judge_state(b, RULE_PROCESS_VARIABLES, p - 1), first};
+        check_assignment(&s, "elementInstanceKey", true);
+    }
+}
+
 /* --- incidents -------------------------------------------------------------------------------- */
 
 /* The first variable that an error message calls missing; empty if there is none. */
@@ -326,8 +406,9 @@ static void incident_created(const struct seen *s) {
     }
 }
 
-static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
-    for (uint32_t i = 0; entry->values != NULL && i < entry->count; i++) {
+static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_partition_id p,
+                                                  const struct judge_entry *entry) {
+    for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
         struct seen s = {b, p, judge_state(b, RULE_PROCESS_VARIABLES, p - 1), record};
         uint8_t type = record->record_type == WG_EVENT ? record->value_type : (uint8_t)WG_VT_NULL;
@@ -349,18 +430,31 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
         } else if ((type == WG_VT_JOB && record->intent == WG_JOB_COMPLETED) ||
                    (type == WG_VT_USER_TASK && record->intent == WG_USER_TASK_COMPLETED)) {
             answered(&s);
+        } else if (type == WG_VT_PROCESS_INSTANCE_CREATION) {
+            check_assignment(&s, "processInstanceKey", true);
+        } else if (type == WG_VT_VARIABLE_DOCUMENT) {
+            document_updated(&s, entry);
         }
+    }
+    check_failure(b, p, &entry->records[0]);
+}
+
+static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+    if (entry->values != NULL && entry->count > 0) {
+        check_entry(b, p, entry);
     }
 }
 
 const struct judge_rule judge_process_variables_rule = {
     .id = "process-variables",
     .demand =
-        "A worker receives the variables visible to its task, and a called instance receives those "
-        "that its call activity passes. Variables of a job, a user, an event or a called instance "
-        "are set in the nearest scope that defines them. Every mapping sets its target, and an "
-        "element with output mappings propagates only their targets. No incident reports a "
-        "variable as missing that a scope around its element defines.",
+        "A worker receives the variables visible to its task, or those of them that it names, and "
+        "a called instance receives those that its call activity passes. Variables of a job, a "
+        "user, an event, an update or a called instance are set in the nearest scope that defines "
+        "them; those of a new instance, a failed job or a local update in their own scope. A "
+        "variable keeps its key. Every mapping sets its target, and an element with output "
+        "mappings propagates only their targets. No incident reports a variable as missing that a "
+        "scope around its element defines.",
     .scope =
         "Scenarios with a general BPMN process. The checker does not evaluate FEEL: it compares "
         "the value of a mapping only if the mapping copies a variable that holds a short string or "

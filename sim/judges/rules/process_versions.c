@@ -11,6 +11,7 @@
 struct version {
     wg_key key;
     int64_t number;
+    uint64_t checksum;      /* its hash; 0 = unknown */
     uint32_t name;          /* hash of the process ID */
     uint32_t subscriptions; /* of its message and signal start events */
     uint32_t timers;        /* created for its start events in the current batch */
@@ -60,7 +61,15 @@ static int64_t update_latest(struct process_versions *own, uint32_t name) {
 }
 
 static void created(struct sim_judges *b, wg_partition_id p, struct process_versions *own,
-                    const struct judge_record *record, int64_t number) {
+                    const struct judge_record *record, int64_t number, uint64_t checksum) {
+    const struct version *latest = find(own, latest_of(own, record->name));
+    if (wg_key_partition(record->key) == p && checksum != 0 && latest != NULL &&
+        latest->checksum == checksum) {
+        judge_violate(b, RULE_PROCESS_VERSIONS, judge_reason("duplicate-deployed", record),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "record %lld deploys a new version with the content of the latest one",
+                      (long long)record->position);
+    }
     int64_t highest = update_latest(own, record->name);
     if (wg_key_partition(record->key) == p && number != highest + 1) {
         judge_violate(b, RULE_PROCESS_VERSIONS, judge_reason("wrong-number", record),
@@ -71,7 +80,8 @@ static void created(struct sim_judges *b, wg_partition_id p, struct process_vers
     own->versions.elem = sizeof(struct version);
     judge_map_put(&own->by_key, (uint64_t)record->key, own->versions.count);
     *(struct version *)judge_deque_push(&own->versions) =
-        (struct version){.key = record->key, .number = number, .name = record->name};
+        (struct version){
+            .key = record->key, .number = number, .checksum = checksum, .name = record->name};
     update_latest(own, record->name);
 }
 
@@ -176,7 +186,11 @@ static void __attribute__((noinline)) on_entry(struct sim_judges *b, wg_partitio
             }
         } else if (record->intent == WG_PROCESS_CREATED && record->name != 0 &&
                    record->detail > 0) {
-            created(b, p, own, record, judge_entry_detail(entry, record)->version);
+            struct wg_bytes checksum;
+            bool is_known =
+                entry->values != NULL && judge_map_bytes(record->value, "checksum", &checksum);
+            created(b, p, own, record, judge_entry_detail(entry, record)->version,
+                    is_known ? judge_text_hash(checksum) : 0);
             change = record;
         } else if (record->intent == WG_PROCESS_DELETED && find(own, record->key) != NULL) {
             find(own, record->key)->is_deleted = true;
@@ -191,12 +205,14 @@ static void __attribute__((noinline)) on_entry(struct sim_judges *b, wg_partitio
 
 const struct judge_rule judge_process_versions_rule = {
     .id = "process-versions",
-    .demand = "A new version of a process gets the next number. Clients and start events start the "
+    .demand = "A new version of a process has new content and gets the next number. "
+              "Clients and start events start the "
               "latest version that has not been deleted. Only that version has subscriptions for "
               "message and signal start events, one for each. When a version becomes the latest, "
               "partition 1 sets a timer for each of its timer start events.",
     .scope =
-        "All committed deployments, deletions and new instances, on each partition separately.",
+        "All committed deployments, deletions and new instances, on each partition separately. "
+             "Content is compared in scenarios with a general BPMN process.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct process_versions),
     .release = release,

@@ -9,13 +9,12 @@
 
 #define FLOWS_MAX 256
 
-enum outcome { NO, YES, FAILS, UNKNOWN };
-
 /* The flows that an element must take. */
 struct choice {
     const struct judge_record *cause; /* NULL = none is being checked */
     const struct sim_judge_element *element;
-    enum outcome outcome; /* YES if it takes `flows`, FAILS if it needs an incident */
+    enum judge_outcome outcome; /* JUDGE_YES: it takes `flows`; JUDGE_FAILS: an incident */
+    bool has_no_flow;           /* it fails because no condition holds */
     uint32_t count;
     bool flows[FLOWS_MAX];
 };
@@ -38,48 +37,29 @@ static void demand(const struct seen *s, const struct judge_record *record, bool
     }
 }
 
-/* In FEEL, null is unequal to every number, and neither less nor greater. */
-static enum outcome evaluate(const struct seen *s, const struct judge_scope *gateway,
-                             const struct sim_judge_condition *condition) {
-    enum sim_judge_test test = condition->test;
-    if (test < SIM_TEST_EQUAL || test == SIM_TEST_OTHER) {
-        return test == SIM_TEST_OTHER ? UNKNOWN : test == SIM_TEST_FALSE ? NO : YES;
-    }
-    struct judge_value variable = judge_value_visible(s->scopes, gateway->key, condition->variable);
-    if (variable.kind > JUDGE_IS_INTEGER) {
-        return UNKNOWN;
-    }
-    if (variable.kind == JUDGE_IS_NULL) {
-        return test == SIM_TEST_EQUAL ? NO : test == SIM_TEST_UNEQUAL ? YES : FAILS;
-    }
-    bool holds = test == SIM_TEST_LESS      ? variable.number < condition->number
-                 : test == SIM_TEST_GREATER ? variable.number > condition->number
-                 : (variable.number == condition->number) == (test == SIM_TEST_EQUAL);
-    return holds ? YES : NO;
-}
-
 /* The default flow is the last one. */
 static struct choice choose(const struct seen *s, const struct judge_scope *row) {
     const struct sim_judge_element *e = row->element;
-    struct choice choice = {.cause = s->record, .element = e, .outcome = YES};
+    struct choice choice = {.cause = s->record, .element = e, .outcome = JUDGE_YES};
     for (uint32_t i = 0; i < e->out_count && e->exit != SIM_LEFT_BY_NONE; i++) {
         const struct sim_judge_condition *condition = &e->first_out[i].condition;
         if (choice.count > 0 &&
             (e->exit == SIM_LEFT_BY_FIRST || condition->test == SIM_TEST_DEFAULT)) {
             break;
         }
-        enum outcome outcome = evaluate(s, row, condition);
-        if (outcome == UNKNOWN) {
+        enum judge_outcome outcome = judge_condition_outcome(
+            condition, judge_value_visible(s->scopes, row->key, condition->variable));
+        if (outcome == JUDGE_UNKNOWN) {
             judge_excuse(s->b, RULE_SEQUENCE_FLOWS, "the checker cannot evaluate a condition");
         }
-        if (outcome >= FAILS) {
+        if (outcome >= JUDGE_FAILS) {
             return (struct choice){.outcome = outcome};
         }
-        choice.flows[i] = outcome == YES;
-        choice.count += outcome == YES;
+        choice.flows[i] = outcome == JUDGE_YES;
+        choice.count += outcome == JUDGE_YES;
     }
     bool is_stuck = choice.count == 0 && e->out_count > 0 && e->exit != SIM_LEFT_BY_NONE;
-    return is_stuck ? (struct choice){.outcome = FAILS} : choice;
+    return is_stuck ? (struct choice){.outcome = JUDGE_FAILS, .has_no_flow = true} : choice;
 }
 
 static void settle(struct seen *s) {
@@ -120,7 +100,7 @@ static void element_event(struct seen *s) {
     }
     if (intent == WG_PI_ELEMENT_COMPLETED && row->element->parent != NULL) {
         s->choice = choose(s, row);
-        demand(s, s->record, s->choice.outcome != FAILS, "gateway-without-incident",
+        demand(s, s->record, s->choice.outcome != JUDGE_FAILS, "gateway-without-incident",
                "completes a gateway although a condition fails or none holds");
     }
     judge_valued_scope_drop(s->scopes, s->record->key);
@@ -131,8 +111,14 @@ static void incident_created(const struct seen *s) {
         judge_scope_find(s->scopes, judge_key_in(s->record->value, "elementInstanceKey"));
     enum sim_judge_exit exit = row == NULL ? SIM_LEFT_BY_ALL : row->element->exit;
     if (exit == SIM_LEFT_BY_FIRST || exit == SIM_LEFT_BY_MATCHING) {
-        demand(s, s->record, choose(s, row).outcome != YES, "incident-without-cause",
+        struct choice choice = choose(s, row);
+        struct wg_bytes type = {NULL, 0};
+        judge_map_text(s->record->value, "errorType", &type);
+        bool names_condition = type.len == 15 && memcmp(type.ptr, "CONDITION_ERROR", 15) == 0;
+        demand(s, s->record, choice.outcome != JUDGE_YES, "incident-without-cause",
                "raises an incident at a gateway that has a flow to take");
+        demand(s, s->record, choice.outcome != JUDGE_FAILS || names_condition == choice.has_no_flow,
+               "wrong-incident-type", "raises an incident whose type does not match its cause");
     }
 }
 

@@ -3,6 +3,7 @@
  * Sound: a broadcast triggers its catch events in its own batch, before any further broadcast.
  * Evidence: committed records with their values; the scenario's models.
  * Memory: about 80 bytes per open element instance, and two map entries per subscription. */
+#include "sim/judges/models/fields.h"
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
 #include "waggle/intents.h"
@@ -38,6 +39,12 @@ static void release(void *state) {
 static uint32_t hash_in(const struct judge_record *record, const char *property) {
     struct wg_bytes text;
     return judge_map_text(record->value, property, &text) ? judge_name_hash(text) : 0;
+}
+
+static int64_t variables_of(const struct judge_record *record) {
+    struct judge_fields fields;
+    judge_fields_read(record->value, &fields);
+    return judge_field(&fields, FIELD_VARIABLES);
 }
 
 static uint64_t subscription_of(wg_key holder, uint32_t event) {
@@ -127,6 +134,12 @@ static void process_event(struct sim_judges *b, wg_partition_id p, struct signal
         return;
     }
     judge_weigh(b, RULE_SIGNAL_DELIVERY);
+    if (broadcast->record != NULL && variables_of(record) != variables_of(broadcast->record)) {
+        judge_violate(b, RULE_SIGNAL_DELIVERY, judge_reason("wrong-variables", record),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "record %lld triggers a signal event with other variables than its signal",
+                      (long long)record->position);
+    }
     if (!judge_map_remove(&broadcast->open, subscription)) {
         judge_violate(b, RULE_SIGNAL_DELIVERY, judge_reason("caught-without-signal", record),
                       SIM_BLAME_ENGINE, p, -1,
@@ -152,6 +165,25 @@ static void element_event(const struct sim_judges *b, struct signal_delivery *ow
     }
 }
 
+/* The command to broadcast comes right before the throw event is activated. */
+static void check_thrown(struct sim_judges *b, wg_partition_id p, const struct signal_delivery *own,
+                         const struct judge_record *record, const struct judge_record *before) {
+    const struct judge_scope *row = judge_scope_find(&own->scopes, record->key);
+    const struct sim_judge_event *event = row == NULL ? NULL : &row->element->event;
+    if (record->intent != WG_PI_ELEMENT_ACTIVATED || event == NULL || !event->throws ||
+        event->on != SIM_ON_SIGNAL) {
+        return;
+    }
+    bool is_computed = event->name.len > 0 && event->name.ptr[0] == '=';
+    if (before->value_type != WG_VT_SIGNAL ||
+        (!is_computed && hash_in(before, "signalName") != judge_name_hash(event->name))) {
+        judge_violate(b, RULE_SIGNAL_DELIVERY, judge_reason("signal-not-thrown", record),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "record %lld activates a throw event without broadcasting its signal",
+                      (long long)record->position);
+    }
+}
+
 static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_partition_id p,
                                                   const struct judge_entry *entry) {
     struct signal_delivery *own = judge_state(b, RULE_SIGNAL_DELIVERY, p - 1);
@@ -163,6 +195,7 @@ static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_parti
         }
         if (record->value_type == WG_VT_PROCESS_INSTANCE) {
             element_event(b, own, record);
+            check_thrown(b, p, own, record, i > 0 ? record - 1 : record);
         } else if (record->value_type == WG_VT_PROCESS_EVENT) {
             process_event(b, p, own, &broadcast, record);
         } else if (record->value_type == WG_VT_SIGNAL_SUBSCRIPTION) {
@@ -183,9 +216,9 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
 
 const struct judge_rule judge_signal_delivery_rule = {
     .id = "signal-delivery",
-    .demand = "A broadcast signal triggers each catch event that is waiting for its name once, and "
-              "nothing else triggers one. It starts processes only on the partition where it was "
-              "first broadcast.",
+    .demand = "A throw event broadcasts its signal. A broadcast triggers each catch event that is "
+              "waiting for its name once, with its variables, and nothing else triggers one. It "
+              "starts processes only on the partition where it was first broadcast.",
     .scope = "Committed broadcasts in scenarios with a general BPMN process. An element may miss a "
              "signal while it or a scope around it is beginning, ending or handling another event.",
     .copies = JUDGE_PER_PARTITION,

@@ -231,9 +231,13 @@ static void an_output_is_compared_unless_the_model_overwrites_it(void **state) {
     assert_int_equal(collect("12", NONE), 0);
     assert_int_equal(collect("21", NONE), 1);
     assert_int_equal(collect("-2", NONE), 1);
+    assert_int_equal(collect("-2", SETS_LIST), 1); /* nothing in the model can have done it */
+    model[INNER].calls = true;
+    assert_int_equal(collect("-2", NONE), 1);
     assert_int_equal(collect("-2", SETS_LIST), 0);
     assert_int_equal(collect("--", SETS_NUMBER), 0);
     assert_int_equal(collect("--", SETS_COUNTER), 0);
+    model[INNER].calls = false;
 }
 
 /* In `script`, P publishes a message, S starts an instance with the last one, and E ends the first
@@ -268,9 +272,73 @@ static void one_instance_at_a_time_has_a_correlation_key(void **state) {
     assert_int_equal(start_instances("PSES"), 1);
 }
 
+static uint32_t run_job(const char *created, const char *completed) {
+    struct history h = {0};
+    element(&h, WG_PI_ELEMENT_ACTIVATING, ELEMENT, INSTANCE, TASK);
+    add(&h, WG_VT_JOB, WG_JOB_CREATED, 30, "elementInstanceKey#%d %s", ELEMENT, created);
+    add(&h, WG_VT_JOB, WG_JOB_COMPLETED, 30, "elementInstanceKey#%d %s", ELEMENT, completed);
+    return check(&h, &judge_record_fields_rule);
+}
+
+static void a_job_keeps_its_properties_and_those_of_its_element(void **state) {
+    (void)state;
+    assert_int_equal(run_job("elementId=task type=a retries#3", "type=a retries#3"), 0);
+    assert_int_equal(run_job("elementId=other type=a", "type=a"), 1);
+    assert_int_equal(run_job("type=a", "type=a bpmnProcessId=q"), 1);
+    assert_int_equal(run_job("type=a", "type=b"), 1);
+    assert_int_equal(run_job("retries#3", "retries#2"), 1);
+}
+
+static uint32_t fail_job(const char *failed) {
+    const struct wg_partition_options partition = {.id = 1, .member_count = 1};
+    const struct sim_judge_setup setup = {
+        .brokers = 1, .partition_count = 1, .partitions = &partition};
+    struct sim_judges *judges = sim_judges_new(&setup, &no_disks);
+    struct history h = {0};
+    add(&h, WG_VT_JOB, WG_JOB_FAIL, 30, "retries#2 retryBackoff#50");
+    add(&h, WG_VT_JOB, WG_JOB_FAILED, 30, "%s", failed);
+    h.records[0].record_type = WG_COMMAND;
+    h.records[0].timestamp_ms = 7;
+    h.records[1].source = h.records[0].position;
+    for (uint32_t i = 0; i < h.count; i++) {
+        struct judge_entry entry = {.records = &h.records[i], .count = 1, .values = h.values[i]};
+        judge_command_effects_rule.on.entry(judges, 1, &entry);
+    }
+    uint32_t count = sim_judges_violation_count(judges);
+    sim_judges_free(judges);
+    return count;
+}
+
+static void an_event_has_the_arguments_of_its_command(void **state) {
+    (void)state;
+    assert_int_equal(fail_job("retries#2 retryBackoff#50 recurringTime#57"), 0);
+    assert_int_equal(fail_job("retries#1 retryBackoff#50 recurringTime#57"), 1);
+    assert_int_equal(fail_job("retries#2 retryBackoff#50 recurringTime#56"), 1);
+    assert_int_equal(fail_job("retries#2 recurringTime#-1"), 1);
+}
+
+static uint32_t create_job(const char *created) {
+    struct history h = {0};
+    model[TASK].properties = (struct sim_judge_properties){.name = {.literal = TEXT("mail")},
+                                                           .retries = {.literal = TEXT("7")}};
+    element(&h, WG_PI_ELEMENT_ACTIVATING, ELEMENT, INSTANCE, TASK);
+    add(&h, WG_VT_JOB, WG_JOB_CREATED, 30, "elementInstanceKey#%d %s", ELEMENT, created);
+    return check(&h, &judge_element_properties_rule);
+}
+
+static void a_job_has_the_properties_of_its_task(void **state) {
+    (void)state;
+    assert_int_equal(create_job("type=mail retries#7"), 0);
+    assert_int_equal(create_job("type=work retries#7"), 1);
+    assert_int_equal(create_job("type=mail retries#3"), 1);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_error_goes_to_the_event_with_its_code),
+        cmocka_unit_test(a_job_keeps_its_properties_and_those_of_its_element),
+        cmocka_unit_test(an_event_has_the_arguments_of_its_command),
+        cmocka_unit_test(a_job_has_the_properties_of_its_task),
         cmocka_unit_test(a_gateway_follows_its_conditions),
         cmocka_unit_test(a_loop_runs_once_for_each_item),
         cmocka_unit_test(an_output_is_compared_unless_the_model_overwrites_it),

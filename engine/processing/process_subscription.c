@@ -244,6 +244,11 @@ wg_status wg_handle_process_subscription_create(struct wg_step *step) {
         }
         return status == WG_OK ? refuse(step, WG_REJECT_NOT_FOUND, UNKNOWN) : status;
     }
+    /* A second copy of CREATE may have opened the other side again after DELETE closed it. */
+    if (row.state == WG_SUBSCRIPTION_CLOSING &&
+        !wg_step_has_quirk(step, WG_QUIRK_CORRELATES_AGAIN)) {
+        WG_TRY(wg_process_subscription_send(step, &row, false));
+    }
     if (row.state != WG_SUBSCRIPTION_OPENING) {
         return refuse(step, WG_REJECT_INVALID_STATE,
                       "Expected to open a process message subscription, but it is open or closing");

@@ -423,6 +423,20 @@ static void late_create_leaves_no_subscription(void **unused) {
     peers_free(peers);
 }
 
+LOSES(loses_delete_response, WG_VT_PROCESS_MESSAGE_SUBSCRIPTION, WG_PROCESS_SUBSCRIPTION_DELETE)
+
+static void late_create_while_closing_leaves_no_subscription(void **unused) {
+    (void)unused;
+    struct peers *peers = waiting(FAR, 0);
+    peers->loses = loses_delete_response;
+    cancel(peers, 3);
+    repeat_create(peers);
+    assert_int_equal(peers_lines(peers, 2, "E MESSAGE_SUBSCRIPTION CREATED"), 2);
+    assert_int_equal(peers_lines(peers, 2, "E MESSAGE_SUBSCRIPTION DELETED"), 2);
+    peers_followers_agree(peers);
+    peers_free(peers);
+}
+
 /* What such a copy is offered, because it was there before, is free for who comes later. */
 static void late_create_takes_no_message(void **unused) {
     (void)unused;
@@ -703,6 +717,7 @@ int main(void) {
         cmocka_unit_test(second_create_is_acknowledged_and_rejected),
         cmocka_unit_test(message_for_an_instance_that_never_was_goes_to_another),
         cmocka_unit_test(late_create_leaves_no_subscription),
+        cmocka_unit_test(late_create_while_closing_leaves_no_subscription),
         cmocka_unit_test(late_create_takes_no_message),
         cmocka_unit_test(answer_closes_what_offered_nothing),
         cmocka_unit_test(repeated_correlate_is_answered_again),

@@ -7,7 +7,7 @@ question: Do processes stay consistent when clients' commands come between the e
 cluster: { partitions: 2, maxCommandsInBatch: 1, network: { latency: { base: 10ms, jitter: 20ms } } }
 processes: [{ bpmn: shipment.bpmn }]
 workload:
-  - { process: shipment, rate: 30/m, until: 40s, cancels: 20%, failures: 20%, errors: 10% }
+  - { process: shipment, rate: 30/m, until: 40s, cancels: 20%, failures: 20%, errors: 10%, mistakes: 50% }
 exporters: [{ id: recorder, type: recorder }]
 nemesis:
   from: 3s

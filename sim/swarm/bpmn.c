@@ -450,7 +450,8 @@ static uint32_t draw_processes(struct bpmn_draw *m) {
     return records + (bpmn_uses(m, BPMN_MESSAGES, 25) ? draw_listener(m) : 0);
 }
 
-static void draw_file(struct swarm_draw *d, struct swarm_process *process) {
+/* Returns the estimated number of records for an instance of `called1`, or 0 if there is none. */
+static uint32_t draw_file(struct swarm_draw *d, struct swarm_process *process) {
     struct bpmn_draw m = {.w = &d->w, .xml = &d->bpmn};
     m.features = swarm_below(m.w, 1U << BPMN_FEATURE_COUNT);
     m.features |= d->focus == SWARM_MESSAGES ? 1U << BPMN_MESSAGES : 0;
@@ -462,14 +463,20 @@ static void draw_file(struct swarm_draw *d, struct swarm_process *process) {
         .id = "model", .records = draw_processes(&m), .has_messages = bpmn_has(&m, BPMN_MESSAGES)};
     bpmn_write_names(&m);
     text_add(m.xml, "</definitions>\n");
+    return m.called_records[0];
 }
 
 /* A deployment holds the file and its compiled form up to three times, in half a segment. */
 void swarm_draw_bpmn(struct swarm_draw *d, struct swarm_process *process) {
     size_t before = d->w.out.len;
+    uint32_t called_records;
     do {
         d->w.out.len = before;
         d->bpmn.len = 0;
-        draw_file(d, process);
+        called_records = draw_file(d, process);
     } while ((d->bpmn.len * 2 + 2048) * 3 > d->segment_kib * 512);
+    if (called_records > 0 && d->distributes) { /* with a load of its own, it gets new versions */
+        d->processes[d->process_count++] = (struct swarm_process){
+            .id = "called1", .records = 3 * called_records, .has_messages = process->has_messages};
+    }
 }

@@ -100,6 +100,12 @@ static void check_start(struct sim_judges *b, wg_partition_id p, const struct pr
     }
 }
 
+/* Its version is chosen when the command is written, which may be long before it is processed. */
+static bool starts_instance(const struct judge_record *record) {
+    return record->record_type == WG_COMMAND && record->value_type == WG_VT_PROCESS_INSTANCE &&
+           record->intent == WG_PI_ACTIVATE_ELEMENT && record->key == record->instance;
+}
+
 static uint32_t start_events(const struct sim_judges *b, uint32_t name, enum sim_judge_trigger on) {
     uint32_t count = 0;
     for (uint32_t i = 0; i < b->setup->element_count; i++) {
@@ -172,6 +178,9 @@ static void __attribute__((noinline)) on_entry(struct sim_judges *b, wg_partitio
     const struct judge_record *change = NULL;
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
+        if (entry->values != NULL && starts_instance(record)) {
+            check_start(b, p, own, record, judge_key_in(record->value, "processDefinitionKey"));
+        }
         if (record->record_type != WG_EVENT) {
             continue;
         }
@@ -206,7 +215,7 @@ static void __attribute__((noinline)) on_entry(struct sim_judges *b, wg_partitio
 const struct judge_rule judge_process_versions_rule = {
     .id = "process-versions",
     .demand = "A new version of a process has new content and gets the next number. "
-              "Clients and start events start the "
+              "Clients, start events and call activities start the "
               "latest version that has not been deleted. Only that version has subscriptions for "
               "message and signal start events, one for each. When a version becomes the latest, "
               "partition 1 sets a timer for each of its timer start events.",

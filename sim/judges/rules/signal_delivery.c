@@ -159,6 +159,11 @@ static void element_event(const struct sim_judges *b, struct signal_delivery *ow
             around->is_interrupted = true;
         }
     } else if (intent == WG_PI_ELEMENT_COMPLETED || intent == WG_PI_ELEMENT_TERMINATED) {
+        row = judge_scope_find(&own->scopes, record->key);
+        struct row *call = row == NULL ? NULL : judge_scope_find(&own->scopes, row->scope.caller);
+        if (call != NULL) {
+            call->is_active = false; /* it ends with its instance, perhaps in a later batch */
+        }
         judge_scope_drop(&own->scopes, record->key);
     } else if ((row = judge_scope_find(&own->scopes, record->key)) != NULL) {
         row->is_active = intent == WG_PI_ELEMENT_ACTIVATED;

@@ -32,7 +32,6 @@ static const struct swarm_option slow_network[] = {
 };
 
 static const struct swarm_option disk[] = {
-    {"sync", 50, "0ms|100us|5ms|10ms"},
     {"writePerKiB", 10, "0us|20us"},
     {"freeSpace", 20,
      "{ processing: 0B, replication: 0B }|{ processing: 1MiB, replication: 512KiB }|"
@@ -120,6 +119,10 @@ static void draw_disk(struct swarm_draw *d) {
     swarm_put(w, "logSegmentSize", "%uKiB", d->segment_kib);
     swarm_open_mapping(w, "disk");
     swarm_put(w, "size", "%uMiB", d->disk_mib);
+    /* A single replica syncs each entry separately. On a slow disk, the commits after a burst would
+     * take longer than clients wait, and their retries would keep it that way. */
+    const char *syncs = d->replication == 1 ? "0ms|100us|1ms|2ms" : "0ms|100us|5ms|10ms";
+    swarm_options(w, (struct swarm_option[]){{"sync", 50, syncs}, {0}});
     swarm_options(w, disk);
     swarm_close(w);
 }

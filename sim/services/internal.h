@@ -44,6 +44,9 @@ struct sim_writer {
     wg_time *opened_on;  /* by broker: when the latest `open` began */
     uint64_t version;    /* of the newest setting under which an instance was opened */
     bool has_one_origin; /* under that setting, the counters have started only once */
+    uint64_t *filter_on; /* by broker: a hash of its instance's filter; 0 = none */
+    uint64_t filter;     /* of the instance that was opened last */
+    bool has_opened, has_two_filters;
     /* failed_calls.c */
     uint64_t has_cause; /* bits by broker: a request of the current call met a fault or a limit */
     char unexplained[SIM_REASON_MAX + 96]; /* the first failure without a cause */
@@ -80,6 +83,8 @@ void sim_service_note_not_simulated(struct sim_service *service, uint32_t export
                                     const char *what);
 void sim_numbering_init(struct sim_writer *writer, uint32_t brokers);
 void sim_numbering_done(struct sim_writer *writer);
+/* Handler of PLUGIN_FILTER, and of the PLUGIN_CALL that configures an instance. */
+void sim_numbering_filtered(struct sim_services *services, const struct sim_fact *fact);
 void sim_numbering_opened(struct sim_services *services, const struct sim_fact *fact);
 void sim_numbering_acknowledged(struct sim_writer *writer, wg_node_id node, wg_position position);
 /* The service has gone back to when only this position had been acknowledged. */

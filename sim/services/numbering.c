@@ -1,12 +1,14 @@
 /* Follows which exporter instances number their records alike (see struct sim_origin).
  *
  * An exporter that is enabled again has no metadata, so its counters restart. If several instances
- * started that way, a later one may continue either of them. Two instances therefore share a
- * numbering only where that is certain.
+ * started that way, a later one may continue either of them. So it is with a copy of another
+ * exporter, which each replica makes from its own row, and with builds whose filters differ, which
+ * count different records. Two instances therefore share a numbering only where that is certain.
  * Memory: 32 bytes per restart of the counters and per restore. */
 #include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 #include "sim/services/internal.h"
+#include "waggle/base/hash.h"
 
 #include <stdlib.h>
 
@@ -32,6 +34,7 @@ void sim_numbering_init(struct sim_writer *writer, uint32_t brokers) {
     writer->period_on = sim_must_zeros(brokers * sizeof *writer->period_on);
     writer->position_on = sim_must_zeros(brokers * sizeof *writer->position_on);
     writer->opened_on = sim_must_zeros(brokers * sizeof *writer->opened_on);
+    writer->filter_on = sim_must_zeros(brokers * sizeof *writer->filter_on);
     writer->has_one_origin = true;
     add_period(writer, 0);
 }
@@ -41,6 +44,30 @@ void sim_numbering_done(struct sim_writer *writer) {
     free(writer->period_on);
     free(writer->position_on);
     free(writer->opened_on);
+    free(writer->filter_on);
+}
+
+void sim_numbering_filtered(struct sim_services *services, const struct sim_fact *fact) {
+    if (fact->node < services->ports.scenario->cluster.brokers) {
+        sim_writer_of(services, (uint32_t)fact->b, fact->partition)->filter_on[fact->node] =
+            fact->ptr == NULL ? 0 : wg_hash_bytes(fact->ptr, fact->len, 0);
+    }
+}
+
+static bool is_copy(const struct sim_services *services, uint32_t exporter) {
+    bool found = false;
+    for (uint32_t source = 0; source < services->ports.scenario->exporter_count; source++) {
+        found = found || judge_enabled_copied(services->ports.judges, exporter, source);
+    }
+    return found;
+}
+
+/* Notes the filter of an instance that opens. Returns whether any two of them have differed. */
+static bool note_open_filter(struct sim_writer *writer, uint64_t filter) {
+    writer->has_two_filters |= writer->has_opened && filter != writer->filter;
+    writer->has_opened = true;
+    writer->filter = filter;
+    return writer->has_two_filters;
 }
 
 void sim_numbering_opened(struct sim_services *services, const struct sim_fact *fact) {
@@ -50,7 +77,9 @@ void sim_numbering_opened(struct sim_services *services, const struct sim_fact *
     writer->opened_on[fact->node] = *services->ports.now;
     writer->position_on[fact->node] =
         judge_ledger(judges, fact->partition, exporter)->slots[fact->node].start;
-    if (judge_enabled_changed(judges, fact->partition, exporter)) {
+    if (note_open_filter(writer, writer->filter_on[fact->node]) || is_copy(services, exporter)) {
+        add_period(writer, writer->periods.count);
+    } else if (judge_enabled_changed(judges, fact->partition, exporter)) {
         uint64_t version = judge_enabled_on(judges, fact->node, fact->partition, exporter)->version;
         bool restarts = writer->position_on[fact->node] < 0;
         if (restarts || version != writer->version || !writer->has_one_origin) {

@@ -150,7 +150,10 @@ void sim_services_fact(struct sim_services *services, const struct sim_fact *fac
         sim_numbering_opened(services, fact);
     } else if (fact->kind == SIM_FACT_PLUGIN_RETURN) {
         sim_failed_calls_note_return(services, fact);
+    } else if (fact->kind == SIM_FACT_PLUGIN_CALL && fact->c == WG_PLUGIN_CONFIGURE) {
+        sim_numbering_filtered(services, fact);
     } else if (fact->kind == SIM_FACT_PLUGIN_FILTER) {
+        sim_numbering_filtered(services, fact);
         note_filter(services, fact);
     } else if (fact->kind == SIM_FACT_RESTORED) {
         sim_services_restored(services);

@@ -74,7 +74,8 @@ static bool check_step(const struct search_engine *engine, const struct stream *
     }
     if (before->origin.numbering != next->origin.numbering) {
         sim_service_not_checked(engine->service, INVARIANT, stream->exporter,
-                                "sequence counters may restart when the exporter is enabled again",
+                                "sequence counters may differ after the exporter was enabled again "
+                                "or its filter changed",
                                 stream->is_final);
     } else if (next->origin.is_acknowledged && step > 1 && !is_whole) {
         sim_service_not_checked(engine->service, INVARIANT, stream->exporter,

@@ -1,1 +1,1 @@
-wg_folder_library(sim_swarm DEPS sim_sweep)
+wg_folder_library(sim_swarm DEPS sim_sweep wg_exporter_elasticsearch)

@@ -179,6 +179,9 @@ static enum activity choose_activity(struct bpmn_draw *m, struct place place) {
     if (bpmn_uses(m, BPMN_MESSAGES, 15)) {
         return RECEIVE;
     }
+    if (swarm_chance(m->w, 15)) {
+        return USER;
+    }
     return swarm_chance(m->w, 50) ? SERVICE : (enum activity)swarm_below(m->w, RECEIVE);
 }
 
@@ -197,6 +200,14 @@ static void write_assignment(struct bpmn_draw *m) {
     }
 }
 
+static void write_schedule_and_form(struct bpmn_draw *m) {
+    if (swarm_chance(m->w, 70)) {
+        text_add(m->xml, "<zeebe:taskSchedule dueDate=\"2030-06-30T02:30:00+02:00[Europe/Berlin]\" "
+                         "followUpDate=\"2030-01-01T23:00:00Z\"/>"
+                         "<zeebe:formDefinition externalReference=\"approval\"/>");
+    }
+}
+
 static void write_details(struct bpmn_draw *m, enum activity kind, uint32_t id, uint32_t times) {
     if (kind == SERVICE) {
         bpmn_pick(m, "<zeebe:taskDefinition type=\"", "work|work|mail|=kind", "\"");
@@ -211,6 +222,7 @@ static void write_details(struct bpmn_draw *m, enum activity kind, uint32_t id, 
     } else if (kind == USER) {
         text_add(m->xml, "<zeebe:userTask/>");
         write_assignment(m);
+        write_schedule_and_form(m);
         write_headers(m);
     } else if (kind == SCRIPT) {
         bpmn_pick(m, "<zeebe:script resultVariable=\"b\" expression=\"=", "1|a|assert(a, a > 0)",
@@ -377,6 +389,9 @@ static uint32_t draw_scope(struct bpmn_draw *m, struct place place) {
     return draw_contents(m, after(add_node(m, after(0), "startEvent", place)), place);
 }
 
+/* With escapes and wide characters, because exporters cut values at a number of bytes. */
+static const char origins[] = "swarm|\"\\U0001F41D\\u20ac\\u00e4\"|\"\\x01\\n\\\\\\u00e4\"";
+
 /* With an answer, a process is a general one whatever its elements are. */
 static void begin_process(struct bpmn_draw *m, const char *id, const char *steps) {
     m->steps_left = swarm_number(m->w, steps);
@@ -388,7 +403,8 @@ static void begin_process(struct bpmn_draw *m, const char *id, const char *steps
     swarm_put(m->w, "bpmn", SWARM_BPMN_FILE);
     swarm_put(m->w, "process", "%s", id);
     swarm_open_list(m->w, "answers");
-    swarm_put(m->w, NULL, "{ for: %s, variables: { origin: swarm } }", id);
+    text_view origin = swarm_word(m->w, origins);
+    swarm_put(m->w, NULL, "{ for: %s, variables: { origin: %.*s } }", id, TEXT_ARG(origin));
 }
 
 static uint32_t end_process(struct bpmn_draw *m) {

@@ -49,12 +49,18 @@ static bool is_possible(const struct swarm_draw *d, const struct sim_fault_row *
 }
 
 /* If an index is lost with its template, the next write creates it with a dynamic mapping. The
- * `camunda` exporter then cannot open until an operator deletes that index. */
+ * `camunda` exporter then cannot open until an operator deletes that index. Such a mapping also
+ * rejects a record for good if a variable has changed its type, as those of BPMN files do. */
 static bool breaks_schema(const struct swarm_draw *d, const struct sim_fault_row *row,
                           const uint32_t *weights) {
-    return d->has_camunda_exporter && (strcmp(row->name, "service.restore") == 0 ||
-                                       (strcmp(row->name, "service.expire") == 0 &&
-                                        weights[sim_fault_find("service.templateLoss")] > 0));
+    bool restores = strcmp(row->name, "service.restore") == 0;
+    if (d->draws_bpmn && d->record_indexers != 0 &&
+        (restores || strcmp(row->name, "service.templateLoss") == 0)) {
+        return true;
+    }
+    return d->has_camunda_exporter &&
+           (restores || (strcmp(row->name, "service.expire") == 0 &&
+                         weights[sim_fault_find("service.templateLoss")] > 0));
 }
 
 /* Faults whose names begin with this are frequent, so that they overlap on one component. */

@@ -15,7 +15,7 @@ struct swarm_process {
 };
 
 #define SWARM_SEARCH_EXPORTERS_MAX 2
-#define SWARM_KEPT_BYTES 400
+#define SWARM_KEPT_BYTES 1600
 
 /* A built-in search exporter. The texts are the members of its arguments that upgrades keep. */
 struct swarm_search_exporter {

@@ -1,5 +1,6 @@
 /* Draws the built-in search exporters. Their prefixes often begin alike, retention is often short
  * enough to delete indices during the run, and an upgrade draws some arguments again. */
+#include "exporters/elasticsearch/value_types.h"
 #include "sim/kernel/assert.h"
 #include "sim/swarm/parts.h"
 
@@ -16,26 +17,17 @@ static const struct swarm_option elasticsearch_index[] = {
     {"command", 20, "true"},
     {"rejection", 30, "true"},
     {"event", 4, "false"},
-    {"variable", 15, "false"},
-    {"job", 8, "false"},
-    {"deployment", 8, "false"},
-    {"processInstanceCreation", 8, "false"},
-    {"jobBatch", 15, "true"},
-    {"processEvent", 15, "true"},
-    {"processInstanceBatch", 15, "true"},
-    {"messageBatch", 15, "true"},
-    {"checkpoint", 15, "true"},
     {"optimizeModeEnabled", 6, "true"},
     {0},
 };
 
-static const struct swarm_option camunda_args[] = {
-    {"connect", 70, "{ socketTimeout: 2000 }|{ socketTimeout: 5000 }"}, {0}};
+static const struct swarm_option camunda_connect[] = {{"socketTimeout", 70, "2000|5000"}, {0}};
 
-static const struct swarm_option camunda_index[] = {{"variableSizeThreshold", 40, "1|4|100"}, {0}};
+static const struct swarm_option camunda_index[] = {
+    {"variableSizeThreshold", 60, "1|4|7|100"}, {0}};
 
 static const struct swarm_option camunda_incidents[] = {
-    {"batchSize", 40, "2|5|20"},
+    {"batchSize", 60, "2|2|2|5|20"},
     {"delayBetweenRuns", 40, "300|700|5000"},
     {"maxDelayBetweenRuns", 40, "5000|15000"},
     {0},
@@ -59,19 +51,45 @@ static void keep_members(struct swarm_writer *w, char *kept) {
     swarm_close(w);
 }
 
-static void draw_kept(struct swarm_writer *w, struct swarm_search_exporter *exporter,
+static void draw_value_types(struct swarm_writer *w) {
+    uint32_t percent = swarm_number(w, "0|8|8|30");
+    for (const struct es_value_type *type = es_value_types; type < es_value_types + ES_VALUE_TYPES;
+         type++) {
+        if (swarm_chance(w, type->by_default ? percent : 15)) {
+            swarm_put(w, type->key, type->by_default ? "false" : "true");
+        }
+    }
+}
+
+static void draw_kept(struct swarm_draw *d, struct swarm_search_exporter *exporter,
                       text_view prefix) {
+    struct swarm_writer *w = &d->w;
+    bool is_in_connect = exporter->is_camunda && swarm_chance(w, 50);
     swarm_open_mapping(w, NULL);
-    swarm_options(w, exporter->is_camunda ? camunda_args : elasticsearch_args);
     if (exporter->is_camunda) {
+        swarm_open_mapping(w, "connect");
+        swarm_options(w, camunda_connect);
+        if (prefix.len > 0 && is_in_connect) {
+            swarm_put(w, "indexPrefix", "%.*s", TEXT_ARG(prefix));
+        }
+        swarm_close(w);
         swarm_mapping(w, "postExport", camunda_incidents);
+    } else {
+        swarm_options(w, elasticsearch_args);
     }
     keep_members(w, exporter->args);
     swarm_open_mapping(w, NULL);
-    if (prefix.len > 0) {
+    if (prefix.len > 0 && !is_in_connect) {
         swarm_put(w, "prefix", "%.*s", TEXT_ARG(prefix));
     }
     swarm_options(w, exporter->is_camunda ? camunda_index : elasticsearch_index);
+    if (!exporter->is_camunda) {
+        draw_value_types(w);
+    }
+    /* The variables of a BPMN file change their types, which a dynamic mapping rejects. */
+    if (!exporter->is_camunda && !d->draws_bpmn && swarm_chance(w, 10)) {
+        swarm_put(w, "createTemplate", "false");
+    }
     keep_members(w, exporter->index);
     if (exporter->is_camunda) {
         swarm_open_mapping(w, NULL);
@@ -119,12 +137,16 @@ static void draw_args(struct swarm_writer *w, const struct swarm_search_exporter
     put_kept(w, exporter->index);
     swarm_options(w, sizes);
     swarm_close(w);
+    bool is_in_history = exporter->is_camunda && swarm_chance(w, 75);
     if (exporter->is_camunda) {
         swarm_open_mapping(w, "history");
         put_kept(w, exporter->history);
-        draw_retention(w, exporter);
+        if (is_in_history) {
+            draw_retention(w, exporter);
+        }
         swarm_close(w);
-    } else {
+    }
+    if (!is_in_history) {
         draw_retention(w, exporter);
     }
     swarm_close(w);
@@ -137,7 +159,7 @@ static void draw_exporter(struct swarm_draw *d, bool is_camunda, text_view prefi
     d->record_indexers |= (uint32_t)!is_camunda << d->exporter_count;
     d->has_camunda_exporter |= is_camunda;
     swarm_open_exporter(d, is_camunda ? "camunda" : "elasticsearch", "search");
-    draw_kept(&d->w, exporter, prefix);
+    draw_kept(d, exporter, prefix);
     draw_args(&d->w, exporter);
     swarm_close(&d->w);
 }

@@ -60,6 +60,19 @@ static char *path_of(char *url) {
     return url;
 }
 
+static struct sim_outgoing_request outgoing_of(const struct sim_exchange *x) {
+    const char *path = path_of(x->request.url);
+    return (struct sim_outgoing_request){.node = x->caller.node,
+                                         .partition = x->caller.partition,
+                                         .exporter = x->caller.exporter,
+                                         .build = x->build,
+                                         .call_kind = x->caller.call_kind,
+                                         .leaves_at = x->caller.leaves_at,
+                                         .timeout = x->request.timeout,
+                                         .path = {path, strcspn(path, "?")},
+                                         .body = {x->request.body, x->request.body_bytes}};
+}
+
 /* --- hits ------------------------------------------------------------------------------------- */
 
 uint64_t sim_services_latest_request(const struct sim_services *services) {
@@ -207,6 +220,10 @@ static void end(struct sim_exchange *x) {
         uint32_t status = response.status == 200 && x->failed_items > 0 ? x->item_status
                                                                         : response.status;
         sim_failed_calls_note_response(x->service->all, &caller, status, x->hits[0] != NULL);
+        if (x->service->type != NULL && x->service->type->ended != NULL) {
+            struct sim_outgoing_request outgoing = outgoing_of(x);
+            x->service->type->ended(x->service->self, &outgoing, status);
+        }
         report_hits(x);
         x->caller.ended = NULL;
         x->response = (struct sim_http_response){0};
@@ -459,6 +476,10 @@ struct sim_exchange *sim_exchange_begin(struct sim_services *services,
     x->deadline = caller->leaves_at + request.timeout;
     *(struct sim_exchange **)judge_deque_push(&services->exchanges) = x;
     set_timer(x, SIM_DUE_SEND, caller->leaves_at);
+    if (x->service->type != NULL && x->service->type->sending != NULL) {
+        struct sim_outgoing_request outgoing = outgoing_of(x);
+        x->service->type->sending(x->service->self, &outgoing);
+    }
     return x;
 }
 

@@ -140,8 +140,20 @@ static void note_filter(struct sim_services *services, const struct sim_fact *fa
     }
 }
 
+static void note_call(struct sim_services *services, const struct sim_fact *fact) {
+    for (struct sim_service *service = services->list; service->type != NULL; service++) {
+        if (service->type->call != NULL) {
+            service->type->call(service->self, fact);
+        }
+    }
+}
+
 void sim_services_fact(struct sim_services *services, const struct sim_fact *fact) {
     uint32_t exporter = (uint32_t)fact->b;
+    if (fact->kind == SIM_FACT_PLUGIN_CALL || fact->kind == SIM_FACT_PLUGIN_ACK ||
+        fact->kind == SIM_FACT_PLUGIN_RETURN) {
+        note_call(services, fact);
+    }
     if (fact->kind == SIM_FACT_PHASE) {
         enter_phase(services, fact->a);
     } else if (fact->kind == SIM_FACT_PLUGIN_ACK) {

@@ -39,6 +39,17 @@ struct sim_service_request {
     bool is_purge;            /* it comes from an exporter's purge */
 };
 
+/* A request as it leaves the exporter, before any fault. */
+struct sim_outgoing_request {
+    wg_node_id node;
+    wg_partition_id partition;
+    uint32_t exporter;
+    const struct sim_exporter_options *build;
+    uint8_t call_kind; /* enum wg_plugin_call_kind of the call that sends it */
+    wg_time leaves_at, timeout;
+    text_view path, body; /* the path without its query; the body as it was sent */
+};
+
 /* The value of that header, without the space around it; `ptr` is NULL if there is none. */
 text_view sim_http_header(const char *headers, const char *name);
 
@@ -119,6 +130,12 @@ struct sim_service_type {
     /* That build of an exporter of this service has set its filter. */
     void (*filters)(void *self, uint32_t exporter, const struct sim_exporter_options *build,
                     const struct wg_record_filter *filter);
+    /* The facts PLUGIN_CALL, PLUGIN_ACK and PLUGIN_RETURN, also of other services' exporters. */
+    void (*call)(void *self, const struct sim_fact *fact);
+    void (*sending)(void *self, const struct sim_outgoing_request *request);
+    /* The exporter learns how it has ended. `status`: that of the first failed item, if there is
+     * one; 0 = there was no response. */
+    void (*ended)(void *self, const struct sim_outgoing_request *request, uint32_t status);
     /* The run is over: the time for sim_service_violate and sim_service_figure. */
     void (*finish)(void *self);
     void (*start)(void *self); /* warm-up is over */

@@ -194,6 +194,9 @@ class Search(unittest.TestCase):
         retention = {"enabled": True, "policyName": "keep-${run.id}"}
         args = {"index": {"prefix": "${run.id}-zeebe"}, "retention": retention}
         self.clean(scenario("elasticsearch", args))
+        services = [{"id": "es", "type": "search", "indexPrefix": "${run.id}-zeebe"}]
+        counters = self.clean(scenario("camunda", args, services=services))
+        self.assertGreater(counters["service.es.instances"], 0)
 
     def test_a_build_is_not_blamed_for_opens_that_fail_while_the_sink_is_down(self):
         """The run must tell the checkers which faults are those of a sink."""

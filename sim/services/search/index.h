@@ -46,6 +46,7 @@ struct search_index {
     struct judge_deque shard_states; /* struct search_shard; may end before the last shard */
     wg_time created_at;
     wg_partition_id copied_by; /* whose reindex created it, or 0; set by search-layout */
+    bool has_checked_mapping;  /* search-layout knows which exporter made its mapping */
     bool rolled_over, has_records;
     bool is_in_copy; /* of a deleted one: `service.restore` would bring it back */
     bool is_in_dump;

@@ -16,6 +16,14 @@ void search_layout_free(struct search_layout *layout);
 /* Before and after each request. */
 void search_layout_begin(struct search_layout *layout, const struct sim_service_request *request);
 void search_layout_end(struct search_layout *layout, const struct sim_service_answer *answer);
+/* Handlers of sim_service_type. */
+void search_layout_call(struct search_layout *layout, const struct sim_fact *fact);
+void search_layout_sending(struct search_layout *layout,
+                           const struct sim_outgoing_request *request);
+void search_layout_ended(struct search_layout *layout, const struct sim_outgoing_request *request,
+                         uint32_t status);
+void search_layout_witness(struct search_layout *layout, uint32_t exporter,
+                           wg_partition_id partition, const struct wg_record *record);
 /* A fault or a restore has taken indices, templates or policies away. */
 void search_layout_damaged(struct search_layout *layout);
 void search_layout_filter(struct search_layout *layout, uint32_t exporter,

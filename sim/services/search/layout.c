@@ -1,5 +1,6 @@
 /* Checker search-layout: who sends a request, and whether anyone else had a say in its schema.
- * layout_indices.c and layout_documents.c have the rules for what the request does. */
+ * layout_indices.c and layout_documents.c have the rules for what the request does, and
+ * layout_pace.c for when it is sent. */
 #include "sim/services/search/layout.h"
 
 #include "sim/spec/upgrades.h"
@@ -42,6 +43,8 @@ struct search_layout *search_layout_new(struct search_engine *engine) {
     const struct sim_scenario *scenario = sim_service_scenario(engine->service);
     struct search_layout *layout = sim_must_zeros(sizeof *layout);
     *layout = (struct search_layout){.engine = engine, .damaged_at = -1};
+    layout->pace = layout_pace_new(engine);
+    record_text_init(&layout->record);
     layout->exporters = sim_must_zeros((engine->exporters + 1) * sizeof *layout->exporters);
     for (uint32_t e = 0; e < engine->exporters; e++) {
         struct layout_exporter *exporter = &layout->exporters[e];
@@ -64,19 +67,25 @@ void search_layout_free(struct search_layout *layout) {
     for (uint32_t e = 0; e < layout->engine->exporters; e++) {
         for (wg_partition_id p = 1; p <= layout->engine->partitions; p++) {
             text_free(&layout->exporters[e].writers[p].archive);
+            text_free(&layout->exporters[e].writers[p].sample);
         }
         free(layout->exporters[e].writers);
     }
     text_free(&layout->name);
+    record_text_done(&layout->record);
+    layout_pace_free(layout->pace);
     free(layout->exporters);
     free(layout);
 }
 
-static void report(struct search_layout *layout, uint32_t exporter, wg_partition_id partition,
-                   const char *reason, const char *what) {
+__attribute__((format(printf, 5, 0))) static void
+report(struct search_layout *layout, uint32_t exporter, wg_partition_id partition,
+       const char *reason, const char *format, va_list list) {
     struct sim_service *service = layout->engine->service;
+    char what[400];
     if (!layout->exporters[exporter].is_reported) {
         layout->exporters[exporter].is_reported = true;
+        vsnprintf(what, sizeof what, format, list);
         sim_service_violate(service, LAYOUT_INVARIANT, sim_reason(reason), SIM_BLAME_PLUGIN,
                             partition, (int32_t)exporter, "exporter %s %s",
                             sim_service_scenario(service)->exporters[exporter].id, what);
@@ -84,12 +93,18 @@ static void report(struct search_layout *layout, uint32_t exporter, wg_partition
 }
 
 void layout_report(struct search_layout *layout, const char *reason, const char *format, ...) {
-    char what[400];
     va_list list;
     va_start(list, format);
-    vsnprintf(what, sizeof what, format, list);
+    report(layout, layout->request->exporter, layout->request->partition, reason, format, list);
     va_end(list);
-    report(layout, layout->request->exporter, layout->request->partition, reason, what);
+}
+
+void layout_report_on(struct search_layout *layout, uint32_t exporter, wg_partition_id partition,
+                      const char *reason, const char *format, ...) {
+    va_list list;
+    va_start(list, format);
+    report(layout, exporter, partition, reason, format, list);
+    va_end(list);
 }
 
 static const char *why_disputed(const struct search_layout *layout) {
@@ -98,7 +113,7 @@ static const char *why_disputed(const struct search_layout *layout) {
     if (sender->shares_schema || layout->has_foreign_schema) {
         return "another exporter may change the same indices, templates or retention policy";
     }
-    if (!sender->plan.creates_schema) {
+    if (!sender->plan.creates_schema && sender->plan.is_camunda) {
         return "the exporter is configured not to create its schema";
     }
     if (request->is_purge ? sender->has_upgrades : sender->other_build_at >= request->opened_at) {
@@ -160,11 +175,11 @@ void search_layout_damaged(struct search_layout *layout) {
 
 static void check_type(struct search_layout *layout, uint32_t exporter, const char *name,
                        bool is_accepted, bool is_wanted) {
-    char what[200];
     if (is_accepted != is_wanted) {
-        snprintf(what, sizeof what, "%s %s records, but its arguments %s them",
-                 is_accepted ? "accepts" : "filters out", name, is_wanted ? "include" : "exclude");
-        report(layout, exporter, 0, "wrong-filter", what);
+        layout_report_on(layout, exporter, 0, "wrong-filter",
+                         "%s %s records, but its arguments %s them",
+                         is_accepted ? "accepts" : "filters out", name,
+                         is_wanted ? "include" : "exclude");
     }
 }
 

@@ -4,6 +4,7 @@
 #define SIM_SERVICES_SEARCH_LAYOUT_H
 
 #include "sim/services/search/judges.h"
+#include "sim/services/search/record_text.h"
 
 #define LAYOUT_INVARIANT "search-layout"
 #define LAYOUT_NAME_BYTES 128 /* the exporters reject longer names */
@@ -11,14 +12,15 @@
 /* What the arguments of one build of an exporter ask for. It points into itself: do not copy it. */
 struct layout_plan {
     const struct sim_exporter_options *build;
-    bool is_camunda, creates_schema;
+    bool is_camunda, creates_schema, has_quirks;
     text_view args, prefix, date_pattern;
     text_view policy;
     char prefix_chars[LAYOUT_NAME_BYTES], policy_chars[LAYOUT_NAME_BYTES];
     int64_t age_ms; /* at which retention deletes an index; -1 = never */
     int64_t shards; /* 0 = by value type */
     int64_t replicas, bulk_size, bulk_bytes;
-    int64_t archive_batch, rollover_ms, preview_bytes;
+    int64_t archive_batch, rollover_ms, preview_bytes, incident_batch;
+    wg_time timeout, bulk_delay, incident_delay, archiver_delay, archiver_longest_delay;
 };
 
 /* One exporter on one partition. */
@@ -26,6 +28,8 @@ struct layout_writer {
     wg_time checked_instance; /* when it was opened, and ... */
     uint64_t checked_changes; /* ... search_layout.changes, at the last check of all indices */
     struct text archive;      /* the destination of its last reindex */
+    wg_position sampled;      /* the record whose document is compared next, or 0, ... */
+    struct text sample;       /* ... and its JSON */
 };
 
 struct layout_exporter {
@@ -48,12 +52,17 @@ struct search_layout {
     bool has_foreign_schema; /* user-supplied code has changed templates, policies or indices */
     uint64_t changes;        /* to indices, templates and policies */
     int64_t bulk_bytes;      /* of the documents that the request has stored so far */
+    uint64_t documents;      /* that checked exporters have written */
     struct text name;
+    struct record_text record;
+    struct layout_pace *pace;
 };
 
 /* --- layout_plan.c --- */
 /* False if the build is not of a built-in search exporter. */
 bool layout_plan_of(const struct sim_exporter_options *build, struct layout_plan *ret_plan);
+/* The name with ${run.id} replaced, in `buffer`. */
+text_view layout_with_run_id(text_view name, char buffer[LAYOUT_NAME_BYTES]);
 /* Whether the `elasticsearch` exporter is to export such records. */
 bool layout_wants_record_type(const struct layout_plan *plan, uint8_t record_type);
 bool layout_wants_value_type(const struct layout_plan *plan, const char *name);
@@ -74,13 +83,24 @@ bool layout_parse_name(const struct layout_plan *plan, text_view name, struct la
 /* Reports a violation by the sender of the request, once per exporter. */
 void layout_report(struct search_layout *layout, const char *reason, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* The same outside the serving of a request. */
+void layout_report_on(struct search_layout *layout, uint32_t exporter, wg_partition_id partition,
+                      const char *reason, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
 /* Whether the sender alone has shaped its schema since it was opened; counts it if not. */
 bool layout_is_undisputed(struct search_layout *layout);
+
+/* --- layout_pace.c --- */
+struct layout_pace *layout_pace_new(const struct search_engine *engine);
+void layout_pace_free(struct layout_pace *pace);
 
 /* --- layout_indices.c --- */
 /* Handlers of search_engine.watcher. */
 void layout_on_creation(void *ctx, struct search_index *index);
 void layout_on_change(void *ctx, const struct search_index *index, enum search_change change);
+/* Whether the mapping of the index suits the properties of that document. */
+void layout_check_types(struct search_layout *layout, const struct search_index *index,
+                        text_view source);
 /* Before a request is served. */
 void layout_check_retention(struct search_layout *layout);
 

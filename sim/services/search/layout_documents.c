@@ -1,6 +1,8 @@
 /* Checker search-layout, for documents: their index, ID and routing, and how many of them a request
- * has. sink-content and operator-view compare their content with the log. */
+ * has. Samples of records are compared with the log; operator-view does that for entities. */
 #include "sim/services/search/layout.h"
+
+#define SAMPLE_EVERY 7 /* documents or positions; all of them would cost too much */
 
 struct record_head {
     text_view partition, position, timestamp, version, value_type;
@@ -39,6 +41,54 @@ static void put_index_name(struct text *out, const struct layout_plan *plan,
     layout_put_date(out, plan->date_pattern, scan_int_or(head->timestamp, 0));
 }
 
+/* A record is delivered before it is written, so the sample is never one of a discarded log. */
+void search_layout_witness(struct search_layout *layout, uint32_t exporter,
+                           wg_partition_id partition, const struct wg_record *record) {
+    struct layout_exporter *own = &layout->exporters[exporter];
+    struct layout_writer *writer = &own->writers[partition];
+    if (record->position <= writer->sampled) {
+        writer->sampled = 0;
+    }
+    if (own->is_checked && !own->plan.is_camunda && writer->sampled == 0 &&
+        record->position % SAMPLE_EVERY == 0) {
+        text_view json = record_text_of(&layout->record, partition, record);
+        writer->sampled = record->position;
+        writer->sample.len = 0;
+        text_put(&writer->sample, search_normalize_escapes(json, &layout->name));
+    }
+}
+
+static void compare_sample(struct search_layout *layout, wg_position position, text_view source) {
+    struct layout_writer *writer = &layout->sender->writers[layout->request->partition];
+    bool is_sampled =
+        position == writer->sampled && !sim_service_exceeds_budget(layout->engine->service);
+    if (position >= writer->sampled) {
+        writer->sampled = 0;
+    }
+    struct scan member = scan_members(is_sampled ? text_all(&writer->sample) : TEXT_NONE);
+    while (scan_next(&member)) {
+        if (!text_equal(scan_find(source, member.name), member.value)) {
+            layout_report(layout, "record-differs",
+                          "wrote record %lld with another `%.*s` than the log has",
+                          (long long)position, TEXT_ARG(member.name));
+        }
+    }
+}
+
+/* It is the last property. record-sequence compares it with those of other records. */
+static void check_sequence(struct search_layout *layout, text_view position, text_view source) {
+    size_t at = source.len;
+    while (at > 0 && source.ptr[at - 1] != ':') {
+        at--;
+    }
+    int64_t sequence = scan_int_or(text_between(source.ptr + at, source.ptr + source.len - 1), 0);
+    if (sequence < 1 || wg_key_partition(sequence - 1) != layout->request->partition) {
+        layout_report(layout, "wrong-sequence",
+                      "wrote record %.*s with the sequence %lld, which is not one of partition %u",
+                      TEXT_ARG(position), (long long)sequence, layout->request->partition);
+    }
+}
+
 static void check_record(struct search_layout *layout, const struct search_write *write,
                          text_view source) {
     const struct layout_plan *plan = &layout->sender->plan;
@@ -58,6 +108,8 @@ static void check_record(struct search_layout *layout, const struct search_write
                       TEXT_ARG(head.position), TEXT_ARG(head.partition), TEXT_ARG(write->id),
                       TEXT_ARG(write->routing));
     }
+    check_sequence(layout, head.position, source);
+    compare_sample(layout, scan_int_or(head.position, 0), source);
     if (layout->bulk_bytes >= plan->bulk_bytes) {
         layout_report(layout, "bulk-exceeds-memory-limit",
                       "added record %.*s to a bulk of %lld bytes, but bulk.memoryLimit is %lld",
@@ -100,6 +152,9 @@ void layout_on_write(void *ctx, const struct search_write *write, text_view sour
         check_entity(layout, write, &name);
     } else if (source.len > 0) {
         check_record(layout, write, source);
+    }
+    if (write->target->has_checked_mapping && layout->documents++ % SAMPLE_EVERY == 0) {
+        layout_check_types(layout, write->target, source);
     }
 }
 

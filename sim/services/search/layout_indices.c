@@ -80,7 +80,8 @@ static void check_all_policies(struct search_layout *layout) {
     struct layout_name name;
     for (const struct search_index *index = layout->engine->indices; index != NULL;
          index = index->next) {
-        bool may_follow = index->copied_by != 0 && index->created_at >= layout->request->opened_at;
+        bool has_no_template = index->copied_by != 0 || !layout->sender->plan.creates_schema;
+        bool may_follow = has_no_template && index->created_at >= layout->request->opened_at;
         if (!may_follow &&
             layout_parse_name(&layout->sender->plan, text_all(&index->name), &name)) {
             check_policy(layout, index, &name);
@@ -164,6 +165,41 @@ static void check_mapping(struct search_layout *layout, const struct search_inde
     }
 }
 
+/* Free text can exceed the length of a keyword, and keys that of an integer. */
+static bool suits(const struct layout_plan *plan, enum search_type type,
+                  const struct scan *member) {
+    const char *dates = plan->is_camunda ? "*Date,*Time,deadline" : "";
+    const char *free_texts = plan->is_camunda ? "*Message" : "*Message,*Output,stacktrace,value";
+    if (scan_begins(member->value, '"')) {
+        return type == (search_name_fits(text_of(dates), member->name)        ? SEARCH_DATE
+                        : search_name_fits(text_of(free_texts), member->name) ? SEARCH_TEXT
+                                                                              : SEARCH_KEYWORD);
+    }
+    if (text_is(member->value, "true") || text_is(member->value, "false")) {
+        return type == SEARCH_BOOLEAN;
+    }
+    bool is_number = scan_int_or(member->value, INT64_MIN) != INT64_MIN;
+    return !is_number || type == SEARCH_LONG ||
+           (type == SEARCH_INTEGER && !search_name_fits(text_of("*Key"), member->name));
+}
+
+void layout_check_types(struct search_layout *layout, const struct search_index *index,
+                        text_view source) {
+    const struct layout_plan *plan = &layout->sender->plan;
+    struct scan member = scan_members(plan->is_camunda ? source : scan_get(source, "value"));
+    while (scan_next(&member)) {
+        layout->name.len = 0;
+        text_add(&layout->name, plan->is_camunda ? "" : "value.");
+        text_put(&layout->name, member.name);
+        text_view path = text_all(&layout->name);
+        enum search_type type = search_mapping_indexing(index->mapping, &path).type;
+        if (type != SEARCH_UNINDEXED && !suits(plan, type, &member)) {
+            layout_report(layout, "wrong-mapping", "created %.*s with a wrong mapping for %.*s",
+                          TEXT_ARG(index->name), TEXT_ARG(layout->name));
+        }
+    }
+}
+
 void layout_on_creation(void *ctx, struct search_index *index) {
     struct search_layout *layout = ctx;
     struct layout_name name;
@@ -177,7 +213,11 @@ void layout_on_creation(void *ctx, struct search_index *index) {
         return;
     }
     index->copied_by = has_path(layout, "/_reindex") ? layout->request->partition : 0;
-    if (layout_is_undisputed(layout)) {
+    if (!layout->sender->plan.creates_schema) {
+        sim_service_excused(layout->engine->service, LAYOUT_INVARIANT,
+                            "the exporter is configured not to create its schema", 1);
+    } else if (layout_is_undisputed(layout)) {
+        index->has_checked_mapping = true;
         check_sizes(layout, index, &name);
         check_alias(layout, index, &name);
         check_mapping(layout, index, &name);

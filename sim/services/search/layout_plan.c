@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #define DAY_MS INT64_C(86400000)
+#define LARGEST (INT64_MAX / 4) /* of a quantity, so that sums do not overflow */
 
 static text_view word(text_view args, const char *path, const char *otherwise) {
     text_view value = scan_path(args, text_of(path));
@@ -24,12 +25,22 @@ static bool is_on(text_view object, const char *path, bool otherwise) {
     return text_is(word(object, path, otherwise ? "true" : "false"), "true");
 }
 
-static int64_t bytes(text_view args, const char *path, int64_t otherwise) {
+/* `unit`: of a plain number. */
+static int64_t quantity(text_view args, const char *path, const struct sim_quantity *kind,
+                        int64_t unit, int64_t otherwise) {
     struct text copy = {.ptr = NULL};
     text_put(&copy, word(args, path, ""));
-    int64_t size = sim_quantity_value(&sim_sizes, text_terminate(&copy));
+    int64_t plain = scan_int_or(text_all(&copy), -1);
+    int64_t value = sim_quantity_value(kind, text_terminate(&copy));
     text_free(&copy);
-    return number(args, path, size > 0 ? size : otherwise);
+    if (plain >= 0) {
+        return plain < LARGEST / unit ? plain * unit : LARGEST;
+    }
+    return value < 0 ? otherwise : value < LARGEST ? value : LARGEST;
+}
+
+static wg_time duration(text_view args, const char *path, wg_time unit, int64_t default_units) {
+    return quantity(args, path, &sim_durations, unit, default_units * unit);
 }
 
 /* For `camunda`, each key of `retention` overrides that of `history.retention`. */
@@ -48,6 +59,13 @@ static void read_camunda(struct layout_plan *plan) {
     plan->shards = number(args, "index.numberOfShards", 1);
     plan->archive_batch = number(args, "history.rolloverBatchSize", 100);
     plan->preview_bytes = number(args, "index.variableSizeThreshold", 8191);
+    plan->bulk_bytes = quantity(args, "bulk.memoryLimit", &sim_sizes, 1 << 20, 20 << 20);
+    plan->bulk_delay = duration(args, "bulk.delay", WG_SECOND, 1);
+    plan->timeout = duration(args, "connect.socketTimeout", WG_MS, 30000);
+    plan->incident_batch = number(args, "postExport.batchSize", 100);
+    plan->incident_delay = duration(args, "postExport.delayBetweenRuns", WG_MS, 2000);
+    plan->archiver_delay = duration(args, "history.delayBetweenRuns", WG_MS, 2000);
+    plan->archiver_longest_delay = duration(args, "history.maxDelayBetweenRuns", WG_MS, 60000);
     if (!date_parse_age(word(args, "history.rolloverInterval", "1d"), &plan->rollover_ms) ||
         plan->rollover_ms < 1) {
         plan->rollover_ms = DAY_MS; /* the exporter rejects its arguments */
@@ -61,11 +79,13 @@ static void read_elasticsearch(struct layout_plan *plan) {
     plan->policy = retention_word(args, "policyName", "zeebe-record-retention-policy");
     plan->shards = number(args, "index.numberOfShards", 0);
     plan->date_pattern = word(args, "index.indexSuffixDatePattern", "yyyy-MM-dd");
-    plan->bulk_bytes = bytes(args, "bulk.memoryLimit", 10 << 20);
+    plan->bulk_bytes = quantity(args, "bulk.memoryLimit", &sim_sizes, 1, 10 << 20);
+    plan->bulk_delay = duration(args, "bulk.delay", WG_SECOND, 5);
+    plan->timeout = duration(args, "requestTimeoutMs", WG_MS, 30000);
 }
 
 /* An exporter on a simulated service gets the same ${run.id} in every run. */
-static text_view with_run_id(text_view name, char buffer[LAYOUT_NAME_BYTES]) {
+text_view layout_with_run_id(text_view name, char buffer[LAYOUT_NAME_BYTES]) {
     snprintf(buffer, LAYOUT_NAME_BYTES, "%.*s", TEXT_ARG(name));
     char *expanded = wg_references_replace(buffer, SIM_RUN_ID, SIM_FIXED_RUN_ID);
     snprintf(buffer, LAYOUT_NAME_BYTES, "%s", expanded);
@@ -79,6 +99,7 @@ bool layout_plan_of(const struct sim_exporter_options *build, struct layout_plan
     *ret_plan = (struct layout_plan){.build = build,
                                      .is_camunda = text_is(type, "camunda"),
                                      .args = args,
+                                     .has_quirks = scan_get(args, "quirks").len > 0,
                                      .age_ms = -1,
                                      .replicas = number(args, "index.numberOfReplicas", 0),
                                      .bulk_size = number(args, "bulk.size", 1000)};
@@ -90,8 +111,8 @@ bool layout_plan_of(const struct sim_exporter_options *build, struct layout_plan
     } else {
         read_elasticsearch(ret_plan);
     }
-    ret_plan->prefix = with_run_id(ret_plan->prefix, ret_plan->prefix_chars);
-    ret_plan->policy = with_run_id(ret_plan->policy, ret_plan->policy_chars);
+    ret_plan->prefix = layout_with_run_id(ret_plan->prefix, ret_plan->prefix_chars);
+    ret_plan->policy = layout_with_run_id(ret_plan->policy, ret_plan->policy_chars);
     return ret_plan->is_camunda || text_is(type, "elasticsearch");
 }
 

@@ -2,7 +2,8 @@
  * and compares each document with the log. view_writes.c and view_progress.c check during the run.
  *
  * Marks of incidents and the archive follow later than the records, so a case (an instance with all
- * its documents) has some minutes after the last acknowledgement to be right, once and as a whole.
+ * its documents) has some minutes after the last acknowledgement, or the last write of a
+ * background task, to be right, once and as a whole.
  * Not judged: cases with records that are not acknowledged or not owed, those that a restore has
  * disturbed, and finished instances whose archive retention has deleted. */
 #include "exporters/common/dates.h"
@@ -15,13 +16,14 @@
 #include <stdlib.h>
 
 #define PATIENCE (3 * WG_MINUTE) /* three of the longest pauses between rounds, by default */
+#define LONGEST_WAIT (60 * WG_MINUTE) /* for tasks that work off a backlog in small batches */
 #define LOOK_EVERY (5 * WG_SECOND)
 
 static const char *const index_names[TRUTH_FAMILIES] = {
     "operate-list-view-8.3.0_", "operate-flownode-instance-8.3.1_",
     "operate-variable-8.3.0_",  "operate-incident-8.3.1_",
     "operate-job-8.6.0_",       "tasklist-task-8.8.0_",
-    "operate-process-8.3.0_"};
+    "operate-post-importer-queue-8.3.0_", "operate-process-8.3.0_"};
 
 enum truth_family view_family_of(const struct operator_view *view,
                                  const struct search_index *index) {
@@ -67,7 +69,9 @@ static int64_t preview_bytes_of(const struct search_engine *engine, uint32_t exp
 
 struct operator_view *operator_view_new(struct search_engine *engine, uint32_t exporter) {
     struct operator_view *view = sim_must_zeros(sizeof *view);
-    const char *prefix = engine->options->index_prefix == NULL ? "" : engine->options->index_prefix;
+    const char *given = engine->options->index_prefix;
+    char prefix[LAYOUT_NAME_BYTES];
+    layout_with_run_id(text_of(given == NULL ? "" : given), prefix);
     view->engine = engine;
     view->exporter = exporter;
     view->partitions = sim_must_zeros((engine->partitions + 1) * sizeof *view->partitions);
@@ -95,6 +99,7 @@ void operator_view_free(struct operator_view *view) {
     }
     truth_done(&view->truth);
     truth_copy_free(&view->wanted);
+    truth_copy_free(&view->incident);
     text_free(&view->hit.buffer);
     text_free(&view->buffer);
     text_free(&view->archive);
@@ -194,6 +199,31 @@ static void compare_members(struct operator_view *view, text_view members) {
     }
 }
 
+/* A flow node names its open incident, and an activity shows its message. Of several open
+ * incidents, it may be any. */
+static void compare_mark(struct operator_view *view) {
+    const struct truth_entity *entity = &view->wanted.entity;
+    bool has_one = entity->open_incidents > 0 && !entity->has_ended;
+    bool is_flow_node = entity->family == TRUTH_FLOW_NODE;
+    struct text *members = &view->buffer;
+    compare_members(view, text_of(has_one ? "\"incident\":true" : "\"incident\":false"));
+    if (entity->open_incidents == 0) {
+        compare_members(view, text_of("\"incidentKey\":null,\"errorMessage\":null"));
+    } else if (has_one && entity->open_incidents == 1 && entity->last_incident != 0 &&
+               (is_flow_node || scan_get(view->hit.source, "activityId").len > 0)) {
+        truth_load(&view->truth, entity->last_incident, &view->incident);
+        text_view value = text_all(&view->incident.id);
+        struct scan member = view_members(text_all(&view->incident.fixed));
+        while (!is_flow_node && scan_next(&member)) {
+            value = text_is(member.name, "errorMessage") ? member.value : value;
+        }
+        members->len = 0;
+        text_format(members, "\"%s\":%.*s", is_flow_node ? "incidentKey" : "errorMessage",
+                    TEXT_ARG(value));
+        compare_members(view, text_all(members));
+    }
+}
+
 /* Compares view->hit with the entity of that number. */
 static void compare(struct operator_view *view, uint32_t number) {
     const struct search_index *index = view->hit.index;
@@ -218,8 +248,7 @@ static void compare(struct operator_view *view, uint32_t number) {
     compare_members(view, text_all(&view->wanted.changing));
     compare_members(view, text_all(&view->wanted.fixed));
     if (entity->shows_incidents) {
-        bool has_one = entity->open_incidents > 0 && !entity->has_ended;
-        compare_members(view, text_of(has_one ? "\"incident\":true" : "\"incident\":false"));
+        compare_mark(view);
     }
 }
 
@@ -335,8 +364,8 @@ static void choose_cases(struct operator_view *view) {
 
 bool operator_view_is_settling(struct operator_view *view) {
     wg_time now = sim_service_now(view->engine->service);
-    if (view->patient_until == 0) {
-        view->patient_until = now + PATIENCE;
+    if (view->converged_at == 0) {
+        view->converged_at = now;
         view->converged_ms = sim_service_wall_ms(view->engine->service);
         choose_cases(view);
     }
@@ -346,7 +375,11 @@ bool operator_view_is_settling(struct operator_view *view) {
         look(view);
     }
     operator_view_check_tasks(view);
-    return now < view->patient_until && (view->wrong > 0 || view_awaits_archiver(view));
+    if (now - view->converged_at < PATIENCE) {
+        return view->wrong > 0 || view_awaits_archiver(view);
+    }
+    return view->wrong > 0 && now - view->task_wrote_at < PATIENCE &&
+           now - view->converged_at < LONGEST_WAIT;
 }
 
 /* --- the verdict ------------------------------------------------------------------------------ */

@@ -65,9 +65,22 @@ static void filters(void *self, uint32_t exporter, const struct sim_exporter_opt
 static void witness(void *self, uint32_t exporter, wg_partition_id partition,
                     const struct wg_record *record) {
     struct search *search = self;
+    search_layout_witness(search->layout, exporter, partition, record);
     if (search->view != NULL) {
         operator_view_witness(search->view, exporter, partition, record);
     }
+}
+
+static void call(void *self, const struct sim_fact *fact) {
+    search_layout_call(((struct search *)self)->layout, fact);
+}
+
+static void sending(void *self, const struct sim_outgoing_request *request) {
+    search_layout_sending(((struct search *)self)->layout, request);
+}
+
+static void ended(void *self, const struct sim_outgoing_request *request, uint32_t status) {
+    search_layout_ended(((struct search *)self)->layout, request, status);
 }
 
 static void acknowledged(void *self, uint32_t exporter, wg_partition_id partition,
@@ -153,6 +166,9 @@ const struct sim_service_type sim_search_service = {.create = create,
                                                     .strike = strike,
                                                     .witness = witness,
                                                     .filters = filters,
+                                                    .call = call,
+                                                    .sending = sending,
+                                                    .ended = ended,
                                                     .acknowledged = acknowledged,
                                                     .dump = dump,
                                                     .load_dump = load_dump,

@@ -3,9 +3,10 @@
  * JSON of their records. */
 #include "sim/services/search/truth.h"
 
-#include <stdlib.h>
+#include "exporters/common/dates.h"
 
 #define OF_PROCESS "tenantId bpmnProcessId processDefinitionKey "
+#define LONGEST_ID 512u /* that a search engine accepts */
 
 struct state {
     wg_position position;
@@ -26,30 +27,18 @@ struct logged_record {
 struct hearing {
     struct truth *truth;
     const struct wg_record *record;
+    wg_partition_id partition;
     text_view value, key, instance;
     uint32_t of_case;
 };
 
-static void *allocate(struct wg_env *env, size_t bytes) {
-    (void)env;
-    return sim_must_alloc(bytes);
-}
-
-static void release(struct wg_env *env, void *memory, size_t bytes) {
-    (void)env;
-    (void)bytes;
-    free(memory);
-}
-
 void truth_init(struct truth *truth, bool keeps_log, int64_t preview_bytes) {
-    static const struct wg_env_ops memory = {.alloc = allocate, .free = release};
     *truth = (struct truth){.entities = {.elem = sizeof(struct truth_entity)},
                             .states = {.elem = sizeof(struct state)},
                             .log = {.elem = sizeof(struct logged_record)},
                             .keeps_log = keeps_log,
-                            .preview_bytes = preview_bytes,
-                            .env = {.ops = &memory},
-                            .json = {.env = &truth->env}};
+                            .preview_bytes = preview_bytes};
+    record_text_init(&truth->record);
 }
 
 void truth_copy_free(struct truth_copy *copy) {
@@ -67,7 +56,7 @@ void truth_done(struct truth *truth) {
     sim_paged_free(&truth->log);
     sim_paged_bytes_free(&truth->texts);
     truth_copy_free(&truth->open);
-    wg_text_free(&truth->json);
+    record_text_done(&truth->record);
     text_free(&truth->id);
 }
 
@@ -144,10 +133,20 @@ static struct text *demand(struct text *members, const char *name) {
     return members;
 }
 
-static void demand_word(struct text *members, const char *name, const char *word) {
+static void demand_text(struct text *members, const char *name, text_view text) {
     text_add(demand(members, name), "\"");
-    text_add(members, word);
+    text_put(members, text);
     text_add(members, "\"");
+}
+
+static void demand_word(struct text *members, const char *name, const char *word) {
+    demand_text(members, name, text_of(word));
+}
+
+/* Of a child of the instance in the list view. */
+static void demand_join(const struct hearing *hearing, struct text *members, const char *name) {
+    text_format(demand(members, "joinRelation"), "{\"name\":\"%s\",\"parent\":\"%.*s\"}", name,
+                TEXT_ARG(hearing->instance));
 }
 
 /* `names` has words such as "worker" or "flowNodeId=elementId". */
@@ -210,6 +209,8 @@ static struct truth_copy *change(const struct hearing *hearing, enum truth_famil
     if (family < TRUTH_PROCESS && open->fixed.len == 0) {
         text_put(demand(&open->fixed, "processInstanceKey"), hearing->instance);
         text_put(demand(&open->fixed, "key"), hearing->key);
+        demand_text(&open->fixed, "id", id);
+        text_int(demand(&open->fixed, "partitionId"), hearing->partition);
     }
     return open;
 }
@@ -232,7 +233,10 @@ static void hear_element(const struct hearing *hearing) {
         hear_life(hearing, copy, "state", "CANCELED");
         demand_properties(hearing, &copy->changing,
                           OF_PROCESS "processVersion=version parentProcessInstanceKey "
-                                     "parentFlowNodeInstanceKey=parentElementInstanceKey");
+                                     "parentFlowNodeInstanceKey=parentElementInstanceKey "
+                                     "processName=bpmnProcessId");
+        text_format(demand(&copy->changing, "treePath"), "\"PI_%.*s\"", TEXT_ARG(hearing->key));
+        text_add(demand(&copy->changing, "joinRelation"), "{\"name\":\"processInstance\"}");
         struct truth_entity *whole = truth_edit(hearing->truth, hearing->of_case);
         whole->has_ended = hearing->truth->effects.ends_instance = copy->entity.has_ended;
         whole->has_start |= !copy->entity.has_ended;
@@ -242,11 +246,18 @@ static void hear_element(const struct hearing *hearing) {
         hear_life(hearing, copy, "activityState", "TERMINATED");
         demand_properties(hearing, &copy->changing,
                           "tenantId activityId=elementId activityType=bpmnElementType");
+        demand_join(hearing, &copy->changing, "activity");
         copy = change(hearing, TRUTH_FLOW_NODE, "flow node instance", hearing->key);
         hear_life(hearing, copy, "state", "TERMINATED");
         demand_properties(hearing, &copy->changing,
                           OF_PROCESS "flowNodeId=elementId type=bpmnElementType "
                                      "scopeKey=flowScopeKey");
+        text_format(demand(&copy->changing, "treePath"), "\"%.*s/%.*s\"",
+                    TEXT_ARG(hearing->instance), TEXT_ARG(hearing->key));
+        text_add(demand(&copy->changing, "level"), "1");
+    }
+    if (!copy->entity.has_ended) {
+        text_add(demand(&copy->changing, "endDate"), "null");
     }
     text_int(demand(&copy->fixed, copy->entity.has_ended ? "endDate" : "startDate"),
              hearing->record->timestamp_ms);
@@ -279,8 +290,13 @@ static void hear_variable(const struct hearing *hearing) {
     text_put(id, scan_get(hearing->value, "scopeKey"));
     text_add(id, "-");
     text_put(id, scan_text(scan_get(hearing->value, "name")));
+    if (id->len > LONGEST_ID) {
+        id->len = 0;
+        text_put(id, hearing->key);
+    }
     struct text *members = &change(hearing, TRUTH_LIST_VIEW, "variable", text_all(id))->changing;
     demand_properties(hearing, members, "tenantId scopeKey varName=name");
+    demand_join(hearing, members, "variable");
     if (knows_preview) {
         demand_preview(hearing, members, "varValue");
     }
@@ -295,16 +311,30 @@ static void hear_variable(const struct hearing *hearing) {
 }
 
 static void count_incident(const struct hearing *hearing, enum truth_family family, text_view id,
-                           bool opens) {
+                           uint32_t incident) {
+    bool opens = hearing->record->intent == WG_INCIDENT_CREATED;
     uint32_t number = truth_find(hearing->truth, family, id);
     if (number != SEARCH_NO_ID) {
         struct truth_effects *effects = &hearing->truth->effects;
         struct truth_entity *entity = truth_edit(hearing->truth, number);
         entity->open_incidents += opens ? 1 : -1;
         entity->has_resolved_incident |= !opens;
+        entity->last_incident = opens ? incident : 0;
         entity->incident_position = hearing->record->position;
         effects->marked[effects->marked_count++] = number;
     }
+}
+
+static void hear_queue_entry(const struct hearing *hearing) {
+    const char *intent = wg_intent_name(WG_VT_INCIDENT, hearing->record->intent);
+    struct text *id = &hearing->truth->id;
+    id->len = 0;
+    text_format(id, "%.*s-%s", TEXT_ARG(hearing->key), intent);
+    struct text *members = &change(hearing, TRUTH_QUEUE, "queue entry", text_all(id))->changing;
+    demand_word(members, "actionType", "INCIDENT");
+    demand_word(members, "intent", intent);
+    demand_properties(hearing, members, "tenantId flowNodeInstanceKey=elementInstanceKey");
+    text_int(demand(members, "creationTime"), hearing->record->timestamp_ms);
 }
 
 static void hear_incident(const struct hearing *hearing) {
@@ -320,10 +350,14 @@ static void hear_incident(const struct hearing *hearing) {
                           OF_PROCESS "errorType errorMessage jobKey flowNodeId=elementId "
                                      "flowNodeInstanceKey=elementInstanceKey");
         text_int(demand(&copy->fixed, "creationTime"), hearing->record->timestamp_ms);
+        text_view element_id = scan_text(scan_get(hearing->value, "elementId"));
+        text_format(demand(&copy->fixed, "treePath"), "\"PI_%.*s/FN_%.*s/FNI_%.*s\"",
+                    TEXT_ARG(hearing->instance), TEXT_ARG(element_id), TEXT_ARG(element));
     }
-    count_incident(hearing, TRUTH_LIST_VIEW, hearing->instance, opens);
-    count_incident(hearing, TRUTH_LIST_VIEW, element, opens);
-    count_incident(hearing, TRUTH_FLOW_NODE, element, opens);
+    count_incident(hearing, TRUTH_LIST_VIEW, hearing->instance, copy->number);
+    count_incident(hearing, TRUTH_LIST_VIEW, element, copy->number);
+    count_incident(hearing, TRUTH_FLOW_NODE, element, copy->number);
+    hear_queue_entry(hearing);
 }
 
 static void hear_job(const struct hearing *hearing) {
@@ -342,11 +376,21 @@ static void hear_job(const struct hearing *hearing) {
     text_add(demand(members, "jobFailedWithRetriesLeft"), will_retry ? "true" : "false");
 }
 
+/* The record has it as text, possibly with the name of a zone in brackets. */
+static void demand_date(const struct hearing *hearing, struct text *members, const char *name) {
+    text_view text = scan_text(scan_get(hearing->value, name));
+    int64_t ms = 0;
+    if (date_parse(text_cut(&text, '['), &ms) && ms >= 0) {
+        text_int(demand(members, name), ms);
+    } else {
+        text_add(demand(members, name), "null");
+    }
+}
+
 static void hear_task(const struct hearing *hearing) {
     uint8_t intent = hearing->record->intent;
-    struct text *members =
-        &change(hearing, TRUTH_TASK, "user task", scan_get(hearing->value, "elementInstanceKey"))
-             ->changing;
+    text_view element = scan_get(hearing->value, "elementInstanceKey");
+    struct text *members = &change(hearing, TRUTH_TASK, "user task", element)->changing;
     bool has_ended = intent == WG_USER_TASK_COMPLETED || intent == WG_USER_TASK_CANCELED;
     demand_properties(hearing, members,
                       OF_PROCESS "flowNodeBpmnId=elementId assignee processDefinitionVersion "
@@ -355,9 +399,16 @@ static void hear_task(const struct hearing *hearing) {
                                  "candidateUsers=candidateUsersList "
                                  "creationTime=creationTimestamp");
     demand_end(hearing, members, "completionTime", has_ended);
-    if (has_ended || intent == WG_USER_TASK_CREATED) {
-        demand_word(members, "state", wg_intent_name(WG_VT_USER_TASK, intent));
-    }
+    demand_date(hearing, members, "dueDate");
+    demand_date(hearing, members, "followUpDate");
+    demand_text(members, "flowNodeInstanceId", element);
+    demand_text(members, "processInstanceId", hearing->instance);
+    demand_text(members, "processDefinitionId", scan_get(hearing->value, "processDefinitionKey"));
+    demand_word(members, "implementation", "ZEEBE_USER_TASK");
+    /* A task that is being created, or was changed, waits for a user like a new one. */
+    bool is_leaving = intent == WG_USER_TASK_COMPLETING || intent == WG_USER_TASK_CANCELING;
+    demand_word(members, "state",
+                has_ended || is_leaving ? wg_intent_name(WG_VT_USER_TASK, intent) : "CREATED");
 }
 
 /* Each partition tells of it, in any order; a key that was deleted is never created again. */
@@ -367,6 +418,8 @@ static void hear_process(const struct hearing *hearing) {
         copy->entity.has_ended || hearing->record->intent == WG_PROCESS_DELETED;
     demand_word(&copy->changing, "state", copy->entity.has_ended ? "DELETED" : "ACTIVE");
     demand_properties(hearing, &copy->changing, "tenantId bpmnProcessId version");
+    text_put(demand(&copy->changing, "key"), hearing->key);
+    demand_text(&copy->changing, "id", hearing->key);
     if (!copy->entity.has_ended) {
         demand_properties(hearing, &copy->changing, "resourceName versionTag name=bpmnProcessId");
     }
@@ -408,7 +461,8 @@ static uint32_t hear_json(struct truth *truth, wg_partition_id partition,
                                    record->intent};
     }
     truth->effects = (struct truth_effects){.ends_instance = false};
-    struct hearing hearing = {.truth = truth, .record = record, .of_case = truth->entities.count};
+    struct hearing hearing = {
+        .truth = truth, .record = record, .partition = partition, .of_case = truth->entities.count};
     struct scan member = scan_members(json);
     while ((hearing.key.len == 0 || hearing.value.len == 0) && scan_next(&member)) {
         hearing.key = text_is(member.name, "key") ? member.value : hearing.key;
@@ -433,11 +487,9 @@ static uint32_t hear_json(struct truth *truth, wg_partition_id partition,
 
 uint32_t truth_hear(struct truth *truth, wg_partition_id partition,
                     const struct wg_record *record) {
-    truth->json.len = 0;
-    if (listener_of(record) == NULL || wg_record_json(record, partition, &truth->json) != WG_OK) {
-        return SEARCH_NO_ID;
-    }
-    return hear_json(truth, partition, record, (text_view){truth->json.ptr, truth->json.len});
+    text_view json =
+        listener_of(record) == NULL ? TEXT_NONE : record_text_of(&truth->record, partition, record);
+    return json.len == 0 ? SEARCH_NO_ID : hear_json(truth, partition, record, json);
 }
 
 void truth_cut_log(struct truth *truth, wg_partition_id partition, wg_position last) {

@@ -4,7 +4,7 @@
 #define SIM_SERVICES_SEARCH_TRUTH_H
 
 #include "sim/services/search/index.h"
-#include "waggle/codec/record_json.h"
+#include "sim/services/search/record_text.h"
 
 /* Stands for `value`, or for `fullValue` if that is only a preview. */
 #define TRUTH_WHOLE_VALUE "whole value"
@@ -16,6 +16,7 @@ enum truth_family {
     TRUTH_INCIDENT,
     TRUTH_JOB,
     TRUTH_TASK,
+    TRUTH_QUEUE,
     TRUTH_PROCESS,
     TRUTH_FAMILIES,
     TRUTH_CASE =
@@ -30,6 +31,7 @@ struct truth_entity {
     uint64_t text_at; /* where these three follow each other */
     bool shows_incidents, has_ended, has_resolved_incident;
     int32_t open_incidents;
+    uint32_t last_incident; /* the number of the latest one, until any is resolved; or 0 */
     uint32_t older;                          /* its previous state in `states`, from 1; 0 = none */
     wg_position position, incident_position; /* of its last change and incident event; 0 = none */
     /* What its documents have shown. Marked: an incident mark, an incident that is not PENDING, or
@@ -74,8 +76,7 @@ struct truth {
     struct truth_effects effects;
     struct truth_copy open; /* the entity that a record is changing */
     bool is_open;
-    struct wg_env env;
-    struct wg_text json;
+    struct record_text record;
     struct text id;
 };
 

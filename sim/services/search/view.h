@@ -41,6 +41,7 @@ struct operator_view {
     struct truth truth;
     struct truth_copy wanted; /* the entity that is being compared, ... */
     struct search_hit hit;    /* ... and its document */
+    struct truth_copy incident; /* that is open there */
     struct text buffer;
     struct partition_view *partitions;
     struct text aliases[TRUTH_FAMILIES];
@@ -48,7 +49,8 @@ struct operator_view {
     struct layout_plan plan; /* of the build that archived last, ... */
     struct text archive;     /* ... and where it should have */
     wg_time next_task_check;
-    wg_time next_look, patient_until; /* 0 = the run has not converged */
+    wg_time next_look, converged_at; /* 0 = the run has not converged */
+    wg_time task_wrote_at;
     int64_t converged_ms;
     bool tells, knows_all;
     bool is_shared; /* another exporter writes to the same indices */

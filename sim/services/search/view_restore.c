@@ -41,7 +41,6 @@ static void note_documents(struct operator_view *view, struct search_index *inde
 
 static void rebuild(struct operator_view *view) {
     struct truth old = view->truth;
-    old.json.env = &old.env;
     truth_init(&view->truth, true, view->truth.preview_bytes);
     for (wg_partition_id p = 1; p <= view->engine->partitions; p++) {
         view_drop_duties(&view->partitions[p], 0);

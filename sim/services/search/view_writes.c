@@ -205,7 +205,12 @@ static void check_return(struct operator_view *view, const struct change *change
 
 /* Each partition writes the document of a process, so its positions cannot be compared. */
 static void check(struct operator_view *view, const struct change *change) {
-    if (change->after.len == 0) {
+    wg_partition_id owner = truth_at(&view->truth, change->entity.of_case)->partition;
+    if (change->entity.family != TRUTH_PROCESS && change->call->request->partition != owner) {
+        view_report(view, change->number, sim_reason("written-by-other-partition"),
+                    "was changed in %.*s by partition %u", TEXT_ARG(change->index->name),
+                    change->call->request->partition);
+    } else if (change->after.len == 0) {
         check_deletion(view, change);
     } else if (change->entity.family != TRUTH_PROCESS) {
         if (view_is_archive(change->index)) {
@@ -241,6 +246,7 @@ void view_on_change(void *ctx, const struct search_call *call, const struct sear
     }
     view->is_shared = view->is_shared || call->request->exporter != view->exporter;
     if (call->request->position_count == 0) { /* not a bulk of records */
+        view->task_wrote_at = sim_service_now(view->engine->service);
         view_note_progress(&view->partitions[call->request->partition],
                            source.len == 0 || view_is_archive(write->target));
     }

@@ -1,0 +1,62 @@
+/* management-status: the phase of the stream processor on a broker that becomes the leader. */
+#include "sim/judges/response.h"
+#include "unit/judges/judge_world.h"
+
+#include <stdio.h>
+
+static struct world *elected(void) {
+    struct world *w = world_new();
+    sim_judges_free(w->judges);
+    w->setup.exporter_count = 0;
+    world_judges(w);
+    world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 1, 0, 0);
+    return w;
+}
+
+static void end_transition(struct world *w) {
+    world_claim(w, 0, WG_CLAIM_TRANSITION, WG_ROLE_LEADER, 1, 0, 0);
+}
+
+static void end_replay(struct world *w) { world_claim(w, 0, WG_CLAIM_REPLAY_DONE, 0, 0, 0, 0); }
+
+/* Whether the checker objects to a status with that phase. */
+static bool is_rejected(struct world *w, const char *phase) {
+    const bool at_rest[] = {true};
+    uint32_t before = world_count(w, "management-status");
+    char body[256];
+    snprintf(body, sizeof body,
+             "{\"1\":{\"role\":\"LEADER\",\"snapshotId\":null,\"processedPositionInSnapshot\":null,"
+             "\"exporterPhase\":\"EXPORTING\",\"streamProcessorPhase\":\"%s\"}}",
+             phase);
+    struct sim_response response = {
+        .subject = SIM_OF_PARTITIONS, .status = 200, .body = body, .at_rest = at_rest};
+    sim_judges_response(w->judges, w->now, response);
+    return world_count(w, "management-status") > before;
+}
+
+static void a_new_leader_replays_first(void **state) {
+    (void)state;
+    struct world *w = elected();
+    end_transition(w);
+    assert_false(is_rejected(w, "REPLAY"));
+    assert_true(is_rejected(w, "PROCESSING"));
+    world_free(w);
+}
+
+static void replay_may_end_before_the_step_of_the_transition(void **state) {
+    (void)state;
+    struct world *w = elected();
+    end_replay(w);
+    end_transition(w);
+    assert_false(is_rejected(w, "PROCESSING"));
+    assert_true(is_rejected(w, "REPLAY"));
+    world_free(w);
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_new_leader_replays_first),
+        cmocka_unit_test(replay_may_end_before_the_step_of_the_transition),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

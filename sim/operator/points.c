@@ -14,15 +14,24 @@
 
 #define MOST_MANIFEST_BYTES (1u << 20)
 
+/* One broker's backup of one partition. An ID may be used again after a restore to before it. */
+struct copy {
+    int64_t id;
+    wg_partition_id partition;
+    wg_node_id node;
+    struct wg_instant created;
+};
+
 struct sim_past {
-    int64_t highest;        /* ID that anybody has used */
-    struct sim_points left; /* backups of a time that never happened */
+    int64_t highest;   /* ID that anybody has used */
+    struct copy *left; /* of a time that never happened */
+    uint32_t left_count;
 };
 
 struct sim_past *sim_past_new(void) { return sim_must_zeros(sizeof(struct sim_past)); }
 
 void sim_past_free(struct sim_past *past) {
-    free(past->left.list);
+    free(past->left);
     free(past);
 }
 
@@ -71,11 +80,26 @@ static struct sim_point *point_of(struct sim_points *points, int64_t id) {
     return &points->list[at];
 }
 
-/* All copies of a partition's backup come one after the other. */
+static bool is_left(const struct sim_past *past, const struct wg_backup_manifest *manifest) {
+    for (uint32_t i = 0; i < past->left_count; i++) {
+        const struct copy *copy = &past->left[i];
+        if (copy->id == manifest->checkpoint_id && copy->partition == manifest->partition_id &&
+            copy->node == manifest->node_id &&
+            copy->created.seconds == manifest->created_at.seconds &&
+            copy->created.nanos == manifest->created_at.nanos) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* All copies of a partition's backup come one after the other. One that was left behind spoils the
+ * backup, even if other partitions have taken theirs since the restore. */
 static void add(struct look *look, const struct wg_backup_manifest *manifest) {
     struct sim_point *point = point_of(&look->points, manifest->checkpoint_id);
     int64_t created_ms =
         manifest->created_at.seconds * 1000 + manifest->created_at.nanos / 1000000;
+    point->left = point->left || is_left(look->c->operator->past, manifest);
     point->goes_on = point->goes_on || manifest->status == WG_BACKUP_IN_PROGRESS;
     point->created_ms = created_ms > point->created_ms ? created_ms : point->created_ms;
     if (manifest->status == WG_BACKUP_COMPLETED && point->last != manifest->partition_id) {
@@ -102,22 +126,11 @@ static void read_manifest(void *ctx, const char *name, uint64_t size, bool damag
     free(bytes);
 }
 
-/* An ID may be used again after a restore to before it; such a backup is another one. */
-static bool is_left(const struct sim_points *left, const struct sim_point *point) {
-    bool found = false;
-    for (uint32_t i = 0; i < left->count; i++) {
-        found = found || (left->list[i].id == point->id &&
-                          left->list[i].created_ms == point->created_ms);
-    }
-    return found;
-}
-
 struct sim_points sim_points_look(const struct sim_cluster *c) {
     struct look look = {.c = c, .each = add};
     sim_store_look(c->store, "manifests/", read_manifest, &look);
     for (uint32_t i = 0; i < look.points.count; i++) {
         struct sim_point *point = &look.points.list[i];
-        point->left = is_left(&c->operator->past->left, point);
         point->whole = point->completed == c->partition_count && !point->left;
     }
     return look.points;
@@ -148,15 +161,17 @@ const struct sim_point *sim_points_newest(const struct sim_points *points) {
 
 /* --- going back ------------------------------------------------------------------------------- */
 
-void sim_past_goes_back(struct sim_cluster *c, int64_t id) {
-    struct sim_points points = sim_points_look(c);
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < points.count; i++) {
-        if (points.list[i].id > id || points.list[i].left) {
-            points.list[count++] = points.list[i];
-        }
+static void leave_if_later(struct look *look, const struct wg_backup_manifest *manifest) {
+    struct sim_past *past = look->c->operator->past;
+    if (manifest->checkpoint_id > *(const int64_t *)look->ctx && !is_left(past, manifest)) {
+        past->left = sim_must_realloc(past->left, (past->left_count + 1) * sizeof *past->left);
+        past->left[past->left_count++] = (struct copy){
+            manifest->checkpoint_id, manifest->partition_id, manifest->node_id,
+            manifest->created_at};
     }
-    points.count = count;
-    free(c->operator->past->left.list);
-    c->operator->past->left = points;
+}
+
+void sim_past_goes_back(struct sim_cluster *c, int64_t id) {
+    struct look look = {.c = c, .each = leave_if_later, .ctx = &id};
+    sim_store_look(c->store, "manifests/", read_manifest, &look);
 }

@@ -14,7 +14,7 @@ cluster:
   distributionInterval: 5s
   clockSkew: 200ms
   deployments: distributed
-  backup: { store: simulated, bandwidth: 1MiB }
+  backup: { store: simulated, bandwidth: 1MiB, pageSize: 3 }
 processes:
   - id: order
     steps:

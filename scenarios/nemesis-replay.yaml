@@ -8,7 +8,8 @@ workload:
 exporters:
   - { id: reopens, type: recorder, args: { reopen: true, bulk: { size: 20, delay: 1 } }, sink: { latency: 5ms } }
   - { id: rewinds, type: recorder, args: { reopen: true, rewind: 300, filter: { recordTypes: [EVENT] } } }
-  - { id: plain, type: recorder, args: { bulk: { size: 200, delay: 8 } } }
+  - { id: plain, type: recorder, args: { bulk: { size: 200, delay: 8 }, metadataEvery: 3 } }
+  - { id: samples, type: sampler, args: { every: 3, rejectIntent: 3, bulk: { size: 5, delay: 1 } } }
 nemesis:
   from: 5s
   until: 3m

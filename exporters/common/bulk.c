@@ -9,6 +9,7 @@
 #include "exporters/common/bulk.h"
 
 #include <stddef.h>
+#include <stdio.h>
 
 /* What a record counts for besides its value. It does not grow with the ABI, or bulks would end at
  * other records after an update. */
@@ -35,8 +36,13 @@ void exporter_bulk_acknowledge(struct exporter_bulk *bulk) {
     if (bulk->hold || bulk->last_flushed <= bulk->last_acknowledged) {
         return;
     }
-    struct wg_exporter_str keep = {NULL, 0};
-    if (bulk->host->acknowledge(bulk->ctx, bulk->last_flushed, keep) == WG_EXPORTER_OK) {
+    char text[24];
+    struct wg_exporter_str metadata = {NULL, 0}; /* keeps what is stored */
+    if (bulk->metadata_every > 0 && bulk->acknowledgements++ % bulk->metadata_every == 0) {
+        int len = snprintf(text, sizeof text, "%lld", (long long)bulk->last_flushed);
+        metadata = (struct wg_exporter_str){text, (uint64_t)len};
+    }
+    if (bulk->host->acknowledge(bulk->ctx, bulk->last_flushed, metadata) == WG_EXPORTER_OK) {
         bulk->last_acknowledged = bulk->last_flushed;
     }
 }
@@ -72,6 +78,9 @@ int32_t exporter_bulk_add(struct exporter_bulk *bulk, const struct wg_exporter_r
     }
     bool full = bulk->pending >= bulk->size || bulk->pending_bytes >= bulk->memory_limit;
     int32_t result = full ? flush(bulk) : WG_EXPORTER_OK;
+    if (bulk->cancels_timer && bulk->timer_armed && bulk->pending == 0) {
+        bulk->timer_armed = bulk->host->cancel(bulk->ctx, EXPORTER_BULK_TIMER) != WG_EXPORTER_OK;
+    }
     arm(bulk);
     return result;
 }

@@ -16,6 +16,9 @@ struct exporter_bulk {
     int64_t delay_ns;     /* of the oldest record; 0 = no timer */
     int64_t memory_limit; /* bytes of records per flush, >= 1 */
     bool hold;            /* flush, but acknowledge nothing (faulty) */
+    bool cancels_timer;   /* when the bulk is flushed before its delay is over */
+    int64_t metadata_every; /* acknowledgements; 0 = none has metadata */
+    int64_t acknowledgements;
     int64_t pending;      /* put, not flushed */
     int64_t pending_bytes;
     int64_t last_put, last_flushed, last_acknowledged; /* positions, -1 = none */

@@ -18,6 +18,7 @@ const struct wg_builtin_exporter *wg_builtin_exporter(uint32_t index) {
         {"webhook", wg_webhook_exporter},
         {"elasticsearch", wg_elasticsearch_exporter},
         {"camunda", wg_camunda_exporter},
+        {"sampler", wg_sampler_exporter},
     };
     return index < sizeof table / sizeof table[0] ? &table[index] : NULL;
 }

@@ -3,12 +3,15 @@
  * args: {"bulk": {"size": 1, "delay": "1s", "memoryLimit": "10MiB"},
  *        "filter": {"recordTypes": ["EVENT"], "valueTypes": ["JOB", ...]},
  *        "reopen": true,  after a failed write: be reopened, and request what was not flushed
- *        "rewind": 100}   when first opened, request that many acknowledged records again
+ *        "rewind": 100,   when first opened, request that many acknowledged records again
+ *        "metadataEvery": 3}  every third acknowledgement stores its position as metadata
+ * A sampler is a recorder that also uses the newer filters: {"every": 2, "rejectIntent": 3}.
  * Invariant: a position is acknowledged only after the flush that made its document durable. */
 #include "exporters/recorder/recorder.h"
 
 #include "exporters/common/args.h"
 #include "exporters/common/bulk_exporter.h"
+#include "exporters/common/names.h"
 #include "exporters/common/sink_document.h"
 
 #include <stdlib.h>
@@ -18,6 +21,7 @@ struct recorder {
     struct sink_document document;
     bool reopens, was_opened;
     int64_t rewind;
+    int64_t every, rejected_intent; /* of a sampler */
     int64_t first_unflushed; /* position, while the bulk has pending records */
 };
 
@@ -49,8 +53,7 @@ static void destroy(void *instance) {
     free(recorder);
 }
 
-static int32_t configure(void *instance) {
-    struct recorder *recorder = instance;
+static int32_t read_args(struct recorder *recorder, bool samples) {
     struct exporter_bulk *bulk = &recorder->bulk;
     struct exporter_args args;
     struct wg_exporter_filter filter;
@@ -59,8 +62,39 @@ static int32_t configure(void *instance) {
         exporter_args_filter(&args, &filter);
         exporter_args_bool(&args, args.root, "reopen", "reopen", &recorder->reopens);
         exporter_args_int(&args, args.root, "rewind", "rewind", 0, &recorder->rewind);
+        exporter_args_int(&args, args.root, "metadataEvery", "metadataEvery", 0,
+                          &bulk->metadata_every);
+        if (samples) {
+            exporter_args_int(&args, args.root, "every", "every", 1, &recorder->every);
+            exporter_args_int(&args, args.root, "rejectIntent", "rejectIntent", 0,
+                              &recorder->rejected_intent);
+        }
     }
     return exporter_args_apply(&args, bulk->host, bulk->ctx, &filter);
+}
+
+static int32_t configure(void *instance) { return read_args(instance, false); }
+
+static int32_t configure_sampler(void *instance) {
+    static const char *const types[] = {"JOB", "PROCESS_INSTANCE"};
+    struct recorder *recorder = instance;
+    recorder->bulk.cancels_timer = true;
+    recorder->every = 2;
+    recorder->rejected_intent = -1;
+    int32_t result = read_args(recorder, true);
+    bool rejects = recorder->rejected_intent >= 0 && recorder->rejected_intent < 64;
+    for (size_t i = 0; i < sizeof types / sizeof *types && rejects && result == WG_EXPORTER_OK;
+         i++) {
+        result = recorder->bulk.host->accept_intents(recorder->bulk.ctx,
+                                                     (uint32_t)exporter_value_type(types[i]),
+                                                     ~(UINT64_C(1) << recorder->rejected_intent));
+    }
+    return result;
+}
+
+static int32_t accept_sample(void *instance, const struct wg_exporter_record *record) {
+    const struct recorder *recorder = instance;
+    return record->position % recorder->every == 0 ? WG_EXPORTER_OK : WG_EXPORTER_FILTERED;
 }
 
 static int32_t open(void *instance) {
@@ -94,21 +128,25 @@ static int32_t purge(void *instance) {
     return recorder->bulk.host->sink_clear(recorder->bulk.ctx);
 }
 
+#define SHARED_MEMBERS                                                                             \
+    .struct_size = sizeof(struct wg_exporter_plugin), .abi_major = WG_EXPORTER_ABI_MAJOR,          \
+    .abi_minor = WG_EXPORTER_ABI_MINOR, .version = "1", .create = create, .destroy = destroy,      \
+    .open = open, .export_record = export_record, .on_timer = bulk_exporter_timer,                 \
+    .close = bulk_exporter_close, .purge = purge
+
 const struct wg_exporter_plugin *wg_recorder_exporter(uint32_t host_abi_major,
                                                       uint32_t host_abi_minor) {
-    static const struct wg_exporter_plugin plugin = {.struct_size = sizeof plugin,
-                                                     .abi_major = WG_EXPORTER_ABI_MAJOR,
-                                                     .abi_minor = WG_EXPORTER_ABI_MINOR,
-                                                     .name = "recorder",
-                                                     .version = "1",
-                                                     .create = create,
-                                                     .destroy = destroy,
-                                                     .configure = configure,
-                                                     .open = open,
-                                                     .export_record = export_record,
-                                                     .on_timer = bulk_exporter_timer,
-                                                     .close = bulk_exporter_close,
-                                                     .purge = purge};
+    static const struct wg_exporter_plugin plugin = {
+        SHARED_MEMBERS, .name = "recorder", .configure = configure};
+    (void)host_abi_minor;
+    return host_abi_major == WG_EXPORTER_ABI_MAJOR ? &plugin : NULL;
+}
+
+const struct wg_exporter_plugin *wg_sampler_exporter(uint32_t host_abi_major,
+                                                     uint32_t host_abi_minor) {
+    static const struct wg_exporter_plugin plugin = {
+        SHARED_MEMBERS, .name = "sampler", .configure = configure_sampler,
+        .accept_record = accept_sample};
     (void)host_abi_minor;
     return host_abi_major == WG_EXPORTER_ABI_MAJOR ? &plugin : NULL;
 }

@@ -9,6 +9,7 @@
 #include "sim/cluster/second_process.h"
 #include "sim/cluster/store_line.h"
 #include "sim/cluster/transport.h"
+#include "sim/judges/controller.h"
 #include "sim/observers/situations.h"
 #include "waggle/seams/log_writer.h"
 
@@ -309,6 +310,33 @@ static void resume_call(struct sim_actor *actor) {
     await_return(actor, &outcome);
 }
 
+static bool is_newest_process(const struct sim_broker *broker) {
+    return broker->cluster->brokers[broker->id] == broker;
+}
+
+__attribute__((noinline))
+static void show_call(struct sim_actor *actor, const struct wg_plugin_call *call) {
+    struct sim_cluster *c = actor->broker->cluster;
+    if (is_newest_process(actor->broker)) {
+        sim_judges_exporter_called(c->judges, c->now, actor->broker->id, call);
+    }
+}
+
+/* The timers of a failed open call are void. */
+__attribute__((noinline))
+static void show_timers(struct sim_actor *actor) {
+    struct sim_cluster *c = actor->broker->cluster;
+    bool is_void = actor->call_kind == WG_PLUGIN_OPEN && actor->returned.result != WG_PLUGIN_OK;
+    for (uint32_t i = 0; i < actor->returned.action_count && !is_void; i++) {
+        const struct wg_plugin_action *action = &actor->returned.actions[i];
+        if ((action->kind == WG_PLUGIN_SCHEDULE || action->kind == WG_PLUGIN_CANCEL_TIMER) &&
+            is_newest_process(actor->broker)) {
+            sim_judges_exporter_acts(c->judges, c->now, actor->broker->id, actor->partition,
+                                     actor->called_exporter, action);
+        }
+    }
+}
+
 /* Whether the call keeps the actor waiting for a return. */
 __attribute__((flatten, noinline))
 static bool call_plugin(struct sim_actor *actor, const struct wg_plugin_call *call) {
@@ -323,7 +351,11 @@ static bool call_plugin(struct sim_actor *actor, const struct wg_plugin_call *ca
         if (c->plugins.stand_ins != NULL) {
             call = sim_stand_ins_call(c->plugins.stand_ins, call);
         }
+    } else {
+        show_call(actor, call);
     }
+    actor->call_kind = call->kind;
+    actor->called_exporter = call->exporter;
     sim_plugin_port_call(c->port, broker->process, call, c->now, sim_broker_wall_ms(broker),
                          &outcome);
     if (call->kind == WG_PLUGIN_DESTROY) {
@@ -594,6 +626,9 @@ void sim_actor_plugin_returned(struct sim_actor *actor) {
     if (actor->call_waits) {
         resume_call(actor);
         return;
+    }
+    if (actor->returned.action_count > 0) {
+        show_timers(actor);
     }
     struct wg_event event = {.kind = WG_EVENT_PLUGIN_RETURNED,
                              .actor = actor->kind,

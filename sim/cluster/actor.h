@@ -66,6 +66,8 @@ struct sim_actor {
     struct sim_late_note *late_head; /* to this actor, in the order in which they come */
     struct sim_mail first_mail[SIM_FIRST_MAIL];
 
+    uint8_t call_kind; /* of its last exporter call */
+    uint32_t called_exporter;
     struct wg_plugin_return returned; /* of the call that runs */
     bool call_waits;                  /* that call is to go on: it has not returned yet */
     struct wg_plugin_action *actions;

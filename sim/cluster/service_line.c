@@ -10,6 +10,7 @@
 #include "sim/cluster/run_folder.h"
 #include "sim/cluster/sink_hooks.h"
 #include "sim/exporter_host/plugin_tape.h"
+#include "sim/judges/controller.h"
 #include "sim/real_sink/real_sink.h"
 #include "sim/storage_checks/storage_checks.h"
 #include "waggle/base/hash.h"
@@ -204,6 +205,9 @@ void sim_service_line_wake(void *ctx, wg_node_id node, wg_node_id process,
         sim_cluster_push(c, c->now, SIM_ITEM_PLUGIN_RETURN, actor->number, broker->incarnation,
                          NULL);
         return;
+    }
+    if (broker == newest) {
+        sim_judges_exporter_woken(c->judges, node, call, *timer);
     }
     struct wg_event event = {.kind = WG_EVENT_POST,
                              .u.post = {WG_POST_PLUGIN_TIMER, call->instance, *timer, NULL}};

@@ -106,6 +106,9 @@
     X(MULTI_INSTANCE, multi_instance, __VA_ARGS__)                                                 \
     X(RECORD_FIELDS, record_fields, __VA_ARGS__)                                                   \
     X(COMMAND_EFFECTS, command_effects, __VA_ARGS__)                                               \
-    X(ELEMENT_PROPERTIES, element_properties, __VA_ARGS__)
+    X(ELEMENT_PROPERTIES, element_properties, __VA_ARGS__)                                         \
+    X(EXPORTER_CONTROLLER, exporter_controller, __VA_ARGS__)                                       \
+    X(EXPORTER_CHANGES, exporter_changes, __VA_ARGS__)                                             \
+    X(BACKUP_CONFIRMATION, backup_confirmation, __VA_ARGS__)
 
 #endif

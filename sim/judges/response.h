@@ -17,7 +17,8 @@ enum sim_response_subject {
     SIM_OF_RESTORE,
     SIM_OF_EXPORTING,  /* pause, soft pause, resume */
     SIM_OF_PARTITIONS, /* GET /partitions */
-    SIM_OF_EXPORTERS   /* GET /exporters; no broker is in the middle of changing its settings */
+    SIM_OF_EXPORTERS,  /* GET /exporters; no broker is in the middle of changing its settings */
+    SIM_OF_EXPORTER_CHANGE
 };
 
 struct sim_response {
@@ -29,10 +30,14 @@ struct sim_response {
     int64_t backup;          /* its ID; for a list, the digits that IDs begin with, 0 = any */
     bool documented;         /* in the format of Zeebe's old page on backups */
     bool disk_failed;        /* SIM_OF_RESTORE: a new disk did, of which checkers hear nothing */
+    bool left_files;         /* SIM_OF_RESTORE: a broker whose restore failed has files */
     wg_node_id broker;       /* SIM_OF_PARTITIONS: that was asked */
     /* SIM_OF_PARTITIONS, by partition - 1: no actor of the replica is in the middle of a step, so
      * the checkers know everything that it has done. */
     const bool *at_rest;
+    /* SIM_OF_EXPORTER_CHANGE: the enum wg_admin_kind, and the coordinator's wg_status. */
+    uint32_t change, outcome;
+    int32_t exporter;
     const struct json_t *json; /* set by sim_judges_response; NULL = the body is not JSON */
 };
 

@@ -168,6 +168,16 @@ static void answer(struct sim_cluster *c, const struct call *call, wg_time at,
                                         .body = body,
                                         .replicas_succeeded = outcome == WG_OUTCOME_DONE};
         sim_judges_response(c->judges, c->now, response);
+    } else if (call->what.action == WG_MANAGEMENT_CHANGE && outcome == WG_OUTCOME_DONE &&
+               call->exporter >= 0 && shown(c, call) != NULL) {
+        struct sim_response response = {.subject = SIM_OF_EXPORTER_CHANGE,
+                                        .asked = call->asked,
+                                        .status = http,
+                                        .body = body,
+                                        .change = call->what.admins[0],
+                                        .outcome = (uint32_t)status,
+                                        .exporter = call->exporter};
+        sim_judges_response(c->judges, c->now, response);
     }
     keep(c, call, at, http, body);
     free(body);

@@ -232,6 +232,21 @@ static uint64_t count_disk_failures(const struct sim_cluster *c) {
     return count;
 }
 
+static void note_file(void *ctx, const char *path, uint64_t size) {
+    (void)path, (void)size;
+    *(bool *)ctx = true;
+}
+
+static bool failures_left_files(const struct sim_cluster *c) {
+    bool found = false;
+    for (wg_node_id node = 0; node < c->broker_count; node++) {
+        if (c->operator->restores->of[node].status != WG_OK) {
+            sim_disk_cached_list(c->brokers[node]->disk, note_file, &found);
+        }
+    }
+    return found;
+}
+
 static void show_checkers(struct sim_cluster *c, const char *failure) {
     const struct sim_restores *restores = c->operator->restores;
     struct sim_response response = {
@@ -240,6 +255,7 @@ static void show_checkers(struct sim_cluster *c, const char *failure) {
         .status = failure == NULL ? 200 : 500,
         .body = failure == NULL ? "" : failure,
         .backup = restores->backup,
+        .left_files = failures_left_files(c),
         .disk_failed = count_disk_failures(c) != restores->disk_failures};
     sim_judges_response(c->judges, c->now, response);
 }

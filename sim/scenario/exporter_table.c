@@ -41,16 +41,30 @@ static const struct sim_words switches = {switch_names, SIM_COUNT_OF(switch_name
 static const struct sim_field ndjson_rows[] = {BULK_AND_FILTER};
 static SIM_TABLE(ndjson_args, ndjson_rows);
 
-static const struct sim_field recorder_rows[] = {
-    BULK_AND_FILTER,
-    ARG("reopen", SIM_SHAPE_BY_READER, 0, &switches,
-        "After a failed write, ask to be reopened and replay what was not flushed (Zeebe 8.10).",
-        "false", NULL),
-    ARG("rewind", SIM_SHAPE_ARG_COUNT, 0, NULL,
-        "Each new instance requests a replay from this many positions back (Zeebe 8.10).", "0",
-        NULL),
-};
+#define RECORDER_ARGS                                                                              \
+    BULK_AND_FILTER,                                                                               \
+        ARG("reopen", SIM_SHAPE_BY_READER, 0, &switches,                                           \
+            "After a failed write, ask to be reopened and replay what was not flushed (Zeebe "     \
+            "8.10).",                                                                              \
+            "false", NULL),                                                                        \
+        ARG("rewind", SIM_SHAPE_ARG_COUNT, 0, NULL,                                                \
+            "Each new instance requests a replay from this many positions back (Zeebe 8.10).",     \
+            "0", NULL),                                                                            \
+        ARG("metadataEvery", SIM_SHAPE_ARG_COUNT, 0, NULL,                                         \
+            "Store metadata with every Nth acknowledgement; 0 means never.", "0", NULL)
+
+static const struct sim_field recorder_rows[] = {RECORDER_ARGS};
 static SIM_TABLE(recorder_args, recorder_rows);
+
+static const struct sim_field sampler_rows[] = {
+    RECORDER_ARGS,
+    ARG("every", SIM_SHAPE_ARG_COUNT, 1, NULL,
+        "`acceptRecord` accepts the positions that are multiples of this (Zeebe 8.10).", "2", NULL),
+    ARG("rejectIntent", SIM_SHAPE_ARG_COUNT, 0, NULL,
+        "`acceptIntent` rejects jobs and process instances with this intent number (Zeebe 8.8).",
+        NULL, NULL),
+};
+static SIM_TABLE(sampler_args, sampler_rows);
 
 static const char *const mode_names[] = {
     "none", "open-fails", "export-fails", "fails", "fatal", "garbage", "crashes", "hangs", "blocks",
@@ -128,6 +142,8 @@ const struct sim_exporter_type sim_exporter_types[] = {
      &sim_elasticsearch_args},
     {"camunda", "Writes the indices that web applications query, and archives them.",
      &sim_camunda_args},
+    {"sampler", "A recorder that stores only some records, using the filters of newer versions.",
+     &sampler_args},
 };
 const uint32_t sim_exporter_type_count = SIM_COUNT_OF(sim_exporter_types);
 

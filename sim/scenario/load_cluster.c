@@ -124,6 +124,8 @@ static const struct sim_field backup_rows[] = {
      "{ base: 20ms, jitter: 10ms }", NULL, 0},
     {"bandwidth", sim_read_size, CLUSTER(store.bytes_per_second), KIB, 1024 * GIB, false, NULL,
      "Data that each broker can upload or download per second.", "100MiB", NULL, 0},
+    {"pageSize", sim_read_count, CLUSTER(store.page_size), 1, 1000, false, NULL,
+     "Number of names in one page of a listing.", "1000", NULL, 0},
     {"answers", sim_read_word, CLUSTER(store.answers), 0, 0, false, &behaviours,
      "Which responses the backup API gives: those in Zeebe's documentation, or those of Zeebe 8.6.",
      "as version, or else as behaviour", NULL, 0},

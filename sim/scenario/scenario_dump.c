@@ -121,6 +121,9 @@ static void put_store(const struct sim_store_options *store, FILE *out) {
     put_latency(store->latency, out);
     fputs("\n    bandwidth: ", out);
     put_size(store->bytes_per_second, out);
+    if (store->page_size != 0) {
+        fprintf(out, "\n    pageSize: %u", store->page_size);
+    }
     if (store->answers != UINT32_MAX) {
         fprintf(out, "\n    answers: %s", behaviour_name(store->answers));
     }

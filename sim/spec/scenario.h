@@ -28,6 +28,7 @@ struct sim_store_options {
     wg_time every;    /* a backup is taken that often; 0 = only by steps */
     wg_time keep;     /* then older ones are deleted; 0 = never */
     uint32_t continuous; /* the log is kept until a completed backup contains it */
+    uint32_t page_size;  /* names in one response to a listing; 0 = 1,000 */
 };
 
 #define SIM_COMMANDS_IN_BATCH 100u /* the default */

@@ -59,6 +59,7 @@ static const struct swarm_option limits[] = {
 static const struct swarm_option store[] = {
     {"latency", 30, "1ms|200ms|{ base: 100ms, jitter: 1s }"},
     {"bandwidth", 35, "32KiB|128KiB|1MiB"},
+    {"pageSize", 30, "2|3|10"},
     {"answers", 20, "documented|zeebe-8.6"},
     {0},
 };

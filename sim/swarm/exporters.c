@@ -24,6 +24,9 @@ static const struct swarm_option filter[] = {
 static const struct swarm_option replays[] = {
     {"reopen", 50, "true"}, {"rewind", 25, "1|50|300"}, {0}};
 
+static const struct swarm_option samples[] = {
+    {"every", 100, "1|2|3|50"}, {"rejectIntent", 60, "0|2|3|5"}, {0}};
+
 static const struct swarm_option sink[] = {
     {"latency", 50, "0us|5ms|20ms|{ base: 1ms, jitter: 10ms }"}, {0}};
 
@@ -36,6 +39,7 @@ static const char failure_modes[] =
     "slow, delay: 2s, chance: 1, mendAfter: 1m|pending, delay: 5ms, chance: 50|"
     "pending, delay: 10ms, value: 1, chance: 1, mendAfter: 1m|acks-late, delay: 2s|"
     "never-acks, from: 10s, mendAfter: 40s|acks-in-close, mendAfter: 30s|acks-twice|"
+    "fails, in: close, mendAfter: 2m|"
     "acks-backwards|doubles|reorders|drops-at-close|timer-zero, mendAfter: 5s|timer-huge|"
     "metadata, bytes: 1, mendAfter: 2m|metadata, bytes: 64, mendAfter: 2m|"
     "metadata, bytes: 1KiB, mendAfter: 1m";
@@ -68,6 +72,22 @@ void swarm_open_exporter(struct swarm_draw *d, const char *type, const char *ser
     }
 }
 
+static void draw_contract(struct swarm_draw *d, const char *type) {
+    if (swarm_favour(d, SWARM_EXPORTING, 60, 25)) {
+        swarm_pick(&d->w, "metadataEvery", "1|1|3|20");
+    }
+    if (d->version >= WG_ZEEBE_8_10) {
+        swarm_options(&d->w, replays);
+    }
+    if (strcmp(type, "sampler") == 0) {
+        swarm_options(&d->w, samples);
+    }
+}
+
+static const char *draw_correct_type(struct swarm_draw *d) {
+    return d->version >= WG_ZEEBE_8_10 && swarm_chance(&d->w, 35) ? "sampler" : "recorder";
+}
+
 static void draw_recorder(struct swarm_draw *d, const char *type, const char *service) {
     struct swarm_writer *w = &d->w;
     swarm_open_exporter(d, type, service);
@@ -77,8 +97,8 @@ static void draw_recorder(struct swarm_draw *d, const char *type, const char *se
     swarm_open_mapping(w, "args");
     if (strcmp(type, "faulty") == 0) {
         swarm_pick(w, "mode", failure_modes);
-    } else if (strcmp(type, "recorder") == 0 && d->version >= WG_ZEEBE_8_10) {
-        swarm_options(w, replays);
+    } else if (strcmp(type, "ndjson") != 0) {
+        draw_contract(d, type);
     }
     if (swarm_chance(w, 70)) {
         swarm_mapping(w, "bulk", bulk);
@@ -128,11 +148,17 @@ void swarm_draw_exporters(struct swarm_draw *d) {
     swarm_close(w);
     swarm_open_list(w, "exporters");
     const char *counts = d->focus == SWARM_EXPORTING ? "2|3|3" : "0|1|1|1|1|2|2|2|3";
+    if (d->needs.has_twin_exporters) {
+        const char *type = draw_correct_type(d);
+        draw_recorder(d, type, NULL);
+        draw_recorder(d, type, NULL);
+        counts = "0|0|1";
+    }
     for (uint32_t left = swarm_number(w, d->service_kinds != 0 ? "0|0|1" : counts); left > 0;
          left--) {
         uint32_t kind = swarm_below(w, 40);
         d->cannot_purge |= kind == 0;
-        draw_recorder(d, kind == 0 ? "ndjson" : kind <= 12 ? "faulty" : "recorder", NULL);
+        draw_recorder(d, kind == 0 ? "ndjson" : kind <= 12 ? "faulty" : draw_correct_type(d), NULL);
     }
     if (has_service(d, SIM_SERVICE_SEARCH)) {
         swarm_draw_search_exporters(d);

@@ -45,6 +45,7 @@ struct swarm_needs {
     bool has_many_segments;       /* they are small, and the disk is large */
     bool distributes;             /* deployments */
     bool has_small_chunks;        /* of snapshots */
+    bool has_twin_exporters;      /* the first two are of one type */
     bool has_no_nemesis;
     bool is_light;                /* little other load */
 };

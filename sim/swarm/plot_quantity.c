@@ -61,15 +61,24 @@ static void load_backlog(struct swarm_draw *d) {
                "{ jobsPerRequest: 256, timeout: 5s, slow: 60%, slowBy: 9s }|"
                "{ jobsPerRequest: 256, timeout: 3s, crash: 5% }|{ jobsPerRequest: 256 }");
     swarm_close(w);
+    swarm_open_load(d, PAUSES_S, 1, 30); /* commands that wait before the checkpoint */
+    swarm_close(w);
 }
 
 /* A backup and a snapshot are taken while the backlog is processed. */
 static void pause_and_resume(struct swarm_draw *d) {
     uint32_t resumes_ms = PAUSES_S * 1000 + swarm_number(&d->w, "2000|10000|35000");
+    bool holds_positions = swarm_chance(&d->w, 50); /* so they do not rule the snapshot out */
+    if (holds_positions) {
+        swarm_put_step(d, PAUSES_S * 1000 - 20, "softPauseExporting");
+    }
     swarm_put_step(d, PAUSES_S * 1000 - 10, "pauseProcessing");
     put_backup_step(d, resumes_ms - swarm_number(&d->w, "0|500"), "takeBackup", 1);
     swarm_put_step(d, resumes_ms, "resumeProcessing");
     swarm_put_step(d, resumes_ms + swarm_number(&d->w, "1|3|10|30"), "takeSnapshot");
+    if (holds_positions) {
+        swarm_put_step(d, resumes_ms + 5000, "resumeExporting");
+    }
     if (d->service_kinds == 0 && swarm_chance(&d->w, 30)) {
         swarm_put_step(d, 55000, "restoreBackup");
     }

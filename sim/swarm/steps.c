@@ -60,8 +60,27 @@ static void read_status(struct step_draw *o) {
     put_step(o, "partitionStatus|exporterStatus");
 }
 
+/* Unlike a step, a request does not wait for the change before it, and is not repeated. */
+static void request_change(struct step_draw *o) {
+    const struct swarm_draw *d = o->d;
+    const char *exporter = d->exporters[swarm_below(o->w, d->exporter_count)];
+    const char *source = d->exporters[swarm_below(o->w, d->exporter_count)];
+    bool enables = swarm_chance(o->w, 50);
+    open_step(o, "request");
+    swarm_put(o->w, "request", "\"POST /exporters/%s/%s%s\"", exporter,
+              enables ? "enable" : "disable", swarm_chance(o->w, 10) ? "?dryRun=true" : "");
+    if (enables && swarm_chance(o->w, 50)) {
+        swarm_put(o->w, "body", "'{\"initializeFrom\":\"%s\"}'", source);
+    }
+    swarm_close(o->w);
+}
+
 static void change_exporter(struct step_draw *o) {
     const struct swarm_draw *d = o->d;
+    if (d->given == NULL && swarm_chance(o->w, 20)) {
+        request_change(o);
+        return;
+    }
     uint32_t exporter = swarm_below(o->w, d->exporter_count);
     uint32_t source = swarm_below(o->w, d->exporter_count);
     bool enables = swarm_chance(o->w, 50);
@@ -113,11 +132,21 @@ static void take_backup(struct step_draw *o) {
     swarm_close(o->w);
 }
 
+static void list_backups(struct step_draw *o) {
+    if (o->d->version < WG_ZEEBE_8_8 || swarm_chance(o->w, 40)) {
+        put_step(o, "listBackups");
+        return;
+    }
+    open_step(o, "request");
+    swarm_pick(o->w, "request", "GET /backupRuntime/1*|GET /backupRuntime/2*");
+    swarm_close(o->w);
+}
+
 static void manage_backups(struct step_draw *o) {
     if (o->last_backup == 0) {
         take_backup(o);
     } else if (swarm_chance(o->w, 25)) {
-        put_step(o, "listBackups");
+        list_backups(o);
     } else {
         open_step(o, "deleteBackup|backupStatus");
         put_backup_id(o);

@@ -281,11 +281,12 @@ static void list(const struct sim_store *store, struct sim_errand *errand) {
     const char *after = call->after == NULL ? "" : call->after;
     uint32_t first = place_of(&store->objects, strcmp(after, call->key) > 0 ? after : call->key);
     uint32_t end = first;
+    uint32_t page = store->options.page_size != 0 ? store->options.page_size : PAGE;
     size_t bytes = 0;
     if (first < store->objects.count && strcmp(store->objects.rows[first].name, after) == 0) {
         first = ++end;
     }
-    while (end < store->objects.count && end - first < PAGE &&
+    while (end < store->objects.count && end - first < page &&
            strncmp(store->objects.rows[end].name, call->key, len) == 0) {
         bytes += strlen(store->objects.rows[end++].name) + 1;
     }
@@ -293,7 +294,7 @@ static void list(const struct sim_store *store, struct sim_errand *errand) {
     errand->names = sim_must_alloc((end - first + 1) * sizeof *errand->names);
     errand->answer.name_count = end - first;
     errand->answer.names = errand->names;
-    errand->answer.more = end < store->objects.count && end - first == PAGE &&
+    errand->answer.more = end < store->objects.count && end - first == page &&
                           strncmp(store->objects.rows[end].name, call->key, len) == 0;
     errand->names[end - first] = texts; /* to be freed */
     for (uint32_t i = first; i < end; i++) {

@@ -65,6 +65,10 @@ static bool read_manifest(struct wg_bytes text, struct judge_manifest *manifest)
     manifest->snapshot_files = until(behind(text, "\"snapshot\":{\"files\":["), ']');
     manifest->segments = until(behind(text, "\"segments\":{\"files\":["), ']');
     manifest->failure = until(behind(text, "\"failureReason\":\""), '"');
+    manifest->broker_version = until(behind(text, "\"brokerVersion\":\""), '"');
+    manifest->created = until(behind(text, "\"createdAt\":\""), '"');
+    manifest->modified = until(behind(text, "\"modifiedAt\":\""), '"');
+    manifest->partition_count = (uint32_t)number_at(behind(text, "\"numberOfPartitions\":"));
     if (snapshot.len > 0) {
         char path[160];
         snprintf(manifest->snapshot_id, sizeof manifest->snapshot_id, "%.*s", (int)snapshot.len,

@@ -30,6 +30,8 @@ struct judge_manifest {
     char snapshot_id[96];
     struct wg_bytes snapshot_files, segments; /* texts that list them, for judge_manifest_files */
     struct wg_bytes failure;                  /* the reason that it gives */
+    struct wg_bytes broker_version, created, modified;
+    uint32_t partition_count; /* 0 = it does not say */
 };
 
 /* Calls for each name of a list of files; returns how many there are. */

@@ -320,6 +320,12 @@ static void on_response(struct sim_judges *b, const struct sim_response *respons
     if (response->subject != SIM_OF_RESTORE || response->status == 200) {
         return;
     }
+    if (response->left_files && !response->disk_failed) {
+        judge_violate(b, RULE_BACKUP_FAILURE, sim_reason("failed-restore-left-files"),
+                      SIM_BLAME_ENGINE, 0, -1,
+                      "restoring backup %lld failed and left files in the data directory: %.250s",
+                      (long long)response->backup, response->body);
+    }
     const char *cause = cause_of_failed_restore(b, response);
     if (cause != NULL) {
         judge_excuse(b, RULE_BACKUP_FAILURE, cause);
@@ -334,7 +340,8 @@ static void on_response(struct sim_judges *b, const struct sim_response *respons
 const struct judge_rule judge_backup_failure_rule = {
     .id = "backup-failure",
     .demand = "Every checkpoint starts a backup within 20 s. A backup fails, or does not start, "
-              "only for a cause, and so does the restore of a completed backup.",
+              "only for a cause, and so does the restore of a completed backup. A failed "
+              "restore leaves the data directory empty.",
     .scope = "The causes for a backup, after its checkpoint: a change of leader, a former leader "
              "that works on it too, a fault of the store or of the leader's disk, its deletion, a "
              "snapshot just before it was processed, or 15 backups at once. For a restore: a fault "

@@ -7,6 +7,8 @@
 #include "sim/judges/rule.h"
 
 #include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
 
 #define REMEMBERED WG_MINUTE /* longer than the gateway waits */
 #define INCOMPLETE 4u
@@ -21,12 +23,14 @@ struct period {
     wg_node_id node;
     uint32_t state;
     wg_position position;
-    uint32_t snapshot; /* checksum of its name */
+    uint32_t snapshot, version, created, modified; /* checksums of the texts */
+    bool has_reason;
     wg_time from, until;
 };
 
 struct history {
     struct judge_deque periods;
+    uint32_t versions; /* in the first: a bit for each that a broker has run */
 };
 
 static void release(void *state) { judge_deque_free(&((struct history *)state)->periods); }
@@ -44,10 +48,60 @@ static uint32_t checksum_of(const char *text) {
     return text == NULL ? 0 : judge_crc32c((const uint8_t *)text, strlen(text));
 }
 
+/* A manifest leaves out a fraction of zero, which the API shows. */
+static uint32_t checksum_of_instant(struct wg_bytes text) {
+    bool has_fraction = text.len > 0 && memchr(text.ptr, '.', text.len) != NULL;
+    while (has_fraction && strchr("0Z", text.ptr[text.len - 1]) != NULL) {
+        text.len--;
+    }
+    text.len -= text.len > 0 && strchr(".Z", text.ptr[text.len - 1]) != NULL;
+    return judge_crc32c(text.ptr, text.len);
+}
+
+static uint32_t instant_in(const json_t *detail, const char *key) {
+    const json_t *value = json_object_get(detail, key);
+    return checksum_of_instant((struct wg_bytes){(const uint8_t *)json_string_value(value),
+                                                 (uint32_t)json_string_length(value)});
+}
+
+/* A call of an earlier process may reach the store after an upgrade. */
+static bool has_run_version(const struct sim_judges *b, const struct judge_manifest *manifest) {
+    const struct history *history = judge_state(b, RULE_BACKUP_STATUS, 0);
+    for (uint32_t i = 0; b->setup->versions != NULL && history->versions >> i != 0; i++) {
+        const int32_t *parts = b->setup->versions[i].broker_version;
+        char text[40];
+        int len = snprintf(text, sizeof text, "%d.%d.%d", parts[0], parts[1], parts[2]);
+        if ((history->versions >> i & 1) != 0 && manifest->broker_version.len == (uint32_t)len &&
+            memcmp(manifest->broker_version.ptr, text, (size_t)len) == 0) {
+            return true;
+        }
+    }
+    return b->setup->versions == NULL;
+}
+
+static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
+    ((struct history *)judge_state(b, RULE_BACKUP_STATUS, 0))->versions |= 1u << fact->c % 31;
+}
+
+static void check_descriptor(struct sim_judges *b, const struct judge_manifest *manifest) {
+    const struct judge_backup *backup = &manifest->backup;
+    if (backup->state == WG_BACKUP_COMPLETED && manifest->partition_count != 0 &&
+        (manifest->partition_count != b->partition_count || !has_run_version(b, manifest))) {
+        judge_violate(b, RULE_BACKUP_STATUS, sim_reason("wrong-descriptor"), SIM_BLAME_ENGINE,
+                      backup->partition, -1,
+                      "the manifest of backup %lld describes a cluster with %u partitions and "
+                      "version %.*s, which this is not",
+                      (long long)backup->id, manifest->partition_count,
+                      (int)manifest->broker_version.len,
+                      (const char *)manifest->broker_version.ptr);
+    }
+}
+
 static void on_manifest(struct sim_judges *b, const struct judge_manifest *manifest) {
     const struct judge_backup *backup = &manifest->backup;
     struct judge_deque *periods = periods_of(b, backup->partition);
     uint32_t kept = 0;
+    check_descriptor(b, manifest);
     periods->elem = sizeof(struct period);
     for (uint32_t i = 0; i < periods->count; i++) {
         struct period period = *(struct period *)judge_deque_at(periods, i);
@@ -66,6 +120,11 @@ static void on_manifest(struct sim_judges *b, const struct judge_manifest *manif
                             .state = backup->state,
                             .position = manifest->position,
                             .snapshot = checksum_of(manifest->snapshot_id),
+                            .version = judge_crc32c(manifest->broker_version.ptr,
+                                                    manifest->broker_version.len),
+                            .created = checksum_of_instant(manifest->created),
+                            .modified = checksum_of_instant(manifest->modified),
+                            .has_reason = manifest->failure.len > 0,
                             .from = b->now,
                             .until = WG_TIME_NEVER};
     }
@@ -99,11 +158,20 @@ static uint32_t least_state(const struct judge_deque *periods, int64_t id, wg_ti
 }
 
 /* A failed backup is shown without its description. */
-static bool describes(const json_t *description, const struct period *period) {
+static bool describes(const json_t *detail, const struct period *period) {
+    const json_t *nested = json_object_get(detail, "description");
+    const json_t *description = nested != NULL ? nested : detail;
+    if (instant_in(detail, "createdAt") != period->created ||
+        instant_in(detail, "lastUpdatedAt") != period->modified ||
+        (json_string_length(json_object_get(detail, "failureReason")) > 0) != period->has_reason) {
+        return false;
+    }
     return period->state == WG_BACKUP_FAILED ||
            (json_integer_value(json_object_get(description, "checkpointPosition")) ==
                 period->position &&
             json_integer_value(json_object_get(description, "brokerId")) == period->node &&
+            checksum_of(json_string_value(json_object_get(description, "brokerVersion"))) ==
+                period->version &&
             checksum_of(json_string_value(json_object_get(description, "snapshotId"))) ==
                 period->snapshot);
 }
@@ -132,13 +200,11 @@ static void check_partition(struct sim_judges *b, const struct sim_response *res
                       "is %s",
                       (long long)id, names[state], names[least_state(periods, id, b->now + 1)]);
     } else if (!has_had(periods, id, response->asked, state, description)) {
+        char *text = json_dumps(description, JSON_COMPACT | JSON_ENCODE_ANY);
         judge_violate(b, RULE_BACKUP_STATUS, sim_reason("wrong-description"), SIM_BLAME_ENGINE, p,
-                      -1,
-                      "the API reports backup %lld with checkpoint position %lld and broker %lld, "
-                      "but no manifest has these together with the reported snapshot",
-                      (long long)id,
-                      json_integer_value(json_object_get(description, "checkpointPosition")),
-                      json_integer_value(json_object_get(description, "brokerId")));
+                      -1, "no manifest of backup %lld matches what the API reports: %.300s",
+                      (long long)id, text == NULL ? "nothing" : text);
+        free(text);
     }
 }
 
@@ -185,8 +251,7 @@ static void check_backup(struct sim_judges *b, const struct sim_response *respon
         }
         uint32_t state = state_in(response, detail);
         seen |= 1u << state;
-        check_partition(b, response, id, p, state,
-                        response->documented ? json_object_get(detail, "description") : detail);
+        check_partition(b, response, id, p, state, detail);
     }
     uint32_t expected = overall_state(seen, response->documented);
     if (state_in(response, backup) != expected) {
@@ -246,8 +311,9 @@ static void on_response(struct sim_judges *b, const struct sim_response *respons
 const struct judge_rule judge_backup_status_rule = {
     .id = "backup-status",
     .demand = "The status and the list of backups match the store: the state, checkpoint position, "
-              "snapshot and broker of each partition, and the overall state that follows from "
-              "them. The list omits no backup.",
+              "snapshot, broker, version and times of each partition, whether it has a reason for "
+              "a failure, and the overall state. The list omits no backup. A manifest has the "
+              "cluster's number of partitions and a version that it has run.",
     .scope = "Every successful response, compared with the manifests between the request and the "
              "response. After each request to take or delete a backup, the simulated operator "
              "polls its status.",
@@ -255,4 +321,6 @@ const struct judge_rule judge_backup_status_rule = {
     .bytes = sizeof(struct history),
     .release = release,
     .inherit = inherit,
-    .on = {.manifest = on_manifest, .response = on_response}};
+    .on = {.fact[SIM_FACT_BROKER_START] = on_start,
+           .manifest = on_manifest,
+           .response = on_response}};

@@ -16,7 +16,7 @@
  * the plugin itself acknowledged too early is ack-soundness, not this.
  * Evidence: claims EXPORTER_POSITION, EXPORTER_START, EXPORTER_REMOVED, SNAPSHOT,
  * SNAPSHOT_RECEIVED, checked against facts PLUGIN_ACK and the committed log.
- * Memory: 80 bytes per replica and exporter. */
+ * Memory: 96 bytes per replica and exporter. */
 #include "sim/judges/rule.h"
 
 enum cause { BY_ACK = 1, BY_SKIP = 2, BY_DISTRIBUTION = 3, BY_INIT = 4 };
@@ -26,6 +26,8 @@ struct row {
     bool deleted; /* by this process, for an exporter that it lacks; no start has followed */
     uint64_t version;   /* of the metadata that it was started under last */
     wg_time version_since;
+    wg_time started;    /* last */
+    uint32_t source;    /* by the replica's setting: its number + 1, 0 = none */
     uint64_t snapshot_version;
     bool in_doubt;      /* the latest snapshot is another's, who may not have had the exporter */
     bool in_snapshot, in_previous;
@@ -92,6 +94,29 @@ static bool justified(const struct sim_judges *b, wg_node_id node, const struct 
            (snapshot->exported == WG_POSITION_MAX || start >= snapshot->exported);
 }
 
+/* Checked only if the exporter is enabled beside its source, so that both rows are known. */
+static void check_copy(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim,
+                       const struct row *row) {
+    if (row->live || row->source == 0 || claim->d <= row->version) {
+        return;
+    }
+    const struct row *source = row_of(b, node, claim->partition, row->source - 1);
+    const struct judge_setting *own =
+        judge_enabled_on(b, node, claim->partition, (uint32_t)claim->a);
+    if (source->live && source->kept && source->started < own->since && own->version == claim->d &&
+        judge_enabled_on(b, node, claim->partition, row->source - 1)->since < source->started &&
+        (wg_position)claim->b != source->position) {
+        complain(b, node, claim, "not-copied", "although it is a copy of an exporter at",
+                 source->position);
+    }
+}
+
+static void on_setting(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    if (claim->a < b->setup->exporter_count && claim->d <= b->setup->exporter_count) {
+        row_of(b, node, claim->partition, (uint32_t)claim->a)->source = (uint32_t)claim->d;
+    }
+}
+
 static void begin(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim,
                   struct row *row) {
     bool discarded = row->kept && row->live && (wg_position)claim->b < row->position &&
@@ -121,6 +146,8 @@ static void begin(struct sim_judges *b, wg_node_id node, const struct wg_claim *
     }
     if (claim->kind == WG_CLAIM_EXPORTER_START) {
         struct judge_ledger *ledger = judge_ledger(b, claim->partition, (uint32_t)claim->a);
+        check_copy(b, node, claim, row);
+        row->started = b->now;
         bool copy = claim->d > row->version && (wg_position)claim->b > ledger->stored_highest;
         ledger->stored_highest = copy ? (wg_position)claim->b : ledger->stored_highest;
         row->version_since = claim->d != row->version ? b->now : row->version_since;
@@ -287,6 +314,7 @@ const struct judge_rule judge_export_position_rule = {
            .claim[WG_CLAIM_EXPORTER_START] = on_claim,
            .claim[WG_CLAIM_EXPORTER_POSITION] = on_claim,
            .claim[WG_CLAIM_EXPORTER_REMOVED] = on_claim,
+           .claim[WG_CLAIM_EXPORTER_SETTING] = on_setting,
            .claim[WG_CLAIM_SNAPSHOT] = on_snapshot,
            .claim[WG_CLAIM_SNAPSHOT_RECEIVED] = on_snapshot,
            .claim[WG_CLAIM_SNAPSHOT_SEND] = on_send,

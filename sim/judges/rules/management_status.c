@@ -14,6 +14,7 @@
 
 struct replica {
     uint32_t paused;  /* bits of enum wg_pause_reason */
+    uint8_t version;  /* of its broker: enum wg_zeebe_version */
     bool processes;   /* its stream processor has finished replaying */
     bool next_processes; /* so has the one of a transition whose step has not ended yet */
     bool loaded;      /* its director has decided which exporters have a position */
@@ -39,6 +40,7 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
     case WG_CLAIM_TRANSITION:
         *replica = (struct replica){
             .paused = replica->paused,
+            .version = replica->version,
             .processes = replica->next_processes && claim->a == WG_ROLE_LEADER};
         break;
     case WG_CLAIM_EXPORTER_START:
@@ -53,7 +55,7 @@ static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_clai
 
 static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
-        *replica_of(b, fact->node, p) = (struct replica){0};
+        *replica_of(b, fact->node, p) = (struct replica){.version = (uint8_t)fact->c};
     }
 }
 
@@ -209,10 +211,29 @@ static void check_replicas(struct sim_judges *b, uint32_t exporter, const char *
     }
 }
 
+static void check_removed(struct sim_judges *b, uint32_t exporter, const char *status) {
+    const struct judge_setting *setting = judge_enabled_on(b, 0, 1, exporter);
+    bool is_held = judge_enabled_holds(b, 0, 1, exporter);
+    bool is_deleted = setting->dropped && b->setup->versions != NULL &&
+                      b->setup->versions[replica_of(b, 0, 1)->version].removed_exporter_holds_log;
+    const char *expected = is_held ? "CONFIG_NOT_FOUND" : is_deleted ? "missing" : "DISABLED";
+    if (strcmp(status, expected) != 0) {
+        judge_violate(b, RULE_MANAGEMENT_STATUS, sim_reason("wrong-exporter-status"),
+                      SIM_BLAME_ENGINE, 0, (int32_t)exporter,
+                      "the API reports exporter %s, which is not configured, as %.40s instead of "
+                      "%s",
+                      judge_exporter_id(b, exporter), status, expected);
+    }
+}
+
 static void check_exporter(struct sim_judges *b, uint32_t exporter, const char *status) {
     const struct judge_stream *stream = &b->enabled.streams[judge_stream_number(b, 1, exporter)];
     bool changes = strcmp(status, "ENABLING") == 0 || strcmp(status, "DISABLING") == 0;
     bool ignored = strcmp(status, "ENABLED") == 0 && stream->unwanted && !stream->in_doubt;
+    if (!changes && judge_enabled_on(b, 0, 1, exporter)->absent &&
+        judge_replica(b, 0, 1)->role != WG_ROLE_INACTIVE) {
+        check_removed(b, exporter, status);
+    }
     if (!knows_setting(b, 0, 1, exporter)) {
         return;
     }
@@ -246,7 +267,8 @@ const struct judge_rule judge_management_status_rule = {
     .id = "management-status",
     .demand = "`GET /partitions` shows each running replica with its true role, positions, "
               "snapshot and phases. `GET /exporters` shows an exporter as enabled or disabled only "
-              "if it is so on every running replica, and an accepted change is complete within "
+              "if it is so on every running replica, a removed one as `CONFIG_NOT_FOUND` while it "
+              "holds the log, and a deleted one not at all. An accepted change is complete within "
               "30 s of the last disruption.",
     .scope = "The simulator reads both without affecting the run: every second at first, less "
              "often in long runs. A replica that is in the middle of a step is compared the next "

@@ -239,7 +239,8 @@ static void lists_built_in_types(void **state) {
     assert_string_equal(wg_loader_builtin_type(3), "webhook");
     assert_string_equal(wg_loader_builtin_type(4), "elasticsearch");
     assert_string_equal(wg_loader_builtin_type(5), "camunda");
-    assert_null(wg_loader_builtin_type(6));
+    assert_string_equal(wg_loader_builtin_type(6), "sampler");
+    assert_null(wg_loader_builtin_type(7));
 }
 
 int main(void) {

@@ -89,6 +89,25 @@ static void objects_are_written_read_and_deleted(void **unused) {
     end(&w);
 }
 
+static void listings_have_pages_of_the_chosen_size(void **unused) {
+    (void)unused;
+    struct world w;
+    begin(&w);
+    sim_store_free(w.store);
+    struct sim_store_options options = {.on = 1, .bytes_per_second = 1000, .page_size = 2};
+    w.store = sim_store_new(&options, 2, w.choices, keep_fact, &w);
+    put(&w, "a1", "x");
+    put(&w, "a2", "x");
+    put(&w, "a3", "x");
+    struct wg_store_call list = {.kind = WG_STORE_LIST, .key = "a", .after = ""};
+    assert_int_equal(call(&w, list, NULL)->name_count, 2);
+    assert_true(w.last->answer.more);
+    list.after = "a2";
+    assert_int_equal(call(&w, list, NULL)->name_count, 1);
+    assert_false(w.last->answer.more);
+    end(&w);
+}
+
 static void conditions_of_a_put_are_kept(void **unused) {
     (void)unused;
     struct world w;
@@ -256,6 +275,7 @@ int main(void) {
         cmocka_unit_test(conditions_of_a_put_are_kept),
         cmocka_unit_test(upload_is_an_object_when_it_is_finished),
         cmocka_unit_test(lists_are_ordered_and_go_on),
+        cmocka_unit_test(listings_have_pages_of_the_chosen_size),
         cmocka_unit_test(bytes_take_their_time),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

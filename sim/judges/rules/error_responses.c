@@ -164,12 +164,13 @@ static void check_leader_mismatch(const struct rejected *r) {
     if (judge_leader(b, r->p) != r->node || !is_settled(r)) {
         return;
     }
+    bool slows_setup = judge_limits_writes(b, r->node) || b->setup->append_limit < SETUP_RECORDS;
     bool may_be_starting =
         r->own->replayed_at > since || !disks_have_room(r) ||
         b->calm.processing_paused[judge_replica_number(b, r->node, r->p)] ||
         (replica->processing_term != replica->term && replica->exporter_works > since) ||
         judge_role_waits_for_exporter(b, r->node, r->p) ||
-        (judge_limits_writes(b, r->node) && judge_canon(b, r->p)->last_position < SETUP_RECORDS);
+        (slows_setup && judge_canon(b, r->p)->last_position < SETUP_RECORDS);
     if (may_be_starting) {
         judge_excuse(r->b, RULE_ERROR_RESPONSES, "the leader had not started processing yet");
     } else {

@@ -18,7 +18,8 @@ static void add_mappings(const struct wg_model *model, uint32_t at, bool output,
         target.len = dot == NULL ? target.len : (uint32_t)(dot - target.ptr);
         copies.len = dot == NULL ? copies.len : 0;
         row->mappings = sim_must_realloc(row->mappings, (first + i + 1) * sizeof *row->mappings);
-        row->mappings[row->mapping_count++] = (struct sim_judge_mapping){output, target, copies};
+        row->mappings[row->mapping_count++] =
+            (struct sim_judge_mapping){output, dot != NULL, target, copies};
     }
     for (uint32_t i = first; i < row->mapping_count; i++) {
         struct sim_judge_mapping *one = &row->mappings[i];

@@ -6,6 +6,7 @@
 
 struct sim_judge_mapping {
     bool output;
+    bool is_nested;         /* it sets an entry of the variable, as in `a.b` */
     struct wg_bytes target; /* the variable */
     struct wg_bytes
         copies; /* the variable that it becomes equal to; empty = it is not that simple */

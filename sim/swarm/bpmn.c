@@ -72,7 +72,7 @@ static void write_mappings(struct bpmn_draw *m, bool has_inputs) {
         bool is_input = has_inputs && swarm_chance(m->w, 50);
         bpmn_pick(m, is_input ? "<zeebe:input source=\"=" : "<zeebe:output source=\"=", sources,
                   "\"");
-        bpmn_pick(m, " target=\"", "a|b|c|d.x|d.y", "\"/>");
+        bpmn_pick(m, " target=\"", "a|b|c|d.x|d.y|d.z", "\"/>");
     }
     if (has_inputs && bpmn_uses(m, BPMN_MESSAGES, 30)) { /* hides a correlation key */
         text_add(m->xml, "<zeebe:input source='=\"inner\"' target=\"key\"/>");

@@ -13,6 +13,7 @@ struct variable {
     uint64_t name, content;
     bool simple;
     wg_key key;
+    uint64_t entries; /* of a context: a bit for the hash of each name */
 };
 
 struct row {
@@ -82,7 +83,7 @@ static void set(struct judge_deque *variables, struct variable variable) {
 
 static struct variable variable_of(struct wg_bytes name, struct wg_bytes value) {
     bool simple = value.len > 0 && (value.ptr[0] < 0x80 || value.ptr[0] >> 5 == 5);
-    return (struct variable){judge_text_hash(name), judge_text_hash(value), simple, 0};
+    return (struct variable){judge_text_hash(name), judge_text_hash(value), simple, 0, 0};
 }
 
 static const struct variable *visible(const struct seen *s, const struct row *from, uint64_t name) {
@@ -216,6 +217,25 @@ static bool lets_out(const struct sim_judge_element *e, uint64_t name) {
     return !has_outputs(e) && !e->keeps_child;
 }
 
+static void add_entry(void *ctx, struct wg_bytes name, struct wg_bytes value) {
+    (void)value;
+    *(uint64_t *)ctx |= UINT64_C(1) << judge_text_hash(name) % 64;
+}
+
+/* Whether the element's output mappings set only entries of that variable. */
+static bool merges_into(const struct sim_judge_element *e, uint64_t name) {
+    bool merges = false;
+    for (uint32_t i = 0; i < e->mapping_count; i++) {
+        if (e->mappings[i].output && judge_text_hash(e->mappings[i].target) == name) {
+            if (!e->mappings[i].is_nested) {
+                return false;
+            }
+            merges = true;
+        }
+    }
+    return merges;
+}
+
 static void has_arrived(struct row *element, const struct variable *variable) {
     struct variable *given = variable == NULL ? NULL : named(&element->given, variable->name);
     if (given != NULL && given->content == variable->content) {
@@ -243,6 +263,7 @@ static void variable_event(const struct seen *s) {
     }
     const struct variable *before = named(&scope->variables, variable.name);
     variable.key = s->record->key;
+    judge_map_entries(content, add_entry, &variable.entries);
     demand(s, creates || (before->key == variable.key && before->content != variable.content),
            "invalid-update", "updates a variable under another key, or without changing it");
     if (creates && key != judge_key_in(value, "processInstanceKey")) {
@@ -257,6 +278,11 @@ static void variable_event(const struct seen *s) {
                nearest == named(&scope->variables, variable.name) &&
                    (nearest != NULL || scope->scope.around < 0),
                "wrong-scope", "sets a variable outside the nearest scope that defines it");
+        demand(s,
+               before == NULL || before != visible(s, by, variable.name) ||
+                   !merges_into(by->scope.element, variable.name) ||
+                   (before->entries & ~variable.entries) == 0,
+               "entries-lost", "maps one entry of a variable, but loses the others");
     }
     if (by != NULL) {
         has_arrived(by, &variable);
@@ -452,8 +478,9 @@ const struct judge_rule judge_process_variables_rule = {
         "a called instance receives those that its call activity passes. Variables of a job, a "
         "user, an event, an update or a called instance are set in the nearest scope that defines "
         "them; those of a new instance, a failed job or a local update in their own scope. A "
-        "variable keeps its key. Every mapping sets its target, and an element with output "
-        "mappings propagates only their targets. No incident reports a variable as missing that a "
+        "variable keeps its key. Every mapping sets its target. An element with output mappings "
+        "propagates only their targets, and keeps the other entries of a nested one. No incident "
+        "reports a variable as missing that a "
         "scope around its element defines.",
     .scope =
         "Scenarios with a general BPMN process. The checker does not evaluate FEEL: it compares "

@@ -125,8 +125,6 @@ void raft_become(struct wg_raft *raft, enum wg_role role);
 /* The disk did not do what it was asked for: gives up leading or asking for it, and goes on as
  * follower; what cannot be mended (or, with the quirk, anything) makes it inactive. */
 void raft_storage_failed(struct wg_raft *raft, wg_status status);
-/* Resets a log that an install left half-way. false: not yet, do not touch it. */
-bool raft_mend_log(struct wg_raft *raft);
 enum raft_adoption { RAFT_SAME, RAFT_ADOPTED, RAFT_NOT_STORED };
 /* Adopts a higher term, or a leader first heard of in this term (Zeebe: updateTermAndLeader). The
  * caller then decides on the role. NOT_STORED: the term could not be stored and is not adopted. */
@@ -186,6 +184,8 @@ void raft_on_install_response(struct wg_raft *raft, const struct raft_response *
 /* raft_snapshot_receive.c */
 void raft_on_install_request(struct wg_raft *raft, const struct raft_install_request *request);
 void raft_abort_receiving(struct wg_raft *raft);
+/* Resets a log that an install left half-way. false: not yet, do not touch it. */
+bool raft_mend_log(struct wg_raft *raft);
 /* On leaving a role: also what an abort remembers is forgotten. */
 void raft_receiving_clear(struct wg_raft *raft);
 

@@ -100,17 +100,6 @@ void raft_storage_failed(struct wg_raft *raft, wg_status status) {
     }
 }
 
-bool raft_mend_log(struct wg_raft *raft) {
-    if (raft->reset_pending) {
-        wg_status status = wg_log_reset(raft->log, raft_snapshot_index(raft) + 1);
-        raft->reset_pending = status != WG_OK;
-        if (status != WG_OK) {
-            raft_storage_failed(raft, status);
-        }
-    }
-    return !raft->reset_pending;
-}
-
 enum raft_adoption raft_adopt(struct wg_raft *raft, wg_term term, wg_node_id leader) {
     if (term > raft->meta.term) {
         if (raft->receiving.pending) {

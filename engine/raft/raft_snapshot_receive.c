@@ -118,6 +118,32 @@ static bool begin(struct wg_raft *raft, const struct raft_install_request *reque
     return true;
 }
 
+static void reset_to_snapshot(struct wg_raft *raft) {
+    wg_status status = wg_log_reset(raft->log, raft_snapshot_index(raft) + 1);
+    raft->reset_pending = status != WG_OK;
+    if (status != WG_OK) {
+        raft_storage_failed(raft, status);
+    }
+}
+
+/* The services have started again since the failed installation, and their readers wait at an index
+ * of the log as that left it. They must start once more, as after a transfer. */
+__attribute__((cold, noinline))
+static void repeat_reset(struct wg_raft *raft) {
+    reset_to_snapshot(raft);
+    if (!raft->reset_pending && !raft->receiving.pending) {
+        post(raft, WG_POST_INSTALL_STARTED);
+        post(raft, WG_POST_INSTALL_DONE);
+    }
+}
+
+bool raft_mend_log(struct wg_raft *raft) {
+    if (raft->reset_pending) {
+        repeat_reset(raft);
+    }
+    return !raft->reset_pending;
+}
+
 /* A snapshot that could not be persisted leaves the log where the old one joins it. What a reset
  * that failed early has left of the log may still do that. */
 static void roll_back(struct wg_raft *raft) {
@@ -128,7 +154,9 @@ static void roll_back(struct wg_raft *raft) {
     wg_index snapshot = raft_snapshot_index(raft);
     raft->reset_pending = wg_log_first_index(raft->log) > snapshot + 1 ||
                           wg_log_last_index(raft->log) < snapshot;
-    (void)raft_mend_log(raft); /* if it fails: before the log is needed */
+    if (raft->reset_pending) {
+        reset_to_snapshot(raft); /* if it fails: again before the log is needed */
+    }
 }
 
 static bool complete(struct wg_raft *raft) {

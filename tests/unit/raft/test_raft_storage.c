@@ -296,10 +296,13 @@ static void raft_mends_its_log_when_an_install_broke_off_half_way(void **state) 
     response = ask_append(c, 1, 0, 1, 4, 1, 4, ones, 1);
     assert_true(response->failed && !response->accepted);
     drop_response(response);
-    /* until it does. */
+    assert_int_equal(c->nodes[0].installs_started, 1);
+    /* until it does. Then the services start again, because the log has moved under them. */
     expect(ask_append(c, 1, 0, 1, 4, 1, 4, ones, 1), false, true, 5);
     assert_false(c->nodes[0].raft->reset_pending);
     assert_int_equal(disk->first, 5);
+    assert_int_equal(c->nodes[0].installs_started, 2);
+    assert_int_equal(c->nodes[0].installs_done, 2);
     expect_role(c, 0, WG_ROLE_FOLLOWER);
     cluster_free(c);
 }

@@ -5,8 +5,12 @@
 
 #include <stdio.h>
 
-static const char crashes[] = "broker.kill, budget: keep|broker.powerLoss, budget: keep|"
-                              "broker.stop, budget: keep";
+/* The fault budget would never allow a crash of the only broker. */
+static const char *crashes(const struct swarm_draw *d) {
+    return d->brokers == 1 ? "broker.kill|broker.powerLoss|broker.stop"
+                           : "broker.kill, budget: keep|broker.powerLoss, budget: keep|"
+                             "broker.stop, budget: keep";
+}
 
 static void load_steadily(struct swarm_draw *d) {
     swarm_open_load(d, 0, d->faults_end, d->faults_end * swarm_between(&d->w, 1, 2));
@@ -80,7 +84,7 @@ static void disturb_handover(struct swarm_draw *d) {
         }
         if (swarm_chance(&d->w, 50)) {
             uint32_t at_ms = start + ENABLES_MS + swarm_number(&d->w, "3|100|2000|4000");
-            swarm_put_fault(d, at_ms, 3000, swarm_below(&d->w, d->brokers), crashes);
+            swarm_put_fault(d, at_ms, 3000, swarm_below(&d->w, d->brokers), crashes(d));
         }
     }
 }
@@ -95,6 +99,8 @@ static void outline_restore(struct swarm_draw *d) {
     d->needs.brokers = swarm_number(&d->w, "1|1|3");
     d->needs.partitions = swarm_between(&d->w, 1, 2);
     d->needs.has_plain_store = d->needs.has_many_segments = d->needs.is_light = true;
+    /* All brokers are down during a restore, so its crash is outside the fault budget. */
+    d->needs.has_no_nemesis = d->needs.brokers > 1;
 }
 
 /* Some backups have more than ten segments. */
@@ -126,14 +132,16 @@ static void back_up_and_restore(struct swarm_draw *d) {
 }
 
 static void disturb_restore(struct swarm_draw *d) {
-    if (swarm_chance(&d->w, 25)) {
-        swarm_put_fault(d, swarm_chance(&d->w, 50) ? BACKS_UP_MS : RESTORES_MS, 500, WG_NODE_NONE,
-                        "store.damage, probability: 15%|store.busy, probability: 30%");
+    if (swarm_chance(&d->w, 40)) { /* while files are transferred */
+        uint32_t at_ms = swarm_chance(&d->w, 50) ? BACKS_UP_MS : RESTORES_MS;
+        swarm_put_fault(d, at_ms + swarm_number(&d->w, "0|60|100"), 500, WG_NODE_NONE,
+                        "store.damage, when: read, probability: 20%|store.busy, probability: 30%|"
+                        "store.damage, probability: 20%|store.denied");
     }
     if (swarm_chance(&d->w, 75)) {
         uint32_t at_ms = RESTORES_MS + swarm_between(&d->w, 30, 450);
         swarm_put_fault(d, at_ms, 1000, swarm_below(&d->w, d->brokers),
-                        "broker.kill, budget: keep|broker.powerLoss, budget: keep");
+                        "broker.kill|broker.powerLoss");
     }
 }
 

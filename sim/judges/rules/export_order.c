@@ -94,6 +94,8 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
             &judge_ledger(b, fact->partition, (uint32_t)fact->b)->slots[fact->node];
         slot->rank =
             slot->rank > 0 ? slot->rank : ++turns->opened; /* opened again: it keeps its turn */
+        /* The reader may go back for it, and offer the last record to acceptRecord again. */
+        turns->position = turns->failures == 0 ? 0 : turns->position;
         break;
     }
     case WG_PLUGIN_EXPORT:

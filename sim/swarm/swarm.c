@@ -17,8 +17,9 @@ static void draw_outline(struct swarm_draw *d) {
     swarm_draw_plot(d);
     swarm_put(&d->w, "duration", "%us", d->end);
     swarm_pick(&d->w, "verify", "sparse|brief");
+    bool needs_variety = d->focus == SWARM_MESSAGES || d->focus == SWARM_SERVICES;
     d->draws_bpmn = d->given == NULL &&
-                    swarm_favour(d, SWARM_ANYTHING, 60, d->focus == SWARM_MESSAGES ? 50 : 18);
+                    swarm_favour(d, SWARM_ANYTHING, 60, needs_variety ? 50 : 18);
 }
 
 static void draw_contents(struct swarm_draw *d) {

@@ -113,6 +113,8 @@ static void draw_disk(struct swarm_draw *d) {
     if (d->needs.has_many_segments) {
         d->segment_kib = 64;
         d->disk_mib = 1024;
+    } else if (d->needs.has_large_batches) {
+        d->segment_kib = 256;
     }
     while (d->disk_mib * 1024 < 8 * replicas * d->segment_kib) {
         d->disk_mib *= 2;

@@ -43,6 +43,7 @@ struct swarm_needs {
     uint32_t version;             /* or a later one */
     bool has_plain_store;         /* only steps take and delete backups */
     bool has_many_segments;       /* they are small, and the disk is large */
+    bool has_large_batches;       /* one can hold hundreds of jobs */
     bool distributes;             /* deployments */
     bool has_small_chunks;        /* of snapshots */
     bool has_twin_exporters;      /* the first two are of one type */

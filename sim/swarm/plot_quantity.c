@@ -45,6 +45,11 @@ static void take_backups(struct swarm_draw *d) {
 
 #define PAUSES_S 8U
 
+static void outline_backlog(struct swarm_draw *d) {
+    outline_with_store(d);
+    d->needs.has_large_batches = swarm_chance(&d->w, 70);
+}
+
 /* Hundreds of instances start together. Their jobs, timers and messages come due during a pause. */
 static void load_backlog(struct swarm_draw *d) {
     struct swarm_writer *w = &d->w;
@@ -163,7 +168,7 @@ static void hold_log(struct swarm_draw *d) {
 }
 
 const struct swarm_plot swarm_quantity_plots[] = {
-    {20, outline_with_store, load_backlog, pause_and_resume, NULL, true},
+    {20, outline_backlog, load_backlog, pause_and_resume, NULL, true},
     {4, outline_with_store, NULL, take_backups, NULL, true},
     {3, outline_small, load_steadily, take_snapshots, NULL, false},
     {3, outline_changes, NULL, change_exporters, NULL, true},

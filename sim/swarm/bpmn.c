@@ -158,10 +158,10 @@ static void write_multi_instance(struct bpmn_draw *m) {
         bpmn_pick(m, " outputElement=\"=", "a|b|c|loopCounter", "\"");
     }
     text_add(m->xml, "/></extensionElements>");
-    if (swarm_chance(m->w, 30)) {
+    if (swarm_chance(m->w, 45)) {
         bpmn_pick(m, "<completionCondition>=",
                   "true|b = 1|numberOfCompletedInstances > 1|numberOfActiveInstances = 1|"
-                  "numberOfInstances > 1|loopCounter = 2",
+                  "numberOfActiveInstances &lt; 2|numberOfInstances > 1|loopCounter = 2",
                   "</completionCondition>");
     }
     text_add(m->xml, "</multiInstanceLoopCharacteristics>");
@@ -265,6 +265,18 @@ static struct tail draw_activity(struct bpmn_draw *m, struct tail tail, struct p
     return has_events ? draw_boundaries(m, id, place, &taken) : after(id);
 }
 
+/* A path that may end at a boundary event instead of reaching its join. */
+static struct tail draw_timeout(struct bpmn_draw *m, struct tail tail, struct place place) {
+    uint32_t task = begin(m, tail, "userTask", place);
+    text_add(m->xml, "><extensionElements><zeebe:userTask/></extensionElements></userTask>\n");
+    begin(m, after(0), "boundaryEvent", place);
+    text_format(m->xml,
+                " attachedToRef=\"e%u\"><timerEventDefinition><timeDuration>PT1S</timeDuration>"
+                "</timerEventDefinition></boundaryEvent>\n",
+                task);
+    return after(task);
+}
+
 /* A path that waits, and then may end instead of reaching its join. */
 static struct tail draw_exit(struct bpmn_draw *m, struct tail tail, struct place place) {
     uint32_t timer = begin(m, tail, "intermediateCatchEvent", place);
@@ -295,11 +307,12 @@ static struct tail draw_gateway(struct bpmn_draw *m, struct tail tail, struct pl
         if (kind == EVENT_BASED) {
             branch = draw_catch(m, branch, place, &taken);
         } else if (kind <= INCLUSIVE && branch.flow == 0) {
-            branch.condition = swarm_word(m->w, CONDITIONS);
+            bool is_likely = kind == INCLUSIVE && swarm_chance(m->w, 50);
+            branch.condition = swarm_word(m->w, is_likely ? "true" : CONDITIONS);
         }
         branch = draw_path(m, branch, inside(place, 1), 0);
-        if (kind == INCLUSIVE && m->ids < m->last_id && swarm_chance(m->w, 30)) {
-            branch = draw_exit(m, branch, place);
+        if (kind == INCLUSIVE && m->ids < m->last_id && swarm_chance(m->w, 40)) {
+            branch = (swarm_chance(m->w, 50) ? draw_exit : draw_timeout)(m, branch, place);
         }
         if (i > 0 && swarm_chance(m->w, 25)) {
             draw_throw(m, branch, place, true);

@@ -7,7 +7,7 @@
 
 /* Clocks start at 22:13:20 on that day. */
 #define DAY "2023-11-14T"
-#define DURATIONS "PT0S|PT0.2S|PT1S|PT1S|PT2S|PT3S|PT5S|PT12S"
+#define DURATIONS "PT0S|PT0.01S|PT0.04S|PT0.2S|PT1S|PT1S|PT2S|PT3S|PT5S|PT12S"
 #define DATES                                                                                      \
     "2020-02-29T00:00:00Z|" DAY "22:13:40Z|" DAY "23:14:05+01:00|" DAY "17:14:30.5-05:00"
 

@@ -8,7 +8,7 @@
  * twice, if it opened after the metadata was lost. A build that also fails without old metadata has
  * another problem, which liveness reports.
  * Evidence: facts BROKER_START, PLUGIN_CALL (open, with its metadata), PLUGIN_RETURN, PLUGIN_ACK,
- * FAULT_END.
+ * FAULT_BEGIN, FAULT_END.
  * Memory: 96 bytes per partition and exporter. */
 #include "sim/judges/rule.h"
 
@@ -20,6 +20,7 @@
 struct handover {
     wg_time called_at;       /* the last open call with old metadata began */
     wg_time explained_until; /* calls that began before may have met a fault of a sink */
+    int32_t faults;          /* those that are active */
     uint32_t writer;   /* the newest build that has stored metadata */
     bool has_metadata; /* some build has */
     bool fails_anyway; /* a new build last failed to open without old metadata too */
@@ -91,20 +92,25 @@ static void note_open(struct sim_judges *b, const struct sim_fact *fact) {
 }
 
 __attribute__((cold, noinline))
-static void on_fault_end(struct sim_judges *b, const struct sim_fact *fact) {
+static void on_fault(struct sim_judges *b, const struct sim_fact *fact) {
     if (b->setup->is_downstream_fault == NULL ||
         !b->setup->is_downstream_fault((uint32_t)fact->b)) {
         return;
     }
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
-            handover_of(b, p, e)->explained_until = b->now + JUDGE_AFTERMATH;
+            struct handover *own = handover_of(b, p, e);
+            if (fact->more != 0 && fact->more != e + 1) {
+                continue; /* it is aimed at another exporter */
+            }
+            own->faults += fact->kind == SIM_FACT_FAULT_BEGIN ? 1 : own->faults > 0 ? -1 : 0;
+            own->explained_until = b->now + JUDGE_AFTERMATH;
         }
     }
 }
 
-static bool met_sink_fault(const struct sim_judges *b, const struct handover *own) {
-    return b->calm.faults > b->calm.processing_faults || own->called_at < own->explained_until;
+static bool met_sink_fault(const struct handover *own) {
+    return own->faults > 0 || own->called_at < own->explained_until;
 }
 
 __attribute__((cold, noinline))
@@ -125,7 +131,7 @@ static void note_opened(struct sim_judges *b, const struct sim_fact *fact) {
         own->fails_anyway = false;
     } else if (is_old) {
         own->failures = build == own->failing ? own->failures + 1 : 1;
-        own->unexplained = (own->failures > 1 ? own->unexplained : 0) + !met_sink_fault(b, own);
+        own->unexplained = (own->failures > 1 ? own->unexplained : 0) + !met_sink_fault(own);
         own->lost = false;
         own->failing = build;
         own->node = fact->node;
@@ -212,7 +218,8 @@ const struct judge_rule judge_exporter_upgrade_rule = {
     .bytes = sizeof(struct handover),
     .inherit = inherit,
     .on = {.fact[SIM_FACT_BROKER_START] = on_started,
-           .fact[SIM_FACT_FAULT_END] = on_fault_end,
+           .fact[SIM_FACT_FAULT_BEGIN] = on_fault,
+           .fact[SIM_FACT_FAULT_END] = on_fault,
            .fact[SIM_FACT_PLUGIN_ACK] = on_ack,
            .fact[SIM_FACT_PLUGIN_CALL] = on_call,
            .fact[SIM_FACT_PLUGIN_RETURN] = on_return,

@@ -135,6 +135,9 @@ static void start(struct sim_cluster *c, wg_node_id node) {
 void sim_operator_restore_dies(struct sim_cluster *c, wg_node_id node) {
     struct restorer *r = &c->operator->restores->of[node];
     if (r->restore != NULL) {
+        const char *reason;
+        /* Its last job may already have removed the marker. */
+        r->was_done = r->was_done || (r->ended && wg_restore_status(r->restore, &reason) == WG_OK);
         end_process(r);
         sim_disk_process_ended(c->brokers[node]->disk);
     }

@@ -89,7 +89,7 @@ static void disturb_handover(struct swarm_draw *d) {
     }
 }
 
-/* --- a restore is interrupted ----------------------------------------------------------------- */
+/* --- a restore or a deletion is interrupted --------------------------------------------------- */
 
 #define BACKS_UP_MS 20000U
 #define RESTORES_MS 27000U
@@ -124,19 +124,18 @@ static void back_up_and_restore(struct swarm_draw *d) {
     swarm_open_step(d, BACKS_UP_MS, "takeBackup");
     swarm_put(&d->w, "backup", "1");
     swarm_close(&d->w);
-    if (d->service_kinds == 0) {
-        swarm_open_step(d, RESTORES_MS, "restoreBackup");
-        swarm_put(&d->w, "backup", "1");
-        swarm_close(&d->w);
-    }
+    bool restores = d->service_kinds == 0 && swarm_chance(&d->w, 80);
+    swarm_open_step(d, RESTORES_MS, restores ? "restoreBackup" : "deleteBackup");
+    swarm_put(&d->w, "backup", "1");
+    swarm_close(&d->w);
 }
 
 static void disturb_restore(struct swarm_draw *d) {
-    if (swarm_chance(&d->w, 40)) { /* while files are transferred */
-        uint32_t at_ms = swarm_chance(&d->w, 50) ? BACKS_UP_MS : RESTORES_MS;
-        swarm_put_fault(d, at_ms + swarm_number(&d->w, "0|60|100"), 500, WG_NODE_NONE,
+    if (swarm_chance(&d->w, 50)) { /* while files are transferred or deleted */
+        uint32_t at_ms = swarm_chance(&d->w, 30) ? BACKS_UP_MS : RESTORES_MS;
+        swarm_put_fault(d, at_ms + swarm_between(&d->w, 40, 200), 500, WG_NODE_NONE,
                         "store.damage, when: read, probability: 20%|store.busy, probability: 30%|"
-                        "store.damage, probability: 20%|store.denied");
+                        "store.damage, probability: 20%|store.denied|store.denied");
     }
     if (swarm_chance(&d->w, 75)) {
         uint32_t at_ms = RESTORES_MS + swarm_between(&d->w, 30, 450);

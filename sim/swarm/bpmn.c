@@ -149,9 +149,9 @@ static struct tail draw_boundaries(struct bpmn_draw *m, uint32_t activity, struc
 }
 
 static void write_multi_instance(struct bpmn_draw *m) {
-    bpmn_pick(m, "<multiInstanceLoopCharacteristics isSequential=\"", "true|false", "\">");
+    bpmn_pick(m, "<multiInstanceLoopCharacteristics isSequential=\"", "true|false|false", "\">");
     bpmn_pick(m, "<extensionElements><zeebe:loopCharacteristics inputCollection=\"=",
-              "[]|[1]|[1, 2]|[2, 1, 3]|items|items", "\"");
+              "[]|[1]|[1, 2]|[2, 1, 3]|[3, 1, 2]|items|items", "\"");
     bpmn_pick(m, "", "| inputElement=\"a\"| inputElement=\"item\"", "");
     if (swarm_chance(m->w, 60)) {
         text_format(m->xml, " outputCollection=\"results%u\"", ++m->ids);

@@ -334,14 +334,14 @@ static bool has_marks(const struct sim_outgoing_request *request) {
 
 /* The incident task's other requests name the incident index, and both tasks refresh. */
 static void check_task(const struct sending *s) {
-    if (has_path(s, "*-queue-*_/_search,-*-list-view-*")) {
+    if (has_path(s, "*-queue-8.3.0_/_search,-*-list-view-8.3.0_*")) {
         check_queue_read(s);
     } else if (has_path(s, "*,-*/_bulk,-*/_refresh,-*-incident-8.3.1_/_search")) {
-        if (has_path(s, "*-list-view-8.3.0_/_search,-*-queue-*")) {
+        if (has_path(s, "*-list-view-8.3.0_/_search,-*-queue-8.3.0_*")) {
             check_archiver_round(s);
         }
         s->instance->archiver_request = s->now;
-        s->instance->has_archived = has_path(s, "*-list-view-*/_delete_by_query");
+        s->instance->has_archived = has_path(s, "*-list-view-8.3.0_*/_delete_by_query");
     }
 }
 

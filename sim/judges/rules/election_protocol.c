@@ -189,9 +189,9 @@ const struct judge_rule judge_election_protocol_rule = {
     .id = "election-protocol",
     .demand =
         "A replica becomes a candidate only after a majority has granted its pre-vote, and leader "
-        "only with a majority of votes from that term. It gives either only to a log that is at "
-        "least as up to date as its own. Its term and vote are synced before a message reveals "
-        "them, and its term never decreases.",
+        "only with a majority of votes from that term. It grants a vote or pre-vote only for a "
+        "log that is at least as up to date as its own. Its term and vote are synced before a "
+        "message reveals them, and its term never decreases.",
     .scope =
         "Every election and Raft message, across restarts, until the replica is wiped. Not checked "
         "once two processes have shared a data directory.",

@@ -170,10 +170,12 @@ bool sim_judges_is_waste(const struct sim_judges *judges, wg_node_id node, const
         return false;
     }
     const struct judge_replica *replica = judge_replica(judges, node, path.partition);
+    wg_time since = judge_finished_bound_ago(judges);
+    bool may_be_reserved = path.index >= judge_kept_from(judges, node, path.partition, since);
     return path.kind == JUDGE_PATH_DELETED ||
            (is_of_a_snapshot(&path) && replica->snapshot.valid && !is_of(&path, &replica->snapshot) &&
             !is_of(&path, &replica->previous) && !is_of(&path, &replica->unclaimed) &&
-            !is_of(&path, &replica->damaged));
+            !is_of(&path, &replica->damaged) && !may_be_reserved);
 }
 
 bool sim_judges_waits_for_commit(const struct sim_judges *judges, wg_node_id node,

@@ -94,7 +94,7 @@ static void on_snapshot(struct sim_judges *b, wg_node_id node, const struct wg_c
     replica->snapshot = (struct judge_snapshot){true, claim->a, claim->b, (wg_position)claim->c,
                                                 (wg_position)claim->d, 0};
     judge_snapshot_inherits(&replica->snapshot, &replica->previous);
-    replica->unclaimed.valid = false;
+    judge_unclaimed_reported(replica);
     if (claim->kind == WG_CLAIM_SNAPSHOT_RECEIVED) {
         replica->received = true;
         judge_mirror(b, node, claim->partition)->reset_cover = 0;

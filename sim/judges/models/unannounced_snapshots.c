@@ -52,6 +52,11 @@ void judge_unclaimed_removed(struct sim_judges *b, const struct sim_fact *fact) 
     }
 }
 
+void judge_unclaimed_reported(struct judge_replica *replica) {
+    replica->unclaimed.valid =
+        replica->unclaimed.valid && is_newer(&replica->unclaimed, &replica->snapshot);
+}
+
 /* The next process falls back to an older snapshot that is still there, such as one that was
  * reserved for a backup, unless that was corrupted `before`. */
 static void find_older(struct sim_judges *b, wg_node_id node, wg_partition_id p,

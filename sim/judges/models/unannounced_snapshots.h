@@ -14,12 +14,15 @@
 
 #include <stdbool.h>
 
+struct judge_replica;
 struct sim_judges;
 
 /* Handlers of DISK_RENAMED, DISK_REMOVED, BROKER_START. */
 void judge_unclaimed_renamed(struct sim_judges *b, const struct sim_fact *fact);
 void judge_unclaimed_removed(struct sim_judges *b, const struct sim_fact *fact);
 void judge_unclaimed_started(struct sim_judges *b, const struct sim_fact *fact);
+/* The replica has reported `snapshot`. A newer one that it is installing stays unreported. */
+void judge_unclaimed_reported(struct judge_replica *replica);
 /* DISK_DAMAGED of a file that is no segment: a snapshot that rots while its broker is down is none for
  * the process that starts on it, although its files lie there. */
 void judge_unclaimed_damaged(struct sim_judges *b, const struct sim_fact *fact);

@@ -44,6 +44,13 @@ static void check_backed_up(struct sim_judges *b, wg_node_id node, wg_partition_
     }
 }
 
+static bool is_durable(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                       const struct judge_snapshot *snapshot, wg_index first) {
+    return snapshot->valid && first <= snapshot->index + 1 &&
+           judge_scan_snapshot(&b->disks, node, p, snapshot->index, snapshot->processed,
+                               snapshot->exported).found;
+}
+
 static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_index first) {
     const struct judge_snapshot *snapshot = &judge_replica(b, node, p)->snapshot;
     judge_weigh(b, RULE_COMPACTION);
@@ -59,9 +66,9 @@ static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_
     if (b->setup->raft_only) {
         return; /* its disks cannot be read from outside */
     }
-    struct judge_scan_snapshots found = judge_scan_snapshot(
-        &b->disks, node, p, snapshot->index, snapshot->processed, snapshot->exported);
-    if (!found.found) {
+    /* The next snapshot may have replaced it on the disk, and is reported when its step ends. */
+    if (!is_durable(b, node, p, snapshot, first) &&
+        !is_durable(b, node, p, &judge_replica(b, node, p)->unclaimed, first)) {
         judge_violate(b, RULE_COMPACTION, sim_reason_entry("snapshot-not-durable", first),
                       SIM_BLAME_ENGINE, p, -1,
                       "broker %u compacted its log before entry %llu, relying on a snapshot of "

@@ -33,6 +33,7 @@ struct leaks {
     uint32_t open_looks; /* in partition 1's copy: looks in a row that found removed files open */
     bool was_wiped;      /* in the same copy: since the process started */
     bool was_overtaken; /* an exporter without a position started before the last compaction */
+    bool is_overtaken;  /* one has started while the next snapshot is being stored */
 };
 
 struct look {
@@ -274,14 +275,18 @@ static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
 static void on_snapshot(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     struct leaks *leaks = leaks_of(b, node, claim->partition);
     leaks->snapshot_at = claim->kind == WG_CLAIM_SNAPSHOT ? b->now : 0;
-    leaks->was_overtaken = false;
+    leaks->was_overtaken = leaks->is_overtaken;
+    leaks->is_overtaken = false;
 }
 
 /* Raft compacts in a step of its own after the snapshot, which a slow broker delays. */
 static void on_exporter_start(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     struct leaks *leaks = leaks_of(b, node, claim->partition);
     wg_time compacts_at = judge_later(leaks->snapshot_at, judge_was_slow(b, node)) + WG_SECOND;
-    leaks->was_overtaken |= (wg_position)claim->b == WG_POSITION_NONE && b->now < compacts_at;
+    if ((wg_position)claim->b == WG_POSITION_NONE) {
+        leaks->was_overtaken |= b->now < compacts_at;
+        leaks->is_overtaken |= judge_replica(b, node, claim->partition)->unclaimed.valid;
+    }
 }
 
 static void on_backup(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {

@@ -2,6 +2,7 @@
  * reports a hand-made history, and accepts it once the missing step or cause is added. */
 #include "judge_world.h"
 
+#include "sim/judges/models/models.h"
 #include "waggle/raft_messages.h"
 
 #define META_FILE 3u
@@ -334,6 +335,38 @@ static void obsolete_files_are_removed(void **state) {
     }
 }
 
+static void a_reserved_snapshot_is_no_waste(void **state) {
+    (void)state;
+    const char *old = "partitions/1/snapshots/2-1-2-2/state.bin";
+    struct world *w = world_new();
+    world_commands(w, 1, 6);
+    for (wg_index index = 2; index <= 4; index++) {
+        world_snapshot(w, 0, index, (wg_position)index, (wg_position)index);
+    }
+    assert_true(sim_judges_is_waste(w->judges, 0, old));
+    world_claim(w, 0, WG_CLAIM_BACKUP_HOLD, 1, 1, 2, 2);
+    assert_false(sim_judges_is_waste(w->judges, 0, old));
+    assert_true(sim_judges_is_waste(w->judges, 0, "partitions/1/snapshots/1-1-1-1/state.bin"));
+    world_free(w);
+}
+
+/* The broker installs a snapshot, then reports an older one of its own, and is killed. */
+static void a_late_report_does_not_hide_a_newer_snapshot(void **state) {
+    (void)state;
+    static const char names[] = "partitions/1/snapshots/5-1-5-5.checksum.tmp\0"
+                                "partitions/1/snapshots/5-1-5-5.checksum";
+    struct world *w = world_new();
+    world_commands(w, 1, 6);
+    struct sim_fact fact = {.kind = SIM_FACT_DISK_RENAMED, .at = ++w->now, .ptr = names,
+                            .len = sizeof names - 1};
+    sim_judges_fact(w->judges, &fact);
+    world_snapshot(w, 0, 2, 2, 2);
+    world_end(w, 0, SIM_END_KILL);
+    world_start(w, 0);
+    assert_int_equal(judge_replica(w->judges, 0, 1)->snapshot.index, 5);
+    world_free(w);
+}
+
 /* The first segment is too short, but the second one was opened last. */
 static void giving_up_names_the_segment_that_does_not_fit(void **state) {
     (void)state;
@@ -378,6 +411,8 @@ int main(void) {
         cmocka_unit_test(the_response_to_a_resume_does_not_end_a_later_pause),
         cmocka_unit_test(a_replica_takes_snapshots_unless_its_own_disk_fails),
         cmocka_unit_test(obsolete_files_are_removed),
+        cmocka_unit_test(a_reserved_snapshot_is_no_waste),
+        cmocka_unit_test(a_late_report_does_not_hide_a_newer_snapshot),
         cmocka_unit_test(giving_up_names_the_segment_that_does_not_fit),
         cmocka_unit_test(a_gap_before_the_log_needs_a_quirk_that_can_cause_it),
     };

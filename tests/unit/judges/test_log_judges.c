@@ -705,6 +705,25 @@ static void judge_compaction_stays_silent_below_the_snapshot(void **state) {
     world_free(w);
 }
 
+/* The reported snapshot is no longer durable, and the next one has its name. */
+static void judge_compaction_needs_a_durable_snapshot_or_successor(void **state) {
+    (void)state;
+    static const char names[] = "partitions/1/snapshots/5-1-5-5.checksum.tmp\0"
+                                "partitions/1/snapshots/5-1-5-5.checksum";
+    for (int durable = 0; durable < 2; durable++) {
+        struct world *w = two_segments();
+        world_deliver_all(w, 0, 1, 5);
+        world_snapshot(w, 1, 4, 5, 5);
+        struct sim_fact fact = {.kind = SIM_FACT_DISK_RENAMED, .node = 1, .at = ++w->now,
+                                .ptr = names, .len = sizeof names - 1};
+        sim_judges_fact(w->judges, &fact);
+        strcpy(w->snapshots[1], durable ? names + strlen(names) + 1 : "");
+        world_remove_segment(w, 1, 1);
+        assert_int_equal(world_count(w, "compaction"), !durable);
+        world_free(w);
+    }
+}
+
 static void judge_snapshot_fires_when_an_older_one_follows(void **state) {
     (void)state;
     struct world *w = world_new();
@@ -986,6 +1005,7 @@ int main(void) {
         cmocka_unit_test(judge_compaction_knows_what_an_earlier_snapshot_of_that_entry_allowed),
         cmocka_unit_test(judge_compaction_fires_when_unexported_records_go),
         cmocka_unit_test(judge_compaction_stays_silent_below_the_snapshot),
+        cmocka_unit_test(judge_compaction_needs_a_durable_snapshot_or_successor),
         cmocka_unit_test(judge_snapshot_fires_when_an_older_one_follows),
         cmocka_unit_test(judge_snapshot_accepts_a_late_claim_of_the_older_one),
         cmocka_unit_test(judge_snapshot_fires_when_it_holds_uncommitted_records),

@@ -6,6 +6,16 @@
 
 #include <stdlib.h>
 
+static struct wg_bytes trimmed(struct wg_bytes text) {
+    while (text.len > 0 && text.ptr[0] <= ' ') {
+        text = wg_bytes_of(text.ptr + 1, text.len - 1);
+    }
+    while (text.len > 0 && text.ptr[text.len - 1] <= ' ') {
+        text.len--;
+    }
+    return text;
+}
+
 static void add_mappings(const struct wg_model *model, uint32_t at, bool output,
                          struct sim_judge_element *row) {
     enum wg_model_property sources = output ? WG_PROP_OUTPUT_SOURCE : WG_PROP_INPUT_SOURCE;
@@ -19,7 +29,7 @@ static void add_mappings(const struct wg_model *model, uint32_t at, bool output,
         copies.len = dot == NULL ? copies.len : 0;
         row->mappings = sim_must_realloc(row->mappings, (first + i + 1) * sizeof *row->mappings);
         row->mappings[row->mapping_count++] =
-            (struct sim_judge_mapping){output, dot != NULL, target, copies};
+            (struct sim_judge_mapping){output, dot != NULL, trimmed(target), copies};
     }
     for (uint32_t i = first; i < row->mapping_count; i++) {
         struct sim_judge_mapping *one = &row->mappings[i];
@@ -33,16 +43,29 @@ static void add_mappings(const struct wg_model *model, uint32_t at, bool output,
     }
 }
 
+/* Whether records spell a literal as the model does. The engine trims the items of a list, drops an
+ * empty last one, and converts a number to a 32-bit integer. */
+static bool is_verbatim(struct wg_bytes text, enum wg_model_property name) {
+    bool is_number = name == WG_PROP_RETRIES || name == WG_PROP_PRIORITY;
+    if (text.len == 0 || text.ptr[text.len - 1] == ',' ||
+        (is_number && (text.len > 9 || (text.len > 1 && text.ptr[0] == '0')))) {
+        return false;
+    }
+    for (uint32_t i = 0; i < text.len; i++) {
+        if (is_number ? text.ptr[i] < '0' || text.ptr[i] > '9' : text.ptr[i] <= ' ') {
+            return false;
+        }
+    }
+    return true;
+}
+
 static struct sim_judge_text text_of_property(const struct wg_model *model, uint32_t at,
                                               enum wg_model_property name) {
     struct wg_bytes text = wg_model_property(model, at, name);
     if (wg_model_is_expression(text)) {
         return (struct sim_judge_text){.variable = wg_model_variable_in(text, false)};
     }
-    /* The engine trims the items of a list, and writes a number in its shortest form. */
-    bool is_plain = text.len > 0 && memchr(text.ptr, ' ', text.len) == NULL &&
-                    text.ptr[0] != '+' && (text.ptr[0] != '0' || text.len == 1);
-    return (struct sim_judge_text){.literal = is_plain ? text : wg_bytes_of(NULL, 0)};
+    return (struct sim_judge_text){.literal = is_verbatim(text, name) ? text : wg_bytes_str("")};
 }
 
 static struct sim_judge_properties properties_of(const struct wg_model *model, uint32_t at) {

@@ -380,11 +380,11 @@ void workload_mistakes_init(struct sim_workload *w, struct sim_choices *choices)
 /* Clients know that key from now on. */
 void workload_keep_key(struct sim_workload *w, enum request_purpose purpose,
                        wg_partition_id partition, wg_key key);
-/* An instance was created: somebody may make a mistake now. */
 /* With mistakes, clients of general processes also use the rarer options of their commands. */
 bool workload_is_erratic(const struct sim_workload *w);
 /* May try to resolve a job's incident before the job has retries again. */
 void workload_resolve_early(struct sim_workload *w, wg_key incident, wg_time now);
+/* An instance was created: somebody may make a mistake now. */
 void workload_mistake(struct sim_workload *w, wg_time now);
 
 /* workload_jobs.c */

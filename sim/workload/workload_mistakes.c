@@ -6,8 +6,7 @@
  *
  * Always: such a command leaves nothing stuck. It fails a job with a retry left, and names no
  * incident that somebody else is about to resolve, except in general processes, whose incidents are
- * followed in the log. It is sent until it is answered, like all
- * others. */
+ * followed in the log. It is sent until it is answered, like all others. */
 #include "sim/workload/workload_internal.h"
 
 #define NEW_KEYS 4u

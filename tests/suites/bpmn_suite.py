@@ -41,7 +41,7 @@ def waggle(*arguments, status=0):
     return done.stdout + done.stderr
 
 
-def scenario(text, answers=(), file="p.bpmn", brokers=1, **load):
+def scenario(text, answers=(), file="p.bpmn", brokers=1, batch=100, **load):
     Path(file).write_bytes(text.encode() if isinstance(text, str) else text)
     Path("s.yaml").write_text(
         json.dumps(
@@ -52,6 +52,7 @@ def scenario(text, answers=(), file="p.bpmn", brokers=1, **load):
                     "brokers": brokers,
                     "replicationFactor": brokers,
                     "distributionInterval": "1s",
+                    "maxCommandsInBatch": batch,
                 },
                 "processes": [{"bpmn": file, "answers": answers}],
                 "workload": [
@@ -163,6 +164,25 @@ def headers_candidates_and_dates_reach_the_records():
 
 
 @case
+def literals_and_targets_may_be_spelled_loosely():
+    log = run(
+        d.node("serviceTask", "t", d.job(retries="1e1"), d.mappings({}, {"o . a": "=1"})),
+        d.node(
+            "userTask",
+            "u",
+            d.zeebe("userTask"),
+            d.zeebe("assignmentDefinition", candidateGroups="a,", candidateUsers="b,\tc"),
+            d.zeebe("priorityDefinition", priority="30.0"),
+        ),
+        d.way("s t u"),
+    )
+    task = log.value("USER_TASK CREATED")
+    assert (task["candidateGroupsList"], task["candidateUsersList"]) == (["a"], ["b", "c"])
+    assert (log.value("JOB CREATED")["retries"], task["priority"]) == (10, 30)
+    log.has('o={"a":1}')
+
+
+@case
 def every_kind_of_task_has_its_type():
     log = run(
         d.node("sendTask", "a", d.job('="x" + "y"', retries="=2 * 4")),
@@ -217,6 +237,17 @@ def expressions_that_fail_make_incidents():
         for r in log.records
         if line_of(r) == "INCIDENT CREATED"
     } == {("x", "CONDITION_ERROR"), ("t", "IO_MAPPING_ERROR"), ("f", "UNHANDLED_ERROR_EVENT")}
+
+
+@case
+def a_local_variable_repairs_a_gateway():
+    nodes = d.node("exclusiveGateway", "x"), d.end("e"), d.way("s x"), d.way("x e", "=n > 1")
+    model = d.document(d.process("p", d.start("s", d.timer("R8/PT1S", "Cycle")), *nodes))
+    log = Log(scenario(model, mistakes="1%"))
+    updates = [r["value"] for r in log.records if line_of(r) == "VARIABLE_DOCUMENT UPDATED"]
+    local = {update["scopeKey"] for update in updates if update["updateSemantics"] == "LOCAL"}
+    assert local and len(updates) == log.lines.count("x ACTIVATING"), updates
+    assert local <= {r["key"] for r in log.records if line_of(r) == "x COMPLETED"}
 
 
 @case
@@ -438,6 +469,14 @@ def collections_and_results_are_expressions():
     )
     log = run(d.script("t", "r", "=item * 10", loop), d.way("s t"))
     log.has("t COMPLETING; all=[11,21,null]; t COMPLETED; p COMPLETE")
+
+
+@case
+def parallel_instances_may_start_after_the_completion_condition():
+    task = d.node("manualTask", "t", d.each("=[1, 2, 3]", until="=true"))
+    log = Log(scenario(d.document(d.process("p", d.start("s"), task, d.way("s t"))), batch=2))
+    log.has("t COMPLETED; t COMPLETE; t ACTIVATING; item=2")
+    assert log.all_end("COMPLETED")
 
 
 @case

@@ -68,7 +68,9 @@ static void check(const struct seen *s, enum judge_field field, struct sim_judge
         demand(s, text_hash(s, field) == judge_text_hash(defined.literal), field);
     } else if (defined.variable.len > 0) {
         struct judge_value value = judge_value_visible(s->scopes, scope, defined.variable);
-        demand(s, value.text == 0 || value.text == (uint64_t)judge_field(&s->fields, field), field);
+        if (value.text != 0) {
+            demand(s, value.text == (uint64_t)judge_field(&s->fields, field), field);
+        }
     }
 }
 
@@ -175,7 +177,7 @@ const struct judge_rule judge_element_properties_rule = {
               "assignee, candidates, priority and headers. A subscription has the correlation key "
               "of its message, and a call activity starts the process that it names.",
     .scope = "General BPMN processes. A property is compared if it is a literal without spaces, or "
-             "a variable that holds a string.",
+             "a variable that holds a string. A number must consist of up to 9 digits.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct judge_scopes),
     .release = judge_valued_scopes_free,

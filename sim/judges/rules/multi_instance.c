@@ -144,7 +144,13 @@ static void begins(const struct seen *s) {
     row->counter = ++body->begun;
     demand(s, body->active++ == 0 || !loop_of(body)->is_sequential, "not-sequential",
            "starts an instance of a sequential activity while another one is active");
-    demand(s, !body->must_stop && (!knows_input(s, body) || body->begun <= body->input.number),
+    /* A parallel body requests all instances at once, and those commands may wait in the log. */
+    bool is_too_late = body->must_stop && loop_of(body)->is_sequential;
+    if (body->must_stop && !is_too_late) {
+        judge_excuse(s->b, RULE_MULTI_INSTANCE,
+                     "a parallel instance was requested before the completion condition held");
+    }
+    demand(s, !is_too_late && (!knows_input(s, body) || body->begun <= body->input.number),
            "too-many-instances", "starts an instance after the last one");
 }
 
@@ -182,19 +188,23 @@ static void variable_event(const struct seen *s) {
     }
 }
 
-/* The instance that completes no longer counts as active. */
+/* The instance that completes no longer counts as active. Instances are terminated only when the
+ * body is ending anyway, and from then on the engine need not tell them from completed ones. */
 static enum judge_outcome completion(const struct seen *s, const struct row *row,
                                      const struct row *body) {
     static const char *const names[] = {"numberOfInstances", "numberOfActiveInstances",
                                         "numberOfCompletedInstances",
                                         "numberOfTerminatedInstances"};
     const int64_t numbers[] = {body->begun, body->active - 1, body->completed, 0};
+    bool has_terminated = body->completed + body->active - 1 < body->begun;
+    const bool is_known[] = {true, true, !has_terminated, !has_terminated};
     const struct sim_judge_condition *condition = &loop_of(body)->condition;
     struct wg_bytes name = condition->variable;
     struct judge_value value = value_at(s, row, name);
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (name.len == strlen(names[i]) && memcmp(name.ptr, names[i], name.len) == 0) {
-            value = (struct judge_value){.kind = JUDGE_IS_INTEGER, .number = numbers[i]};
+            value = (struct judge_value){.kind = is_known[i] ? JUDGE_IS_INTEGER : JUDGE_IS_OTHER,
+                                         .number = numbers[i]};
         }
     }
     return loop_of(body)->has_condition ? judge_condition_outcome(condition, value) : JUDGE_NO;
@@ -308,7 +318,8 @@ const struct judge_rule judge_multi_instance_rule = {
     .scope = "General BPMN processes. The input must be a variable that does not change, or a list "
              "of up to 8 digits. Of items and results, only integers are compared, and only if no "
              "mapping, event or called instance overwrites `loopCounter` or the output collection. "
-             "The checker evaluates the same conditions as `sequence-flows`.",
+             "The checker evaluates the same conditions as `sequence-flows`. Parallel instances "
+             "whose commands are waiting in the log may start after the condition has held.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct judge_scopes),
     .release = judge_valued_scopes_free,

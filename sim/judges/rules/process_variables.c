@@ -480,8 +480,7 @@ const struct judge_rule judge_process_variables_rule = {
         "them; those of a new instance, a failed job or a local update in their own scope. A "
         "variable keeps its key. Every mapping sets its target. An element with output mappings "
         "propagates only their targets, and keeps the other entries of a nested one. No incident "
-        "reports a variable as missing that a "
-        "scope around its element defines.",
+        "reports a variable as missing that a scope around its element defines.",
     .scope =
         "Scenarios with a general BPMN process. The checker does not evaluate FEEL: it compares "
         "the value of a mapping only if the mapping copies a variable that holds a short string or "

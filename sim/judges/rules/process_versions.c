@@ -214,14 +214,13 @@ static void __attribute__((noinline)) on_entry(struct sim_judges *b, wg_partitio
 
 const struct judge_rule judge_process_versions_rule = {
     .id = "process-versions",
-    .demand = "A new version of a process has new content and gets the next number. "
-              "Clients, start events and call activities start the "
-              "latest version that has not been deleted. Only that version has subscriptions for "
-              "message and signal start events, one for each. When a version becomes the latest, "
-              "partition 1 sets a timer for each of its timer start events.",
-    .scope =
-        "All committed deployments, deletions and new instances, on each partition separately. "
-             "Content is compared in scenarios with a general BPMN process.",
+    .demand = "A new version of a process has new content and gets the next number. Clients, start "
+              "events and call activities start the latest version that has not been deleted. Only "
+              "that version has subscriptions for message and signal start events, one for each. "
+              "When a version becomes the latest, partition 1 sets a timer for each of its timer "
+              "start events.",
+    .scope = "All committed deployments, deletions and new instances, on each partition "
+             "separately. Content and calls are checked in scenarios with a general BPMN process.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct process_versions),
     .release = release,

@@ -9,7 +9,7 @@
  * failing exporter; the order of exporters is chosen when it starts.
  * Blame: engine.
  * Evidence: facts PLUGIN_CALL, PLUGIN_RETURN, PLUGIN_ACK.
- * Memory: the export ledger's slot per broker, and 32 bytes per replica. */
+ * Memory: the export ledger's slot per broker, and 48 bytes per replica. */
 #include "sim/judges/rule.h"
 
 struct turns {
@@ -18,6 +18,8 @@ struct turns {
     uint32_t failures;    /* of that call; 0 = it did not fail */
     wg_time failed_at; /* by the broker's own clock */
     uint32_t opened;      /* exporters opened so far by this process */
+    wg_position offered;  /* like `position`, but it outlasts a close */
+    wg_position reread;   /* `offered` at the last open call */
 };
 
 static struct turns *turns_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
@@ -63,6 +65,16 @@ static uint32_t rank_of(const struct sim_judges *b, const struct sim_fact *fact,
     return judge_ledger(b, fact->partition, exporter)->slots[fact->node].rank;
 }
 
+/* The reader may go back for an exporter that was just opened, and then offers the last record
+ * again to those whose acceptRecord rejected it. on_delivery reports any other repetition. */
+__attribute__((cold, noinline))
+static bool is_offered_again(const struct sim_judges *b, const struct sim_fact *fact,
+                             const struct turns *turns) {
+    return turns->position == turns->reread &&
+           judge_ledger(b, fact->partition, (uint32_t)fact->b)->slots[fact->node].last_ok ==
+               turns->position;
+}
+
 static void take_turn(struct sim_judges *b, const struct sim_fact *fact, struct turns *turns) {
     bool same = (wg_position)fact->d == turns->position;
     bool again = same && fact->b == turns->exporter;
@@ -73,12 +85,14 @@ static void take_turn(struct sim_judges *b, const struct sim_fact *fact, struct 
         struct judge_attempt attempt = {fact->node, fact->partition, (uint32_t)fact->b,
                                         turns->failures, (wg_position)fact->d, turns->failed_at};
         judge_tell_attempt(b, &attempt);
-    } else if (same && !again && rank_of(b, fact, (uint32_t)fact->b) <= rank_of(b, fact, turns->exporter)) {
+    } else if (same && !again &&
+               rank_of(b, fact, (uint32_t)fact->b) <= rank_of(b, fact, turns->exporter) &&
+               !is_offered_again(b, fact, turns)) {
         complain(b, fact, turns, "exporter-out-of-turn",
                  "which comes later in the order of exporters");
     }
     turns->failures = again ? turns->failures : 0;
-    turns->position = (wg_position)fact->d;
+    turns->position = turns->offered = (wg_position)fact->d;
     turns->exporter = (uint32_t)fact->b;
 }
 
@@ -87,15 +101,15 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
     switch (fact->c) {
     case WG_PLUGIN_CLOSE:
     case WG_PLUGIN_DESTROY: /* the end of an incarnation, or of one exporter that is disabled */
-        *turns = (struct turns){.opened = turns->opened};
+        *turns = (struct turns){
+            .opened = turns->opened, .offered = turns->offered, .reread = turns->reread};
         break;
     case WG_PLUGIN_OPEN: {
         struct judge_slot *slot =
             &judge_ledger(b, fact->partition, (uint32_t)fact->b)->slots[fact->node];
         slot->rank =
             slot->rank > 0 ? slot->rank : ++turns->opened; /* opened again: it keeps its turn */
-        /* The reader may go back for it, and offer the last record to acceptRecord again. */
-        turns->position = turns->failures == 0 ? 0 : turns->position;
+        turns->reread = turns->offered;
         break;
     }
     case WG_PLUGIN_EXPORT:

@@ -443,6 +443,27 @@ static void judge_export_order_fires_when_exporters_change_places(void **state) 
     world_free(w);
 }
 
+static void reject_record(struct world *w, wg_position position) {
+    world_fact(w, SIM_FACT_PLUGIN_CALL, 0, 1, E, WG_PLUGIN_EXPORT, (uint64_t)position);
+    world_fact(w, SIM_FACT_PLUGIN_RETURN, 0, 1, E, WG_PLUGIN_EXPORT << 8 | WG_PLUGIN_FILTERED,
+               (uint64_t)position);
+}
+
+static void judge_export_order_allows_a_second_offer_only_after_an_open(void **state) {
+    (void)state;
+    struct world *w = with_exporter(3);
+    reject_record(w, 1);
+    world_open(w, 0, 1, 2, -1);
+    world_export(w, 0, 1, 2, 1, true);
+    reject_record(w, 1);
+    assert_int_equal(world_count(w, "export-order"), 0);
+    reject_record(w, 2);
+    world_export(w, 0, 1, 2, 2, true);
+    reject_record(w, 2);
+    assert_int_equal(world_count(w, "export-order"), 1);
+    world_free(w);
+}
+
 static void judge_export_order_stays_silent_when_a_failed_record_was_acknowledged(void **state) {
     (void)state;
     struct world *w = with_exporter(3);
@@ -965,6 +986,7 @@ int main(void) {
         cmocka_unit_test(judge_position_progress_begins_anew_with_the_process),
         cmocka_unit_test(judge_export_order_fires_when_a_failed_record_is_passed_over),
         cmocka_unit_test(judge_export_order_fires_when_exporters_change_places),
+        cmocka_unit_test(judge_export_order_allows_a_second_offer_only_after_an_open),
         cmocka_unit_test(judge_export_order_stays_silent_when_a_failed_record_was_acknowledged),
         cmocka_unit_test(judge_export_committed_fires_when_an_uncommitted_record_is_exported),
         cmocka_unit_test(judge_export_committed_fires_when_a_sink_gets_other_content),

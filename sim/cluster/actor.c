@@ -322,18 +322,26 @@ static void show_call(struct sim_actor *actor, const struct wg_plugin_call *call
     }
 }
 
-/* The timers of a failed open call are void. */
+/* The actions of a failed open call are void. */
 __attribute__((noinline))
-static void show_timers(struct sim_actor *actor) {
+static void show_return(struct sim_actor *actor) {
     struct sim_cluster *c = actor->broker->cluster;
-    bool is_void = actor->call_kind == WG_PLUGIN_OPEN && actor->returned.result != WG_PLUGIN_OK;
-    for (uint32_t i = 0; i < actor->returned.action_count && !is_void; i++) {
-        const struct wg_plugin_action *action = &actor->returned.actions[i];
-        if ((action->kind == WG_PLUGIN_SCHEDULE || action->kind == WG_PLUGIN_CANCEL_TIMER) &&
-            is_newest_process(actor->broker)) {
+    const struct wg_plugin_return *returned = &actor->returned;
+    if (!is_newest_process(actor->broker) ||
+        (actor->call_kind == WG_PLUGIN_OPEN && returned->result != WG_PLUGIN_OK)) {
+        return;
+    }
+    bool has_failed = actor->call_kind == WG_PLUGIN_EXPORT && returned->result == WG_PLUGIN_FAILED;
+    for (uint32_t i = 0; i < returned->action_count; i++) {
+        const struct wg_plugin_action *action = &returned->actions[i];
+        if (action->kind == WG_PLUGIN_SCHEDULE || action->kind == WG_PLUGIN_CANCEL_TIMER) {
             sim_judges_exporter_acts(c->judges, c->now, actor->broker->id, actor->partition,
                                      actor->called_exporter, action);
         }
+        has_failed |= action->kind == WG_PLUGIN_COMPLETE && action->result == WG_PLUGIN_FAILED;
+    }
+    if (has_failed) {
+        sim_judges_export_failed(c->judges, c->now, actor->broker->id, actor->partition);
     }
 }
 
@@ -627,8 +635,8 @@ void sim_actor_plugin_returned(struct sim_actor *actor) {
         resume_call(actor);
         return;
     }
-    if (actor->returned.action_count > 0) {
-        show_timers(actor);
+    if (actor->returned.action_count > 0 || actor->returned.result == WG_PLUGIN_FAILED) {
+        show_return(actor);
     }
     struct wg_event event = {.kind = WG_EVENT_PLUGIN_RETURNED,
                              .actor = actor->kind,

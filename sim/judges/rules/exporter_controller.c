@@ -159,21 +159,30 @@ void sim_judges_exporter_woken(struct sim_judges *b, wg_node_id node,
 }
 
 __attribute__((cold, noinline))
-static void note_failure(struct sim_judges *b, const struct sim_fact *fact, struct retry *retry) {
-    static const wg_time seconds[] = {2, 4, 8, 10};
+static void note_failure(const struct sim_fact *fact, struct retry *retry) {
     uint32_t before = retry->position == (wg_position)fact->d ? retry->failures : 0;
     *retry = (struct retry){
-        .exporter = (uint32_t)fact->b,
-        .failures = before + 1,
-        .position = (wg_position)fact->d,
-        .failed_at = b->now,
-        .due = judge_own_time(b, fact->node) + seconds[before < 3 ? before : 3] * WG_SECOND};
+        .exporter = (uint32_t)fact->b, .failures = before + 1, .position = (wg_position)fact->d};
+}
+
+/* The back-off begins when the call ends. */
+void sim_judges_export_failed(struct sim_judges *b, wg_time at, wg_node_id node,
+                              wg_partition_id p) {
+    static const wg_time seconds[] = {0, 2, 4, 8, 10};
+    if (b->finished) {
+        return;
+    }
+    b->now = at;
+    struct retry *retry = &director_of(b, node, p)->retry;
+    retry->failed_at = at;
+    retry->due =
+        judge_own_time(b, node) + seconds[retry->failures < 4 ? retry->failures : 4] * WG_SECOND;
 }
 
 /* A record that has been tried again shows in the exporter's slot. */
 static void on_return(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->c == (WG_PLUGIN_EXPORT << 8 | WG_PLUGIN_FAILED)) {
-        note_failure(b, fact, &director_of(b, fact->node, fact->partition)->retry);
+        note_failure(fact, &director_of(b, fact->node, fact->partition)->retry);
     }
 }
 

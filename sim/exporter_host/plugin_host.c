@@ -45,6 +45,12 @@ void sim_plugin_fact(const struct wg_exporter_ctx *ctx, enum sim_fact_kind kind,
     ctx->port->options.fact(ctx->port->options.ctx, &fact);
 }
 
+void sim_plugin_return_fact(const struct wg_exporter_ctx *ctx, uint64_t c, uint64_t d) {
+    struct sim_fact fact = fact_of(ctx, SIM_FACT_PLUGIN_RETURN, c, d, NULL, 0);
+    fact.more = (uint64_t)ctx->spent;
+    ctx->port->options.fact(ctx->port->options.ctx, &fact);
+}
+
 void sim_plugin_breach(const struct wg_exporter_ctx *ctx, enum sim_breach breach, int64_t value,
                        const char *format, ...) {
     char text[400];

@@ -137,6 +137,7 @@ void sim_plugin_actions_clear(struct wg_exporter_ctx *ctx);
 /* Tells a PLUGIN_* fact of the call going on. */
 void sim_plugin_fact(const struct wg_exporter_ctx *ctx, enum sim_fact_kind kind, uint64_t c,
                      uint64_t d, const void *ptr, uint32_t len);
+void sim_plugin_return_fact(const struct wg_exporter_ctx *ctx, uint64_t c, uint64_t d);
 /* Tells PLUGIN_BREACH, unless the instance is only being validated. */
 void sim_plugin_breach(const struct wg_exporter_ctx *ctx, enum sim_breach breach, int64_t value,
                        const char *format, ...) __attribute__((format(printf, 4, 5)));

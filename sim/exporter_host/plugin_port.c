@@ -699,8 +699,7 @@ static enum wg_plugin_result tell_return(struct sim_plugin_port *port,
         sim_check_backlog(ctx);
     }
     if (!ctx->hangs) {
-        sim_plugin_fact(ctx, SIM_FACT_PLUGIN_RETURN,
-                        (uint64_t)call->kind << 8 | (uint64_t)result, position, NULL, 0);
+        sim_plugin_return_fact(ctx, (uint64_t)call->kind << 8 | (uint64_t)result, position);
     }
     return result;
 }

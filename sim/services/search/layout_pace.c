@@ -14,6 +14,7 @@
 #define MARGIN WG_SECOND
 #define LATENCIES 50 /* for two responses, with any likely jitter */
 #define LONGEST_CHECKED_TIMEOUT (10 * WG_MINUTE) /* the host shortens very long ones */
+#define LONGEST_CALL (24 * 60 * WG_MINUTE)
 #define LONGEST_ERROR_DELAY (10 * WG_SECOND)
 
 struct moment {
@@ -143,6 +144,17 @@ static void on_return(struct search_layout *layout, struct instance *instance,
     }
 }
 
+static void on_fact(struct search_layout *layout, struct instance *instance,
+                    const struct sim_fact *fact) {
+    if (fact->kind == SIM_FACT_PLUGIN_CALL) {
+        on_call(instance, fact);
+    } else if (fact->a == instance->number && fact->kind == SIM_FACT_PLUGIN_ACK) {
+        on_acknowledgement(layout, instance, fact);
+    } else if (fact->a == instance->number) {
+        on_return(layout, instance, fact);
+    }
+}
+
 void search_layout_call(struct search_layout *layout, const struct sim_fact *fact) {
     struct layout_pace *pace = layout->pace;
     if (fact->node >= pace->brokers) {
@@ -155,15 +167,12 @@ void search_layout_call(struct search_layout *layout, const struct sim_fact *fac
         *began = fact->kind == SIM_FACT_PLUGIN_CALL && fact->c != WG_PLUGIN_DESTROY ? fact->at : 0;
     }
     struct instance *instance = instance_of(layout, replica, (uint32_t)fact->b);
-    if (!layout->exporters[fact->b].is_checked) {
-        return;
+    if (layout->exporters[fact->b].is_checked) {
+        on_fact(layout, instance, fact);
     }
-    if (fact->kind == SIM_FACT_PLUGIN_CALL) {
-        on_call(instance, fact);
-    } else if (fact->a == instance->number && fact->kind == SIM_FACT_PLUGIN_ACK) {
-        on_acknowledgement(layout, instance, fact);
-    } else if (fact->a == instance->number) {
-        on_return(layout, instance, fact);
+    if (fact->kind == SIM_FACT_PLUGIN_RETURN) {
+        wg_time rest = (wg_time)fact->more; /* capped, so that the sum cannot overflow */
+        pace->busy[fact->node] += rest < LONGEST_CALL ? rest : LONGEST_CALL;
     }
 }
 

@@ -1,6 +1,6 @@
 # Question: do records have the properties that the model and the commands give them?
 #
-# Some instances have no grade, so their gateway has an incident, which a client may repair with a local variable.
+# Some instances have no grade, so their gateway has an incident, which clients try in vain to repair.
 apiVersion: waggle/v1alpha1
 name: inspections
 question: Do records have the properties that the model and the commands give them?

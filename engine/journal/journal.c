@@ -212,12 +212,7 @@ static wg_status store_last_flushed(struct wg_log *log, wg_index index) {
 
 /* A deleted segment whose name could come back would stand before those that replaced it. */
 static wg_status sync_names(struct wg_log *log) {
-    if (!log->names_pending) {
-        return WG_OK;
-    }
-    wg_status status = log->env->disk_ops->sync_dir(log->env->disk, log->dir);
-    log->names_pending = status != WG_OK;
-    return status;
+    return log->names_pending ? segment_finish_deletions(log) : WG_OK;
 }
 
 __attribute__((flatten, noinline))

@@ -131,6 +131,10 @@ WG_MUST_USE wg_status segment_write_again(struct wg_log *log, uint32_t at, wg_in
 WG_MUST_USE wg_status segment_sync(struct wg_log *log, uint32_t at);
 /* Durably out of the way, then gone. The caller forgets the segment. */
 WG_MUST_USE wg_status segment_delete(struct wg_log *log, struct wg_segment *segment);
+/* Removes the files of deleted segments, as far as the disk allows. */
+void segment_remove_deleted(struct wg_log *log);
+/* Makes deletions durable whose sync failed, and frees their space. */
+WG_MUST_USE wg_status segment_finish_deletions(struct wg_log *log);
 
 /* journal_recover.c */
 WG_MUST_USE wg_status log_recover(struct wg_log *log);

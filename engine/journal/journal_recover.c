@@ -27,17 +27,6 @@ static uint64_t segment_id_of(const struct wg_path *prefix, const struct wg_path
     return ok ? id : 0;
 }
 
-static void remove_deleted(struct wg_log *log, const struct wg_path *prefix) {
-    static const char suffix[] = "-deleted";
-    struct wg_path path = wg_path_join(log->env, "", "");
-    while (wg_path_next(log->env, prefix->text, &path)) {
-        size_t len = sizeof suffix - 1;
-        if (path.len > len && strcmp(path.text + path.len - len, suffix) == 0) {
-            (void)log->env->disk_ops->remove(log->env->disk, path.text);
-        }
-    }
-}
-
 /* Lists the segment files as segments of which only the id is known, in order of the ids. */
 static void find_segments(struct wg_log *log, const struct wg_path *prefix) {
     struct wg_path path = wg_path_join(log->env, "", "");
@@ -243,7 +232,7 @@ static wg_status settle(struct wg_log *log) {
 
 wg_status log_recover(struct wg_log *log) {
     struct wg_path prefix = wg_path_join(log->env, log->dir, "/raft-");
-    remove_deleted(log, &prefix);
+    segment_remove_deleted(log);
     find_segments(log, &prefix);
     wg_status status = open_files(log);
     if (status == WG_OK) {

@@ -58,11 +58,37 @@ static wg_status fill_and_sync(struct wg_log *log, wg_file file) {
     return status == WG_OK ? ops->sync_dir(disk, log->dir) : status;
 }
 
+void segment_remove_deleted(struct wg_log *log) {
+    static const char suffix[] = "-deleted";
+    struct wg_path prefix = wg_path_join(log->env, log->dir, "/raft-");
+    struct wg_path path = wg_path_join(log->env, "", "");
+    while (wg_path_next(log->env, prefix.text, &path)) {
+        size_t len = sizeof suffix - 1;
+        if (path.len > len && strcmp(path.text + path.len - len, suffix) == 0) {
+            (void)log->env->disk_ops->remove(log->env->disk, path.text);
+        }
+    }
+}
+
+__attribute__((cold, noinline))
+wg_status segment_finish_deletions(struct wg_log *log) {
+    wg_status status = log->env->disk_ops->sync_dir(log->env->disk, log->dir);
+    log->names_pending = status != WG_OK;
+    if (status == WG_OK) {
+        segment_remove_deleted(log);
+    }
+    return status;
+}
+
+static bool frees_space(struct wg_log *log) {
+    return log->names_pending && segment_finish_deletions(log) == WG_OK && has_space(log);
+}
+
 /* A zero-filled file under the next number, durable with its name. */
 static wg_status create_file(struct wg_log *log, struct wg_segment *ret_segment) {
     const struct wg_disk_ops *ops = log->env->disk_ops;
     struct wg_disk *disk = log->env->disk;
-    if (!has_space(log)) {
+    if (!has_space(log) && !frees_space(log)) {
         wg_met(log->env, WG_MET_SEGMENT_NO_SPACE);
         return WG_NO_SPACE;
     }

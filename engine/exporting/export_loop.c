@@ -59,7 +59,9 @@ static bool is_past(const struct wg_director *director, const struct wg_containe
     if (container->replays) {
         return container->replayed_to >= position;
     }
-    return container->position >= position ||
+    bool is_skipped = container->frozen && container->remembered >= position &&
+                      container->remembered_cause == WG_CAUSE_SKIP; /* shows after a soft pause */
+    return container->position >= position || is_skipped ||
            (director->rereads_to >= position && container->last_unacked >= position);
 }
 

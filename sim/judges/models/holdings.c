@@ -36,7 +36,8 @@ static void note_write(struct judge_holdings *holdings, struct judge_holding *ho
                        const struct sim_fact *fact) {
     uint32_t digest = fact->c == 0 ? 0 : (uint32_t)(fact->c >> 32) | 1;
     bool comparable = holding->copies > 0 && digest != 0 && holding->digest != 0;
-    holdings->has_changed = comparable && digest != holding->digest;
+    bool is_restored = fact->d == SIM_HOLD_ADDED && fact->node == WG_NODE_NONE; /* from a dump */
+    holdings->has_changed = comparable && !is_restored && digest != holding->digest;
     if (fact->d == SIM_HOLD_ADDED && holding->copies == 1 && fact->node != WG_NODE_NONE) {
         note_damage(&holdings->doubled, fact);
     }

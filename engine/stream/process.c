@@ -30,7 +30,8 @@ static void inject_failure(struct wg_processor *p, const struct wg_record *comma
                            struct attempt *now) {
     uint8_t type = command->value_type;
     bool is_vital = type == WG_VT_CHECKPOINT || type == WG_VT_IDENTITY_SETUP ||
-                    type == WG_VT_ROLE || type == WG_VT_TENANT || type == WG_VT_AUTHORIZATION;
+                    type == WG_VT_ROLE || type == WG_VT_TENANT || type == WG_VT_AUTHORIZATION ||
+                    type == WG_VT_USAGE_METRIC; /* the setup's keys follow that of its event */
     if (p->env->command_fails != NULL && !is_vital && p->results.count > 0 &&
         p->env->command_fails(p->env, p->partition, command->position, now->handled)) {
         now->status = WG_UNSUPPORTED;

@@ -109,10 +109,12 @@ static void on_hold(struct sim_judges *b, wg_node_id node, const struct wg_claim
     on_work(b, node, claim);
     struct attempts *attempts = attempts_of(b, claim->partition);
     struct attempt *attempt = find(attempts, (int64_t)claim->a);
-    const struct judge_snapshot *latest = &judge_replica(b, node, claim->partition)->snapshot;
+    const struct judge_replica *replica = judge_replica(b, node, claim->partition);
+    const struct judge_snapshot *latest = &replica->snapshot;
     /* The step that persists a snapshot may end after the step that reserves it. */
     if (attempt != NULL && claim->b != 0 &&
-        (wg_position)claim->d > (latest->valid ? latest->processed : 0)) {
+        (replica->unclaimed.valid ||
+         (wg_position)claim->d > (latest->valid ? latest->processed : 0))) {
         attempt->overtaken = true;
     }
     if (claim->b != 0 && ++attempts->holds >= MOST_AT_ONCE) {

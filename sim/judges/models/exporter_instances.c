@@ -50,7 +50,7 @@ void judge_instance_return(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->c == (WG_PLUGIN_CONFIGURE << 8 | WG_PLUGIN_OK) &&
         judge_knows(b, fact->node, fact->partition) && fact->b < b->setup->exporter_count) {
         struct judge_instance *one = instance_of(b, fact->node, fact->partition, (uint32_t)fact->b);
-        one->configured = b->now;
+        one->configured = judge_later(b->now, 1); /* without costs, the first call is at 0 */
         one->processed_when_configured = judge_replica(b, fact->node, fact->partition)->processed;
     }
 }

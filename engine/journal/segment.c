@@ -74,7 +74,8 @@ __attribute__((cold, noinline))
 wg_status segment_finish_deletions(struct wg_log *log) {
     wg_status status = log->env->disk_ops->sync_dir(log->env->disk, log->dir);
     log->names_pending = status != WG_OK;
-    if (status == WG_OK) {
+    /* The first segment stays open until a compaction deletes it again. */
+    if (status == WG_OK && (log->segment_count == 0 || !log->segments[0].unnamed)) {
         segment_remove_deleted(log);
     }
     return status;
@@ -239,6 +240,7 @@ wg_status segment_delete(struct wg_log *log, struct wg_segment *segment) {
     if (status != WG_OK && status != WG_NOT_FOUND) {
         return status;
     }
+    bool has_earlier_name = status == WG_NOT_FOUND;
     segment->unnamed = true;
     log->deletions++;
     /* One by one, so that a crash never leaves a hole in the middle. */
@@ -250,5 +252,8 @@ wg_status segment_delete(struct wg_log *log, struct wg_segment *segment) {
     ops->close(disk, segment->file);
     /* A leftover is removed at the next open. */
     (void)ops->remove(disk, deleted.text);
+    if (has_earlier_name) {
+        segment_remove_deleted(log);
+    }
     return WG_OK;
 }

@@ -443,18 +443,30 @@ static void journal_removes_leftovers_when_opened(void **state) {
     assert_int_equal(wg_log_last_index(b->log), 60);
 }
 
-static void journal_frees_deleted_segment_when_its_sync_succeeds_later(void **state) {
+static void journal_frees_segment_when_a_failed_compaction_is_repeated(void **state) {
     struct bench *b = *state;
     append_many(b, 60, 1, 400);
     assert_int_equal(wg_log_flush(b->log), WG_OK);
     mem_disk_arm(b->disk, MEM_DISK_SYNC_DIR, 0, 1);
     wg_log_compact(b->log, 40);
-    assert_true(mem_disk_exists(b->disk, BENCH_DIR "/raft-1.log_0-deleted"));
     assert_int_equal(wg_log_flush(b->log), WG_OK);
-    assert_false(mem_disk_exists(b->disk, BENCH_DIR "/raft-1.log_0-deleted"));
+    assert_true(mem_disk_exists(b->disk, BENCH_DIR "/raft-1.log_0-deleted")); /* still in use */
     bench_expect_entry(b, 2, 1, 400);
     wg_log_compact(b->log, 40);
     assert_true(wg_log_first_index(b->log) > 1);
+    assert_false(mem_disk_exists(b->disk, BENCH_DIR "/raft-1.log_0-deleted"));
+}
+
+static void journal_finds_room_when_failed_resets_have_left_files(void **state) {
+    struct bench *b = *state;
+    for (uint64_t i = 0; i < 2 * BENCH_CAPACITY / BENCH_SEGMENT_BYTES; i++) {
+        mem_disk_arm(b->disk, MEM_DISK_SYNC_DIR, 0, 1);
+        assert_int_equal(wg_log_reset(b->log, 100), WG_IO);
+        assert_int_equal(wg_log_reset(b->log, 100), WG_OK);
+    }
+    assert_int_equal(bench_append(b, 1, 400), WG_OK);
+    assert_int_equal(wg_log_flush(b->log), WG_OK);
+    assert_true(b->env->disk_ops->free_bytes(b->disk) >= BENCH_CAPACITY - 3 * BENCH_SEGMENT_BYTES);
 }
 
 static void journal_flushes_again_when_a_sync_failed_and_forgot(void **state) {
@@ -532,7 +544,8 @@ int main(void) {
         TEST(journal_cuts_the_tail_when_unflushed_bytes_are_damaged),
         TEST(journal_drops_later_segments_when_an_unflushed_one_is_damaged),
         TEST(journal_removes_leftovers_when_opened),
-        TEST(journal_frees_deleted_segment_when_its_sync_succeeds_later),
+        TEST(journal_frees_segment_when_a_failed_compaction_is_repeated),
+        TEST(journal_finds_room_when_failed_resets_have_left_files),
         TEST(journal_flushes_again_when_a_sync_failed_and_forgot),
         TEST(meta_keeps_last_write_when_power_is_lost),
         TEST(meta_refuses_to_open_when_a_bit_is_wrong),

@@ -51,7 +51,8 @@ static void note_write(struct judge_holdings *holdings, struct judge_holding *ho
         holdings->other += holdings->has_changed;
         holdings->equal += !holdings->has_changed;
     }
-    holding->digest = digest;
+    /* If a restored copy differs, it is unknown which of them a later write replaces. */
+    holding->digest = is_restored && comparable && digest != holding->digest ? 0 : digest;
 }
 
 void judge_holdings_note(struct sim_judges *b, const struct sim_fact *fact) {

@@ -112,9 +112,10 @@ static void on_hold(struct sim_judges *b, wg_node_id node, const struct wg_claim
     const struct judge_replica *replica = judge_replica(b, node, claim->partition);
     const struct judge_snapshot *latest = &replica->snapshot;
     /* The step that persists a snapshot may end after the step that reserves it. */
+    bool is_unclaimed = replica->unclaimed.valid && replica->unclaimed.index == claim->c &&
+                        replica->unclaimed.processed == (wg_position)claim->d;
     if (attempt != NULL && claim->b != 0 &&
-        (replica->unclaimed.valid ||
-         (wg_position)claim->d > (latest->valid ? latest->processed : 0))) {
+        (is_unclaimed || (wg_position)claim->d > (latest->valid ? latest->processed : 0))) {
         attempt->overtaken = true;
     }
     if (claim->b != 0 && ++attempts->holds >= MOST_AT_ONCE) {

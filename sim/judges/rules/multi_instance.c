@@ -18,6 +18,7 @@ struct row {
     uint64_t items, results; /* as `integers` of a list */
     bool may_stop;           /* its completion condition has held, or may have */
     bool must_stop;
+    wg_position stopped_at; /* the record at which the completion condition first held */
     uint32_t writes;     /* of its output collection, since an instance last completed */
     bool is_overwritten; /* that collection or a loop counter was set out of turn */
     bool has_rival;      /* something other than the body may have done so */
@@ -145,7 +146,8 @@ static void begins(const struct seen *s) {
     demand(s, body->active++ == 0 || !loop_of(body)->is_sequential, "not-sequential",
            "starts an instance of a sequential activity while another one is active");
     /* A parallel body requests all instances at once, and those commands may wait in the log. */
-    bool is_too_late = body->must_stop && loop_of(body)->is_sequential;
+    bool is_too_late = body->must_stop &&
+                       (loop_of(body)->is_sequential || s->record->source > body->stopped_at);
     if (body->must_stop && !is_too_late) {
         judge_excuse(s->b, RULE_MULTI_INSTANCE,
                      "a parallel instance was requested before the completion condition held");
@@ -213,6 +215,7 @@ static enum judge_outcome completion(const struct seen *s, const struct row *row
 static void check_completion(const struct seen *s, const struct row *row, struct row *body) {
     enum judge_outcome outcome = completion(s, row, body);
     bool stops_others = s->next != NULL && s->next->value_type == WG_VT_PROCESS_INSTANCE_BATCH;
+    body->stopped_at = body->must_stop ? body->stopped_at : s->record->position;
     body->must_stop |= outcome == JUDGE_YES;
     body->may_stop |= outcome != JUDGE_NO;
     demand(s, outcome == JUDGE_UNKNOWN || body->active == 1 ||

@@ -52,15 +52,15 @@ void wg_director_forget_turn(struct wg_director *director, uint32_t at) {
     }
 }
 
-/* Whether an exporter has the record: acknowledged, or handed over before the reader went back for
- * another one. */
+/* Whether an exporter is past the record: it was acknowledged, skipped (during a soft pause that is
+ * only remembered), or handed over before the reader went back for another exporter. */
 static bool is_past(const struct wg_director *director, const struct wg_container *container,
                     wg_position position) {
     if (container->replays) {
         return container->replayed_to >= position;
     }
     bool is_skipped = container->frozen && container->remembered >= position &&
-                      container->remembered_cause == WG_CAUSE_SKIP; /* shows after a soft pause */
+                      container->remembered_cause == WG_CAUSE_SKIP;
     return container->position >= position || is_skipped ||
            (director->rereads_to >= position && container->last_unacked >= position);
 }

@@ -149,7 +149,9 @@ const struct judge_rule judge_export_order_rule = {
         "An exporter instance receives each record once, in ascending order of position. Exporters "
         "are called in a fixed order. After a failed call, the same record is retried with the "
         "same exporter first, unless the exporter has acknowledged it in the meantime.",
-    .scope = "Each exporter director on each broker separately. A replay restarts the order.",
+    .scope = "Each exporter director on each broker separately. A replay restarts the order. After "
+             "an exporter is opened, the last record may be offered again to those whose "
+             "`acceptRecord` rejected it.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct turns),
     .on = {.fact[SIM_FACT_PLUGIN_CALL] = on_call,

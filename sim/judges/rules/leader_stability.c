@@ -315,8 +315,8 @@ const struct judge_rule judge_leader_stability_rule = {
         "A leader sends each follower a request at least every 5 s. It steps down only for a "
         "later term, a rebalance unless it is the primary, a failure of its disk or services, or "
         "an unresponsive majority. It must step down after 12 s without a majority. A follower "
-        "starts no election while a healthy leader reaches it, or sooner than 2.5 s, plus 2.5 s "
-        "for each higher priority, after a leader's request, its vote or its last attempt. A "
+        "starts no election while a healthy leader reaches it. After a leader's request, its vote "
+        "or its last attempt, it waits 2.5 s, and another 2.5 s for each higher priority. A "
         "healthy, connected majority elects a leader within 20 s plus 5 s per replica.",
     .scope =
         "Every partition, even while there are faults elsewhere. A cause counts for 10 s: a "

@@ -335,7 +335,7 @@ static void obsolete_files_are_removed(void **state) {
     }
 }
 
-static void a_reserved_snapshot_is_no_waste(void **state) {
+static void a_reserved_snapshot_is_not_waste(void **state) {
     (void)state;
     const char *old = "partitions/1/snapshots/2-1-2-2/state.bin";
     struct world *w = world_new();
@@ -411,7 +411,7 @@ int main(void) {
         cmocka_unit_test(the_response_to_a_resume_does_not_end_a_later_pause),
         cmocka_unit_test(a_replica_takes_snapshots_unless_its_own_disk_fails),
         cmocka_unit_test(obsolete_files_are_removed),
-        cmocka_unit_test(a_reserved_snapshot_is_no_waste),
+        cmocka_unit_test(a_reserved_snapshot_is_not_waste),
         cmocka_unit_test(a_late_report_does_not_hide_a_newer_snapshot),
         cmocka_unit_test(giving_up_names_the_segment_that_does_not_fit),
         cmocka_unit_test(a_gap_before_the_log_needs_a_quirk_that_can_cause_it),

@@ -24,6 +24,9 @@
  * published, or went to another. Not a banned one (E ERROR CREATED): what ends its wait is passed
  * over, but the message that it refuses because of that ends the other side.
  *  8. Between partitions that have long been calm, the first attempt gets its answer.
+ *  9. A subscription that has just opened or taken a message is offered none whose deadline has
+ *     passed. A batch is processed and dated in one step. (Zeebe does not look at the deadline of a
+ *     message that is new or freed.)
  *
  * Scope: committed records. What a leader sent whose batch was never committed is sent again by the
  * next one; its messages then have the same keys, unless time decided otherwise, so 2 compares name
@@ -460,6 +463,22 @@ static void check_subscription(struct sim_judges *b, wg_partition_id p,
     }
 }
 
+/* Rule 9: `record` offers a message, and `before` precedes it in the batch. */
+static void check_deadline(struct sim_judges *b, wg_partition_id p,
+                           const struct judge_record *before, const struct judge_record *record,
+                           wg_key key) {
+    bool is_buffered = before->record_type == WG_EVENT && before->key == record->key &&
+                       before->value_type == WG_VT_MESSAGE_SUBSCRIPTION &&
+                       (before->intent == WG_MESSAGE_SUBSCRIPTION_CREATED ||
+                        before->intent == WG_MESSAGE_SUBSCRIPTION_CORRELATED);
+    const struct judge_subject_item *message =
+        judge_subjects_find(&correlation_of(b, p)->messages, (uint64_t)key);
+    if (is_buffered && message != NULL && message->deadline <= record->timestamp_ms) {
+        violate(b, p, record, "offered-after-deadline",
+                "offers a buffered message whose deadline has passed");
+    }
+}
+
 static void check_batch(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
@@ -472,6 +491,8 @@ static void check_batch(struct sim_judges *b, wg_partition_id p, const struct ju
             check_message(b, p, record, detail->subject, record->key, 0);
         } else if (subscription && record->intent == WG_MESSAGE_SUBSCRIPTION_CREATED) {
             check_subscription(b, p, record);
+        } else if (subscription && record->intent == WG_MESSAGE_SUBSCRIPTION_CORRELATING && i > 0) {
+            check_deadline(b, p, record - 1, record, detail->message);
         } else if (subscription && detail->message >= 0 &&
                    (record->intent == WG_MESSAGE_SUBSCRIPTION_REJECTED ||
                     record->intent == WG_MESSAGE_SUBSCRIPTION_DELETED)) {
@@ -801,6 +822,7 @@ const struct judge_rule judge_message_correlation_rule = {
         "A message is correlated to the instances that wait for it: once, to one instance per "
         "process. It is offered as soon as a matching subscription exists, to one instance of a "
         "process at a time, and it expires neither before nor long after its deadline. "
+        "A subscription that opens after that deadline does not get it. "
         "Subscription requests between partitions get a response, within 25 s if nothing disrupts "
         "them, and both sides eventually agree.",
     .scope =

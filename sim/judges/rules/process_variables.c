@@ -14,6 +14,7 @@ struct variable {
     bool simple;
     wg_key key;
     uint64_t entries; /* of a context: a bit for the hash of each name */
+    wg_position mapped_by; /* the ELEMENT_COMPLETING whose output mapping set it; 0 = none */
 };
 
 struct row {
@@ -27,6 +28,7 @@ struct row {
 struct process_variables {
     struct judge_scopes scopes;
     wg_key completing;
+    wg_position completing_at;
     wg_position created_locally; /* the last variable of a scope other than a process instance */
     wg_key trigger; /* whose element is activated next; its row holds the variables until then */
 };
@@ -83,7 +85,7 @@ static void set(struct judge_deque *variables, struct variable variable) {
 
 static struct variable variable_of(struct wg_bytes name, struct wg_bytes value) {
     bool simple = value.len > 0 && (value.ptr[0] < 0x80 || value.ptr[0] >> 5 == 5);
-    return (struct variable){judge_text_hash(name), judge_text_hash(value), simple, 0, 0};
+    return (struct variable){judge_text_hash(name), judge_text_hash(value), simple, 0, 0, 0};
 }
 
 static const struct variable *visible(const struct seen *s, const struct row *from, uint64_t name) {
@@ -236,6 +238,14 @@ static bool merges_into(const struct sim_judge_element *e, uint64_t name) {
     return merges;
 }
 
+static bool is_mapped_once(const struct sim_judge_element *e, uint64_t name) {
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < e->mapping_count; i++) {
+        count += e->mappings[i].output && judge_text_hash(e->mappings[i].target) == name;
+    }
+    return count == 1 && !e->body;
+}
+
 static void has_arrived(struct row *element, const struct variable *variable) {
     struct variable *given = variable == NULL ? NULL : named(&element->given, variable->name);
     if (given != NULL && given->content == variable->content) {
@@ -283,6 +293,11 @@ static void variable_event(const struct seen *s) {
                    !merges_into(by->scope.element, variable.name) ||
                    (before->entries & ~variable.entries) == 0,
                "entries-lost", "maps one entry of a variable, but loses the others");
+        if (is_mapped_once(by->scope.element, variable.name)) {
+            variable.mapped_by = s->own->completing_at;
+            demand(s, before == NULL || before->mapped_by != variable.mapped_by, "mapped-twice",
+                   "applies an output mapping for the second time");
+        }
     }
     if (by != NULL) {
         has_arrived(by, &variable);
@@ -327,6 +342,7 @@ static void element_event(const struct seen *s) {
                           ? judge_scope_begin(s->b, &s->own->scopes, s->record, sizeof *row)
                           : find(s, s->record->key);
     s->own->completing = intent == WG_PI_ELEMENT_COMPLETING ? s->record->key : 0;
+    s->own->completing_at = s->record->position;
     if (row == NULL) {
         return;
     }
@@ -479,8 +495,8 @@ const struct judge_rule judge_process_variables_rule = {
         "user, an event, an update or a called instance are set in the nearest scope that defines "
         "them; those of a new instance, a failed job or a local update in their own scope. A "
         "variable keeps its key. Every mapping sets its target. An element with output mappings "
-        "propagates only their targets, and keeps the other entries of a nested one. No incident "
-        "reports a variable as missing that a scope around its element defines.",
+        "propagates only their targets, once, and keeps the other entries of a nested one. No "
+        "incident reports a variable as missing that a scope around its element defines.",
     .scope =
         "Scenarios with a general BPMN process. The checker does not evaluate FEEL: it compares "
         "the value of a mapping only if the mapping copies a variable that holds a short string or "

@@ -172,6 +172,30 @@ static void start_event(struct sim_judges *b, wg_partition_id p, struct process_
     }
 }
 
+/* A deployment without a process event has only repeated the latest version. */
+static void check_repeated(struct sim_judges *b, wg_partition_id p,
+                           const struct judge_entry *entry) {
+    const struct judge_record *touched = NULL;
+    for (uint32_t i = 0; i < entry->count; i++) {
+        const struct judge_record *record = &entry->records[i];
+        uint8_t type = record->record_type == WG_EVENT ? record->value_type : (uint8_t)WG_VT_NULL;
+        if (type == WG_VT_PROCESS) {
+            return;
+        }
+        if (type == WG_VT_TIMER || type == WG_VT_SIGNAL_SUBSCRIPTION ||
+            type == WG_VT_MESSAGE_START_EVENT_SUBSCRIPTION) {
+            touched = record;
+        }
+    }
+    if (touched != NULL) {
+        judge_violate(b, RULE_PROCESS_VERSIONS, judge_reason("start-events-renewed", touched),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "record %lld changes a start event, although its deployment has no new "
+                      "version",
+                      (long long)touched->position);
+    }
+}
+
 static void __attribute__((noinline)) on_entry(struct sim_judges *b, wg_partition_id p,
                                                const struct judge_entry *entry) {
     struct process_versions *own = judge_state(b, RULE_PROCESS_VERSIONS, p - 1);
@@ -186,6 +210,9 @@ static void __attribute__((noinline)) on_entry(struct sim_judges *b, wg_partitio
         }
         if (record->value_type == WG_VT_PROCESS_INSTANCE_CREATION) {
             check_start(b, p, own, record, record->target);
+        } else if (record->value_type == WG_VT_DEPLOYMENT &&
+                   record->intent == WG_DEPLOYMENT_CREATED) {
+            check_repeated(b, p, entry);
         } else if (record->value_type != WG_VT_PROCESS) {
             if (entry->values != NULL) {
                 start_event(b, p, own, record);
@@ -218,7 +245,7 @@ const struct judge_rule judge_process_versions_rule = {
               "events and call activities start the latest version that has not been deleted. Only "
               "that version has subscriptions for message and signal start events, one for each. "
               "When a version becomes the latest, partition 1 sets a timer for each of its timer "
-              "start events.",
+              "start events. Deploying the latest version again leaves its start events alone.",
     .scope = "All committed deployments, deletions and new instances, on each partition "
              "separately. Content and calls are checked in scenarios with a general BPMN process.",
     .copies = JUDGE_PER_PARTITION,

@@ -218,7 +218,7 @@ static void check_removed(struct sim_judges *b, uint32_t exporter, const char *s
                       b->setup->versions[replica_of(b, 0, 1)->version].removed_exporter_holds_log;
     const char *expected = is_held ? "CONFIG_NOT_FOUND" : is_deleted ? "missing" : "DISABLED";
     if (strcmp(status, expected) != 0) {
-        judge_violate(b, RULE_MANAGEMENT_STATUS, sim_reason("wrong-exporter-status"),
+        judge_violate(b, RULE_MANAGEMENT_STATUS, sim_reason("wrong-removed-exporter-status"),
                       SIM_BLAME_ENGINE, 0, (int32_t)exporter,
                       "the API reports exporter %s, which is not configured, as %.40s instead of "
                       "%s",

@@ -425,8 +425,21 @@ static void message_event(struct sim_judges *b, wg_partition_id p,
     }
 }
 
+/* The same batch may reject that offer, after a message without a time to live has expired. */
+static bool is_offered_in(const struct judge_entry *entry, wg_key message, uint64_t process) {
+    for (const struct judge_record *r = entry->records; r < entry->records + entry->count; r++) {
+        if (r->detail != 0 && r->value_type == WG_VT_MESSAGE_SUBSCRIPTION &&
+            r->intent == WG_MESSAGE_SUBSCRIPTION_CORRELATING &&
+            judge_entry_detail(entry, r)->message == message &&
+            judge_entry_detail(entry, r)->process == process) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Rule 3, when the batch is over: what became of the message `key` of that subject? */
-static void check_message(struct sim_judges *b, wg_partition_id p,
+static void check_message(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry,
                           const struct judge_record *record, uint64_t subject, wg_key key,
                           uint64_t process) {
     struct correlation *c = correlation_of(b, p);
@@ -437,7 +450,8 @@ static void check_message(struct sim_judges *b, wg_partition_id p,
             continue;
         }
         if (item->offered < 0 && item->taken < key && (process == 0 || item->process == process) &&
-            !is_offered(c, key, item->process)) {
+            !is_offered(c, key, item->process) &&
+            (process != 0 || !is_offered_in(entry, key, item->process))) {
             violate(b, p, record, "waiting-instance-missed",
                     "does not offer a message to the instance that is waiting for it");
             return;
@@ -488,7 +502,7 @@ static void check_batch(struct sim_judges *b, wg_partition_id p, const struct ju
         const struct judge_detail *detail = judge_entry_detail(entry, record);
         bool subscription = record->value_type == WG_VT_MESSAGE_SUBSCRIPTION;
         if (record->value_type == WG_VT_MESSAGE && record->intent == WG_MESSAGE_PUBLISHED) {
-            check_message(b, p, record, detail->subject, record->key, 0);
+            check_message(b, p, entry, record, detail->subject, record->key, 0);
         } else if (subscription && record->intent == WG_MESSAGE_SUBSCRIPTION_CREATED) {
             check_subscription(b, p, record);
         } else if (subscription && record->intent == WG_MESSAGE_SUBSCRIPTION_CORRELATING && i > 0) {
@@ -499,7 +513,7 @@ static void check_batch(struct sim_judges *b, wg_partition_id p, const struct ju
             const struct judge_subject_item *message =
                 judge_subjects_find(&correlation_of(b, p)->messages, (uint64_t)detail->message);
             if (message != NULL) {
-                check_message(b, p, record, message->subject, message->key, detail->process);
+                check_message(b, p, entry, record, message->subject, message->key, detail->process);
             }
         }
     }

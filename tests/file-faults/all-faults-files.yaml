@@ -1,0 +1,17 @@
+# Each file fault once, for tests/integration/reach_everything.py.
+apiVersion: waggle/v1alpha1
+name: all-faults-files
+cluster: { brokers: 1, replicationFactor: 1 }
+workload: [{ process: one-task, rate: 1/s, until: 10s }]
+verify: brief
+exporters:
+  - id: appender
+    type: stdio
+    command: [python3, -BS, exporter.py]
+    args: { design: Append, folder: "${run.folder}" }
+    sink:
+      contents: cat "${run.folder}"/*.txt
+faults:
+  - { after: { event: file.write, nth: 1 }, fault: file.error, times: 1 }
+  - { after: { event: file.write, nth: 3 }, fault: file.shortWrite, times: 1 }
+  - { after: { event: file.sync, nth: 4 }, fault: file.syncError, times: 1 }

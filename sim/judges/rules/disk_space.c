@@ -30,6 +30,7 @@
 struct space {
     bool watching; /* space is back at `leader` since `since` */
     bool accepted; /* it has written a client command since then */
+    bool excused;  /* that command was found to wait behind earlier commits */
     bool in_call, failing;
     wg_node_id leader;
     wg_time since;
@@ -195,7 +196,7 @@ static void on_changed(struct sim_judges *b, const struct sim_fact *fact) {
             space->leader = fact->node;
             space->since = b->now;
             space->requests = 0;
-            space->accepted = false;
+            space->accepted = space->excused = false;
         }
     }
 }
@@ -213,6 +214,16 @@ static bool held_by_others(const struct sim_judges *b, wg_partition_id p, wg_nod
         }
     }
     return false;
+}
+
+/* Counts the exemption once per recovery. It ends when commits stop. */
+static bool waits_behind_commits(struct sim_judges *b, struct space *space, wg_partition_id p) {
+    bool waits = space->accepted && b->paces[p - 1].last_commit > b->now - JUDGE_PACE_LATE;
+    if (waits && !space->excused) {
+        space->excused = true;
+        judge_excuse(b, RULE_DISK_SPACE, "an accepted command waited behind earlier commits");
+    }
+    return waits;
 }
 
 static void on_request(struct sim_judges *b, const struct sim_fact *fact) {
@@ -233,12 +244,10 @@ static void on_request(struct sim_judges *b, const struct sim_fact *fact) {
         return;
     }
     if (++space->requests >= ENOUGH_REQUESTS && b->now >= space->since + LIMIT) {
-        space->watching = false;
-        if (space->accepted &&
-            b->paces[fact->partition - 1].last_commit > b->now - JUDGE_PACE_LATE) {
-            judge_excuse(b, RULE_DISK_SPACE, "an accepted command waited behind earlier commits");
+        if (waits_behind_commits(b, space, fact->partition)) {
             return;
         }
+        space->watching = false;
         judge_violate(b, RULE_DISK_SPACE, sim_reason("processing-not-resumed"), SIM_BLAME_ENGINE,
                       fact->partition, -1,
                       "broker %u has had enough disk space again for %lld s, but has %s none "

@@ -1224,7 +1224,7 @@ static void judge_disk_space_fires_when_nothing_is_taken_again(void **state) {
 }
 
 /* Space is back, and the leader has ten batches to commit before a client's command. */
-static uint32_t violations_behind_a_backlog(bool accepts, bool commits) {
+static uint32_t violations_behind_a_backlog(bool accepts, uint32_t commits) {
     struct world *w = with_records(1);
     struct world_record command = {.record_type = WG_COMMAND, .value_type = WG_VT_JOB_BATCH,
                                    .key = -1};
@@ -1246,7 +1246,7 @@ static uint32_t violations_behind_a_backlog(bool accepts, bool commits) {
     }
     for (uint32_t i = 0; i < 30; i++) {
         w->now += WG_SECOND;
-        if (commits && i % 3 == 0) {
+        if (i % 3 == 0 && i / 3 < commits) {
             world_claim(w, 0, WG_CLAIM_COMMIT, frames[i / 3].index, 1, 1, 0);
         }
         request(w, 200 + i);
@@ -1272,9 +1272,10 @@ static void judge_disk_space_stays_silent_when_commands_are_taken_again(void **s
     }
     world_expect_silence(w);
     world_free(w);
-    assert_int_equal(violations_behind_a_backlog(true, true), 0);
-    assert_int_equal(violations_behind_a_backlog(false, true), 1);
-    assert_int_equal(violations_behind_a_backlog(true, false), 1);
+    assert_int_equal(violations_behind_a_backlog(true, 10), 0);
+    assert_int_equal(violations_behind_a_backlog(false, 10), 1);
+    assert_int_equal(violations_behind_a_backlog(true, 0), 1);
+    assert_int_equal(violations_behind_a_backlog(true, 7), 1);
 }
 
 int main(void) {

@@ -4,6 +4,7 @@
 #include "feel/regex.h"
 
 enum { REMAINDER_STEPS = 80 };
+#define NUMBER_IN_ANY_SCRIPT "^[-+]?(\\p{Nd}+(\\.\\p{Nd}*)?|\\.\\p{Nd}+)([eE][-+]?\\p{Nd}+)?$"
 
 /* The separator in that argument: 0 if it is omitted, -1 if it is none of `allowed`. */
 static int separator(const struct feel_call *c, uint32_t index, const char *allowed) {
@@ -31,8 +32,8 @@ static struct feel_value number(const struct feel_call *c) {
     }
     text = feel_text_of(&plain).text;
     struct feel_value value = feel_number(wg_decimal_parse(text));
-    if (value.kind == FEEL_NULL &&
-        feel_regex_finds(c->feel, "^[-+.eE0-9]*[^\\0000-\\x7f\\P{Nd}][-+.eE\\p{Nd}]*$", text)) {
+    if (value.kind == FEEL_NULL && feel_regex_finds(c->feel, "[^\\0000-\\x7f]", text) &&
+        feel_regex_finds(c->feel, NUMBER_IN_ANY_SCRIPT, text)) {
         feel_fail(c->feel, "digits outside ASCII are not supported: `%`", text);
     }
     return value;

@@ -105,6 +105,8 @@ static void results_are_what_their_place_wants(void **state) {
     assert_told("No variable found with name 'x'");
     assert_false(attribute("=assert(x, x != null, \"no x\")", WG_FEEL_ANY));
     assert_told("': no x");
+    assert_false(attribute("=number(\"-1.\u0663e2\")", WG_FEEL_ANY));
+    assert_told("digits outside ASCII are not supported");
 }
 
 static void timers_are_due_when_they_say(void **state) {

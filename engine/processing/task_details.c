@@ -21,14 +21,24 @@ static uint32_t count_pairs(struct wg_bytes pairs, struct wg_bytes key) {
     return count;
 }
 
-/* Those of the element, those of the site's listener, which override them, and `more`. */
+static bool is_overridden(struct wg_bytes key, struct wg_bytes pairs, const struct header *more,
+                          uint32_t more_count) {
+    for (uint32_t i = 0; i < more_count; i++) {
+        if (more[i].value.len > 0 && wg_bytes_equal(key, wg_bytes_str(more[i].key))) {
+            return true;
+        }
+    }
+    return count_pairs(pairs, key) > 0;
+}
+
+/* Those of the element, overridden by those of the site's listener and by `more`. */
 static struct wg_bytes headers_of(struct wg_step *step, const struct wg_site *site,
                                   const struct header *more, uint32_t more_count) {
     struct wg_bytes pairs = site->listener != NULL ? site->listener->headers : wg_bytes_str("");
     uint32_t own = 0, count = count_pairs(pairs, wg_bytes_str("")), room = TEXT_HEAD + pairs.len;
     struct wg_bytes key;
     while ((key = wg_model_nth(site->model, site->element, WG_PROP_HEADER_KEY, own)).len > 0) {
-        count += count_pairs(pairs, key) == 0;
+        count += !is_overridden(key, pairs, more, more_count);
         room += 2 * TEXT_HEAD + key.len +
                 wg_model_nth(site->model, site->element, WG_PROP_HEADER_VALUE, own++).len;
     }
@@ -40,7 +50,7 @@ static struct wg_bytes headers_of(struct wg_step *step, const struct wg_site *si
     wg_mp_write_map(&out, count);
     for (uint32_t i = 0; i < own; i++) {
         key = wg_model_nth(site->model, site->element, WG_PROP_HEADER_KEY, i);
-        if (count_pairs(pairs, key) == 0) {
+        if (!is_overridden(key, pairs, more, more_count)) {
             wg_mp_write_str(&out, key);
             wg_mp_write_str(&out,
                             wg_model_nth(site->model, site->element, WG_PROP_HEADER_VALUE, i));

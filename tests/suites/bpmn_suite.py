@@ -139,6 +139,17 @@ def mappings_make_local_variables_and_let_only_targets_out():
 
 
 @case
+def the_assignee_replaces_a_header_with_its_key():
+    keys = ("io.camunda.zeebe:assignee", "io.camunda.zeebe:dueDate")
+    headers = d.zeebe("taskHeaders", *(d.zeebe("header", key=key, value="own") for key in keys))
+    assignment = d.zeebe("assignmentDefinition", assignee="ann")
+    log = run(d.node("userTask", "j", headers, assignment), d.way("s j"))
+    assert log.value("JOB CREATED")["customHeaders"] == {keys[0]: "ann", keys[1]: "own"}
+    lines = next(log.folder.rglob("partition-1.ndjson")).read_text().splitlines()
+    assert max(line.count(keys[0]) for line in lines if '"valueType":"JOB"' in line) == 1
+
+
+@case
 def headers_candidates_and_dates_reach_the_records():
     details = (
         d.zeebe("taskHeaders", d.zeebe("header", key="k", value="v")),

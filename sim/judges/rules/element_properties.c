@@ -79,11 +79,18 @@ struct header_search {
     bool is_found;
 };
 
+/* A user task's own data may replace the value of such a header. */
+static bool is_reserved(struct wg_bytes name) {
+    static const char prefix[] = "io.camunda.zeebe:";
+    return name.len >= strlen(prefix) && memcmp(name.ptr, prefix, strlen(prefix)) == 0;
+}
+
 static void find_header(void *ctx, struct wg_bytes name, struct wg_bytes value) {
     struct header_search *search = ctx;
     search->is_found |= judge_text_hash(name) == judge_text_hash(search->wanted->name) &&
-                        judge_text_hash(judge_content_of(value)) ==
-                            judge_text_hash(search->wanted->value);
+                        (judge_text_hash(judge_content_of(value)) ==
+                             judge_text_hash(search->wanted->value) ||
+                         is_reserved(search->wanted->name));
 }
 
 static void task_created(const struct seen *s, const struct judge_scope *task) {
@@ -191,7 +198,8 @@ const struct judge_rule judge_element_properties_rule = {
         "names.",
     .scope = "General BPMN processes. A property is compared if it is a literal without spaces, or "
              "a variable that holds a string. A number must consist of up to 9 digits. The "
-             "headers of execution listeners are not compared.",
+             "headers of execution listeners are not compared, nor the values of headers that "
+             "begin with `io.camunda.zeebe:`.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct judge_scopes),
     .release = judge_valued_scopes_free,

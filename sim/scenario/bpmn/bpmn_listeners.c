@@ -86,8 +86,9 @@ static void check_reserved_headers(struct bpmn_reader *r, const xmlNode *headers
 static struct wg_bytes read_headers(struct bpmn_reader *r, const xmlNode *listener) {
     struct wg_writer out = wg_writer_on(r->scratch, sizeof r->scratch);
     BPMN_EACH(list, listener) {
-        check_reserved_headers(r, sim_bpmn_is_zeebe(listener, "taskListener") ? list : NULL);
-        BPMN_EACH(header, sim_bpmn_is_zeebe(list, "taskHeaders") ? list : NULL) {
+        const xmlNode *headers = sim_bpmn_is_zeebe(list, "taskHeaders") ? list : NULL;
+        check_reserved_headers(r, sim_bpmn_is_zeebe(listener, "taskListener") ? headers : NULL);
+        BPMN_EACH(header, headers) {
             const char *key = sim_bpmn_attribute(header, "key");
             const char *value = sim_bpmn_attribute(header, "value");
             if (*key == '\0' || *value == '\0') {

@@ -223,8 +223,10 @@ static wg_status move_files(struct wg_snapshots *store, const struct snapshot_ma
     struct wg_env *env = store->env;
     struct wg_path from_dir = snapshot_path(store, "/pending/", &store->pending.id, "/");
     struct wg_path to_dir = snapshot_path(store, "/snapshots/", &store->pending.id, "/");
-    snapshot_remove_all(env, to_dir.text);
-    wg_status status = WG_OK;
+    wg_status status = snapshot_remove_attempt(store, &store->pending.id);
+    if (status != WG_OK) {
+        return status;
+    }
     for (uint32_t i = 0; i < manifest->count && status == WG_OK; i++) {
         struct wg_path from = wg_path_join(env, from_dir.text, manifest->files[i].name);
         struct wg_path to = wg_path_join(env, to_dir.text, manifest->files[i].name);

@@ -90,6 +90,8 @@ WG_MUST_USE wg_status snapshot_publish(struct wg_snapshots *store, const struct 
                                        const struct snapshot_manifest *manifest);
 /* Removes everything but the latest and what is reserved: checksum files first, durably. */
 void snapshot_remove_others(struct wg_snapshots *store);
+/* Removes what a failed attempt left of that snapshot, in the same order. */
+wg_status snapshot_remove_attempt(struct wg_snapshots *store, const struct wg_snapshot_id *id);
 
 /* snapshot_reserve.c */
 /* Whether somebody has reserved `id`, or has released it since the latest snapshot. */

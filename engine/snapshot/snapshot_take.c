@@ -113,6 +113,25 @@ void snapshot_remove_others(struct wg_snapshots *store) {
     remove_others(store, &prefix, true);
 }
 
+wg_status snapshot_remove_attempt(struct wg_snapshots *store, const struct wg_snapshot_id *id) {
+    struct wg_env *env = store->env;
+    struct wg_path dir = snapshot_path(store, "/snapshots/", id, "/");
+    struct wg_path marker = snapshot_path(store, "/snapshots/", id, ".checksum");
+    struct wg_path found = wg_path_join(env, "", "");
+    if (wg_path_next(env, marker.text, &found) && strcmp(found.text, marker.text) == 0) {
+        wg_status status = env->disk_ops->remove(env->disk, marker.text);
+        if (status == WG_OK) {
+            struct wg_path all = wg_path_join(env, store->dir, "/snapshots");
+            status = env->disk_ops->sync_dir(env->disk, all.text);
+        }
+        if (status != WG_OK) {
+            return status;
+        }
+    }
+    snapshot_remove_all(env, dir.text);
+    return WG_OK;
+}
+
 static wg_status write_marker(struct wg_snapshots *store, const struct wg_snapshot_id *id,
                               const struct snapshot_manifest *manifest) {
     struct wg_env *env = store->env;
@@ -153,9 +172,12 @@ wg_status wg_snapshots_persist(struct wg_snapshots *store, const struct wg_snaps
         return order == 0 ? WG_EXISTS : WG_STALE;
     }
     struct wg_path dir = snapshot_path(store, "/snapshots/", id, "/");
-    snapshot_remove_all(env, dir.text);
+    wg_status status = snapshot_remove_attempt(store, id);
+    if (status != WG_OK) {
+        return status;
+    }
     struct wg_path path = wg_path_join(env, dir.text, SNAPSHOT_STATE_FILE);
-    wg_status status = write_file(env, path.text, wg_state_checkpoint_encode(checkpoint));
+    status = write_file(env, path.text, wg_state_checkpoint_encode(checkpoint));
     if (status == WG_OK) {
         path = wg_path_join(env, dir.text, SNAPSHOT_METADATA_FILE);
         status = write_file(env, path.text, metadata(env, id, last_followup));

@@ -237,6 +237,24 @@ static void snapshot_stays_whole_when_its_checksum_file_cannot_be_removed(void *
     replica_free(&r);
 }
 
+static void retry_leaves_no_checksum_file_without_its_snapshot(void **state) {
+    (void)state;
+    bool failed = true;
+    for (uint32_t nth = 0; failed; nth++) {
+        struct replica r;
+        replica_new(&r);
+        /* The sync after the checksum file's rename fails, and so does its removal. */
+        mem_disk_arm(r.disk, MEM_DISK_SYNC_DIR | MEM_DISK_REMOVE, 1, 2);
+        assert_int_equal(take(&r, 5, 2000), WG_IO);
+        assert_true(mem_disk_exists(r.disk, DIR "/snapshots/5-3-50-45.checksum"));
+        mem_disk_arm(r.disk, MEM_DISK_ALL, nth, UINT32_MAX);
+        failed = take(&r, 5, 2000) != WG_OK;
+        assert_true(!mem_disk_exists(r.disk, DIR "/snapshots/5-3-50-45.checksum") ||
+                    mem_disk_exists(r.disk, DIR "/snapshots/5-3-50-45/state.bin"));
+        replica_free(&r);
+    }
+}
+
 /* The older one is still there because its removal failed. */
 static void snapshot_falls_back_when_the_highest_is_damaged(void **state) {
     (void)state;
@@ -643,6 +661,7 @@ int main(void) {
         cmocka_unit_test(snapshot_survives_when_crashed_at_any_operation),
         cmocka_unit_test(snapshot_is_retried_when_any_operation_fails_once),
         cmocka_unit_test(snapshot_stays_whole_when_its_checksum_file_cannot_be_removed),
+        cmocka_unit_test(retry_leaves_no_checksum_file_without_its_snapshot),
         cmocka_unit_test(snapshot_falls_back_when_the_highest_is_damaged),
         cmocka_unit_test(snapshot_closes_no_other_file_when_an_open_fails),
         cmocka_unit_test(snapshot_is_ignored_but_kept_when_the_only_one_is_damaged),

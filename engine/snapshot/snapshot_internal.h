@@ -91,7 +91,11 @@ WG_MUST_USE wg_status snapshot_publish(struct wg_snapshots *store, const struct 
 /* Removes everything but the latest and what is reserved: checksum files first, durably. */
 void snapshot_remove_others(struct wg_snapshots *store);
 /* Removes what a failed attempt left of that snapshot, in the same order. */
-wg_status snapshot_remove_attempt(struct wg_snapshots *store, const struct wg_snapshot_id *id);
+WG_MUST_USE wg_status snapshot_remove_attempt(struct wg_snapshots *store,
+                                              const struct wg_snapshot_id *id);
+/* Makes the names of checksum files durable. Call it before removing a snapshot's other files, even
+ * if it has no checksum file: the sync after an earlier removal may have failed. */
+WG_MUST_USE wg_status snapshot_sync_names(struct wg_snapshots *store);
 
 /* snapshot_reserve.c */
 /* Whether somebody has reserved `id`, or has released it since the latest snapshot. */

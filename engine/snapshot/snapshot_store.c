@@ -123,6 +123,7 @@ static void remove_partial(struct wg_snapshots *store) {
     struct wg_env *env = store->env;
     struct wg_path prefix = wg_path_join(env, store->dir, "/snapshots/");
     struct wg_path path = wg_path_join(env, "", "");
+    bool is_synced = false;
     while (wg_path_next(env, prefix.text, &path)) {
         const char *at = path.text + prefix.len;
         struct wg_snapshot_id id;
@@ -138,6 +139,10 @@ static void remove_partial(struct wg_snapshots *store) {
                 continue;
             }
         }
+        if (!is_synced && snapshot_sync_names(store) != WG_OK) {
+            return;
+        }
+        is_synced = true;
         (void)env->disk_ops->remove(env->disk, path.text);
     }
 }

@@ -81,10 +81,8 @@ static void note_other(void *ctx, const char *path) {
     }
 }
 
-enum removal { REMOVED_NONE, REMOVED_ALL, REMOVAL_FAILED };
-
-static enum removal remove_others(struct wg_snapshots *store, const struct wg_path *prefix,
-                                  bool inside) {
+/* Returns false if a removal failed. */
+static bool remove_others(struct wg_snapshots *store, const struct wg_path *prefix, bool inside) {
     struct wg_env *env = store->env;
     struct wg_path paths[OTHERS_AT_ONCE];
     struct others others = {store, prefix->len, 0, inside, wg_path_join(env, "", ""), paths};
@@ -97,39 +95,48 @@ static enum removal remove_others(struct wg_snapshots *store, const struct wg_pa
             others.after = others.paths[i];
         }
     } while (others.count == OTHERS_AT_ONCE);
-    return failed ? REMOVAL_FAILED : others.after.len > 0 ? REMOVED_ALL : REMOVED_NONE;
+    return !failed;
+}
+
+static bool has_others(struct wg_snapshots *store, const struct wg_path *prefix) {
+    struct wg_path paths[OTHERS_AT_ONCE];
+    struct others others = {store, prefix->len, 0, true, wg_path_join(store->env, "", ""), paths};
+    store->env->disk_ops->list(store->env->disk, prefix->text, note_other, &others);
+    return others.count > 0;
+}
+
+wg_status snapshot_sync_names(struct wg_snapshots *store) {
+    struct wg_path dir = wg_path_join(store->env, store->dir, "/snapshots");
+    return store->env->disk_ops->sync_dir(store->env->disk, dir.text);
 }
 
 void snapshot_remove_others(struct wg_snapshots *store) {
-    struct wg_env *env = store->env;
-    struct wg_path dir = wg_path_join(env, store->dir, "/snapshots");
-    struct wg_path prefix = wg_path_join(env, dir.text, "/");
+    struct wg_path prefix = wg_path_join(store->env, store->dir, "/snapshots/");
     /* Checksum files go first: one that outlived its snapshot would look like damage. */
-    enum removal checksums = remove_others(store, &prefix, false);
-    if (checksums == REMOVAL_FAILED ||
-        (checksums == REMOVED_ALL && env->disk_ops->sync_dir(env->disk, dir.text) != WG_OK)) {
-        return; /* tried again with the next snapshot, or at the next open */
-    }
-    remove_others(store, &prefix, true);
+    if (has_others(store, &prefix) && remove_others(store, &prefix, false) &&
+        snapshot_sync_names(store) == WG_OK) {
+        remove_others(store, &prefix, true);
+    } /* else tried again with the next snapshot, or at the next open */
 }
 
 wg_status snapshot_remove_attempt(struct wg_snapshots *store, const struct wg_snapshot_id *id) {
     struct wg_env *env = store->env;
     struct wg_path dir = snapshot_path(store, "/snapshots/", id, "/");
     struct wg_path marker = snapshot_path(store, "/snapshots/", id, ".checksum");
-    struct wg_path found = wg_path_join(env, "", "");
-    if (wg_path_next(env, marker.text, &found) && strcmp(found.text, marker.text) == 0) {
-        wg_status status = env->disk_ops->remove(env->disk, marker.text);
-        if (status == WG_OK) {
-            struct wg_path all = wg_path_join(env, store->dir, "/snapshots");
-            status = env->disk_ops->sync_dir(env->disk, all.text);
-        }
-        if (status != WG_OK) {
-            return status;
-        }
+    struct wg_path found = wg_path_join(env, "", ""), file = found;
+    bool has_marker =
+        wg_path_next(env, marker.text, &found) && strcmp(found.text, marker.text) == 0;
+    if (!has_marker && !wg_path_next(env, dir.text, &file)) {
+        return WG_OK;
     }
-    snapshot_remove_all(env, dir.text);
-    return WG_OK;
+    wg_status status = has_marker ? env->disk_ops->remove(env->disk, marker.text) : WG_OK;
+    if (status == WG_OK) {
+        status = snapshot_sync_names(store);
+    }
+    if (status == WG_OK) {
+        snapshot_remove_all(env, dir.text);
+    }
+    return status;
 }
 
 static wg_status write_marker(struct wg_snapshots *store, const struct wg_snapshot_id *id,

@@ -237,20 +237,33 @@ static void snapshot_stays_whole_when_its_checksum_file_cannot_be_removed(void *
     replica_free(&r);
 }
 
-static void retry_leaves_no_checksum_file_without_its_snapshot(void **state) {
+/* An attempt fails at the sync after its checksum file's rename, and its clean-up fails too: at
+ * the removal of that file, or at the sync after it. */
+static void fail_with_leftovers(struct replica *r, bool is_removed) {
+    mem_disk_arm(r->disk, MEM_DISK_SYNC_DIR | (is_removed ? 0 : MEM_DISK_REMOVE), 1, 2);
+    assert_int_equal(take(r, 5, 2000), WG_IO);
+    assert_int_equal(mem_disk_exists(r->disk, DIR "/snapshots/5-3-50-45.checksum"), !is_removed);
+    mem_disk_arm(r->disk, 0, 0, 0);
+}
+
+static void no_checksum_file_outlives_its_snapshot(void **state) {
     (void)state;
-    bool failed = true;
-    for (uint32_t nth = 0; failed; nth++) {
+    enum { RETRY, NEXT_SNAPSHOT, RESTART, SEQUELS };
+    for (uint32_t variant = 0; variant < 2 * SEQUELS * 20 * 16; variant++) {
+        uint32_t sequel = variant / 2 % SEQUELS, nth = variant / (2 * SEQUELS) % 20;
         struct replica r;
         replica_new(&r);
-        /* The sync after the checksum file's rename fails, and so does its removal. */
-        mem_disk_arm(r.disk, MEM_DISK_SYNC_DIR | MEM_DISK_REMOVE, 1, 2);
-        assert_int_equal(take(&r, 5, 2000), WG_IO);
-        assert_true(mem_disk_exists(r.disk, DIR "/snapshots/5-3-50-45.checksum"));
-        mem_disk_arm(r.disk, MEM_DISK_ALL, nth, UINT32_MAX);
-        failed = take(&r, 5, 2000) != WG_OK;
-        assert_true(!mem_disk_exists(r.disk, DIR "/snapshots/5-3-50-45.checksum") ||
-                    mem_disk_exists(r.disk, DIR "/snapshots/5-3-50-45/state.bin"));
+        fail_with_leftovers(&r, variant % 2 == 1);
+        if (sequel == RESTART) {
+            close_store(&r);
+            assert_int_equal(open_store(&r), WG_OK);
+        } else {
+            mem_disk_arm(r.disk, MEM_DISK_ALL, nth, sequel == RETRY ? UINT32_MAX : 1);
+            (void)take(&r, sequel == RETRY ? 5 : 6, 2000);
+            mem_disk_arm(r.disk, 0, 0, 0);
+        }
+        assert_int_equal(crash(&r, MEM_DISK_TEAR, variant), WG_OK);
+        assert_int_equal(wg_snapshots_damaged_index(r.store), 0);
         replica_free(&r);
     }
 }
@@ -661,7 +674,7 @@ int main(void) {
         cmocka_unit_test(snapshot_survives_when_crashed_at_any_operation),
         cmocka_unit_test(snapshot_is_retried_when_any_operation_fails_once),
         cmocka_unit_test(snapshot_stays_whole_when_its_checksum_file_cannot_be_removed),
-        cmocka_unit_test(retry_leaves_no_checksum_file_without_its_snapshot),
+        cmocka_unit_test(no_checksum_file_outlives_its_snapshot),
         cmocka_unit_test(snapshot_falls_back_when_the_highest_is_damaged),
         cmocka_unit_test(snapshot_closes_no_other_file_when_an_open_fails),
         cmocka_unit_test(snapshot_is_ignored_but_kept_when_the_only_one_is_damaged),

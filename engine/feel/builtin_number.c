@@ -4,7 +4,9 @@
 #include "feel/regex.h"
 
 enum { REMAINDER_STEPS = 80 };
-#define NUMBER_IN_ANY_SCRIPT "^[-+]?(\\p{Nd}+(\\.\\p{Nd}*)?|\\.\\p{Nd}+)([eE][-+]?\\p{Nd}+)?$"
+#define DIGIT "[^\\P{Nd}\\x{10000}-\\x{10ffff}]" /* Java parses single UTF-16 units */
+#define NUMBER_IN_ANY_SCRIPT                                                                       \
+    "^[-+]?(" DIGIT "+(\\." DIGIT "*)?|\\." DIGIT "+)([eE][-+]?" DIGIT "+)?\\z"
 
 /* The separator in that argument: 0 if it is omitted, -1 if it is none of `allowed`. */
 static int separator(const struct feel_call *c, uint32_t index, const char *allowed) {

@@ -216,7 +216,7 @@ static bool held_by_others(const struct sim_judges *b, wg_partition_id p, wg_nod
     return false;
 }
 
-/* Counts the exemption once per recovery. It ends when commits stop. */
+/* The exemption is counted once per recovery, and ends when commits stop. */
 static bool waits_behind_commits(struct sim_judges *b, struct space *space, wg_partition_id p) {
     bool waits = space->accepted && b->paces[p - 1].last_commit > b->now - JUDGE_PACE_LATE;
     if (waits && !space->excused) {

@@ -76,13 +76,15 @@ static void check(const struct seen *s, enum judge_field field, struct sim_judge
 
 struct header_search {
     const struct sim_judge_header *wanted;
-    bool is_found;
+    bool accepts_any_value, is_found;
 };
 
-/* A user task's own data may replace the value of such a header. */
-static bool is_reserved(struct wg_bytes name) {
-    static const char prefix[] = "io.camunda.zeebe:";
-    return name.len >= strlen(prefix) && memcmp(name.ptr, prefix, strlen(prefix)) == 0;
+/* In the job of a user task, the task's data replaces the value of such a header. */
+static bool is_replaceable(const struct seen *s, struct wg_bytes name) {
+    static const char prefix[] = "io.camunda.zeebe:", type[] = "io.camunda.zeebe:userTask";
+    return name.len >= strlen(prefix) && memcmp(name.ptr, prefix, strlen(prefix)) == 0 &&
+           text_hash(s, FIELD_TYPE) ==
+               judge_text_hash((struct wg_bytes){(const uint8_t *)type, sizeof type - 1});
 }
 
 static void find_header(void *ctx, struct wg_bytes name, struct wg_bytes value) {
@@ -90,7 +92,7 @@ static void find_header(void *ctx, struct wg_bytes name, struct wg_bytes value) 
     search->is_found |= judge_text_hash(name) == judge_text_hash(search->wanted->name) &&
                         (judge_text_hash(judge_content_of(value)) ==
                              judge_text_hash(search->wanted->value) ||
-                         is_reserved(search->wanted->name));
+                         search->accepts_any_value);
 }
 
 static void task_created(const struct seen *s, const struct judge_scope *task) {
@@ -117,6 +119,7 @@ static void task_created(const struct seen *s, const struct judge_scope *task) {
     }
     for (uint32_t i = 0; i < defined->header_count; i++) {
         struct header_search search = {.wanted = &defined->headers[i]};
+        search.accepts_any_value = is_replaceable(s, search.wanted->name);
         if (judge_field_is_present(&s->fields, FIELD_HEADERS)) {
             judge_map_entries(s->fields.raw[FIELD_HEADERS], find_header, &search);
         }
@@ -199,7 +202,7 @@ const struct judge_rule judge_element_properties_rule = {
     .scope = "General BPMN processes. A property is compared if it is a literal without spaces, or "
              "a variable that holds a string. A number must consist of up to 9 digits. The "
              "headers of execution listeners are not compared, nor the values of headers that "
-             "begin with `io.camunda.zeebe:`.",
+             "begin with `io.camunda.zeebe:` in the job of a user task.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct judge_scopes),
     .release = judge_valued_scopes_free,

@@ -15,3 +15,4 @@ add_test(NAME file_faults COMMAND Python3::Interpreter ${here}/file_faults_suite
 add_test(NAME file_faults_sweep COMMAND Python3::Interpreter ${here}/file_sweep_suite.py ${programs})
 add_test(NAME file_faults_languages COMMAND Python3::Interpreter ${here}/file_languages_suite.py ${programs})
 set_tests_properties(file_faults file_faults_sweep file_faults_languages PROPERTIES TIMEOUT 900 LABELS integration)
+set_tests_properties(file_faults_sweep PROPERTIES COST 300 TIMEOUT 1800) # slow with sanitizers

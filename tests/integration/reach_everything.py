@@ -7,6 +7,7 @@ import os
 import subprocess
 import sys
 from pathlib import Path
+from unittest import SkipTest
 
 TESTS = Path(__file__).resolve().parents[1]
 sys.path.append(str(TESTS / "lib"))
@@ -21,7 +22,10 @@ def main():
         TESTS / "storage-checks" / "reference-run.yaml",
     ]
     options = ["--seeds", "4", "--repeat", "0", "--quiet", "--require-reached", "--out", out]
-    variables = {**os.environ, "REDIS_PORT": str(sink_servers.redis().port)}
+    try:
+        variables = {**os.environ, "REDIS_PORT": str(sink_servers.redis().port)}
+    except SkipTest:
+        sys.exit("the TCP faults need Redis, which script/bootstrap installs")
     command = [waggle, "run", *scenarios, *options]
     return subprocess.run(command, env=variables, check=False).returncode
 

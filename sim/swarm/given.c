@@ -14,7 +14,9 @@ static const char *const kept_keys[] = {"processes", "services", "exporters", "e
                                         "contract",  "leaks",    "close",     "maxBacklog",
                                         "origin"};
 
-static char *dump_of(const struct sim_scenario *scenario, const char *folder) {
+/* Inlined, it causes a false -Wdangling-pointer warning with gcc -O3. */
+__attribute__((noinline)) static char *dump_of(const struct sim_scenario *scenario,
+                                               const char *folder) {
     char *text = NULL;
     size_t len = 0;
     FILE *out = sim_must(open_memstream(&text, &len));

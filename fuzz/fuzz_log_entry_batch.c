@@ -54,6 +54,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check_batch(env, bytes, records, count);
     }
     if (count != UINT32_MAX && count > 0) {
+        for (uint32_t i = 0; i < count; i++) {
+            fuzz_raise_protocol_version(&records[i]);
+        }
         struct wg_buf *first = wg_batch_encode(env, records, count);
         FUZZ_CHECK(read_each(wg_bytes_of(first->bytes, first->len), again) == count);
         for (uint32_t i = 0; i < count; i++) {

@@ -49,12 +49,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     for (uint32_t i = 0; i < sizeof blocks / sizeof *blocks; i++) {
         check_as(&record, blocks[i]);
     }
-    /* The protocol version selects the layout, so it must have room for what was read. */
-    if (record.protocol_version < WG_METADATA_WITH_CHANNEL &&
-        (record.request_channel_type != WG_CHANNEL_NULL || record.agent.len > 0 ||
-         record.request_tool_name.len > 0)) {
-        record.protocol_version = WG_METADATA_WITH_CHANNEL;
-    }
+    fuzz_raise_protocol_version(&record);
     struct wg_buf *first = wg_batch_encode(env, &record, 1);
     FUZZ_CHECK(wg_log_entry_decode_record(wg_bytes_of(first->bytes, first->len), &again, &used) ==
                WG_OK);

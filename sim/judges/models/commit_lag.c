@@ -46,8 +46,13 @@ void judge_pace_processed(struct sim_judges *b, wg_node_id node, const struct wg
     (void)node;
     struct judge_pace *pace = &b->paces[claim->partition - 1];
     bool replayed = claim->c != 0;
-    if (!replayed && pace->watched == 0) {
-        pace->watched = (wg_position)claim->a;
+    if (replayed) {
+        return;
+    }
+    pace->latest = (wg_position)claim->a;
+    pace->latest_since = b->now;
+    if (pace->watched == 0) {
+        pace->watched = pace->latest;
         pace->watched_since = b->now;
     }
 }
@@ -62,7 +67,8 @@ void judge_pace_entry(struct sim_judges *b, wg_partition_id p, const struct judg
         pace->late_at = b->now;
     }
     if (pace->followed >= pace->watched) {
-        pace->watched = 0;
+        pace->watched = pace->latest > pace->followed ? pace->latest : 0;
+        pace->watched_since = pace->latest_since;
     }
     watch_queue(b, pace, entry);
 }

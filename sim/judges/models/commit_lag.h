@@ -3,7 +3,7 @@
  * judges "within a bounded time" must not blame the engine for what waits behind them. One command at a time is
  * watched, from the claim that it was processed until its follow-ups are committed.
  *
- * Memory: 64 bytes per partition. */
+ * Memory: 88 bytes per partition. */
 #ifndef SIM_JUDGES_MODELS_COMMIT_LAG_H
 #define SIM_JUDGES_MODELS_COMMIT_LAG_H
 
@@ -18,6 +18,8 @@ struct judge_pace {
     wg_position followed; /* highest command with committed follow-ups */
     wg_position watched;  /* command whose follow-ups are waited for; 0 = none */
     wg_time watched_since;
+    wg_position latest; /* the last command that was processed; it is watched next */
+    wg_time latest_since;
     wg_time late_at;     /* when commits were last found to be more than JUDGE_PACE_LATE behind; 0 = never */
     wg_position queued;  /* a client's committed command that is watched until it has results */
     wg_time queued_since;

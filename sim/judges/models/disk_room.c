@@ -175,7 +175,7 @@ bool sim_judges_is_waste(const struct sim_judges *judges, wg_node_id node, const
     return path.kind == JUDGE_PATH_DELETED ||
            (is_of_a_snapshot(&path) && replica->snapshot.valid && !is_of(&path, &replica->snapshot) &&
             !is_of(&path, &replica->previous) && !is_of(&path, &replica->unclaimed) &&
-            !is_of(&path, &replica->damaged) && !may_be_reserved);
+            !judge_is_damaged_snapshot(replica, &path) && !may_be_reserved);
 }
 
 bool sim_judges_waits_for_commit(const struct sim_judges *judges, wg_node_id node,

@@ -81,7 +81,10 @@ void judge_holdings_note(struct sim_judges *b, const struct sim_fact *fact) {
             note_removal(ledger, holding, fact);
         }
     }
-    holding->fate = (uint8_t)fact->d;
+    /* A record that outlived its retention is not lost with a copy that was delivered again. */
+    holding->has_expired |= fact->d == SIM_HOLD_EXPIRED;
+    bool is_obsolete = holding->has_expired && fact->d == SIM_HOLD_FORGOTTEN;
+    holding->fate = (uint8_t)(is_obsolete ? SIM_HOLD_EXPIRED : fact->d);
 }
 
 void judge_holdings_cut(struct judge_holdings *holdings, wg_position last) {

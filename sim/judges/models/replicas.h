@@ -30,6 +30,8 @@ static inline void judge_snapshot_inherits(struct judge_snapshot *snapshot, cons
 }
 
 /* What one replica said last, by its claims. */
+enum { JUDGE_DAMAGED_SNAPSHOTS = 4 };
+
 struct judge_replica {
     uint32_t role; /* enum wg_role of the last ROLE claim */
     uint32_t director; /* last DIRECTOR claim: 0 closed, 1 active, 2 passive */
@@ -42,7 +44,8 @@ struct judge_replica {
     struct judge_snapshot snapshot, previous; /* latest claimed as persisted, and the one before */
     struct judge_snapshot unclaimed; /* whole on its disk, not claimed yet */
     struct judge_snapshot overtaken; /* was not claimed yet when a newer one got whole */
-    struct judge_snapshot damaged;   /* lies on its disk, but rotted: none for who starts on it */
+    /* The last ones that were corrupted on its disk, so that no process can start from them. */
+    struct judge_snapshot damaged[JUDGE_DAMAGED_SNAPSHOTS];
     bool received; /* a snapshot was received since a director opened here last */
     wg_time exporter_works; /* until then; a change of role waits for it */
     bool given_up; /* claimed PARTITION_FAILED and installed no role since: it may stand still */

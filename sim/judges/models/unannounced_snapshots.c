@@ -19,6 +19,24 @@ static bool is_newer(const struct judge_snapshot *a, const struct judge_snapshot
     return a->processed != b->processed ? a->processed > b->processed : a->exported > b->exported;
 }
 
+bool judge_is_damaged_snapshot(const struct judge_replica *replica, const struct judge_path *path) {
+    for (size_t i = 0; i < JUDGE_DAMAGED_SNAPSHOTS; i++) {
+        if (replica->damaged[i].valid && (path == NULL || is_named(&replica->damaged[i], path))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void note_damaged(struct judge_replica *replica, const struct judge_path *path) {
+    struct judge_snapshot *all = replica->damaged;
+    if (!judge_is_damaged_snapshot(replica, path)) {
+        memmove(all + 1, all, sizeof replica->damaged - sizeof *all);
+        *all = (struct judge_snapshot){true, path->index, path->term, path->processed,
+                                       path->exported, 0};
+    }
+}
+
 void judge_unclaimed_renamed(struct sim_judges *b, const struct sim_fact *fact) {
     const char *to = fact->ptr;
     size_t from_len = strnlen(to, fact->len);
@@ -39,7 +57,9 @@ void judge_unclaimed_renamed(struct sim_judges *b, const struct sim_fact *fact) 
         }
         replica->unclaimed = written;
         /* Its files were written before its checksum file got its name. */
-        replica->damaged.valid = replica->damaged.valid && !is_named(&replica->damaged, &path);
+        for (size_t i = 0; i < JUDGE_DAMAGED_SNAPSHOTS; i++) {
+            replica->damaged[i].valid &= !is_named(&replica->damaged[i], &path);
+        }
     }
 }
 
@@ -57,16 +77,6 @@ void judge_unclaimed_reported(struct judge_replica *replica) {
         replica->unclaimed.valid && is_newer(&replica->unclaimed, &replica->snapshot);
 }
 
-/* The next process falls back to an older snapshot that is still there, such as one that was
- * reserved for a backup, unless that was corrupted `before`. */
-static void find_older(struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                       const struct judge_snapshot *before) {
-    struct judge_snapshot *found = &judge_replica(b, node, p)->unclaimed;
-    judge_unclaimed_recheck(b, node, p);
-    bool is_same = before->valid && !is_newer(found, before) && !is_newer(before, found);
-    found->valid = found->valid && !is_same;
-}
-
 void judge_unclaimed_damaged(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->ptr == NULL || fact->node >= b->setup->brokers || b->brokers[fact->node].up) {
         return;
@@ -80,15 +90,14 @@ void judge_unclaimed_damaged(struct sim_judges *b, const struct sim_fact *fact) 
     struct judge_replica *replica = judge_replica(b, fact->node, path.partition);
     bool was_latest = replica->snapshot.valid && is_named(&replica->snapshot, &path);
     bool was_unclaimed = replica->unclaimed.valid && is_named(&replica->unclaimed, &path);
-    struct judge_snapshot before = replica->damaged;
     struct judge_snapshot *hit[] = {&replica->snapshot, &replica->previous, &replica->unclaimed};
     for (size_t i = 0; i < sizeof hit / sizeof *hit; i++) {
         hit[i]->valid = hit[i]->valid && !is_named(hit[i], &path);
     }
-    replica->damaged = (struct judge_snapshot){true, path.index, path.term, path.processed,
-                                               path.exported, 0};
+    note_damaged(replica, &path);
     if ((was_latest || was_unclaimed) && !replica->unclaimed.valid) {
-        find_older(b, fact->node, path.partition, &before);
+        /* The next process falls back to an older one, such as one reserved for a backup. */
+        judge_unclaimed_recheck(b, fact->node, path.partition);
     }
     if (was_unclaimed && is_newer(&replica->snapshot, &replica->unclaimed)) {
         replica->snapshot.valid = replica->previous.valid = false; /* it had replaced them */
@@ -126,7 +135,7 @@ bool judge_is_overtaken(const struct sim_judges *b, wg_node_id node,
 
 struct search {
     wg_partition_id partition;
-    const struct judge_snapshot *damaged;
+    const struct judge_replica *replica;
     struct judge_snapshot newest; /* that has a checksum file and is sound */
     uint32_t parts;               /* of its other files */
 };
@@ -135,7 +144,7 @@ static void look_for_newest(void *ctx, const char *text, uint64_t size) {
     struct search *search = ctx;
     struct judge_path path = judge_path_read(text, (uint32_t)strlen(text));
     struct judge_snapshot found = {true, path.index, path.term, path.processed, path.exported, 0};
-    bool rotted = search->damaged->valid && is_named(search->damaged, &path);
+    bool rotted = judge_is_damaged_snapshot(search->replica, &path);
     (void)size;
     if (path.kind == JUDGE_PATH_SNAPSHOT && path.partition == search->partition && !rotted &&
         is_newer(&found, &search->newest)) {
@@ -163,7 +172,7 @@ static void list_files(const struct sim_judges *b, wg_node_id node,
 }
 
 void judge_unclaimed_recheck(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
-    struct search search = {.partition = p, .damaged = &judge_replica(b, node, p)->damaged};
+    struct search search = {.partition = p, .replica = judge_replica(b, node, p)};
     list_files(b, node, look_for_newest, &search);
     if (search.newest.valid) {
         list_files(b, node, look_for_parts, &search);

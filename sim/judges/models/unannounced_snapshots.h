@@ -5,7 +5,7 @@
  * A replica may also tell of one too late: its snapshot director is at it on a slow disk while raft
  * receives and installs a newer one. Judges take the newer one for the latest then.
  *
- * Memory: three snapshot ids per replica (in struct judge_replica). */
+ * Memory: six snapshot ids per replica (in struct judge_replica). */
 #ifndef SIM_JUDGES_MODELS_UNANNOUNCED_SNAPSHOTS_H
 #define SIM_JUDGES_MODELS_UNANNOUNCED_SNAPSHOTS_H
 
@@ -14,6 +14,7 @@
 
 #include <stdbool.h>
 
+struct judge_path;
 struct judge_replica;
 struct sim_judges;
 
@@ -26,6 +27,8 @@ void judge_unclaimed_reported(struct judge_replica *replica);
 /* DISK_DAMAGED of a file that is no segment: a snapshot that rots while its broker is down is none for
  * the process that starts on it, although its files lie there. */
 void judge_unclaimed_damaged(struct sim_judges *b, const struct sim_fact *fact);
+/* Whether that file's snapshot is among the corrupted ones; with NULL, whether any is. */
+bool judge_is_damaged_snapshot(const struct judge_replica *replica, const struct judge_path *path);
 /* After a power loss: the newest whole one on the disk, also if it had been removed again and only the
  * removal was lost. */
 void judge_unclaimed_recheck(struct sim_judges *b, wg_node_id node, wg_partition_id p);

@@ -70,6 +70,18 @@ static bool is_still_closing(const struct sim_judges *b, wg_node_id node, wg_par
     return judge_replica(b, node, p)->exporter_works >= made;
 }
 
+/* A replica stores no entries after it has failed, or while it receives a snapshot. */
+static bool has_majority(const struct sim_judges *b, wg_partition_id p, wg_time made) {
+    const struct wg_partition_options *members = judge_members(b, p);
+    uint32_t storing = 0;
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        const struct judge_replica_life *life = judge_life(b, members->members[i], p);
+        storing += !judge_replica(b, members->members[i], p)->given_up && !life->receiving &&
+                   life->received_at < made;
+    }
+    return storing > members->member_count / 2;
+}
+
 /* Whether the partition could have answered everything that was asked since `made`. */
 static bool is_able(const struct sim_judges *b, wg_partition_id p, wg_time made) {
     wg_node_id leader = judge_leader(b, p);
@@ -86,7 +98,7 @@ static bool is_able(const struct sim_judges *b, wg_partition_id p, wg_time made)
     return leader != WG_NODE_NONE && calm != WG_TIME_NEVER && calm + SETTLED <= made &&
            !b->calm.processing_paused[judge_replica_number(b, leader, p)] &&
            !waits_for_exporter(b, leader, p, made) && judge_pace_late(b, p) < made &&
-           answers_of(b, 1)->last_loss < made;
+           answers_of(b, 1)->last_loss < made && has_majority(b, p, made);
 }
 
 static void on_timeout(struct sim_judges *b, const struct sim_fact *fact) {
@@ -131,7 +143,8 @@ const struct judge_rule judge_answers_rule = {
         "requests.",
     .scope =
         "Requests with a timeout of 5 s or more, made at least 5 s after the last disruption: a "
-        "fault, an election, an operator action or a full disk. Here and in the other invariants "
+        "fault, an election, an operator action or a full disk. A majority of the replicas must "
+        "neither have failed nor be receiving a snapshot. Here and in the other invariants "
         "about processing, faults of exporters, services and the backup store count only if writes "
         "are limited.",
     .copies = JUDGE_PER_PARTITION,

@@ -90,7 +90,7 @@ static void expect(const struct status *s, const char *field, json_t *expected) 
 
 static void check_snapshot(const struct status *s, const struct judge_replica *replica) {
     const struct judge_snapshot *snapshot = &replica->snapshot;
-    if (replica->unclaimed.valid || replica->damaged.valid) {
+    if (replica->unclaimed.valid || judge_is_damaged_snapshot(replica, NULL)) {
         return; /* what became of that one is for the snapshot checkers */
     }
     expect(s, "snapshotId",

@@ -1,6 +1,8 @@
 /* Judges of committed records and of the process model. */
 #include "judge_world.h"
 
+#include "sim/judges/rule.h"
+
 #define CLIENT 7u /* the stream id that judge_world.c writes */
 
 static struct world_record command(uint8_t value_type, uint8_t intent) {
@@ -395,6 +397,23 @@ static void judge_answers_fires_when_nothing_is_processed(void **state) {
         }
         world_fact(w, SIM_FACT_REQUEST_TIMEOUT, WG_NODE_NONE, 1, CLIENT, 0, 0);
         assert_int_equal(world_count(w, "answers"), 1 - processed);
+        world_free(w);
+    }
+}
+
+static void a_response_needs_a_majority_that_stores_entries(void **state) {
+    (void)state;
+    for (uint32_t failed = 0; failed < 2; failed++) {
+        struct world *w = world_new();
+        world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 1, 0, 0);
+        world_director(w, 0, 1);
+        judge_life(w->judges, 1, 1)->receiving = true;
+        judge_replica(w->judges, 2, 1)->given_up = failed != 0;
+        w->now += 20 * WG_SECOND;
+        request(w, 1, WG_VT_JOB, WG_JOB_FAIL);
+        w->now += 10 * WG_SECOND;
+        world_fact(w, SIM_FACT_REQUEST_TIMEOUT, WG_NODE_NONE, 1, CLIENT, 0, 0);
+        assert_int_equal(world_count(w, "answers"), 1 - failed);
         world_free(w);
     }
 }
@@ -801,6 +820,7 @@ int main(void) {
         cmocka_unit_test(judge_refused_requests_fires_when_the_command_follows),
         cmocka_unit_test(judge_refused_requests_fires_when_the_limit_refuses_what_frees),
         cmocka_unit_test(judge_answers_fires_when_nothing_is_processed),
+        cmocka_unit_test(a_response_needs_a_majority_that_stores_entries),
         cmocka_unit_test(a_fault_of_a_sink_excuses_no_missing_response),
         cmocka_unit_test(judge_answers_knows_that_a_new_leader_waits_for_exporters),
         cmocka_unit_test(judge_client_model_stays_silent_on_a_whole_instance),

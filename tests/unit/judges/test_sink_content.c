@@ -1,4 +1,4 @@
-/* sink-content, with the copies of one record in a service. */
+/* sink-content and sink-loss, with the copies of one record in a service. */
 #include "judge_world.h"
 
 static struct world *world_with_a_record(void) {
@@ -43,10 +43,27 @@ static void restored_copies_that_differ_are_compared_when_one_is_left(void **sta
     world_free(w);
 }
 
+static void a_record_that_has_expired_cannot_be_lost_by_the_service(void **state) {
+    (void)state;
+    for (uint32_t expired = 0; expired < 2; expired++) {
+        struct world *w = world_with_a_record();
+        if (expired != 0) {
+            write_copy(w, 0, 1, SIM_HOLD_ADDED);
+            write_copy(w, WG_NODE_NONE, 1, SIM_HOLD_EXPIRED);
+        }
+        write_copy(w, 0, 1, SIM_HOLD_ADDED);
+        write_copy(w, WG_NODE_NONE, 1, SIM_HOLD_FORGOTTEN);
+        sim_judges_finish(w->judges, w->now);
+        assert_int_equal(world_count(w, "sink-loss"), 1 - expired);
+        world_free(w);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_restored_copy_is_compared_with_later_writes),
         cmocka_unit_test(restored_copies_that_differ_are_compared_when_one_is_left),
+        cmocka_unit_test(a_record_that_has_expired_cannot_be_lost_by_the_service),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

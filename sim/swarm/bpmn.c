@@ -138,6 +138,7 @@ static void draw_handler(struct bpmn_draw *m, struct bpmn_event event, uint32_t 
     }
     place = inside(place, event.interrupts ? 1 : 2);
     bool is_frequent = !event.interrupts && event.kind == BPMN_SIGNALS;
+    m->has_fan_out |= is_frequent;
     draw_end(m, is_frequent ? after(id) : draw_path(m, after(id), place, 0), place);
     m->features = features;
 }
@@ -641,6 +642,7 @@ static uint32_t draw_file(struct swarm_draw *d, struct swarm_process *process) {
                     "targetNamespace=\"waggle\">\n");
     *process = (struct swarm_process){
         .id = "model", .records = draw_processes(&m), .has_messages = bpmn_has(&m, BPMN_MESSAGES)};
+    d->has_fan_out = m.has_fan_out;
     bpmn_write_names(&m);
     text_add(m.xml, "</definitions>\n");
     return m.called_records[0];

@@ -41,6 +41,7 @@ struct bpmn_draw {
     uint32_t records;     /* of the current process, estimated */
     uint32_t orders_left; /* catch events for the message that may also start this process */
     bool has_alarm;       /* some event uses that signal */
+    bool has_fan_out;     /* some signal is caught without interrupting */
     uint32_t compensable; /* the last activity with a handler in the current scope, or 0 */
     bool is_ad_hoc;       /* the current scope, which then has no end events */
     enum bpmn_feature last_kind; /* of an event */

@@ -160,7 +160,7 @@ static void tolerate_small_disks(struct swarm_draw *d) {
     static const char *const invariants[] = {"liveness", "export-at-least-once"};
     uint64_t later = d->bpmn.len > 0 ? 3 * LATER_MIB : LATER_MIB; /* its loops can multiply */
     uint64_t mib = (d->load_bytes >> 20) + d->partitions * later;
-    if (mib * (d->is_continuous ? 4 : 1) + RESERVED_MIB < d->disk_mib) {
+    if (!d->has_fan_out && mib * (d->is_continuous ? 4 : 1) + RESERVED_MIB < d->disk_mib) {
         return;
     }
     for (size_t i = 0; i < sizeof invariants / sizeof invariants[0]; i++) {

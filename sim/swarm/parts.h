@@ -71,6 +71,7 @@ struct swarm_draw {
     struct text bpmn; /* the drawn file */
     /* workload */
     uint64_t load_bytes; /* a generous estimate of what it writes to the logs */
+    bool has_fan_out;    /* a signal starts work in every open instance, so no estimate holds */
     /* exporters */
     char exporters[SWARM_LIST_MAX][SWARM_ID_BYTES];
     uint32_t exporter_count;

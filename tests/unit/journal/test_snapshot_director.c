@@ -300,6 +300,7 @@ static void director_takes_nothing_when_id_is_the_same(void **state) {
 static void director_flushes_charges_and_tells_raft_when_persisting(void **state) {
     struct fixture *f = *state;
     f->state->lowest_exported = 50;
+    post(f, WG_POST_COMMIT, ENTRIES);
     f->bench.env->cost = 0;
     assert_int_equal(wg_log_last_flushed(f->bench.log), 0);
     tick(f);
@@ -428,8 +429,17 @@ static void director_leaves_no_trace_when_freed_while_waiting(void **state) {
     assert_null(wg_snapshots_latest(f->snapshots));
 }
 
+/* Raft would acknowledge them before the sync has ended. */
+static void director_flushes_no_uncommitted_entries(void **state) {
+    struct fixture *f = *state;
+    tick(f);
+    assert_non_null(wg_snapshots_latest(f->snapshots));
+    assert_int_equal(wg_log_last_flushed(f->bench.log), 0);
+}
+
 static void director_goes_on_when_flush_or_persist_fails(void **state) {
     struct fixture *f = *state;
+    post(f, WG_POST_COMMIT, ENTRIES);
     /* The syncs of one run: two dirty segments or more, then the files of the snapshot. */
     for (uint32_t nth = 0; nth < 3; nth++) {
         mem_disk_arm(f->bench.disk, MEM_DISK_SYNC, nth == 0 ? 0 : nth - 1, 1);
@@ -466,6 +476,7 @@ int main(void) {
         TEST(director_keeps_nothing_when_another_leader_overwrote_its_results),
         TEST(director_does_not_wait_when_leader_is_replaying_or_commit_is_known),
         TEST(director_leaves_no_trace_when_freed_while_waiting),
+        TEST(director_flushes_no_uncommitted_entries),
         TEST(director_goes_on_when_flush_or_persist_fails),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

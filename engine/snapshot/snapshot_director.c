@@ -204,16 +204,16 @@ static bool is_committed(const struct wg_snapshot_director *director, wg_positio
 /* The log must hold durably what the snapshot counts as processed and written. Raft flushes before
  * it announces a commit, so usually it does. Not flushing then matters: what this job syncs is
  * durable only when it ends, and raft, which runs beside it, would take it as done at once. A state
- * that is ahead of the commit index came from a received snapshot, and needs nothing of the log. */
+ * that is ahead of the commit index came from a received snapshot. Its log is not flushed either:
+ * if that ends before the new snapshot after a crash, raft resets it. */
 static wg_status flush_log(struct wg_snapshot_director *director) {
     wg_position needed = director->id.processed;
     if (director->last_written > needed) {
         needed = director->last_written;
     }
     wg_index index = wg_log_index_of_position(director->log, needed);
-    index = index < director->commit ? index : director->commit;
     bool flushed = wg_log_last_flushed(director->log) >= index;
-    return flushed ? WG_OK : wg_log_flush(director->log);
+    return flushed || index > director->commit ? WG_OK : wg_log_flush(director->log);
 }
 
 static void allow_compaction(struct wg_snapshot_director *director) {

@@ -432,6 +432,7 @@ static void director_leaves_no_trace_when_freed_while_waiting(void **state) {
 /* Raft would acknowledge them before the sync has ended. */
 static void director_flushes_no_uncommitted_entries(void **state) {
     struct fixture *f = *state;
+    post(f, WG_POST_COMMIT, 2); /* from before it received a snapshot */
     tick(f);
     assert_non_null(wg_snapshots_latest(f->snapshots));
     assert_int_equal(wg_log_last_flushed(f->bench.log), 0);

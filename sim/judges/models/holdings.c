@@ -81,7 +81,7 @@ void judge_holdings_note(struct sim_judges *b, const struct sim_fact *fact) {
             note_removal(ledger, holding, fact);
         }
     }
-    /* A record that outlived its retention is not lost with a copy that was delivered again. */
+    /* Once a record has expired, losing another copy of it is not a loss. */
     holding->has_expired |= fact->d == SIM_HOLD_EXPIRED;
     bool is_obsolete = holding->has_expired && fact->d == SIM_HOLD_FORGOTTEN;
     holding->fate = (uint8_t)(is_obsolete ? SIM_HOLD_EXPIRED : fact->d);

@@ -29,9 +29,9 @@ static inline void judge_snapshot_inherits(struct judge_snapshot *snapshot, cons
     }
 }
 
-/* What one replica said last, by its claims. */
 enum { JUDGE_DAMAGED_SNAPSHOTS = 4 };
 
+/* What one replica said last, by its claims. */
 struct judge_replica {
     uint32_t role; /* enum wg_role of the last ROLE claim */
     uint32_t director; /* last DIRECTOR claim: 0 closed, 1 active, 2 passive */

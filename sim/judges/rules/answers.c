@@ -144,9 +144,9 @@ const struct judge_rule judge_answers_rule = {
     .scope =
         "Requests with a timeout of 5 s or more, made at least 5 s after the last disruption: a "
         "fault, an election, an operator action or a full disk. A majority of the replicas must "
-        "neither have failed nor be receiving a snapshot. Here and in the other invariants "
-        "about processing, faults of exporters, services and the backup store count only if writes "
-        "are limited.",
+        "be working: not failed, and not receiving a snapshot at any time since the request. Here "
+        "and in the other invariants about processing, faults of exporters, services and the "
+        "backup store count only if writes are limited.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct answers),
     .release = release,

@@ -79,7 +79,7 @@ const struct judge_rule judge_sink_loss_rule = {
               "reached the service's consumer. An exporter never removes a record that it has "
               "acknowledged.",
     .scope = "Simulated services. Records deleted by their configured retention do not count as "
-             "lost, even if a fault or a restore removes a copy that was delivered again.",
+             "lost, even if a fault or a restore removes another copy of them later.",
     .blame = "plugin if it overwrote or deleted the record; otherwise sink",
     .on = {.finish = on_finish},
 };

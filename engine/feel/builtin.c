@@ -113,6 +113,7 @@ static void try_literals(struct wg_feel *feel, const struct feel_node *call) {
             continue;
         }
         if (feel_parameter_type(call->builtin, i) == 'r') {
+            /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): the arity was checked */
             const struct feel_node *flags = result == 's' ? a->next->next : a->next;
             if (feel_regex_compile(feel, text, FEEL_NO_DETAIL) == NULL && feel->failed) {
                 feel_rewind(feel, feel_mark(feel)); /* the cause may be in a comment of flag x */

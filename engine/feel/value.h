@@ -99,6 +99,7 @@ static inline bool feel_is_word(int c) {
     return ((c | 0x20) >= 'a' && (c | 0x20) <= 'z') || feel_is_digit(c) || c == '_';
 }
 static inline int feel_peek(const struct wg_reader *r) {
+    /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): only an empty reader has no pointer */
     return r->at < r->end ? *r->at : -1;
 }
 static inline bool feel_take(struct wg_reader *r, int c) {

@@ -220,6 +220,7 @@ static double time_to_room(const struct model *m, uint32_t broker, double outage
     uint32_t factor = m->cluster->replication_factor, replicas = m->cluster->partitions * factor;
     double first = m->period, exporting = outage_end + RETRY_INTERVAL;
     for (uint32_t i = 0; m->rates->first_snapshots != NULL && i < replicas; i++) {
+        /* NOLINTNEXTLINE(clang-analyzer-core.DivideZero): `replicas` is 0 if `factor` is */
         if (capacity_broker_of(m->cluster, i / factor, i % factor) == broker) {
             double age = snapshot_age(m, m->rates->first_snapshots[i], exporting);
             first = least(first, RETRY_INTERVAL + most(0, m->period - age));

@@ -126,6 +126,7 @@ struct sim_judge_ad_hoc {
     uint64_t literal_ids; /* the sum of judge_text_hash over them */
 };
 
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */
 struct sim_judge_element {
     struct wg_bytes process, id;
     bool body, calls;

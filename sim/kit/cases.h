@@ -22,6 +22,7 @@ struct kit_proof {
     bool is_optional;      /* at 0 the case does not apply to this exporter */
 };
 
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */
 struct kit_case {
     const char *name, *expected, *advice;
     const char *cluster;  /* its keys; NULL = one broker */

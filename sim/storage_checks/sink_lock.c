@@ -46,7 +46,7 @@ static uint64_t next_key(const struct sim_scenario *scenario, uint64_t last) {
 /* The holder removes the file, so a lock counts only if its file still has the name. */
 static int lock_file(const char *path) {
     for (;;) {
-        struct stat held;
+        struct stat held = {0};
         int fd = open(path, O_RDONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
         if (fd < 0) {
             return -1;

@@ -50,6 +50,7 @@ struct bpmn_draw {
 /* Where an event stands. */
 enum bpmn_position { BPMN_IN_FLOW, BPMN_AT_BOUNDARY, BPMN_IN_SUBPROCESS, BPMN_AT_START };
 
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */
 struct bpmn_event {
     enum bpmn_feature kind; /* BPMN_TIMERS to BPMN_ESCALATIONS */
     const char *name;       /* empty for a timer, or to catch any code */

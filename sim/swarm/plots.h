@@ -5,6 +5,7 @@
 
 #include "sim/swarm/parts.h"
 
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */
 struct swarm_plot {
     uint32_t per_mille; /* of scenarios; 0 ends a table */
     /* Any of these may be NULL. `outline` changes the times and d->needs; the others add entries to

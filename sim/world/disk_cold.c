@@ -122,6 +122,7 @@ static uint32_t seal_run(struct wg_cold *cold, const struct disk_extent *extents
     struct wg_cold_run run = cold->seal(cold, bufs, count);
     len = 0;
     for (uint32_t i = 0; i < run.count; i++) {
+        /* NOLINTNEXTLINE(clang-analyzer-core.uninitialized.Assign): at most `count` are sealed */
         len += extents[i].len;
         wg_buf_unref(bufs[i]);
     }

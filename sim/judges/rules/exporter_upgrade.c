@@ -12,7 +12,7 @@
  * Memory: 96 bytes per partition and exporter. */
 #include "sim/judges/rule.h"
 
-#include <string.h>
+#include <stdio.h>
 
 #define SHOWN_BYTES 40u
 #define CONCLUSIVE_FAILURES 2u
@@ -88,7 +88,7 @@ static void note_open(struct sim_judges *b, const struct sim_fact *fact) {
     for (uint32_t i = 0; i < len; i++) {
         own->shown[i] = (char)(bytes[i] >= ' ' && bytes[i] <= '~' ? bytes[i] : '?');
     }
-    strcpy(own->shown + len, len < fact->len ? "..." : "");
+    snprintf(own->shown + len, sizeof own->shown - len, "%s", len < fact->len ? "..." : "");
 }
 
 __attribute__((cold, noinline))

@@ -86,6 +86,9 @@ static void begin_broadcast(const struct signal_delivery *own, wg_partition_id p
 
 static void end_broadcast(struct sim_judges *b, wg_partition_id p,
                           const struct signal_delivery *own, struct broadcast *broadcast) {
+    if (broadcast->record == NULL) {
+        return;
+    }
     uint64_t subscription, must;
     wg_key missed = INT64_MAX; /* the lowest, so that the order of the map does not matter */
     for (uint32_t at = 0; judge_map_next(&broadcast->open, &at, &subscription, &must);) {

@@ -4,6 +4,7 @@
 #include "sim/services/search/layout.h"
 
 /* Fields that importers and web applications filter or sort by, and those with user data. */
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */
 static const struct {
     bool is_camunda;
     const char *families, *path;

@@ -203,9 +203,9 @@ static bool is_committed(const struct wg_snapshot_director *director, wg_positio
 
 /* The log must hold durably what the snapshot counts as processed and written. Raft flushes before
  * it announces a commit, so usually it does. Not flushing then matters: what this job syncs is
- * durable only when it ends, and raft, which runs beside it, would take it as done at once. A state
- * that is ahead of the commit index came from a received snapshot. Its log is not flushed either:
- * if that ends before the new snapshot after a crash, raft resets it. */
+ * durable only when it ends, and raft, which runs beside it, would take it as done at once. The
+ * exception is a state that is ahead of the commit index, because it came from a received snapshot.
+ * If a crash then leaves a log that ends before the new snapshot, raft resets the log. */
 static wg_status flush_log(struct wg_snapshot_director *director) {
     wg_position needed = director->id.processed;
     if (director->last_written > needed) {

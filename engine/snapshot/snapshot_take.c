@@ -145,7 +145,6 @@ static wg_status write_marker(struct wg_snapshots *store, const struct wg_snapsh
     struct wg_path files = snapshot_path(store, "/snapshots/", id, "");
     struct wg_path marker = wg_path_join(env, files.text, ".checksum");
     struct wg_path temporary = wg_path_join(env, marker.text, ".tmp");
-    struct wg_path all = wg_path_join(env, store->dir, "/snapshots");
     wg_status status = env->disk_ops->sync_dir(env->disk, files.text);
     if (status == WG_OK) {
         status = write_file(env, temporary.text, snapshot_manifest_encode(env, manifest));
@@ -153,7 +152,7 @@ static wg_status write_marker(struct wg_snapshots *store, const struct wg_snapsh
     if (status == WG_OK) {
         status = env->disk_ops->rename(env->disk, temporary.text, marker.text);
     }
-    return status == WG_OK ? env->disk_ops->sync_dir(env->disk, all.text) : status;
+    return status == WG_OK ? snapshot_sync_names(store) : status;
 }
 
 wg_status snapshot_publish(struct wg_snapshots *store, const struct wg_snapshot_id *id,

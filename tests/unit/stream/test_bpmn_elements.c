@@ -457,6 +457,18 @@ static void reader_names_versions_and_mistakes(void **unused) {
     }
 }
 
+static void header_keys_are_reserved_only_for_task_listeners(void **unused) {
+    (void)unused;
+    const char *models[] = {
+        START("s") USER("t", RESERVED_HEADER),
+        START("s") USER("t", LISTENERS(ON("start", "a")) RESERVED_HEADER),
+        START("s") TASK("t", LISTENERS("<z:executionListener eventType='start' type='a'>"
+                                       RESERVED_HEADER "</z:executionListener>"))};
+    for (size_t i = 0; i < sizeof models / sizeof *models; i++) {
+        assert_string_equal(bpmn_problem_of(WG_ZEEBE_8_10, models[i]), "");
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(listeners_run_in_order_and_set_variables),
@@ -474,6 +486,7 @@ int main(void) {
         cmocka_unit_test(worker_drives_the_sub_process),
         cmocka_unit_test(event_sub_processes_recall_or_dismiss_the_worker),
         cmocka_unit_test(met_condition_ends_a_large_body),
+        cmocka_unit_test(header_keys_are_reserved_only_for_task_listeners),
         cmocka_unit_test(reader_names_versions_and_mistakes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

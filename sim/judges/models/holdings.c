@@ -81,10 +81,8 @@ void judge_holdings_note(struct sim_judges *b, const struct sim_fact *fact) {
             note_removal(ledger, holding, fact);
         }
     }
-    /* Once a record has expired, losing another copy of it is not a loss. */
     holding->has_expired |= fact->d == SIM_HOLD_EXPIRED;
-    bool is_obsolete = holding->has_expired && fact->d == SIM_HOLD_FORGOTTEN;
-    holding->fate = (uint8_t)(is_obsolete ? SIM_HOLD_EXPIRED : fact->d);
+    holding->fate = (uint8_t)fact->d;
 }
 
 void judge_holdings_cut(struct judge_holdings *holdings, wg_position last) {
@@ -93,9 +91,13 @@ void judge_holdings_cut(struct judge_holdings *holdings, wg_position last) {
     }
 }
 
+bool judge_holding_is_lost_after_expiry(const struct judge_holding *holding) {
+    return holding->copies == 0 && holding->has_expired && holding->fate == SIM_HOLD_FORGOTTEN;
+}
+
 bool judge_holding_is_lost(const struct judge_holding *holding) {
     return holding->copies == 0 && holding->fate >= SIM_HOLD_DROPPED &&
-           holding->fate != SIM_HOLD_EXPIRED;
+           holding->fate != SIM_HOLD_EXPIRED && !judge_holding_is_lost_after_expiry(holding);
 }
 
 void judge_position_list_add(struct judge_position_list *list, wg_position position) {

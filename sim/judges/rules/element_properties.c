@@ -76,7 +76,7 @@ static void check(const struct seen *s, enum judge_field field, struct sim_judge
 
 struct header_search {
     const struct sim_judge_header *wanted;
-    bool accepts_any_value, is_found;
+    bool has_name, has_value;
 };
 
 /* In the job of a user task, the task's data replaces the value of such a header. */
@@ -89,10 +89,24 @@ static bool is_replaceable(const struct seen *s, struct wg_bytes name) {
 
 static void find_header(void *ctx, struct wg_bytes name, struct wg_bytes value) {
     struct header_search *search = ctx;
-    search->is_found |= judge_text_hash(name) == judge_text_hash(search->wanted->name) &&
-                        (judge_text_hash(judge_content_of(value)) ==
-                             judge_text_hash(search->wanted->value) ||
-                         search->accepts_any_value);
+    if (judge_text_hash(name) == judge_text_hash(search->wanted->name)) {
+        search->has_name = true;
+        search->has_value |=
+            judge_text_hash(judge_content_of(value)) == judge_text_hash(search->wanted->value);
+    }
+}
+
+static void check_header(const struct seen *s, const struct sim_judge_header *wanted) {
+    struct header_search search = {.wanted = wanted};
+    if (judge_field_is_present(&s->fields, FIELD_HEADERS)) {
+        judge_map_entries(s->fields.raw[FIELD_HEADERS], find_header, &search);
+    }
+    bool is_replaced = search.has_name && !search.has_value && is_replaceable(s, wanted->name);
+    if (is_replaced) {
+        judge_excuse(s->b, RULE_ELEMENT_PROPERTIES,
+                     "the data of a user task may replace a header of its job");
+    }
+    demand(s, search.has_value || is_replaced, FIELD_HEADERS);
 }
 
 static void task_created(const struct seen *s, const struct judge_scope *task) {
@@ -118,12 +132,7 @@ static void task_created(const struct seen *s, const struct judge_scope *task) {
         check(s, FIELD_PRIORITY, defined->priority, task->key);
     }
     for (uint32_t i = 0; i < defined->header_count; i++) {
-        struct header_search search = {.wanted = &defined->headers[i]};
-        search.accepts_any_value = is_replaceable(s, search.wanted->name);
-        if (judge_field_is_present(&s->fields, FIELD_HEADERS)) {
-            judge_map_entries(s->fields.raw[FIELD_HEADERS], find_header, &search);
-        }
-        demand(s, search.is_found, FIELD_HEADERS);
+        check_header(s, &defined->headers[i]);
     }
 }
 
@@ -201,8 +210,8 @@ const struct judge_rule judge_element_properties_rule = {
         "names.",
     .scope = "General BPMN processes. A property is compared if it is a literal without spaces, or "
              "a variable that holds a string. A number must consist of up to 9 digits. The "
-             "headers of execution listeners are not compared, nor the values of headers that "
-             "begin with `io.camunda.zeebe:` in the job of a user task.",
+             "headers of execution listeners are not compared. In the job of a user task, another "
+             "value of a header that begins with `io.camunda.zeebe:` is excused.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct judge_scopes),
     .release = judge_valued_scopes_free,

@@ -49,6 +49,14 @@ static bool look_for(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
     return lost.count > 0;
 }
 
+static void excuse_expired_records(struct sim_judges *b, const struct sim_paged_deque *records) {
+    for (uint32_t i = 0; i < records->count; i++) {
+        if (judge_holding_is_lost_after_expiry(sim_paged_at(records, i))) {
+            judge_excuse(b, RULE_SINK_LOSS, "retention had deleted another copy of the record");
+        }
+    }
+}
+
 static void check_exporter(struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
     struct judge_damage destroyed = judge_ledger(b, p, exporter)->holdings.destroyed;
     bool is_blamed = false;
@@ -69,6 +77,7 @@ static void on_finish(struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
             check_exporter(b, p, e);
+            excuse_expired_records(b, &judge_ledger(b, p, e)->holdings.records);
         }
     }
 }

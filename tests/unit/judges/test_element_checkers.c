@@ -2,6 +2,7 @@
  * records made by hand. Each history is accepted, and reported with one detail changed. */
 #include "sim/judges/elements.h"
 #include "sim/judges/rule.h"
+#include "tests/unit/judges/excused.h"
 #include "tests/unit/judges/json_value.h"
 #include "tests/unit/judges/no_disks.h"
 #include "waggle/intents.h"
@@ -12,7 +13,7 @@
 #define WITH_TOOL .first_activatable = &model[TOOL], .has_inner_instances = true
 
 enum {
-    PROCESS, TASK, FORM, BOOK, UNDO, THROW,
+    PROCESS, TASK, FORM, JOB_FORM, BOOK, UNDO, THROW,
     AGENT, PLAIN, CONDITIONAL, SAME_NAME, INNER, TOOL, ON_EVENT, START, BODY,
     ELEMENTS
 };
@@ -21,12 +22,16 @@ enum { INSTANCE = 10, ELEMENT = 20, OTHER = 30, CHILD = 40, JOB = 50, ENTITY = 6
 static struct sim_judge_listener listeners[] = {{{.literal = TEXT("first")}, 3},
                                                 {{.literal = TEXT("second")}, 3}};
 
+static struct sim_judge_header form_headers[] = {{TEXT("io.camunda.zeebe:assignee"), TEXT("ann")},
+                                                 {TEXT("team"), TEXT("red")}};
+
 static struct sim_judge_element model[ELEMENTS] = {
     [PROCESS] = {.process = TEXT("p"), .id = TEXT("p")},
     [TASK] = {NAMED("task"), .listeners = listeners, .listener_count = 2,
               .listeners_at[SIM_AT_START] = 2},
     [FORM] = {NAMED("form"), .listeners = listeners, .listener_count = 1,
               .listeners_at[SIM_AT_COMPLETING] = 1},
+    [JOB_FORM] = {NAMED("job-form"), .properties = {.headers = form_headers, .header_count = 2}},
     [BOOK] = {NAMED("book"), .compensation.handler = &model[UNDO]},
     [UNDO] = {NAMED("undo"), .compensation.is_handler = true},
     [THROW] = {NAMED("throw"), .compensation.throws = true},
@@ -52,6 +57,7 @@ struct history {
     bool begins_entry[RECORDS];
     uint32_t count;
     bool is_since_8_8; /* on every broker, from the start */
+    uint64_t excused;  /* set by check() */
 };
 
 /* An event whose value is JSON with single quotes. */
@@ -120,6 +126,7 @@ static const char *check(struct history *h, const struct judge_rule *rule) {
     }
     const char *reason =
         sim_judges_violation_count(judges) > 0 ? sim_judges_violation(judges, 0)->reason.id : "";
+    h->excused = count_excused(judges, rule->id);
     sim_judges_free(judges);
     return reason;
 }
@@ -185,6 +192,29 @@ static const char *decide(const char *result, uint8_t intent) {
     listen_to_completion(&h, result);
     user_task(&h, intent, 50, "");
     return check(&h, &judge_listeners_rule);
+}
+
+static void only_the_job_of_a_user_task_may_replace_a_reserved_header(void **state) {
+    (void)state;
+    static const struct {
+        const char *type, *headers, *reason;
+        uint64_t excused;
+    } rows[] = {
+        {"io.camunda.zeebe:userTask", "'io.camunda.zeebe:assignee':'ann','team':'red'", "", 0},
+        {"io.camunda.zeebe:userTask", "'io.camunda.zeebe:assignee':'bob','team':'red'", "", 1},
+        {"io.camunda.zeebe:userTask", "'io.camunda.zeebe:assignee':'ann','team':'blue'",
+         "wrong-property", 0},
+        {"io.camunda.zeebe:userTask", "'team':'red'", "wrong-property", 0},
+        {"mail", "'io.camunda.zeebe:assignee':'bob','team':'red'", "wrong-property", 0}};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct history h = {0};
+        element(&h, WG_PI_ELEMENT_ACTIVATING, ELEMENT, INSTANCE, JOB_FORM);
+        add(&h, WG_VT_JOB, WG_JOB_CREATED, JOB,
+            "{'elementInstanceKey':%d,'type':'%s','customHeaders':{%s}}", ELEMENT, rows[i].type,
+            rows[i].headers);
+        assert_string_equal(check(&h, &judge_element_properties_rule), rows[i].reason);
+        assert_int_equal(h.excused, rows[i].excused);
+    }
 }
 
 static void only_a_denial_reverts_a_transition(void **state) {
@@ -569,6 +599,7 @@ static void a_banned_caller_may_leave_the_thrower_of_an_error_open(void **state)
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(listeners_run_once_and_in_order),
+        cmocka_unit_test(only_the_job_of_a_user_task_may_replace_a_reserved_header),
         cmocka_unit_test(only_a_denial_reverts_a_transition),
         cmocka_unit_test(a_correction_shows_in_the_task),
         cmocka_unit_test(the_modelled_assignee_is_set_after_creation),

@@ -1,4 +1,5 @@
 /* sink-content and sink-loss, with the copies of one record in a service. */
+#include "excused.h"
 #include "judge_world.h"
 
 static struct world *world_with_a_record(void) {
@@ -55,14 +56,30 @@ static void a_record_that_has_expired_cannot_be_lost_by_the_service(void **state
         write_copy(w, WG_NODE_NONE, 1, SIM_HOLD_FORGOTTEN);
         sim_judges_finish(w->judges, w->now);
         assert_int_equal(world_count(w, "sink-loss"), 1 - expired);
+        assert_int_equal(count_excused(w->judges, "sink-loss"), expired);
         world_free(w);
     }
+}
+
+static void nothing_is_excused_if_the_record_is_stored_at_the_end(void **state) {
+    (void)state;
+    struct world *w = world_with_a_record();
+    for (uint32_t copy = 0; copy < 3; copy++) {
+        write_copy(w, 0, 1, SIM_HOLD_ADDED);
+    }
+    write_copy(w, WG_NODE_NONE, 1, SIM_HOLD_EXPIRED);
+    write_copy(w, WG_NODE_NONE, 1, SIM_HOLD_FORGOTTEN);
+    sim_judges_finish(w->judges, w->now);
+    assert_int_equal(world_count(w, "sink-loss"), 0);
+    assert_int_equal(count_excused(w->judges, "sink-loss"), 0);
+    world_free(w);
 }
 
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_restored_copy_is_compared_with_later_writes),
         cmocka_unit_test(restored_copies_that_differ_are_compared_when_one_is_left),
+        cmocka_unit_test(nothing_is_excused_if_the_record_is_stored_at_the_end),
         cmocka_unit_test(a_record_that_has_expired_cannot_be_lost_by_the_service),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

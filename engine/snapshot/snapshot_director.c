@@ -204,7 +204,7 @@ static bool is_committed(const struct wg_snapshot_director *director, wg_positio
 /* The log must hold durably what the snapshot counts as processed and written. Raft flushes before
  * it announces a commit, so usually it does. Not flushing then matters: what this job syncs is
  * durable only when it ends, and raft, which runs beside it, would take it as done at once. A state
- * from a received snapshot can be ahead of the commit index, so its entries may not be durable yet.
+ * from a received snapshot can be ahead of the commit index; the log is not flushed for it either.
  * If a crash then leaves a log that ends before the new snapshot, raft resets the log. */
 static wg_status flush_log(struct wg_snapshot_director *director) {
     wg_position needed = director->id.processed;

@@ -36,7 +36,7 @@ struct judge_holdings {
 void judge_holdings_note(struct sim_judges *b, const struct sim_fact *fact);
 /* Positions behind `last` are those of another log from now on. */
 void judge_holdings_cut(struct judge_holdings *holdings, wg_position last);
-/* The service lost the last copy after retention had deleted another. That is not a loss. */
+/* The service lost the last copy after retention had deleted another. This is excused. */
 bool judge_holding_is_lost_after_expiry(const struct judge_holding *holding);
 bool judge_holding_is_lost(const struct judge_holding *holding);
 

@@ -210,8 +210,9 @@ const struct judge_rule judge_element_properties_rule = {
         "names.",
     .scope = "General BPMN processes. A property is compared if it is a literal without spaces, or "
              "a variable that holds a string. A number must consist of up to 9 digits. The "
-             "headers of execution listeners are not compared. In the job of a user task, another "
-             "value of a header that begins with `io.camunda.zeebe:` is excused.",
+             "headers of execution listeners are not compared. In the job of a user task, a header "
+             "whose name begins with `io.camunda.zeebe:` may differ from the model; that is "
+             "excused.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct judge_scopes),
     .release = judge_valued_scopes_free,

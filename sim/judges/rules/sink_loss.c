@@ -53,6 +53,7 @@ static void excuse_expired_records(struct sim_judges *b, const struct sim_paged_
     for (uint32_t i = 0; i < records->count; i++) {
         if (judge_holding_is_lost_after_expiry(sim_paged_at(records, i))) {
             judge_excuse(b, RULE_SINK_LOSS, "retention had deleted another copy of the record");
+            return;
         }
     }
 }
@@ -88,7 +89,7 @@ const struct judge_rule judge_sink_loss_rule = {
               "reached the service's consumer. An exporter never removes a record that it has "
               "acknowledged.",
     .scope = "Simulated services. Records deleted by their configured retention do not count as "
-             "lost, even if a fault or a restore removes another copy of them later.",
+             "lost. If a fault or a restore removes another copy of them later, that is excused.",
     .blame = "plugin if it overwrote or deleted the record; otherwise sink",
     .on = {.finish = on_finish},
 };

@@ -75,11 +75,28 @@ static void nothing_is_excused_if_the_record_is_stored_at_the_end(void **state) 
     world_free(w);
 }
 
+static void only_a_loss_by_the_service_is_excused_after_expiry(void **state) {
+    (void)state;
+    const uint32_t fates[] = {SIM_HOLD_EXPIRED, SIM_HOLD_DELETED};
+    for (uint32_t i = 0; i < 2; i++) {
+        struct world *w = world_with_a_record();
+        write_copy(w, 0, 1, SIM_HOLD_ADDED);
+        write_copy(w, WG_NODE_NONE, 1, SIM_HOLD_EXPIRED);
+        write_copy(w, 0, 1, SIM_HOLD_ADDED);
+        write_copy(w, WG_NODE_NONE, 1, fates[i]);
+        sim_judges_finish(w->judges, w->now);
+        assert_int_equal(world_count(w, "sink-loss"), fates[i] == SIM_HOLD_DELETED);
+        assert_int_equal(count_excused(w->judges, "sink-loss"), 0);
+        world_free(w);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_restored_copy_is_compared_with_later_writes),
         cmocka_unit_test(restored_copies_that_differ_are_compared_when_one_is_left),
         cmocka_unit_test(nothing_is_excused_if_the_record_is_stored_at_the_end),
+        cmocka_unit_test(only_a_loss_by_the_service_is_excused_after_expiry),
         cmocka_unit_test(a_record_that_has_expired_cannot_be_lost_by_the_service),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -29,11 +29,20 @@ void wg_cursor_keep(struct wg_cursor *cursor, struct text *text) {
     cursor->keep_from = cursor->at;
 }
 
+/* Stops reading the source, because the value may never end. */
+static void reject_large_value(struct wg_cursor *cursor) {
+    cursor->keep = NULL;
+    cursor->source.read = NULL;
+    cursor->is_too_large = true;
+}
+
 size_t wg_cursor_flush(struct wg_cursor *cursor) {
     struct text *text = cursor->keep;
     text_put(text, text_between(cursor->keep_from, cursor->at));
     cursor->keep_from = cursor->at;
-    cursor->keep = text->len > LONGEST_KEPT ? NULL : text;
+    if (text->len > LONGEST_KEPT) {
+        reject_large_value(cursor);
+    }
     return text->len;
 }
 
@@ -78,6 +87,7 @@ int wg_cursor_skip_space(struct wg_cursor *cursor) {
 bool wg_cursor_fail(struct wg_cursor *cursor, const char *error) {
     int c = wg_cursor_look(cursor);
     cursor->error = c == '\n' || c == '\r' || c == WG_CURSOR_END ? "it is cut off" : error;
+    cursor->error = cursor->is_too_large ? WG_CURSOR_TOO_LARGE : cursor->error;
     return false;
 }
 
@@ -138,6 +148,10 @@ static void put_utf8(struct text *text, int32_t code) {
 static bool make_room(struct wg_cursor *cursor, struct text *text, size_t more) {
     if (text->len + more > LONGEST_TEXT && !cursor->long_strings) {
         return wg_cursor_fail(cursor, "a record within a string has more than 32 MiB");
+    }
+    if (text->len + more > LONGEST_KEPT) {
+        reject_large_value(cursor);
+        return wg_cursor_fail(cursor, WG_CURSOR_TOO_LARGE);
     }
     text_room(text, more + WG_CURSOR_PADDING);
     return true;

@@ -15,6 +15,7 @@
          */
 #define WG_CURSOR_PADDING 8u
 #define WG_CURSOR_END (-1)
+#define WG_CURSOR_TOO_LARGE "a value is too large"
 
 /* Like fread; 0 = the end. */
 struct wg_byte_source {
@@ -30,8 +31,9 @@ struct wg_cursor {
     /* Within a value that was begun like a line of NDJSON, a line that begins with '{' is not a
      * part of it but the next one: this one was cut off. */
     bool one_line;
-    bool long_strings; /* wg_cursor_unquote has no limit; otherwise it is 32 MiB */
+    bool long_strings; /* the limit of wg_cursor_unquote is 1 GiB, not 32 MiB */
     bool triple_quotes; /* """text""" is a string without escapes, as in Kibana's console */
+    bool is_too_large;  /* a value has exceeded 1 GiB, and the source is no longer read */
     const char *error;
     struct text *keep; /* if not NULL, it gets the JSON from `keep_from` on */
     const char *keep_from;

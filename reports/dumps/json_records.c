@@ -378,5 +378,5 @@ static bool read_object(struct dump_reader *reader, struct wg_cursor *cursor,
     }
     object->to = wg_cursor_kept(cursor);
     object->kept = cursor->keep;
-    return true;
+    return !cursor->is_too_large || wg_cursor_fail(cursor, WG_CURSOR_TOO_LARGE);
 }

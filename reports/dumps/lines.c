@@ -20,6 +20,8 @@ static void read_curly(struct dump_reader *reader, struct wg_cursor *cursor) {
         reader->in_text = true;
         dump_read_item(reader, &within);
         reader->in_text = false;
+    } else if (cursor->is_too_large) {
+        dump_complain(reader, cursor->line, cursor->error);
     }
 }
 
@@ -145,5 +147,8 @@ void dump_read_lines(struct dump_reader *reader, struct wg_cursor *cursor) {
          read_line(reader, cursor)) {
         cursor->at++;
         cursor->line++;
+    }
+    if (cursor->is_too_large) { /* the rest is unread even if the value ended in the window */
+        dump_complain(reader, cursor->line, WG_CURSOR_TOO_LARGE);
     }
 }

@@ -170,9 +170,12 @@ def a_gigabyte_streams(bench):
 
 def an_endless_value_is_rejected(bench):
     needs_full_tier_without_sanitizers(bench)
-    feed = """ulimit -v 3500000; (printf '{"a":"'; tr '\\0' a </dev/zero) | "$0" record encode"""
-    done = subprocess.run(["sh", "-c", feed, bench.binary], capture_output=True, check=False)
-    assert (done.returncode, done.stderr) == (2, b"waggle: -:1: a value is too large\n"), done
+    limits = "ulimit -v 3500000; ulimit -t 120"
+    feed = f"""{limits}; (printf %s "$1"; tr '\\0' 1 </dev/zero) | "$0" record encode"""
+    for beginning in ['{"a":"', '{"a":', '{"a":"""', "{\u201ca\u201d:"]:
+        command = ["sh", "-c", feed, bench.binary, beginning]
+        done = subprocess.run(command, capture_output=True, check=False)
+        assert (done.returncode, done.stderr) == (2, b"waggle: -:1: a value is too large\n"), done
 
 
 CASES = [

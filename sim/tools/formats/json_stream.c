@@ -134,7 +134,7 @@ enum cli_json_result cli_json_next(struct cli_json_stream *s, json_t **ret_value
     if (s->too_large) {
         json_decref(*ret_value);
         *ret_value = NULL;
-        return complain(s, "a value is too large");
+        return complain(s, WG_CURSOR_TOO_LARGE);
     }
     return *ret_value != NULL ? CLI_JSON_VALUE : complain(s, s->cursor.error);
 }

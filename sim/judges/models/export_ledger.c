@@ -103,7 +103,9 @@ void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t ex
     /* Who was disabled when the backup was taken runs now, and begins with what the log still has.
      */
     wg_position excused = judge_enabled_changed(b, p, exporter) ? last : ledger->excused;
-    if (excused > ledger->prefix) {
+    /* The prefix of a disabled exporter includes records that it never received, and restoring its
+     * sink resets the prefix to `excused`. */
+    if (excused > ledger->prefix || judge_enabled_by_restore(b, p, exporter)) {
         judge_ledger_excuse(b, p, exporter, excused);
     }
 }

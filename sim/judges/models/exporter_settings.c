@@ -33,11 +33,16 @@ void judge_enabled_free(struct sim_judges *b) {
     free(b->enabled.sources);
 }
 
+static bool is_owed(const struct judge_stream *stream) {
+    return !stream->unwanted && !stream->unsettled;
+}
+
 void judge_enabled_restored(struct sim_judges *b) {
     struct judge_enabled old = b->enabled;
     judge_enabled_init(b);
     for (size_t i = 0; i < (size_t)b->setup->partition_count * b->setup->exporter_count; i++) {
         b->enabled.streams[i].changed = old.streams[i].changed;
+        b->enabled.streams[i].enabled_by_restore = !is_owed(&old.streams[i]);
     }
     free(b->enabled.sources);
     b->enabled.sources = old.sources;
@@ -92,8 +97,11 @@ bool sim_judges_is_held_for(const struct sim_judges *b, wg_partition_id p, uint3
 }
 
 bool judge_enabled_owes(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
-    const struct judge_stream *stream = stream_of(b, p, exporter);
-    return !stream->unwanted && !stream->unsettled;
+    return is_owed(stream_of(b, p, exporter));
+}
+
+bool judge_enabled_by_restore(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+    return stream_of(b, p, exporter)->enabled_by_restore;
 }
 
 bool judge_enabled_changed(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
@@ -135,13 +143,13 @@ static bool agree(const struct sim_judges *b, wg_partition_id p, uint32_t export
 
 static void settle(struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
     struct judge_stream *stream = stream_of(b, p, exporter);
-    bool was_unsettled = stream->unsettled;
+    bool was_owed = is_owed(stream);
     if (stream->in_doubt) {
         stream->unwanted = setting_of(b, judge_members(b, p)->members[0], p, exporter)->disabled;
     }
     stream->unsettled = !agree(b, p, exporter);
     stream->changed |= stream->unsettled || stream->unwanted;
-    if (stream->unsettled || !was_unsettled || stream->unwanted) {
+    if (was_owed || !is_owed(stream)) {
         return;
     }
     wg_position last = judge_canon(b, p)->last_position;

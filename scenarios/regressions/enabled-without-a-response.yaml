@@ -5,13 +5,15 @@ name: enabled-without-a-response
 question: Does an exporter receive all later records if the request that enabled it got no response?
 verify: brief
 cluster: { brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB }
-workload: [{ process: one-task, rate: 2/s, until: 10s }]
+workload:
+  - { process: one-task, rate: 4/s, until: 1500ms }
+  - { process: one-task, rate: 2/s, from: 6s, until: 10s }
 exporters:
   - { id: copy, type: recorder }
   - { id: source, type: recorder }
 steps:
   - { at: 1s, do: disableExporter, exporter: copy }
-  - { at: 2s, do: takeSnapshot }
+  - { at: 2500ms, do: takeSnapshot }
   - { at: 3s, do: enableExporter, exporter: copy, initializeFrom: source }
 faults: [{ fault: broker.kill, at: 3s, target: { broker: 0 }, for: 1s }]
 seeds: { demo: 1, ci: 5, nightly: 50 }

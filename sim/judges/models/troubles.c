@@ -5,6 +5,7 @@
 #include "sim/judges/models/models.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define SLOW_JOB (250 * WG_MS) /* with SIM_SLOW_MESSAGE, a request is still answered in time */
 #define CORRUPTED_FILES (sizeof((struct judge_replica_life *)0)->corrupted / sizeof(uint64_t))
@@ -131,6 +132,13 @@ static void on_disk_call(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
+static void note_corrupted(struct judge_replica_life *life, uint64_t file) {
+    if (life->corrupted_count < CORRUPTED_FILES) {
+        life->corrupted[life->corrupted_count] = file;
+    }
+    life->corrupted_count++;
+}
+
 /* Without a path it is a failed sync, which loses only what nobody was promised. A file outside the
  * partitions' directories concerns all of them. */
 static void on_damage(struct sim_judges *b, const struct sim_fact *fact) {
@@ -139,14 +147,9 @@ static void on_damage(struct sim_judges *b, const struct sim_fact *fact) {
     }
     wg_partition_id only = judge_path_of(b, fact).partition;
     for (wg_partition_id p = 1; p <= b->partition_count; p++) {
-        struct judge_replica_life *life = judge_life(b, fact->node, p);
-        if (only != 0 && only != p) {
-            continue;
+        if (only == 0 || only == p) {
+            note_corrupted(judge_life(b, fact->node, p), fact->a);
         }
-        if (life->corrupted_count < CORRUPTED_FILES) {
-            life->corrupted[life->corrupted_count] = fact->a;
-        }
-        life->corrupted_count++;
     }
 }
 
@@ -163,6 +166,22 @@ static void on_removed(struct sim_judges *b, const struct sim_fact *fact) {
          i--) {
         if (life->corrupted[i - 1] == fact->a) {
             life->corrupted[i - 1] = life->corrupted[--life->corrupted_count];
+            memmove(life->removed + 1, life->removed, sizeof life->removed - sizeof *life->removed);
+            life->removed[0] = fact->a;
+        }
+    }
+}
+
+/* A disk never reuses a file number, so a removed file that is opened is one whose removal a power
+ * loss has undone. */
+static void on_open(struct sim_judges *b, const struct sim_fact *fact) {
+    for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
+        struct judge_replica_life *life = judge_life(b, fact->node, p);
+        for (size_t i = 0; i < sizeof life->removed / sizeof *life->removed; i++) {
+            if (life->removed[i] == fact->a) {
+                life->removed[i] = 0;
+                note_corrupted(life, fact->a);
+            }
         }
     }
 }
@@ -296,6 +315,7 @@ const struct judge_handlers judge_troubles_handlers = {
              [SIM_FACT_DISK_ERROR] = on_disk_call,
              [SIM_FACT_DISK_REFUSED] = on_disk_call,
              [SIM_FACT_DISK_SPACE] = on_disk_call,
+             [SIM_FACT_DISK_OPEN] = on_open,
              [SIM_FACT_DISK_REMOVED] = on_removed,
              [SIM_FACT_DISK_DAMAGED] = on_damage,
              [SIM_FACT_DISK_WIPED] = on_wiped,

@@ -2,7 +2,7 @@
  * quiet_time.h, which waits until the whole cluster is calm, this is local: a fault on one broker
  * excuses nothing on another, and it stops being an excuse soon after its last effect.
  *
- * Memory: 56 bytes per broker, about 150 per replica. */
+ * Memory: 56 bytes per broker, about 180 per replica. */
 #ifndef SIM_JUDGES_MODELS_TROUBLES_H
 #define SIM_JUDGES_MODELS_TROUBLES_H
 
@@ -34,6 +34,7 @@ struct judge_replica_life {
      * the count stays above zero until the replica is wiped. */
     uint32_t corrupted_count;
     uint64_t corrupted[4];
+    uint64_t removed[4]; /* the corrupted files that were removed last, newest first; 0 = none */
     wg_time link[WG_MAX_REPLICAS]; /* by member: a Raft message was lost, late or duplicated */
 };
 

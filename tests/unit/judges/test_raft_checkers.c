@@ -335,6 +335,27 @@ static void obsolete_files_are_removed(void **state) {
     }
 }
 
+static void file_fact(struct world *w, enum sim_fact_kind kind, uint64_t file, const char *path) {
+    struct sim_fact fact = {
+        .kind = kind, .at = ++w->now, .a = file, .ptr = path, .len = (uint32_t)strlen(path)};
+    sim_judges_fact(w->judges, &fact);
+}
+
+/* A power loss can undo a removal. Another file with the same name is not corrupted. */
+static void a_corrupted_snapshot_may_remain_if_its_removal_was_lost(void **state) {
+    (void)state;
+    const char *path = "partitions/1/snapshots/5-1-9-9/state.bin";
+    for (uint64_t opened = 40; opened <= 41; opened++) {
+        struct world *w = led_by_broker_0();
+        file_fact(w, SIM_FACT_DISK_DAMAGED, 40, path);
+        file_fact(w, SIM_FACT_DISK_REMOVED, 40, path);
+        world_open_file(w, 0, opened, path);
+        extra_file = path;
+        wait_seconds(w, 12);
+        expect(w, "disk-leaks", opened == 40 ? NULL : "old-snapshot-kept");
+    }
+}
+
 static void a_reserved_snapshot_is_not_waste(void **state) {
     (void)state;
     const char *old = "partitions/1/snapshots/2-1-2-2/state.bin";
@@ -411,6 +432,7 @@ int main(void) {
         cmocka_unit_test(the_response_to_a_resume_does_not_end_a_later_pause),
         cmocka_unit_test(a_replica_takes_snapshots_unless_its_own_disk_fails),
         cmocka_unit_test(obsolete_files_are_removed),
+        cmocka_unit_test(a_corrupted_snapshot_may_remain_if_its_removal_was_lost),
         cmocka_unit_test(a_reserved_snapshot_is_not_waste),
         cmocka_unit_test(a_late_report_does_not_hide_a_newer_snapshot),
         cmocka_unit_test(giving_up_names_the_segment_that_does_not_fit),

@@ -14,7 +14,8 @@ void judge_troubles_restored(struct sim_judges *b) {
     for (uint32_t i = 0; i < b->broker_count * b->partition_count; i++) {
         struct judge_replica_life *life = &b->troubles.replicas[i];
         *life = (struct judge_replica_life){.failed_at = JUDGE_LONG_AGO,
-                                            .received_at = JUDGE_LONG_AGO};
+                                            .received_at = JUDGE_LONG_AGO,
+                                            .backtracked_at = JUDGE_LONG_AGO};
         for (uint32_t m = 0; m < WG_MAX_REPLICAS; m++) {
             life->link[m] = JUDGE_LONG_AGO;
         }
@@ -278,6 +279,23 @@ static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
+/* The leader searches backwards for the last entry that both logs share, one per round trip. Only a
+ * rejection that the logs justify, and that advances the search, counts as a step of it. */
+static void on_append_rejected(struct sim_judges *b, const struct sim_fact *fact, wg_index index) {
+    const struct judge_mirror_frame *own =
+        judge_mirror_at(judge_mirror(b, fact->node, fact->partition), index);
+    const struct judge_mirror_frame *leaders =
+        judge_mirror_at(judge_mirror(b, (wg_node_id)fact->a, fact->partition), index);
+    if (own == NULL || leaders == NULL || own->term == leaders->term) {
+        return;
+    }
+    struct judge_replica_life *life = judge_life(b, fact->node, fact->partition);
+    if (index < life->conflict) {
+        life->backtracked_at = b->now;
+    }
+    life->conflict = index;
+}
+
 static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
     if ((fact->b != WG_MSG_APPEND_RESPONSE && fact->b != WG_MSG_INSTALL_RESPONSE) ||
         !judge_has_probe(b)) {
@@ -287,6 +305,8 @@ static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
     struct judge_replica_life *life = judge_life(b, fact->node, fact->partition);
     if (response->accepted) {
         life->receiving = fact->b == WG_MSG_INSTALL_RESPONSE && life->received_at != b->now;
+    } else if (fact->b == WG_MSG_APPEND_RESPONSE && !response->failed) {
+        on_append_rejected(b, fact, response->last_index + 1);
     }
 }
 

@@ -2,7 +2,7 @@
  * quiet_time.h, which waits until the whole cluster is calm, this is local: a fault on one broker
  * excuses nothing on another, and it stops being an excuse soon after its last effect.
  *
- * Memory: 56 bytes per broker, about 180 per replica. */
+ * Memory: 56 bytes per broker, about 200 per replica. */
 #ifndef SIM_JUDGES_MODELS_TROUBLES_H
 #define SIM_JUDGES_MODELS_TROUBLES_H
 
@@ -26,6 +26,8 @@ struct judge_replica_life {
     wg_time running_since; /* Raft began to run in this process */
     wg_time failed_at;     /* the last PARTITION_FAILED */
     wg_time received_at;   /* the last SNAPSHOT_RECEIVED */
+    wg_index conflict;     /* the conflicting entry for which it last rejected an append */
+    wg_time backtracked_at; /* when `conflict` last moved to an earlier entry */
     uint32_t services;     /* enum wg_role of the last TRANSITION in this process */
     wg_term services_term;
     wg_time services_since;

@@ -71,15 +71,28 @@ static bool is_still_closing(const struct sim_judges *b, wg_node_id node, wg_par
 }
 
 /* A replica stores no entries after it has failed, or while it receives a snapshot. */
-static bool has_majority(const struct sim_judges *b, wg_partition_id p, wg_time made) {
+static bool is_working(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                       wg_time made) {
+    const struct judge_replica_life *life = judge_life(b, node, p);
+    return !judge_replica(b, node, p)->given_up && !life->receiving && life->received_at < made;
+}
+
+/* Nor does it while the leader searches its log for the last entry that they share. */
+static bool is_storing(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                       wg_time made) {
+    return is_working(b, node, p, made) && judge_life(b, node, p)->backtracked_at < made;
+}
+
+typedef bool replica_test(const struct sim_judges *, wg_node_id, wg_partition_id, wg_time);
+
+static bool has_majority(const struct sim_judges *b, wg_partition_id p, wg_time made,
+                         replica_test *test) {
     const struct wg_partition_options *members = judge_members(b, p);
-    uint32_t storing = 0;
+    uint32_t count = 0;
     for (uint32_t i = 0; i < members->member_count; i++) {
-        const struct judge_replica_life *life = judge_life(b, members->members[i], p);
-        storing += !judge_replica(b, members->members[i], p)->given_up && !life->receiving &&
-                   life->received_at < made;
+        count += test(b, members->members[i], p, made);
     }
-    return storing > members->member_count / 2;
+    return count > members->member_count / 2;
 }
 
 /* Whether the partition could have answered everything that was asked since `made`. */
@@ -98,7 +111,7 @@ static bool is_able(const struct sim_judges *b, wg_partition_id p, wg_time made)
     return leader != WG_NODE_NONE && calm != WG_TIME_NEVER && calm + SETTLED <= made &&
            !b->calm.processing_paused[judge_replica_number(b, leader, p)] &&
            !waits_for_exporter(b, leader, p, made) && judge_pace_late(b, p) < made &&
-           answers_of(b, 1)->last_loss < made && has_majority(b, p, made);
+           answers_of(b, 1)->last_loss < made && has_majority(b, p, made, is_working);
 }
 
 static void on_timeout(struct sim_judges *b, const struct sim_fact *fact) {
@@ -115,6 +128,9 @@ static void on_timeout(struct sim_judges *b, const struct sim_fact *fact) {
                         : !is_able(b, fact->partition, made) ? "the partition was disrupted"
                         : !overtaken && !silent ? "the leader was busy with earlier commands"
                                                 : NULL;
+    if (cause == NULL && !overtaken && !has_majority(b, fact->partition, made, is_storing)) {
+        cause = "commits waited for a follower with conflicting entries";
+    }
     if (cause != NULL) {
         judge_excuse(b, RULE_ANSWERS, cause);
         return;
@@ -144,9 +160,10 @@ const struct judge_rule judge_answers_rule = {
     .scope =
         "Requests with a timeout of 5 s or more, made at least 5 s after the last disruption: a "
         "fault, an election, an operator action or a full disk. A majority of the replicas must "
-        "be working: not failed, and not receiving a snapshot at any time since the request. Here "
-        "and in the other invariants about processing, faults of exporters, services and the "
-        "backup store count only if writes are limited.",
+        "be working: not failed, and not receiving a snapshot at any time since the request. "
+        "A follower also does not count while the leader steps back through its conflicting "
+        "entries. Here and in the other invariants about processing, faults of exporters, services "
+        "and the backup store count only if writes are limited.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct answers),
     .release = release,

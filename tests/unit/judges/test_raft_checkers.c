@@ -416,6 +416,47 @@ static void a_gap_before_the_log_needs_a_quirk_that_can_cause_it(void **state) {
     }
 }
 
+/* Broker 0 leads with ten entries of term 2. Broker 1 has ten of `term`. Broker 2 has failed. */
+static struct world *with_one_follower(wg_term term) {
+    struct world *w = followers();
+    for (wg_node_id node = 0; node < 2; node++) {
+        for (w->next_index = 1; w->next_index <= 10; w->next_index++) {
+            struct world_frame frame = world_frame(w, node == 0 ? 2 : term, NULL, 0);
+            world_write(w, node, &frame);
+        }
+    }
+    world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 2, 0, 0);
+    install(w, 0, WG_ROLE_LEADER, 2);
+    judge_replica(w->judges, 2, 1)->given_up = true;
+    w->now += 20 * WG_SECOND;
+    return w;
+}
+
+/* Violations if a request times out while broker 1 rejects appends, each `step` entries earlier. */
+static uint32_t unanswered_during_rejections(wg_term follower_term, wg_index step) {
+    struct world *w = with_one_follower(follower_term);
+    struct raft_response response = {.base.kind = WG_MSG_APPEND_RESPONSE, .id = {7, 2}, .term = 2};
+    world_fact(w, SIM_FACT_REQUEST, WG_NODE_NONE, 1, 0, 0, 0);
+    for (wg_index i = 0; i < 10; i++) {
+        response.last_index = 9 - i * step;
+        struct sim_fact fact = {.kind = SIM_FACT_MESSAGE_SENT, .node = 1, .partition = 1,
+                                .at = w->now += WG_SECOND, .b = response.base.kind,
+                                .ptr = &response};
+        sim_judges_fact(w->judges, &fact);
+    }
+    world_fact(w, SIM_FACT_REQUEST_TIMEOUT, WG_NODE_NONE, 1, 0, 0, 0);
+    uint32_t count = world_count(w, "answers");
+    world_free(w);
+    return count;
+}
+
+static void a_response_may_wait_for_backtracking_through_conflicting_entries(void **state) {
+    (void)state;
+    assert_int_equal(unanswered_during_rejections(1, 1), 0);
+    assert_int_equal(unanswered_during_rejections(1, 0), 1); /* no progress */
+    assert_int_equal(unanswered_during_rejections(2, 1), 1); /* no conflict */
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_leader_needs_votes_of_its_own_term),
@@ -437,6 +478,7 @@ int main(void) {
         cmocka_unit_test(a_late_report_does_not_hide_a_newer_snapshot),
         cmocka_unit_test(giving_up_names_the_segment_that_does_not_fit),
         cmocka_unit_test(a_gap_before_the_log_needs_a_quirk_that_can_cause_it),
+        cmocka_unit_test(a_response_may_wait_for_backtracking_through_conflicting_entries),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,7 +1,8 @@
 /* Whether all that was asked for has come to its end, and who waits for what if not.
  *
  * Convergence is bounded in virtual time, by more the longer exporters work through what is owed to
- * them. When the bound is passed, the violation "liveness" names who waits for what. */
+ * them, or workers through their jobs. When the bound is passed, the violation "liveness" names who
+ * waits for what. */
 #include "sim/run/convergence.h"
 
 #include "sim/exporter_host/plugin_proxy.h"
@@ -18,7 +19,7 @@
 #define BACKLOG_LOOK WG_MINUTE
 #define BACKLOG_LIMIT (120 * WG_MINUTE)
 #define ROOM_AGAIN (2 * WG_MINUTE) /* to work off what waited for room on a disk */
-#define AFTER_PROGRESS (2 * WG_MINUTE) /* after the last poll or upload, for what waited */
+#define AFTER_PROGRESS (2 * WG_MINUTE) /* after the last poll, job or upload, for what waited */
 #define AFTER_REAL_TIME (15 * WG_SECOND) /* longer than a director waits between two tries */
 
 void sim_report_wait(struct sim_cluster *c, const struct sim_wait_reason *why, const char *what) {
@@ -269,6 +270,7 @@ struct sim_patience {
     wg_time short_at; /* when a disk was last seen with too little room to process commands */
     bool had_room;    /* a disk had room again shortly before the end: that was waited for once */
     uint32_t upgraded; /* sim_operator_upgraded at the last look */
+    uint64_t jobs_completed; /* by workers, at the last look */
     struct owed *partitions;
 };
 
@@ -279,6 +281,7 @@ struct sim_patience *sim_patience_new(const struct sim_cluster *c) {
                                       .ends_for_good = c->now + BACKLOG_LIMIT,
                                       .look_at = c->now + BACKLOG_LOOK,
                                       .upgraded = sim_operator_upgraded(c)};
+    patience->jobs_completed = sim_workload_counters(c->workload).jobs_completed;
     patience->partitions = sim_must_alloc(c->partition_count * sizeof *patience->partitions);
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         patience->partitions[p - 1] = (struct owed){backlog(c, p), false};
@@ -314,6 +317,13 @@ static bool is_short_of_room(const struct sim_cluster *c) {
     return is;
 }
 
+/* Whether workers have completed a job since the last call. */
+static bool workers_advanced(const struct sim_cluster *c, struct sim_patience *patience) {
+    uint64_t before = patience->jobs_completed;
+    patience->jobs_completed = sim_workload_counters(c->workload).jobs_completed;
+    return patience->jobs_completed > before;
+}
+
 bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *patience) {
     if (c->now >= patience->look_at) {
         look_at_backlog(c, patience);
@@ -333,9 +343,10 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
         patience->ends += BACKLOG_LOOK;
     }
     /* How long workers stay after their last work is not up to the engine, and their polls write
-     * records. Nor is the bandwidth of the backup store. */
+     * records. Nor is the bandwidth of the backup store, or the number of jobs that are left. */
+    bool advances = workers_advanced(c, patience) || sim_purge_waits_for_upload(c);
     bool is_busy = sim_workload_lingers(c->workload, c->now) ||
-                   (sim_purge_waits_for_upload(c) && c->now < patience->ends_for_good);
+                   (advances && c->now < patience->ends_for_good);
     if (is_busy && patience->ends < c->now + AFTER_PROGRESS) {
         patience->ends = c->now + AFTER_PROGRESS;
     }

@@ -123,17 +123,20 @@ static void on_deploy_timer(struct sim_workload *w, wg_partition_id p, wg_time n
 }
 
 /* The first partition that has not told a worker that it has no job of any type, after the last
- * timeout, timer and back-off was due; 0 = none. A rejected poll does not tell that. */
+ * timeout, timer and back-off was due; 0 = none. A rejected poll does not tell that, and a worker
+ * that is rejected must get through once. It need not do so again: with a low request limit, some
+ * worker is being rejected at almost any time. */
 static wg_partition_id partition_with_jobs(const struct sim_workload *w) {
     wg_time last_due = w->last_work + w->longest_timeout + w->longest_wait + w->longest_backoff;
     for (wg_partition_id p = 1; p <= w->cluster->partitions; p++) {
         bool is_empty = false;
         for (uint32_t i = 0; i < w->worker_count; i++) {
             const struct poller *poller = workload_poller(w, i, p);
-            if (poller->refused) {
+            bool found_none = poller->empty_since >= last_due + 2 * WG_SECOND;
+            if (poller->refused && !found_none) {
                 return p;
             }
-            is_empty = is_empty || poller->empty_since >= last_due + 2 * WG_SECOND;
+            is_empty = is_empty || found_none;
         }
         if (!is_empty) {
             return p;

@@ -8,6 +8,8 @@
  * (commit_lag.h) and neither an operator nor a full disk keeps the leader from processing. A clock
  * that jumps makes jobs due earlier or later, as in Zeebe; it begins the 15 s anew. Back-off within
  * one director incarnation, by the broker's monotonic clock.
+ * While the leader works through a backlog of commands, their results may take every place that the
+ * append limit allows, so that the command cannot even be written; that also restarts the 15 s.
  * Sound: the date stands in the event; it counts from the command's time, so that it may have
  * passed when the event is written: the command may have waited long to be committed. The leader
  * looks every second, at most 100 at a time (more often while there are more), and does not look at
@@ -16,7 +18,8 @@
  * CLOCK, ADMIN, DISK_SPACE; facts PLUGIN_CALL and PLUGIN_RETURN. A banned instance's timers are
  * left alone, as the engine leaves them.
  * Memory: 24 bytes and a map entry per activated or waiting job and timer, one more per timer and
- * per command that waits; 24 bytes per replica. */
+ * per command that waits; 24 bytes per replica; a write_room.h per partition. */
+#include "sim/judges/models/write_room.h"
 #include "sim/judges/rule.h"
 
 #define LATEST_MS 15000
@@ -26,6 +29,11 @@ struct due {
     int64_t from; /* the leader can bring it about from then on: its date, if that was known by then */
     int64_t deadline;
     wg_key key;
+};
+
+struct committed_command {
+    wg_position position;
+    wg_time at;
 };
 
 struct timers {
@@ -39,6 +47,9 @@ struct timers {
     int64_t log_ms;             /* when the last committed record was written */
     struct judge_deque queue;   /* struct due, a heap by `from`; ended ones go when they come up */
     wg_time next_look;
+    struct committed_command latest, watched; /* one at a time is watched until it is processed */
+    struct judge_write_room room;
+    wg_time crowded_at; /* when the results of a backlog last filled the append limit; 0 = never */
 };
 
 static void release(void *state) {
@@ -102,7 +113,9 @@ static void check_early(struct sim_judges *b, wg_partition_id p, struct timers *
 /* Where commits come late the log takes in no more than they let out, and clients compete for that. */
 static wg_time free_since(const struct sim_judges *b, wg_partition_id p) {
     wg_time calm = judge_processing_calm_since(b, p), late = judge_pace_late(b, p);
-    return late > calm ? late : calm;
+    const struct timers *timers = judge_state(b, RULE_TIMERS, p - 1);
+    wg_time busy = late > timers->crowded_at ? late : timers->crowded_at;
+    return busy > calm ? busy : calm;
 }
 
 /* Whether the leader is free to look for due jobs, and has been for long enough. */
@@ -232,8 +245,29 @@ static void follow(struct timers *timers, const struct judge_record *record) {
     }
 }
 
+static void watch_backlog(const struct sim_judges *b, struct timers *timers,
+                          const struct judge_record *record) {
+    if (record->record_type == WG_COMMAND && !record->skip) {
+        timers->latest = (struct committed_command){record->position, b->now};
+    }
+    if (record->source > 0 && record->source <= timers->watched.position &&
+        b->now - timers->watched.at > JUDGE_PACE_LATE) {
+        timers->crowded_at = timers->room.full_at;
+    }
+    if (timers->processed >= timers->watched.position) {
+        timers->watched = timers->latest;
+    }
+}
+
+static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                       const struct judge_entry *entry) {
+    struct timers *timers = judge_state(b, RULE_TIMERS, p - 1);
+    judge_write_room_written(b, &timers->room, node, p, entry);
+}
+
 static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     struct timers *timers = judge_state(b, RULE_TIMERS, p - 1);
+    judge_write_room_committed(b, &timers->room, entry);
     if (entry->term != timers->term) {
         timers->term = entry->term;
         judge_map_free(&timers->pending);
@@ -245,6 +279,7 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
         const struct judge_record *record = &entry->records[i];
         timers->log_ms = record->timestamp_ms;
         timers->processed = record->source > timers->processed ? record->source : timers->processed;
+        watch_backlog(b, timers, record);
         if (record->value_type == WG_VT_JOB_BATCH && record->jobs > 0) {
             for (uint32_t j = 0; j < record->jobs; j++) {
                 activate(timers, entry->jobs[record->first_job + j], record->deadline,
@@ -308,12 +343,13 @@ const struct judge_rule judge_timers_rule = {
         "that failed is not called again until its back-off of 2, 4, 8 and then 10 s has elapsed.",
     .scope =
         "Committed jobs and timers, by the clock of the leader. Lateness is checked if nothing has "
-        "disrupted the partition for 15 s, its commits keep up, and neither an operator nor a full "
-        "disk stops processing.",
+        "disrupted the partition for 15 s, its commits keep up, no backlog of commands fills the "
+        "append limit, and neither an operator nor a full disk stops processing.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct timers),
     .release = release,
     .on = {.attempt = on_attempt,
            .entry = on_entry,
+           .written = on_written,
            .finish = on_finish},
 };

@@ -100,11 +100,11 @@ void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t ex
            !judge_bits_get(&ledger->durable, (uint64_t)ledger->sink_highest)) {
         ledger->sink_highest--;
     }
-    /* Who was disabled when the backup was taken runs now, and begins with what the log still has.
-     */
+    /* An exporter that was ever disabled may lack its row in the backup. It runs now, and begins
+     * with what the log still has. */
     wg_position excused = judge_enabled_changed(b, p, exporter) ? last : ledger->excused;
-    /* The prefix of a disabled exporter includes records that it never received, and restoring its
-     * sink resets the prefix to `excused`. */
+    /* Forgotten positions count as stored, so a disabled exporter's prefix may include records that
+     * it never received. Restoring its sink resets the prefix to `excused`, which must follow. */
     if (excused > ledger->prefix || judge_enabled_by_restore(b, p, exporter)) {
         judge_ledger_excuse(b, p, exporter, excused);
     }

@@ -21,7 +21,7 @@
  * Also how much a director may still hand to an exporter that its replica has just disabled: it works on
  * from its mailbox until it comes to the news, which lies behind all that was there before.
  *
- * Memory: 32 bytes per replica and exporter, 4 per replica, 40 per partition and exporter. */
+ * Memory: 32 bytes per replica and exporter, 4 per replica, 48 per partition and exporter. */
 #ifndef SIM_JUDGES_MODELS_EXPORTER_SETTINGS_H
 #define SIM_JUDGES_MODELS_EXPORTER_SETTINGS_H
 
@@ -48,6 +48,7 @@ struct judge_stream {
     bool enabled_by_restore; /* it did not run on all replicas when the last restore began */
     bool copies;   /* the enabling that is not settled began as a copy */
     uint32_t opens; /* by active directors since the change was accepted */
+    wg_position owed_to; /* the last record that was committed while it had to receive them all */
     wg_position settled_at; /* a copy: last committed record when it was settled; -1 = none */
 };
 
@@ -88,7 +89,7 @@ bool judge_enabled_holds(const struct sim_judges *b, wg_node_id node, wg_partiti
                          uint32_t exporter);
 /* Whether it ever was disabled or away on some replica. */
 bool judge_enabled_changed(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
-/* Whether the last restore enabled it, on at least one replica. */
+/* Whether the last restore enabled it, and it was disabled already when the backup was taken. */
 bool judge_enabled_by_restore(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
 /* Whether the operator surely wants it enabled. */
 bool judge_enabled_wanted(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);

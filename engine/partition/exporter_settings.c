@@ -9,6 +9,8 @@
  * A broker 0 without a document asks the others before it takes a request: it may have lost it with its
  * disk, and what it then began would lose against what the others know. The request waits until a majority
  * has answered, a second at most, and is then refused.
+ * A newer document that cannot be stored does not count as an answer, and the waiting request fails
+ * with the disk error.
  *
  * A deleted exporter is marked as such. When broker 0 finds it in its configuration again, it
  * begins a change that removes the mark, so that the exporter holds the log after its next removal.
@@ -625,6 +627,13 @@ static void answer_held(struct wg_exporter_settings *s) {
     }
 }
 
+static void fail_held(struct wg_exporter_settings *s, wg_status status) {
+    if (s->held.waits) {
+        s->held.waits = false;
+        reply(s, s->held.partition, s->held.request.request_id, status);
+    }
+}
+
 /* --- events ----------------------------------------------------------------------------------- */
 
 static void answer(const struct wg_exporter_settings *s, wg_node_id to) {
@@ -641,18 +650,21 @@ static void on_message(struct wg_exporter_settings *s, const struct wg_message *
     struct document next = copy_of(s);
     bool sound = s->home != 0 && head->from < broker_count(s) &&
                  decode(s, wg_bytes_of(message->payload->bytes, message->payload->len), &next, NULL);
-    if (sound) {
-        s->heard[head->from] = true;
-    }
     if (sound && message->asks) {
         answer(s, head->from);
     }
+    wg_status status = WG_OK;
     if (sound && next.version > s->document.version) {
-        (void)adopt(s, &next); /* if it cannot be stored, the next one may be */
+        status = adopt(s, &next); /* if it cannot be stored, the next one may be */
     } else {
         wg_free(env_of(s), next.rows, rows_bytes(s));
     }
-    if (knows_enough(s)) {
+    if (sound) {
+        s->heard[head->from] = status == WG_OK;
+    }
+    if (status != WG_OK) {
+        fail_held(s, status);
+    } else if (knows_enough(s)) {
         answer_held(s);
     }
 }

@@ -65,8 +65,15 @@ void rig_kill(struct rig *rig) {
     }
 }
 
+static void drop_settings_sent(struct rig *rig) {
+    if (rig->settings_sent != NULL) {
+        wg_message_unref(rig->settings_sent);
+    }
+}
+
 void rig_free(struct rig *rig) {
     rig_kill(rig);
+    drop_settings_sent(rig);
     for (uint32_t i = 0; i < rig->reply_count; i++) {
         wg_buf_unref(rig->replies[i].value);
     }
@@ -115,6 +122,12 @@ void rig_admin_exporter(struct rig *rig, enum wg_admin_kind kind, const char *ex
                                               .kind = (uint8_t)kind,
                                               .exporter = exporter,
                                               .initialize_from = from};
+    push(rig, &event, false);
+}
+
+void rig_receive(struct rig *rig, struct wg_message *message) {
+    struct wg_event event = {.kind = WG_EVENT_MESSAGE, .actor = (uint8_t)message->actor};
+    event.u.message = message;
     push(rig, &event, false);
 }
 
@@ -231,7 +244,13 @@ static void take_effect(struct rig *rig, struct wg_effect *effect) {
         wg_free(rig->env, effect->u.store, sizeof *effect->u.store);
         rig->store_calls++;
         break;
-    default: /* a message into the void */
+    case WG_EFFECT_SEND:
+        if (effect->u.message->kind == WG_MSG_SETTINGS) {
+            drop_settings_sent(rig);
+            rig->settings_sent = wg_message_ref(effect->u.message);
+        }
+        break;
+    default:
         break;
     }
 }

@@ -39,6 +39,7 @@ struct rig {
     uint32_t admin_status, admin_count;
     uint32_t stopped;
     uint32_t store_calls; /* of the store of backups, which says nothing */
+    struct wg_message *settings_sent; /* the last WG_MSG_SETTINGS; NULL = none */
 };
 
 /* `members` replicas, this broker the first; with one it leads as soon as it runs. Does not start. */
@@ -55,6 +56,8 @@ void rig_admin(struct rig *rig, enum wg_admin_kind kind);
 /* WG_ADMIN_ENABLE_EXPORTER, WG_ADMIN_DISABLE_EXPORTER; `from` NULL = as it is. */
 void rig_admin_exporter(struct rig *rig, enum wg_admin_kind kind, const char *exporter,
                         const char *from);
+/* Queues a message from another broker; it must stay alive until it is delivered. */
+void rig_receive(struct rig *rig, struct wg_message *message);
 /* Creates an instance of a process that does not exist: a command and its rejection. */
 void rig_command(struct rig *rig);
 /* One job; false = nothing waits. */

@@ -94,11 +94,52 @@ static void a_change_keeps_settings_that_were_unreadable_at_the_start(void **sta
     rig_free(rig);
 }
 
+/* Broker 1 of three, which has stored and announced that exporter 1 is disabled. */
+static struct rig *peer_with_settings(void) {
+    struct rig *peer = rig_new(1, 2);
+    rig_start(peer);
+    rig_run(peer);
+    rig_admin_exporter(peer, WG_ADMIN_DISABLE_EXPORTER, peer->exporters[1].id, NULL);
+    rig_run(peer);
+    peer->options.settings_brokers = 3;
+    rig_start(peer);
+    rig_run(peer);
+    peer->settings_sent->from = 1;
+    return peer;
+}
+
+/* A change based on the defaults would be overwritten by the newer settings of the peer. */
+static void a_change_waits_for_newer_settings_that_could_not_be_stored(void **state) {
+    (void)state;
+    struct rig *peer = peer_with_settings();
+    struct rig *rig = rig_new(1, 2);
+    rig->options.settings_brokers = 3;
+    rig_start(rig);
+    rig_run(rig);
+    rig_admin_exporter(rig, WG_ADMIN_DISABLE_EXPORTER, rig->exporters[0].id, NULL);
+    mem_disk_arm(rig->disk, MEM_DISK_WRITE, 0, 1);
+    rig_receive(rig, peer->settings_sent);
+    rig_run(rig);
+    assert_int_equal(rig->admin_count, 1);
+    assert_int_equal(rig->admin_status, WG_IO);
+    rig_admin_exporter(rig, WG_ADMIN_DISABLE_EXPORTER, rig->exporters[0].id, NULL);
+    rig_run(rig);
+    assert_int_equal(rig->admin_count, 1);
+    rig_receive(rig, peer->settings_sent);
+    rig_run(rig);
+    assert_int_equal(rig->admin_status, WG_OK);
+    assert_false(enabled(rig, 0));
+    assert_false(enabled(rig, 1));
+    rig_free(rig);
+    rig_free(peer);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(settings_are_in_force_behind_the_job_that_stores_them),
         cmocka_unit_test(stored_settings_are_in_force_from_the_start),
         cmocka_unit_test(a_change_keeps_settings_that_were_unreadable_at_the_start),
+        cmocka_unit_test(a_change_waits_for_newer_settings_that_could_not_be_stored),
         cmocka_unit_test(first_change_waits_for_the_others)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -304,6 +304,7 @@ static void free_models(struct sim_judges *b) {
     free(b->backlog_excused);
     free(b->disks_full);
     judge_deque_free(&b->backups);
+    judge_deque_free(&b->cancelled_backups);
     free(b->kept);
     judge_disruptions_free(b);
     judge_calm_free(b);

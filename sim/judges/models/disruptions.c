@@ -71,10 +71,14 @@ static void change_replica(struct sim_judges *b, wg_node_id node, wg_partition_i
     *replica = (struct judge_replica_changes){.leads = leads, .changed = b->now};
 }
 
-/* Uploads of backups that complete quickly do not explain why another one is stuck. */
+/* Uploads of backups that complete quickly do not explain why another one is stuck. Deleting a
+ * backup does not withdraw its queued uploads, so they still delay those of later backups. */
 static bool is_slow_upload(const struct sim_judges *b, const struct sim_fact *fact) {
     bool uploads = (fact->a == WG_STORE_PUT || fact->a == WG_STORE_PART) && fact->b == WG_STORE_OK;
     const struct judge_backup *backup = uploads ? judge_backup_of_file(b, fact) : NULL;
+    if (uploads && backup == NULL) {
+        backup = judge_cancelled_backup_of_file(b, fact);
+    }
     return backup != NULL && b->now - backup->begun >= WG_MINUTE;
 }
 

@@ -61,6 +61,7 @@ struct sim_judges {
     struct judge_finished *finished_logs;  /* by partition - 1 */
     struct judge_kept *kept;               /* judge_replica_number */
     struct judge_deque backups;            /* struct judge_backup */
+    struct judge_deque cancelled_backups;  /* struct judge_backup: deleted before they completed */
     void *states[JUDGE_MOST_RULES]; /* by number of the rule */
     uint32_t copies[JUDGE_MOST_RULES]; /* same: how many states there are */
     /* Votes and removals that wait for the next claim of a raft actor: while there are none, nobody

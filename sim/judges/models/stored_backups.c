@@ -112,12 +112,15 @@ void judge_backup_folder(const struct judge_backup *backup, char text[JUDGE_FOLD
              (long long)backup->id, backup->node);
 }
 
+static bool is_same(const struct judge_backup *one, const struct judge_backup *other) {
+    return one->id == other->id && one->partition == other->partition && one->node == other->node;
+}
+
 static struct judge_backup *find(const struct sim_judges *b, const struct judge_backup *wanted,
                                  uint32_t *ret_at) {
     for (uint32_t i = 0; i < b->backups.count; i++) {
         struct judge_backup *backup = judge_deque_at(&b->backups, i);
-        if (backup->id == wanted->id && backup->partition == wanted->partition &&
-            backup->node == wanted->node) {
+        if (is_same(backup, wanted)) {
             *ret_at = i;
             return backup;
         }
@@ -131,6 +134,22 @@ const struct judge_backup *judge_backup_of_file(const struct sim_judges *b,
     const char *rest;
     uint32_t at;
     return read_name(fact, "contents/", &backup, &rest) ? find(b, &backup, &at) : NULL;
+}
+
+const struct judge_backup *judge_cancelled_backup_of_file(const struct sim_judges *b,
+                                                          const struct sim_fact *fact) {
+    struct judge_backup backup;
+    const char *rest;
+    if (!read_name(fact, "contents/", &backup, &rest)) {
+        return NULL;
+    }
+    for (uint32_t i = b->cancelled_backups.count; i-- > 0;) {
+        const struct judge_backup *cancelled = judge_deque_at(&b->cancelled_backups, i);
+        if (is_same(cancelled, &backup)) {
+            return cancelled;
+        }
+    }
+    return NULL;
 }
 
 bool judge_backup_changed(const struct sim_judges *b, wg_partition_id p, wg_time since) {
@@ -224,7 +243,12 @@ static void keep(struct sim_judges *b, const struct judge_backup *now) {
 
 static void drop(struct sim_judges *b, const struct judge_backup *gone) {
     uint32_t at;
-    if (find(b, gone, &at) != NULL) {
+    const struct judge_backup *known = find(b, gone, &at);
+    if (known != NULL && known->state != WG_BACKUP_COMPLETED) {
+        b->cancelled_backups.elem = sizeof *known;
+        *(struct judge_backup *)judge_deque_push(&b->cancelled_backups) = *known;
+    }
+    if (known != NULL) {
         for (; at + 1 < b->backups.count; at++) {
             *(struct judge_backup *)judge_deque_at(&b->backups, at) =
                 *(struct judge_backup *)judge_deque_at(&b->backups, at + 1);

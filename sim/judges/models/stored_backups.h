@@ -1,7 +1,7 @@
 /* What the store of backups holds, by its own account: each backup of a partition with its state,
  * from the manifests that were written, read by readers of our own.
  *
- * Memory: 48 bytes per manifest that is there. */
+ * Memory: 48 bytes per manifest that is there, and per backup deleted before it completed. */
 #ifndef SIM_JUDGES_MODELS_STORED_BACKUPS_H
 #define SIM_JUDGES_MODELS_STORED_BACKUPS_H
 
@@ -43,6 +43,9 @@ void judge_backup_folder(const struct judge_backup *backup, char text[JUDGE_FOLD
 /* The backup that an object of that name belongs to; NULL = none that is there. */
 const struct judge_backup *judge_backup_of_file(const struct sim_judges *b,
                                                 const struct sim_fact *fact);
+/* The same among the backups that were deleted before they completed. */
+const struct judge_backup *judge_cancelled_backup_of_file(const struct sim_judges *b,
+                                                          const struct sim_fact *fact);
 
 /* Whether a manifest of the partition was written at that time or later, and is still there. */
 bool judge_backup_changed(const struct sim_judges *b, wg_partition_id p, wg_time since);

@@ -230,6 +230,30 @@ static void judge_backup_end_fires_when_one_is_left(void **unused) {
     }
 }
 
+/* Backup 6 is deleted during its upload. Its data excuses backup 7 only if it was slow itself and
+ * arrived within the last minute. */
+static void judge_backup_end_counts_uploads_of_deleted_backups(void **unused) {
+    (void)unused;
+    static const char failed[] = "{\"statusCode\":\"FAILED\"}";
+    static const struct {
+        wg_time upload_takes, idle;
+        uint32_t violations;
+    } cases[] = {{2 * WG_MINUTE, 0, 0}, {WG_SECOND, 0, 1}, {2 * WG_MINUTE, 2 * WG_MINUTE, 1}};
+    for (uint32_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct world *w = with_store();
+        manifest(w, "IN_PROGRESS", 3, false);
+        w->now += 10 * WG_MINUTE;
+        put(w, "manifests/1/6/0/manifest.json", failed, sizeof failed - 1);
+        drop(w, "manifests/1/6/0/manifest.json");
+        w->now += cases[i].upload_takes;
+        put(w, "contents/1/6/0/segments/raft-1.log", "one", 3);
+        w->now += cases[i].idle;
+        sim_judges_finish(w->judges, w->now);
+        assert_int_equal(world_count(w, "backup-end"), cases[i].violations);
+        world_free(w);
+    }
+}
+
 /* --- backup-restorable ------------------------------------------------------------------------ */
 
 static void put_segment(struct world *w, uint32_t len) {
@@ -442,6 +466,7 @@ int main(void) {
         cmocka_unit_test(backups_are_deleted_when_they_are_over),
         cmocka_unit_test(files_of_a_completed_one_are_left_alone),
         cmocka_unit_test(judge_backup_end_fires_when_one_is_left),
+        cmocka_unit_test(judge_backup_end_counts_uploads_of_deleted_backups),
         cmocka_unit_test(judge_backup_restorable_fires_when_the_log_is_not_whole),
         cmocka_unit_test(snapshots_lie_before_the_checkpoint),
         cmocka_unit_test(judge_backup_reserved_fires_when_something_goes),

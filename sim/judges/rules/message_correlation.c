@@ -30,7 +30,9 @@
  *
  * Scope: committed records. What a leader sent whose batch was never committed is sent again by the
  * next one; its messages then have the same keys, unless time decided otherwise, so 2 compares name
- * and correlation key as well, and 6 counts without keys. "In the end": once it has been calm for
+ * and correlation key as well, and 6 counts without keys. The next leader processes the commands
+ * later, when other messages have expired, and may choose another instance: 2 excuses an instance
+ * whose offer was discarded with its leader's log. "In the end": once it has been calm for
  * 90 s on both partitions and nothing keeps their leaders from processing.
  * Sound: the state says what was offered, in the transaction that offers it; a repeated offer is
  * answered again (not with the quirk repeated-correlate-is-refused, which breaks 2). For 4: pending
@@ -76,6 +78,8 @@ struct correlation {
     wg_position expired_by;     /* the last look that ended a message */
     int64_t expired_deadline;   /* the latest one of those; earlier looks had other clocks */
     wg_time expired_at;         /* when it ended the last one */
+    struct judge_map uncommitted; /* offers, by taking() and waiter -> term of their entry */
+    wg_term written_term;         /* the highest of any written entry */
 };
 
 struct taker {
@@ -111,6 +115,7 @@ static void release(void *state) {
     judge_subjects_free(&own->correlation.subscriptions);
     judge_map_free(&own->correlation.by_waiter);
     judge_map_free(&own->correlation.offered);
+    judge_map_free(&own->correlation.uncommitted);
     sim_paged_free(&own->home.takers);
     sim_pairs_free(&own->home.takers_by_message);
     judge_map_free(&own->home.counts);
@@ -297,16 +302,48 @@ static uint64_t taking(const struct judge_detail *detail) {
     return both(both((uint64_t)detail->message, detail->process), detail->subject);
 }
 
-/* The waiter that took it last. False if none did. */
-static bool find_taker(const struct taken *all, const struct judge_detail *detail,
+static bool is_offer(const struct judge_record *record) {
+    return record->detail != 0 && record->value_type == WG_VT_MESSAGE_SUBSCRIPTION &&
+           record->intent == WG_MESSAGE_SUBSCRIPTION_CORRELATING;
+}
+
+static void note_written_offers(struct correlation *c, const struct judge_entry *entry) {
+    if (entry->term > c->written_term) {
+        c->written_term = entry->term;
+    }
+    for (uint32_t i = 0; entry->detail_count > 0 && i < entry->count; i++) {
+        if (is_offer(&entry->records[i])) {
+            const struct judge_detail *detail = judge_entry_detail(entry, &entry->records[i]);
+            judge_map_put(&c->uncommitted, both(taking(detail), detail->waiter), entry->term);
+        }
+    }
+}
+
+/* Whether the offer of the message to `waiter` was written and will never be committed. A leader
+ * commits what it has of earlier terms before it processes a command. */
+static bool is_offer_discarded(const struct sim_judges *b, const struct judge_detail *detail,
+                               uint64_t waiter) {
+    wg_partition_id p = wg_key_partition(detail->message);
+    uint64_t term;
+    return judge_knows(b, 0, p) &&
+           judge_map_get(&correlation_of(b, p)->uncommitted, both(taking(detail), waiter), &term) &&
+           term < correlation_of(b, p)->written_term;
+}
+
+/* The waiter that took it last; one whose offer was discarded only if there is no other, or if it
+ * is the record's own. False if none did. */
+static bool find_taker(const struct sim_judges *b, const struct judge_detail *detail,
                        uint64_t *ret_waiter) {
+    const struct taken *all = home_of(b, 1);
     struct sim_pair pair = {(uint64_t)detail->message, 0};
     struct sim_pair_cursor cursor = sim_pairs_seek(&all->takers_by_message, pair);
     bool found = false;
     while (sim_pairs_next(&all->takers_by_message, &cursor, &pair) &&
            pair.key == (uint64_t)detail->message) {
         const struct taker *taker = sim_paged_at(&all->takers, pair.value);
-        if (taker->taking == taking(detail)) {
+        if (taker->taking == taking(detail) &&
+            (!found || taker->waiter == detail->waiter ||
+             !is_offer_discarded(b, detail, taker->waiter))) {
             *ret_waiter = taker->waiter;
             found = true;
         }
@@ -319,8 +356,7 @@ static void free_message(struct sim_judges *b, wg_partition_id p, const struct j
     uint64_t taker;
     judge_map_remove(&correlation_of(b, p)->offered,
                      both((uint64_t)detail->message, detail->process));
-    if (find_taker(home_of(b, 1), detail, &taker) &&
-        taker == detail->waiter) {
+    if (find_taker(b, detail, &taker) && taker == detail->waiter) {
         violate(b, p, record, "taken-message-released",
                 "releases a message that was already correlated to its instance");
     }
@@ -348,6 +384,7 @@ static void subscription_event(struct sim_judges *b, wg_partition_id p,
         judge_map_put(&c->by_waiter, detail->waiter, (uint64_t)record->key);
         break;
     case WG_MESSAGE_SUBSCRIPTION_CORRELATING:
+        judge_map_remove(&c->uncommitted, both(taking(detail), detail->waiter));
         offer(b, p, record, detail);
         break;
     case WG_MESSAGE_SUBSCRIPTION_CORRELATED:
@@ -429,9 +466,7 @@ static void message_event(struct sim_judges *b, wg_partition_id p,
  * message is still buffered then, check_batch checks the rejection or deletion in turn. */
 static bool is_offered_in(const struct judge_entry *entry, wg_key message, uint64_t process) {
     for (const struct judge_record *r = entry->records; r < entry->records + entry->count; r++) {
-        if (r->detail != 0 && r->value_type == WG_VT_MESSAGE_SUBSCRIPTION &&
-            r->intent == WG_MESSAGE_SUBSCRIPTION_CORRELATING &&
-            judge_entry_detail(entry, r)->message == message &&
+        if (is_offer(r) && judge_entry_detail(entry, r)->message == message &&
             judge_entry_detail(entry, r)->process == process) {
             return true;
         }
@@ -522,17 +557,30 @@ static void check_batch(struct sim_judges *b, wg_partition_id p, const struct ju
 
 /* --- the instance's partition ----------------------------------------------------------------- */
 
+/* Rule 2. */
+static void check_first_taker(struct sim_judges *b, wg_partition_id p,
+                              const struct judge_record *record,
+                              const struct judge_detail *detail) {
+    uint64_t known = 0;
+    if (!find_taker(b, detail, &known)) {
+        return;
+    }
+    if (known == detail->waiter) {
+        violate(b, p, record, "taken-twice", "correlates a message to the same instance twice");
+    } else if (is_offer_discarded(b, detail, known) ||
+               is_offer_discarded(b, detail, detail->waiter)) {
+        judge_excuse(b, RULE_MESSAGE_CORRELATION,
+                     "a deposed leader sent the message to another instance without committing it");
+    } else {
+        violate(b, p, record, "taken-by-second-instance",
+                "correlates a message that another instance of the process already received");
+    }
+}
+
 static void take(struct sim_judges *b, wg_partition_id p, const struct judge_record *record,
                  const struct judge_detail *detail) {
     struct taken *all = home_of(b, 1);
-    uint64_t known = 0;
-    if (find_taker(all, detail, &known)) {
-        violate(b, p, record, known == detail->waiter ? "taken-twice" : "taken-by-second-instance",
-                known == detail->waiter
-                                  ? "correlates a message to the same instance twice"
-                                  : "correlates a message that another instance of the process "
-                                    "already received");
-    }
+    check_first_taker(b, p, record, detail);
     sim_pairs_insert(&all->takers_by_message,
                      (struct sim_pair){(uint64_t)detail->message, all->takers.count});
     all->takers.elem = sizeof(struct taker);
@@ -653,6 +701,7 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                        const struct judge_entry *entry) {
     struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
     judge_write_room_written(b, &own->room, node, p, entry);
+    note_written_offers(&own->correlation, entry);
 }
 
 static bool had_room(struct sim_judges *b, wg_partition_id p) {
@@ -845,7 +894,9 @@ const struct judge_rule judge_message_correlation_rule = {
         "if neither partition was disrupted in that time: periodically while both keep up with "
         "their load without a write limit, and at the end of the run. Responses are checked "
         "if `flowControl.append` had capacity for requests and responses. Banned instances may "
-        "wait forever. Does not hold with the quirk `repeated-correlate-is-refused`.",
+        "wait forever. A second instance may receive a message if one of the two offers came from "
+        "a leader that was replaced before it committed the offer. "
+        "Does not hold with the quirk `repeated-correlate-is-refused`.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct message_correlation),
     .release = release,

@@ -155,6 +155,54 @@ static void judge_message_correlation_fires_when_a_message_goes_to_two(void **un
     rig_free(r);
 }
 
+/* The leader of `term` writes an offer of `message` to `waiter`; it is not committed yet. */
+static void write_offer(struct rig *r, wg_term term, uint64_t waiter, wg_key message) {
+    subscription(r, WG_MESSAGE_SUBSCRIPTION_CORRELATING, 10 + (wg_key)waiter, waiter, message);
+    r->entry.records = r->records;
+    r->entry.details = r->details;
+    r->entry.term = term;
+    judge_message_correlation_rule.on.written(r->judges, 0, MESSAGES, &r->entry);
+    r->entry = (struct judge_entry){.count = 0};
+}
+
+static uint32_t violations_after_taking(struct rig *r, uint64_t waiter, wg_key message) {
+    instance(r, WG_PROCESS_SUBSCRIPTION_CORRELATED, waiter, message);
+    commit(r, HOME);
+    return violations(r, "message-correlation");
+}
+
+static void discarded_offer_excuses_only_its_own_instance(void **unused) {
+    (void)unused;
+    wg_key message = wg_key_encode(MESSAGES, 50);
+    for (uint64_t first = 1; first <= 2; first++) {
+        struct rig *r = rig_new();
+        write_offer(r, 1, 1, message);
+        write_offer(r, 2, 2, message);
+        assert_int_equal(violations_after_taking(r, first, message), 0);
+        assert_int_equal(violations_after_taking(r, 3 - first, message), 0);
+        assert_int_equal(violations_after_taking(r, 3, message), 1);
+        rig_free(r);
+    }
+}
+
+static void offer_that_is_not_discarded_excuses_nothing(void **unused) {
+    (void)unused;
+    wg_key message = wg_key_encode(MESSAGES, 50);
+    for (uint32_t is_committed = 0; is_committed <= 1; is_committed++) {
+        struct rig *r = rig_new();
+        open_both(r);
+        write_offer(r, 1, 1, message);
+        if (is_committed) {
+            subscription(r, WG_MESSAGE_SUBSCRIPTION_CORRELATING, 11, 1, message);
+            commit(r, MESSAGES);
+        }
+        write_offer(r, 1 + is_committed, 2, message);
+        assert_int_equal(violations_after_taking(r, 1, message), 0);
+        assert_int_equal(violations_after_taking(r, 2, message), 1);
+        rig_free(r);
+    }
+}
+
 static void refused_message_may_go_to_another(void **unused) {
     (void)unused;
     struct rig *r = rig_new();
@@ -694,6 +742,8 @@ static void a_full_log_may_drop_a_distribution(void **unused) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(judge_message_correlation_fires_when_a_message_goes_to_two),
+        cmocka_unit_test(discarded_offer_excuses_only_its_own_instance),
+        cmocka_unit_test(offer_that_is_not_discarded_excuses_nothing),
         cmocka_unit_test(refused_message_may_go_to_another),
         cmocka_unit_test(message_and_waiter_have_to_meet),
         cmocka_unit_test(expired_message_is_no_more),

@@ -53,17 +53,32 @@ static void check(struct wg_env *env, const struct wg_backup_manifest *manifest)
     wg_text_free(&second);
 }
 
+/* In the store dialect, up to 32 bytes of a longer manifest that was overwritten may follow. */
+static bool may_have_leftover(const char *text, size_t size, size_t end,
+                              const struct wg_backup_manifest *manifest) {
+    return manifest->dialect == WG_MANIFEST_STORE && end < size && size - end <= 32 &&
+           text[size - 1] == '}' && memchr(text + end, '{', size - end) == NULL;
+}
+
+static void check_json(const char *text, size_t size, const struct wg_backup_manifest *manifest) {
+    json_error_t reason;
+    json_t *tree = json_loadb(text, size, JSON_ALLOW_NUL | JSON_DISABLE_EOF_CHECK, &reason);
+    if (tree != NULL && !may_have_leftover(text, size, (size_t)reason.position, manifest)) {
+        json_decref(tree);
+        tree = json_loadb(text, size, JSON_ALLOW_NUL, &reason);
+    }
+    /* Two things in JSON that jansson has no place for; both are in fields that we ignore. */
+    FUZZ_CHECK(tree != NULL || json_error_code(&reason) == json_error_numeric_overflow ||
+               json_error_code(&reason) == json_error_null_byte_in_key);
+    json_decref(tree);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct wg_env *env = test_env_new();
     struct wg_backup_manifest manifest;
     struct wg_manifest_error error = {WG_MANIFEST_NONE, 0, NULL};
     if (wg_backup_manifest_decode(env, wg_bytes_of(data, size), &manifest, &error) == WG_OK) {
-        json_error_t reason;
-        json_t *tree = json_loadb((const char *)data, size, JSON_ALLOW_NUL, &reason);
-        /* Two things in JSON that jansson has no place for; both are in fields that we ignore. */
-        FUZZ_CHECK(tree != NULL || json_error_code(&reason) == json_error_numeric_overflow ||
-                   json_error_code(&reason) == json_error_null_byte_in_key);
-        json_decref(tree);
+        check_json((const char *)data, size, &manifest);
         check(env, &manifest);
         wg_backup_manifest_done(&manifest);
     } else {

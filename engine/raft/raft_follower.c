@@ -179,6 +179,15 @@ static void fail(struct wg_raft *raft, const struct raft_append_request *request
     }
 }
 
+/* `last_index` is flushed and matches the leader's log. */
+static void learn_commit(struct wg_raft *raft, const struct raft_append_request *request,
+                         wg_index last_index) {
+    if (raft->first_commit == 0) {
+        raft->first_commit = request->commit;
+    }
+    raft_set_commit(raft, request->commit < last_index ? request->commit : last_index);
+}
+
 static void handle(struct wg_raft *raft, const struct raft_append_request *request) {
     wg_index last_index = 0;
     if (!raft_mend_log(raft)) {
@@ -203,15 +212,17 @@ static void handle(struct wg_raft *raft, const struct raft_append_request *reque
         if (last_index > request->prev_index) {
             wg_met(raft->env, WG_MET_APPEND_PARTLY);
         }
+        /* A replica that starts on a full disk rejects every request. It needs the commit index
+         * to replay its log, take a snapshot and free space. */
+        if (!raft_has_quirk(raft, WG_QUIRK_FULL_DISK_STOPS_REPLAY)) {
+            learn_commit(raft, request, last_index);
+        }
         respond(raft, request, REFUSED, last_index);
         return;
     }
     raft->unwell = raft->unwell && request->count == 0;
     WG_ASSERT(raft->env, last_index == request->prev_index + request->count);
-    if (raft->first_commit == 0) {
-        raft->first_commit = request->commit;
-    }
-    raft_set_commit(raft, request->commit < last_index ? request->commit : last_index);
+    learn_commit(raft, request, last_index);
     respond(raft, request, ACCEPTED, last_index);
 }
 

@@ -214,12 +214,30 @@ static void raft_flushes_what_it_stored_when_the_log_refuses_an_entry(void **sta
     wg_term ones[] = {1, 1, 1};
     expect(ask_append(c, 1, 0, 1, 0, 0, 3, ones, 3), false, 2);
     assert_int_equal(c->nodes[0].disk.flushed, 2); /* bug-F04 */
-    assert_int_equal(wg_raft_commit_index(c->nodes[0].raft), 0);
+    assert_int_equal(wg_raft_commit_index(c->nodes[0].raft), 2);
     assert_int_equal(wg_raft_role(c->nodes[0].raft), WG_ROLE_FOLLOWER);
     c->nodes[0].disk.space = UINT32_MAX;
     c->nodes[0].disk.corrupt_frames = true;
     expect(ask_append(c, 1, 0, 1, 2, 1, 3, ones, 1), false, 2);
     cluster_free(c);
+}
+
+static void raft_learns_the_commit_index_on_a_full_disk(void **state) {
+    (void)state;
+    const struct {
+        bool quirk;
+        wg_index leader_commit, expected;
+    } cases[] = {{false, 2, 2}, {false, 9, 3}, {true, 9, 0}};
+    wg_term ones[] = {1, 1, 1};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct cluster *c = follower(ones, 3);
+        c->nodes[0].raft->options.quirks =
+            cases[i].quirk ? wg_quirk_bit(WG_QUIRK_FULL_DISK_STOPS_REPLAY) : 0;
+        c->nodes[0].disk.space = 0;
+        expect(ask_append(c, 1, 0, 5, 3, 1, cases[i].leader_commit, ones, 1), false, 3);
+        assert_int_equal(wg_raft_commit_index(c->nodes[0].raft), cases[i].expected);
+        cluster_free(c);
+    }
 }
 
 static void raft_goes_inactive_when_it_cannot_flush_in_zeebe(void **state) {
@@ -293,6 +311,7 @@ int main(void) {
         cmocka_unit_test(
             raft_compares_with_the_first_entry_when_the_previous_is_compacted_in_zeebe),
         cmocka_unit_test(raft_flushes_what_it_stored_when_the_log_refuses_an_entry),
+        cmocka_unit_test(raft_learns_the_commit_index_on_a_full_disk),
         cmocka_unit_test(raft_goes_inactive_when_it_cannot_flush_in_zeebe),
         cmocka_unit_test(raft_resets_its_timer_when_the_current_leader_is_heard),
         cmocka_unit_test(raft_arms_few_timers_when_heartbeats_keep_coming),

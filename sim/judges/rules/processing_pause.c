@@ -14,8 +14,8 @@
  * Evidence: facts ADMIN, ADMIN_DONE, BROKER_END, DISK_WIPED, and the entries that disks store,
  * whose term says who wrote them: what follows from a command is a record with its position as
  * source. Claim PROCESSED by a paused replica, and claim PROCESSING against what the operator has
- * said.
- * Memory: 48 bytes per replica. */
+ * said. Claims PROCESSED and REPLAY_DONE say which commands no longer wait.
+ * Memory: 56 bytes per replica. */
 #include "sim/judges/rule.h"
 
 #define GOES_ON_LIMIT (10 * WG_SECOND)
@@ -28,6 +28,7 @@ struct replica_pause {
     bool claimed;         /* this process has claimed that an operator pauses it */
     uint64_t asked;       /* id of the last request */
     wg_position stored;   /* PAUSED: highest position on any disk when that was answered */
+    wg_position replayed; /* last processed position when replay ended in the current role */
     wg_time resumed_at;   /* 0 = nothing to be seen through */
     wg_term resumed_term; /* it led in this one then */
     wg_position goal;     /* last position that was committed then */
@@ -200,11 +201,21 @@ static void on_claim(struct sim_judges *b, wg_node_id node,
 
 /* --- after a resume -------------------------------------------------------------------------- */
 
+/* TRANSITION, REPLAY_DONE. A new leader with nothing to replay makes no PROCESSED claim. */
+static void on_replay(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    struct replica_pause *pause = pause_of(b, node, claim->partition);
+    if (pause != NULL) {
+        pause->replayed =
+            claim->kind == WG_CLAIM_REPLAY_DONE ? (wg_position)claim->a : WG_POSITION_NONE;
+    }
+}
+
 /* A command that always has an outcome, committed by the time of the resume and not processed. */
 static wg_position waiting(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                            const struct replica_pause *pause) {
     const struct judge_canon *canon = judge_canon(b, p);
     wg_position at = judge_replica(b, node, p)->processed;
+    at = pause->replayed > at ? pause->replayed : at;
     at = at >= canon->first_position ? at + 1 : canon->first_position;
     for (; at <= pause->goal; at++) {
         const struct judge_canon_record *record = judge_canon_record(canon, at);
@@ -304,6 +315,8 @@ const struct judge_rule judge_processing_pause_rule = {
            .fact[SIM_FACT_BROKER_OLD_END] = on_end,
            .fact[SIM_FACT_DISK_WIPED] = on_end,
            .claim[WG_CLAIM_PROCESSED] = on_processed,
+           .claim[WG_CLAIM_TRANSITION] = on_replay,
+           .claim[WG_CLAIM_REPLAY_DONE] = on_replay,
            .claim[WG_CLAIM_PROCESSING] = on_claim,
            .claim[WG_CLAIM_DIRECTOR] = on_claim,
            .written = on_written,

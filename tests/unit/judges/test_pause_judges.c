@@ -163,6 +163,28 @@ static void fires_when_nothing_goes_on_after_a_resume(void **state) {
     }
 }
 
+static void knows_what_a_leader_has_processed_when_it_had_nothing_to_replay(void **state) {
+    (void)state;
+    enum { ALL_PROCESSED, ONE_WAITS, EARLIER_ROLE, CASES };
+    for (uint32_t what = 0; what < CASES; what++) {
+        struct world *w = leading();
+        admin(w, 0, 1, WG_ADMIN_PAUSE_PROCESSING);
+        if (what == EARLIER_ROLE) {
+            world_claim(w, 0, WG_CLAIM_REPLAY_DONE, 5, 0, 0, 0);
+        }
+        world_claim(w, 0, WG_CLAIM_TRANSITION, WG_ROLE_LEADER, 1, 0, 0);
+        w->now += WG_MINUTE;
+        admin(w, 0, 2, WG_ADMIN_RESUME_PROCESSING);
+        if (what != EARLIER_ROLE) {
+            world_claim(w, 0, WG_CLAIM_REPLAY_DONE, what == ALL_PROCESSED ? 5 : 4, 0, 0, 0);
+        }
+        w->now += 20 * WG_SECOND;
+        world_commands(w, 1, 1);
+        assert_int_equal(world_count(w, "processing-pause"), what != ALL_PROCESSED);
+        world_free(w);
+    }
+}
+
 /* One that was asked runs on beside a newer process of its broker, which has not heard of it. */
 static void does_not_believe_a_process_that_has_ended(void **state) {
     (void)state;
@@ -204,6 +226,7 @@ int main(void) {
         cmocka_unit_test(waits_for_the_last_of_several_requests),
         cmocka_unit_test(fires_when_the_processor_is_told_another_thing),
         cmocka_unit_test(fires_when_nothing_goes_on_after_a_resume),
+        cmocka_unit_test(knows_what_a_leader_has_processed_when_it_had_nothing_to_replay),
         cmocka_unit_test(does_not_believe_a_process_that_has_ended),
         cmocka_unit_test(begins_anew_when_the_disk_is_wiped),
     };

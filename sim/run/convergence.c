@@ -360,6 +360,9 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
 }
 
 static void add_story(struct sim_wait_reason *why, const char *story) {
+    if (strstr(why->text, story) != NULL) {
+        return; /* partitions share disks */
+    }
     size_t used = strlen(why->text);
     snprintf(why->text + used, sizeof why->text - used, "; %s", story);
 }

@@ -1,0 +1,17 @@
+# Question: does a follower that starts on a full disk free space by itself?
+#
+# It has no snapshot and cannot store the next entry, so it rejects every append request. It must still learn the
+# commit index, replay its log, take a snapshot and compact.
+apiVersion: waggle/v1alpha1
+name: follower-starts-on-a-full-disk
+question: Does a follower that starts on a full disk free space by itself?
+cluster: { brokers: 2, partitions: 1, replicationFactor: 2, logSegmentSize: 64KiB, snapshotPeriod: 1m }
+workload: [{ process: one-task, rate: 10/s, until: 50s }]
+faults:
+  - { at: 30s, fault: disk.full, target: { followerOf: 1 }, free: 100KiB, for: 3m }
+  - { at: 45s, fault: broker.kill, target: { followerOf: 1 }, for: 1ms }
+steps:
+  - { at: 150s, do: partitionStatus, target: { followerOf: 1 } }
+expect:
+  - { that: answer, step: 1, status: 200, body: '"snapshotId":"' }
+seeds: { demo: 1, ci: 5, nightly: 50 }

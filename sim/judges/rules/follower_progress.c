@@ -59,8 +59,9 @@ static void check_commit(struct sim_judges *b, wg_node_id node, wg_partition_id 
         goal = goal < mirror->durable ? goal : mirror->durable;
         hindered = judge_were_apart(b, p, leader, node);
     }
-    if (has_stalled(b, &follower_of(b, node, p)->commit, (int64_t)commit, (int64_t)goal,
-                    hindered, "a bad link or a slow broker delayed a follower's commit index")) {
+    if (has_stalled(b, &follower_of(b, node, p)->commit, (int64_t)commit, (int64_t)goal, hindered,
+                    "a bad link, a slow broker or a full or failing disk delayed a follower's "
+                    "commit index")) {
         judge_violate(
             b, RULE_FOLLOWER_PROGRESS, sim_reason_entry("commit-not-learned", goal),
             SIM_BLAME_ENGINE, p, -1,
@@ -146,8 +147,9 @@ const struct judge_rule judge_follower_progress_rule = {
         "that knows of committed results replays some of them within 15 s.",
     .scope =
         "Every follower, even while there are faults elsewhere, unless its broker is slow or it is "
-        "receiving a snapshot. The commit index needs a healthy connection to the leader. Replay "
-        "is not required while processing is paused.",
+        "receiving a snapshot. The commit index needs a healthy connection to the leader, and "
+        "disks that are neither full nor failing. Replay is not required while processing is "
+        "paused.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct follower),
     .on = {.fact[SIM_FACT_BROKER_START] = on_start,

@@ -212,8 +212,8 @@ static void handle(struct wg_raft *raft, const struct raft_append_request *reque
         if (last_index > request->prev_index) {
             wg_met(raft->env, WG_MET_APPEND_PARTLY);
         }
-        /* A replica that starts on a full disk rejects every request. It needs the commit index
-         * to replay its log, take a snapshot and free space. */
+        /* A replica that starts on a full disk rejects every request with new entries. It needs
+         * the commit index to replay its log, take a snapshot and free space. */
         if (!raft_has_quirk(raft, WG_QUIRK_FULL_DISK_STOPS_REPLAY)) {
             learn_commit(raft, request, last_index);
         }

@@ -53,8 +53,9 @@
       "a pause that could not be persisted still returns OK, and takes effect at the next role "   \
       "change")                                                                                    \
     X(FULL_DISK_STOPS_REPLAY, "full-disk-stops-replay",                                            \
-      "below the processing watermark replay pauses too, so a replica that starts in that state "  \
-      "takes no snapshot and never compacts its log")                                              \
+      "below the processing watermark replay pauses too, and rejected append requests do not "     \
+      "advance the commit index, so a replica that starts in that state takes no snapshot and "    \
+      "never compacts its log")                                                                    \
     X(IDLE_LEADER_NO_SNAPSHOT, "idle-leader-takes-no-snapshot",                                    \
       "a new leader takes its first snapshot only after the next commit, so it takes none while "  \
       "idle or on a full disk")                                                                    \

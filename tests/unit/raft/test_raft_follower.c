@@ -240,6 +240,17 @@ static void raft_learns_the_commit_index_on_a_full_disk(void **state) {
     }
 }
 
+static void raft_commits_no_conflicting_entry_when_it_rejects_the_replacement(void **state) {
+    (void)state;
+    wg_term ones[] = {1, 1, 1}, two[] = {2};
+    struct cluster *c = follower(ones, 3);
+    c->nodes[0].disk.corrupt_frames = true;
+    expect(ask_append(c, 1, 0, 5, 1, 1, 3, two, 1), false, 1);
+    assert_int_equal(wg_raft_commit_index(c->nodes[0].raft), 1);
+    assert_false(c->nodes[0].raft->ready); /* it lacks committed entries */
+    cluster_free(c);
+}
+
 static void raft_goes_inactive_when_it_cannot_flush_in_zeebe(void **state) {
     (void)state;
     struct cluster *c = follower(NULL, 0);
@@ -312,6 +323,7 @@ int main(void) {
             raft_compares_with_the_first_entry_when_the_previous_is_compacted_in_zeebe),
         cmocka_unit_test(raft_flushes_what_it_stored_when_the_log_refuses_an_entry),
         cmocka_unit_test(raft_learns_the_commit_index_on_a_full_disk),
+        cmocka_unit_test(raft_commits_no_conflicting_entry_when_it_rejects_the_replacement),
         cmocka_unit_test(raft_goes_inactive_when_it_cannot_flush_in_zeebe),
         cmocka_unit_test(raft_resets_its_timer_when_the_current_leader_is_heard),
         cmocka_unit_test(raft_arms_few_timers_when_heartbeats_keep_coming),

@@ -1,10 +1,10 @@
-# Question: does a follower that starts on a full disk free space by itself?
+# Question: does a follower that starts on a full disk take a snapshot?
 #
-# It has no snapshot and cannot store the next entry, so it rejects every append request. It must still learn the
-# commit index, replay its log, take a snapshot and compact.
+# It has no snapshot and rejects every append request with new entries. It must still learn the commit index and
+# replay its log, or it can never compact.
 apiVersion: waggle/v1alpha1
 name: follower-starts-on-a-full-disk
-question: Does a follower that starts on a full disk free space by itself?
+question: Does a follower that starts on a full disk take a snapshot?
 cluster: { brokers: 2, partitions: 1, replicationFactor: 2, logSegmentSize: 64KiB, snapshotPeriod: 1m }
 workload: [{ process: one-task, rate: 10/s, until: 50s }]
 faults:

@@ -4,6 +4,7 @@
  * reads the black box. In place of "run", "twice" repeats also a run that passes, and "retry" keeps
  * no files. */
 #include "reports/result_json.h"
+#include "sim/base/fatal.h"
 #include "sim/base/limit.h"
 #include "sim/base/memory.h"
 #include "sim/cli/cli.h"
@@ -414,6 +415,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     worker.box = box;
     forget_tunables();
     sim_limit_report_to(worker.box->limit);
+    sim_fatal_report_to(worker.box->own_assertion, sizeof worker.box->own_assertion);
     json_set_alloc_funcs(sim_must_alloc, free);
     set_limits();
     keep_memory();
@@ -426,6 +428,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     sim_scenario_free(worker.scenario);
     free(worker.choices_header);
     fclose(worker.answers);
+    sim_fatal_report_to(NULL, 0);
     munmap(box, sizeof *worker.box);
     return CLI_OK;
 }

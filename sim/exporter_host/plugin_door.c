@@ -90,7 +90,10 @@ static void record(const struct wg_exporter_ctx *ctx, struct wg_exporter_http_re
     char *packed = wg_pack_request(&request, UINT32_MAX, &len);
     struct text *last = &sim_door_of(ctx)->last_request;
     bool repeats = text_equal(text_all(last), (text_view){packed, len});
-    sim_plugin_tape_put(port->tape, SIM_TAPE_REQUEST, packed, repeats ? 0 : len);
+    sim_plugin_tape_put(port->tape,
+                        sim_door_of(ctx)->client_has_left ? SIM_TAPE_ABANDONED_REQUEST
+                                                          : SIM_TAPE_REQUEST,
+                        packed, repeats ? 0 : len);
     text_free(last);
     *last = (struct text){packed, len, len};
 }
@@ -105,12 +108,14 @@ static void pass_on(struct wg_exporter_ctx *ctx, struct http_door *server,
         .url = text_of(strcmp(came->uri, "/") == 0 ? "" : came->uri),
         .headers = text_of(came->headers),
         .body = {came->body, came->body_bytes}};
+    sim_door_of(ctx)->client_has_left = http_door_client_has_left(came);
     record(ctx, request);
     sim_silence_note_request(ctx);
     sim_plugin_http(ctx, &request, &response);
     if (!ctx->wait.is_cut_off && !(sim_plugin_http_was_silenced(ctx) && sim_silence_begin(ctx))) {
         http_door_answer_with(server, (uint32_t)response.status, response.headers.ptr,
-                              response.body.ptr, response.body.len);
+                              response.body.ptr, response.body.len,
+                              sim_plugin_http_missing_bytes(ctx));
     }
 }
 
@@ -133,7 +138,8 @@ static bool serve_recorded_request(struct wg_exporter_ctx *ctx, struct sim_plugi
     enum sim_tape_kind kind;
     const uint8_t *bytes;
     size_t len;
-    if (!sim_plugin_tape_next_is(tape, SIM_TAPE_REQUEST) ||
+    bool has_left = sim_plugin_tape_next_is(tape, SIM_TAPE_ABANDONED_REQUEST);
+    if (!(has_left || sim_plugin_tape_next_is(tape, SIM_TAPE_REQUEST)) ||
         !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
         return false;
     }
@@ -145,6 +151,7 @@ static bool serve_recorded_request(struct wg_exporter_ctx *ctx, struct sim_plugi
     if (!wg_unpack_request(text_all(last), &request)) {
         return false;
     }
+    sim_door_of(ctx)->client_has_left = has_left;
     sim_plugin_http(ctx, &request, &response);
     return true;
 }

@@ -18,6 +18,7 @@ struct sim_plugin_door {
     struct sim_watchers *watchers;  /* ... in this list */
     struct sim_silence silence;
     struct text last_request; /* as it was recorded */
+    bool client_has_left;     /* of the request that is about to be sent */
 };
 
 /* false: `message` says why not. */

@@ -160,6 +160,8 @@ static void send_off(struct errand *errand, struct sim_http_request request) {
     caller.call_kind = ctx->call->kind;
     caller.exported = ctx->call->kind == WG_PLUGIN_EXPORT ? ctx->call->record->position : 0;
     strip_door(request.url, sim_door_of(ctx)->url);
+    caller.has_hung_up = sim_door_of(ctx)->client_has_left;
+    sim_door_of(ctx)->client_has_left = false;
     caller.is_refused = !sim_sink_admits(ctx->session.sink, &caller.delay);
     errand->exchange = sim_exchange_begin(ctx->port->options.services, &caller, request);
 }
@@ -239,6 +241,10 @@ int32_t sim_plugin_http(struct wg_exporter_ctx *ctx, const struct wg_exporter_ht
 
 bool sim_plugin_http_was_silenced(const struct wg_exporter_ctx *ctx) {
     return ctx->http != NULL && ctx->http->blocking.response.is_silenced;
+}
+
+size_t sim_plugin_http_missing_bytes(const struct wg_exporter_ctx *ctx) {
+    return ctx->http == NULL ? 0 : ctx->http->blocking.response.missing_bytes;
 }
 
 /* --- without waiting -------------------------------------------------------------------------- */
@@ -363,7 +369,8 @@ int32_t sim_plugin_http_flush(struct wg_exporter_ctx *ctx) {
     }
     struct sim_plugin_http *http = state_of(ctx);
     http->flush_failed = http->puts.count > 0 && (!send_and_wait(ctx, request_of_puts(http)) ||
-                                                  http->blocking.response.status / 100 != 2);
+                                                  http->blocking.response.status / 100 != 2 ||
+                                                  http->blocking.response.missing_bytes > 0);
     if (http->flush_failed) {
         return WG_EXPORTER_RETRY;
     }

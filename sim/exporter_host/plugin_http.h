@@ -6,11 +6,14 @@
 #include "waggle/exporter.h"
 
 #include <stdbool.h>
+#include <stddef.h>
 
 int32_t sim_plugin_http(struct wg_exporter_ctx *ctx, const struct wg_exporter_http_request *request,
                         struct wg_exporter_http_response *response);
 /* Whether a fault of the service withheld the response to the last sim_plugin_http. */
 bool sim_plugin_http_was_silenced(const struct wg_exporter_ctx *ctx);
+/* How many bytes a fault has cut off the body of that response. */
+size_t sim_plugin_http_missing_bytes(const struct wg_exporter_ctx *ctx);
 int32_t sim_plugin_http_start(struct wg_exporter_ctx *ctx,
                               const struct wg_exporter_http_request *request, uint32_t timer);
 int32_t sim_plugin_http_take(struct wg_exporter_ctx *ctx, uint32_t timer,

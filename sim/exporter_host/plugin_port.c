@@ -13,6 +13,7 @@
  *     real clock or the output folder. */
 #include "sim/exporter_host/plugin_internal.h"
 
+#include "sim/base/fatal.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/crash_contents.h"
 #include "sim/exporter_host/plugin_http.h"
@@ -42,8 +43,7 @@ static void json_free(struct wg_env *env, void *ptr, size_t size) {
 static void __attribute__((noreturn)) json_panic(struct wg_env *env, const char *file, int line,
                                                  const char *what) {
     (void)env;
-    fprintf(stderr, "%s:%d: %s\n", file, line, what);
-    abort();
+    sim_fatal("%s:%d: %s", file, line, what);
 }
 
 static const struct wg_env_ops json_ops = {

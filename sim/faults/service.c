@@ -213,7 +213,8 @@ const struct sim_fault_row sim_faults_of_service[] = {
      .felt = felt_denied},
     {OF_REQUESTS(54, "service.truncated"),
      .effect = "A request takes effect and returns its status, but the response body is truncated "
-               "or empty.",
+               "or empty. An exporter's own HTTP client receives less than `Content-Length`, and "
+               "`sink_flush` fails.",
      .healing = "Responses are complete again.", .params = {SIM_PARAM_PROBABILITY(30, 100)},
      .service = {ANY, SIM_TROUBLE_TRUNCATED}, .felt = felt_truncated},
     {OF_REQUESTS(55, "service.itemBusy"),

@@ -18,12 +18,15 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "sim/base/fatal.h"
 #include "sim/base/memory.h"
 
 #define CONNECTIONS_MAX 512u
 #define CONNECTION_BYTES ((size_t)256 << 10) /* half of it is read at a time */
 #define TRANSFER_ROUNDS 1000
 #define JSON_TYPE "Content-Type: application/json"
+#define CLOSING "{\"message\":\"the run is ending\"}"
+#define BLOCK_BYTES 4096u
 #define IDLE_SECONDS 300u
 /* How long a client who is slow to take his answer can hold up the others. */
 #define SENDING_ROUNDS 100
@@ -32,6 +35,7 @@
 #define LATE(X)                                                                                    \
     X(MHD_start_daemon)                                                                            \
     X(MHD_stop_daemon)                                                                             \
+    X(MHD_set_panic_func)                                                                          \
     X(MHD_get_daemon_info)                                                                         \
     X(MHD_get_connection_info)                                                                     \
     X(MHD_get_timeout)                                                                             \
@@ -41,6 +45,7 @@
     X(MHD_lookup_connection_value)                                                                 \
     X(MHD_get_connection_values)                                                                   \
     X(MHD_create_response_from_buffer)                                                             \
+    X(MHD_create_response_from_callback)                                                           \
     X(MHD_add_response_header)                                                                     \
     X(MHD_queue_response)                                                                          \
     X(MHD_destroy_response)
@@ -60,7 +65,7 @@ struct visit {
     enum state state;
     uint32_t status;
     char *answer, *answer_headers;
-    size_t answer_bytes;
+    size_t answer_bytes, missing_bytes; /* together, the Content-Length */
     struct visit *next; /* in the line, or among the withheld */
 };
 
@@ -71,7 +76,16 @@ struct http_door {
     struct visit *first, *last; /* the line; the first one may have been handed out */
     struct visit *withheld;     /* suspended too */
     uint32_t unsent;            /* answers */
+    bool is_closing;            /* the library must not be stopped with suspended connections */
 };
+
+static void panic(void *ctx, const char *file, unsigned int line, const char *reason) {
+    (void)ctx;
+    (void)file;
+    (void)line;
+    reason = reason == NULL ? "fatal error" : reason;
+    sim_fatal("libmicrohttpd: %.*s", (int)strcspn(reason, "\n"), reason);
+}
 
 bool http_door_is_there(const char **ret_why) {
     void *library = dlopen("libmicrohttpd.so.12", RTLD_NOW | RTLD_LOCAL);
@@ -85,6 +99,9 @@ bool http_door_is_there(const char **ret_why) {
     good = symbol != NULL;
     LATE(LATE_FIND)
 #undef LATE_FIND
+    if (good) {
+        http.MHD_set_panic_func(panic, NULL);
+    }
     return good;
 }
 
@@ -122,14 +139,43 @@ static void add_headers(struct MHD_Response *response, const char *headers) {
     free(copy);
 }
 
-static enum MHD_Result respond(struct MHD_Connection *connection, uint32_t status,
-                               const char *headers, const char *body, size_t body_bytes) {
-    struct MHD_Response *response = sim_must(http.MHD_create_response_from_buffer(
-        body_bytes, (void *)(uintptr_t)body, MHD_RESPMEM_MUST_COPY));
-    add_headers(response, headers);
+static enum MHD_Result queue(struct MHD_Connection *connection, uint32_t status,
+                             const char *headers, struct MHD_Response *response) {
+    add_headers(sim_must(response), headers);
     enum MHD_Result result = http.MHD_queue_response(connection, status, response);
     http.MHD_destroy_response(response);
     return result;
+}
+
+static enum MHD_Result respond(struct MHD_Connection *connection, uint32_t status,
+                               const char *headers, const char *body, size_t body_bytes) {
+    return queue(connection, status, headers,
+                 http.MHD_create_response_from_buffer(body_bytes, (void *)(uintptr_t)body,
+                                                      MHD_RESPMEM_MUST_COPY));
+}
+
+/* The error at the end makes the library close the connection. */
+static ssize_t read_truncated(void *ctx, uint64_t offset, char *out, size_t room) {
+    const struct visit *visit = ctx;
+    if (offset >= visit->answer_bytes) {
+        return MHD_CONTENT_READER_END_WITH_ERROR;
+    }
+    size_t left = visit->answer_bytes - (size_t)offset, bytes = left < room ? left : room;
+    memcpy(out, visit->answer + offset, bytes);
+    return (ssize_t)bytes;
+}
+
+static enum MHD_Result send_response(struct visit *visit) {
+    if (visit->status == 0) {
+        return MHD_NO;
+    }
+    if (visit->missing_bytes == 0) {
+        return respond(visit->connection, visit->status, visit->answer_headers, visit->answer,
+                       visit->answer_bytes);
+    }
+    return queue(visit->connection, visit->status, visit->answer_headers,
+                 http.MHD_create_response_from_callback(visit->answer_bytes + visit->missing_bytes,
+                                                        BLOCK_BYTES, read_truncated, visit, NULL));
 }
 
 static void *begin(void *ctx, const char *uri, struct MHD_Connection *connection) {
@@ -201,9 +247,10 @@ static enum MHD_Result receive(void *ctx, struct MHD_Connection *connection, con
         return MHD_YES;
     }
     if (visit->state == ANSWERED) {
-        return visit->status == 0 ? MHD_NO
-                                  : respond(connection, visit->status, visit->answer_headers,
-                                            visit->answer, visit->answer_bytes);
+        return send_response(visit);
+    }
+    if (door->is_closing) {
+        return respond(connection, 503, JSON_TYPE, CLOSING, strlen(CLOSING));
     }
     http.MHD_suspend_connection(connection);
     visit->state = WAITING;
@@ -281,7 +328,7 @@ const struct http_request *http_door_next(struct http_door *door, int32_t wait_m
 }
 
 void http_door_answer(struct http_door *door, uint32_t status, const char *body) {
-    http_door_answer_with(door, status, body[0] == '\0' ? "" : JSON_TYPE, body, strlen(body));
+    http_door_answer_with(door, status, body[0] == '\0' ? "" : JSON_TYPE, body, strlen(body), 0);
 }
 
 static void resume(struct visit *visit, uint32_t status, const char *headers, const char *body,
@@ -296,9 +343,10 @@ static void resume(struct visit *visit, uint32_t status, const char *headers, co
 }
 
 void http_door_answer_with(struct http_door *door, uint32_t status, const char *headers,
-                           const char *body, size_t body_bytes) {
+                           const char *body, size_t body_bytes, size_t missing_bytes) {
     struct visit *visit = door->first;
     door->first = visit->next;
+    visit->missing_bytes = missing_bytes;
     resume(visit, status, headers, body, body_bytes);
 }
 
@@ -309,11 +357,16 @@ void http_door_withhold(struct http_door *door) {
     door->withheld = visit;
 }
 
+bool http_door_client_has_left(const struct http_request *request) {
+    const struct visit *visit = (const struct visit *)request;
+    const union MHD_ConnectionInfo *info =
+        http.MHD_get_connection_info(visit->connection, MHD_CONNECTION_INFO_CONNECTION_FD);
+    return poll(&(struct pollfd){.fd = info->connect_fd, .events = POLLRDHUP}, 1, 0) > 0;
+}
+
 bool http_door_has_hangup(struct http_door *door) {
     for (const struct visit *visit = door->withheld; visit != NULL; visit = visit->next) {
-        const union MHD_ConnectionInfo *info =
-            http.MHD_get_connection_info(visit->connection, MHD_CONNECTION_INFO_CONNECTION_FD);
-        if (poll(&(struct pollfd){.fd = info->connect_fd, .events = POLLRDHUP}, 1, 0) > 0) {
+        if (http_door_client_has_left(&visit->request)) {
             return true;
         }
     }
@@ -331,9 +384,10 @@ void http_door_drop_withheld(struct http_door *door) {
 void http_door_close(struct http_door *door) {
     /* The socket may be open in other processes too: nobody is to wait there in vain. */
     shutdown(door->socket, SHUT_RDWR);
+    door->is_closing = true;
     http_door_drop_withheld(door);
     while (door->first != NULL) {
-        http_door_answer(door, 503, "{\"message\":\"the run is ending\"}");
+        http_door_answer(door, 503, CLOSING);
     }
     for (int i = 0; i < SENDING_ROUNDS && door->unsent > 0; i++) {
         http.MHD_run_wait(door->daemon, SENDING_MS);

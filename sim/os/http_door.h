@@ -28,9 +28,12 @@ struct http_door *http_door_open_loopback(size_t body_max, uint16_t *ret_port);
 const struct http_request *http_door_next(struct http_door *door, int32_t wait_ms);
 /* Answers the request that was handed out last; `status` 0 closes its connection without a word. */
 void http_door_answer(struct http_door *door, uint32_t status, const char *body);
-/* The same with any bytes, and with lines of "name: value". */
+/* The same with any bytes, and with lines of "name: value". Content-Length also counts
+ * `missing_bytes`; if there are any, the connection is closed after `body`. */
 void http_door_answer_with(struct http_door *door, uint32_t status, const char *headers,
-                           const char *body, size_t body_bytes);
+                           const char *body, size_t body_bytes, size_t missing_bytes);
+/* Whether the client of a request that was handed out has closed its connection. */
+bool http_door_client_has_left(const struct http_request *request);
 /* Withholds the response to the request that was handed out last; its connection stays open. */
 void http_door_withhold(struct http_door *door);
 /* Whether the client of such a request has closed its connection. */

@@ -34,10 +34,16 @@ struct http_door *http_door_open_loopback(size_t body_max, uint16_t *ret_port) {
 }
 
 void http_door_answer_with(struct http_door *door, uint32_t status, const char *headers,
-                           const char *body, size_t body_bytes) {
+                           const char *body, size_t body_bytes, size_t missing_bytes) {
     (void)headers;
+    (void)missing_bytes;
     (void)body_bytes;
     http_door_answer(door, status, body);
+}
+
+bool http_door_client_has_left(const struct http_request *request) {
+    (void)request;
+    return false;
 }
 
 void http_door_withhold(struct http_door *door) { (void)door; }

@@ -31,7 +31,7 @@ struct sim_exchange {
     uint32_t timers;
     uint32_t restarts; /* of the service when the request arrived */
     bool times_out;    /* the timer for that is set */
-    bool is_silenced, is_truncated;
+    bool is_silenced;
     uint64_t ordinal;           /* 0 = not sent yet */
     const char *hits[HITS_MAX]; /* names of the faults that have hit it and are not reported yet */
     uint32_t documents, failed_items, first_failed_item, item_status; /* as in its answer */
@@ -146,7 +146,7 @@ static void describe_response(const struct sim_exchange *x, struct text *out) {
         if (x->failed_items > 1) {
             text_format(out, ", and %u more", x->failed_items - 1);
         }
-        if (x->is_truncated) {
+        if (response->missing_bytes > 0) {
             text_format(out, ", body truncated to %zu bytes", response->body_bytes);
         }
     }
@@ -439,11 +439,12 @@ static void come_back(struct sim_exchange *x) {
     }
     if (lost) {
         fail(x, WG_EXPORTER_HTTP_BROKEN, "connection reset");
-    } else if (answered && response->body_bytes > 0 &&
+    } else if (answered && response->body_bytes > 0 && !x->caller.has_hung_up &&
                sim_service_suffers(service, SIM_TROUBLE_TRUNCATED)) {
-        response->body_bytes = sim_service_choose(service, (uint32_t)response->body_bytes);
-        response->body[response->body_bytes] = '\0';
-        x->is_truncated = true;
+        size_t kept = sim_service_choose(service, (uint32_t)response->body_bytes);
+        response->missing_bytes = response->body_bytes - kept;
+        response->body_bytes = kept;
+        response->body[kept] = '\0';
     }
     end(x);
 }

@@ -27,6 +27,7 @@ struct sim_http_response {
     uint32_t status;
     char *headers, *body; /* from malloc, or NULL; unless it is answered the body says why */
     size_t body_bytes;
+    size_t missing_bytes; /* that a fault has cut off the body */
     bool is_silenced; /* it timed out because a fault of the service withheld the response */
 };
 void sim_http_response_done(struct sim_http_response *response);
@@ -84,6 +85,7 @@ struct sim_exchange_caller {
     uint8_t call_kind;    /* enum wg_plugin_call_kind of the call that sends it, ... */
     wg_position exported; /* ... and the position of an export call's record */
     wg_time leaves_at;
+    bool has_hung_up; /* a real client, which will not read the response */
     bool is_refused; /* by a fault of this exporter's sink, ... */
     wg_time delay;   /* ... or slowed */
     /* Called once, and never from within sim_exchange_begin; takes over the response. */

@@ -102,7 +102,9 @@ const struct kit_family kit_families[] = {
      .advice = "Set a timeout on every request. After a timeout, keep the batch and all records "
                "that were queued behind it.",
      .slow_points = 4,
-     .injections = {{AT("tcp.response", "tcp.stall" ONCE, FULL)}}},
+     .injections = {{AT("tcp.response", "tcp.stall, times: 1, for: 30s", FULL),
+                     .after_backlog = true},
+                    {AT("tcp.response", "tcp.stall" ONCE, FULL)}}},
     {.name = "each-late-request",
      .expected = "stores the same when a request arrives after its own retry",
      .advice = "A request that failed may still be carried out later. Do not let it overwrite "

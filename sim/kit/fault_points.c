@@ -13,6 +13,11 @@
 #define FIRST_SNAPSHOT_MS 1350u
 #define SNAPSHOT_EVERY_MS 500u
 #define SNAPSHOT_MOMENTS 4u /* of KIT_REPLAY_EACH: one each second of the short log */
+#define BACKLOG_RECORDS 2500u /* more than two batches of 1,000 */
+#define BACKLOG_FROM_MS 2900u
+
+/* A timer may flush just after the backlog has begun to arrive, but not after both pauses. */
+static const uint32_t backlog_pauses_ms[] = {3030, 3370};
 
 static uint64_t clamp(uint64_t value, uint64_t least, uint64_t most) {
     return value < least ? least : value > most ? most : value;
@@ -62,6 +67,9 @@ static bool fits(const struct kit_injection *injection, const struct kit_target 
 }
 
 static uint64_t points_of(const struct kit_injection *injection, uint64_t events) {
+    if (injection->after_backlog) {
+        return KIT_COUNT(backlog_pauses_ms);
+    }
     if (injection->in_pairs) {
         return events * (events + 1) / 2; /* a retry adds an occurrence */
     }
@@ -206,12 +214,29 @@ static void put_snapshots(uint32_t first_ms, uint32_t count, FILE *out) {
     }
 }
 
+/* A light load first lets the client connect. A burst then waits in the log of one partition. */
+static void put_backlog(const struct kit_target *target, const struct kit_injection *injection,
+                        uint32_t pause_ms, FILE *out) {
+    char load[80];
+    snprintf(load, sizeof load, "rate: 2/s, burst: { size: %" PRIu64 ", every: 3s }, until: 3500ms",
+             clamp(kit_instances_for(target, BACKLOG_RECORDS), 10, 1000));
+    kit_put_setting(target, NULL, load, true, out);
+    fprintf(out,
+            "verify: brief\nfaults:\n  - { at: %ums, fault: exporting.pause, for: %ums }\n"
+            "  - { at: %ums, fault: %s }\n",
+            BACKLOG_FROM_MS, pause_ms, BACKLOG_FROM_MS + pause_ms, injection->fault);
+}
+
 struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit_point_group *group,
                                uint64_t index, uint64_t seed) {
     const struct kit_injection *injection = group->injection;
     uint64_t point = point_at(group, index, seed);
     struct kit_text text;
     FILE *out = kit_text_open(&text);
+    if (injection->after_backlog) {
+        put_backlog(target, injection, backlog_pauses_ms[point], out);
+        return (struct kit_plan){.yaml = kit_text_close(&text), .seed = seed};
+    }
     put_log(target, group->log, out);
     if (injection->in_pairs) {
         put_pair(injection, point, out);

@@ -30,6 +30,8 @@ struct kit_injection {
     enum kit_replay replay;
     const char *then; /* a further entry of `faults`, or NULL */
     bool in_pairs;    /* every pair of occurrences; only where runs are cheap */
+    /* Not at each occurrence, but at the first one after a backlog of several batches. */
+    bool after_backlog;
 };
 
 /* A subset of the file operations. Its points make a sample include the rare ones. */

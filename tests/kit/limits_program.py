@@ -1,0 +1,70 @@
+"""An exporter whose argument `mode` makes it slow, stuck, or unable to handle a backlog."""
+
+import json
+import os
+import socket
+import sys
+import time
+
+BATCH = 250
+TIMER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
+
+
+def store(args, records):
+    """Appends to a file, or to a set in Redis if the arguments name a port."""
+    lines = [f"{record['partitionId']} {record['position']}" for record in records]
+    if "port" not in args:
+        with open(args["file"], "a", encoding="utf-8") as out:
+            out.writelines(line + "\n" for line in lines)
+            out.flush()
+            os.fsync(out.fileno())
+        return
+    with socket.create_connection((args["host"], int(args["port"])), timeout=0.5) as server:
+        server.sendall(("SADD records " + " ".join(map(json.dumps, lines)) + "\r\n").encode())
+        if server.recv(1) != b":":
+            raise ConnectionError("the batch was not confirmed")
+
+
+def is_kept(mode, record):
+    is_lost = "loses-one" in mode and record["position"] == 50
+    return not is_lost and ("events-only" not in mode or record["recordType"] == "EVENT")
+
+
+def flush(args, queue, actions):
+    mode = args.get("mode", "")
+    if "stuck" in mode or "slow" in mode:
+        time.sleep(args["seconds"])
+    if "small-messages" in mode and len(queue) > BATCH:
+        raise ValueError(f"a message of {len(queue)} records exceeds the limit")
+    while queue and "stuck" not in mode:
+        batch = queue[:BATCH]
+        try:
+            store(args, [record for record in batch if is_kept(mode, record)])
+        except OSError:
+            if "reads-ahead" in mode:
+                del queue[BATCH : BATCH + 1]
+            return
+        del queue[:BATCH]
+        actions.append({"do": "ack", "position": batch[-1]["position"]})
+
+
+def main():
+    instances = {}
+    for line in sys.stdin:
+        call = json.loads(line)
+        answer = {"call": call["call"], "result": "ok", "actions": []}
+        if call["do"] == "configure":
+            instances[call["instance"]] = (call["args"], [])
+            answer["features"] = ["instances"]
+        elif call["do"] == "export":
+            instances[call["instance"]][1].append(call["record"])
+        elif call["do"] in ("open", "timer"):
+            try:
+                flush(*instances[call["instance"]], answer["actions"])
+                answer["actions"].append(TIMER)
+            except ValueError as error:
+                answer.update(result="retry", reason=f"ValueError: {error}")
+        print(json.dumps(answer), flush=True)
+
+
+main()

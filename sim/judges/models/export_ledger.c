@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
+#include "sim/judges/models/restored_position.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -25,6 +26,7 @@ void judge_ledger_init(struct judge_ledger *ledger, uint32_t brokers) {
     ledger->brokers = brokers;
     ledger->digests.elem = sizeof(uint32_t);
     ledger->first_digest = 1;
+    ledger->excuses.elem = sizeof(wg_position);
     ledger->sink_highest = ledger->max_ack = WG_POSITION_NONE;
     ledger->stored_highest = ledger->put_highest = WG_POSITION_NONE;
     ledger->slots = sim_must_zeros(brokers * sizeof *ledger->slots);
@@ -42,6 +44,7 @@ void judge_ledger_free(struct judge_ledger *ledger) {
     judge_bits_free(&ledger->owed);
     judge_bits_free(&ledger->filtered);
     free(ledger->rejected_intents);
+    judge_deque_free(&ledger->excuses);
     judge_tally_free(&ledger->tally);
     sim_paged_free(&ledger->stale_rows.positions);
     for (uint32_t i = 0; i < ledger->brokers; i++) {
@@ -69,6 +72,23 @@ static void cap(wg_position *position, wg_position most) {
     *position = *position < most ? *position : most;
 }
 
+/* An exporter that was ever disabled is not owed the records from before it was last enabled in the
+ * restored log, nor those that the backup does not deliver again. Later changes are undone. */
+static void excuse_after_restore(struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
+    struct judge_deque *excuses = &judge_ledger(b, p, exporter)->excuses;
+    wg_position excused = judge_restored_position(b, p, exporter);
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < excuses->count; i++) {
+        wg_position up_to = *(const wg_position *)judge_deque_at(excuses, i);
+        if (up_to <= judge_canon(b, p)->last_position) {
+            *(wg_position *)judge_deque_at(excuses, kept++) = up_to;
+            excused = up_to > excused ? up_to : excused;
+        }
+    }
+    judge_deque_pop_back(excuses, excuses->count - kept);
+    judge_ledger_excuse(b, p, exporter, excused);
+}
+
 void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
     struct judge_ledger *ledger = judge_ledger(b, p, exporter);
     wg_position last = judge_canon(b, p)->last_position;
@@ -90,7 +110,6 @@ void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t ex
     cap(&ledger->repeats.delivered, last);
     ledger->went_back = true;
     ledger->restored = last;
-    cap(&ledger->excused, last);
     cap(&ledger->reached, last);
     cap(&ledger->max_ack, last);
     cap(&ledger->stored_highest, last);
@@ -100,13 +119,8 @@ void judge_ledger_went_back(struct sim_judges *b, wg_partition_id p, uint32_t ex
            !judge_bits_get(&ledger->durable, (uint64_t)ledger->sink_highest)) {
         ledger->sink_highest--;
     }
-    /* An exporter that was ever disabled may lack its row in the backup. It runs now, and begins
-     * with what the log still has. */
-    wg_position excused = judge_enabled_changed(b, p, exporter) ? last : ledger->excused;
-    /* Forgotten positions count as stored, so a disabled exporter's prefix may include records that
-     * it never received. Restoring its sink resets the prefix to `excused`, which must follow. */
-    if (excused > ledger->prefix || judge_enabled_by_restore(b, p, exporter)) {
-        judge_ledger_excuse(b, p, exporter, excused);
+    if (judge_enabled_changed(b, p, exporter)) {
+        excuse_after_restore(b, p, exporter);
     }
 }
 
@@ -197,6 +211,7 @@ void judge_ledger_excuse(struct sim_judges *b, wg_partition_id p, uint32_t expor
         ledger->prefix = up_to;
     }
     ledger->excused = up_to > 0 ? up_to : 0;
+    *(wg_position *)judge_deque_push(&ledger->excuses) = ledger->excused;
     ledger->reached = 0; /* where it has begun anew is seen with the next record */
     judge_ledger_advance(b, p, exporter);
 }

@@ -93,6 +93,7 @@ struct judge_ledger {
     wg_position prefix;       /* see above */
     wg_position restored; /* behind it the sink may hold records of another log, if `went_back` */
     wg_position excused;      /* up to there nothing is owed since it was enabled last; 0 = not excused */
+    struct judge_deque excuses; /* wg_position: each value that `excused` had in this log */
     wg_position reached;      /* highest position delivered since then, 0 = none */
     wg_position sink_highest; /* -1 = none */
     wg_position max_ack;      /* -1 = none */

@@ -42,8 +42,6 @@ void judge_enabled_restored(struct sim_judges *b) {
     judge_enabled_init(b);
     for (size_t i = 0; i < (size_t)b->setup->partition_count * b->setup->exporter_count; i++) {
         b->enabled.streams[i].changed = old.streams[i].changed;
-        b->enabled.streams[i].enabled_by_restore = !is_owed(&old.streams[i]);
-        b->enabled.streams[i].owed_to = old.streams[i].owed_to;
     }
     free(b->enabled.sources);
     b->enabled.sources = old.sources;
@@ -55,7 +53,6 @@ void judge_enabled_restored(struct sim_judges *b) {
 void judge_enabled_purged(struct sim_judges *b) {
     for (size_t i = 0; i < (size_t)b->setup->partition_count * b->setup->exporter_count; i++) {
         b->enabled.streams[i].settled_at = WG_POSITION_NONE;
-        b->enabled.streams[i].owed_to = 0;
         b->enabled.streams[i].copies = false;
     }
 }
@@ -102,11 +99,6 @@ bool judge_enabled_owes(const struct sim_judges *b, wg_partition_id p, uint32_t 
     return is_owed(stream_of(b, p, exporter));
 }
 
-bool judge_enabled_by_restore(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
-    const struct judge_stream *stream = stream_of(b, p, exporter);
-    return stream->enabled_by_restore && stream->owed_to < judge_canon(b, p)->last_position;
-}
-
 bool judge_enabled_changed(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
     return stream_of(b, p, exporter)->changed;
 }
@@ -144,18 +136,9 @@ static bool agree(const struct sim_judges *b, wg_partition_id p, uint32_t export
     return true;
 }
 
-/* Call before a change that may end the time in which the exporter must receive every record. */
-static void update_owed_to(const struct sim_judges *b, wg_partition_id p,
-                           struct judge_stream *stream) {
-    if (is_owed(stream)) {
-        stream->owed_to = judge_canon(b, p)->last_position;
-    }
-}
-
 static void settle(struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
     struct judge_stream *stream = stream_of(b, p, exporter);
     bool was_owed = is_owed(stream);
-    update_owed_to(b, p, stream);
     if (stream->in_doubt) {
         stream->unwanted = setting_of(b, judge_members(b, p)->members[0], p, exporter)->disabled;
     }
@@ -334,7 +317,6 @@ static void take_answer(struct sim_judges *b, const struct sim_fact *fact) {
     }
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         struct judge_stream *stream = stream_of(b, p, exporter);
-        update_owed_to(b, p, stream);
         stream->unwanted = !enables;
         stream->in_doubt = false;
         stream->copies = enables && source > 0;

@@ -45,10 +45,8 @@ struct judge_stream {
     bool unsettled;
     bool may_be_deleted; /* an operator has asked for that */
     bool changed;  /* it ever was: an older snapshot may lack its row */
-    bool enabled_by_restore; /* it did not run on all replicas when the last restore began */
     bool copies;   /* the enabling that is not settled began as a copy */
     uint32_t opens; /* by active directors since the change was accepted */
-    wg_position owed_to; /* the last record that was committed while it had to receive them all */
     wg_position settled_at; /* a copy: last committed record when it was settled; -1 = none */
 };
 
@@ -89,8 +87,6 @@ bool judge_enabled_holds(const struct sim_judges *b, wg_node_id node, wg_partiti
                          uint32_t exporter);
 /* Whether it ever was disabled or away on some replica. */
 bool judge_enabled_changed(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
-/* Whether the last restore enabled it, and it was disabled already when the backup was taken. */
-bool judge_enabled_by_restore(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
 /* Whether the operator surely wants it enabled. */
 bool judge_enabled_wanted(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
 bool judge_enabled_copied(const struct sim_judges *b, uint32_t exporter, uint32_t source);

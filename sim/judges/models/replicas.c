@@ -253,7 +253,11 @@ void judge_forget(struct sim_judges *b, wg_partition_id p) {
     }
     judge_canon_forget(canon, index, below);
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
-        judge_ledger_forget(judge_ledger(b, p, e), below);
+        /* Forgotten records count as stored, but a restore makes those owed again that were passed
+         * while the exporter was disabled. */
+        if (!b->setup->restores || !judge_enabled_changed(b, p, e)) {
+            judge_ledger_forget(judge_ledger(b, p, e), below);
+        }
     }
     judge_tell_forget(b, p, below);
 }

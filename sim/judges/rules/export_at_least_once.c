@@ -225,9 +225,11 @@ const struct judge_rule judge_export_at_least_once_rule = {
         "replica removes it by compaction, and in any case by the end of the run.",
     .scope =
         "All committed records except those in `skipRecords`. For an exporter that was disabled or "
-        "not configured, only records since it was last enabled on all replicas. Records committed "
-        "during the verify phase may still be in flight at the end. For an exporter with external "
-        "storage, a successful export call counts as durable.",
+        "not configured, only records since it was last enabled on all replicas. A restore undoes "
+        "the changes after its backup, and such an exporter must then also store the records that "
+        "it is given again from the backup's log, except those from before it was last enabled. "
+        "Records committed during the verify phase may still be in flight at the end. For an "
+        "exporter with external storage, a successful export call counts as durable.",
     .blame =
         "plugin if it acknowledged the missing record, is a deliberately faulty exporter, still "
         "buffers the record or blocks exporting; configuration if the load, sinks or disks left a "

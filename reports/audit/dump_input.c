@@ -19,6 +19,12 @@ static bool take_malformed(void *ctx, uint64_t line, const char *why) {
     return can_continue(ctx);
 }
 
+static void give_up(void *ctx, uint64_t line, const char *why) {
+    struct wg_audit *audit = ctx;
+    audit->error = wg_phrase("%s: %s, so reading stopped. Pass only the lines that contain records",
+                             wg_audit_place_phrase(audit, wg_audit_place(audit, line)).text, why);
+}
+
 static uint16_t intern(void *ctx, const char *name, size_t len) {
     return wg_audit_number(ctx, name, len);
 }
@@ -128,6 +134,7 @@ void wg_audit_read_dump(struct wg_audit *audit, struct wg_byte_source source) {
     struct wg_dump_consumer consumer = {.ctx = audit,
                                         .record = take_record,
                                         .malformed = take_malformed,
+                                        .gave_up = give_up,
                                         .search = take_search,
                                         .intern = intern};
     bool has_list = wg_dump_read(source, &consumer);

@@ -3,6 +3,49 @@
 
 #include <stdlib.h>
 
+/* An input may never end, as with /dev/zero. Logs have long stretches without records. */
+#define BYTES_BEFORE_FIRST_RECORD (UINT64_C(64) << 20)
+#define LINES_BEFORE_FIRST_RECORD UINT64_C(5000000)
+#define BYTES_BETWEEN_RECORDS (UINT64_C(1) << 30)
+
+struct limited_source {
+    struct wg_byte_source source;
+    struct dump_reader *reader;
+    const struct wg_cursor *cursor;
+    uint64_t records; /* at the last read */
+    uint64_t bytes;   /* read since that number changed */
+};
+
+static void give_up(struct dump_reader *reader, uint64_t line) {
+    const struct wg_dump_consumer *consumer = reader->consumer;
+    if (consumer->gave_up != NULL) {
+        consumer->gave_up(consumer->ctx, line,
+                          reader->records == 0
+                              ? "no record was found in the first 64 MiB or 5 million lines"
+                              : "no further record was found in 1 GiB");
+    }
+    reader->has_ended = true;
+}
+
+static size_t read_limited(void *ctx, char *out, size_t most) {
+    struct limited_source *self = ctx;
+    struct dump_reader *reader = self->reader;
+    if (self->records != reader->records) {
+        self->records = reader->records;
+        self->bytes = 0;
+    }
+    uint64_t limit = reader->records == 0 ? BYTES_BEFORE_FIRST_RECORD : BYTES_BETWEEN_RECORDS;
+    uint64_t collected = reader->kept[0].len + reader->text.len; /* values have their own limit */
+    bool has_many_lines = reader->records == 0 && self->cursor->keep == NULL &&
+                          self->cursor->line > LINES_BEFORE_FIRST_RECORD;
+    if (!reader->has_ended && (self->bytes > limit + collected || has_many_lines)) {
+        give_up(reader, self->cursor->line);
+    }
+    size_t len = reader->has_ended ? 0 : self->source.read(self->source.ctx, out, most);
+    self->bytes += len;
+    return len;
+}
+
 static void read_all(struct dump_reader *reader, struct wg_cursor *cursor) {
     dump_index_members(reader);
     wg_cursor_fill(cursor);
@@ -16,7 +59,9 @@ static void read_all(struct dump_reader *reader, struct wg_cursor *cursor) {
 
 bool wg_dump_read(struct wg_byte_source source, const struct wg_dump_consumer *consumer) {
     struct dump_reader reader = {.consumer = consumer};
-    struct wg_cursor cursor = wg_cursor_of_source(source);
+    struct limited_source limited = {.source = source, .reader = &reader};
+    struct wg_cursor cursor = wg_cursor_of_source((struct wg_byte_source){read_limited, &limited});
+    limited.cursor = &cursor;
     read_all(&reader, &cursor);
     free(cursor.window);
     return reader.has_list;

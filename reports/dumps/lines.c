@@ -74,8 +74,8 @@ static bool read_pair(struct dump_reader *reader, struct wg_cursor *cursor) {
 }
 
 /* As SQL clients print a row without a header: 1|1001|JOB|{"partitionId": ...
- * Log lines have such bars too. So if a cell is text, one of the numbers must turn out to be the
- * record's position, and they are kept for dump_deliver. */
+ * Log lines have such bars too, after a time or a thread's number. So one of the numbers must turn
+ * out to be the record's position, and they are kept for dump_deliver. */
 static bool begins_like_row(struct dump_reader *reader, const struct wg_cursor *cursor) {
     size_t cells = 0, numbers = 0;
     reader->row_number_count = 0;
@@ -85,7 +85,7 @@ static bool begins_like_row(struct dump_reader *reader, const struct wg_cursor *
         if (at[len] != '|') {
             bool is_row = *at == '{' && at - cursor->at < ROW_PREFIX_BYTES &&
                           (numbers > 1 || (numbers == 1 && cells == 1));
-            reader->row_number_count = is_row && numbers < cells ? numbers : 0;
+            reader->row_number_count = is_row ? numbers : 0;
             return is_row;
         }
         if (digits > 0 && digits + strspn(at + digits, " ") == len && numbers < DUMP_ROW_NUMBERS) {

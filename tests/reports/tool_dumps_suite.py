@@ -212,6 +212,32 @@ class ToolDumps(Case):
         titled = self.of("Exporter log\n------------\n" + twice)
         self.assertEqual(titled, {"delivered_again": 2, "broken": 2})
 
+    def test_numbers_before_a_record_make_a_row_only_if_one_is_its_position(self):
+        swapped = [CLEAN[1], CLEAN[0], *CLEAN[2:]]
+        for prefix in "{time} | ", "{time}|42|":
+
+            def log(records, prefix=prefix):
+                numbered = enumerate(map(json.dumps, records), 1714564800000)
+                return "".join(f"{prefix.format(time=time)}{text}\n" for time, text in numbered)
+
+            self.assertEqual(self.of(log(CLEAN + CLEAN[-2:])), {"delivered_again": 2})
+            self.assertEqual(self.of(log(swapped), "--order", "arrival"), {"out_of_order": 1})
+        self.assertEqual(self.of(WHOLE["psql -At"](swapped + CLEAN[-2:])), {"stored_twice": 2})
+
+    def test_reading_stops_if_no_record_comes(self):
+        too_much = 65 << 20
+        for command, filler in (
+            (("audit", "-"), b"\0"),
+            (("audit", "-"), b"12:00:01 INFO nothing was exported\n"),
+            (("record", "encode"), b"\0"),
+            (("record", "encode"), b"\n"),
+        ):
+            text = filler * (too_much // len(filler)) + b"\n" + lines(CLEAN).encode()
+            self.waggle(*command, input=text, codes=(2,))
+            self.assertIn("no record was found in the first 64 MiB", self.stderr)
+        long_pause = lines(CLEAN[:9]) + " " * too_much + lines(CLEAN[9:])
+        self.assertEqual(self.of(long_pause), {})
+
     def test_keys_are_said_to_be_unchecked_without_types(self):
         self.of(TABLES["sql"](CLEAN))
         self.assertIn("Whether keys are unique", self.unknown)

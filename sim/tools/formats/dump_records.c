@@ -27,6 +27,8 @@ static bool reject(void *ctx, uint64_t line, const char *why) {
     return false;
 }
 
+static void give_up(void *ctx, uint64_t line, const char *why) { reject(ctx, line, why); }
+
 /* Some exporters put the fields below `metadata`, and write large numbers as strings. */
 static void lift_metadata(json_t *object) {
     json_t *metadata = json_object_get(object, "metadata"), *value;
@@ -76,6 +78,7 @@ static void read_stream(struct reading *reading, FILE *in) {
     struct wg_dump_consumer consumer = {.ctx = reading,
                                         .record = take_record,
                                         .malformed = reject,
+                                        .gave_up = give_up,
                                         .keeps_json = true,
                                         .accepts_any_object = true};
     FILE *text = sim_utf8_stream(in, head, head_len, NULL);

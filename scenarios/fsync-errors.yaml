@@ -1,8 +1,10 @@
 # Question: is anything acknowledged that a disk with failing syncs did not keep?
 #
-# First a follower's disk, then the leader's refuses every sync for ten seconds, and what was to be made durable
-# may be gone. The power goes at the moment at which a sync has lost something, before anybody can write it again, so
-# that it is lost for good; and later at random. Then syncs take 300 ms.
+# First a follower's disk fails half of its syncs for ten seconds, then the leader's fails all of them, and what was
+# to be made durable may be gone. The power goes at the moment at which a sync has lost something, before anybody can
+# write it again, so that it is lost for good; and later at random. Then syncs take 300 ms.
+#
+# If all of the follower's syncs failed, it would only repeat one write, which the first failure may have stored.
 apiVersion: waggle/v1alpha1
 name: fsync-errors
 question: Is anything acknowledged that a disk with failing syncs did not keep?
@@ -13,7 +15,7 @@ exporters:
   - { id: bulky, type: recorder, args: { bulk: { size: 100, delay: 1 } }, sink: { latency: 5ms } }
   - { id: prompt, type: recorder }
 faults:
-  - { at: 20s, fault: disk.syncError, target: { followerOf: 1 }, probability: 100%, for: 10s }
+  - { at: 20s, fault: disk.syncError, target: { followerOf: 1 }, probability: 50%, for: 10s }
   - { after: { event: disk.syncLost }, fault: broker.powerLoss, for: 10s }
   - { at: 45s, fault: broker.powerLoss, target: random, for: 10s }
   - { at: 80s, fault: disk.syncError, target: { leaderOf: 1 }, probability: 100%, for: 10s }

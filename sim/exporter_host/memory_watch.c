@@ -14,8 +14,10 @@
 #define DOUBTFUL_MAX (UINT64_C(8) << 20)
 #define AT_ONCE 32U /* events between two calls */
 
-/* Pages of the process: all of them, or those in memory where sanitizers reserve the rest. */
-static uint64_t process_bytes(bool resident) {
+/* The first three numbers of /proc/self/statm. */
+enum measure { ADDRESS_SPACE, RESIDENT, RESIDENT_OF_FILES };
+
+static uint64_t measured_bytes(enum measure measure) {
     static int fd = -1;
     char text[128];
     if (fd < 0) {
@@ -26,10 +28,17 @@ static uint64_t process_bytes(bool resident) {
         return 0;
     }
     text[got] = '\0';
-    char *end;
-    uint64_t pages = strtoull(text, &end, 10);
-    pages = resident ? strtoull(end, NULL, 10) : pages;
+    char *end = text;
+    uint64_t pages = 0;
+    for (unsigned i = 0; i <= measure; i++) {
+        pages = strtoull(end, &end, 10);
+    }
     return pages * (uint64_t)sysconf(_SC_PAGESIZE);
+}
+
+/* Pages of the process: all of them, or those in memory where sanitizers reserve the rest. */
+static uint64_t process_bytes(bool resident) {
+    return measured_bytes(resident ? RESIDENT : ADDRESS_SPACE);
 }
 
 static bool has_space_limit(uint64_t *ret_limit) {
@@ -76,6 +85,12 @@ bool sim_memory_watch_leave(struct sim_memory_watch *watch) {
     watch->heap_end = end;
     /* Most of it must be theirs: a run of ours that is too large is no plugin's fault. */
     return bytes > watch->limit && watch->grown > bytes / 2;
+}
+
+/* Even if all unused space is the plugins', they must use a good part of the process. */
+bool sim_memory_watch_is_in_use(const struct sim_memory_watch *watch) {
+    uint64_t used = excess(measured_bytes(RESIDENT), measured_bytes(RESIDENT_OF_FILES));
+    return excess(watch->grown, excess(watch->bytes, used)) > watch->bytes / 4;
 }
 
 bool sim_memory_watch_is_ours(const struct sim_memory_watch *watch) {

@@ -26,6 +26,9 @@ struct sim_memory_watch {
 void sim_memory_watch_enter(struct sim_memory_watch *watch, struct sim_own_work own);
 /* true: the process is at its limit, and most of it is the plugins'. */
 bool sim_memory_watch_leave(struct sim_memory_watch *watch);
+/* Whether they have written to it. A reservation, a thread's stack or a mapped file takes address
+ * space, but hardly any memory. */
+bool sim_memory_watch_is_in_use(const struct sim_memory_watch *watch);
 /* As of the last measurement: the process is large, and most of it is not the plugins'. */
 bool sim_memory_watch_is_ours(const struct sim_memory_watch *watch);
 /* So little address space is left that an allocation of an innocent plugin might fail. */

@@ -23,7 +23,8 @@ static void on_child(void) {
 
 /* Also when an allocation fails in a function of the host that the plugin has called. */
 static void end_if_plugins_took_the_memory(void) {
-    if (process.in_call && sim_memory_watch_leave(&process.guard->memory)) {
+    if (process.in_call && sim_memory_watch_leave(&process.guard->memory) &&
+        sim_memory_watch_is_in_use(&process.guard->memory)) {
         process.box->memory_bytes = process.guard->memory.grown;
         process.box->in_call = 1;
         _exit(1);

@@ -14,6 +14,7 @@
 #include "sim/exporter_host/plugin_internal.h"
 
 #include "sim/base/fatal.h"
+#include "sim/base/limit.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/crash_contents.h"
 #include "sim/exporter_host/plugin_http.h"
@@ -176,16 +177,30 @@ static void enter(struct wg_exporter_ctx *ctx, enum sim_plugin_phase phase) {
     ctx->phase = (uint32_t)phase;
 }
 
+/* A call that fails because our limit denied it memory or address space is not the exporter's
+ * fault. The caller has cleared errno before the call. */
+static void end_if_memory_was_denied(const struct wg_exporter_ctx *ctx, int32_t answer) {
+    bool has_failed = answer == WG_EXPORTER_RETRY || answer == WG_EXPORTER_FATAL;
+    if (has_failed && errno == ENOMEM && ctx->process == NULL) {
+        sim_memory_limit_reached();
+    }
+}
+
 static bool create(struct wg_exporter_ctx *ctx) {
     enter(ctx, SIM_IN_CREATE);
+    errno = 0;
     ctx->self = ctx->plugin->create(sim_plugin_host(), ctx);
+    end_if_memory_was_denied(ctx, ctx->self == NULL ? WG_EXPORTER_RETRY : WG_EXPORTER_OK);
     enter(ctx, SIM_IN_OFF);
     return ctx->self != NULL;
 }
 
 static int32_t configure(struct wg_exporter_ctx *ctx) {
     enter(ctx, SIM_IN_CONFIGURE);
-    int32_t result = sim_contract_configured(ctx, ctx->plugin->configure(ctx->self));
+    errno = 0;
+    int32_t answer = ctx->plugin->configure(ctx->self);
+    end_if_memory_was_denied(ctx, answer);
+    int32_t result = sim_contract_configured(ctx, answer);
     enter(ctx, SIM_IN_OFF);
     return result;
 }
@@ -563,7 +578,7 @@ static int32_t call_timer(struct wg_exporter_ctx *ctx) {
     return ctx->plugin->on_timer(ctx->self, ctx->call->timer);
 }
 
-static int32_t enter_plugin(struct wg_exporter_ctx *ctx) {
+static int32_t dispatch(struct wg_exporter_ctx *ctx) {
     if (ctx->self == NULL && ctx->call->kind != WG_PLUGIN_CONFIGURE) {
         return WG_EXPORTER_RETRY; /* create() has failed */
     }
@@ -592,6 +607,13 @@ static int32_t enter_plugin(struct wg_exporter_ctx *ctx) {
     default:
         return WG_EXPORTER_RETRY;
     }
+}
+
+static int32_t enter_plugin(struct wg_exporter_ctx *ctx) {
+    errno = 0;
+    int32_t answer = dispatch(ctx);
+    end_if_memory_was_denied(ctx, answer);
+    return answer;
 }
 
 static void begin_call(struct wg_exporter_ctx *ctx, const struct wg_plugin_call *call,

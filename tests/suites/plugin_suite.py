@@ -114,6 +114,12 @@ def main():
                 continue
             wrong = finding(waggle, here, exporter.replace("FIXTURES", fixtures), invariant, message)
             cases.expect(f"{invariant}: {exporter}", not wrong, wrong)
+        done = run(waggle, here, f"path: {fixtures}/libfixture_reserves.so")
+        cases.expect("reserved address space is no leak", done.returncode == 0, done.stdout)
+        done = run(waggle, here, f"path: {fixtures}/libfixture_reserves_more.so")
+        is_named = done.returncode == 3 and "WAGGLE_MEMORY=8GiB" in done.stdout and "blame" not in done.stdout
+        good = done.returncode == 0 if SANITIZED else is_named  # sanitized builds have no limit
+        cases.expect("a reservation beyond the limit blames nobody", good, done.stdout)
         done = run(waggle, here, f"path: {fixtures}/libfixture_good.so")
         good = done.returncode in (0, 1) and "runs user-supplied code" in done.stderr and "1 " in done.stdout
         cases.expect("a good one runs", good, done.stderr)

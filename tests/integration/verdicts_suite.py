@@ -112,12 +112,11 @@ class SlowCalls(Case):
 class DisabledAndRestored(Case):
     """Record 900 is committed during a pause before the backup, and exported after the restore."""
 
-    CHANGES = {
-        "before the backup": [(2, "disable"), (4, "enable")],
-        "after the backup": [(28, "disable"), (36, "enable")],
-        "from after the backup on": [(28, "disable")],
-        "across the backup": [(20, "disable"), (30, "enable")],
-    }
+    BEFORE_BACKUP = ((2, "disable"), (4, "enable"))
+    AFTER_BACKUP = ((28, "disable"), (36, "enable"))
+    UNTIL_RESTORE = ((28, "disable"),)
+    ACROSS_BACKUP = ((20, "disable"), (30, "enable"))
+    LOSES = "type: faulty, args: { mode: loses, from: 39s, position: 900 }"
 
     def restored(self, changes, exporter, more=()):
         steps = [(at, f"{change}Exporter, exporter: x") for at, change in changes]
@@ -135,21 +134,22 @@ class DisabledAndRestored(Case):
         self.assertIn(("export-at-least-once", "plugin"), failures(run))
         self.assertIn("record 900 ", " ".join(v["message"] for v in run["violations"]))
 
-    LOSES = "type: faulty, args: { mode: loses, from: 39s, position: 900 }"
-
     def test_a_record_of_the_backup_that_is_lost_is_reported(self):
-        for name, changes in self.CHANGES.items():
-            with self.subTest(name):
+        for changes in (
+            self.BEFORE_BACKUP,
+            self.AFTER_BACKUP,
+            self.UNTIL_RESTORE,
+            self.ACROSS_BACKUP,
+        ):
+            with self.subTest(changes):
                 self.expect_loss(self.restored(changes, self.LOSES))
                 self.assertEqual(failures(self.restored(changes, "type: recorder")), set())
 
     def test_also_if_the_discarded_log_was_compacted_while_it_was_disabled(self):
-        changes = self.CHANGES["from after the backup on"]
-        self.expect_loss(self.restored(changes, self.LOSES, [(33, "takeSnapshot")]))
+        self.expect_loss(self.restored(self.UNTIL_RESTORE, self.LOSES, [(33, "takeSnapshot")]))
 
     def test_records_that_the_backup_lacks_are_not_expected(self):
-        changes = self.CHANGES["across the backup"]
-        run = self.restored(changes, self.LOSES, [(23, "takeSnapshot")])
+        run = self.restored(self.ACROSS_BACKUP, self.LOSES, [(23, "takeSnapshot")])
         self.assertEqual(failures(run), set())
         self.assertIn("export-at-least-once", not_checked(run))
 

@@ -87,6 +87,10 @@ static const struct sim_field worker_rows[] = {
      NULL, 0},
     {"restartAfter", sim_read_duration, WORKERS(restart_after), NS(WG_MS), NS(10 * WG_MINUTE), false,
      NULL, "Time until a crashed worker polls again.", "5s", NULL, 0},
+    {"until", sim_read_duration, WORKERS(until), NS(WG_MS), NS(30 * DAY), false, NULL,
+     "Time at which the workers stop polling, counted from the end of warm-up. Later jobs stay "
+     "open, and the log falls silent. Only for a single workload of `one-task`.",
+     "never", NULL, 0},
 };
 static SIM_TABLE(worker_keys, worker_rows);
 
@@ -213,4 +217,13 @@ void sim_read_workload(struct sim_loader *loader, const struct sim_yaml_node *no
     struct sim_scenario *scenario = target;
     scenario->workloads = sim_load_list(loader, node, sizeof *scenario->workloads, WORKLOADS_MAX,
                                         read_one_workload, &scenario->workload_count);
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        const struct sim_workload_options *workload = &scenario->workloads[i];
+        if (workload->workers.until != 0 &&
+            (scenario->workload_count > 1 || workload->process != SIM_PROCESS_ONE_TASK)) {
+            sim_load_error(loader, node, SIM_WG_CONFLICT,
+                           "`workers.until` requires a single workload of `one-task`");
+            return;
+        }
+    }
 }

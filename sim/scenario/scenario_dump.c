@@ -286,7 +286,7 @@ static void put_workers(const struct sim_worker_options *workers, FILE *out) {
     if (workers->count == standard.count && workers->jobs_per_request == standard.jobs_per_request &&
         workers->timeout == standard.timeout && workers->slow_per_million == 0 &&
         workers->crash_per_million == 0 && workers->slow_by == standard.slow_by &&
-        workers->restart_after == standard.restart_after) {
+        workers->restart_after == standard.restart_after && workers->until == 0) {
         return;
     }
     fprintf(out, ", workers: { count: %u, jobsPerRequest: %u, timeout: ", workers->count,
@@ -300,6 +300,10 @@ static void put_workers(const struct sim_worker_options *workers, FILE *out) {
     put_percent(workers->crash_per_million, out);
     fputs(", restartAfter: ", out);
     put_time(workers->restart_after, out);
+    if (workers->until != 0) {
+        fputs(", until: ", out);
+        put_time(workers->until, out);
+    }
     fputs(" }", out);
 }
 

@@ -91,6 +91,7 @@ struct sim_worker_options {
     wg_time slow_by;
     uint32_t crash_per_million; /* of jobs: the worker dies with all the jobs it works on */
     wg_time restart_after;      /* until it polls again */
+    wg_time until;              /* they stop polling for good; 0 = never */
 };
 
 /* Messages that clients publish for instances whose process waits for some: one for each such step. */

@@ -145,12 +145,18 @@ static wg_partition_id partition_with_jobs(const struct sim_workload *w) {
     return 0;
 }
 
+static bool have_workers_left(const struct sim_workload *w, wg_time now) {
+    wg_time until = w->generators[0].options->workers.until;
+    return until != 0 && now >= w->t0 + until;
+}
+
 /* Nothing came for longer than a job's timeout: nothing can come any more. */
 static bool all_quiet(const struct sim_workload *w, wg_time now) {
     return w->quiesced && w->jobs_used == 0 && w->messages_used == 0 &&
            !workload_distributes(w, now) &&
            now - w->last_work >= QUIET_FOR(w) + w->longest_wait + w->longest_backoff &&
-           partition_with_jobs(w) == 0; /* last: it looks at every worker */
+           (have_workers_left(w, now) ||
+            partition_with_jobs(w) == 0); /* last: it looks at every worker */
 }
 
 static void on_poll_timer(struct sim_workload *w, uint32_t slot, wg_time now) {
@@ -164,7 +170,7 @@ static void on_poll_timer(struct sim_workload *w, uint32_t slot, wg_time now) {
         w->stopped = true;
         return;
     }
-    poller->polling = workload_send_poll(w, worker, p, now);
+    poller->polling = !have_workers_left(w, now) && workload_send_poll(w, worker, p, now);
     if (!poller->polling) {
         poll_at(w, worker, p, now + WG_SECOND);
     }

@@ -102,6 +102,10 @@ static const struct row {
     {"plugin-contract", "close-without-open-fails", ANY,
      "Make close succeed when open was never called. The broker logs this error at every start.",
      false},
+    {"plugin-contract", "close-blocks", ANY,
+     "Limit how long close waits for the sink. It holds up the broker's shutdown and every change "
+     "of leader, and unacknowledged records are delivered again anyway.",
+     true},
     {"plugin-contract", "resources-outlive-close", ANY,
      "Release threads and connections in close: a broker opens a new instance at every change of "
      "leader.",

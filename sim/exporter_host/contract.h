@@ -24,6 +24,7 @@ enum sim_contract_check {
     X(reopens, "reopens")                                                                          \
     X(context_reads, "contextReads")                                                               \
     X(purges_checked, "purgesChecked")                                                             \
+    X(unopened_closes, "unopenedCloses")                                                           \
     X(strict_checks, "strictConfigurationsChecked")
 struct sim_contract_counters {
 #define SIM_CONTRACT_COUNTER(member, name) uint64_t member;

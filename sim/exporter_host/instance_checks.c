@@ -18,6 +18,7 @@ void sim_check_backlog(struct wg_exporter_ctx *ctx) {
 }
 
 void sim_check_unopened_close(struct wg_exporter_ctx *ctx, int32_t result) {
+    ctx->port->contract.unopened_closes += ctx->port->options.checks_close;
     if (ctx->port->options.checks_close && result != WG_EXPORTER_OK) {
         struct wg_plugin_call call = {.exporter = ctx->exporter, .kind = WG_PLUGIN_CLOSE};
         ctx->call = &call;

@@ -125,6 +125,7 @@ static void serve_live(struct wg_exporter_ctx *ctx, struct http_door *server) {
     while (!ctx->wait.is_cut_off && (came = http_door_next(server, 0)) != NULL) {
         if ((ctx->phase & (SIM_IN_RUNNING | SIM_IN_PURGE)) != 0) {
             pass_on(ctx, server, came);
+            sim_close_limit_watch(ctx); /* a client that retries at once keeps this loop busy */
         } else {
             http_door_answer(server, 503,
                              "{\"message\":\"the sink is available only between open and close\"}");
@@ -159,7 +160,8 @@ static bool serve_recorded_request(struct wg_exporter_ctx *ctx, struct sim_plugi
 static void serve_recorded(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *tape) {
     while (!ctx->wait.is_cut_off &&
            (serve_recorded_request(ctx, tape) || sim_sink_replay_next(ctx) ||
-            sim_proxy_replay_next(ctx) || sim_silence_replay_next(ctx))) {
+            sim_proxy_replay_next(ctx) || sim_silence_replay_next(ctx) ||
+            sim_close_limit_replay_next(ctx))) {
     }
 }
 
@@ -171,7 +173,10 @@ bool sim_door_serve(struct wg_exporter_ctx *ctx) {
     }
     if (sim_plugin_tape_replays(tape)) {
         serve_recorded(ctx, tape);
-    } else if (sim_door_of(ctx)->server != NULL) {
+        return !ctx->wait.is_cut_off;
+    }
+    sim_close_limit_watch(ctx);
+    if (sim_door_of(ctx)->server != NULL) {
         serve_live(ctx, sim_door_of(ctx)->server);
     }
     return !ctx->wait.is_cut_off;

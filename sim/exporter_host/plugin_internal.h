@@ -2,6 +2,7 @@
 #ifndef SIM_WORLD_PLUGIN_INTERNAL_H
 #define SIM_WORLD_PLUGIN_INTERNAL_H
 
+#include "sim/exporter_host/close_limit.h"
 #include "sim/exporter_host/plugin_door.h"
 #include "sim/exporter_host/instance_checks.h"
 #include "sim/exporter_host/operation_kinds.h"
@@ -107,6 +108,7 @@ struct wg_exporter_ctx {
     struct sim_proxy_progress proxy_progress;
     pid_t pid;                    /* of the process in which it lives; 0 = the simulator's */
     bool was_opened, was_closed;
+    struct sim_close_watch close_watch;
     struct sim_contract contract;
     wg_position acknowledged;     /* the highest position */
     uint64_t backlog;             /* records accepted since then, if the scenario limits them */

@@ -9,6 +9,7 @@
 #include "sim/cluster/contract_checks.h"
 #include "sim/run/phases.h"
 
+#include "sim/exporter_host/close_limit.h"
 #include "sim/faults/active.h"
 #include "sim/operator/operator.h"
 #include "sim/run/convergence.h"
@@ -144,8 +145,9 @@ static bool chaos(struct sim_cluster *c) {
     sim_operator_start(c);
     sim_fault_plan_on_start(c->faults, c->t0);
     __atomic_store_n(&c->run->black_box->heals_at_ns, chaos_end(c), __ATOMIC_RELAXED);
-    while (c->visited || c->now < chaos_end(c) || (sim_fault_plan_waiting(c->faults) > 0 &&
-                                     c->now < chaos_end(c) + TRIGGER_LIMIT)) {
+    while (c->visited || c->now < chaos_end(c) ||
+           (sim_fault_plan_waiting(c->faults) > 0 && c->now < chaos_end(c) + TRIGGER_LIMIT) ||
+           sim_close_limit_is_pending(c->port, c->now)) {
         if (!run_to_check(c, CHECK_EVERY)) {
             return false;
         }

@@ -1,0 +1,90 @@
+/* Limits how long close may wait for a sink (close_limit.h). */
+#include "sim/exporter_host/close_limit.h"
+
+#include "sim/exporter_host/plugin_internal.h"
+#include "sim/exporter_host/plugin_tape.h"
+#include "sim/os/real_time.h"
+
+#define GRACE_MS 2000 /* the exporter's own limit may equal ours */
+#define VIRTUAL_LIMIT (10 * WG_MINUTE)
+/* Lets the heal phase begin before the next retry, however rarely the client retries. */
+#define OVERDUE_TAKES (2 * WG_SECOND)
+
+static bool is_closing(const struct wg_exporter_ctx *ctx) {
+    return ctx != NULL && ctx->port->options.checks_close && ctx->call != NULL &&
+           ctx->call->kind == WG_PLUGIN_CLOSE && ctx->partition != INT32_MIN;
+}
+
+static struct sim_close_watch *watch_of(struct wg_exporter_ctx *ctx, int64_t now) {
+    struct sim_close_watch *watch = &ctx->close_watch;
+    if (!watch->is_on || watch->call_id != ctx->call->call_id) {
+        *watch =
+            (struct sim_close_watch){.is_on = true, .call_id = ctx->call->call_id, .began = now};
+    }
+    return watch;
+}
+
+static wg_time real_limit(const struct wg_exporter_ctx *ctx) {
+    return ctx->port->options.exporters[ctx->exporter].stall_limit;
+}
+
+static void report_real_time(struct wg_exporter_ctx *ctx) {
+    watch_of(ctx, 0)->is_overdue = true;
+    ctx->spent += OVERDUE_TAKES;
+    sim_plugin_breach(ctx, SIM_BREACH_CLOSE_BLOCKS, 0,
+                      "had not returned from close after %g s of real time (sink.stallLimit)",
+                      (double)real_limit(ctx) / (double)WG_SECOND);
+}
+
+void sim_close_limit_watch(struct wg_exporter_ctx *ctx) {
+    if (!is_closing(ctx) || ctx->wait.is_cut_off) {
+        return;
+    }
+    int64_t now = sim_real_time_ms();
+    const struct sim_close_watch *watch = watch_of(ctx, now);
+    if (!watch->is_overdue && now - watch->began > real_limit(ctx) / WG_MS + GRACE_MS) {
+        sim_plugin_tape_put(ctx->port->options.tape, SIM_TAPE_CLOSE_OVERDUE, "", 0);
+        report_real_time(ctx);
+    }
+}
+
+bool sim_close_limit_replay_next(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_tape *tape = ctx->port->options.tape;
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (!is_closing(ctx) || !sim_plugin_tape_next_is(tape, SIM_TAPE_CLOSE_OVERDUE) ||
+        !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
+        return false;
+    }
+    report_real_time(ctx);
+    return true;
+}
+
+static bool is_pending(struct wg_exporter_ctx *ctx, wg_time now) {
+    if (!is_closing(ctx)) {
+        return false;
+    }
+    if (ctx->process != NULL) {
+        return !ctx->close_watch.is_overdue || ctx->close_watch.call_id != ctx->call->call_id;
+    }
+    struct sim_close_watch *watch = watch_of(ctx, now);
+    if (!watch->is_overdue && now - watch->began > VIRTUAL_LIMIT) {
+        watch->is_overdue = true;
+        sim_plugin_breach(ctx, SIM_BREACH_CLOSE_BLOCKS, 0,
+                          "had not returned from close after %d virtual minutes",
+                          (int)(VIRTUAL_LIMIT / WG_MINUTE));
+    }
+    return !watch->is_overdue;
+}
+
+bool sim_close_limit_is_pending(struct sim_plugin_port *port, wg_time now) {
+    bool any = false;
+    for (uint32_t node = 0; port->options.checks_close && node < port->broker_count; node++) {
+        const struct sim_plugin_broker *broker = &port->brokers[node];
+        for (uint32_t i = 0; i < broker->instance_capacity; i++) {
+            any = is_pending(broker->instances[i], now) || any;
+        }
+    }
+    return any;
+}

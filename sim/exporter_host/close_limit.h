@@ -1,0 +1,27 @@
+/* With `close: check`, close must return even if the sink stays down. */
+#ifndef SIM_EXPORTER_HOST_CLOSE_LIMIT_H
+#define SIM_EXPORTER_HOST_CLOSE_LIMIT_H
+
+#include "waggle/exporter.h"
+#include "waggle/ids.h"
+
+#include <stdbool.h>
+
+struct sim_plugin_port;
+
+/* Of the close call that is in progress. */
+struct sim_close_watch {
+    bool is_on, is_overdue;
+    uint64_t call_id;
+    int64_t began; /* real milliseconds if the exporter is isolated, otherwise virtual time */
+};
+
+/* While a call to an isolated exporter is waited for. Its client sleeps and times out in real
+ * time, so its limit is `sink.stallLimit`. */
+void sim_close_limit_watch(struct wg_exporter_ctx *ctx);
+/* In a replay: false unless the next recorded entry is an overdue close. */
+bool sim_close_limit_replay_next(struct wg_exporter_ctx *ctx);
+/* Whether the faults must stay, because some close has neither returned nor exceeded its limit. */
+bool sim_close_limit_is_pending(struct sim_plugin_port *port, wg_time now);
+
+#endif

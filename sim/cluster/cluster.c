@@ -134,6 +134,10 @@ static void make_stories(struct sim_cluster *c) {
         counts_records |= c->scenario->expects[i].kind == SIM_EXPECT_COVERAGE;
     }
     c->coverage = counts_records ? sim_coverage_new() : NULL;
+    if (c->run->coverage) {
+        c->exposure =
+            sim_exposure_new(c->scenario->cluster.brokers, c->scenario->cluster.partitions);
+    }
     sim_triggers_init(&c->triggers, c->scenario->exporter_count);
 }
 
@@ -228,6 +232,7 @@ void sim_cluster_free(struct sim_cluster *c) {
     sim_triggers_done(&c->triggers);
     sim_history_free(c->history);
     sim_coverage_free(c->coverage);
+    sim_exposure_free(c->exposure);
     sim_situations_free(c->situations);
     c->hooks->close(c);
     free(c->exporters);

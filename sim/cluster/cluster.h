@@ -24,6 +24,7 @@
 #include "sim/kernel/queue.h"
 #include "sim/kernel/run_hash.h"
 #include "sim/observers/coverage.h"
+#include "sim/observers/exposure.h"
 #include "sim/observers/history.h"
 #include "sim/observers/situations.h"
 #include "sim/workload/workload.h"
@@ -83,6 +84,7 @@ struct sim_cluster {
     struct sim_story *story;       /* same */
     struct sim_history *history;   /* same */
     struct sim_coverage *coverage; /* same */
+    struct sim_exposure *exposure; /* same */
     struct sim_situations *situations;
     struct sim_delays *delays;
     struct sim_log_sizes *log_sizes;

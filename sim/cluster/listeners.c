@@ -32,7 +32,8 @@ _Static_assert(((EVERYDAY_FACTS | 1ULL << SIM_FACT_PLUGIN_RETURN) & SIM_BOXED_FA
                "the black box wants one of these");
 
 void sim_listeners_init(struct sim_cluster *c) {
-    bool watched = c->run->trace != NULL || c->run->earlier != NULL || c->history != NULL;
+    bool watched = c->run->trace != NULL || c->run->earlier != NULL || c->history != NULL ||
+                   c->exposure != NULL;
     c->ordinary = !watched && (c->run->env_flags & SIM_NO_DIRECT_FACTS) == 0;
 }
 
@@ -71,6 +72,9 @@ static void __attribute__((noinline)) tell_all(struct sim_cluster *c, const stru
     }
     if (c->history != NULL) {
         sim_history_fact(c->history, fact);
+    }
+    if (c->exposure != NULL) {
+        sim_exposure_fact(c->exposure, fact);
     }
     sim_triggers_fact(c, fact);
     sim_situations_fact(c->situations, fact);

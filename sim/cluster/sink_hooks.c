@@ -72,6 +72,9 @@ void sim_cluster_note_hit(struct sim_cluster *c, const char *name,
         snprintf(hit->operation, sizeof hit->operation, "%s", operation->description);
         describe_call(operation->call, hit->call, sizeof hit->call);
     }
+    if (c->exposure != NULL) {
+        sim_exposure_hit(c->exposure, operation->exporter);
+    }
     sim_cluster_trigger(c, SIM_TRIGGER_SINK_FAULT, (int32_t)operation->exporter, operation->node,
                         partition);
 }

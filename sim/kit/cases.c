@@ -139,6 +139,11 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
         kit_put_cluster(target, test->cluster, out);
         put_built_in_load(or_default(test->workload),
                           test->records == NULL ? USUAL_LOAD : MANY_INCIDENTS, out);
+    } else if (test->workers != NULL && target->workload == NULL) {
+        char *keys = cli_text("%s, workers: { %s }", USUAL_LOAD, test->workers);
+        kit_put_cluster(target, test->cluster, out);
+        put_built_in_load(or_default(test->workload), keys, out);
+        free(keys);
     } else {
         kit_put_setting(target, test->cluster, test->workload, is_brief, out);
     }

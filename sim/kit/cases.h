@@ -2,6 +2,7 @@
 #ifndef SIM_KIT_CASES_H
 #define SIM_KIT_CASES_H
 
+#include "sim/kit/conditions.h"
 #include "sim/kit/plan.h"
 
 /* What must be observable for a case to be checked. */
@@ -15,22 +16,16 @@ enum kit_claim {
     KIT_CLAIM_RESOURCES     /* memory, threads and descriptors */
 };
 
-/* A counter of the result that shows that the case did what it says. */
-struct kit_proof {
-    const char *counter;
-    const char *otherwise; /* why it may stay 0; NULL = the sink fault hit nothing */
-    bool is_optional;      /* at 0 the case does not apply to this exporter */
-};
-
 /* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */
 struct kit_case {
     const char *name, *expected, *advice;
     const char *cluster;  /* its keys; NULL = one broker */
     const char *workload; /* its keys; NULL = a light one for 20 s */
+    const char *workers;  /* the keys of the built-in workload's workers, or NULL */
     const char *yaml;     /* faults and steps, or NULL; as in a plan, and `neighbour` too */
     const char *neighbour;
     json_t *(*records)(const struct kit_target *target);
-    struct kit_proof proof;
+    struct kit_condition conditions[KIT_CONDITIONS_MAX]; /* at least one */
     enum kit_claim claim;
     /* The case exists only for exporters whose simulated service this fault fits. */
     const char *service_fault;
@@ -63,6 +58,5 @@ extern const struct kit_case kit_broker_cases[], kit_sink_cases[], kit_contract_
 extern const uint32_t kit_broker_case_count, kit_sink_case_count, kit_contract_case_count;
 
 #define KIT_ONE_BROKER "brokers: 1, replicationFactor: 1"
-#define KIT_NO_RECORDS "the exporter's filter accepts no record of this load"
 
 #endif

@@ -3,7 +3,7 @@
 
 #include "waggle/exporter.h"
 
-#define ONLY_IF(counter, reason) "exporter." counter, reason, true
+#define ONLY_IF(counter, reason) KIT_ONLY_IF("exporter." counter, reason)
 #define KILLS                                                                                      \
     "  - { after: { event: exporter.export, nth: 5 }, fault: broker.kill, for: 1s }\n"             \
     "  - { at: 15300ms, fault: broker.kill, target: all, for: 1s }\n"
@@ -17,34 +17,36 @@ const struct kit_case kit_contract_cases[] = {
      .advice = "Accept every intent that the exporter needs, and expect gaps between positions.",
      .capability = WG_EXPORTER_CAN_ACCEPT_INTENT,
      .yaml = "faults:\n" KILLS,
-     .proof = {ONLY_IF("intentFilters", "the exporter does not use acceptIntent")}},
+     .conditions = {ONLY_IF("intentFilters", "the exporter does not use acceptIntent")}},
     {.name = "accept-record",
      .expected = "filters the same records after a restart, and stores all others",
      .advice = "A new instance gets unacknowledged records again, and remembers nothing.",
      .capability = WG_EXPORTER_CAN_ACCEPT_RECORD,
      .yaml = "steps: [{ at: 15s, do: takeSnapshot }]\nfaults:\n" KILLS,
-     .proof = {"exporter.filteredRecords", "acceptRecord rejected no record of this load", false}},
+     .conditions = {KIT_NEEDS("exporter.filteredRecords",
+                              "acceptRecord rejected no record of this load"),
+                    KIT_CONTINUED}},
     {.name = "replay",
      .expected = "stores the records that it requests again",
      .advice = "Request a replay only in open, and from the last position that the sink has.",
      .capability = WG_EXPORTER_CAN_REQUEST_REPLAY,
      .yaml = "steps: [{ at: 11s, do: takeSnapshot }]\nfaults:\n" OUTAGES
              "  - { at: 18s, fault: broker.stop, target: all, for: 1s }\n",
-     .proof = {ONLY_IF("replaysGranted", "the exporter requested no replay")}},
+     .conditions = {ONLY_IF("replaysGranted", "the exporter requested no replay")}},
     {.name = "reopen",
      .expected = "loses nothing when it is reopened at its own request",
      .advice = "Only the failed record is delivered again. Keep the batch across close and open, "
                "or request a replay of it in open.",
      .capability = WG_EXPORTER_CAN_REOPEN,
      .yaml = "faults:\n" OUTAGES,
-     .proof = {ONLY_IF("reopens", "the exporter did not ask to be reopened")}},
+     .conditions = {ONLY_IF("reopens", "the exporter did not ask to be reopened")}},
     {.name = "strict-configuration",
      .expected = "rejects an argument that it does not know",
      .advice = "A misspelt argument must stop the broker's start.",
      .capability = WG_EXPORTER_CAN_STRICT_ARGS,
      .workload = "rate: 2/s, until: 2s",
      .yaml = "contract: strictConfiguration\n",
-     .proof = {ONLY_IF("strictConfigurationsChecked", "the configuration is not strict")},
+     .conditions = {ONLY_IF("strictConfigurationsChecked", "the configuration is not strict")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "context",
      .expected = "works with a licence key in its context, and keeps it out of `log` messages",
@@ -52,7 +54,8 @@ const struct kit_case kit_contract_cases[] = {
      .capability = WG_EXPORTER_CAN_CONTEXT,
      .workload = "rate: 2/s, until: 2s",
      .yaml = "contract: context\n",
-     .proof = {ONLY_IF("contextReads", "the exporter reads no cluster ID, tenant or licence key")},
+     .conditions = {ONLY_IF("contextReads",
+                            "the exporter reads no cluster ID, tenant or licence key")},
      .claim = KIT_CLAIM_CALLS},
     /* Last of all cases: it may delete what runs beside it have stored. */
     {.name = "purge",
@@ -62,7 +65,7 @@ const struct kit_case kit_contract_cases[] = {
      .cluster = KIT_ONE_BROKER ", partitions: 2",
      .workload = "rate: 2/s, until: 5s",
      .yaml = "contract: purge\n",
-     .proof = {"exporter.purgesChecked", "the purge was not checked", false},
+     .conditions = {KIT_NEEDS("exporter.purgesChecked", "the purge was not checked")},
      .claim = KIT_CLAIM_CALLS},
 };
 const uint32_t kit_contract_case_count = KIT_COUNT(kit_contract_cases);

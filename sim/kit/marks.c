@@ -16,14 +16,6 @@
 #define CANNOT_BREAK "Waggle cannot make this sink fail"
 #define NO_TRACING SIM_FILES_NOT_TESTED "ptrace was not permitted"
 
-uint64_t kit_counter(const struct wg_run_result *run, const char *name) {
-    uint64_t sum = 0;
-    for (uint32_t i = 0; i < run->counter_count; i++) {
-        sum += strcmp(run->counters[i].name, name) == 0 ? run->counters[i].value : 0;
-    }
-    return sum;
-}
-
 const struct wg_result_violation *kit_mark_violation(const struct kit_mark *mark) {
     return mark->verdict == WG_FAILED ? kit_main_violation(&mark->job.result) : NULL;
 }
@@ -197,18 +189,8 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
     }
 }
 
-static uint64_t times_proved(const struct kit_mark *mark, const struct kit_case *test,
-                             const struct kit_target *target) {
-    struct kit_text text;
-    kit_put_for_target(test->proof.counter, target, kit_text_open(&text));
-    char *name = kit_text_close(&text);
-    uint64_t times = kit_counter(&mark->job.result, name);
-    free(name);
-    return times;
-}
-
-static void mark_without_proof(struct kit_mark *mark, const struct kit_case *test,
-                               const struct kit_target *target, bool is_external) {
+static void mark_unmet(struct kit_mark *mark, const struct kit_condition *condition,
+                       const struct kit_target *target, bool is_external) {
     const struct wg_run_result *run = &mark->job.result;
     const char *bypass = excuse_for(run, "tcp-faults", "");
     const char *not_purged = excuse_for(run, "exporter-purge", "");
@@ -216,10 +198,10 @@ static void mark_without_proof(struct kit_mark *mark, const struct kit_case *tes
         bool is_unseen = is_external && target->exporter->contents == NULL &&
                          strcmp(not_purged, SIM_PURGE_SINK_UNSEEN) == 0;
         kit_mark_not_tested(mark, not_purged, is_unseen ? LISTS_RECORDS : NULL);
-    } else if (test->proof.is_optional) {
-        kit_mark_not_applicable(mark, test->proof.otherwise);
-    } else if (test->proof.otherwise != NULL) {
-        kit_mark_not_tested(mark, test->proof.otherwise, NULL);
+    } else if (condition->is_optional) {
+        kit_mark_not_applicable(mark, condition->otherwise);
+    } else if (condition->otherwise != NULL) {
+        kit_mark_not_tested(mark, condition->otherwise, NULL);
     } else if (!is_external || target->exporter->proxy != NULL || target->exporter->url != NULL) {
         kit_mark_not_tested(
             mark, bypass != NULL ? bypass : "the fault hit no operation of the exporter", NULL);
@@ -253,8 +235,8 @@ static char *describe_pass(const struct kit_mark *mark, const struct kit_case *t
     struct kit_text text;
     FILE *out = kit_text_open(&text);
     if (test->records != NULL) {
-        fprintf(out, "%" PRIu64 " of %" PRIu64 " records", times_proved(mark, test, target),
-                totals.delivered);
+        fprintf(out, "%" PRIu64 " of %" PRIu64 " records",
+                kit_counter(&mark->job.result, KIT_GENERATED_RECORDS), totals.delivered);
     } else if (test->floods) {
         fprintf(out, "accepted %" PRIu64 " records", totals.delivered - totals.duplicates);
     } else {
@@ -287,6 +269,7 @@ void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
                    const struct kit_target *target) {
     const struct wg_run_result *run = &mark->job.result;
     struct totals totals = totals_of(run, target);
+    const struct kit_condition *unmet = kit_first_unmet(test->conditions, target, run);
     mark->claims_no_storage = test->claim == KIT_CLAIM_CALLS || test->claim == KIT_CLAIM_RESOURCES;
     if (kit_mark_failure(mark)) {
         return;
@@ -295,8 +278,8 @@ void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
         kit_mark_not_tested(mark, "not run", NULL);
     } else if (totals.delivered == 0 && !test->floods) {
         kit_mark_not_tested(mark, KIT_NO_RECORDS, "a scenario as the target, and --workload own");
-    } else if (times_proved(mark, test, target) == 0) {
-        mark_without_proof(mark, test, target, totals.is_external);
+    } else if (unmet != NULL) {
+        mark_unmet(mark, unmet, target, totals.is_external);
     } else if (test->must_get_through && !has_got_through(run, target, totals)) {
         kit_mark_not_tested(mark,
                             "some records were not stored while the limit lasted, so it may stall "

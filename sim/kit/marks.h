@@ -22,8 +22,6 @@ struct kit_mark {
     uint64_t points, tried; /* fault points of an enumerated case */
 };
 
-/* The sum of the run's counters with that name. */
-uint64_t kit_counter(const struct wg_run_result *run, const char *name);
 /* The violation that fails the exporter's test case, or NULL. */
 const struct wg_result_violation *kit_mark_violation(const struct kit_mark *mark);
 /* Whether `first` is the fault-free case, and the mark fails in the same way. */

@@ -91,6 +91,7 @@ void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep) {
     sweep->workers = (uint32_t)bench->workers;
     sweep->run_timeout_ns = bench->run_timeout_ns;
     sweep->quiet = true;
+    sweep->worker.coverage = true; /* for the conditions of test cases */
     sweep->worker.is_validated = sweep->worker.run_dir == NULL; /* a recording needs the trial */
     int saved = cli_bench_mute(bench);
     cli_sweep_run(sweep);

@@ -2,17 +2,21 @@
  * exporter's sink (kit_put_for_target). */
 #include "sim/kit/cases.h"
 
-#define HIT(fault) "fault.effect." fault, NULL, false
-#define ONLY_IF(fault, reason) "fault.effect." fault, reason, true
+#define ONLY_IF(fault, reason) KIT_ONLY_IF("fault.effect." fault, reason)
+#define MET_EACH_STATUS(count)                                                                     \
+    KIT_AT_LEAST(count, "exposed.outagesThatHit", "the exporter sends less often than every 10 s")
+#define WROTE_AFTERWARDS KIT_EXPOSED("recordsDuringFault", "no record came after the fault")
 
 #define OF_SERVICE(fault, keys)                                                                    \
     .service_fault = (fault), .yaml = "faults: [{ fault: " fault ", " keys " }]\n"
-#define REQUESTS(fault, keys) OF_SERVICE(fault, "at: 4s, for: 12s" keys), .proof = {HIT(fault)}
+#define REQUESTS(fault, keys)                                                                      \
+    OF_SERVICE(fault, "at: 4s, for: 12s" keys), .conditions = {KIT_HIT(fault)}
 #define SOME_REQUESTS(fault, keys, reason)                                                         \
-    OF_SERVICE(fault, keys), .proof = {ONLY_IF(fault, reason)}
+    OF_SERVICE(fault, keys), .conditions = {ONLY_IF(fault, reason)}
 /* The service destroys data, so the exporter only has to continue. */
-#define DESTROYS(fault, keys, tolerated)                                                           \
-    .service_fault = (fault), .proof = {"fault.fired." fault, "the fault was not injected", false},\
+#define DESTROYS(fault, keys, tolerated, then)                                                     \
+    .service_fault = (fault),                                                                      \
+    .conditions = {KIT_NEEDS("fault.effect." fault, "the service had nothing to lose yet"), then}, \
     .yaml = "faults: [{ fault: " fault ", " keys " }]\ntolerate:\n" tolerated
 #define TOLERATE(invariant, whose)                                                                 \
     "  - { invariant: " invariant ", " whose ", max: 20, reason: \"caused by the service\" }\n"
@@ -27,7 +31,7 @@
 #define NO_UPDATES "the exporter sends no updates"
 #define NO_SCHEMA "the exporter does not change templates or mappings"
 #define WHILE_OPENING(fault)                                                                       \
-    .service_fault = (fault), .proof = {ONLY_IF(fault, NO_SCHEMA)},                                \
+    .service_fault = (fault), .conditions = {ONLY_IF(fault, NO_SCHEMA)},                           \
     .cluster = KIT_ONE_BROKER ", quirks: [failed-open-is-tried-again]",                            \
     .yaml = "faults:\n  - { at: 0s, fault: " fault ", for: 14s }\n"                                \
             "  - { at: 5s, fault: broker.kill, target: all, for: 1s }\n"
@@ -38,7 +42,7 @@ const struct kit_case kit_sink_cases[] = {
      .advice = "Check the result of each write and flush. If one fails, keep the batch, report "
                "the failure, and reconnect at the next attempt.",
      .yaml = "faults: [{ at: 5s, fault: sink.down, for: 12s }]\n",
-     .proof = {HIT("sink.down")}},
+     .conditions = {KIT_HIT("sink.down"), KIT_CONTINUED}},
     {.name = "sink-down-for-long",
      .expected = "keeps retrying for ten minutes, and then catches up",
      .advice =
@@ -46,7 +50,7 @@ const struct kit_case kit_sink_cases[] = {
          "minute or less.",
      .workload = "rate: 1/s, until: 10s",
      .yaml = "faults: [{ at: 5s, fault: sink.down, for: 10m }]\n",
-     .proof = {HIT("sink.down")}},
+     .conditions = {KIT_HIT("sink.down")}},
     {.name = "sink-flaps",
      .expected = "loses nothing when its sink fails between write and flush",
      .advice = "A failed flush leaves the batch pending: retry it, from the timer too.",
@@ -55,7 +59,7 @@ const struct kit_case kit_sink_cases[] = {
              "  - { after: { event: exporter.export, nth: 17 }, fault: sink.down, for: 3s }\n"
              "  - { after: { event: exporter.export, nth: 41 }, fault: sink.down, for: 3s }\n"
              "  - { after: { event: exporter.export, nth: 99 }, fault: sink.down, for: 11s }\n",
-     .proof = {HIT("sink.down")}},
+     .conditions = {KIT_HIT("sink.down")}},
     {.name = "open-fails",
      .expected = "recovers when it is opened while its sink is down",
      .advice = "Let open fail, and release what it has created: the same instance may be opened "
@@ -64,19 +68,24 @@ const struct kit_case kit_sink_cases[] = {
      .yaml = "faults:\n"
              "  - { at: 5s, fault: broker.kill, target: { leaderOf: 1 }, for: 1s }\n"
              "  - { at: 5s, fault: sink.down, for: 14s }\n",
-     .proof = {HIT("sink.down")}},
+     .conditions = {KIT_HIT("sink.down"),
+                    KIT_EXPOSED("opensDuringOutage", "it was not opened during the outage")}},
     {.name = "close-with-sink-down",
-     .expected = "loses nothing when it is closed while its sink is down",
+     .expected = "returns from close while its sink is down, and loses nothing",
      .advice = "If the last flush fails, acknowledge nothing: the records are delivered again.",
-     .yaml = "faults:\n"
-             "  - { at: 8s, fault: sink.down, for: 7s }\n"
-             "  - { at: 10s, fault: broker.stop, target: { leaderOf: 1 }, for: 2s }\n",
-     .proof = {HIT("sink.down")}},
+     /* Both faults last until the heal phase, which waits for close. */
+     .workload = "rate: 2/s, until: 12s",
+     .yaml = "close: check\n"
+             "faults:\n"
+             "  - { at: 8s, fault: sink.down }\n"
+             "  - { at: 10s, fault: broker.stop, target: { leaderOf: 1 } }\n",
+     .conditions = {KIT_HIT("sink.down"),
+                    KIT_EXPOSED("closesDuringOutage", "the outage did not last through close")}},
     {.name = "slow-sink",
      .expected = "catches up after its sink was slow",
      .advice = "Write in batches: each flush holds up all exporters of the partition.",
      .yaml = "faults: [{ at: 4s, fault: sink.slow, for: 12s }]\n",
-     .proof = {HIT("sink.slow")},
+     .conditions = {KIT_HIT("sink.slow")},
      .not_for_files = true},
     {.name = "kill-in-mid-flush",
      .expected = "is killed while it waits for a flush, and stores that batch again",
@@ -85,7 +94,7 @@ const struct kit_case kit_sink_cases[] = {
              "  - { at: 0s, fault: sink.slow, latency: 200ms, for: 10s }\n"
              "  - { after: { event: exporter.flush, nth: 2, delay: 100ms }, fault: broker.kill, "
              "for: 2s }\n",
-     .proof = {"fault.fired.broker.kill", NULL, false},
+     .conditions = {KIT_NEEDS("fault.fired.broker.kill", NULL)},
      .needs_simulated_sink = true},
     {.name = "long-outage",
      .expected = "stops accepting records when its sink is down for long",
@@ -94,7 +103,7 @@ const struct kit_case kit_sink_cases[] = {
      .yaml = "faults: [{ at: 0s, fault: sink.down, for: 62s }]\n"
              "steps: [{ at: 61s, do: disableExporter, exporter: @ }]\n",
      .neighbour = "mode: none",
-     .proof = {HIT("sink.down")},
+     .conditions = {KIT_HIT("sink.down")},
      .claim = KIT_CLAIM_CALLS,
      .floods = true},
 
@@ -112,7 +121,7 @@ const struct kit_case kit_sink_cases[] = {
              "  - { at: 13s, fault: service.error, status: internal, for: 10s }\n"
              "  - { at: 24s, fault: service.error, status: badGateway, for: 10s }\n"
              "  - { at: 35s, fault: service.error, status: gatewayTimeout, for: 10s }\n",
-     .proof = {HIT("service.error")}},
+     .conditions = {KIT_HIT("service.error"), MET_EACH_STATUS(4)}},
     {.name = "service-silent",
      .expected = "gives up a request that gets no response, and sends it again",
      .advice = "Otherwise one silent request stops the partition.",
@@ -142,7 +151,7 @@ const struct kit_case kit_sink_cases[] = {
      .yaml = "faults: [{ at: 0s, fault: service.tooLarge, limit: 4KiB, for: 62s }]\n"
              "steps: [{ at: 61s, do: disableExporter, exporter: @ }]\n",
      .neighbour = "mode: none",
-     .proof = {ONLY_IF("service.tooLarge", "its requests are small")},
+     .conditions = {ONLY_IF("service.tooLarge", "its requests are small")},
      .claim = KIT_CLAIM_CALLS,
      .needs_built_in_load = true,
      .must_get_through = true},
@@ -154,7 +163,7 @@ const struct kit_case kit_sink_cases[] = {
      .yaml = "faults:\n"
              "  - { at: 2s, fault: service.denied, status: unauthorized, for: 10s }\n"
              "  - { at: 13s, fault: service.denied, status: forbidden, for: 10s }\n",
-     .proof = {HIT("service.denied")}},
+     .conditions = {KIT_HIT("service.denied"), MET_EACH_STATUS(2)}},
     {.name = "service-read-only",
      .expected = "retries while the service rejects writes",
      .advice = "A full disk at the service is temporary: keep the batch and retry.",
@@ -168,15 +177,15 @@ const struct kit_case kit_sink_cases[] = {
      .advice = "Retry, or pass the one record to skip. If you drop such documents on purpose, "
                "leave this case out with --skip.",
      OF_SERVICE("service.mappingError", "at: 4s, for: 8s"),
-     .proof = {HIT("service.mappingError")}},
+     .conditions = {KIT_HIT("service.mappingError")}},
     {.name = "service-restarts",
      .expected = "continues after the service has restarted",
      .advice = "Open a new connection, and retry.",
-     DESTROYS("service.restart", "at: 8s, for: 4s", LOSSES)},
+     DESTROYS("service.restart", "at: 8s, for: 4s", LOSSES, KIT_CONTINUED)},
     {.name = "service-restored",
      .expected = "continues after the service was restored from an older copy",
      .advice = "Do not rely on finding earlier documents in the service.",
-     DESTROYS("service.restore", "at: 8s, for: 6s", LOSSES)},
+     DESTROYS("service.restore", "at: 8s, for: 6s", LOSSES, KIT_CONTINUED)},
     {.name = "items-busy",
      .expected = "retries the items of a bulk that got 429",
      .advice = CHECK_ITEMS,
@@ -192,7 +201,8 @@ const struct kit_case kit_sink_cases[] = {
      .yaml = "faults:\n"
              "  - { at: 4s, fault: service.itemBusy, probability: 20%, for: 12s }\n"
              "  - { at: 4s, fault: service.truncated, probability: 70%, for: 12s }\n",
-     .proof = {ONLY_IF("service.itemBusy", "it sends no bulks")}},
+     .conditions = {ONLY_IF("service.itemBusy", "it sends no bulks"),
+                    KIT_HIT("service.truncated")}},
     {.name = "index-missing",
      .expected = "retries when its index does not exist",
      .advice = "Create the index, or retry after 404.",
@@ -230,14 +240,14 @@ const struct kit_case kit_sink_cases[] = {
      .expected = "continues after the search engine has lost its templates",
      .advice = "Existing indices keep working: continue to write.",
      OF_SERVICE("service.templateLoss", "at: 8s"),
-     .proof = {ONLY_IF("service.templateLoss", NO_SCHEMA)}},
+     .conditions = {ONLY_IF("service.templateLoss", NO_SCHEMA), WROTE_AFTERWARDS}},
     {.name = "index-deleted",
      .expected = "continues after one of its indices was deleted",
      .advice = "Retention policies delete indices: create them again.",
-     DESTROYS("service.expire", "at: 8s", LOSSES)},
+     DESTROYS("service.expire", "at: 8s", LOSSES, WROTE_AFTERWARDS)},
     {.name = "index-rollover",
      .expected = "continues when its writes go to new indices",
      .advice = "After a rollover, earlier documents are in another index.",
-     DESTROYS("service.rollover", "at: 8s", DUPLICATES)},
+     DESTROYS("service.rollover", "at: 8s", DUPLICATES, WROTE_AFTERWARDS)},
 };
 const uint32_t kit_sink_case_count = KIT_COUNT(kit_sink_cases);

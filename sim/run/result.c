@@ -305,6 +305,28 @@ static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_res
     }
 }
 
+static void fill_call_counters(const struct sim_cluster *c, struct wg_run_result *r) {
+    if (c->plugins.stand_ins != NULL) {
+        add_counter(r, "exporter.", "standIns", sim_stand_ins_count(c->plugins.stand_ins));
+    }
+    if (c->scenario->checks_close != 0) {
+        add_counter(r, "exporter.", "resourcesChecked",
+                    sim_plugin_port_counters(c->port).resources_checked);
+    }
+    if (c->plugins.opened_with_metadata > 0) {
+        add_counter(r, "exporter.", "openedWithMetadata", c->plugins.opened_with_metadata);
+    }
+}
+
+static void fill_exposure_counters(const struct sim_cluster *c, struct wg_run_result *r) {
+    for (uint32_t kind = 0; c->exposure != NULL && kind < SIM_EXPOSED_COUNT; kind++) {
+        uint64_t count = sim_exposure_count(c->exposure, kind);
+        if (count > 0) {
+            add_counter(r, "exposed.", sim_exposure_name(kind), count);
+        }
+    }
+}
+
 static void fill_instance_counters(const struct sim_cluster *c, struct wg_run_result *r) {
     struct sim_instance_counts n;
     if (sim_workload_instances(c->workload, &n)) {
@@ -361,18 +383,10 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
         add_counter(r, "schedule.", "failed", s.failed);
         add_counter(r, "schedule.", "deleted", s.deleted);
     }
-    if (c->plugins.stand_ins != NULL) {
-        add_counter(r, "exporter.", "standIns", sim_stand_ins_count(c->plugins.stand_ins));
-    }
-    if (c->scenario->checks_close != 0) {
-        add_counter(r, "exporter.", "resourcesChecked",
-                    sim_plugin_port_counters(c->port).resources_checked);
-    }
-    if (c->plugins.opened_with_metadata > 0) {
-        add_counter(r, "exporter.", "openedWithMetadata", c->plugins.opened_with_metadata);
-    }
+    fill_call_counters(c, r);
     fill_contract_counters(c, r);
     fill_storage_counters(c, r);
+    fill_exposure_counters(c, r);
     add_counter(r, "engine.", "steps", c->steps);
     if (c->assertions > 0) {
         add_counter(r, "engine.", "assertionsReported", c->assertions);

@@ -1,0 +1,38 @@
+/* What a run must show for its test case to pass: that the case's situation really occurred. */
+#ifndef SIM_KIT_CONDITIONS_H
+#define SIM_KIT_CONDITIONS_H
+
+#include "reports/result.h"
+#include "sim/kit/target.h"
+
+#define KIT_CONDITIONS_MAX 2
+
+/* A counter of the result must reach a value. */
+struct kit_condition {
+    const char *counter;   /* as for kit_put_for_target; NULL ends a list */
+    const char *otherwise; /* why it may stay lower; NULL = the sink fault hit nothing */
+    uint32_t least;
+    bool is_optional;      /* otherwise the case does not apply to this exporter */
+};
+
+#define KIT_NO_RECORDS "the exporter's filter accepts no record of this load"
+#define KIT_GENERATED_RECORDS "exporter.standIns" /* a counter */
+
+#define KIT_AT_LEAST(count, name, reason) {(name), (reason), (count), false}
+#define KIT_NEEDS(name, reason) KIT_AT_LEAST(1, name, reason)
+#define KIT_ONLY_IF(name, reason) {(name), (reason), 1, true}
+#define KIT_HIT(fault) KIT_NEEDS("fault.effect." fault, NULL)
+/* `name`: see sim/observers/exposure.h. */
+#define KIT_EXPOSED(name, reason) KIT_NEEDS("exposed." name, reason)
+#define KIT_CONTINUED KIT_EXPOSED("recordsAfterFault", "the exporter got no record after the fault")
+#define KIT_WOKE_LATE                                                                              \
+    KIT_EXPOSED("staleCalls", "the old instance was not called after its successor had records")
+
+/* The sum of the run's counters with that name. */
+uint64_t kit_counter(const struct wg_run_result *run, const char *name);
+/* NULL = the run meets them all. */
+const struct kit_condition *
+kit_first_unmet(const struct kit_condition conditions[KIT_CONDITIONS_MAX],
+                const struct kit_target *target, const struct wg_run_result *run);
+
+#endif

@@ -8,11 +8,11 @@ const char *const wg_zeebe_version_names[WG_ZEEBE_VERSION_COUNT] = {"8.6", "8.7"
 /* clang-format off */
 #define SINCE_8_7 \
     .later_records = true, \
+    .accept_intent = true, \
     .deployment_omits_resources = true
 
 #define SINCE_8_8 SINCE_8_7, \
     .identity_setup = true, \
-    .accept_intent = true, \
     .purge = true, \
     .exports_for_optimize = true, \
     .removed_exporter_holds_log = true, \

@@ -82,7 +82,7 @@
               <artifactItems>
                 <artifactItem>
                   <groupId>io.camunda</groupId><artifactId>zeebe-exporter-api</artifactId>
-                  <version>8.7.0</version>
+                  <version>8.7.14</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.camunda</groupId><artifactId>zeebe-protocol</artifactId>

@@ -61,7 +61,7 @@ static const struct sim_field sampler_rows[] = {
     ARG("every", SIM_SHAPE_ARG_COUNT, 1, NULL,
         "`acceptRecord` accepts the positions that are multiples of this (Zeebe 8.10).", "2", NULL),
     ARG("rejectIntent", SIM_SHAPE_ARG_COUNT, 0, NULL,
-        "`acceptIntent` rejects jobs and process instances with this intent number (Zeebe 8.8).",
+        "`acceptIntent` rejects jobs and process instances with this intent number (Zeebe 8.7).",
         NULL, NULL),
 };
 static SIM_TABLE(sampler_args, sampler_rows);

@@ -102,7 +102,7 @@ class Contract(Bench):
     def test_an_exporter_that_relies_on_a_missing_filter_is_not_blamed(self):
         violations = self.run_once(1, "8.6", "")["violations"]
         self.assertEqual({each["blame"] for each in violations}, {"configuration"})
-        self.assertIn("acceptIntent needs Zeebe 8.8", violations[0]["message"])
+        self.assertIn("acceptIntent needs Zeebe 8.7", violations[0]["message"])
 
     def test_an_unknown_argument_stops_only_a_broker_of_8_10(self):
         words = ("plugin", "info", built(SOURCE), "--args", "typo: 1", "--zeebe-version")

@@ -89,7 +89,7 @@ const struct judge_rule judge_exporter_filter_rule = {
     .id = "exporter-filter",
     .demand = "An exporter gets no record whose intent its filter rejects. Its `acceptRecord` does "
               "not reject a record that it accepted before, unless that record is stored.",
-    .scope = "Exporters that use `acceptIntent` (since Zeebe 8.8) or `acceptRecord` (since 8.10). "
+    .scope = "Exporters that use `acceptIntent` (since Zeebe 8.7) or `acceptRecord` (since 8.10). "
              "In external storage, a record that is lost this way violates ack-soundness. After "
              "an upgrade, `acceptRecord` may decide differently.",
     .blame = "engine for intents; plugin for `acceptRecord`",

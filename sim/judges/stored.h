@@ -31,11 +31,19 @@ void sim_judges_describe_change(struct sim_judges *b, uint32_t exporter,
 
 /* --- rules/ack_soundness.c --- */
 
+/* When the exporter last acknowledged anything; -1 if no record is waiting for it to do so. */
+wg_time sim_judges_stalled_since(const struct sim_judges *b, uint32_t exporter);
+/* Whether some listing has lacked this acknowledged record. */
+bool sim_judges_is_lost(const struct sim_judges *b, uint32_t exporter, wg_partition_id partition,
+                        wg_position position);
 /* Whether a listing of the exporter's storage has lacked an acknowledged record. */
 bool sim_judges_found_loss(const struct sim_judges *b, uint32_t exporter);
 /* The exporter leaves that record out on purpose. Follow these calls with a review, which withdraws
  * the losses reported so far and reports those that remain. */
 void sim_judges_unselected(struct sim_judges *b, uint32_t exporter, wg_partition_id partition,
+                           wg_position position);
+/* The same for a record that it may or may not leave out on purpose. */
+void sim_judges_doubt_loss(struct sim_judges *b, uint32_t exporter, wg_partition_id partition,
                            wg_position position);
 void sim_judges_review_losses(struct sim_judges *b, uint32_t exporter);
 

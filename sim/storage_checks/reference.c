@@ -73,13 +73,16 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
     hosted.program_json = program;
     hosted.contents = NULL;
     hosted.has_files = false; /* no fault will hit them, so they need no tracing */
-    enum sim_feed_end end = sim_reference_feed(&(struct sim_feed_options){
-        subject->scenario, subject->index, &hosted, names.folder, names.id, feed, variant});
+    struct sim_feed_options options = {subject->scenario, subject->index, &hosted, names.folder,
+                                       names.id,          feed,           variant};
+    char error[SIM_FEED_ERROR_BYTES];
+    enum sim_feed_end end = sim_reference_feed(&options, error);
     free(args);
     free(program);
     if (end != SIM_FEED_ACKNOWLEDGED) {
         snprintf(reference->problem, sizeof reference->problem,
-                 "the exporter %s in the fault-free reference run", problems[end]);
+                 SIM_REFERENCE_FAILED "the exporter %s%s%s", problems[end],
+                 error[0] == '\0' ? "" : ": ", error);
     }
     return end == SIM_FEED_ACKNOWLEDGED;
 }
@@ -98,7 +101,7 @@ static void read_sink(const struct sim_subject *subject, struct sim_run_names na
                  sim_contents_read(&contents, &reference->stored, &reference->stored_count, why,
                                    sizeof why));
     if (!good) {
-        snprintf(reference->problem, sizeof reference->problem, "after the reference run, %s", why);
+        snprintf(reference->problem, sizeof reference->problem, SIM_REFERENCE_FAILED "%s", why);
     }
 }
 

@@ -10,6 +10,8 @@
     "a reference run needs an empty sink: give sink.clear (--clear), or name the storage after "   \
     "${run.id} or ${run.folder}"
 
+#define SIM_REFERENCE_FAILED "the fault-free reference run failed: "
+
 struct sim_reference {
     char problem[512];    /* why there is no result; "" = there is one */
     bool is_misconfigured; /* the problem is an error in the scenario */

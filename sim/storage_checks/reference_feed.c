@@ -6,6 +6,7 @@
 #include "sim/storage_checks/reference_feed.h"
 
 #include "sim/base/epoch.h"
+#include "sim/exporter_host/exporter_log.h"
 #include "sim/exporter_host/plugin_proxy.h"
 #include "sim/real_sink/real_sink.h"
 #include "sim/storage_checks/run_id.h"
@@ -15,11 +16,13 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 enum { ATTEMPTS = 8, CALL_LIMIT_S = 60, FIRST_EXIT_CODE = 200, MOST_FLUSHES = 20 };
+enum { LOG_WARNING = 1 }; /* as in exporter.h */
 #define BACK_OFF (2 * WG_SECOND)
 #define ROUND (30 * WG_SECOND)
 #define LINGER (20 * WG_SECOND) /* for an exporter that acknowledges before it writes */
@@ -42,6 +45,7 @@ struct instance {
 
 struct director {
     const struct sim_feed_options *options;
+    struct sim_log_line *error; /* shared with the parent process */
     struct sim_plugin_port *port;
     struct sim_services *services;
     struct real_sink *real_sink;
@@ -281,8 +285,21 @@ static void drop_fact(void *ctx, const struct sim_fact *fact) {
     (void)fact;
 }
 
+/* Keeps the last of the most severe lines. */
+static void note_log(void *ctx, wg_node_id node, wg_partition_id partition, uint32_t exporter,
+                     int32_t level, const char *text, size_t len) {
+    struct sim_log_line *error = ((struct director *)ctx)->error;
+    (void)node;
+    (void)partition;
+    (void)exporter;
+    if (text != NULL && level <= error->level) {
+        error->level = level;
+        sim_log_line_set_text(error, text, len);
+    }
+}
+
 static void note_failure(void *ctx, const char *message) {
-    (void)message;
+    note_log(ctx, 0, 0, 0, 0, message, strlen(message));
     ((struct director *)ctx)->has_failed = true;
 }
 
@@ -306,7 +323,7 @@ static void expect_delay(void *ctx, bool is_expected) {
 static void note_no_timeout(void *ctx, uint32_t exporter, const struct wg_plugin_call *waiting) {
     (void)exporter;
     (void)waiting;
-    note_failure(ctx, NULL);
+    note_failure(ctx, "it did not time out on a silent connection");
 }
 
 /* The run itself has reported whether the exporter uses its proxy. */
@@ -337,12 +354,13 @@ static void ask_real(void *ctx, uint32_t exporter, const struct sim_http_request
 }
 
 /* Runs in the child, which ends afterwards and so frees only what is outside of it. */
-static enum sim_feed_end direct(const struct sim_feed_options *options) {
+static enum sim_feed_end direct(const struct sim_feed_options *options,
+                                struct sim_log_line *error) {
     struct sim_scenario alone = *options->scenario;
     alone.exporters += options->exporter;
     alone.exporter_count = 1;
     alone.service_count = 0;
-    struct director d = {.options = options, .now = WG_SECOND};
+    struct director d = {.options = options, .error = error, .now = WG_SECOND};
     d.instances = sim_must_zeros((alone.cluster.partitions + 1) * sizeof *d.instances);
     struct sim_plugin_port_options port;
     sim_plugin_port_options_init(&port);
@@ -365,6 +383,7 @@ static enum sim_feed_end direct(const struct sim_feed_options *options) {
     port.has_license_key = alone.contract_check == SIM_CHECK_CONTEXT;
     port.fact = drop_fact;
     port.fail = note_failure;
+    port.log = note_log;
     port.wake = wake;
     port.proxy_hooks = &(struct sim_proxy_hooks){expect_delay, note_no_timeout, drop_not_checked};
     port.ctx = &d;
@@ -384,17 +403,24 @@ static enum sim_feed_end direct(const struct sim_feed_options *options) {
     return end;
 }
 
-enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options) {
+enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
+                                     char ret_error[static SIM_FEED_ERROR_BYTES]) {
+    void *shared = mmap(NULL, sizeof(struct sim_log_line), PROT_READ | PROT_WRITE,
+                        MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    struct sim_log_line *error = sim_must(shared == MAP_FAILED ? NULL : shared);
+    error->level = LOG_WARNING;
     fflush(NULL); /* or the child might write the same bytes again */
     pid_t child = fork();
     if (child == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
         signal(SIGALRM, SIG_DFL);
-        _exit(FIRST_EXIT_CODE + (int)direct(options));
+        _exit(FIRST_EXIT_CODE + (int)direct(options, error));
     }
     int status = 0;
     while (child > 0 && waitpid(child, &status, 0) < 0 && errno == EINTR) {
     }
+    snprintf(ret_error, SIM_FEED_ERROR_BYTES, "%.*s", SIM_FEED_ERROR_BYTES - 1, error->text);
+    munmap(error, sizeof *error);
     int end = WIFEXITED(status) ? WEXITSTATUS(status) - FIRST_EXIT_CODE : -1;
     return end < 0 || end > SIM_FEED_UNACKNOWLEDGED ? SIM_FEED_CRASHED : (enum sim_feed_end)end;
 }

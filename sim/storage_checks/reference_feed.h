@@ -32,8 +32,12 @@ struct sim_feed_options {
     enum sim_reference_variant variant;
 };
 
+#define SIM_FEED_ERROR_BYTES 400
+
 /* Works in a child process, so that the run survives whatever the exporter does. At the end the
- * exporter is killed without `close`, as at the end of a run. */
-enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options);
+ * exporter is killed without `close`, as at the end of a run. `ret_error` gets the last error or
+ * warning that it logged, which includes the exception of a failed call; "" = none. */
+enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
+                                     char ret_error[static SIM_FEED_ERROR_BYTES]);
 
 #endif

@@ -9,6 +9,7 @@
 
 #include "sim/exporter_host/lenient_json.h"
 #include "sim/exporter_host/plugin_contents.h"
+#include "sim/judges/stored.h"
 #include "sim/spec/storage.h"
 #include "sim/storage_checks/reference.h"
 
@@ -102,6 +103,15 @@ static void count_in(struct census *census, const char *group, const struct cand
     json_object_set_new(census->groups, group, counts);
 }
 
+static void add_to_groups(struct census *census, struct candidate *candidate) {
+    describe(candidate);
+    for (size_t k = 0; k < GROUPS; k++) {
+        if (candidate->groups[k] != NULL) {
+            count_in(census, candidate->groups[k], candidate);
+        }
+    }
+}
+
 /* false: the two runs do not drop the same records, or drop none. */
 static bool take_census(struct census *census, const struct sim_feed *feed,
                         const struct sim_reference *plain, const struct sim_reference *varied) {
@@ -116,12 +126,7 @@ static bool take_census(struct census *census, const struct sim_feed *feed,
             return false;
         }
         dropped += candidate->is_dropped;
-        describe(candidate);
-        for (size_t k = 0; k < GROUPS; k++) {
-            if (candidate->groups[k] != NULL) {
-                count_in(census, candidate->groups[k], candidate);
-            }
-        }
+        add_to_groups(census, candidate);
     }
     return dropped > 0;
 }
@@ -195,6 +200,16 @@ static void report(struct sim_subject *subject, const struct census *census) {
     text_free(&text);
 }
 
+static void census_done(struct census *census) {
+    for (size_t i = 0; i < census->count; i++) {
+        for (size_t k = 0; k < GROUPS; k++) {
+            free(census->candidates[i].groups[k]);
+        }
+    }
+    free(census->candidates);
+    json_decref(census->groups);
+}
+
 static void judge(struct sim_subject *subject, const struct sim_feed *feed,
                   const struct sim_reference *plain, const struct sim_reference *varied) {
     struct census census = {sim_must_zeros(feed->count * sizeof *census.candidates), 0,
@@ -203,13 +218,47 @@ static void judge(struct sim_subject *subject, const struct sim_feed *feed,
         is_systematic(&census, plain->state_changed)) {
         report(subject, &census);
     }
-    for (size_t i = 0; i < census.count; i++) {
-        for (size_t k = 0; k < GROUPS; k++) {
-            free(census.candidates[i].groups[k]);
+    census_done(&census);
+}
+
+/* Without a reference run, the run's own storage must tell. A missing record that some rule could
+ * explain is not reported as lost; any other would be lost whatever the reference run showed. */
+static void doubt_losses(struct sim_subject *subject, const struct sim_judges *judges,
+                         const struct sim_feed *feed, const char *problem) {
+    struct census census = {sim_must_zeros(feed->count * sizeof *census.candidates), 0,
+                            sim_must(json_object())};
+    for (size_t i = 0; i < feed->count; i++) {
+        wg_partition_id partition = feed->records[i]->partition;
+        wg_position position = feed->records[i]->record.position;
+        if (sim_judges_is_settled(judges, subject->index, partition, position)) {
+            struct candidate *candidate = &census.candidates[census.count++];
+            candidate->offered = feed->records[i];
+            candidate->is_dropped = sim_judges_is_lost(judges, subject->index, partition, position);
+            add_to_groups(&census, candidate);
         }
     }
-    free(census.candidates);
-    json_decref(census.groups);
+    struct sim_finding finding = {.kind = SIM_FOUND_DOUBTFUL_LOSS, .exporter = subject->index};
+    int64_t count = 0;
+    for (struct candidate *each = census.candidates; each < census.candidates + census.count;
+         each++) {
+        if (each->is_dropped) {
+            find_rule(&census, each, subject->options->state != NULL);
+        }
+        if (each->rule != NULL) {
+            finding.partition = each->offered->partition;
+            finding.number = each->offered->record.position;
+            sim_findings_add(subject->findings, finding, "");
+            count++;
+        }
+    }
+    struct text text = {0};
+    text_format(&text, "%s; so it is unknown whether the exporter omits records on purpose",
+                problem);
+    finding = (struct sim_finding){
+        .kind = SIM_FOUND_SELECTION, .exporter = subject->index, .number = count};
+    sim_findings_add(subject->findings, finding, text_terminate(&text));
+    text_free(&text);
+    census_done(&census);
 }
 
 static bool drops_some(const struct sim_reference *reference, const struct sim_feed *feed) {
@@ -221,8 +270,8 @@ static bool drops_some(const struct sim_reference *reference, const struct sim_f
     return false;
 }
 
-bool sim_check_selection(struct sim_subject *subject, const struct sim_feed *feed, char *message,
-                         size_t size) {
+bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *judges,
+                         const struct sim_feed *feed, char *message, size_t size) {
     const struct sim_reference *last = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
     if (last->problem[0] == '\0' && drops_some(last, feed)) {
         const struct sim_reference *plain = last;
@@ -233,6 +282,8 @@ bool sim_check_selection(struct sim_subject *subject, const struct sim_feed *fee
     }
     if (last->is_misconfigured) {
         snprintf(message, size, "%s", last->problem);
+    } else if (strncmp(last->problem, SIM_REFERENCE_FAILED, strlen(SIM_REFERENCE_FAILED)) == 0) {
+        doubt_losses(subject, judges, feed, last->problem);
     }
     return !last->is_misconfigured;
 }

@@ -145,6 +145,14 @@ static bool positions_overlap(const struct comparison *c) {
     return false;
 }
 
+static bool has_result_or_says_why(const struct comparison *c,
+                                   const struct sim_reference *reference) {
+    if (!has_result(reference)) {
+        find(c, SIM_FOUND_STATE_NOT_CHECKED, reference->problem);
+    }
+    return has_result(reference);
+}
+
 /* Partitions number their records independently, so what a correct exporter keeps cannot depend on
  * whether their positions coincide. The run with shifted positions is the control: it shows whether
  * large positions alone, or chance, change the state. */
@@ -155,12 +163,12 @@ static bool finds_collision(struct comparison *c, const struct sim_lines *plain)
     }
     const struct sim_reference *apart = run(c, feed, SIM_REFERENCE_DISJOINT);
     bool has_more = apart->state.count > plain->count;
-    if (!has_result(apart) || sim_lines_equal(&apart->state, plain) ||
+    if (!has_result_or_says_why(c, apart) || sim_lines_equal(&apart->state, plain) ||
         (!has_more && matches(c, plain))) {
         return false;
     }
     const struct sim_reference *control = run(c, feed, SIM_REFERENCE_SHIFTED);
-    if (!has_result(control) || control->state.count != plain->count ||
+    if (!has_result_or_says_why(c, control) || control->state.count != plain->count ||
         (!has_more && !sim_lines_equal(&control->state, plain))) {
         return false;
     }
@@ -190,6 +198,8 @@ static void compare_unsettled(struct comparison *c) {
     const struct sim_reference *all = run(c, c->check->offered, SIM_REFERENCE_PLAIN);
     if (has_result(all) && all->state_changed && matches(c, &all->state)) {
         find(c, SIM_FOUND_STATE_COMPARED, "");
+    } else if (!has_result(all)) {
+        find(c, SIM_FOUND_STATE_NOT_CHECKED, all->problem);
     } else {
         find(c, SIM_FOUND_STATE_NOT_CHECKED,
              "the exporter received records that it never acknowledged, so its state is not "

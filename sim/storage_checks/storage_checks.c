@@ -218,7 +218,7 @@ static bool check_with_reference(const struct sim_storage_checks *checks,
     }
     if (good && why_not == NULL && sim_judges_found_loss(judges, subject->index)) {
         /* The acknowledged records alone may all be ones that it ignores. */
-        good = sim_check_selection(subject, &offered, message, size);
+        good = sim_check_selection(subject, judges, &offered, message, size);
     }
     free(offered.records);
     free(settled.records);
@@ -279,6 +279,9 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
         break;
     case SIM_FOUND_UNSELECTED:
         sim_judges_unselected(judges, f->exporter, f->partition, f->number);
+        break;
+    case SIM_FOUND_DOUBTFUL_LOSS:
+        sim_judges_doubt_loss(judges, f->exporter, f->partition, f->number);
         break;
     case SIM_FOUND_SELECTION:
         sim_judges_review_losses(judges, f->exporter);

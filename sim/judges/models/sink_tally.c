@@ -9,6 +9,7 @@ void judge_tally_init(struct judge_tally *tally) {
     judge_bits_init(&tally->stored);
     judge_bits_init(&tally->twice);
     judge_bits_init(&tally->skipped);
+    judge_bits_init(&tally->doubted);
     judge_bits_init(&tally->acknowledged);
     judge_bits_init(&tally->missed_alerts);
 }
@@ -17,6 +18,7 @@ void judge_tally_free(struct judge_tally *tally) {
     judge_bits_free(&tally->stored);
     judge_bits_free(&tally->twice);
     judge_bits_free(&tally->skipped);
+    judge_bits_free(&tally->doubted);
     judge_bits_free(&tally->acknowledged);
     judge_bits_free(&tally->missed_alerts);
     judge_deque_free(&tally->more_copies);
@@ -130,6 +132,8 @@ static void count_record(const struct stream *stream, wg_position at,
     bool lost = is_lost(stream, at);
     if (lost && judge_stale_rows_at(&ledger->stale_rows, at) > 0) {
         count->lost_known = false; /* the record may have replaced a row of a discarded log */
+    } else if (lost && has(&tally->doubted, at)) {
+        count->lost_known = false;
     } else if (lost || has(&tally->missed_alerts, at)) {
         count->first_lost = count->lost++ == 0 ? at : count->first_lost;
         count->last_lost = at;

@@ -15,6 +15,7 @@ struct judge_tally {
     struct judge_bits stored, twice; /* the sink has it; more than once */
     struct judge_deque more_copies;  /* wg_position of each copy after the second */
     struct judge_bits skipped;       /* by the exporter, or by `skipRecords` */
+    struct judge_bits doubted; /* missing, but perhaps omitted on purpose */
     struct judge_bits acknowledged;  /* at a time when the sink did not have it */
     struct judge_bits missed_alerts; /* incidents of which a webhook's receiver never heard */
     bool listed;                     /* `stored` and `twice` come from the final `sink.contents` */

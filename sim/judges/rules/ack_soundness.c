@@ -125,6 +125,23 @@ static void on_storage(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
+wg_time sim_judges_stalled_since(const struct sim_judges *b, uint32_t exporter) {
+    wg_time since = 0;
+    bool owes = false;
+    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+        const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
+        since = ledger->moved_at > since ? ledger->moved_at : since;
+        owes = owes || (ledger->reached > 0 && ledger->reached > ledger->max_ack) ||
+               sim_judges_refuser(b, p) == (int32_t)exporter;
+    }
+    return owes ? since : -1;
+}
+
+bool sim_judges_is_lost(const struct sim_judges *b, uint32_t exporter, wg_partition_id partition,
+                        wg_position position) {
+    return judge_bits_get(&losses_of(b, partition, exporter)->positions, (uint64_t)position);
+}
+
 bool sim_judges_found_loss(const struct sim_judges *b, uint32_t exporter) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         if (losses_of(b, p, exporter)->reported > 0) {
@@ -141,6 +158,13 @@ void sim_judges_unselected(struct sim_judges *b, uint32_t exporter, wg_partition
     }
 }
 
+void sim_judges_doubt_loss(struct sim_judges *b, uint32_t exporter, wg_partition_id partition,
+                           wg_position position) {
+    if (partition >= 1 && position >= 1 && sim_judges_is_lost(b, exporter, partition, position)) {
+        judge_bits_set(&judge_ledger(b, partition, exporter)->tally.doubted, (uint64_t)position);
+    }
+}
+
 void sim_judges_review_losses(struct sim_judges *b, uint32_t exporter) {
     uint32_t reported = 0;
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
@@ -150,10 +174,12 @@ void sim_judges_review_losses(struct sim_judges *b, uint32_t exporter) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         const struct judge_bits *skipped = &judge_ledger(b, p, exporter)->tally.skipped;
         const struct judge_bits *missing = &losses_of(b, p, exporter)->positions;
+        const struct judge_bits *doubted = &judge_ledger(b, p, exporter)->tally.doubted;
         wg_position first = 0;
         uint64_t lost = 0;
         for (wg_position i = 1; i <= judge_canon(b, p)->last_position; i++) {
-            if (judge_bits_get(missing, (uint64_t)i) && !judge_bits_get(skipped, (uint64_t)i)) {
+            if (judge_bits_get(missing, (uint64_t)i) && !judge_bits_get(skipped, (uint64_t)i) &&
+                !judge_bits_get(doubted, (uint64_t)i)) {
                 first = lost++ == 0 ? i : first;
             }
         }

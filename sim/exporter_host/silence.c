@@ -2,7 +2,8 @@
  *
  * A client that blocks its call is simply waited for. One that sends in the background may time out
  * by the exporter's timers, so virtual time goes on for a while first; then it stands still, or the
- * run would be over before a timeout in real time could fire. */
+ * run would be over before a timeout in real time could fire. Real time that its calls spend
+ * waiting in the meantime counts towards the limit. */
 #include "sim/exporter_host/silence.h"
 
 #include "sim/exporter_host/plugin_internal.h"
@@ -36,6 +37,7 @@ bool sim_silence_begin(struct wg_exporter_ctx *ctx) {
                                          .began_at = ctx->now,
                                          .call_at = ctx->now,
                                          .waiting_since_ms = sim_real_time_ms()};
+    door->silence.watched_ms = door->silence.waiting_since_ms;
     return true;
 }
 
@@ -104,10 +106,13 @@ void sim_silence_watch(struct wg_exporter_ctx *ctx) {
         return;
     }
     bool is_new_call = silence->call_at != ctx->now;
+    int64_t now_ms = sim_real_time_ms();
     if (is_new_call) {
+        int64_t waited_ms = silence->watched_ms - silence->waiting_since_ms;
         silence->call_at = ctx->now;
-        silence->waiting_since_ms = sim_real_time_ms();
+        silence->waiting_since_ms = now_ms - (silence->has_sent_again ? 0 : waited_ms);
     }
+    silence->watched_ms = now_ms;
     check(ctx, door);
     wg_time patience = limit_of(ctx) + VIRTUAL_GRACE;
     if (silence->is_on && is_new_call && ctx->now - silence->began_at >= patience) {

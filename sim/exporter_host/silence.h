@@ -14,7 +14,8 @@ struct sim_silence {
     bool has_sent_again;      /* a request has come since the last response was withheld */
     wg_time began_at;         /* virtual time of that */
     wg_time call_at;          /* tells the current call from the next */
-    int64_t waiting_since_ms; /* real time since which that call has shown no activity */
+    int64_t waiting_since_ms; /* real time, moved forward by what does not count as waiting */
+    int64_t watched_ms;       /* real time of the last check */
 };
 
 /* Withholds the response to the current request of the instance's port. false: it is not

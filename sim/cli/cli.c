@@ -2,6 +2,7 @@
 #include "sim/cli/cli.h"
 #include "sim/scenario/diagnostics.h"
 #include "sim/base/limit.h"
+#include "sim/os/launcher.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -100,6 +101,9 @@ int cli_main(int argc, char **argv) {
         return cli_usage_error("%s takes a size of at least %u MiB, such as 8GiB, not %s",
                                SIM_MEMORY_VARIABLE, (unsigned)(SIM_MEMORY_LEAST >> 20),
                                getenv(SIM_MEMORY_VARIABLE));
+    }
+    if (strncmp(name, "__", 2) != 0) { /* internal commands end with their parent anyway */
+        sim_launcher_note();
     }
     int status = command->run(&cli, argc - 1, argv + 1);
     /* A full disk or a closed pipe must not look like success. */

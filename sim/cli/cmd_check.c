@@ -2,6 +2,7 @@
  * about their args; no foreign code is loaded. */
 #include "sim/cli/cli.h"
 #include "sim/sweep/outcome.h"
+#include "sim/sweep/progress.h"
 #include "sim/sweep/run_size.h"
 #include "sim/sweep/selection.h"
 
@@ -24,6 +25,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     struct arguments *arguments = ctx;
     if (option != NULL) {
         arguments->quiet = true;
+        cli_progress_switch_off();
     } else if (arguments->path_count < PATHS_MAX) {
         arguments->paths[arguments->path_count++] = value;
     }

@@ -72,7 +72,7 @@ static const struct cli_option options[] = {
     {"history", 0, NULL, NULL}, {"coverage", 0, NULL, NULL}, {"live", 0, "NS", NULL},
     {"validated", 0, NULL, NULL}, {"reuse-programs", 0, NULL, NULL},
     {"answers", 0, "FILE", NULL}, {"keep-storage", 0, NULL, NULL}, {"until", 0, "WHERE", NULL},
-    {"drawn", 0, "FILE", NULL},
+    {"drawn", 0, "FILE", NULL}, {"scratch-tag", 0, "TAG", NULL},
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
@@ -95,6 +95,8 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     } else if (strcmp(option->name, "drawn") == 0) {
         worker->drawn = fopen(value, "wbe");
         return worker->drawn != NULL;
+    } else if (strcmp(option->name, "scratch-tag") == 0) {
+        sim_scratch_use_tag(value);
     } else if (strcmp(option->name, "validated") == 0) {
         worker->is_validated = true;
     } else if (strcmp(option->name, "reuse-programs") == 0) {

@@ -1,5 +1,6 @@
 /* Options of `waggle run`. */
 #include "sim/cli/cmd_run.h"
+#include "sim/sweep/progress.h"
 #include "sim/sweep/shard_auto.h"
 #include "sim/world/shortcuts.h"
 
@@ -258,7 +259,10 @@ static bool take_extra(struct cli_run_arguments *arguments, const struct cli_opt
 
 static bool take_flag(struct cli_run_arguments *arguments, const struct cli_option *option) {
     arguments->no_foreign_code = arguments->no_foreign_code || is(option, "no-foreign-code");
-    arguments->quiet = arguments->quiet || is(option, "quiet");
+    if (is(option, "quiet")) {
+        arguments->quiet = true;
+        cli_progress_switch_off();
+    }
     arguments->perturb = arguments->perturb || is(option, "perturb");
     arguments->twice = arguments->twice || is(option, "twice");
     arguments->history = arguments->history || is(option, "history");

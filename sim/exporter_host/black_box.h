@@ -26,6 +26,9 @@ struct sim_black_box {
     uint64_t seed;
     int64_t sim_ns;     /* virtual time of the event being handled; must move for a run to live */
     int64_t heals_at_ns; /* the planned end of the chaos phase; 0 before it has begun */
+    /* Not 0 while the first exporter owes acknowledgements and no fault excuses that. It changes
+     * whenever the exporter acknowledges something. */
+    int64_t stall_mark;
     uint32_t waits;     /* 1 while a request from outside is waited for: time may stand still */
     uint32_t heartbeats; /* rises during long work, or a wait that has a limit of its own */
     uint32_t stop;      /* set by the parent: nobody is to be waited for any more */

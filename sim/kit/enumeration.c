@@ -19,6 +19,7 @@
 struct logs {
     struct kit_mark *mark;
     struct cli_job jobs[2 * KIT_LOG_COUNT]; /* the second half only behind a proxy */
+    bool is_too_slow;
 };
 
 struct family_run {
@@ -28,7 +29,7 @@ struct family_run {
     struct cli_job jobs[BATCH];
     const struct kit_injection *injections[BATCH];
     uint32_t count;
-    bool is_decided; /* by a failure */
+    bool is_decided; /* by a failure, or by a run that took too long */
     bool is_unchecked; /* some run could not check the claim; the mark says why */
 };
 
@@ -58,7 +59,13 @@ static bool take_log(void *ctx, uint32_t index, bool doubt) {
         keep_job(logs->mark, &logs->jobs[index]);
         doubt ? kit_mark_unconfirmed(logs->mark) : (void)kit_mark_failure(logs->mark);
     }
-    return !failed;
+    logs->is_too_slow = kit_mark_too_slow(logs->mark, &logs->jobs[index]);
+    return !failed && !logs->is_too_slow;
+}
+
+static struct kit_mark *mark_of_log(void *ctx, uint32_t index) {
+    (void)index;
+    return ((struct logs *)ctx)->mark;
 }
 
 /* How a client's bytes split into requests is a heuristic: only what both runs have is used. */
@@ -82,8 +89,8 @@ static bool run_logs(struct kit_test *test, struct logs *logs) {
         free(name);
     }
     test->progress.total += count;
-    run_jobs(test, logs->jobs, (struct kit_trials){.count = count, .take = take_log, .ctx = logs});
-    if (logs->mark->job.scenario != NULL || kit_test_is_over(test)) {
+    run_jobs(test, logs->jobs, (struct kit_trials){NULL, count, take_log, logs, mark_of_log});
+    if (logs->mark->job.scenario != NULL || logs->is_too_slow || kit_test_is_over(test)) {
         return false;
     }
     for (uint32_t i = KIT_LOG_COUNT; i < count; i++) {
@@ -130,6 +137,8 @@ static bool take_point(void *ctx, uint32_t index, bool doubt) {
         doubt ? kit_mark_unconfirmed(run->mark) : (void)kit_mark_failure(run->mark);
         run->is_decided = !doubt;
         run->is_unchecked = true;
+    } else if (kit_mark_too_slow(run->mark, job)) {
+        run->is_decided = run->is_unchecked = true;
     } else if (outlasted_stall(&job->result)) {
         mark_no_timeout(run->mark);
         run->is_decided = run->is_unchecked = run->test->saw_no_timeout = true;
@@ -140,9 +149,14 @@ static bool take_point(void *ctx, uint32_t index, bool doubt) {
     return !run->is_decided;
 }
 
+static struct kit_mark *mark_of_point(void *ctx, uint32_t index) {
+    (void)index;
+    return ((struct family_run *)ctx)->mark;
+}
+
 static void run_batch(struct family_run *run) {
     run_jobs(run->test, run->jobs,
-             (struct kit_trials){.count = run->count, .take = take_point, .ctx = run});
+             (struct kit_trials){NULL, run->count, take_point, run, mark_of_point});
     for (; run->count > 0; run->count--) {
         cli_bench_job_done(&run->jobs[run->count - 1], false);
     }

@@ -14,12 +14,11 @@
 #include "sim/run/run.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/shrink/shrinking.h"
+#include "sim/storage_checks/reference.h"
 #include "sim/sweep/progress.h"
 
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #define RUNS_AHEAD 512u /* of the oldest one that has not ended */
 #define PRINTED_SHOWN 12u
@@ -31,6 +30,8 @@ struct fuzz {
     int64_t ends_ns; /* the search, and later the shrinking */
     struct cli_guided_runs guided;
     uint64_t seeded_runs, unfit_runs, records;
+    uint64_t unchecked_runs; /* stopped at the limit on real time, or without a reference run */
+    char *why_unchecked;     /* of the first of them */
     bool found, sink_unseen, sink_seen;
     struct kit_plan plan;        /* if found */
     struct wg_run_result result; /* of that plan */
@@ -102,7 +103,6 @@ struct search {
     struct cli_job jobs[RUNS_AHEAD]; /* a ring, by the number of the run */
     uint64_t started;
     int64_t told_ns;
-    int messages; /* standard error, which runs redirect */
 };
 
 static bool is_suspect(const struct cli_job *job) {
@@ -112,6 +112,17 @@ static bool is_suspect(const struct cli_job *job) {
 static struct cli_job *due_job(struct search *search) {
     struct cli_job *job = &search->jobs[search->fuzz->seeded_runs % RUNS_AHEAD];
     return search->fuzz->seeded_runs < search->started && job->done ? job : NULL;
+}
+
+static void note_if_unchecked(struct fuzz *fuzz, const struct cli_job *job) {
+    const struct wg_result_not_checked *entry =
+        kit_not_checked(&job->result, "ack-soundness", SIM_REFERENCE_FAILED);
+    if (entry == NULL) {
+        entry = kit_not_checked(&job->result, "sink-state", SIM_REFERENCE_FAILED);
+    }
+    if ((entry != NULL || job->time_verdict == CLI_TOO_SLOW) && fuzz->unchecked_runs++ == 0) {
+        fuzz->why_unchecked = sim_must_copy(entry != NULL ? entry->reason : job->result.error);
+    }
 }
 
 static void weigh(struct fuzz *fuzz, struct cli_job *job) {
@@ -126,6 +137,7 @@ static void weigh(struct fuzz *fuzz, struct cli_job *job) {
         keep_result(fuzz, job);
     } else {
         fuzz->unfit_runs += kit_main_violation(&job->result) != NULL;
+        note_if_unchecked(fuzz, job);
     }
     cli_bench_job_done(job, false);
 }
@@ -152,8 +164,7 @@ static void on_finished(void *ctx, const struct cli_job *job) {
     }
     if (cli_monotonic_ns() - search->told_ns >= NEWS_EVERY) {
         search->told_ns = cli_monotonic_ns();
-        dprintf(search->messages, "waggle: %" PRIu64 " seeded runs so far\n",
-                search->fuzz->seeded_runs);
+        cli_progress_say("%" PRIu64 " seeded runs so far", search->fuzz->seeded_runs);
     }
 }
 
@@ -198,14 +209,12 @@ static void search_by_seeds(struct fuzz *fuzz) {
     struct search *search = sim_must_zeros(sizeof *search);
     search->fuzz = fuzz;
     search->told_ns = cli_monotonic_ns();
-    search->messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
     while (!fuzz->found && !is_time_up(fuzz) && fuzz->guided.all + search->started < most) {
         search_until_suspect(search, most - fuzz->guided.all - search->started);
     }
     for (uint32_t i = 0; i < RUNS_AHEAD; i++) {
         cli_bench_job_done(&search->jobs[i], false);
     }
-    close(search->messages);
     free(search);
 }
 
@@ -326,6 +335,11 @@ static void print_human(const struct fuzz *fuzz, const json_t *finding, bool ran
                text_in(finding, "repeat"));
     }
     fputs(fuzz->sink_unseen ? KIT_SINK_NOT_SEEN "\n" : "", stdout);
+    if (fuzz->unchecked_runs > 0) {
+        printf("%" PRIu64 " run(s) were not fully checked; the first: ", fuzz->unchecked_runs);
+        wg_print_safe(fuzz->why_unchecked, stdout);
+        fputc('\n', stdout);
+    }
     if (fuzz->guided.screened > 0) {
         printf("%" PRIu64 " of the libFuzzer runs were only screened, without faults\n",
                fuzz->guided.screened);
@@ -346,8 +360,9 @@ static int exit_of(const struct fuzz *fuzz) {
     if (fuzz->found) {
         return finding_in(&fuzz->result) == NULL ? CLI_INTERNAL : CLI_FAILED;
     }
+    uint64_t wasted = fuzz->unfit_runs + fuzz->unchecked_runs;
     bool tried = fuzz->seeded_runs == 0 ? fuzz->guided.all > 0
-                                        : fuzz->records > 0 && fuzz->unfit_runs < fuzz->seeded_runs;
+                                        : fuzz->records > 0 && wasted < fuzz->seeded_runs;
     if (!tried && fuzz->bench->stopped == 0) {
         fputs("waggle: no run could check the exporter; `waggle plugin test` shows why\n", stderr);
     }
@@ -370,7 +385,8 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
     json_t *finding = job.scenario == NULL ? NULL : describe_finding(&fuzz, &job);
     if (bench->json) {
         cli_bench_print_json(json_pack(
-            "{sssIsIsIsIsIsbsbsO?}", "schema", "waggle.plugin-fuzz/1", "libfuzzer_runs",
+            "{sssIsIsIsIsIsIsbsbsO?}", "schema", "waggle.plugin-fuzz/1", "unchecked_runs",
+            (json_int_t)fuzz.unchecked_runs, "libfuzzer_runs",
             (json_int_t)fuzz.guided.all, "screened_runs", (json_int_t)fuzz.guided.screened,
             "seeded_runs", (json_int_t)fuzz.seeded_runs, "unfit_runs",
             (json_int_t)fuzz.unfit_runs, "records", (json_int_t)fuzz.records, "sink_seen",
@@ -380,6 +396,7 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
     }
     int status = exit_of(&fuzz);
     json_decref(finding);
+    free(fuzz.why_unchecked);
     cli_bench_job_done(&job, true);
     wg_run_result_done(&fuzz.result);
     kit_plan_done(&fuzz.plan);

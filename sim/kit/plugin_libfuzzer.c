@@ -11,6 +11,7 @@
 #include "sim/scenario/scenario_load.h"
 #include "sim/secrets/masked_pipe.h"
 #include "sim/sweep/preload.h"
+#include "sim/sweep/progress.h"
 #include "sim/sweep/run_dir.h"
 
 #include <errno.h>
@@ -174,7 +175,7 @@ static int run_libfuzzer(const struct cli_bench *bench, int64_t ns, const char *
         setenv(COUNTER_VARIABLE, path, 1);
         become_libfuzzer(bench, ns, corpus, sim_masked_pipe_input(output, log));
     }
-    int status = child > 0 ? sim_masked_pipe_wait(output, child) : -1;
+    int status = child > 0 ? cli_progress_await(child, output, "running", "libFuzzer") : -1;
     sim_masked_pipe_free(output);
     if (log >= 0) {
         close(log);

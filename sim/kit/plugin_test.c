@@ -86,13 +86,17 @@ static bool take_case(void *ctx, uint32_t index, bool doubt) {
     struct kit_mark *mark = batch->marks[index];
     if (doubt) {
         kit_mark_unconfirmed(mark);
-    } else {
+    } else if (!kit_mark_too_slow(mark, &mark->job)) {
         kit_mark_case(mark, batch->cases[index], &batch->test->bench->target);
     }
     if (batch->is_shown) {
         kit_test_show(batch->test, mark);
     }
     return true;
+}
+
+static struct kit_mark *mark_of_case(void *ctx, uint32_t index) {
+    return ((struct batch *)ctx)->marks[index];
 }
 
 static void add_case(struct batch *batch, const struct kit_case *test, struct kit_mark *mark) {
@@ -109,7 +113,8 @@ static void add_case(struct batch *batch, const struct kit_case *test, struct ki
 
 static void run_batch(struct batch *batch) {
     batch->test->progress.total += batch->count;
-    kit_run_trials(batch->test, &(struct kit_trials){batch->jobs, batch->count, take_case, batch});
+    kit_run_trials(batch->test,
+                   &(struct kit_trials){batch->jobs, batch->count, take_case, batch, mark_of_case});
     batch->count = 0;
 }
 
@@ -177,6 +182,9 @@ static void run_cases(struct kit_test *test) {
     add_case(&batch, first, steady);
     run_batch(&batch);
     learn_from(&steady->job.result, test->bench);
+    if (steady->job.time_verdict == CLI_STUCK && batch.is_shown) {
+        kit_test_give_up(test);
+    }
     batch.is_shown = true;
     add_other_cases(&batch);
     run_batch(&batch);

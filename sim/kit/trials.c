@@ -11,6 +11,7 @@
 
 #define HANGS_MAX 3u /* each costs the whole time limit, and one more would show nothing new */
 #define CONFIRMATIONS 3u
+#define CONFIRMING "confirming the failure of"
 
 struct state {
     struct kit_test *test;
@@ -24,6 +25,8 @@ struct state {
 bool kit_test_is_over(const struct kit_test *test) {
     return test->bench->stopped != 0 || test->hangs >= HANGS_MAX;
 }
+
+void kit_test_give_up(struct kit_test *test) { test->hangs = HANGS_MAX; }
 
 static bool is_listed(const char *list, const char *name) {
     for (const char *at = list; *at != '\0'; at += strspn(at, ", ")) {
@@ -74,6 +77,13 @@ void kit_mark_unconfirmed(struct kit_mark *mark) {
     free(reason);
 }
 
+bool kit_mark_too_slow(struct kit_mark *mark, const struct cli_job *job) {
+    if (job->time_verdict == CLI_TOO_SLOW) {
+        kit_mark_not_tested(mark, job->result.error, "a higher --case-timeout D");
+    }
+    return job->time_verdict == CLI_TOO_SLOW;
+}
+
 /* --- confirming ------------------------------------------------------------------------------- */
 
 static bool has_failed(const struct cli_job *job) {
@@ -96,6 +106,9 @@ static bool needs_confirmation(const struct state *state, const struct cli_job *
     if (violation != NULL && strcmp(violation->reason, WG_REASON_NO_TIMEOUT) == 0) {
         return false; /* it would take another half a minute to see the same */
     }
+    if (job->time_verdict == CLI_STUCK) { /* the first job of all had a new process */
+        return state->has_reused && job != state->trials->jobs[0];
+    }
     return state->has_reused ||
            (kit_target_can_repeat(&test->bench->target) && job->result.verdict != WG_ERROR &&
             !timed_out(test, job));
@@ -104,7 +117,7 @@ static bool needs_confirmation(const struct state *state, const struct cli_job *
 /* Runs the job in new processes, and keeps the files of a failure. */
 static struct cli_job repeat(struct kit_test *test, const struct cli_job *job) {
     struct cli_job again = {.scenario = job->scenario, .seed = job->seed, .foreign = true};
-    struct cli_sweep sweep = {.jobs = &again, .job_count = 1};
+    struct cli_sweep sweep = {.jobs = &again, .job_count = 1, .activity = CONFIRMING};
     sweep.worker.run_dir = test->bench->folder;
     cli_bench_run(test->bench, &sweep);
     return again;
@@ -114,13 +127,15 @@ static void replace_result(struct cli_job *job, const struct cli_job *again) {
     wg_run_result_done(&job->result);
     job->result = again->result;
     job->status = again->status;
+    job->time_verdict = again->time_verdict;
 }
 
 /* Whether the job fails again in a process that has done it before. Reuse is then switched off. */
 static bool reuse_explains(struct cli_bench *bench, const struct cli_job *job) {
     struct cli_job twice[2] = {{.scenario = job->scenario, .seed = job->seed},
                                {.scenario = job->scenario, .seed = job->seed}};
-    struct cli_sweep sweep = {.jobs = twice, .job_count = 2, .worker.reuses_programs = true};
+    struct cli_sweep sweep = {.jobs = twice, .job_count = 2, .activity = CONFIRMING};
+    sweep.worker.reuses_programs = true;
     uint64_t workers = bench->workers;
     bench->workers = 1;
     cli_bench_run(bench, &sweep);
@@ -146,7 +161,7 @@ static bool is_in_doubt(struct state *state, struct cli_job *job) {
         /* A reused process keeps globals and environment: only the new ones count then. */
         bool was_reuse = i + 1 == CONFIRMATIONS && state->has_reused &&
                          reuse_explains(test->bench, job);
-        if (has_failed(&again) || was_reuse) {
+        if (has_failed(&again) || was_reuse || again.time_verdict == CLI_TOO_SLOW) {
             replace_result(job, &again);
             return false;
         }
@@ -202,8 +217,17 @@ static void take_paused(struct state *state) {
             test->bench->stopped = cli_usage_error("%s", job->result.error);
             return;
         }
-        test->hangs += timed_out(test, job);
+        test->hangs += timed_out(test, job) || job->time_verdict == CLI_STUCK;
         take(state, doubt);
+    }
+}
+
+static void mark_interrupted(const struct state *state) {
+    int stopped = state->test->bench->stopped;
+    bool by_signal = stopped == CLI_INTERRUPTED || stopped == CLI_TERMINATED;
+    for (uint32_t i = state->taken; by_signal && !state->is_ended && i < state->started; i++) {
+        struct kit_mark *mark = state->trials->mark_of(state->trials->ctx, i);
+        kit_mark_not_tested(mark, "interrupted", NULL);
     }
 }
 
@@ -222,4 +246,5 @@ void kit_run_trials(struct kit_test *test, const struct kit_trials *trials) {
         cli_bench_run(test->bench, &state.sweep);
         take_paused(&state);
     }
+    mark_interrupted(&state);
 }

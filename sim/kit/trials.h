@@ -24,6 +24,7 @@ struct kit_trials {
      * that of the failure. Returns whether to continue. */
     bool (*take)(void *ctx, uint32_t index, bool doubt);
     void *ctx;
+    struct kit_mark *(*mark_of)(void *ctx, uint32_t index); /* the case that the job belongs to */
 };
 void kit_run_trials(struct kit_test *test, const struct kit_trials *trials);
 
@@ -37,6 +38,10 @@ struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const cha
 /* The mark is final, and so are those before it. */
 void kit_test_show(struct kit_test *test, struct kit_mark *mark);
 void kit_mark_unconfirmed(struct kit_mark *mark);
+/* Whether the run was stopped at the limit on real time. The case is then not tested. */
+bool kit_mark_too_slow(struct kit_mark *mark, const struct cli_job *job);
+/* Ends the card: every further case would only wait as long again. */
+void kit_test_give_up(struct kit_test *test);
 
 #define KIT_LOGS_CASE "short-logs"
 /* enumeration.c: adds and runs the enumerated cases. `steady`: the fault-free run. */

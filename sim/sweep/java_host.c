@@ -3,13 +3,13 @@
 
 #include "exporters/loader/debugger.h"
 #include "exporters/loader/java.h"
+#include "sim/sweep/bundled_api.h"
+#include "sim/sweep/progress.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <spawn.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #define DEBUG_RUN_TIMEOUT (365 * 24 * 60 * WG_MINUTE)
@@ -43,7 +43,6 @@ static void warn_about_debug_agent(const struct sim_scenario *scenario) {
 static bool run_builder(char *script) {
     posix_spawn_file_actions_t actions;
     pid_t pid;
-    int status = 1;
     posix_spawn_file_actions_init(&actions);
     posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
     posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
@@ -53,15 +52,14 @@ static bool run_builder(char *script) {
         fprintf(stderr, "waggle: cannot start %s: %s\n", script, strerror(error));
         return false;
     }
-    while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    return status == 0;
+    return cli_progress_await(pid, NULL, "building", "the Java host") == 0;
 }
 
 bool cli_prepare_java_host(const struct cli_selection *selection) {
     char path[PATH_MAX], message[256];
     for (uint32_t i = 0; i < selection->count; i++) {
         warn_about_debug_agent(selection->scenarios[i]);
+        cli_warn_about_bundled_api(selection->scenarios[i]);
     }
     /* If Java or the host is missing, the start of the exporter says so. */
     return !has_java_exporter(selection) || !wg_java_find(path, message, sizeof message) ||

@@ -104,7 +104,8 @@ int cli_validate_exporters(const struct cli_selection *selection, uint32_t worke
     struct cli_sweep sweep = {.job_count = selection->count,
                               .workers = workers,
                               .run_timeout_ns = run_timeout_ns,
-                              .quiet = true};
+                              .quiet = true,
+                              .activity = "starting the exporters of"};
     sweep.jobs = sim_must(calloc(selection->count, sizeof *sweep.jobs));
     for (uint32_t i = 0; i < selection->count; i++) {
         sweep.jobs[i] = (struct cli_job){.scenario = selection->scenarios[i],

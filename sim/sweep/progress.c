@@ -2,11 +2,15 @@
 #include "sim/sweep/progress.h"
 
 #include "reports/phrase.h"
+#include "sim/os/launcher.h"
 
+#include <poll.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #define BAR_WIDTH 30
@@ -16,16 +20,80 @@
 #define TERMINAL_EVERY_NS 100000000
 #define PLAIN_EVERY_NS INT64_C(5000000000)
 #define LONG_AFTER_NS INT64_C(3000000000)
+#define REMIND_AFTER_NS INT64_C(15000000000)
+#define AWAIT_EVERY_MS 5
 #define SECOND_NS 1000000000
+
+/* Of the whole process, because one silence may span many short sweeps. */
+static struct {
+    bool is_off;
+    int fd;
+    int64_t began_ns, shown_ns; /* 0 = no work has begun yet */
+} output = {.fd = STDERR_FILENO};
+
+static void note_work(int64_t now) {
+    if (output.began_ns == 0) {
+        output.began_ns = output.shown_ns = now;
+    }
+}
+
+void cli_progress_switch_off(void) { output.is_off = true; }
+
+int cli_progress_redirect(int fd) {
+    int before = output.fd;
+    output.fd = fd;
+    return before;
+}
+
+void cli_progress_say(const char *format, ...) {
+    char line[400];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(line, sizeof line, format, arguments);
+    va_end(arguments);
+    output.shown_ns = cli_monotonic_ns();
+    if (!output.is_off) {
+        dprintf(output.fd, "%swaggle: %s\n", isatty(output.fd) == 1 ? "\r\033[K" : "", line);
+    }
+}
+
+void cli_progress_remind(const char *activity, const char *subject,
+                         const struct cli_running *running) {
+    int64_t now = cli_monotonic_ns();
+    note_work(now);
+    if (now - output.shown_ns < REMIND_AFTER_NS) {
+        return;
+    }
+    struct wg_phrase place = {""};
+    if (running != NULL && running->heals_at_ns > 0) {
+        place = wg_phrase(", at %s of virtual time", wg_clock(running->virtual_ns).text);
+    }
+    cli_progress_say("still %s %s%s (%lld s in total)", activity, subject, place.text,
+                     (long long)((now - output.began_ns) / SECOND_NS));
+}
+
+int cli_progress_await(pid_t child, struct sim_masked_pipe *pipe, const char *activity,
+                       const char *subject) {
+    int status = -1;
+    pid_t ended;
+    while ((ended = waitpid(child, &status, WNOHANG)) == 0) {
+        poll(NULL, 0, AWAIT_EVERY_MS);
+        sim_masked_pipe_drain(pipe);
+        cli_progress_remind(activity, subject, NULL);
+        sim_launcher_check();
+    }
+    return ended == child ? status : -1;
+}
 
 void cli_progress_start(struct cli_progress *progress, uint32_t total, bool quiet) {
     const char *no_color = getenv("NO_COLOR");
-    *progress = (struct cli_progress){.quiet = quiet,
+    *progress = (struct cli_progress){.quiet = quiet || output.is_off,
                                       .terminal = isatty(STDERR_FILENO) == 1,
                                       .total = total,
                                       .started_ns = cli_monotonic_ns()};
     progress->color = progress->terminal && (no_color == NULL || no_color[0] == '\0');
     progress->shown_ns = progress->started_ns;
+    note_work(progress->started_ns);
 }
 
 /* Where a long run is, and the time left if the rest is as fast as what has run so far. */
@@ -89,7 +157,7 @@ static void show(struct cli_progress *progress, int64_t now, struct wg_phrase mo
     struct wg_phrase failed = wg_phrase("%u failed", progress->failed);
     struct wg_phrase rest =
         wg_phrase(", %lld s%s", (long long)((now - progress->started_ns) / SECOND_NS), more.text);
-    progress->shown_ns = now;
+    progress->shown_ns = output.shown_ns = now;
     if (progress->terminal) {
         show_on_terminal(progress, runs.text, failed.text, rest.text);
     } else {

@@ -3,6 +3,7 @@
 #define SIM_CLI_PROGRESS_H
 
 #include "sim/os/real_time.h"
+#include "sim/secrets/masked_pipe.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -27,5 +28,19 @@ void cli_progress_start(struct cli_progress *progress, uint32_t total, bool quie
 void cli_progress_update(struct cli_progress *progress, uint32_t done, uint32_t failed,
                          struct cli_running running);
 void cli_progress_end(struct cli_progress *progress);
+
+/* For work without a progress line of its own: says that Waggle is still `activity` `subject` if no
+ * progress has been shown for some time. Call it as often as you like. `running` may be NULL. */
+void cli_progress_remind(const char *activity, const char *subject,
+                         const struct cli_running *running);
+/* Waits for a child with such reminders, and drains `pipe`. Returns its wait status, or -1. */
+int cli_progress_await(pid_t child, struct sim_masked_pipe *pipe, const char *activity,
+                       const char *subject);
+/* --quiet: this process shows no progress of any kind. */
+void cli_progress_switch_off(void);
+/* Where progress goes while standard error is redirected. Returns the previous descriptor. */
+int cli_progress_redirect(int fd);
+/* Prints one line of progress. */
+void cli_progress_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

@@ -85,6 +85,7 @@ static void make_again(const struct sim_scenario *scenario, const struct wg_run_
         .workers = 1,
         .run_timeout_ns = RUN_TIMEOUT_NS,
         .quiet = true,
+        .activity = "preparing the report on",
         .worker = {.run_dir = scratch, .timelines = true, .assertions_report = reports}};
     cli_sweep_run(&sweep);
     if (job.result.hash == run->hash || wg_result_figures_agree(run, &job.result)) {

@@ -15,6 +15,7 @@
 #include "sim/cluster/run_folder.h"
 #include "sim/os/bpmn_version.h"
 #include "sim/os/files.h"
+#include "sim/os/launcher.h"
 #include "sim/run/run.h"
 #include "sim/spec/verdict_rules.h"
 #include "sim/sweep/progress.h"
@@ -40,12 +41,14 @@ struct slot {
     bool used_foreign;   /* its memory has held somebody else's code */
     int64_t seen_sim_ns, progress_ns, started_ns;
     uint32_t seen_heartbeats;
+    struct cli_time_watch time_watch;
 };
 
 struct state {
     struct cli_sweep *sweep;
     struct slot slots[WORKERS_MAX];
     bool dismissed; /* the client from outside: a first signal ends his visit, not the run */
+    bool has_lost_runs; /* whose workers could not remove their temporary folders */
     uint32_t count, next, done, failed;
     int64_t started_ns;
 };
@@ -184,6 +187,7 @@ static void conclude(struct state *state, struct slot *slot, struct cli_job *job
 
 /* Its job stays skipped; one that was being retried keeps what is known of it. */
 static void abandon(struct state *state, struct slot *slot) {
+    state->has_lost_runs = true;
     if (slot->retried != NULL) {
         conclude(state, slot, slot->retried);
     } else {
@@ -320,12 +324,20 @@ static bool calls_program(const struct sim_scenario *scenario, const struct sim_
     return false;
 }
 
-static void fail_job(struct state *state, struct slot *slot, bool hangs, const char *what) {
+/* What is known of a run whose worker has ended without a result. */
+static void take_black_box(struct state *state, struct slot *slot) {
     struct cli_job *job = slot->job;
+    state->has_lost_runs = true;
     const struct sim_black_box *box = slot->process.box;
     job->result = (struct wg_run_result){.sim_ns = box->sim_ns,
                                          .wall_ns = cli_monotonic_ns() - slot->started_ns};
     sim_exporter_log_fill(&box->log, job->scenario, &job->result);
+}
+
+static void fail_job(struct state *state, struct slot *slot, bool hangs, const char *what) {
+    struct cli_job *job = slot->job;
+    const struct sim_black_box *box = slot->process.box;
+    take_black_box(state, slot);
     if (box->limit[0] != '\0') {
         char when[100];
         snprintf(when, sizeof when, "stopped after %" PRId64 " s of virtual time:",
@@ -420,6 +432,7 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
     slot->started_ns = cli_monotonic_ns();
     slot->progress_ns = slot->started_ns;
     slot->seen_sim_ns = 0;
+    slot->time_watch = (struct cli_time_watch){0};
     memset(slot->process.box, 0, sizeof *slot->process.box);
     size_t room = strlen(job->scenario->path) + 64;
     char *line = sim_must_alloc(room);
@@ -532,6 +545,19 @@ static void check_progress(struct state *state, struct slot *slot) {
     }
 }
 
+static void check_time_limit(struct state *state, struct slot *slot) {
+    struct cli_job *job = slot->job;
+    const struct sim_black_box *box = slot->process.box;
+    job->time_verdict =
+        cli_time_check(&slot->time_watch, state->sweep->run_limit_ns, job->scenario, box);
+    if (job->time_verdict != CLI_IN_TIME) {
+        cli_worker_reap(&slot->process, true);
+        take_black_box(state, slot);
+        cli_time_explain(&slot->time_watch, job->time_verdict, job->scenario, box, &job->result);
+        finish(state, slot);
+    }
+}
+
 static void wait_for_answers(struct state *state) {
     struct pollfd fds[WORKERS_MAX];
     struct slot *slots[WORKERS_MAX];
@@ -558,6 +584,9 @@ static void wait_for_answers(struct state *state) {
         }
         if (slots[i]->job != NULL) {
             check_progress(state, slots[i]);
+        }
+        if (slots[i]->job != NULL && state->sweep->run_limit_ns != 0) {
+            check_time_limit(state, slots[i]);
         }
     }
 }
@@ -635,6 +664,21 @@ static struct cli_running running_of(const struct state *state) {
     return running;
 }
 
+/* Names the run that began first. */
+static void remind(const struct state *state, struct cli_running running) {
+    const struct slot *first = NULL;
+    for (const struct slot *slot = state->slots; slot < state->slots + state->sweep->workers;
+         slot++) {
+        if (slot->job != NULL && (first == NULL || slot->started_ns < first->started_ns)) {
+            first = slot;
+        }
+    }
+    if (first != NULL && state->sweep->activity != NULL) {
+        cli_progress_remind(state->sweep->activity, first->job->scenario->name,
+                            running.started_ns == first->started_ns ? &running : NULL);
+    }
+}
+
 void cli_sweep_run(struct cli_sweep *sweep) {
     struct state *state = sim_must_zeros(sizeof *state);
     struct cli_progress progress;
@@ -644,10 +688,13 @@ void cli_sweep_run(struct cli_sweep *sweep) {
     sweep->workers = sweep->workers > WORKERS_MAX ? WORKERS_MAX : sweep->workers;
     catch_signals(&before);
     cli_workers_adopt();
+    sim_scratch_make_tag(sweep->worker.scratch_tag);
     state->count = sweep->next_job != NULL ? sweep->pending : sweep->job_count;
     cli_progress_start(&progress, state->count, sweep->quiet);
     while (start_jobs(state) && !must_stop(state)) {
+        remind(state, running_of(state));
         wait_for_answers(state);
+        sim_launcher_check();
         dismiss_visitor(state);
         cli_progress_update(&progress, state->done, state->failed, running_of(state));
     }
@@ -659,6 +706,9 @@ void cli_sweep_run(struct cli_sweep *sweep) {
         cli_worker_done(&state->slots[i].process);
     }
     cli_workers_bury();
+    if (state->has_lost_runs) {
+        sim_scratch_remove_tagged(sweep->worker.scratch_tag);
+    }
     sweep->interrupted = caught_signal;
     restore_signals(&before);
     free(state);

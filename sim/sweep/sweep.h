@@ -6,6 +6,7 @@
 #include "reports/reached.h"
 #include "sim/spec/scenario.h"
 #include "sim/sweep/drawn.h"
+#include "sim/sweep/time_limit.h"
 #include "sim/sweep/worker_process.h"
 
 /* How long runs may go on after a time budget is used up. */
@@ -23,6 +24,7 @@ struct cli_job {
     bool twice;       /* if it passes and has stayed inside, it is repeated and compared */
     bool earlier;     /* has its result from another process, and is not run */
     bool done;
+    enum cli_time_verdict time_verdict;
     int status;       /* enum sim_run_status */
     struct wg_run_result result; /* SKIPPED until done */
 };
@@ -43,7 +45,9 @@ struct cli_sweep {
     int64_t time_budget_ns; /* 0 = none; nothing starts after it, all ends a little later */
     bool has_no_grace;      /* runs are stopped as soon as that budget is used up */
     int64_t run_timeout_ns; /* without any progress of virtual time */
+    int64_t run_limit_ns;   /* on the real time of each run; 0 = none */
     bool quiet;
+    const char *activity; /* of a quiet sweep, for cli_progress_remind; NULL = it stays silent */
     struct cli_worker_options worker;
     /* Told of each run as it ends, in that order; NULL = nobody. */
     void (*finished)(void *ctx, const struct cli_job *job);

@@ -96,6 +96,10 @@ static void list_arguments(const struct cli_worker_options *options, char **argu
         add_argument(arguments, &count, "--drawn");
         add_argument(arguments, &count, options->drawn_path);
     }
+    if (options->scratch_tag[0] != '\0') {
+        add_argument(arguments, &count, "--scratch-tag");
+        add_argument(arguments, &count, options->scratch_tag);
+    }
     if (options->is_validated) {
         add_argument(arguments, &count, "--validated");
     }

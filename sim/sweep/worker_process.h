@@ -3,6 +3,7 @@
 #define SIM_CLI_WORKER_PROCESS_H
 
 #include "sim/exporter_host/black_box.h"
+#include "sim/os/scratch.h"
 #include "sim/secrets/masked_pipe.h"
 
 #include <stdbool.h>
@@ -16,6 +17,7 @@ struct cli_worker_options {
     const char *answers_path; /* of isolated exporters; NULL = ask them */
     const char *until;        /* where a run stops (until.h); NULL = at its end */
     const char *drawn_path;   /* for what the nemesis draws (run.h); NULL = nowhere */
+    char scratch_tag[SIM_SCRATCH_TAG_BYTES]; /* set by the sweep (scratch.h) */
     bool silent;              /* what it and its plugins print is dropped */
     bool is_validated;        /* runs skip the trial start of their exporters */
     bool reuses_programs;     /* program_pool.h */

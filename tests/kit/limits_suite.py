@@ -1,13 +1,39 @@
 """The report card at its limits: backlogs, failed reference runs, real time and interruptions."""
 
 import json
+import os
+import signal
+import subprocess
 import sys
+import time
+from pathlib import Path
 
-from bench import ROOT, Bench, cases, full_tier
+from bench import ROOT, WAGGLE, Bench, cases, full_tier
 
 import sink_servers  # isort: skip
 
 PROGRAM = [sys.executable, "-BS", str(ROOT / "tests/kit/limits_program.py")]
+CONTENTS = 'cat "${run.folder}/records" 2>/dev/null || true'
+MAVEN_MAIN_CLASS = "org.codehaus.plexus.classworlds.launcher.Launcher"
+
+
+def in_files(mode, **more):
+    args = {"file": "${run.folder}/records", "mode": mode, **more}
+    return ["--args", json.dumps(args), "--contents", CONTENTS]
+
+
+def wait_until(condition):
+    deadline = time.monotonic() + 120
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.05)
+
+
+def is_alive(pid):
+    try:
+        return ") Z " not in Path(f"/proc/{pid}/stat").read_text()
+    except OSError:
+        return False
 
 
 class Card(Bench):
@@ -36,6 +62,111 @@ class Backlog(Card):
     def test_an_exporter_that_keeps_its_backlog_passes(self):
         mark = self.stall(0, "")
         self.assertEqual((mark["verdict"], mark["fault_points"]["tried"]), ("passed", 6))
+
+
+class FailedReference(Card):
+    """The reference run offers all records at once, which is too much for this exporter."""
+
+    def run_with(self, code, mode):
+        args = json.dumps({"file": "${run.folder}/records", "mode": mode})
+        exporter = f"type: stdio, command: {json.dumps(PROGRAM)}, args: {args}, "
+        scenario = self.scenario(exporter + f"sink: {{ contents: {json.dumps(CONTENTS)} }}")
+        return self.waggle(code, "run", scenario, "--seed", 1).stdout
+
+    def test_omitted_records_are_not_called_lost(self):
+        report = self.run_with(0, "events-only small-messages")
+        self.assertRegex(report, "reference run failed: .*ValueError: a message of")
+        self.assertNotRegex(report, r"lost: mine \d")
+
+    def test_a_loss_that_no_rule_could_explain_is_still_reported(self):
+        self.assertIn("missing: 1)", self.run_with(1, "events-only small-messages loses-one"))
+
+
+class Interruption(Card):
+    def start(self, *before, **options):
+        """A slow card, which is in its first run when this returns."""
+        temporary = self.folder / "tmp"
+        temporary.mkdir()
+        words = [WAGGLE, "plugin", "test", "--out", "out", "--only", "steady,kill"]
+        process = subprocess.Popen(
+            [*before, *words, *in_files("slow", seconds=1), "--", *PROGRAM],
+            cwd=self.folder,
+            env={**self.environment, "TMPDIR": str(temporary)},
+            text=True,
+            **options,
+        )
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        wait_until(lambda: list(temporary.glob("*/records")))
+        return process
+
+    def start_under(self, *launcher, prefix=""):
+        """The launcher, and Waggle's process ID. The launcher runs the command after its script."""
+        shell = ["sh", "-c", f'echo $$ >pid; exec {prefix} "$@" >card.txt 2>&1', "sh"]
+        script = "import subprocess, sys; subprocess.run(sys.argv[2:])"
+        process = self.start(*launcher[:1], "-c", script, *launcher[1:], *shell)
+        pid = int((self.folder / "pid").read_text())
+        self.addCleanup(lambda: is_alive(pid) and os.kill(pid, signal.SIGTERM))
+        return process, pid
+
+    def java(self):
+        """Waggle knows a JVM by its name, and Maven by its main class."""
+        (self.folder / "java").symlink_to(Path(sys.executable).resolve())
+        return self.folder / "java"
+
+    def ends_with(self, process, pid):
+        process.kill()
+        wait_until(lambda: not is_alive(pid))
+        self.assertIn("steady; interrupted", (self.folder / "card.txt").read_text())
+
+    def outlives(self, process, pid):
+        process.kill()
+        process.wait()
+        records = next(self.folder.glob("tmp/*/records"))
+        for _ in range(2):  # each flush takes a second
+            size = records.stat().st_size
+            wait_until(lambda size=size: records.stat().st_size > size)
+        self.assertTrue(is_alive(pid))
+
+    def test_the_case_is_called_interrupted_and_leaves_no_folder(self):
+        process = self.start(stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        process.terminate()
+        card = process.communicate()[0]
+        self.assertEqual(list((self.folder / "tmp").iterdir()), [])
+        self.assertIn("not tested: steady; interrupted\nnot tested: kill; not run", card)
+
+    def test_waggle_ends_with_a_maven_that_is_not_its_parent(self):
+        between = ["sh", "-c", '"$@"; exit', "sh"]
+        self.ends_with(*self.start_under(self.java(), MAVEN_MAIN_CLASS, *between))
+
+    def test_waggle_ends_with_the_jvm_that_started_it(self):
+        self.ends_with(*self.start_under(self.java(), "some.Test"))
+
+    def test_waggle_outlives_another_parent(self):
+        self.outlives(*self.start_under(sys.executable, "script"))
+
+    def test_nohup_outlives_even_maven(self):
+        if signal.getsignal(signal.SIGHUP) == signal.SIG_IGN:
+            self.addCleanup(signal.signal, signal.SIGHUP, signal.SIG_IGN)
+            signal.signal(signal.SIGHUP, signal.SIG_DFL)
+        self.outlives(*self.start_under(self.java(), MAVEN_MAIN_CLASS, prefix="nohup"))
+
+
+class Silence(Bench):
+    def test_waiting_calls_count_towards_the_stall_limit(self):
+        """The exporter has no timeout, and each of its idle calls waits three real seconds."""
+        command = json.dumps([sys.executable, "-B", str(ROOT / "tests/kit/to_http.py")])
+        args = '{ batch: 50, url: "${sink.url}", backoffMs: 2, defect: no-timeout }'
+        scenario = self.scenario(
+            f"type: stdio, command: {command}, args: {args}, "
+            "sink: { service: events, stallLimit: 2s }",
+            "services: [{ id: events, type: topic }]\nverify: brief\n"
+            "faults: [{ at: 2s, fault: service.blackHole, for: 3s }]",
+        )
+        violation = self.json(1, "run", scenario, "--seed", 1)["runs"][0]["violations"][0]
+        self.assertEqual(violation["reason"], "no-timeout")
+        # The silence begins after 32 s of virtual time; the calls of another 32 s are not awaited.
+        self.assertLess(violation["at_ns"], 45 * 10**9)
 
 
 if __name__ == "__main__":

@@ -228,9 +228,23 @@ def a_moved_run_directory_finds_the_build_of_an_upgrade():
 def intents_are_filtered_from_the_version_that_asks():
     kinds = {(r["valueType"], r["intent"]) for r in stored(Run(under("8.8", modern("intent"))))}
     assert kinds == {("JOB", "CREATED")}, kinds
+    patched = stored(Run(under("8.7", modern("intent"))).passes())
+    assert {(r["valueType"], r["intent"]) for r in patched} == kinds, patched
     old = Run(under("8.6", modern("intent"))).passes()
     assert len({record["intent"] for record in stored(old)}) > 3
     assert "acceptIntent" in json.dumps(old.result) + old.errors, old
+
+
+@case
+def a_bundled_exporter_api_is_a_warning():
+    api = [path for path in host_jars("8.10") if "exporter-api" in path.name]
+    relocated = pack(classes()[0])
+    with zipfile.ZipFile(relocated, "a") as shaded:
+        shaded.writestr("shaded/io/camunda/zeebe/exporter/api/Exporter.class", b"")
+    for path, warnings in ((pack(classes()[0], *api), 1), (relocated, 0)):
+        words = ["--class", "api.Modern", "--zeebe-version", "8.10"]
+        errors = execute(WAGGLE, "plugin", "info", path, *words).stderr
+        assert errors.count("a real broker can fail with ClassCastException") == warnings, errors
 
 
 @case

@@ -1,0 +1,35 @@
+/* The limit on the real time of one run, watched from outside the worker. */
+#ifndef SIM_SWEEP_TIME_LIMIT_H
+#define SIM_SWEEP_TIME_LIMIT_H
+
+#include "reports/result.h"
+#include "sim/exporter_host/black_box.h"
+#include "sim/spec/scenario.h"
+
+enum cli_time_verdict {
+    CLI_IN_TIME,
+    CLI_STUCK,   /* the first exporter keeps waiting in real time and acknowledges nothing */
+    CLI_TOO_SLOW /* the limit was reached, which says nothing about the exporter */
+};
+
+/* All zero at the start of a run. */
+struct cli_time_watch {
+    int64_t checked_ns, used_ns; /* real time */
+    int64_t stall_mark;          /* of the black box, at the last check */
+    int64_t stall_began_at;      /* virtual time at which that mark was first seen */
+    int64_t wasted_ns;           /* real time in slow calls since then */
+    int64_t call_at, call_ns;    /* the current call: its virtual time, and its real duration */
+    int64_t call_position;       /* of the last export call that was seen */
+    bool is_first_delivery;      /* the current call exports a record for the first time */
+};
+
+/* To be called several times a second while the run lasts. */
+enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit_ns,
+                                     const struct sim_scenario *scenario,
+                                     const struct sim_black_box *box);
+/* Gives the result of the stopped run its verdict: `liveness`, or skipped with an explanation. */
+void cli_time_explain(const struct cli_time_watch *watch, enum cli_time_verdict verdict,
+                      const struct sim_scenario *scenario, const struct sim_black_box *box,
+                      struct wg_run_result *result);
+
+#endif

@@ -2,6 +2,7 @@
  * chooses the exporter; each line then replaces one answer: a byte for how many true ones come
  * before it, one for its status, and its body. Whatever they hear, nothing is acknowledged that
  * was not handed over, and all is once the answers are true again. */
+#include "exporters/common/json_scan.h"
 #include "fuzz/fuzz.h"
 
 #include "exporters/camunda/camunda.h"

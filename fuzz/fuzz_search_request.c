@@ -1,5 +1,6 @@
 /* Requests to the simulated search engine, each behind a ">": its line, then its body. One that is
  * a single digit is a fault. Every answer is JSON, and no more records leave than have come. */
+#include "exporters/common/json_scan.h"
 #include "fuzz/fuzz.h"
 
 #include "tests/search/small_world.h"

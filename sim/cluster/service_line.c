@@ -12,6 +12,7 @@
 #include "sim/exporter_host/plugin_tape.h"
 #include "sim/judges/controller.h"
 #include "sim/real_sink/real_sink.h"
+#include "sim/services/search/search_checks.h"
 #include "sim/storage_checks/storage_checks.h"
 #include "waggle/base/hash.h"
 
@@ -146,6 +147,7 @@ void sim_service_line_open(struct sim_cluster *c) {
     struct sim_services_ports ports = {.scenario = c->scenario,
                                        .choices = c->choices,
                                        .judges = c->judges,
+                                       .search_hooks = &sim_search_checks,
                                        .now = &c->now,
                                        .ctx = c,
                                        .wall_ms = wall_ms,

@@ -18,6 +18,10 @@ wg_position sim_service_owed_after(const struct sim_service *service, uint32_t e
                : WG_POSITION_MAX;
 }
 
+const struct search_hooks *sim_service_search_hooks(const struct sim_service *service) {
+    return service->all->ports.search_hooks;
+}
+
 bool sim_service_exceeds_budget(const struct sim_service *service) {
     return service->all->ports.judges->setup->budget_exceeded;
 }

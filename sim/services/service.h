@@ -15,6 +15,7 @@
 #include <stddef.h>
 
 struct sim_service;
+struct search_hooks;
 struct wg_record_filter;
 
 /* All of it is valid during `serve` only; texts end with NUL, also the body. */
@@ -164,6 +165,7 @@ extern const struct sim_service_type sim_search_service, sim_table_service, sim_
 wg_time sim_service_now(const struct sim_service *service);
 int64_t sim_service_wall_ms(const struct sim_service *service);
 const struct sim_scenario *sim_service_scenario(const struct sim_service *service);
+const struct search_hooks *sim_service_search_hooks(const struct sim_service *service);
 /* Whether the load and the faults of the scenario are over. */
 bool sim_service_is_healed(const struct sim_service *service);
 /* Since when no fault, operator, election or long call has held up the exporters of that

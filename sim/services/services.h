@@ -40,6 +40,7 @@ struct sim_services_ports {
     const struct sim_scenario *scenario;
     struct sim_choices *choices;
     struct sim_judges *judges;
+    const struct search_hooks *search_hooks; /* needed if the scenario has a search engine */
     const wg_time *now;
     void *ctx;
     int64_t (*wall_ms)(void *ctx);

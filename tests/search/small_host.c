@@ -1,5 +1,6 @@
 /* A host for one exporter on partition 1, whose requests go straight to the search engine. A whole
  * URL is of a node that is away, unless it begins with UP. */
+#include "exporters/common/json_scan.h"
 #include "tests/search/small_world.h"
 
 #include "exporters/common/names.h"

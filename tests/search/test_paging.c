@@ -1,5 +1,6 @@
 /* Random writes, deletions, restarts and searches, compared with an array of documents, both in
  * memory and with everything paged out. */
+#include "exporters/common/json_scan.h"
 #include "sim/base/scratch.h"
 #include "tests/search/small_world.h"
 

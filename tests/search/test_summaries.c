@@ -1,5 +1,6 @@
 /* Searches that skip documents give the same responses as searches that read all of them, and the
  * searches of an archiver do not visit more documents as the indices grow. */
+#include "exporters/common/json_scan.h"
 #include "tests/search/small_world.h"
 
 #include <setjmp.h>

@@ -1,5 +1,6 @@
 /* `_reindex` and `_delete_by_query`. They work on what a search sees, and what they have done stays
  * done when a document fails. */
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/query.h"
 
 #include <stdio.h>

@@ -1,4 +1,5 @@
 /* Which indices there are, what they are called, and what templates make of a new one. */
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/engine.h"
 
 enum { LONGEST_NAME = 255, MOST_INDICES = 1000, MOST_SHARDS = 1024 };

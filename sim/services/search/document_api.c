@@ -1,5 +1,6 @@
 /* Requests for documents by their ids: `_bulk`, `_doc`, `_create`, `_update`. A bulk is read whole
  * before any of it is done, and then each item succeeds or fails by itself. */
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/engine.h"
 #include "waggle/base/hash.h"
 

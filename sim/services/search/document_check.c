@@ -1,5 +1,6 @@
 /* Checks a document against a mapping. Every byte of every bulk comes by here, once: a member's
  * name is compared with the one that stood there last time, and looked up only if it is another. */
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/date_formats.h"
 #include "sim/services/search/field.h"
 

@@ -1,6 +1,7 @@
 /* The field that a dynamic mapping makes for a new member: by the first dynamic template that
  * matches, or else by the kind of its value. */
 #include "exporters/common/dates.h"
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/engine.h"
 #include "sim/services/search/field.h"
 

@@ -1,5 +1,6 @@
 /* Tells the judges which records the search engine holds: those that are a document each, and
  * those that an exporter has worked into the documents of a request. */
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/engine.h"
 #include "waggle/base/hash.h"
 

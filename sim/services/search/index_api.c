@@ -1,4 +1,5 @@
 /* Requests for whole indices: making, describing and changing them. */
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/engine.h"
 
 bool search_serve_create_index(struct search_call *call) {

@@ -3,6 +3,8 @@
 #ifndef SIM_SERVICES_SEARCH_LAYOUT_H
 #define SIM_SERVICES_SEARCH_LAYOUT_H
 
+#include "sim/services/search/calendar.h"
+#include "sim/services/search/json_walk.h"
 #include "sim/services/search/judges.h"
 #include "sim/services/search/record_text.h"
 
@@ -66,8 +68,6 @@ text_view layout_with_run_id(text_view name, char buffer[LAYOUT_NAME_BYTES]);
 /* Whether the `elasticsearch` exporter is to export such records. */
 bool layout_wants_record_type(const struct layout_plan *plan, uint8_t record_type);
 bool layout_wants_value_type(const struct layout_plan *plan, const char *name);
-/* Appends a time in UTC by a pattern of Java's. */
-void layout_put_date(struct text *out, text_view pattern, int64_t ms);
 /* Appends the end of the name of the archive for an instance that ended then. */
 void layout_put_archive_date(struct text *out, const struct layout_plan *plan, int64_t ended_ms);
 

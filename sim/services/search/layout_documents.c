@@ -11,7 +11,7 @@ struct record_head {
 static struct record_head head_of(text_view source) {
     struct record_head head = {.partition = TEXT_NONE};
     uint32_t missing = 5;
-    for (struct scan member = scan_members(source); missing > 0 && scan_next(&member);) {
+    for (struct walk member = walk_members(source); missing > 0 && walk_next(&member);) {
         text_view *place = text_is(member.name, "partitionId")     ? &head.partition
                            : text_is(member.name, "position")      ? &head.position
                            : text_is(member.name, "timestamp")     ? &head.timestamp
@@ -19,7 +19,7 @@ static struct record_head head_of(text_view source) {
                            : text_is(member.name, "valueType")     ? &head.value_type
                                                                    : NULL;
         if (place != NULL) {
-            *place = scan_text(member.value);
+            *place = walk_text(member.value);
             missing--;
         }
     }
@@ -38,7 +38,7 @@ static void put_index_name(struct text *out, const struct layout_plan *plan,
     text_add(out, "_");
     text_put(out, head->version);
     text_add(out, "_");
-    layout_put_date(out, plan->date_pattern, scan_int_or(head->timestamp, 0));
+    calendar_put(out, plan->date_pattern, walk_int_or(head->timestamp, 0));
 }
 
 /* A record is delivered before it is written, so the sample is never one of a discarded log. */
@@ -65,9 +65,9 @@ static void compare_sample(struct search_layout *layout, wg_position position, t
     if (position >= writer->sampled) {
         writer->sampled = 0;
     }
-    struct scan member = scan_members(is_sampled ? text_all(&writer->sample) : TEXT_NONE);
-    while (scan_next(&member)) {
-        if (!text_equal(scan_find(source, member.name), member.value)) {
+    struct walk member = walk_members(is_sampled ? text_all(&writer->sample) : TEXT_NONE);
+    while (walk_next(&member)) {
+        if (!text_equal(walk_find(source, member.name), member.value)) {
             layout_report(layout, "record-differs",
                           "wrote record %lld with another `%.*s` than the log has",
                           (long long)position, TEXT_ARG(member.name));
@@ -81,7 +81,7 @@ static void check_sequence(struct search_layout *layout, text_view position, tex
     while (at > 0 && source.ptr[at - 1] != ':') {
         at--;
     }
-    int64_t sequence = scan_int_or(text_between(source.ptr + at, source.ptr + source.len - 1), 0);
+    int64_t sequence = walk_int_or(text_between(source.ptr + at, source.ptr + source.len - 1), 0);
     if (sequence < 1 || wg_key_partition(sequence - 1) != layout->request->partition) {
         layout_report(layout, "wrong-sequence",
                       "wrote record %.*s with the sequence %lld, which is not one of partition %u",
@@ -109,7 +109,7 @@ static void check_record(struct search_layout *layout, const struct search_write
                       TEXT_ARG(write->routing));
     }
     check_sequence(layout, head.position, source);
-    compare_sample(layout, scan_int_or(head.position, 0), source);
+    compare_sample(layout, walk_int_or(head.position, 0), source);
     if (layout->bulk_bytes >= plan->bulk_bytes) {
         layout_report(layout, "bulk-exceeds-memory-limit",
                       "added record %.*s to a bulk of %lld bytes, but bulk.memoryLimit is %lld",
@@ -124,9 +124,9 @@ static void check_record(struct search_layout *layout, const struct search_write
 static void check_entity(struct search_layout *layout, const struct search_write *write,
                          const struct layout_name *name) {
     text_view source =
-        write->action == SEARCH_UPDATE ? scan_get(write->body, "upsert") : write->body;
+        write->action == SEARCH_UPDATE ? walk_get(write->body, "upsert") : write->body;
     bool is_routed = search_name_fits(text_of("*-list-view-*,tasklist-task-*"), name->family);
-    text_view routing = is_routed ? scan_get(source, "processInstanceKey") : TEXT_NONE;
+    text_view routing = is_routed ? walk_get(source, "processInstanceKey") : TEXT_NONE;
     if (source.len > 0 && !text_equal(write->routing, routing)) {
         layout_report(layout, "wrong-routing",
                       "wrote document %.*s to %.*s with the routing \"%.*s\" instead of \"%.*s\"",
@@ -160,9 +160,9 @@ void layout_on_write(void *ctx, const struct search_write *write, text_view sour
 
 static void check_archive_batch(struct search_layout *layout) {
     text_view body = {layout->request->body, layout->request->body_bytes};
-    text_view keys = scan_path(body, text_of("source.query.terms.processInstanceKey"));
+    text_view keys = walk_path(body, text_of("source.query.terms.processInstanceKey"));
     int64_t count = 0;
-    for (struct scan key = scan_items(keys); scan_next(&key);) {
+    for (struct walk key = walk_items(keys); walk_next(&key);) {
         count++;
     }
     if (count > layout->sender->plan.archive_batch) {

@@ -110,7 +110,7 @@ void layout_check_retention(struct search_layout *layout) {
     if (has_path(layout, "/_reindex")) {
         text_view body = {request->body, request->body_bytes};
         writer->archive.len = 0;
-        text_put(&writer->archive, scan_text(scan_path(body, text_of("dest.index"))));
+        text_put(&writer->archive, walk_text(walk_path(body, text_of("dest.index"))));
     } else if (has_path(layout, "*/_delete_by_query") && !request->is_purge) {
         check_archive_policy(layout, writer);
     } else if (has_path(layout, "/_bulk") && (writer->checked_instance != request->opened_at ||
@@ -130,7 +130,7 @@ static void check_sizes(struct search_layout *layout, const struct search_index 
     const struct layout_plan *plan = &layout->sender->plan;
     bool is_large = search_name_fits(text_of("job,process-instance,user-task"), name->family);
     int64_t shards = plan->shards > 0 ? plan->shards : is_large ? 3 : 1;
-    int64_t replicas = scan_int_or(search_setting(&index->settings, "number_of_replicas"), -1);
+    int64_t replicas = walk_int_or(search_setting(&index->settings, "number_of_replicas"), -1);
     if (index->shards != shards || replicas != plan->replicas) {
         layout_report(layout, "wrong-settings",
                       "created %.*s with %u shards and %lld replicas, but its arguments ask for "
@@ -168,10 +168,10 @@ static void check_mapping(struct search_layout *layout, const struct search_inde
 
 /* Free text can exceed the length of a keyword, and keys that of an integer. */
 static bool suits(const struct layout_plan *plan, enum search_type type,
-                  const struct scan *member) {
+                  const struct walk *member) {
     const char *dates = plan->is_camunda ? "*Date,*Time,deadline" : "";
     const char *free_texts = plan->is_camunda ? "*Message" : "*Message,*Output,stacktrace,value";
-    if (scan_begins(member->value, '"')) {
+    if (walk_begins(member->value, '"')) {
         return type == (search_name_fits(text_of(dates), member->name)        ? SEARCH_DATE
                         : search_name_fits(text_of(free_texts), member->name) ? SEARCH_TEXT
                                                                               : SEARCH_KEYWORD);
@@ -179,7 +179,7 @@ static bool suits(const struct layout_plan *plan, enum search_type type,
     if (text_is(member->value, "true") || text_is(member->value, "false")) {
         return type == SEARCH_BOOLEAN;
     }
-    bool is_number = scan_int_or(member->value, INT64_MIN) != INT64_MIN;
+    bool is_number = walk_int_or(member->value, INT64_MIN) != INT64_MIN;
     return !is_number || type == SEARCH_LONG ||
            (type == SEARCH_INTEGER && !search_name_fits(text_of("*Key"), member->name));
 }
@@ -187,8 +187,8 @@ static bool suits(const struct layout_plan *plan, enum search_type type,
 void layout_check_types(struct search_layout *layout, const struct search_index *index,
                         text_view source) {
     const struct layout_plan *plan = &layout->sender->plan;
-    struct scan member = scan_members(plan->is_camunda ? source : scan_get(source, "value"));
-    while (scan_next(&member)) {
+    struct walk member = walk_members(plan->is_camunda ? source : walk_get(source, "value"));
+    while (walk_next(&member)) {
         layout->name.len = 0;
         text_add(&layout->name, plan->is_camunda ? "" : "value.");
         text_put(&layout->name, member.name);

@@ -88,7 +88,7 @@ static struct instance *instance_of(const struct search_layout *layout, size_t r
 /* --- calls ------------------------------------------------------------------------------------ */
 
 static int64_t incident_position_of(const struct sim_fact *fact) {
-    return scan_int_or(scan_get((text_view){fact->ptr, fact->len}, "lastIncidentUpdatePosition"),
+    return walk_int_or(walk_get((text_view){fact->ptr, fact->len}, "lastIncidentUpdatePosition"),
                        WG_POSITION_NONE);
 }
 
@@ -283,11 +283,11 @@ static void check_component(const struct sending *s) {
 }
 
 static void check_queue_read(const struct sending *s) {
-    int64_t size = scan_int_or(scan_get(s->request->body, "size"), 0);
+    int64_t size = walk_int_or(walk_get(s->request->body, "size"), 0);
     int64_t after = WG_POSITION_NONE;
-    struct scan filter = scan_items(scan_path(s->request->body, text_of("query.bool.filter")));
-    while (scan_next(&filter)) {
-        after = scan_int_or(scan_path(filter.value, text_of("range.position.gt")), after);
+    struct walk filter = walk_items(walk_path(s->request->body, text_of("query.bool.filter")));
+    while (walk_next(&filter)) {
+        after = walk_int_or(walk_path(filter.value, text_of("range.position.gt")), after);
     }
     if (size > s->plan->incident_batch) {
         REPORT(s, "incident-batch-too-large",
@@ -338,7 +338,7 @@ static bool is_bulk(const struct sim_outgoing_request *request) {
 /* Only the incident task of `camunda` sends bulks that begin with such an update. */
 static bool has_marks(const struct sim_outgoing_request *request) {
     text_view body = request->body;
-    return scan_path(text_cut(&body, '\n'), text_of("update.if_seq_no")).len > 0;
+    return walk_path(text_cut(&body, '\n'), text_of("update.if_seq_no")).len > 0;
 }
 
 /* The incident task's other requests name the incident index, and both tasks refresh. */

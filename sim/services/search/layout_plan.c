@@ -1,6 +1,5 @@
 /* Checker search-layout: what the arguments of `elasticsearch` and `camunda` ask for, with the
  * defaults that their documentation gives. */
-#include "exporters/common/dates.h"
 #include "sim/base/references.h"
 #include "sim/base/units.h"
 #include "sim/services/search/layout.h"
@@ -9,16 +8,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define DAY_MS INT64_C(86400000)
 #define LARGEST (INT64_MAX / 4) /* of a quantity, so that sums do not overflow */
 
 static text_view word(text_view args, const char *path, const char *otherwise) {
-    text_view value = scan_path(args, text_of(path));
-    return value.len > 0 ? scan_text(value) : text_of(otherwise);
+    text_view value = walk_path(args, text_of(path));
+    return value.len > 0 ? walk_text(value) : text_of(otherwise);
 }
 
 static int64_t number(text_view args, const char *path, int64_t otherwise) {
-    return scan_int_or(scan_path(args, text_of(path)), otherwise);
+    return walk_int_or(walk_path(args, text_of(path)), otherwise);
 }
 
 static bool is_on(text_view object, const char *path, bool otherwise) {
@@ -30,7 +28,7 @@ static int64_t quantity(text_view args, const char *path, const struct sim_quant
                         int64_t unit, int64_t otherwise) {
     struct text copy = {.ptr = NULL};
     text_put(&copy, word(args, path, ""));
-    int64_t plain = scan_int_or(text_all(&copy), -1);
+    int64_t plain = walk_int_or(text_all(&copy), -1);
     int64_t value = sim_quantity_value(kind, text_terminate(&copy));
     text_free(&copy);
     if (plain >= 0) {
@@ -45,14 +43,14 @@ static wg_time duration(text_view args, const char *path, wg_time unit, int64_t 
 
 /* For `camunda`, each key of `retention` overrides that of `history.retention`. */
 static text_view retention_word(text_view args, const char *key, const char *otherwise) {
-    text_view value = scan_get(scan_get(args, "retention"), key);
-    return value.len > 0 ? scan_text(value)
-                         : word(scan_path(args, text_of("history.retention")), key, otherwise);
+    text_view value = walk_get(walk_get(args, "retention"), key);
+    return value.len > 0 ? walk_text(value)
+                         : word(walk_path(args, text_of("history.retention")), key, otherwise);
 }
 
 static void read_camunda(struct layout_plan *plan) {
     text_view args = plan->args;
-    bool has_prefix = scan_path(args, text_of("index.prefix")).len > 0;
+    bool has_prefix = walk_path(args, text_of("index.prefix")).len > 0;
     plan->prefix = word(args, has_prefix ? "index.prefix" : "connect.indexPrefix", "");
     plan->creates_schema = is_on(args, "createSchema", true);
     plan->policy = retention_word(args, "policyName", "camunda-retention-policy");
@@ -66,9 +64,9 @@ static void read_camunda(struct layout_plan *plan) {
     plan->incident_delay = duration(args, "postExport.delayBetweenRuns", WG_MS, 2000);
     plan->archiver_delay = duration(args, "history.delayBetweenRuns", WG_MS, 2000);
     plan->archiver_longest_delay = duration(args, "history.maxDelayBetweenRuns", WG_MS, 60000);
-    if (!date_parse_age(word(args, "history.rolloverInterval", "1d"), &plan->rollover_ms) ||
+    if (!calendar_age(word(args, "history.rolloverInterval", "1d"), &plan->rollover_ms) ||
         plan->rollover_ms < 1) {
-        plan->rollover_ms = DAY_MS; /* the exporter rejects its arguments */
+        plan->rollover_ms = CALENDAR_DAY_MS; /* the exporter rejects its arguments */
     }
 }
 
@@ -99,12 +97,12 @@ bool layout_plan_of(const struct sim_exporter_options *build, struct layout_plan
     *ret_plan = (struct layout_plan){.build = build,
                                      .is_camunda = text_is(type, "camunda"),
                                      .args = args,
-                                     .has_quirks = scan_get(args, "quirks").len > 0,
+                                     .has_quirks = walk_get(args, "quirks").len > 0,
                                      .age_ms = -1,
                                      .replicas = number(args, "index.numberOfReplicas", 0),
                                      .bulk_size = number(args, "bulk.size", 1000)};
     if (text_is(retention_word(args, "enabled", "false"), "true")) {
-        date_parse_age(retention_word(args, "minimumAge", "30d"), &ret_plan->age_ms);
+        calendar_age(retention_word(args, "minimumAge", "30d"), &ret_plan->age_ms);
     }
     if (ret_plan->is_camunda) {
         read_camunda(ret_plan);
@@ -153,62 +151,10 @@ bool layout_wants_value_type(const struct layout_plan *plan, const char *name) {
 
 /* --- names ------------------------------------------------------------------------------------ */
 
-struct calendar_day {
-    int64_t year, month, day, day_of_year; /* the last from 0 */
-};
-
-static int64_t days_in_year(int64_t year) {
-    return 365 + (year % 4 == 0 && (year % 100 != 0 || year % 400 == 0));
-}
-
-static struct calendar_day calendar_day_of(int64_t days_since_1970) {
-    static const uint8_t lengths[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
-    struct calendar_day date = {1970, 1, 0, days_since_1970};
-    for (; date.day_of_year >= days_in_year(date.year); date.year++) {
-        date.day_of_year -= days_in_year(date.year);
-    }
-    for (date.day = date.day_of_year + 1;; date.month++) {
-        int64_t length =
-            lengths[date.month - 1] + (date.month == 2) * (days_in_year(date.year) - 365);
-        if (date.day <= length) {
-            return date;
-        }
-        date.day -= length;
-    }
-}
-
-void layout_put_date(struct text *out, text_view pattern, int64_t ms) {
-    static const char letters[] = "yMdHmsSYw";
-    int64_t days = ms / DAY_MS;
-    struct calendar_day date = calendar_day_of(days);
-    /* An ISO week belongs to the year of its Thursday, and 1970 began on a Thursday. */
-    struct calendar_day thursday = calendar_day_of((days + 3) / 7 * 7);
-    const int64_t parts[] = {date.year,         date.month,      date.day,
-                             ms / 3600000 % 24, ms / 60000 % 60, ms / 1000 % 60,
-                             ms % 1000,         thursday.year,   thursday.day_of_year / 7 + 1};
-    bool is_quoted = false;
-    for (size_t i = 0, width = 1; i < pattern.len; i += width) {
-        const char *letter = is_quoted ? NULL : strchr(letters, pattern.ptr[i]);
-        for (width = 1; letter != NULL && i + width < pattern.len;) {
-            if (pattern.ptr[i + width] != *letter) {
-                break;
-            }
-            width++;
-        }
-        if (letter != NULL) {
-            int64_t part = parts[letter - letters];
-            text_format(out, "%0*lld", (int)width, (long long)(width == 2 ? part % 100 : part));
-        } else if (pattern.ptr[i] == '\'') {
-            is_quoted = !is_quoted;
-        } else {
-            text_put(out, (text_view){pattern.ptr + i, 1});
-        }
-    }
-}
-
 void layout_put_archive_date(struct text *out, const struct layout_plan *plan, int64_t ended_ms) {
-    const char *pattern = plan->rollover_ms % DAY_MS == 0 ? "yyyy-MM-dd" : "yyyy-MM-dd-HH-mm";
-    layout_put_date(out, text_of(pattern), ended_ms - ended_ms % plan->rollover_ms);
+    bool is_by_day = plan->rollover_ms % CALENDAR_DAY_MS == 0;
+    const char *pattern = is_by_day ? "yyyy-MM-dd" : "yyyy-MM-dd-HH-mm";
+    calendar_put(out, text_of(pattern), ended_ms - ended_ms % plan->rollover_ms);
 }
 
 static bool take_start(text_view *text, text_view start) {

@@ -1,4 +1,5 @@
 /* Builds mappings from their JSON, and prints them. */
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/date_formats.h"
 #include "sim/services/search/engine.h"
 #include "sim/services/search/field.h"

@@ -2,7 +2,7 @@
 #ifndef SIM_SERVICES_SEARCH_MAPPING_H
 #define SIM_SERVICES_SEARCH_MAPPING_H
 
-#include "exporters/common/json_scan.h"
+#include "sim/base/text.h"
 
 enum search_type {
     SEARCH_UNINDEXED, /* any value is kept, none is found */

@@ -6,7 +6,6 @@
  * background task, to be right, once and as a whole.
  * Not judged: cases with records that are not acknowledged or not owed, those that a restore has
  * disturbed, and finished instances whose archive retention has deleted. */
-#include "exporters/common/dates.h"
 #include "sim/services/search/query.h"
 #include "sim/services/search/view.h"
 #include "sim/spec/upgrades.h"
@@ -46,7 +45,7 @@ static void on_expiry(void *ctx, const struct search_index *index) {
         text_view source = search_index_source(index, &version, &view->buffer);
         uint32_t whole = source.len == 0 ? SEARCH_NO_ID
                                          : truth_find(&view->truth, TRUTH_CASE,
-                                                      scan_get(source, "processInstanceKey"));
+                                                      walk_get(source, "processInstanceKey"));
         if (whole != SEARCH_NO_ID && truth_at(&view->truth, whole)->has_ended) {
             truth_edit(&view->truth, whole)->has_expired = true;
         }
@@ -129,7 +128,7 @@ void operator_view_witness(struct operator_view *view, uint32_t exporter, wg_par
     }
     view_add_duties(view, partition, record);
     if (own->reused_to > 0 &&
-        scan_int_or(truth_id(&view->truth, whole, &view->buffer), 0) <= own->reused_to) {
+        walk_int_or(truth_id(&view->truth, whole, &view->buffer), 0) <= own->reused_to) {
         truth_edit(&view->truth, whole)->is_disturbed = true;
     }
 }
@@ -165,22 +164,16 @@ complain(struct operator_view *view, const char *reason, const char *format, ...
     }
 }
 
-struct scan view_members(text_view members) {
-    return (struct scan){.at = members.ptr,
-                         .end = members.len == 0 ? NULL : members.ptr + members.len,
-                         .closing = '}'};
-}
-
-bool view_next_difference(text_view source, struct scan *members, struct view_difference *ret) {
-    while (scan_next(members)) {
-        text_view found = scan_find(source, members->name);
+bool view_next_difference(text_view source, struct walk *members, struct view_difference *ret) {
+    while (walk_next(members)) {
+        text_view found = walk_find(source, members->name);
         if (text_is(members->name, TRUTH_WHOLE_VALUE)) {
-            bool is_cut = text_is(scan_get(source, "isPreview"), "true");
-            found = scan_get(source, is_cut ? "fullValue" : "value");
+            bool is_cut = text_is(walk_get(source, "isPreview"), "true");
+            found = walk_get(source, is_cut ? "fullValue" : "value");
         }
         int64_t ms = 0;
         if (!text_equal(found.len > 0 ? found : text_of("null"), members->value) &&
-            !(date_parse(scan_text(found), &ms) && ms == scan_int_or(members->value, -1))) {
+            !(calendar_time(walk_text(found), &ms) && ms == walk_int_or(members->value, -1))) {
             *ret = (struct view_difference){members->name, found, members->value};
             return true;
         }
@@ -189,7 +182,7 @@ bool view_next_difference(text_view source, struct scan *members, struct view_di
 }
 
 static void compare_members(struct operator_view *view, text_view members) {
-    struct scan wanted = view_members(members);
+    struct walk wanted = walk_bare_members(members);
     struct view_difference difference;
     if (view_next_difference(view->hit.source, &wanted, &difference)) {
         text_view found = difference.found.len == 0 ? text_of("missing") : difference.found;
@@ -210,11 +203,11 @@ static void compare_mark(struct operator_view *view) {
     if (entity->open_incidents == 0) {
         compare_members(view, text_of("\"incidentKey\":null,\"errorMessage\":null"));
     } else if (has_one && entity->open_incidents == 1 && entity->last_incident != 0 &&
-               (is_flow_node || scan_get(view->hit.source, "activityId").len > 0)) {
+               (is_flow_node || walk_get(view->hit.source, "activityId").len > 0)) {
         truth_load(&view->truth, entity->last_incident, &view->incident);
         text_view value = text_all(&view->incident.id);
-        struct scan member = view_members(text_all(&view->incident.fixed));
-        while (!is_flow_node && scan_next(&member)) {
+        struct walk member = walk_bare_members(text_all(&view->incident.fixed));
+        while (!is_flow_node && walk_next(&member)) {
             value = text_is(member.name, "errorMessage") ? member.value : value;
         }
         members->len = 0;
@@ -409,7 +402,7 @@ static bool has_wrong_prefix(const struct operator_view *view) {
 
 static bool shows_deleted(struct operator_view *view, const struct search_version *version) {
     text_view source = search_index_source(view->hit.index, version, &view->buffer);
-    return text_is(scan_get(source, "state"), "\"DELETED\"");
+    return text_is(walk_get(source, "state"), "\"DELETED\"");
 }
 
 /* A later write may have mended it, so the end does not tell; but operators have seen it. */

@@ -4,6 +4,7 @@
 #include "sim/services/search/query.h"
 
 #include "exporters/common/dates.h"
+#include "exporters/common/json_scan.h"
 #include "sim/base/sort.h"
 #include "sim/services/search/date_formats.h"
 

@@ -1,4 +1,5 @@
 /* Which request leads where. */
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/engine.h"
 
 #include <ctype.h>

@@ -1,4 +1,5 @@
 /* `_search` and `_count`: sorting, pages, and what a hit shows. */
+#include "exporters/common/json_scan.h"
 #include "sim/base/sort.h"
 #include "sim/services/search/query.h"
 

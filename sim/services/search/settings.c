@@ -1,5 +1,6 @@
 /* The settings of an index. However they were written, they are kept and shown as real engines show
  * them: nested under "index", with texts for values. */
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/engine.h"
 
 /* Those that have an effect here, and those that change nothing that a request could see. */

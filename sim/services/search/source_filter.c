@@ -1,4 +1,5 @@
 /* `_source` of a search: which members of a document a hit shows. */
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/engine.h"
 
 struct filter {

@@ -2,6 +2,7 @@
  * each document of an index that is searched. */
 #include "sim/services/search/summary.h"
 
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/query.h"
 
 #include <stdlib.h>

@@ -1,6 +1,7 @@
 /* Requests for templates and for policies of retention. Of a policy only the age at which it
  * deletes has an effect. */
 #include "exporters/common/dates.h"
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/engine.h"
 
 #define ILLEGAL "illegal_argument_exception"

@@ -3,7 +3,8 @@
  * JSON of their records. */
 #include "sim/services/search/truth.h"
 
-#include "exporters/common/dates.h"
+#include "sim/services/search/calendar.h"
+#include "sim/services/search/json_walk.h"
 #include "waggle/intents.h"
 
 #define OF_PROCESS "tenantId bpmnProcessId processDefinitionKey "
@@ -155,7 +156,7 @@ static void demand_properties(const struct hearing *hearing, struct text *member
                               const char *names) {
     for (text_view rest = text_of(names); rest.len > 0;) {
         text_view property = text_cut(&rest, ' '), name = text_cut(&property, '=');
-        text_view value = scan_find(hearing->value, property.len > 0 ? property : name);
+        text_view value = walk_find(hearing->value, property.len > 0 ? property : name);
         bool is_set = value.len > 0 && !text_is(value, "-1") && !text_is(value, "\"\"");
         text_comma(members);
         text_add(members, "\"");
@@ -278,7 +279,7 @@ static text_view first_bytes(text_view text, int64_t bytes) {
 
 /* Returns whether the value is cut. */
 static bool demand_preview(const struct hearing *hearing, struct text *members, const char *name) {
-    text_view whole = scan_text(scan_get(hearing->value, "value"));
+    text_view whole = walk_text(walk_get(hearing->value, "value"));
     text_view preview = first_bytes(whole, hearing->truth->preview_bytes);
     text_format(demand(members, name), "\"%.*s\"", TEXT_ARG(preview));
     return preview.len < whole.len;
@@ -288,9 +289,9 @@ static void hear_variable(const struct hearing *hearing) {
     bool knows_preview = hearing->truth->preview_bytes > 0;
     struct text *id = &hearing->truth->id;
     id->len = 0;
-    text_put(id, scan_get(hearing->value, "scopeKey"));
+    text_put(id, walk_get(hearing->value, "scopeKey"));
     text_add(id, "-");
-    text_put(id, scan_text(scan_get(hearing->value, "name")));
+    text_put(id, walk_text(walk_get(hearing->value, "name")));
     if (id->len > LONGEST_ID) {
         id->len = 0;
         text_put(id, hearing->key);
@@ -304,7 +305,7 @@ static void hear_variable(const struct hearing *hearing) {
     text_int(demand(members, "position"), hearing->record->position);
     members = &change(hearing, TRUTH_VARIABLE, "variable", text_all(id))->changing;
     demand_properties(hearing, members, OF_PROCESS "scopeKey name");
-    text_put(demand(members, TRUTH_WHOLE_VALUE), scan_get(hearing->value, "value"));
+    text_put(demand(members, TRUTH_WHOLE_VALUE), walk_get(hearing->value, "value"));
     if (knows_preview) {
         bool is_cut = demand_preview(hearing, members, "value");
         text_add(demand(members, "isPreview"), is_cut ? "true" : "false,\"fullValue\":null");
@@ -340,7 +341,7 @@ static void hear_queue_entry(const struct hearing *hearing) {
 
 static void hear_incident(const struct hearing *hearing) {
     bool opens = hearing->record->intent == WG_INCIDENT_CREATED;
-    text_view element = scan_get(hearing->value, "elementInstanceKey");
+    text_view element = walk_get(hearing->value, "elementInstanceKey");
     struct truth_copy *copy = change(hearing, TRUTH_INCIDENT, "incident", hearing->key);
     demand_word(&copy->changing, "state", opens ? "ACTIVE" : "RESOLVED");
     copy->entity.incident_position = hearing->record->position;
@@ -351,7 +352,7 @@ static void hear_incident(const struct hearing *hearing) {
                           OF_PROCESS "errorType errorMessage jobKey flowNodeId=elementId "
                                      "flowNodeInstanceKey=elementInstanceKey");
         text_int(demand(&copy->fixed, "creationTime"), hearing->record->timestamp_ms);
-        text_view element_id = scan_text(scan_get(hearing->value, "elementId"));
+        text_view element_id = walk_text(walk_get(hearing->value, "elementId"));
         text_format(demand(&copy->fixed, "treePath"), "\"PI_%.*s/FN_%.*s/FNI_%.*s\"",
                     TEXT_ARG(hearing->instance), TEXT_ARG(element_id), TEXT_ARG(element));
     }
@@ -365,7 +366,7 @@ static void hear_job(const struct hearing *hearing) {
     struct text *members = &change(hearing, TRUTH_JOB, "job", hearing->key)->changing;
     uint8_t intent = hearing->record->intent;
     bool will_retry =
-        intent == WG_JOB_FAILED && scan_int_or(scan_get(hearing->value, "retries"), 0) > 0;
+        intent == WG_JOB_FAILED && walk_int_or(walk_get(hearing->value, "retries"), 0) > 0;
     demand_word(members, "state", wg_intent_name(WG_VT_JOB, intent));
     demand_properties(hearing, members,
                       OF_PROCESS "retries type worker errorMessage errorCode deadline jobKind "
@@ -375,18 +376,18 @@ static void hear_job(const struct hearing *hearing) {
     demand_end(hearing, members, "endTime",
                intent == WG_JOB_COMPLETED || intent == WG_JOB_CANCELED);
     text_add(demand(members, "jobFailedWithRetriesLeft"), will_retry ? "true" : "false");
-    text_view result = scan_get(hearing->value, "result");
-    bool is_denied = text_is(scan_get(result, "denied"), "true");
+    text_view result = walk_get(hearing->value, "result");
+    bool is_denied = text_is(walk_get(result, "denied"), "true");
     text_add(demand(members, "denied"), is_denied ? "true" : "null");
     text_put(demand(members, "deniedReason"),
-             is_denied ? scan_get(result, "deniedReason") : text_of("null"));
+             is_denied ? walk_get(result, "deniedReason") : text_of("null"));
 }
 
 /* The record has it as text, possibly with the name of a zone in brackets. */
 static void demand_date(const struct hearing *hearing, struct text *members, const char *name) {
-    text_view text = scan_text(scan_get(hearing->value, name));
+    text_view text = walk_text(walk_get(hearing->value, name));
     int64_t ms = 0;
-    if (date_parse(text_cut(&text, '['), &ms) && ms >= 0) {
+    if (calendar_time(text_cut(&text, '['), &ms) && ms >= 0) {
         text_int(demand(members, name), ms);
     } else {
         text_add(demand(members, name), "null");
@@ -401,7 +402,7 @@ static bool changes_task(uint8_t intent) {
 
 static void hear_task(const struct hearing *hearing) {
     uint8_t intent = hearing->record->intent;
-    text_view element = scan_get(hearing->value, "elementInstanceKey");
+    text_view element = walk_get(hearing->value, "elementInstanceKey");
     struct text *members = &change(hearing, TRUTH_TASK, "user task", element)->changing;
     bool has_ended = intent == WG_USER_TASK_COMPLETED || intent == WG_USER_TASK_CANCELED;
     demand_properties(hearing, members,
@@ -415,7 +416,7 @@ static void hear_task(const struct hearing *hearing) {
     demand_date(hearing, members, "followUpDate");
     demand_text(members, "flowNodeInstanceId", element);
     demand_text(members, "processInstanceId", hearing->instance);
-    demand_text(members, "processDefinitionId", scan_get(hearing->value, "processDefinitionKey"));
+    demand_text(members, "processDefinitionId", walk_get(hearing->value, "processDefinitionKey"));
     demand_word(members, "implementation", "ZEEBE_USER_TASK");
     /* A task that is being created, or was changed, waits for a user like a new one. */
     bool is_leaving = intent == WG_USER_TASK_CANCELING;
@@ -475,13 +476,13 @@ static uint32_t hear_json(struct truth *truth, wg_partition_id partition,
     truth->effects = (struct truth_effects){.ends_instance = false};
     struct hearing hearing = {
         .truth = truth, .record = record, .partition = partition, .of_case = truth->entities.count};
-    struct scan member = scan_members(json);
-    while ((hearing.key.len == 0 || hearing.value.len == 0) && scan_next(&member)) {
+    struct walk member = walk_members(json);
+    while ((hearing.key.len == 0 || hearing.value.len == 0) && walk_next(&member)) {
         hearing.key = text_is(member.name, "key") ? member.value : hearing.key;
         hearing.value = text_is(member.name, "value") ? member.value : hearing.value;
     }
     hearing.instance =
-        listen == hear_process ? hearing.key : scan_get(hearing.value, "processInstanceKey");
+        listen == hear_process ? hearing.key : walk_get(hearing.value, "processInstanceKey");
     hearing.of_case = find_or_add(&hearing, TRUTH_CASE, "", hearing.instance);
     if (truth_at(truth, hearing.of_case)->first_position == 0) {
         change(&hearing, TRUTH_CASE, "", hearing.instance); /* stores its id */

@@ -81,8 +81,7 @@ struct view_difference {
 };
 /* Finds the first of `members` that `source` does not have with that value, and advances `members`
  * past it. `found` is empty if it is missing. */
-bool view_next_difference(text_view source, struct scan *members, struct view_difference *ret);
-struct scan view_members(text_view members);
+bool view_next_difference(text_view source, struct walk *members, struct view_difference *ret);
 
 /* --- view_writes.c --- */
 /* Handler of search_engine.changes. */

@@ -1,6 +1,5 @@
 /* Checker operator-view, for progress: what the exporter acknowledges has been written, and its
  * background tasks do not stop while work is due and nothing disturbs them. */
-#include "exporters/common/dates.h"
 #include "sim/services/search/view.h"
 #include "sim/spec/upgrades.h"
 
@@ -9,7 +8,7 @@
 #define REQUESTS_PER_ROUND 50
 
 static int64_t argument(text_view args, const char *path, int64_t otherwise) {
-    return scan_int_or(scan_text(scan_path(args, text_of(path))), otherwise);
+    return walk_int_or(walk_text(walk_path(args, text_of(path))), otherwise);
 }
 
 static struct view_pace pace_of_build(const struct search_engine *engine,
@@ -22,10 +21,10 @@ static struct view_pace pace_of_build(const struct search_engine *engine,
                   {"postExport.delayBetweenRuns", 2000},
                   {"postExport.maxDelayBetweenRuns", 60000}};
     text_view args = text_of(build->args_json == NULL ? "{}" : build->args_json);
-    text_view wait = scan_path(args, text_of("history.waitPeriodBeforeArchiving"));
+    text_view wait = walk_path(args, text_of("history.waitPeriodBeforeArchiving"));
     struct view_pace pace = {.archive_after_ms = 3600000};
     int64_t longest_ms = 10000; /* after a failed round */
-    pace.is_known = wait.len == 0 || date_parse_age(scan_text(wait), &pace.archive_after_ms);
+    pace.is_known = wait.len == 0 || calendar_age(walk_text(wait), &pace.archive_after_ms);
     for (size_t i = 0; i < sizeof delays / sizeof delays[0]; i++) {
         int64_t ms = argument(args, delays[i].path, delays[i].default_ms);
         longest_ms = ms > longest_ms ? ms : longest_ms;

@@ -45,17 +45,17 @@ void view_report(struct operator_view *view, uint32_t entity, struct sim_reason 
 }
 
 static bool has_state(text_view source, const char *quoted) {
-    return text_is(scan_get(source, "state"), quoted);
+    return text_is(walk_get(source, "state"), quoted);
 }
 
 static bool shows_incident(text_view source) {
-    return text_is(scan_get(source, "incident"), "true");
+    return text_is(walk_get(source, "incident"), "true");
 }
 
 void view_note_stored(struct operator_view *view, uint32_t entity, const struct search_index *index,
                       text_view source) {
     struct truth_entity *own = truth_edit(&view->truth, entity);
-    wg_position position = scan_int_or(scan_get(source, "position"), 0);
+    wg_position position = walk_int_or(walk_get(source, "position"), 0);
     own->stored_position = position > own->stored_position ? position : own->stored_position;
     if (view_is_archive(index)) {
         own->is_archived = own->is_archived || source.len > 0;
@@ -76,7 +76,7 @@ void view_note_stored(struct operator_view *view, uint32_t entity, const struct 
 /* A runtime document may still lack what another request or a background task will add. */
 static bool may_follow_later(const struct change *change, const struct view_difference *difference,
                              bool is_fixed) {
-    text_view before = scan_find(change->before, difference->name);
+    text_view before = walk_find(change->before, difference->name);
     bool is_pending = change->entity.family == TRUTH_INCIDENT &&
                       text_is(difference->found, "\"PENDING\"") &&
                       text_is(difference->wanted, "\"ACTIVE\"");
@@ -88,7 +88,7 @@ static bool may_follow_later(const struct change *change, const struct view_diff
 static void compare(struct operator_view *view, const struct change *change,
                     const struct text *members, bool is_fixed) {
     struct view_difference difference;
-    for (struct scan rest = view_members(text_all(members));
+    for (struct walk rest = walk_bare_members(text_all(members));
          view_next_difference(change->after, &rest, &difference);) {
         if (!may_follow_later(change, &difference, is_fixed)) {
             text_view found = difference.found.len == 0 ? text_of("missing") : difference.found;
@@ -120,7 +120,7 @@ static void check_mark(struct operator_view *view, const struct change *change, 
 }
 
 static void check_state(struct operator_view *view, const struct change *change) {
-    wg_position earlier = scan_int_or(scan_get(change->before, "position"), 0);
+    wg_position earlier = walk_int_or(walk_get(change->before, "position"), 0);
     if (change->position < earlier) {
         view_report(view, change->number,
                     sim_reason_position("document-reverted", change->position),
@@ -269,7 +269,7 @@ void view_on_change(void *ctx, const struct search_call *call, const struct sear
                                 .number = number,
                                 .entity = *truth_at(&view->truth, number),
                                 .after = source,
-                                .position = scan_int_or(scan_get(source, "position"), 0)};
+                                .position = walk_int_or(walk_get(source, "position"), 0)};
         if (search_is_alive(before)) {
             change.before = search_index_source(write->target, before, &view->buffer);
         }

@@ -1,4 +1,5 @@
 /* One write to one document: its index, the faults that strike it, versions, and the mapping. */
+#include "exporters/common/json_scan.h"
 #include "sim/services/search/engine.h"
 #include "waggle/base/hash.h"
 

@@ -1,1 +1,2 @@
-wg_folder_library(sim_cluster DEPS sim_observers sim_real_sink sim_storage_checks sim_workload sim_world wg_engine)
+wg_folder_library(sim_cluster DEPS sim_observers sim_real_sink sim_search_checks sim_storage_checks sim_workload
+                  sim_world wg_engine)

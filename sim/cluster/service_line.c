@@ -12,7 +12,7 @@
 #include "sim/exporter_host/plugin_tape.h"
 #include "sim/judges/controller.h"
 #include "sim/real_sink/real_sink.h"
-#include "sim/services/search/search_checks.h"
+#include "sim/search_checks/search_checks.h"
 #include "sim/storage_checks/storage_checks.h"
 #include "waggle/base/hash.h"
 

@@ -52,6 +52,10 @@ LAYERS = {
     "sim/spec": None,
     "sim/world": None,
     "sim/services": None,
+    # They read what the search engine holds, and share no code with the exporters that wrote it.
+    "sim/search_checks": [
+        API, "engine/base", "engine/codec", "sim/base", "sim/judges", "sim/spec", "sim/services",
+    ],
     "sim/file_faults": [API, "engine/base", "sim/base", "sim/os"],
     "sim/real_sink": None,
     "sim/tcp_proxy": ["sim/base", "sim/os"],

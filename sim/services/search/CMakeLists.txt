@@ -5,7 +5,5 @@ add_library(sim_search_engine OBJECT
             id_table.c cluster_api.c date_formats.c dynamic_fields.c request_body.c
             settings.c shards.c source_filter.c summary.c)
 target_link_libraries(sim_search_engine PUBLIC wg_exporter_common)
-target_sources(sim_services PRIVATE search.c truth.c operator_view.c record_sequence.c record_text.c
-               layout.c layout_documents.c layout_indices.c layout_pace.c layout_plan.c
-               search_checks.c calendar.c json_walk.c view_progress.c view_restore.c view_writes.c)
+target_sources(sim_services PRIVATE search.c)
 target_link_libraries(sim_services PUBLIC sim_search_engine)

@@ -1,6 +1,6 @@
 /* The checkers that look into the search engine. */
-#ifndef SIM_SERVICES_SEARCH_JUDGES_H
-#define SIM_SERVICES_SEARCH_JUDGES_H
+#ifndef SIM_SEARCH_CHECKS_JUDGES_H
+#define SIM_SEARCH_CHECKS_JUDGES_H
 
 #include "sim/services/search/engine.h"
 

@@ -6,8 +6,8 @@
  * background task, to be right, once and as a whole.
  * Not judged: cases with records that are not acknowledged or not owed, those that a restore has
  * disturbed, and finished instances whose archive retention has deleted. */
+#include "sim/search_checks/view.h"
 #include "sim/services/search/query.h"
-#include "sim/services/search/view.h"
 #include "sim/spec/upgrades.h"
 
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 /* Checker operator-view, after a restore: it follows the restored log if the indices went back to a
  * dump, and otherwise leaves out the cases that documents of the discarded log may disturb. */
-#include "sim/services/search/view.h"
+#include "sim/search_checks/view.h"
 
 static void mark_disturbed(struct operator_view *view, wg_partition_id partition,
                            wg_position last) {

@@ -1,6 +1,6 @@
 /* Checker operator-view, for each write: the document shows a state that the log has had, never
  * goes back to an older one, and leaves the runtime index only after it was archived whole. */
-#include "sim/services/search/view.h"
+#include "sim/search_checks/view.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  * requests as they leave and end, because a fault may keep them from the search engine.
  *
  * Timers wait while any exporter of the broker is in a call, so that time does not count. */
-#include "sim/services/search/layout.h"
+#include "sim/search_checks/layout.h"
 
 #include "waggle/base/hash.h"
 #include "waggle/node.h"

@@ -1,5 +1,5 @@
 /* Gives the engine's JSON writer the memory that it asks its environment for. */
-#include "sim/services/search/record_text.h"
+#include "sim/search_checks/record_text.h"
 
 #include "sim/base/memory.h"
 

@@ -1,7 +1,7 @@
 /* Checker search-layout: who sends a request, and whether anyone else had a say in its schema.
  * layout_indices.c and layout_documents.c have the rules for what the request does, and
  * layout_pace.c for when it is sent. */
-#include "sim/services/search/layout.h"
+#include "sim/search_checks/layout.h"
 
 #include "sim/spec/upgrades.h"
 #include "waggle/node.h"

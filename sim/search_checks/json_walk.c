@@ -1,5 +1,5 @@
 /* Finds values by counting brackets outside strings (see json_walk.h). */
-#include "sim/services/search/json_walk.h"
+#include "sim/search_checks/json_walk.h"
 
 #include <string.h>
 

@@ -1,12 +1,12 @@
 /* Checker search-layout: the indices of the built-in search exporters are what their arguments ask
  * for. It reads those arguments itself, and shares no rule with the exporters. */
-#ifndef SIM_SERVICES_SEARCH_LAYOUT_H
-#define SIM_SERVICES_SEARCH_LAYOUT_H
+#ifndef SIM_SEARCH_CHECKS_LAYOUT_H
+#define SIM_SEARCH_CHECKS_LAYOUT_H
 
-#include "sim/services/search/calendar.h"
-#include "sim/services/search/json_walk.h"
-#include "sim/services/search/judges.h"
-#include "sim/services/search/record_text.h"
+#include "sim/search_checks/calendar.h"
+#include "sim/search_checks/json_walk.h"
+#include "sim/search_checks/judges.h"
+#include "sim/search_checks/record_text.h"
 
 #define LAYOUT_INVARIANT "search-layout"
 #define LAYOUT_NAME_BYTES 128 /* the exporters reject longer names */

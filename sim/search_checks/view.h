@@ -1,9 +1,9 @@
 /* What the files of the checker operator-view share. */
-#ifndef SIM_SERVICES_SEARCH_VIEW_H
-#define SIM_SERVICES_SEARCH_VIEW_H
+#ifndef SIM_SEARCH_CHECKS_VIEW_H
+#define SIM_SEARCH_CHECKS_VIEW_H
 
-#include "sim/services/search/layout.h"
-#include "sim/services/search/truth.h"
+#include "sim/search_checks/layout.h"
+#include "sim/search_checks/truth.h"
 
 #define VIEW_INVARIANT "operator-view"
 #define VIEW_MOST_REPORTED 5u

@@ -1,6 +1,6 @@
 /* Checker search-layout, for documents: their index, ID and routing, and how many of them a request
  * has. Samples of records are compared with the log; operator-view does that for entities. */
-#include "sim/services/search/layout.h"
+#include "sim/search_checks/layout.h"
 
 #define SAMPLE_EVERY 7 /* documents or positions; all of them would cost too much */
 

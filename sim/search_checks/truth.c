@@ -1,10 +1,10 @@
 /* Follows instances, flow nodes, variables, incidents, jobs, tasks and processes through the log.
  * Memory, paged: about 600 bytes for each, to the end of the run, and in a run with a restore the
  * JSON of their records. */
-#include "sim/services/search/truth.h"
+#include "sim/search_checks/truth.h"
 
-#include "sim/services/search/calendar.h"
-#include "sim/services/search/json_walk.h"
+#include "sim/search_checks/calendar.h"
+#include "sim/search_checks/json_walk.h"
 #include "waggle/intents.h"
 
 #define OF_PROCESS "tenantId bpmnProcessId processDefinitionKey "

@@ -1,8 +1,8 @@
 /* Passes what happens to a search engine on to each of its checkers. */
-#include "sim/services/search/search_checks.h"
+#include "sim/search_checks/search_checks.h"
 
+#include "sim/search_checks/judges.h"
 #include "sim/services/search/hooks.h"
-#include "sim/services/search/judges.h"
 
 #include <stdlib.h>
 

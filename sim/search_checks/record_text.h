@@ -1,6 +1,6 @@
 /* Turns records into JSON for the checkers of the search engine. */
-#ifndef SIM_SERVICES_SEARCH_RECORD_TEXT_H
-#define SIM_SERVICES_SEARCH_RECORD_TEXT_H
+#ifndef SIM_SEARCH_CHECKS_RECORD_TEXT_H
+#define SIM_SEARCH_CHECKS_RECORD_TEXT_H
 
 #include "sim/base/text.h"
 #include "waggle/codec/record_json.h"

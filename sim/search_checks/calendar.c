@@ -1,5 +1,5 @@
 /* Counts through years and months, where the exporters use formulas (see calendar.h). */
-#include "sim/services/search/calendar.h"
+#include "sim/search_checks/calendar.h"
 
 #include <string.h>
 

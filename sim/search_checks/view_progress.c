@@ -1,6 +1,6 @@
 /* Checker operator-view, for progress: what the exporter acknowledges has been written, and its
  * background tasks do not stop while work is due and nothing disturbs them. */
-#include "sim/services/search/view.h"
+#include "sim/search_checks/view.h"
 #include "sim/spec/upgrades.h"
 
 #define CHECK_EVERY (5 * WG_SECOND)

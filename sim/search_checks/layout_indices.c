@@ -1,7 +1,7 @@
 /* Checker search-layout, for indices: their names, shards, replicas, aliases and mappings when they
  * are created, and their retention whenever the exporter writes. An exporter leaves other indices
  * alone. */
-#include "sim/services/search/layout.h"
+#include "sim/search_checks/layout.h"
 
 /* Fields that importers and web applications filter or sort by, and those with user data. */
 /* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */

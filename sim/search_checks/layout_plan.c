@@ -2,7 +2,7 @@
  * defaults that their documentation gives. */
 #include "sim/base/references.h"
 #include "sim/base/units.h"
-#include "sim/services/search/layout.h"
+#include "sim/search_checks/layout.h"
 #include "sim/spec/storage.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
  * retention or a restore removes documents. */
 #include "sim/base/sort.h"
 #include "sim/judges/lookup.h"
-#include "sim/services/search/judges.h"
+#include "sim/search_checks/judges.h"
 
 #include <stdlib.h>
 

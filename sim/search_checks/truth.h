@@ -1,10 +1,10 @@
 /* What an operator should find, by the committed records: a model of the entities that shares no
  * rule with the exporter that writes them. */
-#ifndef SIM_SERVICES_SEARCH_TRUTH_H
-#define SIM_SERVICES_SEARCH_TRUTH_H
+#ifndef SIM_SEARCH_CHECKS_TRUTH_H
+#define SIM_SEARCH_CHECKS_TRUTH_H
 
+#include "sim/search_checks/record_text.h"
 #include "sim/services/search/index.h"
-#include "sim/services/search/record_text.h"
 
 /* Stands for `value`, or for `fullValue` if that is only a preview. */
 #define TRUTH_WHOLE_VALUE "whole value"

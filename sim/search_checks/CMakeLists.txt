@@ -1,0 +1,1 @@
+wg_folder_library(sim_search_checks DEPS sim_services)

@@ -1,5 +1,6 @@
 /* Checker search-layout, for documents: their index, ID and routing, and how many of them a request
  * has. Samples of records are compared with the log; operator-view does that for entities. */
+#include "sim/judges/rule.h"
 #include "sim/search_checks/layout.h"
 
 #define SAMPLE_EVERY 7 /* documents or positions; all of them would cost too much */
@@ -141,6 +142,7 @@ void layout_on_write(void *ctx, const struct search_write *write, text_view sour
     if (layout->request == NULL) {
         return;
     }
+    sim_service_weigh(layout->engine->service, RULE_SEARCH_LAYOUT);
     if (!layout_parse_name(&layout->sender->plan, text_all(&write->target->name), &name)) {
         /* A purge runs outside any build, and an upgrade may have changed the prefix. */
         if (!layout->request->is_purge || !layout->sender->has_upgrades) {

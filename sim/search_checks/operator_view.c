@@ -6,6 +6,7 @@
  * background task, to be right, once and as a whole.
  * Not judged: cases with records that are not acknowledged or not owed, those that a restore has
  * disturbed, and finished instances whose archive retention has deleted. */
+#include "sim/judges/rule.h"
 #include "sim/search_checks/view.h"
 #include "sim/services/search/query.h"
 #include "sim/spec/upgrades.h"
@@ -221,6 +222,7 @@ static void compare_mark(struct operator_view *view) {
 static void compare(struct operator_view *view, uint32_t number) {
     const struct search_index *index = view->hit.index;
     const struct truth_entity *entity = &view->wanted.entity;
+    sim_service_weigh(view->engine->service, RULE_OPERATOR_VIEW);
     truth_load(&view->truth, number, &view->wanted);
     truth_edit(&view->truth, number)->found_in = index;
     struct truth_entity *stored_case = truth_edit(&view->truth, entity->of_case);

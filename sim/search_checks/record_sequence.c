@@ -5,6 +5,7 @@
  * retention or a restore removes documents. */
 #include "sim/base/sort.h"
 #include "sim/judges/lookup.h"
+#include "sim/judges/rule.h"
 #include "sim/search_checks/judges.h"
 
 #include <stdlib.h>
@@ -81,7 +82,11 @@ static bool check_step(const struct search_engine *engine, const struct stream *
         sim_service_not_checked(engine->service, INVARIANT, stream->exporter,
                                 "a gap may be caused by documents that were lost or expired",
                                 stream->is_final);
-    } else if (next->origin.is_acknowledged && step != 1) {
+    } else if (next->origin.is_acknowledged) {
+        sim_service_weigh(engine->service, RULE_RECORD_SEQUENCE);
+        if (step == 1) {
+            return true;
+        }
         sim_service_violate(
             engine->service, INVARIANT,
             sim_reason_position(step < 1 ? "sequence-not-increasing" : "sequence-gap",

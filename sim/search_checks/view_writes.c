@@ -1,5 +1,6 @@
 /* Checker operator-view, for each write: the document shows a state that the log has had, never
  * goes back to an older one, and leaves the runtime index only after it was archived whole. */
+#include "sim/judges/rule.h"
 #include "sim/search_checks/view.h"
 
 #include <stdarg.h>
@@ -273,6 +274,7 @@ void view_on_change(void *ctx, const struct search_call *call, const struct sear
         if (search_is_alive(before)) {
             change.before = search_index_source(write->target, before, &view->buffer);
         }
+        sim_service_weigh(view->engine->service, RULE_OPERATOR_VIEW);
         check(view, &change);
     }
     view_note_stored(view, number, write->target, source);

@@ -1,5 +1,5 @@
 /* What a service may know of the judges' account of an exporter. */
-#include "sim/judges/models/models.h"
+#include "sim/judges/rule.h"
 #include "sim/services/internal.h"
 #include "sim/spec/upgrades.h"
 
@@ -24,6 +24,10 @@ const struct search_hooks *sim_service_search_hooks(const struct sim_service *se
 
 bool sim_service_exceeds_budget(const struct sim_service *service) {
     return service->all->ports.judges->setup->budget_exceeded;
+}
+
+void sim_service_weigh(struct sim_service *service, uint32_t rule) {
+    judge_weigh(service->all->ports.judges, rule);
 }
 
 void sim_service_not_checked(struct sim_service *service, const char *invariant, uint32_t exporter,

@@ -191,6 +191,8 @@ wg_position sim_service_owed_after(const struct sim_service *service, uint32_t e
                                    wg_partition_id partition);
 /* Whether the scenario may lose committed records on purpose. */
 bool sim_service_exceeds_budget(const struct sim_service *service);
+/* As judge_weigh; `rule` is an enum judge_rule_number. */
+void sim_service_weigh(struct sim_service *service, uint32_t rule);
 /* As sim_judges_not_checked. */
 void sim_service_not_checked(struct sim_service *service, const char *invariant, uint32_t exporter,
                              const char *reason, uint64_t count);

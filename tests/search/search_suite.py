@@ -190,6 +190,16 @@ class Search(unittest.TestCase):
             checks = {entry["check"] for entry in result.get("excused", [])}
             self.assertEqual("search-layout" in checks, is_excused)
 
+    def test_its_checkers_count_as_reached_only_where_they_ran(self):
+        checkers = {"operator-view", "record-sequence", "search-layout"}
+        for text, wanted in (
+            (scenario("camunda"), {"operator-view", "search-layout"}),
+            (scenario("elasticsearch"), {"record-sequence", "search-layout"}),
+            (scenario("recorder", services=[], exporters=[{"id": "a", "type": "recorder"}]), set()),
+        ):
+            unreached = set(waggle("run", text, "--list-unreached").split())
+            self.assertEqual(checkers - unreached, wanted)
+
     def test_names_may_contain_the_run_id(self):
         retention = {"enabled": True, "policyName": "keep-${run.id}"}
         args = {"index": {"prefix": "${run.id}-zeebe"}, "retention": retention}

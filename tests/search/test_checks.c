@@ -1,0 +1,132 @@
+/* The search checkers' own JSON reader and calendar, against jansson and the C library. */
+#include "sim/search_checks/calendar.h"
+#include "sim/search_checks/json_walk.h"
+#include "waggle/base/hash.h"
+
+#include <jansson.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include <cmocka.h>
+
+static uint64_t draw(uint64_t bound) {
+    static uint64_t drawn;
+    return wg_hash_mix(wg_hash_mix(drawn++, 1), 2) % bound;
+}
+
+static json_t *draw_value(uint32_t depth) {
+    static const char *const strings[] = {"", "\\", "a\"}],:", "\\\"{[", "\xc5\x81\n"};
+    uint64_t kind = draw(depth > 0 ? 6 : 4);
+    if (kind < 4) {
+        return kind == 0   ? json_string(strings[draw(5)])
+               : kind == 1 ? json_integer((json_int_t)draw(UINT64_MAX))
+               : kind == 2 ? json_real(-1.5e30)
+                           : json_null();
+    }
+    json_t *container = kind == 4 ? json_array() : json_object();
+    for (char name[] = "a"; name[0] < 'e' && draw(5) > 0; name[0]++) {
+        json_t *value = draw_value(depth - 1);
+        if (kind == 4) {
+            json_array_append_new(container, value);
+        } else {
+            json_object_set_new(container, name, value);
+        }
+    }
+    return container;
+}
+
+static void expect_same(text_view text, json_t *wanted) {
+    json_t *found = json_loadb(text.ptr, text.len, JSON_DECODE_ANY, NULL), *member;
+    assert_true(json_equal(found, wanted));
+    json_decref(found);
+    assert_int_equal(walk_int_or(text, 7),
+                     json_is_integer(wanted) ? json_integer_value(wanted) : 7);
+    const char *name;
+    json_object_foreach(wanted, name, member) { expect_same(walk_get(text, name), member); }
+    assert_int_equal(walk_get(text, "absent").len, 0);
+    size_t count = 0;
+    for (struct walk item = walk_items(text); json_is_array(wanted) && walk_next(&item);) {
+        expect_same(item.value, json_array_get(wanted, count++));
+    }
+    assert_int_equal(count, json_array_size(wanted));
+}
+
+static void values_are_found_in_any_layout(void **unused) {
+    (void)unused;
+    for (int i = 0; i < 2000; i++) {
+        json_t *value = draw_value(3);
+        char *text = json_dumps(value, JSON_ENCODE_ANY | (i % 2 ? JSON_COMPACT : JSON_INDENT(1)));
+        expect_same(text_of(text), value);
+        text_view cut = {text, draw(strlen(text))};
+        for (struct walk member = walk_members(cut); walk_next(&member);) {
+            assert_true(member.value.ptr + member.value.len <= cut.ptr + cut.len);
+        }
+        free(text);
+        json_decref(value);
+    }
+}
+
+static void paths_and_numbers(void **unused) {
+    (void)unused;
+    text_view json = text_of("{\"a\":{\"x\":1,\"b\":{\"c\":2}},\"a.b\":{\"d\":\"-3\"}}");
+    assert_int_equal(walk_int_or(walk_path(json, text_of("a.b.c")), 0), 2);
+    assert_int_equal(walk_int_or(walk_path(json, text_of("a.b.d")), 0), -3);
+    assert_int_equal(walk_path(json, text_of("a.x.y")).len, 0);
+    assert_true(walk_int_or(text_of("-9223372036854775808"), 0) == INT64_MIN);
+    assert_int_equal(walk_int_or(text_of("9223372036854775808"), 0), 0);
+}
+
+static void times_are_written_and_read(void **unused) {
+    (void)unused;
+    struct text out = {.ptr = NULL};
+    for (int i = 0; i < 5000; i++) {
+        time_t seconds = (time_t)draw(UINT64_C(14000000000)); /* beyond the year 2400 */
+        int64_t ms = seconds * 1000 + 45, found = 0;
+        struct tm parts;
+        char wanted[64];
+        gmtime_r(&seconds, &parts);
+        strftime(wanted, sizeof wanted, "%Y-%m-%dT%H:%M:%S.045 %G w%V", &parts);
+        out.len = 0;
+        calendar_put(&out, text_of("yyyy-MM-dd'T'HH:mm:ss.SSS YYYY 'w'ww"), ms);
+        assert_string_equal(text_terminate(&out), wanted);
+        strftime(wanted, sizeof wanted, "%Y-%m-%dT%H:%M:%S.045678-01:30", &parts);
+        assert_true(calendar_time(text_of(wanted), &found));
+        assert_int_equal(found, ms + INT64_C(90) * 60000);
+    }
+    text_free(&out);
+}
+
+static void other_forms_and_invalid_texts(void **unused) {
+    (void)unused;
+    int64_t ms = 0;
+    assert_true(calendar_time(text_of("1969-12-31"), &ms) && ms == -CALENDAR_DAY_MS);
+    assert_true(calendar_time(text_of("1970-01-01T02:00+0200"), &ms) && ms == 0);
+    assert_true(calendar_time(text_of("1970-01-01T00:00:01Z"), &ms) && ms == 1000);
+    const char *const times[] = {"", "2100-02-29", "2024-13-01", "2024-01-01T24", "2024-01-01Z"};
+    for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
+        assert_false(calendar_time(text_of(times[i]), &ms));
+    }
+    assert_true(calendar_age(text_of("30d"), &ms) && ms == 30 * CALENDAR_DAY_MS);
+    assert_true(calendar_age(text_of("2h"), &ms) && ms == 7200000);
+    assert_true(calendar_age(text_of("5m"), &ms) && ms == 300000);
+    assert_true(calendar_age(text_of("5s"), &ms) && ms == 5000);
+    assert_true(calendar_age(text_of("5ms"), &ms) && ms == 5);
+    const char *const ages[] = {"", "d", "5", "5w", "5days", "12345678901d"};
+    for (size_t i = 0; i < sizeof ages / sizeof ages[0]; i++) {
+        assert_false(calendar_age(text_of(ages[i]), &ms));
+    }
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(values_are_found_in_any_layout),
+        cmocka_unit_test(paths_and_numbers),
+        cmocka_unit_test(times_are_written_and_read),
+        cmocka_unit_test(other_forms_and_invalid_texts),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

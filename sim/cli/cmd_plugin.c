@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/cli/cli.h"
+#include "sim/sweep/progress.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -26,6 +27,8 @@ enum option {
     ZEEBE_VERSION,
     FORMAT,
     RUN_TIMEOUT,
+    CASE_TIMEOUT,
+    QUIET,
     OUT,
     SEED,
     WORKERS,
@@ -71,6 +74,9 @@ static const struct cli_option options[] = {
     [RUN_TIMEOUT] =
         {"run-timeout", 0, "D",
          "Report a hang when a call exceeds this duration (default: 10s; isolated: 30s)"},
+    [CASE_TIMEOUT] = {"case-timeout", 0, "D",
+                      "Stop a run that takes more real time than this (default: 5m)"},
+    [QUIET] = {"quiet", 0, NULL, "Do not print progress"},
     [OUT] = {"out", 0, "DIR", "Folder for scenarios and findings (default: waggle-out/TIME-PID)"},
     [SEED] = {"seed", 0, "S", "Seed that selects the runs and fault points (default: 1)"},
     [WORKERS] = {"j", 'j', "N",
@@ -180,6 +186,11 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return cli_parse_u64(value, INT32_MAX, &bench->runs) && bench->runs > 0;
     case RUN_TIMEOUT:
         return cli_parse_duration(value, &bench->run_timeout_ns);
+    case CASE_TIMEOUT:
+        return cli_parse_duration(value, &bench->case_timeout_ns);
+    case QUIET:
+        cli_progress_switch_off();
+        return true;
     case TIME:
         return cli_parse_duration(value, &bench->time_ns) && bench->time_ns > 0;
     case SHRINK:

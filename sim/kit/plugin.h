@@ -17,7 +17,7 @@ struct cli_bench {
     struct kit_target_words given;
     const char *out, *only, *skip, *corpus, *junit, *html;
     uint64_t seed, runs, workers; /* runs 0 = as many as time allows */
-    int64_t time_ns, shrink_ns, run_timeout_ns;
+    int64_t time_ns, shrink_ns, run_timeout_ns, case_timeout_ns;
     bool json, ignores_leaks, is_exhaustive, requires_complete, debug;
     bool is_scratch; /* its folder is a temporary one */
     /* once it is open */

@@ -11,6 +11,7 @@
 #include "sim/sweep/java_host.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/preload.h"
+#include "sim/sweep/progress.h"
 #include "sim/sweep/reporters.h"
 #include "sim/sweep/run_dir.h"
 
@@ -19,6 +20,11 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <unistd.h>
+
+/* The default of --case-timeout grows with the longest single wait that the user allows. */
+#define WAITS_IN_CASE 10
+#define USUAL_WAIT (30 * WG_SECOND)
+#define LONGEST_WAIT (24 * 60 * WG_MINUTE)
 
 void cli_bench_path(const struct cli_bench *bench, const char *name, char path[PATH_MAX]) {
     snprintf(path, PATH_MAX, "%s/%.100s", bench->folder, name);
@@ -78,11 +84,13 @@ int cli_bench_mute(const struct cli_bench *bench) {
     if (file >= 0) {
         dup2(file, STDERR_FILENO);
         close(file);
+        cli_progress_redirect(saved);
     }
     return saved;
 }
 
 void cli_bench_unmute(int saved) {
+    cli_progress_redirect(STDERR_FILENO);
     dup2(saved, STDERR_FILENO);
     close(saved);
 }
@@ -90,7 +98,9 @@ void cli_bench_unmute(int saved) {
 void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep) {
     sweep->workers = (uint32_t)bench->workers;
     sweep->run_timeout_ns = bench->run_timeout_ns;
+    sweep->run_limit_ns = bench->debug ? 0 : bench->case_timeout_ns;
     sweep->quiet = true;
+    sweep->activity = sweep->activity != NULL ? sweep->activity : "running";
     sweep->worker.coverage = true; /* for the conditions of test cases */
     sweep->worker.is_validated = sweep->worker.run_dir == NULL; /* a recording needs the trial */
     int saved = cli_bench_mute(bench);
@@ -184,6 +194,12 @@ static void set_defaults(struct cli_bench *bench) {
     }
     if (bench->run_timeout_ns == 0) {
         bench->run_timeout_ns = (isolated ? 30 : 10) * WG_SECOND;
+    }
+    if (bench->case_timeout_ns == 0 && !bench->debug) {
+        int64_t wait = exporter->stall_limit > bench->run_timeout_ns ? exporter->stall_limit
+                                                                     : bench->run_timeout_ns;
+        wait = wait < LONGEST_WAIT ? wait : LONGEST_WAIT;
+        bench->case_timeout_ns = WAITS_IN_CASE * (wait > USUAL_WAIT ? wait : USUAL_WAIT);
     }
 }
 

@@ -193,7 +193,8 @@ static void show_progress(struct kit_test *test) {
     cli_progress_update(&test->progress, test->progress.done + 1,
                         kit_card_totals(&test->card).failed,
                         (struct cli_running){0});
-    cli_bench_unmute(muted);
+    dup2(muted, STDERR_FILENO);
+    close(muted);
 }
 
 static void on_finished(void *ctx, const struct cli_job *job) {

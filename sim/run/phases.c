@@ -11,6 +11,7 @@
 
 #include "sim/exporter_host/close_limit.h"
 #include "sim/faults/active.h"
+#include "sim/judges/stored.h"
 #include "sim/operator/operator.h"
 #include "sim/run/convergence.h"
 #include "sim/run/file_checks.h"
@@ -67,6 +68,16 @@ void sim_phases_run(struct sim_cluster *c) {
     sim_until_is_reached(c);
 }
 
+/* For the limit on a run's real time, which is watched from outside. */
+static void publish_stall(const struct sim_cluster *c) {
+    const struct sim_scenario *s = c->scenario;
+    bool is_calm = c->phase == SIM_PHASE_VERIFY ||
+                   (s->fault_count == 0 && s->step_count == 0 && !s->nemesis.on);
+    if (is_calm && s->exporter_count > 0 && s->exporters[0].path != NULL) {
+        c->run->black_box->stall_mark = sim_judges_stalled_since(c->judges, 0) + 1;
+    }
+}
+
 /* Runs until the next check is due; false = nothing can happen any more or start-up failed. */
 static bool run_to_check(struct sim_cluster *c, wg_time interval) {
     c->check_due = false;
@@ -81,6 +92,7 @@ static bool run_to_check(struct sim_cluster *c, wg_time interval) {
         }
     }
     sim_judges_tick(c->judges, c->now);
+    publish_stall(c);
     sim_delays_tick(c->delays);
     sim_log_sizes_tick(c->log_sizes);
     sim_usage_tick(c->usage);

@@ -39,11 +39,7 @@ static void note_work(int64_t now) {
 
 void cli_progress_switch_off(void) { output.is_off = true; }
 
-int cli_progress_redirect(int fd) {
-    int before = output.fd;
-    output.fd = fd;
-    return before;
-}
+void cli_progress_redirect(int fd) { output.fd = fd; }
 
 void cli_progress_say(const char *format, ...) {
     char line[400];

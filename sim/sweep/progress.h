@@ -38,8 +38,8 @@ int cli_progress_await(pid_t child, struct sim_masked_pipe *pipe, const char *ac
                        const char *subject);
 /* --quiet: this process shows no progress of any kind. */
 void cli_progress_switch_off(void);
-/* Where progress goes while standard error is redirected. Returns the previous descriptor. */
-int cli_progress_redirect(int fd);
+/* Where progress goes while standard error is redirected. */
+void cli_progress_redirect(int fd);
 /* Prints one line of progress. */
 void cli_progress_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 

@@ -82,6 +82,37 @@ class FailedReference(Card):
         self.assertIn("missing: 1)", self.run_with(1, "events-only small-messages loses-one"))
 
 
+class RealTime(Card):
+    def test_a_stuck_exporter_violates_liveness_and_ends_the_card(self):
+        words = ["--only", "steady,kill", "--case-timeout", "40s"]
+        marks = self.marks(1, *in_files("stuck", seconds=0.25), *words)
+        self.assertEqual(marks["steady"]["invariant"], "liveness")
+        self.assertIn("stopped early", marks["steady"]["happened"])
+        self.assertEqual(marks["kill"]["happened"], "not run")
+
+    def slow_card(self, *words):
+        words = ["plugin", "test", "--only", "steady", "--case-timeout", "18s", *words]
+        return self.waggle(None, *words, *in_files("slow", seconds=0.25), "--", *PROGRAM)
+
+    def test_a_slow_exporter_is_not_blamed_and_progress_is_shown(self):
+        done = self.slow_card()
+        self.assertRegex(done.stdout, "not tested steady +stopped at the limit.*--case-timeout")
+        self.assertIn("0 passed, 0 failed", done.stdout)
+        self.assertIn("waggle: still running steady, at ", done.stderr)
+
+    @full_tier
+    def test_quiet_shows_no_progress(self):
+        done = self.slow_card("--quiet")
+        self.assertIn("stopped at the limit", done.stdout)
+        self.assertNotRegex(done.stderr, "still running|runs, ")
+
+    def test_fuzzing_does_not_count_a_run_that_was_stopped(self):
+        words = ["plugin", "fuzz", "--runs", 1, "--case-timeout", "1s"]
+        done = self.waggle(None, *words, *in_files("slow", seconds=2), "--", *PROGRAM)
+        self.assertIn("1 run(s) were not fully checked", done.stdout)
+        self.assertIn("no run could check the exporter", done.stderr)
+
+
 class Interruption(Card):
     def start(self, *before, **options):
         """A slow card, which is in its first run when this returns."""

@@ -2,6 +2,7 @@
 #include "sim/cluster/run_folder.h"
 
 #include "sim/cluster/run_options.h"
+#include "sim/os/full_disk.h"
 #include "sim/os/scratch.h"
 #include "sim/spec/storage.h"
 #include "sim/storage_checks/sink_lock.h"
@@ -111,6 +112,9 @@ bool sim_run_folder_open(struct sim_run_folder *folder, const struct sim_run_opt
     sim_run_id_make(folder->id);
     sim_run_id_export(folder->id);
     folder->storage = make_storage(folder, run->output_dir);
+    if (folder->storage == NULL && (errno == ENOSPC || errno == EDQUOT)) {
+        sim_stop_for_full_disk(folder->temporary ? sim_scratch_root() : run->output_dir);
+    }
     if (folder->storage == NULL) {
         snprintf(message, size, "cannot create a folder for exporters in %s%s: %s",
                  folder->temporary ? sim_scratch_root() : run->output_dir,

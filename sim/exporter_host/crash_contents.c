@@ -13,6 +13,7 @@
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/traced_files_internal.h"
 #include "sim/file_faults/folder_image.h"
+#include "sim/os/full_disk.h"
 #include "sim/os/scratch.h"
 
 #include <errno.h>
@@ -49,6 +50,7 @@ static bool read_image(const struct reading *reading, enum image image, struct l
     if (image != IN_PLACE) {
         copy = sim_image_copy(tracer->folder, image == TRIMMED_COPY ? &tracer->model.data : NULL);
         if (copy == NULL) {
+            sim_stop_if_no_space(errno, tracer->folder);
             snprintf(reading->message, reading->size, "cannot copy %s for sink.contents: %s",
                      tracer->folder, strerror(errno));
             return false;

@@ -14,6 +14,7 @@
 #include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/child_process.h"
+#include "sim/os/full_disk.h"
 #include "sim/secrets/masked_pipe.h"
 
 #include <errno.h>
@@ -131,6 +132,7 @@ static struct wg_parcel exchange(struct sim_plugin_process *process) {
         }
         if (!is_back) {
             int status = sim_traced_files_end(process->port->files, process->pid);
+            sim_stop_if_disk_full(process->port->folder);
             sim_plugin_tape_put(tape, SIM_TAPE_DEATH, &status, sizeof status);
             sim_plugin_tape_flush(tape);
             sim_masked_pipe_flush(process->port->masked);

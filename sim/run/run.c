@@ -4,6 +4,7 @@
 #include "sim/base/scratch.h"
 #include "sim/cluster/plugins.h"
 #include "sim/cluster/run_folder.h"
+#include "sim/os/full_disk.h"
 #include "sim/run/assembly.h"
 #include "sim/run/phases.h"
 #include "sim/run/result.h"
@@ -89,6 +90,9 @@ static int run_in_folder(const struct sim_run_options *options, struct wg_run_re
     char message[512] = "";
     int status = simulate(c, message, sizeof message);
     sim_outcome_fill(c, status, message, ret_result);
+    if (ret_result->verdict != WG_PASSED && !options->folder->replays) {
+        sim_stop_if_disk_full(options->folder->storage);
+    }
     mask_messages(options->scenario->secrets, ret_result);
     if (sim_choices_missing(c->choices) > 0) {
         fprintf(stderr,

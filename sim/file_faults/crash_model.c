@@ -4,6 +4,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/file_faults/folder_image.h"
+#include "sim/os/scratch.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -38,15 +39,55 @@ static void add(struct sim_crash_model *model, struct sim_name_change change) {
 }
 
 /* Unless it is a hard link to a file that exists elsewhere. */
-static void forget_contents(struct sim_crash_model *model, const char *path) {
+static void forget_file(struct sim_unsynced_data *data, const char *path) {
     struct stat inode;
     if (lstat(path, &inode) == 0 && inode.st_nlink == 1) {
-        sim_unsynced_forget(&model->data, &inode);
+        sim_unsynced_forget(data, &inode);
     }
 }
 
+typedef void file_action(struct sim_unsynced_data *data, const char *path);
+
+struct applying {
+    struct sim_unsynced_data *data;
+    file_action *action;
+};
+
+static void apply_to_file(void *ctx, const char *path, const struct stat *inode) {
+    const struct applying *applying = ctx;
+    if (S_ISREG(inode->st_mode)) {
+        applying->action(applying->data, path);
+    }
+}
+
+/* To a file, or to all files below a folder. */
+static void apply(struct sim_crash_model *model, const char *path, file_action *action) {
+    struct applying applying = {&model->data, action};
+    struct stat inode;
+    if (lstat(path, &inode) != 0) {
+        return;
+    }
+    apply_to_file(&applying, path, &inode);
+    if (S_ISDIR(inode.st_mode)) {
+        sim_image_walk(path, apply_to_file, &applying);
+    }
+}
+
+/* Listing the file now covers appends that are not seen, such as a clone of another file. */
+static void list_file(struct sim_unsynced_data *data, const char *path) {
+    sim_unsynced_write(data, path, -1, 0);
+}
+
 void sim_crash_model_created(struct sim_crash_model *model, const char *path) {
-    forget_contents(model, path);
+    forget_file(&model->data, path);
+    apply(model, path, list_file);
+    sim_crash_model_linked(model, path, false);
+}
+
+void sim_crash_model_linked(struct sim_crash_model *model, const char *path, bool is_from_outside) {
+    if (is_from_outside) {
+        apply(model, path, sim_unsynced_arrive);
+    }
     add(model, (struct sim_name_change){.path = sim_must_copy(path), .replaced = -1});
 }
 
@@ -55,7 +96,7 @@ int sim_crash_model_keep(const char *path) { return open(path, O_PATH | O_NOFOLL
 void sim_crash_model_renamed(struct sim_crash_model *model, const char *from, const char *path,
                              int replaced, bool exchanges) {
     if (from == NULL) {
-        forget_contents(model, path);
+        apply(model, path, sim_unsynced_arrive);
     }
     add(model, (struct sim_name_change){.path = sim_must_copy(path),
                                         .from = from == NULL ? NULL : sim_must_copy(from),
@@ -65,12 +106,39 @@ void sim_crash_model_renamed(struct sim_crash_model *model, const char *from, co
 
 void sim_crash_model_unlink(struct sim_crash_model *model, const char *path) {
     sim_crash_model_commit_names(model);
-    forget_contents(model, path);
+    forget_file(&model->data, path);
+}
+
+void sim_crash_model_unlink_outside(struct sim_crash_model *model, const char *path) {
+    forget_file(&model->data, path);
+}
+
+static void leave(struct sim_unsynced_data *data, const char *path) {
+    sim_unsynced_leave(data, path, false);
+}
+
+void sim_crash_model_move_out(struct sim_crash_model *model, const char *path) {
+    sim_crash_model_commit_names(model);
+    apply(model, path, leave);
+}
+
+static void sync_file(struct sim_unsynced_data *data, const char *path) {
+    sim_unsynced_sync(data, path, 0, SIM_WHOLE_FILE);
 }
 
 void sim_crash_model_sync(struct sim_crash_model *model, const char *path) {
     sim_crash_model_commit_names(model);
-    sim_unsynced_sync(&model->data, path);
+    sync_file(&model->data, path);
+}
+
+void sim_crash_model_sync_all(struct sim_crash_model *model, const char *folder) {
+    sim_crash_model_commit_names(model);
+    apply(model, folder, sync_file);
+    sim_unsynced_settle_outside(&model->data);
+}
+
+void sim_crash_model_fail_sync_all(struct sim_crash_model *model, const char *folder) {
+    apply(model, folder, sim_unsynced_fail_sync);
 }
 
 /* An inode without a name cannot be linked again, so it comes back as a copy. */
@@ -96,10 +164,11 @@ static void undo(struct sim_crash_model *model, const struct sim_name_change *ch
         return;
     }
     if (change->from == NULL) {
-        forget_contents(model, change->path);
+        apply(model, change->path, forget_file);
+        cli_remove_folder(change->path);
     }
-    int failed = change->from != NULL ? rename(change->path, change->from) : remove(change->path);
-    if (failed == 0 && change->replaced >= 0) {
+    bool is_undone = change->from == NULL || rename(change->path, change->from) == 0;
+    if (is_undone && change->replaced >= 0) {
         bring_back(model, change->replaced, change->path);
     }
 }
@@ -126,6 +195,10 @@ void sim_crash_model_power_loss(struct sim_crash_model *model, const char *folde
     }
     sim_crash_model_commit_names(model);
     sim_image_walk(folder, crash_file, &(struct crashing){&model->data, &crash});
+    sim_unsynced_settle_outside(&model->data);
 }
 
-void sim_crash_model_free(struct sim_crash_model *model) { sim_crash_model_sync(model, NULL); }
+void sim_crash_model_free(struct sim_crash_model *model) {
+    sim_crash_model_commit_names(model);
+    sim_unsynced_free(&model->data);
+}

@@ -26,17 +26,25 @@ struct sim_crash_model {
     size_t pending_count;
 };
 
-/* After a file, folder or link has been created. */
+/* After a file, folder or symbolic link has been created. */
 void sim_crash_model_created(struct sim_crash_model *model, const char *path);
+/* After a hard link has been created. */
+void sim_crash_model_linked(struct sim_crash_model *model, const char *path, bool is_from_outside);
 /* Before a rename to `path`: keeps what it is going to replace. Returns a descriptor, or -1. */
 int sim_crash_model_keep(const char *path);
 /* After the rename. Takes over `replaced`. `from` is NULL if it is outside the folder. */
 void sim_crash_model_renamed(struct sim_crash_model *model, const char *from, const char *path,
                              int replaced, bool exchanges);
-/* Before a name is removed from the folder. */
+/* Before a name is removed from the folder, or elsewhere. */
 void sim_crash_model_unlink(struct sim_crash_model *model, const char *path);
-/* A sync of a file or a folder; NULL syncs everything. */
+void sim_crash_model_unlink_outside(struct sim_crash_model *model, const char *path);
+/* Before a file or folder is renamed to a place outside. */
+void sim_crash_model_move_out(struct sim_crash_model *model, const char *path);
+/* A sync of a file or a folder. */
 void sim_crash_model_sync(struct sim_crash_model *model, const char *path);
+/* A sync of the whole file system, and one that has failed. */
+void sim_crash_model_sync_all(struct sim_crash_model *model, const char *folder);
+void sim_crash_model_fail_sync_all(struct sim_crash_model *model, const char *folder);
 void sim_crash_model_commit_names(struct sim_crash_model *model);
 
 /* Changes the real files. No process may be using them. */

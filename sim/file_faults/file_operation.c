@@ -2,6 +2,7 @@
 #include "sim/file_faults/file_operation.h"
 
 #include "sim/file_faults/syscall_table.h"
+#include "sim/file_faults/unsynced_data.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -36,7 +37,7 @@ static bool exists(const char *path) {
     return lstat(path, &inode) == 0;
 }
 
-/* These three return whether the file is in the folder. */
+/* These two return whether the file is in the folder. */
 static bool read_name(const struct decoding *d, uint8_t dir, uint8_t name, bool follows,
                       char ret_path[static PATH_MAX]) {
     int fd = dir == 0 ? AT_FDCWD : (int)argument(d, dir);
@@ -53,14 +54,25 @@ static bool find_by_name(const struct decoding *d, bool follows) {
     return true;
 }
 
+/* Whether it is a file or a folder, anywhere. One without a name is not in the folder. */
 static bool find_by_descriptor(const struct decoding *d) {
     struct sim_file_operation *operation = d->operation;
     struct stat *inode = &operation->inode;
     snprintf(operation->handle, PATH_MAX, "/proc/%d/fd/%d", d->tid, (int)argument(d, d->row->fd));
     ssize_t len = readlink(operation->handle, operation->path, PATH_MAX - 1);
     operation->path[len > 0 ? len : 0] = '\0';
-    return is_inside(d->folder, operation->path) && stat(operation->handle, inode) == 0 &&
-           inode->st_nlink > 0 && (S_ISREG(inode->st_mode) || S_ISDIR(inode->st_mode));
+    if (operation->path[0] != '/' || stat(operation->handle, inode) != 0) {
+        return false;
+    }
+    operation->is_outside = !is_inside(d->folder, operation->path) || inode->st_nlink == 0;
+    return S_ISREG(inode->st_mode) || S_ISDIR(inode->st_mode);
+}
+
+/* Whether the name exists, anywhere. */
+static bool find_existing(const struct decoding *d, bool follows) {
+    d->operation->is_outside = !find_by_name(d, follows);
+    memcpy(d->operation->handle, d->operation->path, strlen(d->operation->path) + 1);
+    return exists(d->operation->path);
 }
 
 static enum sim_file_kind decode_open(const struct decoding *d) {
@@ -136,8 +148,7 @@ static enum sim_file_kind decode_write(const struct decoding *d) {
 
 static enum sim_file_kind decode_resize(const struct decoding *d) {
     struct sim_file_operation *operation = d->operation;
-    if (d->row->path != 0 ? !find_by_name(d, true) || !exists(operation->path)
-                          : !find_by_descriptor(d)) {
+    if (d->row->path != 0 ? !find_existing(d, true) : !find_by_descriptor(d)) {
         return SIM_FILE_NONE;
     }
     operation->bytes = (int64_t)argument(d, d->row->size);
@@ -151,19 +162,52 @@ static enum sim_file_kind decode_resize(const struct decoding *d) {
 
 static enum sim_file_kind decode_sync(const struct decoding *d) {
     struct sim_file_operation *operation = d->operation;
+    operation->bytes = SIM_WHOLE_FILE;
     if (d->row->form == SIM_SYS_SYNC) {
-        return find_by_descriptor(d) ? SIM_FILE_SYNC : SIM_FILE_SYNC_ELSEWHERE;
+        return find_by_descriptor(d) ? SIM_FILE_SYNC : SIM_FILE_NONE;
     }
     if (d->row->form == SIM_SYS_SYNC_ALL) {
         operation->can_fail = d->row->fd != 0;
         return SIM_FILE_SYNC;
     }
     if ((argument(d, d->row->flags) & MS_SYNC) == 0 ||
-        !sim_tracee_mapping(d->tid, d->call->args[0], operation->path)) {
+        !sim_tracee_mapping(d->tid, d->call->args[0], operation->path, &operation->offset)) {
         return SIM_FILE_NONE;
     }
-    memcpy(operation->handle, operation->path, strlen(operation->path) + 1);
-    return is_inside(d->folder, operation->path) ? SIM_FILE_SYNC : SIM_FILE_SYNC_ELSEWHERE;
+    uint64_t page = (uint64_t)sysconf(_SC_PAGESIZE), bytes = d->call->args[1];
+    if (bytes < INT64_MAX / 2) {
+        operation->bytes = (int64_t)((bytes + page - 1) / page * page);
+    }
+    sim_tracee_handle(d->tid, operation->path, operation->handle);
+    operation->is_outside = !is_inside(d->folder, operation->path);
+    return SIM_FILE_SYNC;
+}
+
+static enum sim_file_kind decode_link(const struct decoding *d) {
+    struct sim_file_operation *operation = d->operation;
+    bool follows = (argument(d, d->row->flags) & AT_SYMLINK_FOLLOW) != 0;
+    operation->is_hard_link = d->row->from_path != 0;
+    if (!operation->is_hard_link ||
+        !read_name(d, d->row->from_fd, d->row->from_path, follows, operation->from)) {
+        operation->from[0] = '\0';
+    }
+    operation->is_outside = !find_by_name(d, false);
+    bool is_relevant = !operation->is_outside || operation->from[0] != '\0';
+    return is_relevant && !exists(operation->path) ? SIM_FILE_LINK : SIM_FILE_NONE;
+}
+
+/* Writes to the standard streams are not seen unless every call of the process is stopped. For a
+ * file outside the folder, that is worth it only if they sync it. */
+static enum sim_file_kind decode_redirect(const struct decoding *d) {
+    struct sim_file_operation *operation = d->operation;
+    int fd = (int)argument(d, d->row->fd), flags;
+    if (!find_by_descriptor(d)) {
+        return SIM_FILE_NONE;
+    }
+    operation->is_synchronous =
+        sim_tracee_position(d->fdinfo, d->tid, fd, &operation->offset, &flags) &&
+        (flags & O_DSYNC) != 0;
+    return SIM_FILE_REDIRECT;
 }
 
 static enum sim_file_kind decode_rename(const struct decoding *d) {
@@ -174,15 +218,15 @@ static enum sim_file_kind decode_rename(const struct decoding *d) {
         strcmp(operation->from, operation->path) == 0) {
         return SIM_FILE_NONE;
     }
+    operation->exchanges = (argument(d, d->row->flags) & RENAME_EXCHANGE) != 0;
+    operation->moves_out = !is_to_inside && !operation->exchanges;
     if (!is_to_inside) {
         memcpy(operation->path, operation->from, strlen(operation->from) + 1);
-        return SIM_FILE_UNLINK;
     }
-    if (!is_from_inside) {
+    if (!is_from_inside || !is_to_inside) {
         operation->from[0] = '\0';
     }
-    operation->exchanges = (argument(d, d->row->flags) & RENAME_EXCHANGE) != 0;
-    return SIM_FILE_RENAME;
+    return operation->moves_out ? SIM_FILE_UNLINK : SIM_FILE_RENAME;
 }
 
 /* SQLite's index of its write-ahead log is mapped, but rebuilt after every crash. */
@@ -215,15 +259,15 @@ static enum sim_file_kind decode(const struct decoding *d) {
     case SIM_SYS_RENAME:
         return decode_rename(d);
     case SIM_SYS_UNLINK:
-        return find_by_name(d, false) && exists(path) ? SIM_FILE_UNLINK : SIM_FILE_NONE;
+        return find_existing(d, false) ? SIM_FILE_UNLINK : SIM_FILE_NONE;
     case SIM_SYS_MKDIR:
         return find_by_name(d, false) && !exists(path) ? SIM_FILE_MKDIR : SIM_FILE_NONE;
     case SIM_SYS_LINK:
-        return find_by_name(d, false) && !exists(path) ? SIM_FILE_LINK : SIM_FILE_NONE;
+        return decode_link(d);
     case SIM_SYS_MAP:
         return decode_map(d);
     case SIM_SYS_REDIRECT:
-        return find_by_descriptor(d) ? SIM_FILE_REDIRECT : SIM_FILE_NONE;
+        return decode_redirect(d);
     case SIM_SYS_SUBMIT:
         return SIM_FILE_SUBMIT;
     }
@@ -238,6 +282,7 @@ void sim_file_decode(pid_t tid, const struct sim_syscall *call, const char *fold
     operation->path[0] = operation->from[0] = operation->handle[0] = '\0';
     operation->offset = operation->bytes = 0;
     operation->is_synchronous = operation->exchanges = operation->can_be_short = false;
+    operation->is_outside = operation->is_hard_link = operation->moves_out = false;
     operation->can_fail = true;
     operation->kind = d.row == NULL ? SIM_FILE_NONE : decode(&d);
     operation->needs_space =

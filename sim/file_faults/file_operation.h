@@ -1,4 +1,4 @@
-/* What a system call is about to do to the files below one folder. */
+/* What a system call is about to do to the files below one folder, or to one elsewhere. */
 #ifndef SIM_FILE_FAULTS_FILE_OPERATION_H
 #define SIM_FILE_FAULTS_FILE_OPERATION_H
 
@@ -20,19 +20,21 @@ enum sim_file_kind {
     SIM_FILE_MAP,
     SIM_FILE_REDIRECT,
     SIM_FILE_SUBMIT,
-    SIM_FILE_SYNC_ELSEWHERE,
     SIM_FILE_NONE
 };
 
 struct sim_file_operation {
     enum sim_file_kind kind;
     char path[PATH_MAX];   /* of a rename: the new name; empty for a sync of everything */
-    char from[PATH_MAX];   /* the old name of a rename; empty if it is outside the folder */
+    char from[PATH_MAX];   /* the old name of a rename or a link; empty if it is outside */
     char handle[PATH_MAX]; /* a path that leads to the file even if it has been renamed */
     struct stat inode;     /* of a write or an allocation: its file */
-    int64_t offset;        /* of a write; -1 appends */
-    int64_t bytes;         /* of a write; the new length of a truncation */
-    bool is_synchronous;   /* a write that syncs its file */
+    int64_t offset;        /* of a write or a sync; -1 appends */
+    int64_t bytes;         /* of a write or a sync; the new length of a truncation */
+    bool is_outside;       /* no fault hits it, but its file may yet enter the folder */
+    bool is_hard_link;
+    bool moves_out;        /* an unlink that is a rename to a place outside */
+    bool is_synchronous;   /* a write that syncs what it writes */
     bool exchanges;        /* a rename that swaps two names */
     bool can_fail;         /* the call has a way to report an error */
     bool needs_space;      /* it can fail with ENOSPC */

@@ -3,6 +3,7 @@
 
 #include "sim/os/files.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdlib.h>
@@ -26,6 +27,27 @@ void sim_image_walk(const char *folder, sim_image_visitor *visit, void *ctx) {
     free(listing.names);
 }
 
+/* Holes stay holes: a database may have mapped far more than it has written. */
+static bool copy_data(int in, int out, off_t length) {
+    for (off_t at = 0; at < length;) {
+        off_t data = lseek(in, at, SEEK_DATA);
+        if (data < 0 && errno == ENXIO) {
+            break;
+        }
+        at = data < 0 ? at : data;
+        off_t end = lseek(in, at, SEEK_HOLE);
+        end = end <= at || end > length ? length : end;
+        if (at < end) {
+            ssize_t sent =
+                lseek(out, at, SEEK_SET) < 0 ? -1 : sendfile(out, in, &at, (size_t)(end - at));
+            if (sent <= 0) {
+                return sent == 0; /* it has been truncated meanwhile */
+            }
+        }
+    }
+    return ftruncate(out, length) == 0;
+}
+
 static bool copy_file(int from, const char *to, int64_t length, mode_t mode) {
     char path[40];
     snprintf(path, sizeof path, "/proc/self/fd/%d", from);
@@ -34,12 +56,9 @@ static bool copy_file(int from, const char *to, int64_t length, mode_t mode) {
         return false;
     }
     int out = open(to, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-    ssize_t sent = out < 0 ? -1 : 1;
-    for (; length > 0 && sent > 0; length -= sent) {
-        sent = sendfile(out, in, NULL, (size_t)length);
-    }
+    bool is_copied = out >= 0 && copy_data(in, out, length);
     close(in);
-    return out >= 0 && close(out) == 0 && sent >= 0;
+    return out >= 0 && close(out) == 0 && is_copied;
 }
 
 bool sim_image_copy_entry(int from, const char *to, int64_t length) {
@@ -62,7 +81,7 @@ struct copying {
     size_t folder_len;
     const char *to;
     const struct sim_unsynced_data *data;
-    bool has_failed;
+    int error; /* of the last entry that could not be copied */
 };
 
 static void copy_one(void *ctx, const char *path, const struct stat *inode) {
@@ -73,10 +92,11 @@ static void copy_one(void *ctx, const char *path, const struct stat *inode) {
         return;
     }
     char *to = cli_text("%s%s", copying->to, path + copying->folder_len);
-    if (S_ISSOCK(inode->st_mode) || S_ISFIFO(inode->st_mode)) {
-        copying->has_failed |= link(path, to) != 0; /* it still leads to its server */
-    } else {
-        copying->has_failed |= !sim_image_copy_entry(from, to, length);
+    bool is_channel = S_ISSOCK(inode->st_mode) || S_ISFIFO(inode->st_mode);
+    errno = EINVAL;
+    /* A link still leads to the server. */
+    if (is_channel ? link(path, to) != 0 : !sim_image_copy_entry(from, to, length)) {
+        copying->error = errno;
     }
     free(to);
     close(from);
@@ -87,10 +107,11 @@ char *sim_image_copy(const char *folder, const struct sim_unsynced_data *data) {
     struct copying copying = {.folder_len = strlen(folder), .to = to, .data = data};
     if (mkdtemp(to) != NULL) {
         sim_image_walk(folder, copy_one, &copying);
-        if (!copying.has_failed) {
+        if (copying.error == 0) {
             return to;
         }
         cli_remove_folder(to);
+        errno = copying.error;
     }
     free(to);
     return NULL;

@@ -42,7 +42,7 @@ static const struct sim_syscall_row rows[] = {
     {SYS_renameat2, SIM_SYS_RENAME, .from_fd = 1, .from_path = 2, .fd = 3, .path = 4, .flags = 5},
     {SYS_unlinkat, SIM_SYS_UNLINK, .fd = 1, .path = 2},
     {SYS_mkdirat, SIM_SYS_MKDIR, .fd = 1, .path = 2},
-    {SYS_linkat, SIM_SYS_LINK, .fd = 3, .path = 4},
+    {SYS_linkat, SIM_SYS_LINK, .from_fd = 1, .from_path = 2, .fd = 3, .path = 4, .flags = 5},
     {SYS_symlinkat, SIM_SYS_LINK, .fd = 2, .path = 3},
     {SYS_mmap, SIM_SYS_MAP, .flags = 4, .fd = 5},
     {SYS_dup3, SIM_SYS_REDIRECT, .fd = 1},
@@ -57,7 +57,7 @@ static const struct sim_syscall_row rows[] = {
     {SYS_unlink, SIM_SYS_UNLINK, .path = 1},
     {SYS_rmdir, SIM_SYS_UNLINK, .path = 1},
     {SYS_mkdir, SIM_SYS_MKDIR, .path = 1},
-    {SYS_link, SIM_SYS_LINK, .path = 2},
+    {SYS_link, SIM_SYS_LINK, .from_path = 1, .path = 2},
     {SYS_symlink, SIM_SYS_LINK, .path = 2},
     {SYS_dup2, SIM_SYS_REDIRECT, .fd = 1},
 #endif

@@ -14,7 +14,8 @@
 #include <sys/user.h>
 #include <unistd.h>
 
-#define PAGE_BYTES 4096u /* the smallest there is */
+#define TEXT_PIECE_BYTES 256u /* divides every page size */
+#define LINK_BYTES 64
 
 long sim_ptrace(int request, pid_t tid, uintptr_t address, uintptr_t data) {
     return syscall(SYS_ptrace, (long)request, (long)tid, address, data);
@@ -74,16 +75,32 @@ void sim_tracee_restore(pid_t tid, const struct sim_syscall *call) {
 
 /* --- memory and files ------------------------------------------------------------------------- */
 
+/* Aligned words, so that none reaches into a page that may not be mapped. */
+static bool peek(pid_t tid, uint64_t address, uint8_t *bytes, size_t len) {
+    for (size_t done = 0, step; done < len; done += step) {
+        uint8_t word[sizeof(long)];
+        size_t skipped = (address + done) % sizeof word;
+        if (sim_ptrace(PTRACE_PEEKDATA, tid, address + done - skipped, (uintptr_t)word) != 0) {
+            return false;
+        }
+        step = sizeof word - skipped < len - done ? sizeof word - skipped : len - done;
+        memcpy(bytes + done, word + skipped, step);
+    }
+    return true;
+}
+
+/* A seccomp profile or the kernel's configuration can withhold process_vm_readv but not ptrace. */
 bool sim_tracee_read(pid_t tid, uint64_t address, void *bytes, size_t len) {
     /* NOLINTNEXTLINE(performance-no-int-to-ptr): an address in another process */
     struct iovec here = {bytes, len}, there = {(void *)(uintptr_t)address, len};
-    return process_vm_readv(tid, &here, 1, &there, 1, 0) == (ssize_t)len;
+    return process_vm_readv(tid, &here, 1, &there, 1, 0) == (ssize_t)len ||
+           peek(tid, address, bytes, len);
 }
 
-/* Page by page, because the page behind the text may not be mapped. */
+/* In aligned pieces, because the page behind the text may not be mapped. */
 static bool read_text(pid_t tid, uint64_t address, char text[static PATH_MAX]) {
     for (size_t len = 0, step; len < PATH_MAX; len += step) {
-        step = PAGE_BYTES - (address + len) % PAGE_BYTES;
+        step = TEXT_PIECE_BYTES - (address + len) % TEXT_PIECE_BYTES;
         step = step < PATH_MAX - len ? step : PATH_MAX - len;
         if (!sim_tracee_read(tid, address + len, text + len, step)) {
             return false;
@@ -128,17 +145,41 @@ bool sim_tracee_path(pid_t tid, int dir, uint64_t address, bool follows,
     return resolve(given, follows, ret_path);
 }
 
-bool sim_tracee_mapping(pid_t tid, uint64_t address, char ret_path[static PATH_MAX]) {
+/* Whether the target of one of its descriptors begins with `prefix`. */
+static bool find_descriptor(pid_t tid, const char *prefix, char ret_link[static LINK_BYTES]) {
+    char target[PATH_MAX];
+    size_t len = strlen(prefix);
+    bool is_found = false;
+    snprintf(ret_link, LINK_BYTES, "/proc/%d/fd", tid);
+    struct sim_listing descriptors = sim_list_folder(ret_link, SIM_BY_BYTES);
+    for (size_t i = 0; i < descriptors.count && !is_found; i++) {
+        snprintf(ret_link, LINK_BYTES, "/proc/%d/fd/%s", tid, descriptors.names[i]);
+        is_found = readlink(ret_link, target, sizeof target) >= (ssize_t)len &&
+                   memcmp(target, prefix, len) == 0;
+    }
+    free(descriptors.names);
+    return is_found;
+}
+
+void sim_tracee_handle(pid_t tid, const char *path, char ret_handle[static PATH_MAX]) {
+    if (access(path, F_OK) == 0 || !find_descriptor(tid, path, ret_handle)) {
+        snprintf(ret_handle, PATH_MAX, "%s", path);
+    }
+}
+
+bool sim_tracee_mapping(pid_t tid, uint64_t address, char ret_path[static PATH_MAX],
+                        int64_t *ret_offset) {
     char line[PATH_MAX + 128];
     bool is_found = false;
     snprintf(line, sizeof line, "/proc/%d/maps", tid);
     FILE *maps = fopen(line, "re");
     while (maps != NULL && !is_found && fgets(line, sizeof line, maps) != NULL) {
         char *rest;
-        uint64_t from = strtoull(line, &rest, 16), to = strtoull(rest + 1, NULL, 16);
+        uint64_t from = strtoull(line, &rest, 16), to = strtoull(rest + 1, &rest, 16);
         const char *path = strchr(line, '/');
         is_found = from <= address && address < to && path != NULL;
         if (is_found) {
+            *ret_offset = (int64_t)(strtoull(rest + strlen(" rw-s"), NULL, 16) + address - from);
             snprintf(ret_path, PATH_MAX, "%.*s", (int)strcspn(path, "\n"), path);
         }
     }
@@ -149,17 +190,9 @@ bool sim_tracee_mapping(pid_t tid, uint64_t address, char ret_path[static PATH_M
 }
 
 bool sim_tracee_has_open(pid_t tid, const char *folder) {
-    char link[64], target[PATH_MAX];
-    size_t folder_len = strlen(folder);
-    bool is_found = false;
-    snprintf(link, sizeof link, "/proc/%d/fd", tid);
-    struct sim_listing descriptors = sim_list_folder(link, SIM_BY_BYTES);
-    for (size_t i = 0; i < descriptors.count && !is_found; i++) {
-        snprintf(link, sizeof link, "/proc/%d/fd/%s", tid, descriptors.names[i]);
-        is_found = readlink(link, target, sizeof target) > (ssize_t)folder_len &&
-                   memcmp(target, folder, folder_len) == 0 && target[folder_len] == '/';
-    }
-    free(descriptors.names);
+    char link[LINK_BYTES], *prefix = cli_text("%s/", folder);
+    bool is_found = find_descriptor(tid, prefix, link);
+    free(prefix);
     return is_found;
 }
 

@@ -37,8 +37,11 @@ bool sim_tracee_read(pid_t tid, uint64_t address, void *bytes, size_t len);
  * descriptor `dir`. The last component need not exist, and is resolved only if `follows`. */
 bool sim_tracee_path(pid_t tid, int dir, uint64_t address, bool follows,
                      char ret_path[static PATH_MAX]);
-/* The path of the file that is mapped at `address`. */
-bool sim_tracee_mapping(pid_t tid, uint64_t address, char ret_path[static PATH_MAX]);
+/* The path of the file that is mapped at `address`, and the offset in it. */
+bool sim_tracee_mapping(pid_t tid, uint64_t address, char ret_path[static PATH_MAX],
+                        int64_t *ret_offset);
+/* A path that leads to such a file even if it has no name, provided that it is still open. */
+void sim_tracee_handle(pid_t tid, const char *path, char ret_handle[static PATH_MAX]);
 /* The position and the open flags of a descriptor. */
 bool sim_tracee_position(struct sim_fdinfo *last, pid_t tid, int fd, int64_t *ret_position,
                          int *ret_flags);

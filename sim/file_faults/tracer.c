@@ -6,7 +6,9 @@
 #include "sim/file_faults/tracer.h"
 
 #include "sim/base/memory.h"
+#include "sim/file_faults/model_updates.h"
 #include "sim/file_faults/syscall_table.h"
+#include "sim/os/full_disk.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -103,6 +105,7 @@ void sim_tracer_init(struct sim_tracer *tracer, const char *folder) {
                                   .fd = signalfd(-1, &child, SFD_NONBLOCK | SFD_CLOEXEC),
                                   .blocked_signal = sigismember(&before, SIGCHLD) == 0};
     tracer->is_refused = tracer->folder == NULL || tracer->fd < 0;
+    sim_unsynced_settle_outside(&tracer->model.data);
 }
 
 void sim_tracer_done(struct sim_tracer *tracer) {
@@ -247,40 +250,31 @@ static void note_result(struct sim_tracer *tracer, struct sim_task *task, int64_
     if (running->is_short) {
         sim_tracee_restore(task->tid, &task->call);
     }
-    if (result >= 0 && operation->kind == SIM_FILE_RENAME) {
-        sim_crash_model_renamed(&tracer->model, operation->from[0] != '\0' ? operation->from : NULL,
-                                operation->path, running->replaced, operation->exchanges);
+    if (result >= 0) {
+        sim_model_after(&tracer->model, operation, result, running->replaced);
         running->replaced = -1;
-    } else if (result >= 0 && operation->kind != SIM_FILE_WRITE) {
-        sim_crash_model_created(&tracer->model, operation->path);
-    } else if (result >= 0 && operation->is_synchronous) {
-        sim_crash_model_sync(&tracer->model, operation->handle);
+    } else if (!operation->is_outside) {
+        sim_stop_if_no_space((int)-result, tracer->folder);
     }
     end_running(task);
 }
 
-/* Returns whether the model also needs the result. */
-static bool note_operation(struct sim_crash_model *model,
-                           const struct sim_file_operation *operation) {
-    switch (operation->kind) {
-    case SIM_FILE_WRITE:
-    case SIM_FILE_ALLOCATE:
-        if (!sim_unsynced_covers(&model->data, &operation->inode, operation->offset)) {
-            sim_unsynced_write(&model->data, operation->handle, operation->offset,
-                               operation->bytes);
-        }
-        return operation->is_synchronous;
-    case SIM_FILE_TRUNCATE:
-        sim_unsynced_truncate(&model->data, operation->handle, operation->bytes);
-        return false;
-    case SIM_FILE_SYNC:
-        sim_crash_model_sync(model, operation->path[0] != '\0' ? operation->handle : NULL);
-        return false;
-    case SIM_FILE_UNLINK:
-        sim_crash_model_unlink(model, operation->path);
-        return false;
-    default:
-        return true;
+/* A real lack of space must not look like a failure of the exporter. */
+static bool may_fill_disk(const struct sim_tracer *tracer,
+                          const struct sim_file_operation *operation) {
+    return !operation->is_outside &&
+           (operation->kind == SIM_FILE_WRITE || operation->kind == SIM_FILE_ALLOCATE) &&
+           sim_disk_lacks_space(tracer->folder, (uint64_t)operation->bytes);
+}
+
+static void begin(struct sim_tracer *tracer, struct sim_task *task,
+                  const struct sim_file_operation *operation, bool is_short) {
+    if (sim_model_before(&tracer->model, tracer->folder, operation) || is_short ||
+        may_fill_disk(tracer, operation)) {
+        bool is_rename = operation->kind == SIM_FILE_RENAME;
+        task->running = sim_must_alloc(sizeof *task->running);
+        *task->running = (struct running){
+            *operation, is_rename ? sim_crash_model_keep(operation->path) : -1, is_short};
     }
 }
 
@@ -305,11 +299,10 @@ void sim_tracer_release(struct sim_tracer *tracer, const struct sim_file_stop *s
         return;
     }
     task->waits_at = 0;
-    if (error == 0 && (note_operation(&tracer->model, operation) || is_short)) {
-        bool is_rename = operation->kind == SIM_FILE_RENAME;
-        task->running = sim_must_alloc(sizeof *task->running);
-        *task->running = (struct running){
-            *operation, is_rename ? sim_crash_model_keep(operation->path) : -1, is_short};
+    if (error == 0) {
+        begin(tracer, task, operation, is_short);
+    } else {
+        sim_model_failed(&tracer->model, tracer->folder, operation);
     }
     if (error != 0 || operation->kind == SIM_FILE_SYNC) {
         sim_tracee_skip(task->tid, -error);
@@ -328,21 +321,24 @@ static void note_writer(const struct sim_task *task) {
 
 /* Returns whether the thread waits at an operation. */
 static bool on_entry(struct sim_tracer *tracer, struct sim_task *task, struct sim_file_stop *stop) {
+    const struct sim_file_operation *operation = &stop->operation;
     sim_file_decode(task->tid, &task->call, tracer->folder, &tracer->fdinfo, &stop->operation);
-    switch (stop->operation.kind) {
+    if (operation->is_outside && operation->kind != SIM_FILE_NONE) {
+        task->stops_always |= operation->kind == SIM_FILE_REDIRECT && operation->is_synchronous;
+        begin(tracer, task, operation, false);
+        return false;
+    }
+    switch (operation->kind) {
     case SIM_FILE_MAP:
         note_writer(task);
         tracer->has_mapping = true;
-        sim_unsynced_map(&tracer->model.data, stop->operation.handle);
+        begin(tracer, task, operation, false);
         return false;
     case SIM_FILE_REDIRECT:
         task->stops_always = true;
         return false;
     case SIM_FILE_SUBMIT:
         tracer->has_async_io = true;
-        return false;
-    case SIM_FILE_SYNC_ELSEWHERE:
-        sim_crash_model_commit_names(&tracer->model);
         return false;
     case SIM_FILE_NONE:
         return false;

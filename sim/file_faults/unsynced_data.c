@@ -1,45 +1,22 @@
-/* An undo log for each file: its durable length, and the durable contents of every sector that has
- * been overwritten or cut off since. So an append costs no memory, and a sync copies nothing.
+/* The list of files with an undo log (unsynced_file.h), and the changes that go into the logs.
  *
- * A change that was not announced, or that cannot be saved, survives a power loss. The model may
- * thus miss a loss, but it never invents one. */
-#include "sim/file_faults/unsynced_data.h"
+ * Inside the folder, an overwrite that was not announced or cannot be saved survives a power loss.
+ * A file from outside is trusted only as far as its syncs were seen. */
+#include "sim/file_faults/unsynced_file.h"
 
 #include "sim/base/memory.h"
-#include "waggle/base/hash.h"
+#include "sim/os/real_time.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
-#define SECTOR SIM_SECTOR_BYTES
-#define SECTORS_PER_READ 16
-#define MAPPED_BYTES_MAX (64 << 20) /* stores beyond this offset of a mapped file always survive */
-
-struct sim_unsynced_file {
-    struct sim_unsynced_file *next;
-    dev_t device;
-    ino_t inode;
-    int64_t durable;  /* length after a power loss that keeps nothing */
-    int64_t shortest; /* length since then; less than `durable` after a truncation */
-    int64_t finished; /* length at the last sync; a power loss may leave a torn append behind it */
-    uint8_t **saved;  /* by sector below `durable`; NULL = unchanged */
-    bool is_mapped;
-};
-
-static int64_t min(int64_t a, int64_t b) { return a < b ? a : b; }
-static int64_t sectors_in(int64_t bytes) { return (bytes + SECTOR - 1) / SECTOR; }
-
-uint64_t sim_crash_choose(struct sim_crash *crash, uint64_t most) {
-    uint64_t drawn = wg_hash_mix(wg_hash_mix(crash->seed, ++crash->draws), crash->seed);
-    return crash->tears ? (drawn >> 16) % (most + 1) : 0;
-}
+/* Each sync of a mapped file copies it, and most of those outside never enter the folder. */
+#define MAPPED_OUTSIDE_BYTES_MAX (1 << 20)
 
 /* --- the list --------------------------------------------------------------------------------- */
 
-static struct sim_unsynced_file *find(const struct sim_unsynced_data *data,
-                                      const struct stat *inode) {
+struct sim_unsynced_file *sim_unsynced_find(const struct sim_unsynced_data *data,
+                                            const struct stat *inode) {
     struct sim_unsynced_file *file = data->files;
     while (file != NULL && (file->inode != inode->st_ino || file->device != inode->st_dev)) {
         file = file->next;
@@ -47,32 +24,25 @@ static struct sim_unsynced_file *find(const struct sim_unsynced_data *data,
     return file;
 }
 
-static void set_durable(struct sim_unsynced_file *file, int64_t length) {
-    for (int64_t i = 0; file->saved != NULL && i < sectors_in(file->durable); i++) {
-        free(file->saved[i]);
-    }
-    free(file->saved);
-    file->saved = NULL;
-    file->durable = file->shortest = length;
+static struct sim_unsynced_file *add(struct sim_unsynced_data *data, const struct stat *inode,
+                                     int64_t durable) {
+    struct sim_unsynced_file *file = sim_must_alloc(sizeof *file);
+    *file = (struct sim_unsynced_file){.next = data->files,
+                                       .device = inode->st_dev,
+                                       .inode = inode->st_ino,
+                                       .durable = durable,
+                                       .shortest = durable,
+                                       .finished = durable};
+    return data->files = file;
 }
 
-static struct sim_unsynced_file *find_or_add(struct sim_unsynced_data *data, const char *path) {
-    struct stat inode;
-    if (stat(path, &inode) != 0 || !S_ISREG(inode.st_mode)) {
+static struct sim_unsynced_file *find_or_add(struct sim_unsynced_data *data, const char *path,
+                                             struct stat *ret_inode) {
+    if (stat(path, ret_inode) != 0 || !S_ISREG(ret_inode->st_mode)) {
         return NULL;
     }
-    struct sim_unsynced_file *file = find(data, &inode);
-    if (file == NULL) {
-        file = sim_must_alloc(sizeof *file);
-        *file = (struct sim_unsynced_file){.next = data->files,
-                                           .device = inode.st_dev,
-                                           .inode = inode.st_ino,
-                                           .durable = inode.st_size,
-                                           .shortest = inode.st_size,
-                                           .finished = inode.st_size};
-        data->files = file;
-    }
-    return file;
+    struct sim_unsynced_file *file = sim_unsynced_find(data, ret_inode);
+    return file != NULL ? file : add(data, ret_inode, ret_inode->st_size);
 }
 
 static void remove_file(struct sim_unsynced_data *data, struct sim_unsynced_file *file) {
@@ -81,12 +51,12 @@ static void remove_file(struct sim_unsynced_data *data, struct sim_unsynced_file
         link = &(*link)->next;
     }
     *link = file->next;
-    set_durable(file, 0);
+    sim_undo_reset(file, 0);
     free(file);
 }
 
 void sim_unsynced_forget(struct sim_unsynced_data *data, const struct stat *inode) {
-    struct sim_unsynced_file *file = find(data, inode);
+    struct sim_unsynced_file *file = sim_unsynced_find(data, inode);
     if (file != NULL) {
         remove_file(data, file);
     }
@@ -95,7 +65,7 @@ void sim_unsynced_forget(struct sim_unsynced_data *data, const struct stat *inod
 void sim_unsynced_move(struct sim_unsynced_data *data, const struct stat *from,
                        const struct stat *to) {
     sim_unsynced_forget(data, to);
-    struct sim_unsynced_file *file = find(data, from);
+    struct sim_unsynced_file *file = sim_unsynced_find(data, from);
     if (file != NULL) {
         file->device = to->st_dev;
         file->inode = to->st_ino;
@@ -110,170 +80,163 @@ void sim_unsynced_free(struct sim_unsynced_data *data) {
 
 /* --- changes ---------------------------------------------------------------------------------- */
 
-static void save(struct sim_unsynced_file *file, const char *path, int64_t from, int64_t to) {
-    to = min(to, file->durable);
-    int fd = from < to ? open(path, O_RDONLY | O_CLOEXEC) : -1;
-    if (fd < 0) {
-        return;
+static void save_mapped(struct sim_unsynced_file *file, const char *path, int64_t from,
+                        int64_t to) {
+    if (file->is_mapped) {
+        int64_t limit = file->is_out ? MAPPED_OUTSIDE_BYTES_MAX : SIM_TRACKED_BYTES_MAX;
+        sim_undo_save(file, path, from, sim_shorter(to, limit));
     }
-    if (file->saved == NULL) {
-        file->saved = sim_must_zeros((size_t)sectors_in(file->durable) * sizeof *file->saved);
-    }
-    for (int64_t first = from / SECTOR; first < sectors_in(to); first += SECTORS_PER_READ) {
-        uint8_t block[SECTORS_PER_READ * SECTOR] = {0};
-        int64_t count = min(SECTORS_PER_READ, sectors_in(to) - first);
-        ssize_t got = pread(fd, block, (size_t)(count * SECTOR), first * SECTOR);
-        for (int64_t i = 0; i * SECTOR < got; i++) {
-            if (file->saved[first + i] == NULL) {
-                file->saved[first + i] = memcpy(sim_must_alloc(SECTOR), block + i * SECTOR, SECTOR);
-            }
-        }
-    }
-    close(fd);
 }
 
 bool sim_unsynced_covers(const struct sim_unsynced_data *data, const struct stat *inode,
                          int64_t offset) {
-    const struct sim_unsynced_file *file = find(data, inode);
-    return file != NULL && (offset < 0 || offset >= file->durable);
+    const struct sim_unsynced_file *file = sim_unsynced_find(data, inode);
+    return file != NULL && !file->has_dropped && (offset < 0 || offset >= file->durable);
 }
 
 void sim_unsynced_write(struct sim_unsynced_data *data, const char *path, int64_t offset,
                         int64_t bytes) {
-    struct sim_unsynced_file *file = find_or_add(data, path);
-    if (file != NULL && offset >= 0 && offset < file->durable) {
-        save(file, path, offset, offset + min(bytes, file->durable));
+    struct stat inode;
+    struct sim_unsynced_file *file = find_or_add(data, path, &inode);
+    if (file == NULL) {
+        return;
+    }
+    int64_t from = offset < 0 ? inode.st_size : offset;
+    int64_t to = from + sim_shorter(bytes, INT64_MAX / 2 - from);
+    sim_undo_save(file, path, from, to);
+    sim_undo_rewrite(file, from, to);
+}
+
+void sim_unsynced_allocate(struct sim_unsynced_data *data, const char *path) {
+    struct stat inode;
+    struct sim_unsynced_file *file = find_or_add(data, path, &inode);
+    if (file != NULL) {
+        file->is_extended = true;
     }
 }
 
 void sim_unsynced_truncate(struct sim_unsynced_data *data, const char *path, int64_t length) {
-    struct sim_unsynced_file *file = find_or_add(data, path);
+    struct stat inode;
+    struct sim_unsynced_file *file = find_or_add(data, path, &inode);
     if (file != NULL && length >= 0) {
-        save(file, path, length, file->durable);
-        file->shortest = min(file->shortest, length);
-        file->finished = min(file->finished, length);
+        sim_undo_save(file, path, length, file->durable);
+        sim_undo_rewrite(file, length, inode.st_size);
+        file->shortest = sim_shorter(file->shortest, length);
+        file->finished = sim_shorter(file->finished, length);
+        file->is_extended |= length > inode.st_size;
     }
 }
 
 void sim_unsynced_map(struct sim_unsynced_data *data, const char *path) {
-    struct sim_unsynced_file *file = find_or_add(data, path);
+    struct stat inode;
+    struct sim_unsynced_file *file = find_or_add(data, path, &inode);
     if (file != NULL) {
         file->is_mapped = true;
-        save(file, path, 0, MAPPED_BYTES_MAX);
+        sim_undo_rewrite(file, 0, inode.st_size);
+        save_mapped(file, path, 0, inode.st_size);
     }
 }
 
-void sim_unsynced_sync(struct sim_unsynced_data *data, const char *path) {
+/* --- syncs ------------------------------------------------------------------------------------ */
+
+static struct sim_unsynced_file *find_at(const struct sim_unsynced_data *data, const char *path,
+                                         struct stat *ret_inode) {
+    return stat(path, ret_inode) == 0 ? sim_unsynced_find(data, ret_inode) : NULL;
+}
+
+void sim_unsynced_sync(struct sim_unsynced_data *data, const char *path, int64_t offset,
+                       int64_t bytes) {
+    const int64_t page = SIM_PAGE_BYTES;
     struct stat inode;
-    if (path == NULL) {
-        sim_unsynced_free(data);
+    struct sim_unsynced_file *file = find_at(data, path, &inode);
+    if (file == NULL) {
         return;
     }
-    struct sim_unsynced_file *file = stat(path, &inode) == 0 ? find(data, &inode) : NULL;
-    if (file != NULL) {
-        bool is_mapped = file->is_mapped;
+    int64_t from = offset < 0 ? inode.st_size - sim_shorter(bytes, inode.st_size) : offset;
+    int64_t to = from + sim_shorter(bytes, inode.st_size - from);
+    if (from > 0 || to < inode.st_size || file->has_dropped) {
+        sim_undo_sync(file, path, inode.st_size, from, to);
+    } else if (file->is_mapped || file->has_been_out) {
+        sim_undo_reset(file, inode.st_size);
+        file->finished = inode.st_size;
+    } else {
         remove_file(data, file);
-        if (is_mapped) {
-            sim_unsynced_map(data, path);
-        }
-    }
-}
-
-/* --- power loss ------------------------------------------------------------------------------- */
-
-static bool restore(const struct sim_unsynced_file *file, int fd, int64_t sector) {
-    size_t bytes = (size_t)min(SECTOR, file->durable - sector * SECTOR);
-    return pwrite(fd, file->saved[sector], bytes, sector * SECTOR) == (ssize_t)bytes;
-}
-
-/* An append survives up to a sector boundary, or completely. */
-static int64_t choose_length(struct sim_crash *crash, int64_t least, int64_t most) {
-    if (most <= least) {
-        return least;
-    }
-    int64_t first = least / SECTOR;
-    int64_t kept = (int64_t)sim_crash_choose(crash, (uint64_t)(sectors_in(most) - first));
-    return kept == 0 ? least : min(most, (first + kept) * SECTOR);
-}
-
-/* Restores sectors, and returns the length that the file is left with. */
-static int64_t roll_back(const struct sim_unsynced_file *file, int fd, int64_t length,
-                         struct sim_crash *crash) {
-    bool is_truncated = file->shortest < file->durable;
-    bool undoes_truncation = is_truncated && sim_crash_choose(crash, 1) == 0;
-    int64_t base = is_truncated && !undoes_truncation ? file->shortest : file->durable;
-    int64_t least = base, most = undoes_truncation ? base : length;
-    for (int64_t i = 0; file->saved != NULL && i < sectors_in(base); i++) {
-        int64_t end = (i + 1) * SECTOR;
-        if (file->saved[i] == NULL) {
-            continue;
-        }
-        bool is_lost = (undoes_truncation && end > file->shortest) || !sim_crash_choose(crash, 1);
-        is_lost = is_lost && restore(file, fd, i);
-        /* A sector is written as a whole, together with what was appended within it. */
-        if (end > base && is_lost) {
-            most = base;
-        } else if (end > base) {
-            least = min(end, length);
-        }
-    }
-    return choose_length(crash, least, most);
-}
-
-/* Also a file that its owner has made read-only. */
-static int open_for_writing(const char *path, mode_t mode) {
-    if ((mode & S_IWUSR) != 0) {
-        return open(path, O_WRONLY | O_CLOEXEC);
-    }
-    chmod(path, mode | S_IWUSR);
-    int fd = open(path, O_WRONLY | O_CLOEXEC);
-    chmod(path, mode);
-    return fd;
-}
-
-void sim_unsynced_crash(struct sim_unsynced_data *data, const char *path, struct sim_crash *crash) {
-    struct stat inode;
-    struct sim_unsynced_file *file = lstat(path, &inode) == 0 ? find(data, &inode) : NULL;
-    int fd = file == NULL ? -1 : open_for_writing(path, inode.st_mode & ALLPERMS);
-    if (fd < 0) {
         return;
     }
-    int64_t length = roll_back(file, fd, inode.st_size, crash);
-    if (ftruncate(fd, length) != 0) {
-        length = inode.st_size;
-    }
-    close(fd);
-    file->finished = crash->tears ? min(file->finished, length) : length;
-    file->is_mapped = false;
-    set_durable(file, length);
+    save_mapped(file, path, from / page * page, (to + page - 1) / page * page);
 }
 
-/* The end of the last complete line behind `from`; `from` without one, or in a binary file. */
-static int64_t last_line_end(int fd, int64_t from, int64_t length) {
-    char block[8 * SECTOR];
-    while (length > from) {
-        int64_t start = length - min(length - from, (int64_t)sizeof block);
-        ssize_t got = pread(fd, block, (size_t)(length - start), start);
-        if (got <= 0 || memchr(block, '\0', (size_t)got) != NULL) {
-            break;
-        }
-        const char *feed = memrchr(block, '\n', (size_t)got);
-        if (feed != NULL) {
-            return start + (feed - block) + 1;
-        }
-        length = start;
-    }
-    return from;
-}
-
-int64_t sim_unsynced_finished_length(const struct sim_unsynced_data *data, const char *path) {
+/* Stores to a mapping are not seen, so its pages may have been written again at any time. */
+void sim_unsynced_fail_sync(struct sim_unsynced_data *data, const char *path) {
     struct stat inode;
-    const struct sim_unsynced_file *file = lstat(path, &inode) == 0 ? find(data, &inode) : NULL;
-    int fd = file == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0) {
-        return -1;
+    struct sim_unsynced_file *file = find_at(data, path, &inode);
+    if (file != NULL && !file->is_mapped) {
+        sim_undo_drop(file, inode.st_size);
     }
-    int64_t length = last_line_end(fd, file->finished, inode.st_size);
-    close(fd);
-    return length < inode.st_size || length == 0 ? length : -1;
+}
+
+/* --- files outside the folder ----------------------------------------------------------------- */
+
+void sim_unsynced_settle_outside(struct sim_unsynced_data *data) {
+    data->settled_at = sim_file_time_now();
+    for (struct sim_unsynced_file *file = data->files, *next; file != NULL; file = next) {
+        next = file->next;
+        if (file->is_out) {
+            remove_file(data, file);
+        }
+    }
+}
+
+static bool is_after(struct statx_timestamp stamp, struct timespec time) {
+    return stamp.tv_sec != time.tv_sec ? stamp.tv_sec > time.tv_sec : stamp.tv_nsec > time.tv_nsec;
+}
+
+/* A copy can have the modification time of its original. */
+static bool is_settled(const struct sim_unsynced_data *data, const char *path) {
+    struct statx times;
+    return statx(AT_FDCWD, path, 0, STATX_MTIME | STATX_BTIME, &times) == 0 &&
+           !is_after(times.stx_mtime, data->settled_at) &&
+           ((times.stx_mask & STATX_BTIME) == 0 || !is_after(times.stx_btime, data->settled_at));
+}
+
+static struct sim_unsynced_file *find_or_distrust(struct sim_unsynced_data *data, const char *path,
+                                                  struct stat *ret_inode) {
+    if (stat(path, ret_inode) != 0 || !S_ISREG(ret_inode->st_mode)) {
+        return NULL;
+    }
+    struct sim_unsynced_file *file = sim_unsynced_find(data, ret_inode);
+    if (file == NULL) {
+        file = add(data, ret_inode, is_settled(data, path) ? ret_inode->st_size : 0);
+        file->is_out = true;
+    }
+    file->has_been_out = true;
+    return file;
+}
+
+/* Creations outside are not seen, so an empty file may be a new one with an old inode number. */
+void sim_unsynced_use_outside(struct sim_unsynced_data *data, const char *path) {
+    struct stat inode;
+    struct sim_unsynced_file *file = find_or_distrust(data, path, &inode);
+    if (file != NULL && file->is_out && inode.st_size == 0) {
+        sim_undo_reset(file, 0);
+        file->finished = 0;
+    }
+}
+
+void sim_unsynced_arrive(struct sim_unsynced_data *data, const char *path) {
+    struct stat inode;
+    struct sim_unsynced_file *file = find_or_distrust(data, path, &inode);
+    if (file != NULL) {
+        file->is_out = false;
+        save_mapped(file, path, 0, inode.st_size);
+    }
+}
+
+void sim_unsynced_leave(struct sim_unsynced_data *data, const char *path, bool stays_inside) {
+    struct stat inode;
+    struct sim_unsynced_file *file = find_or_add(data, path, &inode);
+    if (file != NULL) {
+        file->has_been_out = true;
+        file->is_out = !stays_inside && inode.st_nlink == 1;
+    }
 }

@@ -1,19 +1,24 @@
 /* What a power loss can undo in the contents of files: everything since each file's last sync.
  *
- * Files are identified by inode, so their state follows them through renames. A file that is not
- * listed here is durable as it is. Any path that leads to the file will do, also one in /proc. */
+ * Files are identified by inode, so their state follows them through renames. A file in the
+ * folder that is not listed here is durable as it is. Any path that leads to the file will do,
+ * also one in /proc. */
 #ifndef SIM_FILE_FAULTS_UNSYNCED_DATA_H
 #define SIM_FILE_FAULTS_UNSYNCED_DATA_H
 
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/stat.h>
+#include <time.h>
 
 #define SIM_SECTOR_BYTES 512
+#define SIM_PAGE_BYTES 4096 /* what a sync writes at least */
+#define SIM_WHOLE_FILE INT64_MAX
 
 /* All zero is empty. */
 struct sim_unsynced_data {
     struct sim_unsynced_file *files;
+    struct timespec settled_at; /* files outside that have not changed since then are durable */
 };
 
 /* The decisions of one power loss. */
@@ -28,15 +33,29 @@ uint64_t sim_crash_choose(struct sim_crash *crash, uint64_t most);
 /* Whether a write need not be announced: it is behind the durable end of a listed file. */
 bool sim_unsynced_covers(const struct sim_unsynced_data *data, const struct stat *inode,
                          int64_t offset);
-/* These three are called before the change. A negative offset appends. */
+/* These four are called before the change. A negative offset appends. */
 void sim_unsynced_write(struct sim_unsynced_data *data, const char *path, int64_t offset,
                         int64_t bytes);
+void sim_unsynced_allocate(struct sim_unsynced_data *data, const char *path);
 void sim_unsynced_truncate(struct sim_unsynced_data *data, const char *path, int64_t length);
 /* From now on any byte of the file may change unobserved. */
 void sim_unsynced_map(struct sim_unsynced_data *data, const char *path);
 
-/* NULL syncs all files. */
-void sim_unsynced_sync(struct sim_unsynced_data *data, const char *path);
+/* Syncs a range, which with a negative offset is the end of the file. */
+void sim_unsynced_sync(struct sim_unsynced_data *data, const char *path, int64_t offset,
+                       int64_t bytes);
+/* As in Linux, later syncs leave out what is unsynced now, unless it is written again. */
+void sim_unsynced_fail_sync(struct sim_unsynced_data *data, const char *path);
+
+/* Before a change or a sync is announced for a file outside the folder. */
+void sim_unsynced_use_outside(struct sim_unsynced_data *data, const char *path);
+/* A file from outside has a name in the folder now. */
+void sim_unsynced_arrive(struct sim_unsynced_data *data, const char *path);
+/* A file in the folder is about to get a name outside. */
+void sim_unsynced_leave(struct sim_unsynced_data *data, const char *path, bool stays_inside);
+/* All files outside the folder are durable as they are now. */
+void sim_unsynced_settle_outside(struct sim_unsynced_data *data);
+
 /* The inode has been deleted, or its number now belongs to a new file. */
 void sim_unsynced_forget(struct sim_unsynced_data *data, const struct stat *inode);
 /* The contents of one inode have been copied to another, which takes its place. */

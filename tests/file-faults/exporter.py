@@ -8,6 +8,7 @@ import os
 import sqlite3
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 from contextlib import closing, suppress
@@ -83,6 +84,13 @@ class Append(Exporter):
             os.close(fd)
 
 
+class Padded(Append):
+    """Needs much space."""
+
+    def lines(self):
+        return super().lines() + b"\n" * 200000
+
+
 class Synchronous(Append):
     flags = os.O_DSYNC
 
@@ -102,6 +110,128 @@ class Rename(Exporter):
                 os.fsync(fd)
             finally:
                 os.close(fd)
+
+
+class Batches(Exporter):
+    """One new file for each batch."""
+
+    def store(self):
+        name = f"{self.folder}/{self.partition}-{min(self.pending)}-{max(self.pending)}.txt"
+        self.publish(name)
+        fd = os.open(self.folder, os.O_RDONLY)
+        try:
+            if self.defect != "no-folder-sync":
+                os.fsync(fd)
+        finally:
+            os.close(fd)
+
+    def publish(self, name):
+        with open(name + ".new", "wb", buffering=0) as file:
+            self.write(file.fileno(), self.lines())
+            try:
+                os.fsync(file.fileno())
+            except OSError:
+                if self.defect != "repeats-sync":
+                    raise
+                os.fsync(file.fileno())
+        os.rename(name + ".new", name)
+
+
+class Staged(Batches):
+    """Writes its file outside the folder. `way` names the method that brings it in."""
+
+    def publish(self, name):
+        with tempfile.TemporaryDirectory(dir=self.args["stage"]) as stage:
+            os.mkdir(stage + "/batch")
+            self.staged = stage + "/batch/lines"
+            with open(self.staged, "wb+", buffering=0) as file:
+                getattr(self, self.args["way"])(file.fileno(), name)
+
+    def fill(self, fd):
+        self.write(fd, self.lines())
+        self.sync(fd)
+
+    def rename(self, fd, name):
+        self.fill(fd)
+        os.rename(self.staged, name)
+
+    def link(self, fd, name):
+        self.fill(fd)
+        with suppress(FileExistsError):
+            os.link(self.staged, name)
+
+    def sync_after_link(self, fd, name):
+        self.write(fd, self.lines())
+        os.link(self.staged, name)
+        os.unlink(self.staged)
+        self.sync(fd)
+
+    def sync_after_rename(self, fd, name):
+        self.write(fd, self.lines())
+        os.rename(self.staged, name)
+        self.sync(fd)
+
+    def overwrite(self, fd, name):
+        self.write(fd, b"\n" * len(self.lines()))
+        os.fsync(fd)
+        os.lseek(fd, 0, os.SEEK_SET)
+        self.rename(fd, name)
+
+    def whole_folder(self, fd, name):
+        self.fill(fd)
+        os.rename(os.path.dirname(self.staged), name)
+
+    def out_and_back(self, fd, name):
+        with open(name + ".new", "wb", buffering=0) as file:
+            self.fill(file.fileno())
+        os.rename(name + ".new", self.staged)
+        os.rename(self.staged, name)
+
+    def synchronous(self, fd, name):
+        fd = os.open(self.staged, os.O_WRONLY | (0 if self.defect else os.O_SYNC))
+        self.write(fd, self.lines())
+        os.close(fd)
+        os.rename(self.staged, name)
+
+    def unnamed(self, fd, name, fill=None):
+        fd = os.open(self.folder, os.O_RDWR | os.O_TMPFILE)
+        (fill or self.fill)(fd)
+        os.link(f"/proc/self/fd/{fd}", name, src_dir_fd=fd)  # that makes it call linkat
+        os.close(fd)
+
+    def unnamed_mapping(self, fd, name):
+        def fill(fd):
+            os.ftruncate(fd, len(self.lines()))
+            with mmap.mmap(fd, 0) as memory:
+                memory[:] = self.lines()
+                if not self.defect:
+                    memory.flush()
+
+        self.unnamed(fd, name, fill)
+
+    def shell(self, fd, name):
+        """Writes to the standard output are not traced outside the folder."""
+        script = self.args["script"][bool(self.defect)] + ' && mv "$1" "$2"'
+        command = ["sh", "-c", script, "sh", self.staged, name]
+        subprocess.run(command, input=self.lines(), check=True)
+
+
+class Ranges(Exporter):
+    """Appends behind a header page, and syncs a range: with a defect, only the header."""
+
+    def store(self):
+        header, lines = mmap.PAGESIZE, self.lines()
+        with open(self.path, "ab+", buffering=0) as file:
+            start = max(file.tell(), header)
+            file.truncate(start + len(lines))
+            if self.args["way"] == "mapping":
+                with mmap.mmap(file.fileno(), 0) as memory:
+                    memory[start:] = lines
+                    memory.flush(*((0, header) if self.defect else (header, len(memory) - header)))
+                return
+        with open(os.open(self.path, os.O_WRONLY), "wb", buffering=0) as file:
+            os.pwritev(file.fileno(), [lines], start, 0 if self.defect else os.RWF_DSYNC)
+            os.pwritev(file.fileno(), [b"\n"], 0, os.RWF_DSYNC)
 
 
 class Rewrite(Exporter):

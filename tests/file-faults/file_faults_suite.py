@@ -96,6 +96,58 @@ class Defects(Case):
         self.assertTrue(all(run.code == 0 or run.has_lost_records() for run in runs), runs)
 
 
+class Unsynced(Case):
+    """Each design loses records with its defect, and none without."""
+
+    def differs(self, design, defect, faults=(), wrapper=(), **args):
+        contents = """find "${run.folder}" -type f ! -name '*.new' -exec cat {} +"""
+        for each in (defect, None):
+            keys = {"defect": each, "contents": contents, "sink": {"powerLoss": "drop"}, **args}
+            exporter = python(design, stage=str(new_folder()), **keys)
+            run = Run(exporter, [*faults, LATE_POWER_LOSS], wrapper=wrapper, partitions=1)
+            self.assertEqual(run.count("file.powerLosses"), 1, run)
+            self.assertTrue(run.has_lost_records() if each else run.code == 0, (each, run))
+
+    def test_files_from_outside(self):
+        for way in (
+            "rename",
+            "link",
+            "sync_after_link",
+            "sync_after_rename",
+            "overwrite",
+            "whole_folder",
+            "out_and_back",
+            "synchronous",
+            "unnamed",
+            "unnamed_mapping",
+        ):
+            with self.subTest(way):
+                self.differs("Staged", "no-sync", way=way)
+
+    def test_a_folder_from_outside_needs_a_sync_of_its_name(self):
+        self.differs("Staged", "no-folder-sync", way="whole_folder")
+
+    def test_writes_that_are_not_seen(self):
+        for script in (
+            ['cat > "$1" && sync "$1"', 'cat > "$1"'],
+            ['cat > "$1" && sync -f "$1"', 'sync -f "$1" && cat > "$1"'],
+            ['dd of="$1" oflag=dsync status=none', 'dd of="$1" status=none'],
+        ):
+            with self.subTest(script):
+                self.differs("Staged", "no-sync", way="shell", script=script)
+
+    def test_a_sync_of_the_wrong_range(self):
+        for way in ("mapping", "write"):
+            with self.subTest(way):
+                self.differs("Ranges", "wrong-range", way=way)
+
+    def test_a_sync_that_is_only_repeated(self):
+        self.differs("Batches", "repeats-sync", [at("file.sync", 1, "file.syncError", times=1)])
+
+    def test_paths_are_read_without_process_vm_readv(self):
+        self.differs("Rename", "no-folder-sync", wrapper=[WITHOUT_PTRACE, "--memory"])
+
+
 class Correct(Case):
     """A sample; file_sweep_suite.py tries every operation."""
 

@@ -15,6 +15,7 @@
 #include <cmocka.h>
 
 #define SECTOR SIM_SECTOR_BYTES
+#define PAGE ((int64_t)SIM_PAGE_BYTES)
 #define APPEND (-1)
 #define SEEDS 200
 
@@ -196,6 +197,108 @@ static void stores_to_a_mapped_file_are_dropped(void **state) {
     assert_true(holds("a", "one"));
 }
 
+static char byte_at(const char *name, int64_t offset) {
+    char byte = '?';
+    int fd = open(name, O_RDONLY);
+    assert_int_equal(pread(fd, &byte, 1, offset), 1);
+    close(fd);
+    return byte;
+}
+
+static void store(const char *name, int64_t offset, char byte) {
+    int fd = open(name, O_WRONLY);
+    assert_int_equal(pwrite(fd, &byte, 1, offset), 1);
+    close(fd);
+}
+
+static void a_sync_of_a_range_covers_its_pages_only(void **state) {
+    (void)state;
+    fill("a", APPEND, 'o', 2 * PAGE + 100);
+    sim_crash_model_sync(&model, "a");
+    cut("a", 5 * PAGE);
+    sim_unsynced_map(&model.data, "a");
+    for (int64_t page = 0; page < 5; page++) {
+        store("a", page * PAGE + 200, 'n');
+    }
+    sim_unsynced_sync(&model.data, "a", PAGE, 1);
+    sim_unsynced_sync(&model.data, "a", 3 * PAGE, PAGE);
+    store("a", PAGE + 201, 'n');
+    drop();
+    for (int64_t page = 0; page < 5; page++) {
+        assert_int_equal(byte_at("a", page * PAGE + 200), "on\0n\0"[page]);
+    }
+    assert_true(byte_at("a", PAGE + 201) == 'o' && byte_at("a", 2 * PAGE + 99) == 'o');
+}
+
+static void a_failed_sync_drops_the_pages_that_are_not_written_again(void **state) {
+    (void)state;
+    for (uint64_t seed = 0; seed < 8; seed++, start_again()) {
+        fill("a", APPEND, 'o', 2 * PAGE);
+        sim_crash_model_sync(&model, "a");
+        fill("a", 0, 'n', 3 * PAGE + 100);
+        sim_unsynced_fail_sync(&model.data, "a");
+        put("a", PAGE, "x");
+        put("a", APPEND, "x");
+        sim_crash_model_sync(&model, "a");
+        sim_crash_model_sync_all(&model, folder);
+        tear(seed);
+        for (int64_t page = 0; page < 4; page++) {
+            assert_int_equal(byte_at("a", page * PAGE + 50), "on\0n"[page]);
+        }
+    }
+}
+
+static void a_tear_leaves_holes_in_a_new_mapped_file(void **state) {
+    (void)state;
+    for (uint64_t seed = 0; seed < 20; seed++, start_again()) {
+        size_t len;
+        put("a", APPEND, "x");
+        sim_crash_model_commit_names(&model);
+        cut("a", 1 << 20);
+        sim_unsynced_map(&model.data, "a");
+        for (int64_t sector = 0; sector < 32; sector++) {
+            store("a", sector * SECTOR, 'n');
+        }
+        tear(seed);
+        char *bytes = cli_file_bytes("a", &len);
+        size_t kept = 0;
+        for (size_t i = 0; i < len; i++) {
+            kept += bytes[i] == 'n';
+        }
+        assert_in_range(kept, 0, 31);
+        free(bytes);
+    }
+}
+
+static void a_linked_file_outside_is_never_changed(void **state) {
+    (void)state;
+    assert_int_equal(mkdir("inside", 0755), 0);
+    assert_int_equal(close(creat("outside", 0644)), 0);
+    store("outside", 0, 'x');
+    assert_int_equal(link("outside", "inside/a"), 0);
+    sim_crash_model_linked(&model, "inside/a", true);
+    sim_crash_model_sync(&model, "inside");
+    sim_crash_model_power_loss(&model, "inside", (struct sim_crash){.tears = false});
+    assert_true(holds("inside/a", "") && holds("outside", "x"));
+}
+
+static void a_copy_keeps_holes(void **state) {
+    struct stat original, copied;
+    (void)state;
+    put("a", 0, "x");
+    put("a", 20 << 20, "y");
+    cut("a", 50 << 20);
+    assert_int_equal(stat("a", &original), 0);
+    char *copy = sim_image_copy(folder, NULL);
+    assert_int_equal(chdir(copy), 0);
+    assert_int_equal(stat("a", &copied), 0);
+    assert_int_equal(copied.st_size, original.st_size);
+    assert_in_range(copied.st_blocks, 0, original.st_blocks + 4096);
+    assert_true(byte_at("a", 0) == 'x' && byte_at("a", 20 << 20) == 'y');
+    cli_remove_folder(copy);
+    free(copy);
+}
+
 static void names_persist_in_order(void **state) {
     unsigned seen = 0;
     (void)state;
@@ -324,6 +427,11 @@ int main(void) {
         IN_FOLDER(folders_are_renamed_back_with_their_files),
         IN_FOLDER(old_names_are_committed_when_too_many_are_pending),
         IN_FOLDER(stores_to_a_mapped_file_are_dropped),
+        IN_FOLDER(a_sync_of_a_range_covers_its_pages_only),
+        IN_FOLDER(a_failed_sync_drops_the_pages_that_are_not_written_again),
+        IN_FOLDER(a_tear_leaves_holes_in_a_new_mapped_file),
+        IN_FOLDER(a_linked_file_outside_is_never_changed),
+        IN_FOLDER(a_copy_keeps_holes),
         IN_FOLDER(names_persist_in_order),
         IN_FOLDER(a_tear_keeps_whole_sectors_and_a_prefix_of_the_append),
         IN_FOLDER(a_small_overwrite_is_atomic),

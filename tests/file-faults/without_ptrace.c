@@ -1,17 +1,23 @@
-/* Runs a command as a container does whose seccomp profile does not allow ptrace. */
+/* Runs a command as a container does whose seccomp profile does not allow ptrace, or with
+ * --memory only process_vm_readv. */
 #include <errno.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <stddef.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 int main(int argc, char **argv) {
+    int skipped = argc > 1 && strcmp(argv[1], "--memory") == 0;
+    unsigned denied = skipped ? SYS_process_vm_readv : SYS_ptrace;
+    argc -= skipped;
+    argv += skipped;
     struct sock_filter steps[] = {
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_ptrace, 0, 1),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, denied, 0, 1),
         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPERM),
         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
     struct sock_fprog filter = {sizeof steps / sizeof steps[0], steps};

@@ -4,7 +4,6 @@
 #include "sim/base/memory.h"
 #include "sim/base/references.h"
 #include "sim/secrets/environment.h"
-#include "sim/tcp_proxy/bypass.h"
 #include "sim/tcp_proxy/sockets.h"
 
 #include <errno.h>
@@ -216,35 +215,6 @@ void sim_proxies_end_broker(struct sim_plugin_port *port, wg_node_id process) {
     }
 }
 
-static bool is_bypassed(const struct sim_plugin_proxy *proxy) {
-    uint32_t open = sim_tcp_proxy_open(proxy->tcp);
-    uint32_t to_server_port = sim_tcp_connections_of_children(proxy->server_port, open);
-    return to_server_port > (options_of(proxy)->proxy_port == proxy->server_port ? open : 0);
-}
-
-void sim_proxies_check_use(struct sim_plugin_port *port) {
-    const struct sim_plugin_port_options *run = &port->options;
-    for (uint32_t i = 0; i < count_of(port); i++) {
-        const struct sim_plugin_proxy *proxy = &port->proxies[i];
-        struct sim_proxy_note note = {0};
-        if (proxy->tcp != NULL) {
-            note.flags = sim_tcp_proxy_accepted(proxy->tcp) == 0 ? SIM_PROXY_UNUSED
-                         : is_bypassed(proxy)                    ? SIM_PROXY_BYPASSED
-                                                                 : 0;
-        }
-        sim_proxy_exchange_note(port, &note);
-        if ((note.flags & SIM_PROXY_UNUSED) != 0) {
-            run->proxy_hooks->not_checked(run->ctx, i,
-                                          "the exporter never connected to the proxy at "
-                                          SIM_SINK_HOST " and " SIM_SINK_PORT);
-        } else if ((note.flags & SIM_PROXY_BYPASSED) != 0) {
-            run->proxy_hooks->not_checked(run->ctx, i,
-                                          "a connection to the server bypasses the proxy (see "
-                                          "sink.proxyPort)");
-        }
-    }
-}
-
 void sim_proxies_finish(struct sim_plugin_port *port) {
     for (wg_node_id process = 0; process < port->broker_count; process++) {
         sim_proxies_end_broker(port, process);
@@ -265,6 +235,7 @@ void sim_proxies_free(struct sim_plugin_port *port) {
         sim_watchers_remove(&port->watchers, &proxy->watcher);
         sim_tcp_proxy_free(proxy->tcp);
         sim_tcp_close(&proxy->port_lock, false);
+        free(proxy->offers);
     }
     free(port->proxies);
     port->proxies = NULL;

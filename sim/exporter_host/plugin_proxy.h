@@ -50,6 +50,8 @@ bool sim_proxy_start_broker(struct sim_plugin_port *port, wg_node_id process, ui
                             char *message, size_t size);
 /* After its exporters were killed. */
 void sim_proxies_end_broker(struct sim_plugin_port *port, wg_node_id process);
+/* Before the proxies forward requests again: looks for records that were stored without them. */
+void sim_proxies_end_outage(struct sim_plugin_port *port);
 /* At the end of a run: before the exporters are killed, and after it. */
 void sim_proxies_check_use(struct sim_plugin_port *port);
 void sim_proxies_finish(struct sim_plugin_port *port);

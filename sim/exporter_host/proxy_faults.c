@@ -244,4 +244,7 @@ void sim_proxy_begin_call(struct wg_exporter_ctx *ctx) {
     sim_proxy_serve(proxy, ctx); /* what was sent since the last call */
     sim_proxy_pace(proxy, ctx, had_response);
     sim_tcp_proxy_end_requests(proxy->tcp, ctx->broker);
+    if (ctx->call->kind == WG_PLUGIN_EXPORT) {
+        sim_proxy_note_offer(proxy, ctx->call);
+    }
 }

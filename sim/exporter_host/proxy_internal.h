@@ -1,4 +1,4 @@
-/* What plugin_proxy.c, proxy_faults.c and proxy_pacing.c share. */
+/* What plugin_proxy.c and the files proxy_*.c share. */
 #ifndef SIM_EXPORTER_HOST_PROXY_INTERNAL_H
 #define SIM_EXPORTER_HOST_PROXY_INTERNAL_H
 
@@ -9,6 +9,12 @@ struct sim_proxy_pacing {
     bool uses_threads;    /* an operation came while no call was in the exporter */
     bool is_synchronous;  /* it has acknowledged in the call that got the response */
     wg_time total, unused; /* real time waited; the part since the last operation */
+};
+
+/* The positions that the exporter has been given of one partition. */
+struct sim_proxy_offers {
+    wg_position highest;
+    wg_position forwardable; /* the highest when the proxy last sent something to the server */
 };
 
 /* The port has one for each exporter. */
@@ -32,6 +38,9 @@ struct sim_plugin_proxy {
     wg_time granted;      /* real time so far */
     uint64_t operations;  /* announced so far */
     struct sim_proxy_pacing pacing;
+    struct sim_proxy_offers *offers; /* by partition; NULL before the first record */
+    uint64_t forwarded;              /* bytes, when `offers` was last updated */
+    bool stored_unforwarded;
 };
 
 /* An entry of kind SIM_TAPE_PROXY. */
@@ -44,11 +53,14 @@ enum sim_proxy_flag {
     SIM_PROXY_NO_TIMEOUT = 1,
     SIM_PROXY_GRANTED = 2,
     SIM_PROXY_UNUSED = 4,
-    SIM_PROXY_BYPASSED = 8
+    SIM_PROXY_BYPASSED = 8,
+    SIM_PROXY_STORED_UNFORWARDED = 16
 };
 
 /* Records the note; in a replay, replaces it with the recorded one. False: none is next there. */
 bool sim_proxy_exchange_note(struct sim_plugin_port *port, struct sim_proxy_note *note);
+/* Before the exporter gets the record of this call. */
+void sim_proxy_note_offer(struct sim_plugin_proxy *proxy, const struct wg_plugin_call *call);
 /* The function of the watcher. */
 void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller);
 /* At the start of a call: gives the exporter's own threads time to send what it has accepted.

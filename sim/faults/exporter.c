@@ -14,6 +14,11 @@ static void add_sink_down(struct sim_conditions *sum, const struct sim_active_fa
     sum->sink_down = true;
 }
 
+static void end_sink_down(struct sim_cluster *c, const struct sim_active_fault *fault) {
+    (void)fault;
+    sim_proxies_end_outage(c->port);
+}
+
 static void add_sink_slow(struct sim_conditions *sum, const struct sim_active_fault *fault) {
     sum->sink_slow += (wg_time)fault->action.params[0];
 }
@@ -49,6 +54,7 @@ const struct sim_fault_row sim_faults_of_exporter[] = {
      .healing = "The sink accepts writes again; its durable data is intact.",
      .targets = SIM_TARGETS_EXPORTER,
      .add = add_sink_down,
+     .end = end_sink_down,
      .felt = felt_sink_down},
     {.kind = SIM_PROXY_SINK_SLOW,
      .name = "sink.slow",

@@ -14,11 +14,16 @@ static void mark_connections(struct sim_cluster *c, struct sim_active_fault *fau
     sim_proxies_mark_connections(c->port, fault->action.exporter);
 }
 
+static void end_outage(struct sim_cluster *c, const struct sim_active_fault *fault) {
+    (void)fault;
+    sim_proxies_end_outage(c->port);
+}
+
 const struct sim_fault_row sim_faults_of_tcp[] = {
     {OF_TCP(SIM_PROXY_REFUSE, "tcp.refuse"),
      .effect = "New connections to the exporter's server are reset at once, and open ones at their "
                "next request.",
-     .healing = "The server accepts connections again."},
+     .healing = "The server accepts connections again.", .end = end_outage},
     {OF_TCP(SIM_PROXY_RESET, "tcp.reset"),
      .effect = "The connection is reset before a request reaches the server, or after half of it.",
      .healing = "Requests reach the server again.", .params = {SIM_PARAM_WORD("point", points)}},

@@ -67,6 +67,13 @@ static bool flush(struct sim_tcp_side *from, int to) {
     return true;
 }
 
+static bool flush_request(struct sim_tcp_connection *connection) {
+    size_t before = connection->client.len;
+    bool is_intact = flush(&connection->client, connection->server.fd);
+    connection->habits->forwarded += before - connection->client.len;
+    return is_intact;
+}
+
 static size_t held(const struct sim_tcp_side *side) { return side->len - side->released; }
 
 /* Whether reading stopped at the limit and there is room again: no socket would report that. */
@@ -122,7 +129,7 @@ static int64_t forward(struct sim_tcp_connection *connection, int64_t now) {
     if (held(client) > 0 && connection->in_request) {
         continue_request(connection, now);
     }
-    bool is_broken = !flush(client, server->fd);
+    bool is_broken = !flush_request(connection);
     fill(server, BUFFER_LIMIT);
     if (!connection->awaits_response) {
         server->released = server->len;
@@ -168,7 +175,7 @@ static int64_t stay_silent(struct sim_tcp_connection *connection, int64_t now) {
         return now;
     } else if (is_stalled) {
         client->released = client->len;
-        flush(client, connection->server.fd);
+        flush_request(connection);
     } else {
         client->len = client->released = 0;
     }
@@ -273,7 +280,7 @@ static void deliver(struct sim_tcp_connection *connection) {
     fill(client, DELAYED_LIMIT);
     client->released = client->len;
     client->end_was_passed = true; /* not yet */
-    while (flush(client, server->fd) && client->len > 0 && cli_monotonic_ns() < deadline) {
+    while (flush_request(connection) && client->len > 0 && cli_monotonic_ns() < deadline) {
         sim_tcp_wait(server->fd, POLLIN | POLLOUT, deadline);
         discard_responses(server);
     }

@@ -362,4 +362,8 @@ uint32_t sim_tcp_proxy_open(const struct sim_tcp_proxy *proxy) {
     return count;
 }
 
+uint64_t sim_tcp_proxy_forwarded(const struct sim_tcp_proxy *proxy) {
+    return proxy->habits.forwarded;
+}
+
 int sim_tcp_proxy_error(const struct sim_tcp_proxy *proxy) { return proxy->error; }

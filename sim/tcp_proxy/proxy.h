@@ -84,6 +84,8 @@ void sim_tcp_proxy_reset(struct sim_tcp_proxy *proxy, uint32_t connection);
 /* The number of connections that were accepted so far, and of those that are still open. */
 uint32_t sim_tcp_proxy_accepted(const struct sim_tcp_proxy *proxy);
 uint32_t sim_tcp_proxy_open(const struct sim_tcp_proxy *proxy);
+/* The number of bytes that it has sent to the server. */
+uint64_t sim_tcp_proxy_forwarded(const struct sim_tcp_proxy *proxy);
 /* The errno of the first connection that could not be accepted or passed on, or 0. */
 int sim_tcp_proxy_error(const struct sim_tcp_proxy *proxy);
 

@@ -8,6 +8,7 @@ usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
   pause       real seconds after a failure in which it does not reconnect
   password    sent with ECHO first, so that tests can look for it in reports
   opens_directly  a port to which it opens a second connection, as to an advertised address
+  writes_directly  a port to which it sends each batch, after a PING through the proxy
   bug         no-timeout, acks-without-response, loses-next-on-timeout, purges-nothing"""
 
 import collections
@@ -51,15 +52,29 @@ class Exporter:
             self.send("ECHO", self.args["password"])
             self.receive()
 
+    def store_directly(self, batch):
+        with contextlib.suppress(OSError):
+            self.connect()
+            with self.connection:
+                self.send("PING")
+                self.receive()
+        self.connection = socket.create_connection((sys.argv[1], self.args["writes_directly"]))
+        with self.connection:
+            self.send("RPUSH", self.args["key"], *(f"{self.partition} {one}" for one in batch))
+            self.receive()
+
     def store_batch(self):
         if time.monotonic() < self.reconnects_at:
             raise ConnectionError("not connected")
         batch = [self.queue[i] for i in range(min(BATCH, len(self.queue)))]
         try:
-            if self.connection is None:
-                self.connect()
-            self.send("RPUSH", self.args["key"], *(f"{self.partition} {one}" for one in batch))
-            self.receive()
+            if "writes_directly" in self.args:
+                self.store_directly(batch)
+            else:
+                if self.connection is None:
+                    self.connect()
+                self.send("RPUSH", self.args["key"], *(f"{self.partition} {one}" for one in batch))
+                self.receive()
         except OSError as error:
             is_timeout = isinstance(error, TimeoutError)
             if self.bug == "loses-next-on-timeout" and is_timeout and len(self.queue) > BATCH:

@@ -287,6 +287,22 @@ def redis_without_the_proxy_is_not_checked():
 
 
 @case
+def redis_records_stored_during_an_outage_show_a_bypass():
+    for fault in ("sink.down", "tcp.refuse"):
+        exporter = redis(writes_directly=sink_servers.redis().port)
+        run = Run(exporter, {"at": "2s", "fault": fault, "for": "3s"}).passes()
+        assert "stored records during an outage" in run.result["not_checked"][0]["reason"]
+
+
+@case
+def redis_requests_from_before_an_outage_are_no_bypass():
+    down = {"after": {"event": "tcp.response", "nth": 3}, "fault": "sink.down", "for": "3s"}
+    for design in ("sync", "retrying", "threaded"):
+        Run(redis(design=design), once("tcp.responseLoss", 3), down).survives("sink.down")
+    Run(redis(), once("tcp.lateRequest", 2, calls=1), down, brokers=3).survives("sink.down")
+
+
+@case
 def configuration_errors():
     def with_sink(**sink):
         return {**redis(), "sink": sink}

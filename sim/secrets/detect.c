@@ -168,11 +168,66 @@ static void add_assignments(const struct target *target, const char *text) {
     }
 }
 
+/* Short options mean something else to each program: `-p` is often a port. */
+static const struct client {
+    const char *programs; /* each between spaces */
+    char option;
+    bool is_joined; /* the value follows at once; without one, the program asks for it */
+} clients[] = {{" redis-cli valkey-cli keydb-cli ", 'a', false},
+               {" mysql mysqladmin mysqldump mariadb mariadb-admin mariadb-dump ", 'p', true},
+               {" mongo mongosh mongodump mongoexport cqlsh cypher-shell ", 'p', false},
+               {" rabbitmqadmin sshpass ", 'p', false},
+               {" sqlcmd bcp mosquitto_pub mosquitto_sub ", 'P', false},
+               {" influx ", 't', false}};
+
+static const struct client *client_named(const char *name, size_t len) {
+    char word[32];
+    bool fits = len > 0 && len < sizeof word - 2;
+    snprintf(word, sizeof word, " %.*s ", fits ? (int)len : 0, name);
+    for (size_t i = 0; i < COUNT_OF(clients) && fits; i++) {
+        if (strstr(clients[i].programs, word) != NULL) {
+            return &clients[i];
+        }
+    }
+    return NULL;
+}
+
+/* `text` follows the program's name, and the command ends at an operator or with its line. */
+static void add_short_option(const struct target *target, const struct client *client,
+                             const char *text) {
+    char quote = '\0';
+    for (; *text != '\0' && (quote != '\0' || strchr(";|&\n", *text) == NULL); text++) {
+        if (*text == '\\' && text[1] != '\0') {
+            text++;
+        } else if (quote != '\0' ? *text == quote : *text == '"' || *text == '\'') {
+            quote = (char)(quote != '\0' ? '\0' : *text);
+        } else if (quote == '\0' && isblank((unsigned char)text[0]) && text[1] == '-' &&
+                   text[2] == client->option) {
+            const char *value = text + 3 + (client->is_joined ? 0 : strspn(text + 3, " \t"));
+            size_t len = *value == '"' || *value == '\'' ? read_value(&value)
+                                                         : strcspn(value, " \t\r\n&;|)\"'");
+            add(target, value, len);
+        }
+    }
+}
+
+static void add_client_passwords(const struct target *target, const char *text) {
+    while (*text != '\0') {
+        size_t len = strspn(text, NAME_CHARACTERS);
+        const struct client *client = client_named(text, len);
+        text += len == 0 ? 1 : len;
+        if (client != NULL) {
+            add_short_option(target, client, text + (*text == '"' || *text == '\''));
+        }
+    }
+}
+
 void sim_secrets_add_embedded(struct sim_secrets *secrets, const char *name, const char *text,
                               bool is_literal) {
     const struct target target = {secrets, name, is_literal};
     add_url_passwords(&target, text);
     add_assignments(&target, text);
+    add_client_passwords(&target, text);
 }
 
 void sim_secrets_add_option(struct sim_secrets *secrets, const char *name, const char *option,

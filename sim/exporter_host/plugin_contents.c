@@ -67,13 +67,27 @@ static void take_search(void *ctx, const struct wg_dump_search *search) {
     listing->total = total > listing->total ? total : listing->total;
 }
 
+/* Files may hold zeros where they were preallocated or damaged. A run of them ends a line. */
+static void remove_zeros(struct text *out) {
+    size_t len = strlen(text_terminate(out));
+    for (size_t i = len; i < out->len; i++) {
+        if (out->ptr[i] != '\0') {
+            out->ptr[len++] = out->ptr[i];
+        } else if (len > 0 && out->ptr[len - 1] != '\n') {
+            out->ptr[len++] = '\n';
+        }
+    }
+    out->len = len;
+    text_terminate(out);
+}
+
 static void read_listing(struct listing *listing, struct text *out) {
     struct wg_dump_consumer consumer = {.ctx = listing,
                                         .record = take_record,
                                         .malformed = take_malformed,
                                         .search = take_search,
                                         .keeps_json = listing->options->document != NULL};
-    out->len = strlen(text_terminate(out)); /* a power loss may leave zeros in a file */
+    remove_zeros(out);
     if (strncmp(out->ptr, "\xEF\xBB\xBF", 3) == 0) {
         out->len -= 3;
         memmove(out->ptr, out->ptr + 3, out->len);

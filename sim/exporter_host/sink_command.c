@@ -3,6 +3,7 @@
 #include "sim/exporter_host/sink_command.h"
 
 #include "sim/base/references.h"
+#include "sim/exporter_host/shell_folder.h"
 #include "sim/os/child_process.h"
 #include "sim/secrets/environment.h"
 #include "sim/spec/storage.h"
@@ -12,6 +13,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/syscall.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -31,8 +33,20 @@ static bool is_too_long(const struct text *out, const struct text *err) {
     return out->len + err->len > (size_t)SIM_SINK_OUTPUT_LIMIT_MIB << 20;
 }
 
-/* Both ends were closed by the program; false: it took too long, or printed too much. */
-static bool listen_to(int out, int err, struct text *ret_out, struct text *ret_err) {
+/* It may have closed its output long before. false: the timer has expired. */
+static bool await_end(pid_t pid, int timer) {
+    struct pollfd fds[] = {{timer, POLLIN, 0}, {(int)syscall(SYS_pidfd_open, pid, 0), POLLIN, 0}};
+    while (!sim_child_is_dead(pid) && fds[0].revents == 0) {
+        poll(fds, 2, fds[1].fd >= 0 ? -1 : 1); /* older kernels have no such descriptor */
+    }
+    if (fds[1].fd >= 0) {
+        close(fds[1].fd);
+    }
+    return sim_child_is_dead(pid);
+}
+
+/* Until the program has ended; false: it took too long, or printed too much. */
+static bool listen_to(pid_t pid, int out, int err, struct text *ret_out, struct text *ret_err) {
     struct itimerspec limit = {.it_value = {.tv_sec = SIM_SINK_COMMAND_LIMIT_S}};
     int timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
     timerfd_settime(timer, 0, &limit, NULL);
@@ -50,6 +64,7 @@ static bool listen_to(int out, int err, struct text *ret_out, struct text *ret_e
         }
         is_over_limit = fds[2].revents != 0 || is_too_long(ret_out, ret_err);
     }
+    is_over_limit = is_over_limit || !await_end(pid, timer);
     close(timer);
     return !is_over_limit;
 }
@@ -79,7 +94,8 @@ static char *script_of(const struct sim_sink_command *options) {
     struct text script = {0};
     char *named = wg_references_replace(options->command, SIM_RUN_ID, options->run_id);
     char *expanded = sim_env_expand(named, SIM_ENV_SHELL);
-    text_format(&script, "export " SIM_RUN_ID_VARIABLE "=%s; %s", options->run_id, expanded);
+    text_format(&script, "export " SIM_RUN_ID_VARIABLE "=%s; ", options->run_id);
+    sim_shell_expand_folder(&script, expanded, options->folder);
     free(expanded);
     free(named);
     return text_terminate(&script);
@@ -114,7 +130,7 @@ static bool run(const struct sim_sink_command *options, struct text *out, char *
     bool good = pid > 0;
     if (!good) {
         snprintf(why, size, "cannot be started: %s", strerror(error));
-    } else if (!listen_to(to_us[0], complaints[0], out, &err)) {
+    } else if (!listen_to(pid, to_us[0], complaints[0], out, &err)) {
         sim_child_end(pid);
         if (is_too_long(out, &err)) {
             snprintf(why, size, "printed more than %d MiB", SIM_SINK_OUTPUT_LIMIT_MIB);

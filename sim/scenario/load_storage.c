@@ -2,7 +2,6 @@
 #include "sim/scenario/load_storage.h"
 
 #include "sim/base/memory.h"
-#include "sim/base/references.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_errors.h"
 #include "sim/spec/storage.h"
@@ -35,9 +34,7 @@ SIM_READER(sim_read_sink_command) {
         return;
     }
     sim_check_run_names(loader, node, text);
-    /* The folder may contain any character, so the shell gets it as a variable. */
-    *(char **)((char *)target + field->offset) =
-        wg_references_replace(text, SIM_RUN_FOLDER, "$WAGGLE_RUN_FOLDER");
+    *(char **)((char *)target + field->offset) = sim_must_copy(text);
     if (exporter->place == NULL) {
         exporter->place = sim_path_folder_of(loader->scenario->path);
     }

@@ -87,12 +87,21 @@ static bool shows_nothing(const struct sim_subject *subject, struct sim_run_name
     return false;
 }
 
+static bool names_file_in(const char *command, const char *folder) {
+    for (const char *at = command; (at = strstr(at, folder)) != NULL; at++) {
+        const char *rest = at + strlen(folder);
+        if (rest[strspn(rest, "\"'")] == '/') {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Nothing can be left in a new folder or under a new id, so the command need not run. The path of
  * the folder, used as a key elsewhere, is not new: a run's output folder may be used again. */
 static bool may_have_leftovers(const char *command) {
     return command != NULL && strstr(command, SIM_RUN_ID) == NULL &&
-           strstr(command, "WAGGLE_RUN_FOLDER/") == NULL &&
-           strstr(command, "WAGGLE_RUN_FOLDER\"/") == NULL;
+           !names_file_in(command, SIM_RUN_FOLDER) && !names_file_in(command, "WAGGLE_RUN_FOLDER");
 }
 
 bool sim_sink_is_empty_for_run(const struct sim_subject *subject, char *message, size_t size) {

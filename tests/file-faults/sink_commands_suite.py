@@ -1,0 +1,67 @@
+#!/usr/bin/env python3
+"""Neither the commands under `sink` nor a full disk get a correct exporter blamed."""
+
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+from file_runs import SCRATCH, Case, Run, cases, main, new_folder, python
+
+QUIETLY = " 2>/dev/null; true"
+
+
+class Commands(Case):
+    def test_the_folder_is_expanded_between_any_quotes(self):
+        with tempfile.TemporaryDirectory() as ordinary:
+            unusual = f"{SCRATCH.name}/it's \"$odd\""
+            for command in (
+                "cat '${run.folder}'/*.txt",
+                "cat ${run.folder}/*.txt",
+                "# it's a list\necho \"$(cat '${run.folder}/1.txt' \"${run.folder}/2.txt\")\"",
+            ):
+                for out in (ordinary, unusual):
+                    with self.subTest(command=command, out=out):
+                        run = Run(python("Append", contents=command + QUIETLY), (), "--out", out)
+                        self.assertEqual((run.code, run.untested), (0, []), run)
+
+    def test_output_behind_zeros_is_read(self):
+        padded = 'for f in "${run.folder}"/*.txt; do cat "$f"; head -c 100 /dev/zero; done'
+        run = Run(python("Append", contents=padded))
+        self.assertEqual((run.code, run.untested), (0, []), run)
+        run = Run(python("Append", contents=padded + "; echo nonsense"))
+        self.assertEqual(run.code, 2, run)
+
+    @unittest.skipUnless(os.environ.get("WAGGLE_TEST_FULL"), cases.ONLY_FULL)
+    def test_the_time_limit_outlasts_the_output(self):
+        run = Run(python("Append", sink={"clear": "exec >/dev/null 2>&1; sleep 28"}))
+        self.assertEqual(run.code, 2, run)
+        self.assertIn("has not ended within 20 s", str(run))
+
+
+class FullDisk(Case):
+    def small_disk(self):
+        """Returns a folder, and the wrapper in which it has only 128 KiB left."""
+        folder = new_folder()
+        script = 'mount -t tmpfs -o size=256k none "$0" && fallocate -l 128k "$0/x" && exec "$@"'
+        wrapper = ["unshare", "-rm", "sh", "-c", script, folder]
+        if not shutil.which("unshare") or subprocess.call([*wrapper, "true"]) != 0:
+            self.skipTest("tool: unshare cannot mount a file system")
+        return folder, wrapper
+
+    def is_named(self, code, said, folder):
+        self.assertEqual(code, 3, said)
+        self.assertRegex(said, f"the disk with {folder}[^ ]* is full")
+        self.assertNotRegex(said, "blame.*plugin|not deterministic")
+
+    def test_a_run(self):
+        folder, wrapper = self.small_disk()
+        for tracing in ("on", "off"):
+            exporter = python("Padded", sink={"fileTracing": tracing})
+            run = Run(exporter, (), "--out", folder / "out", wrapper=wrapper)
+            self.is_named(run.code, str(run), folder)
+
+
+if __name__ == "__main__":
+    main()

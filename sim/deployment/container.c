@@ -129,6 +129,27 @@ void sim_container_add_env(struct sim_container *container, json_t *env, json_t 
     }
 }
 
+/* --- settings --------------------------------------------------------------------------------- */
+
+bool sim_tree_has_property(json_t *mapping, const char *name) {
+    const char *key;
+    json_t *value;
+    json_object_foreach(mapping, key, value) {
+        if (sim_spring_property_below(key, name) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_has_broker_settings(json_t *root) {
+    json_t *zeebe = sim_tree_at(root, "zeebe"), *camunda = sim_tree_at(root, "camunda");
+    return sim_tree_has_property(root, "zeebe.broker") || sim_tree_has_property(zeebe, "broker") ||
+           sim_tree_has_property(root, "camunda.data") || sim_tree_has_property(camunda, "data") ||
+           sim_tree_has_property(root, "camunda.cluster") ||
+           sim_tree_has_property(camunda, "cluster");
+}
+
 /* --- files ------------------------------------------------------------------------------------ */
 
 bool sim_is_yaml_name(const char *name) {

@@ -31,6 +31,8 @@ void sim_container_take_image(struct sim_container *container, const char *image
 bool sim_is_broker_image(const char *image);
 /* Whether a variable of that name configures a broker. */
 bool sim_is_broker_variable(const char *name);
+/* Whether a YAML document has settings that only a broker reads. */
+bool sim_has_broker_settings(json_t *root);
 bool sim_is_yaml_name(const char *name);
 /* The variable of this process, or NULL. */
 const char *sim_outer_variable(const struct sim_container *container, const char *name);
@@ -43,5 +45,7 @@ json_t *sim_tree_at(json_t *tree, const char *path);
 const char *sim_tree_text(json_t *tree, const char *path);
 /* Whether that member is the string `text`. */
 bool sim_tree_is(json_t *tree, const char *path, const char *text);
+/* Whether a key of the mapping is `name`, or begins with it and a dot. */
+bool sim_tree_has_property(json_t *mapping, const char *name);
 
 #endif

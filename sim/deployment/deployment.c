@@ -32,26 +32,6 @@ static bool has_any(json_t *root, const char *const *keys) {
     return *keys != NULL;
 }
 
-/* Whether a key of the mapping is `name`, or begins with it and a dot. */
-static bool has_property(json_t *mapping, const char *name) {
-    const char *key;
-    json_t *value;
-    json_object_foreach(mapping, key, value) {
-        if (sim_spring_property_below(key, name) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool has_broker_settings(json_t *root) {
-    json_t *zeebe = sim_tree_at(root, "zeebe"), *camunda = sim_tree_at(root, "camunda");
-    return has_property(root, "zeebe.broker") || has_property(zeebe, "broker") ||
-           has_property(root, "camunda.data") || has_property(camunda, "data") ||
-           has_property(root, "camunda.cluster") || has_property(camunda, "cluster") ||
-           has_property(root, "spring");
-}
-
 static enum sim_deployment_form form_of_document(json_t *root) {
     static const char *const of_chart[] = {
         "global",        "orchestration",    "core",       "zeebeGateway",
@@ -65,15 +45,17 @@ static enum sim_deployment_form form_of_document(json_t *root) {
     if (json_is_object(sim_tree_at(root, "services"))) {
         return SIM_COMPOSE;
     }
-    bool is_chart = has_any(root, of_chart) || (zeebe != NULL && !has_property(root, "camunda") &&
-                                                !has_property(zeebe, "gateway"));
+    bool is_chart = has_any(root, of_chart) ||
+                    (zeebe != NULL && !sim_tree_has_property(root, "camunda") &&
+                     !sim_tree_has_property(zeebe, "gateway"));
     return is_chart ? SIM_HELM_VALUES : SIM_APPLICATION;
 }
 
 static enum sim_deployment_form form_of(json_t *documents) {
     enum sim_deployment_form form = SIM_APPLICATION;
     for (size_t i = 0; i < json_array_size(documents); i++) {
-        if (has_broker_settings(json_array_get(documents, i))) {
+        json_t *root = json_array_get(documents, i);
+        if (sim_has_broker_settings(root) || sim_tree_has_property(root, "spring")) {
             return SIM_APPLICATION; /* its other keys and documents may resemble anything */
         }
     }

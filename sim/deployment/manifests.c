@@ -4,6 +4,7 @@
 #include "sim/base/units.h"
 #include "sim/deployment/container.h"
 #include "sim/os/files.h"
+#include "sim/spring/spring_yaml.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -98,7 +99,18 @@ static void find_workload(struct manifests *manifests) {
     }
 }
 
-/* 0: it has no broker settings. */
+static bool has_broker_document(const char *text) {
+    char problem[SIM_SPRING_MESSAGE_BYTES];
+    json_t *documents = sim_lenient_yaml_documents(text, strlen(text), problem, sizeof problem);
+    bool found = false;
+    for (size_t i = 0; i < json_array_size(documents); i++) {
+        found |= sim_has_broker_settings(json_array_get(documents, i));
+    }
+    json_decref(documents);
+    return found;
+}
+
+/* 0: it has no broker settings. The keywords also find a file that has a syntax error. */
 static int rank_config_map(json_t *map) {
     const char *key;
     json_t *value;
@@ -109,7 +121,7 @@ static int rank_config_map(json_t *map) {
         if (strstr(text, " broker:") != NULL || strstr(text, "zeebe.broker") != NULL ||
             strstr(text, "partition-count") != NULL || strstr(text, "secondary-storage") != NULL ||
             strstr(text, "primary-storage") != NULL || strstr(text, "camunda.data") != NULL ||
-            (text[0] != '\0' && has_broker_label(map))) {
+            (text[0] != '\0' && (has_broker_label(map) || has_broker_document(text)))) {
             rank = 2;
         } else if (rank == 0 && sim_is_broker_variable(key)) {
             rank = 1;

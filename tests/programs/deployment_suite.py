@@ -350,6 +350,22 @@ def an_entry_adds_to_a_built_in_exporter():
 
 
 @case
+def a_config_map_may_have_nothing_but_exporters():
+    exporters = {"exporters": {"east": {"className": SEARCH}}}
+    for settings in (
+        {"camunda": {"data": exporters}},
+        {"zeebe": {"broker": exporters}},
+        {"zeebe": {"broker.exporters": exporters["exporters"]}},
+    ):
+        for text in yaml.safe_dump(settings), json.dumps(settings):
+            path = written({"kind": "ConfigMap", "data": {"application.yaml": text}})
+            must(WAGGLE, "check", scenario(exportersFrom=str(path), **BRIEF))
+            assert Made(path).types == {"east": "elasticsearch"}, text
+    other = {"application.yaml": "spring: { a: b }\ncamunda: { operate: { userId: demo } }"}
+    refused(written({"kind": "ConfigMap", "data": other}), told="nor a ConfigMap")
+
+
+@case
 def other_keys_do_not_change_the_form_of_an_application_yaml():
     start = f"camunda.data.exporters.east.class-name: {SEARCH}\n"
     for other in ("services: {a: {b: 1}}", "kind: test", "---\nzeebe: {log: {level: info}}"):

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "sim/base/memory.h"
 
@@ -22,6 +23,7 @@ struct sim_plugin_tape {
     size_t room;
     uint32_t head[2]; /* of the next entry, if it has been read */
     bool has_head;
+    bool is_damaged; /* what follows cannot be told from entries */
     const struct sim_secrets *secrets;
     struct sim_secret_match *matches; /* in the next entry */
     size_t match_count;
@@ -113,21 +115,27 @@ void sim_plugin_tape_flush(struct sim_plugin_tape *tape) {
     }
 }
 
+/* A damaged length must not make us allocate more than the file has. */
+static bool may_have(const struct sim_plugin_tape *tape, size_t bytes) {
+    struct stat info;
+    return bytes <= ENTRY_MAX && (fstat(fileno(tape->file), &info) != 0 || !S_ISREG(info.st_mode) ||
+                                  bytes <= (uint64_t)info.st_size);
+}
+
 static bool read_matches(struct sim_plugin_tape *tape, size_t bytes) {
     size_t count = bytes / sizeof *tape->matches;
     free(tape->matches);
-    tape->matches = bytes > ENTRY_MAX ? NULL : malloc(bytes + 1);
+    tape->matches = may_have(tape, bytes) ? malloc(bytes + 1) : NULL;
     tape->match_count =
         tape->matches == NULL ? 0 : fread(tape->matches, sizeof *tape->matches, count, tape->file);
     return tape->match_count == count;
 }
 
 static bool read_head(struct sim_plugin_tape *tape) {
-    while (!tape->has_head && fread(tape->head, sizeof tape->head, 1, tape->file) == 1) {
+    while (!tape->has_head && !tape->is_damaged &&
+           fread(tape->head, sizeof tape->head, 1, tape->file) == 1) {
         tape->has_head = tape->head[0] != MATCHES;
-        if (!tape->has_head && !read_matches(tape, tape->head[1])) {
-            return false;
-        }
+        tape->is_damaged = !tape->has_head && !read_matches(tape, tape->head[1]);
     }
     return tape->has_head;
 }
@@ -154,13 +162,13 @@ bool sim_plugin_tape_next_is(struct sim_plugin_tape *tape, enum sim_tape_kind ki
 bool sim_plugin_tape_take(struct sim_plugin_tape *tape, enum sim_tape_kind *ret_kind,
                           const uint8_t **ret_bytes, size_t *ret_len) {
     const uint32_t *head = tape->head;
-    if (!read_head(tape) || head[1] > ENTRY_MAX) {
+    if (!read_head(tape) || (head[1] > tape->room && !may_have(tape, head[1]))) {
         return false;
     }
     tape->has_head = false;
-    if (head[1] > tape->room) {
+    if (head[1] > tape->room || tape->bytes == NULL) {
         tape->room = head[1];
-        tape->bytes = sim_must_realloc(tape->bytes, tape->room);
+        tape->bytes = sim_must_realloc(tape->bytes, tape->room + 1);
     }
     *ret_kind = (enum sim_tape_kind)head[0];
     *ret_bytes = tape->bytes;

@@ -4,6 +4,12 @@ endforeach()
 foreach(part disk disk_calm disk_crash disk_faults disk_pair disk_users net)
   wg_test(world_${part} SOURCES test_${part}.c DEPS sim_world)
 endforeach()
+# Seeded inputs for the fuzz targets of the two files that `waggle replay` reads.
+wg_test(world_choices_file SOURCES test_choices_file.c ${PROJECT_SOURCE_DIR}/fuzz/fuzz_choices_file.c DEPS sim_kernel)
+wg_test(world_answers_file SOURCES test_answers_file.c ${PROJECT_SOURCE_DIR}/fuzz/fuzz_answers_file.c
+        DEPS sim_exporter_host)
+target_compile_definitions(test_world_choices_file PRIVATE _GNU_SOURCE=)
+target_compile_definitions(test_world_answers_file PRIVATE _GNU_SOURCE=)
 wg_test(world_store SOURCES test_store.c ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c DEPS sim_world)
 wg_test(world_fault_plan SOURCES test_fault_plan.c DEPS sim_run)
 wg_test(world_http_server SOURCES test_http_server.c DEPS sim_os)

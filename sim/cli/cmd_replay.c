@@ -3,6 +3,8 @@
 #include "sim/cli/cli.h"
 #include "sim/cluster/run_folder.h"
 #include "sim/cluster/until.h"
+#include "sim/exporter_host/plugin_tape.h"
+#include "sim/kernel/choice.h"
 #include "sim/os/files.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/progress.h"
@@ -220,6 +222,24 @@ static int find_answers(struct arguments *arguments, glob_t *found) {
                            given, given);
 }
 
+/* Without this, a file that cannot be read would be reported as the result of a run. */
+static int check_recordings(const struct arguments *arguments) {
+    char message[512];
+    bool is_valid = true;
+    if (arguments->choices != NULL) {
+        struct sim_choices *choices = sim_choices_new(0);
+        is_valid = sim_choices_load(choices, arguments->choices, message, sizeof message);
+        sim_choices_free(choices);
+    }
+    if (is_valid && arguments->answers != NULL) {
+        struct sim_plugin_tape *tape =
+            sim_plugin_tape_new(arguments->answers, true, 0, message, sizeof message);
+        is_valid = tape != NULL;
+        sim_plugin_tape_free(tape);
+    }
+    return is_valid ? CLI_OK : cli_usage_error("%s", message);
+}
+
 static void warn_about_origin(const struct arguments *arguments,
                               const struct sim_scenario *scenario) {
     if (arguments->choices != NULL) {
@@ -240,6 +260,9 @@ static int run(const struct cli *cli, int argc, char **argv) {
     status = check_arguments(&arguments);
     if (status == CLI_OK) {
         status = find_answers(&arguments, &found);
+    }
+    if (status == CLI_OK) {
+        status = check_recordings(&arguments);
     }
     if (status == CLI_OK) {
         status = cli_select(&arguments.scenario, 1, &selection);

@@ -70,6 +70,17 @@ class Real(Case):
             self.write("cut", text)
             self.shell(f"ulimit -v 2000000; waggle {line} cut", 0, "the choices in cut ran out")
 
+    def test_an_invalid_recording_gives_only_an_error(self):
+        self.scenario("green", GREEN)
+        self.scenario("program", PROGRAM)
+        self.write("bad", "link 1 2\n")
+        for line, error in (
+            ("green.yaml --choices bad", "bad:1: expected: concern entity site bound value"),
+            ("program.yaml --seed 1 --answers bad", "bad: contains no recorded exporter responses"),
+        ):
+            self.assertEqual(self.waggle(f"replay scenarios/{line} 2> err", 2), "")
+            self.assertEqual(self.read("err"), f"waggle: {error}\n")
+
     def test_failover_without_any_choices(self):
         self.write("none", "")
         line = f"waggle replay {ROOT}/scenarios/quickstart.yaml --seed 1 --choices none"

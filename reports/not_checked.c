@@ -96,11 +96,14 @@ static bool has_more_runs(const void *left, const void *right) {
     return order != 0 ? order < 0 : strcmp(a->total.reason, b->total.reason) < 0;
 }
 
-static struct sums excused_in(const struct wg_run_result *runs, uint32_t count) {
+static struct sums excused_in(const struct wg_run_result *runs, uint32_t count,
+                              bool (*is_wanted)(const char *check)) {
     struct sums sums = {0};
     for (uint32_t r = 0; r < count; r++) {
         for (uint32_t i = 0; i < runs[r].excused_count; i++) {
-            add(&sums, NULL, r, &runs[r].excused[i]);
+            if (is_wanted == NULL || is_wanted(runs[r].excused[i].check)) {
+                add(&sums, NULL, r, &runs[r].excused[i]);
+            }
         }
     }
     sim_sort(sums.all, sums.count, sizeof *sums.all, has_more_runs);
@@ -108,8 +111,9 @@ static struct sums excused_in(const struct wg_run_result *runs, uint32_t count) 
 }
 
 void wg_excused_lines(const struct wg_run_result *runs, uint32_t count, uint32_t most,
+                      bool (*is_wanted)(const char *check),
                       void (*put)(const char *line, FILE *out), FILE *out) {
-    struct sums sums = excused_in(runs, count);
+    struct sums sums = excused_in(runs, count, is_wanted);
     uint32_t shown = sums.count <= most ? sums.count : most - 1;
     for (uint32_t i = 0; i < shown; i++) {
         const struct sum *sum = &sums.all[i];
@@ -127,7 +131,7 @@ void wg_excused_lines(const struct wg_run_result *runs, uint32_t count, uint32_t
 }
 
 json_t *wg_excused_json(const struct wg_run_result *runs, uint32_t count) {
-    return into_json(excused_in(runs, count));
+    return into_json(excused_in(runs, count, NULL));
 }
 
 bool wg_any_excused(const struct wg_run_result *runs, uint32_t count) {

@@ -20,6 +20,8 @@ struct wg_report {
     const char *run_dir;  /* NULL = none */
     const struct wg_reached *reached; /* by all together; NULL = not told */
     bool list_unreached;              /* the terminal report names what no run reached */
+    /* Whether the terminal report shows what was excused for that invariant; NULL = for all. */
+    bool (*shows_excused)(const char *invariant);
     /* For annotations: a file's path in its repository, to be freed. Either may be NULL. */
     char *(*locate)(const char *path);
 };

@@ -216,7 +216,8 @@ void wg_report_human(const struct wg_report *report, FILE *out) {
     print_tolerated(report, out);
     wg_unseen_sinks(report, print_unseen, out);
     wg_not_checked_lines(report->runs, report->run_count, print_line, out);
-    wg_excused_lines(report->runs, report->run_count, EXCUSES_SHOWN, print_line, out);
+    wg_excused_lines(report->runs, report->run_count, EXCUSES_SHOWN, report->shows_excused,
+                     print_line, out);
     struct wg_failure_groups groups = wg_failure_groups_of(report->runs, report->run_count);
     for (uint32_t i = 0; i < groups.count; i++) {
         print_failure(report, &groups.all[i], out);
@@ -322,7 +323,7 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
     wg_usage_detail_lines(&summary.usage, print_indented, out);
     wg_summary_done(&summary);
     wg_not_checked_lines(run, 1, print_indented, out);
-    wg_excused_lines(run, 1, UINT32_MAX, print_indented, out);
+    wg_excused_lines(run, 1, UINT32_MAX, NULL, print_indented, out);
     print_exports(run, out);
     print_retention(run, out);
     print_answers(run, out);

@@ -258,7 +258,7 @@ void wg_report_markdown(const struct wg_report *report, FILE *out) {
     }
     if (wg_any_excused(report->runs, report->run_count)) {
         fputs("\n## Explained by faults or limits\n\n", out);
-        wg_excused_lines(report->runs, report->run_count, EXCUSES_SHOWN, put_item, out);
+        wg_excused_lines(report->runs, report->run_count, EXCUSES_SHOWN, NULL, put_item, out);
     }
     put_tolerated(report, out);
     wg_unseen_sinks(report, put_unseen, out);

@@ -37,7 +37,7 @@ void wg_put_not_checked(const struct wg_run_result *runs, uint32_t count, FILE *
     wg_not_checked_lines(runs, count, put_lead, out);
     if (wg_any_excused(runs, count)) {
         fputs("<details><summary>Explained by faults or limits</summary><ul>\n", out);
-        wg_excused_lines(runs, count, ROWS_SHOWN, put_excuse, out);
+        wg_excused_lines(runs, count, ROWS_SHOWN, NULL, put_excuse, out);
         fputs("</ul></details>\n", out);
     }
 }

@@ -65,6 +65,20 @@ static bool explain_invariant(const char *word) {
     return true;
 }
 
+static bool explain_excused(const char *word) {
+    if (strcmp(word, "excused") != 0) {
+        return false;
+    }
+    puts("excused (line of a summary)\n\n"
+         "A checker saw something that would violate its invariant, but a fault or a limit\n"
+         "explains it: for example, a request timed out while its partition had no leader.\n"
+         "This is expected and does not fail the run. The line names the invariant, how\n"
+         "often it happened, and the reason.\n\n"
+         "The summary leaves out invariants that concern only the simulated engine, unless\n"
+         "you pass --coverage. `excused` in results.json lists all of them.");
+    return true;
+}
+
 static bool explain_situation(const char *word) {
     int number = sim_situation_find(word);
     if (number < 0) {
@@ -254,7 +268,8 @@ static int run(const struct cli *cli, int argc, char **argv) {
     static bool (*const kinds[])(const char *word) = {explain_error, explain_invariant,
                                                       explain_fault, explain_event,
                                                       explain_exporter, explain_quirk,
-                                                      explain_situation, explain_key};
+                                                      explain_situation, explain_excused,
+                                                      explain_key};
     bool found = false;
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0] && !found; i++) {
         found = kinds[i](word);

@@ -5,10 +5,12 @@
 #include "sim/cli/cli.h"
 #include "sim/sweep/sweep_options.h"
 
-/* `waggle swarm` has all options of `waggle run`, and the last one. */
+/* The options of `waggle run`, followed by those that only `waggle swarm` has. The first ones mean
+ * something else for swarm, which skips them and has its own entries. */
 #define CLI_RUN_OPTIONS 31
-#define CLI_SWARM_OPTIONS (CLI_RUN_OPTIONS + 1)
-extern const struct cli_option cli_run_options[CLI_SWARM_OPTIONS];
+#define CLI_RUN_ONLY 3
+#define CLI_SWARM_ONLY 4
+extern const struct cli_option cli_run_options[];
 
 /* Fills the arguments; a cli_take. Set the defaults first. */
 void cli_run_defaults(struct cli_run_arguments *arguments);

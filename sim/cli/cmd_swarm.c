@@ -149,6 +149,6 @@ const struct cli_command cli_command_swarm = {
     "swarm",
     "[SCENARIO]",
     "Run random scenarios, optionally with the exporters and processes of your own",
-    cli_run_options,
-    CLI_SWARM_OPTIONS,
+    cli_run_options + CLI_RUN_ONLY,
+    CLI_RUN_OPTIONS - CLI_RUN_ONLY + CLI_SWARM_ONLY,
     run};

@@ -16,15 +16,15 @@
 #define RETRIES_MAX 100
 #define RUN_TIMEOUT_NS INT64_C(30000000000)
 
-const struct cli_option cli_run_options[CLI_SWARM_OPTIONS] = {
+const struct cli_option cli_run_options[] = {
     {"bpmn", 0, "FILE", "Run a BPMN file in a small scenario with one failover; repeatable"},
     {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
-     "Version of Zeebe for BPMN files (default: the oldest that has their elements) and for the "
-     "scenarios that swarm draws"},
-    {"seed", 0, "S", "Run each scenario once with this seed"},
-    {"seeds", 0, "A..B|N", "Run the Ath to Bth seed of each scenario, or its first N seeds"},
+     "Version of Zeebe for BPMN files (default: the oldest that has their elements)"},
     {"profile", 0, "demo|ci|nightly",
      "Use the number of seeds that each scenario sets for this profile (default: demo)"},
+    /* From here on, also of swarm. */
+    {"seed", 0, "S", "Run each scenario once with this seed"},
+    {"seeds", 0, "A..B|N", "Run the Ath to Bth seed of each scenario, or its first N seeds"},
     {"j", 'j', "N", "Number of parallel workers (default: one per processor)"},
     {"shard", 0, "I/N|auto|auto/N",
      "Run only shard I (from 1) of N; auto reads it from Slurm, Kubernetes or GitLab variables"},
@@ -51,7 +51,9 @@ const struct cli_option cli_run_options[CLI_SWARM_OPTIONS] = {
      "Save client requests (requests.ndjson) for every run, not only for failed ones"},
     {"keep-storage", 0, NULL,
      "Keep the data that exporters stored in the run's folder, even if the run passed"},
-    {"coverage", 0, NULL, "Count records by type and intent, rejections, and element states"},
+    {"coverage", 0, NULL,
+     "Count records by type and intent, rejections, and element states, and show what was excused "
+     "in the simulated engine"},
     {"list-unreached", 0, NULL,
      "List the faults, coverage points and invariants that no run reached"},
     {"require-reached", 0, NULL,
@@ -65,9 +67,18 @@ const struct cli_option cli_run_options[CLI_SWARM_OPTIONS] = {
     {"shortcuts", 0, SIM_SHORTCUT_WORDS, NULL},
     {"perturb", 0, NULL, NULL},
     {"twice", 0, NULL, NULL},
+    /* Only of swarm. */
+    {"profile", 0, "demo|ci|nightly",
+     "Run 100, 1,000 or 50,000 seeds, or a tenth of that with user-supplied code (default: demo)"},
+    {"bpmn", 0, "FILE", "Start the processes of this BPMN file, in place of a SCENARIO"},
+    {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
+     "Version of Zeebe with which every cluster starts (default: drawn, or the oldest that has the "
+     "BPMN file's elements)"},
     {"print", 0, NULL,
      "Print the scenario that --seed draws instead of running it; its BPMN files go to --out"},
 };
+_Static_assert(sizeof cli_run_options / sizeof *cli_run_options == CLI_RUN_OPTIONS + CLI_SWARM_ONLY,
+               "update the numbers in cmd_run.h");
 
 void cli_run_defaults(struct cli_run_arguments *arguments) {
     cpu_set_t ours; /* a scheduler may have given us a few of many */

@@ -39,5 +39,6 @@ void cli_words_walk(void (*each)(void *ctx, const char *word), void *ctx) {
     for (uint32_t i = 0; i < sim_exporter_type_count; i++) {
         each(ctx, sim_exporter_types[i].name);
     }
+    each(ctx, "excused");
     cli_fields_walk(on_key, &walk);
 }

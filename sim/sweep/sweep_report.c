@@ -3,6 +3,7 @@
 
 #include "reports/replay_line.h"
 #include "sim/base/memory.h"
+#include "sim/judges/invariants.h"
 #include "sim/os/input_files.h"
 #include "sim/sweep/report_page.h"
 #include "sim/sweep/reporters.h"
@@ -10,6 +11,7 @@
 #include "sim/sweep/run_dir_guard.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* Naming the same report twice loses nothing. */
 static bool has_own_file(const struct cli_run_arguments *arguments,
@@ -56,6 +58,12 @@ static int publish(const struct cli_run_arguments *arguments, const struct wg_re
     return status;
 }
 
+/* Whether a violation of it can be anyone's fault but the simulated engine's. */
+static bool concerns_users(const char *invariant) {
+    struct sim_invariant found;
+    return !sim_invariant_find(invariant, &found) || strcmp(found.blame, "engine") != 0;
+}
+
 /* Only what is written outside of the run directory names it in replay commands. */
 static int write_reports(const struct cli_run_arguments *arguments,
                          const struct wg_report *report) {
@@ -68,6 +76,7 @@ static int write_reports(const struct cli_run_arguments *arguments,
     struct wg_report located = *report;
     located.runs = runs;
     located.list_unreached = arguments->list_unreached;
+    located.shows_excused = arguments->coverage ? NULL : concerns_users;
     int status = publish(arguments, &located);
     for (uint32_t i = 0; i < report->run_count; i++) {
         free(runs[i].replay);

@@ -308,6 +308,24 @@ class Records(Case):
         self.assertNotIn("not fully checked", self.headline())
         self.assertIn("backup-end, 6 times in 2 runs: why", self.text("r.html"))
 
+    def test_the_summary_leaves_out_what_was_excused_in_the_engine(self):
+        args = {"index": {"createTemplate": False}}
+        keys = {
+            "workload": LOAD,
+            "services": [{"id": "es", "type": "search"}],
+            "exporters": [
+                {"id": "mine", "type": "elasticsearch", "args": args, "sink": {"service": "es"}}
+            ],
+            "faults": [{"at": "1s", "fault": "broker.kill", "target": {"leaderOf": 1}}],
+        }
+        said = self.play(keys, codes=(0,))
+        self.assertIn("excused: search-layout", said)
+        self.assertNotIn("excused: answers", said)
+        checks = {entry["check"] for entry in self.read_json("r.json")["runs"][0]["excused"]}
+        self.assertLessEqual({"answers", "search-layout"}, checks)
+        said = self.play(keys, "--seed", 1, "--out", "all", "--coverage", codes=(0,))
+        self.assertIn("excused: answers", said)
+
     def test_a_disabled_exporter_qualifies_a_pass(self):
         exporters = [{"id": name, "type": "recorder"} for name in ("mine", "other")]
         steps = [{"at": "2s", "do": "disableExporter", "exporter": "mine"}]

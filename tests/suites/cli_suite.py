@@ -567,12 +567,21 @@ def markdown_and_github_reports_are_escaped(b):
 
 
 @case
+def swarm_describes_its_own_options(b):
+    run, swarm = (b.run(command, "--help")[0] for command in ("run", "swarm"))
+    for phrase in "one failover", "that each scenario sets":
+        assert phrase in run and phrase not in swarm, phrase
+    assert "50,000 seeds" in swarm and "swarm" not in run
+    assert all(swarm.count(f"  --{name} ") == 1 for name in ("bpmn", "profile", "zeebe-version", "seed"))
+
+
+@case
 def explain_knows_every_word(b):
     for word, wanted in (("WG0107", "unknown key"), ("wg0112", "duration: 30s"), ("disk.full", "(fault)"),
                          ("export-order", "(invariant)"), ("cluster.disk", "writePerKiB"), ("liveness", "- Blame: "),
                          ("role.leader", "(event)"), ("faulty", "mendAfter"), ("expect", "duplicates.ratio"),
                          ("faults.target.leaderOf", "1 to 1000"), ("tolerate.max", "1 to 20"),
-                         ("last-ack-wins", "(quirk of Zeebe 8.6)")):
+                         ("last-ack-wins", "(quirk of Zeebe 8.6)"), ("excused", "--coverage")):
         out, err = b.run("explain", word)
         assert wanted in out and err == "", (word, out)
     _, err = b.run("explain", "export-oder", expect=2)

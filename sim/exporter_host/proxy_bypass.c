@@ -7,12 +7,10 @@
 
 #include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_contents.h"
-#include "sim/os/child_process.h"
 #include "sim/spec/storage.h"
 #include "sim/tcp_proxy/bypass.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 static void note_forwarding(struct sim_plugin_proxy *proxy) {
     uint64_t forwarded = sim_tcp_proxy_forwarded(proxy->tcp);
@@ -68,8 +66,7 @@ static bool lists_unforwarded(const struct sim_plugin_proxy *proxy) {
 
 /* A command that reads the run's folder may list records that wait in a local spool. */
 static bool lists_only_server(const char *contents) {
-    return contents != NULL && strstr(contents, SIM_RUN_FOLDER) == NULL &&
-           strstr(contents, SIM_CHILD_FOLDER) == NULL;
+    return contents != NULL && !sim_names_run_folder(contents);
 }
 
 void sim_proxies_end_outage(struct sim_plugin_port *port) {

@@ -3,11 +3,15 @@
 
 #include "sim/base/text.h"
 
-bool sim_names_run(const char *text) {
+bool sim_names_run_folder(const char *text) {
     return text != NULL &&
-           (strstr(text, SIM_RUN_FOLDER) != NULL || strstr(text, SIM_RUN_ID) != NULL ||
-            strstr(text, "WAGGLE_RUN_FOLDER") != NULL ||
-            strstr(text, SIM_RUN_ID_VARIABLE) != NULL);
+           (strstr(text, SIM_RUN_FOLDER) != NULL || strstr(text, "WAGGLE_RUN_FOLDER") != NULL);
+}
+
+bool sim_names_run(const char *text) {
+    return sim_names_run_folder(text) ||
+           (text != NULL &&
+            (strstr(text, SIM_RUN_ID) != NULL || strstr(text, SIM_RUN_ID_VARIABLE) != NULL));
 }
 
 enum sim_storage_kind sim_exporter_storage(const struct sim_exporter_options *exporter) {

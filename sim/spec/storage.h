@@ -28,6 +28,8 @@ enum sim_storage_kind sim_exporter_storage(const struct sim_exporter_options *ex
 
 /* Whether `text`, which may be NULL, uses the folder or the id of the run. */
 bool sim_names_run(const char *text);
+/* Whether it refers to the folder. */
+bool sim_names_run_folder(const char *text);
 
 /* As regcomp, for an entry of struct sim_patterns. `\d` is accepted for a digit. */
 int sim_pattern_compile(const char *pattern, regex_t *ret_compiled);

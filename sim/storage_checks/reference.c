@@ -2,12 +2,16 @@
 #include "sim/storage_checks/reference.h"
 
 #include "sim/exporter_host/plugin_contents.h"
+#include "sim/os/files.h"
+#include "sim/os/full_disk.h"
 #include "sim/os/scratch.h"
 #include "sim/secrets/encodings.h"
+#include "sim/spec/storage.h"
 #include "sim/storage_checks/empty_sink.h"
 #include "sim/storage_checks/run_id.h"
 #include "waggle/base/hash.h"
 
+#include <errno.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -87,20 +91,57 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
     return end == SIM_FEED_ACKNOWLEDGED;
 }
 
-static void read_sink(const struct sim_subject *subject, struct sim_run_names names,
-                      bool wants_contents, struct sim_reference *reference) {
-    const struct sim_exporter_options *e = subject->options;
-    struct sim_sink_command state = sim_subject_command(subject, e->state, names);
-    struct sim_contents_options contents = {
-        .command = sim_subject_command(subject, e->contents, names),
+static struct sim_contents_options contents_of(const struct sim_subject *subject,
+                                               struct sim_run_names names) {
+    return (struct sim_contents_options){
+        .command = sim_subject_command(subject, subject->options->contents, names),
         .partitions = subject->scenario->cluster.partitions};
+}
+
+/* An exporter that stores none of the records may never create its table or file. */
+static bool has_stored_nothing(const struct sim_subject *subject, struct sim_run_names names) {
+    const struct sim_exporter_options *e = subject->options;
+    if (e->contents == NULL) {
+        struct sim_listing files = sim_list_folder(names.folder, SIM_BY_BYTES);
+        free(files.names);
+        return files.count == 0 && sim_names_run_folder(e->state);
+    }
+    struct sim_contents_options contents = contents_of(subject, names);
+    struct sim_stored *stored = NULL;
+    size_t count = 0;
     char why[400];
-    bool good = (e->state == NULL || sim_lines_read(&state, &subject->state_ignore,
-                                                    &reference->state, why, sizeof why)) &&
-                (e->contents == NULL || !wants_contents ||
-                 sim_contents_read(&contents, &reference->stored, &reference->stored_count, why,
-                                   sizeof why));
-    if (!good) {
+    bool is_empty = sim_contents_read(&contents, &stored, &count, why, sizeof why)
+                        ? count == 0
+                        : sim_sink_is_absent(why);
+    free(stored);
+    return is_empty;
+}
+
+/* `must_exist`: without a sign that the sink is empty, a failure of `state` is an error in it. */
+static bool read_state(const struct sim_subject *subject, struct sim_run_names names,
+                       bool must_exist, struct sim_reference *reference) {
+    struct sim_sink_command state = sim_subject_command(subject, subject->options->state, names);
+    char why[400];
+    if (state.command == NULL ||
+        sim_lines_read(&state, &subject->state_ignore, &reference->state, why, sizeof why)) {
+        return true;
+    }
+    reference->is_misconfigured =
+        must_exist && !(sim_sink_is_absent(why) && has_stored_nothing(subject, names));
+    snprintf(reference->problem, sizeof reference->problem, "%s%s",
+             reference->is_misconfigured ? "sink.state must succeed after a fault-free run, but "
+                                         : SIM_REFERENCE_FAILED,
+             why);
+    return false;
+}
+
+static void read_contents(const struct sim_subject *subject, struct sim_run_names names,
+                          struct sim_reference *reference) {
+    struct sim_contents_options contents = contents_of(subject, names);
+    char why[400];
+    if (subject->options->contents != NULL &&
+        !sim_contents_read(&contents, &reference->stored, &reference->stored_count, why,
+                           sizeof why)) {
         snprintf(reference->problem, sizeof reference->problem, SIM_REFERENCE_FAILED "%s", why);
     }
 }
@@ -122,7 +163,12 @@ static void perform(const struct sim_subject *subject, struct sim_run_names name
             mkdir(names.folder, 0700);
         }
         if (export_all(subject, names, feed, variant, reference)) {
-            read_sink(subject, names, variant <= SIM_REFERENCE_VARIED, reference);
+            bool has_worked = after_run != NULL && after_run->count > 0;
+            bool must_exist = variant == SIM_REFERENCE_PLAIN && feed->count > 0 && !has_worked;
+            if (read_state(subject, names, must_exist, reference) &&
+                variant <= SIM_REFERENCE_VARIED) {
+                read_contents(subject, names, reference);
+            }
             reference->state_changed = !sim_lines_equal(&empty, &reference->state);
         }
     }
@@ -155,6 +201,9 @@ const struct sim_reference *sim_reference_run(struct sim_subject *subject,
     free(reference->stored);
     *entry = (struct cached){.last_used = ++uses};
     char id[SIM_RUN_ID_BYTES], *folder = cli_scratch_folder();
+    if (folder == NULL && (errno == ENOSPC || errno == EDQUOT)) {
+        sim_stop_for_full_disk(sim_scratch_root());
+    }
     if (folder == NULL) {
         snprintf(reference->problem, sizeof reference->problem,
                  "cannot create a folder for the reference run in %s (TMPDIR)", sim_scratch_root());
@@ -164,6 +213,9 @@ const struct sim_reference *sim_reference_run(struct sim_subject *subject,
     sim_run_id_make(id);
     let_real_clock_tick(variant == SIM_REFERENCE_VARIED ? after_run : NULL);
     perform(subject, (struct sim_run_names){folder, id}, feed, variant, after_run, reference);
+    if (reference->problem[0] != '\0') {
+        sim_stop_if_disk_full(folder);
+    }
     cli_remove_folder(folder);
     free(folder);
     entry->key = reference->problem[0] == '\0' ? key : 0;

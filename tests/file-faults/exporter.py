@@ -91,6 +91,13 @@ class Padded(Append):
         return super().lines() + b"\n" * 200000
 
 
+class Selective(Exporter):
+    """Has no use for any of these records."""
+
+    def store(self):
+        pass
+
+
 class Synchronous(Append):
     flags = os.O_DSYNC
 

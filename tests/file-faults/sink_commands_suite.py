@@ -33,6 +33,13 @@ class Commands(Case):
         run = Run(python("Append", contents=padded + "; echo nonsense"))
         self.assertEqual(run.code, 2, run)
 
+    def test_state_may_miss_a_file_that_was_never_needed(self):
+        exporter = python("Selective")
+        exporter["sink"] = {"state": 'cat "${run.folder}/1.txt"'}
+        run = Run(exporter)
+        self.assertEqual(run.code, 0, run)
+        self.assertIn("No such file", " ".join(run.untested))
+
     @unittest.skipUnless(os.environ.get("WAGGLE_TEST_FULL"), cases.ONLY_FULL)
     def test_the_time_limit_outlasts_the_output(self):
         run = Run(python("Append", sink={"clear": "exec >/dev/null 2>&1; sleep 28"}))

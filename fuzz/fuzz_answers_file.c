@@ -34,7 +34,8 @@ static struct digest read_all(struct sim_plugin_tape *tape, struct sim_plugin_ta
 static void check_entries(struct sim_plugin_tape *tape, size_t size) {
     char message[128];
     struct memory_file file = memory_file_of("", 0);
-    struct sim_plugin_tape *copy = sim_plugin_tape_new(file.path, false, 7, message, sizeof message);
+    struct sim_plugin_tape *copy =
+        sim_plugin_tape_new(file.path, false, 7, message, sizeof message);
     struct digest first = read_all(tape, copy);
     FUZZ_CHECK(copy != NULL && first.bytes < size);
     sim_plugin_tape_free(copy);

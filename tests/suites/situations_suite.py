@@ -48,11 +48,14 @@ def check_tables(root: Path) -> list[str]:
     found = [f"no mark for {n}" for n in unmarked(set(engine), root / "engine", "WG_MET_")]
     found += [f"no mark for {n}" for n in unmarked(set(world), root / "sim/observers", "SIM_MET_")]
     found += [f"two rows are called {n}" for n in set(names) if names.count(n) > 1]
-    found += [
-        f"{rule.name} does not say when it judges"
-        for rule in (root / "sim/judges/rules").glob("*.c")
-        if not re.search(rf"judge_weigh\(\S+, RULE_{rule.stem.upper()}\)", rule.read_text())
-    ]
+    search = "".join(path.read_text() for path in (root / "sim/search_checks").glob("*.c"))
+    for path in (root / "sim/judges/rules").glob("*.c"):
+        text = path.read_text()
+        found += [
+            f"{rule} does not say when it judges"
+            for rule in re.findall(r"struct judge_rule judge_(\w+)_rule = ", text)
+            if not re.search(rf"_weigh\(\S+, RULE_{rule.upper()}\)", text + search)
+        ]
     if len(names) < LEAST:
         found.append(f"{len(names)} situations are fewer than {LEAST}")
     return found

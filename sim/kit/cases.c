@@ -4,6 +4,7 @@
 #include "sim/base/capabilities.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/faults/fault.h"
+#include "sim/kit/own_load.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
 
@@ -63,18 +64,6 @@ bool kit_case_fits(const struct kit_case *test, const struct kit_target *target)
         return false;
     }
     return test->service_fault == NULL || kit_target_fits_fault(target, test->service_fault);
-}
-
-/* The case's arrivals take the place of those in each entry of the scenario's workload. */
-void kit_put_own_load(const struct kit_target *target, const char *load, FILE *out) {
-    static const char rest[] = ", failures: ";
-    fprintf(out, "%sworkload:\n", target->processes);
-    for (const char *entry = strstr(target->workload, "  - "); entry != NULL;
-         entry = strstr(entry + 1, "  - {")) {
-        const char *tail = strstr(entry, rest);
-        fprintf(out, "%.*s, %s, trickle: 4s%.*s\n", (int)strcspn(entry, ","), entry, load,
-                (int)strcspn(tail, "\n"), tail);
-    }
 }
 
 static void put_built_in_load(const char *load, const char *keys, FILE *out) {

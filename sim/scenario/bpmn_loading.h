@@ -28,5 +28,8 @@ void sim_check_answers(struct sim_loader *loader, const struct sim_yaml_node *li
 bool sim_is_bpmn(const char *path, const char *text, size_t len);
 /* The scenario around it, malloced; NULL after errors, which have the lines of the file. */
 char *sim_scenario_around_bpmn(const char *path, struct sim_diagnostics *diagnostics);
+/* The size of the batch that deploys a process whose text has `len` bytes. */
+size_t sim_deployment_bytes(const struct sim_cluster_options *cluster,
+                            const struct sim_process *process, size_t len);
 
 #endif

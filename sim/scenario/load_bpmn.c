@@ -126,12 +126,18 @@ static void check(struct sim_loader *loader, const struct sim_yaml_node *node,
 }
 
 /* The events of a deployment hold the file and its form in hex twice, or three times if it is
- * handed on. A run without it would pass with nothing in it. */
+ * handed on. */
+size_t sim_deployment_bytes(const struct sim_cluster_options *cluster,
+                            const struct sim_process *process, size_t len) {
+    return (len + 2 * (size_t)process->form_len + RECORD_ROOM) *
+           (cluster->distribute_deployments ? 3 : 2);
+}
+
+/* A run without the deployment would pass with nothing in it. */
 static void check_size(struct sim_loader *loader, const struct sim_yaml_node *node,
                        const struct sim_process *process, size_t len) {
     const struct sim_cluster_options *cluster = &loader->scenario->cluster;
-    size_t bytes = (len + 2 * (size_t)process->form_len + RECORD_ROOM) *
-                   (cluster->distribute_deployments ? 3 : 2);
+    size_t bytes = sim_deployment_bytes(cluster, process, len);
     if (process->general && bytes > sim_max_message_bytes(cluster)) {
         struct sim_diagnostic *entry = sim_load_error(
             loader, node, SIM_WG_RANGE, "%s: its deployment is larger than half a log segment",
